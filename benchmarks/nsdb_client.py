@@ -29,7 +29,7 @@ ROOT = Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(ROOT / ".build"), str(ROOT / "testbed")]
 
 import zookeeper_server  # noqa: E402
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record  # noqa: E402
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis  # noqa: E402
 from formats import nsdb  # noqa: E402
 from simulator import generate, topology  # noqa: E402
 
@@ -121,7 +121,7 @@ def main() -> int:
             with session.round_trips() as idle:
                 time.sleep(IDLE_S)
         reader = json.loads((directory / "python3.json").read_text())
-        output = Record.open(next(directory.glob("records/2*"))).outputs("zk1")["topology.nsdb", 1]
+        output = Analysis.open(next(directory.glob("records/2*"))).record.outputs("zk1")["topology.nsdb", 1]
     if output.state != "ok" or output.truncated:
         raise SystemExit(f"the snapshot is incomplete: {output.reason or 'it was cut'}")
 

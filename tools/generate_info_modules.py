@@ -45,10 +45,10 @@ sys.path.insert(0, str(ROOT / ".build"))
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts as host_facts  # noqa: E402
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.api.rest import RETIRED  # noqa: E402
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import info, midonet_facts  # noqa: E402
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record  # noqa: E402
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of  # noqa: E402
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology  # noqa: E402
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import data_type  # noqa: E402
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis  # noqa: E402
 
 HEAD = """# Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
@@ -178,7 +178,7 @@ def replay_module(name: str, host: str) -> dict[str, Any]:
     """Run a module on a host of the demo record, and return its result. Exit if it fails."""
     variables = {
         "inventory_hostname": host,
-        "group_names": list(Record.open(RECORD).host(host).groups),
+        "group_names": list(Analysis.open(RECORD).record.host(host).groups),
         "midonet_replay": str(RECORD),
         "midonet_pseudonym_key": "documentation",
     }

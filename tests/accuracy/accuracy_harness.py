@@ -19,8 +19,8 @@ import yaml
 ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [path for path in (str(ROOT / ".build"), str(ROOT / "testbed")) if path not in sys.path]
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import CONFIRMATION_DIR, Record  # noqa: E402
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline  # noqa: E402
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import CONFIRMATION_DIR  # noqa: E402
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis  # noqa: E402
 from simulator import inject, layout  # noqa: E402
 from simulator.generate import fleet  # noqa: E402
 from simulator.model import Generation  # noqa: E402
@@ -149,7 +149,7 @@ def smallest(faults: tuple[str, ...], generation: Generation, seed: int = 1) -> 
 def _needs_another_sample(fleet_state: FleetState, path: Path) -> bool:
     """Return whether a live run would take another sample to confirm the findings about the simulated connections."""
     has_connections = any(host.segments is not None for host in fleet_state.fleet.agents)
-    return has_connections and pipeline.diagnose(Record.open(path))["verdict"]["outcome"] == "incomplete"
+    return has_connections and Analysis.open(path).diagnosis["verdict"]["outcome"] == "incomplete"
 
 
 def _diagnosed(fleet_state: FleetState, lose: float, twice: bool = False) -> tuple[dict[str, Any], float]:
@@ -159,11 +159,12 @@ def _diagnosed(fleet_state: FleetState, lose: float, twice: bool = False) -> tup
         if _needs_another_sample(fleet_state, path):
             write(fleet_state, path / CONFIRMATION_DIR / "1", lose)
         before = sum(os.times()[:4])
-        diagnosis, seconds = pipeline.diagnose(Record.open(path)), sum(os.times()[:4]) - before
+        diagnosis, seconds = Analysis.open(path).diagnosis, sum(os.times()[:4]) - before
         assert not printed_commands.flaws(diagnosis), printed_commands.flaws(diagnosis)
         if twice:
-            pipeline.every_finding(Record.open(path))
-            assert pipeline.diagnose(Record.open(path)) == diagnosis, "a cause needs an unreported subject that was only counted"
+            assert Analysis.open(path, keeps_passes=True).diagnosis == diagnosis, (
+                "a cause needs an unreported subject that was only counted"
+            )
         return diagnosis, seconds
 
 

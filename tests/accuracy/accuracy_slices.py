@@ -8,10 +8,12 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
-from accuracy_harness import Record, pipeline
+from accuracy_harness import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import SERVERS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import merge
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.planning import plan_probes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.slices import slice_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from simulator.simulate import FleetState
 from simulator.write import pings
 
@@ -32,7 +34,7 @@ def merged(fleet_state: FleetState, whole: Record, way: str, count: int, with_pl
         names = [name for name in WAYS[way](hosts, index, count) if name not in server_names]
         slices[str(index)] = _round_one(whole, names, directory / str(index))
     for record in slices.values():
-        params = pipeline.plan(record, slices["plan"] if with_plan else None).params
+        params = plan_probes(Analysis(record), Analysis(slices["plan"]) if with_plan else None).params
         for name in record.hosts():
             host_params, outputs = params.get(name, {}), whole.outputs(name).values()
             second = [one for one in outputs if one.round == 2 and one.command_id not in ("underlay.ping", "underlay.ping_full_size")]
@@ -43,7 +45,7 @@ def merged(fleet_state: FleetState, whole: Record, way: str, count: int, with_pl
             if second:
                 record.write_host_output(name, hosts[name].groups, 2, "complete", "", second)
     record, notes = merge(slices, directory / "merged")
-    return pipeline.diagnose(record), notes
+    return Analysis(record).diagnosis, notes
 
 
 def _round_one(whole: Record, names: Iterable[str], path: Path) -> Record:

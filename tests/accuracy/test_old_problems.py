@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from simulator import layout, simulate, write
 from simulator.model import STARTED, Fleet, Host
 
@@ -51,7 +51,7 @@ def test_a_new_fault_of_one_vm_is_shown_after_the_larger_outage(size: int, tmp_p
     victim.in_datapath = False
     record = _troubleshoot(fleet, tmp_path, NOW)
     told = _diagnose(record)
-    assert not pipeline.render(record, told)
+    assert not Analysis(record).write_reports()
     screen = (record.path / "screen.txt").read_text("utf-8")
 
     outage, new, *others = told["causes"]
@@ -110,6 +110,6 @@ def _smoke(fleet: Fleet, directory: Path, waived: list[Host]) -> Record:
 
 
 def _diagnose(record: Record) -> dict[str, Any]:
-    told = pipeline.diagnose(record)
+    told = Analysis(record).save_diagnosis()
     assert not told["tool_errors"]
     return told

@@ -7,8 +7,9 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from accuracy_harness import fleet, pipeline, write
+from accuracy_harness import fleet, write
 from accuracy_slices import WAYS, gist, merged
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
 FAULTS = ("S01", "S03", "S05", "S09", "S10", "S11", "S12", "S13", "S21", "S26", "S35", "S55", "S57", "S59", "S61", "C15")
 
@@ -20,7 +21,7 @@ def test_the_same_causes(tmp_path: Path, fault: str, hosts: int) -> None:
     turn = FAULTS.index(fault)
     fleet_state = fleet(hosts, ("v5", "legacy")[turn % 2], 1, (fault,))[0]
     whole = write(fleet_state, tmp_path / "whole")
-    expected = gist(pipeline.diagnose(whole))
+    expected = gist(Analysis(whole).diagnosis)
     for number, way in enumerate(WAYS, turn):
         count = (2, 3, 7)[number % 3]
         assert gist(merged(fleet_state, whole, way, count)[0]) == expected, (way, count)

@@ -11,10 +11,10 @@ from pathlib import Path
 from typing import Any
 
 from accuracy_harness import smallest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import CheckConfig, roles_of
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_results import begin_confirmation
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.diagnosis_input import gather_input, with_suppression
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.facts import LoadedFacts
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import CheckConfig
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.diagnosis_input import gather_input
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.findings import with_suppression
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.root_causes import find_causes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.waivers import WaiverRule
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import (
@@ -23,7 +23,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
     Record,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.spreadsheet import affected_csv
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from msgspec.structs import replace
 from simulator import generate, write
 
@@ -32,19 +32,21 @@ def assert_nothing_hides(fault: str, generation: Any, directory: Path) -> None:
     """Assert that, if the fault affects a VM, only a suppression that accepts it changes the verdict or affected.csv."""
     fleet_state, _expected = generate.fleet(smallest((fault,), generation), generation, 1, (fault,))
     record = write.write(fleet_state, directory / "2027-01-01T00-00-00")
-    rules, facts = CheckConfig.of(record), LoadedFacts(record)
-    confirmation = begin_confirmation(facts, roles_of(record), rules).concluded(record, rules)
+    analysis = Analysis(record)
+    rules, facts = analysis.config, analysis.facts
 
     def under(rules: CheckConfig) -> Any:
-        return diagnosis(gather_input(record, rules, with_suppression(confirmation.results_so_far(), record, rules)))
+        """Diagnose with other waivers or maintenance, without evaluating the checks again."""
+        suppressed = with_suppression(analysis.findings, record, rules)
+        return diagnosis(gather_input(suppressed, find_causes(suppressed, record, rules), record, rules))
 
     plain = under(rules)
     if "hurt" not in plain["vms"]:
         return
     record.write_json("diagnosis.json", plain)
-    findings = [finding for results in confirmation.results.values() for finding in results.reported()]
+    findings = [finding for results in analysis.confirmation().results.values() for finding in results.reported()]
     results = {name: under(replace(rules, **options)) for name, options in _suppressions(findings, record.hosts())}
-    results["an earlier record, and a confirmation"] = pipeline.diagnose(_confirmed_copy(record, directory / "2027-01-02T00-00-00"))
+    results["an earlier record, and a confirmation"] = Analysis(_confirmed_copy(record, directory / "2027-01-02T00-00-00")).save_diagnosis()
     expected = affected_csv(plain["causes"], facts.overview.vms)
     for name, result in results.items():
         assert result["verdict"]["exceeded"] and not result["tool_errors"], name

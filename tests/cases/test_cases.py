@@ -29,7 +29,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import commands, text
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import CONFIRMATION_DIR, Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from parser_cases import FUNCTIONS
 from real_records import extract_recording, real_records
 from simulator import generate, inject, layout, nsdb_edits, simulate, write
@@ -58,7 +58,7 @@ def test_case(name: str, tmp_path: Path, fleets: Fleets) -> None:
     elif "trace" in case:
         wrong = _trace_mismatches(case)
     elif case["base"] == "cloud":
-        wrong = _differences(case["expect"], pipeline.diagnose(cloud_cases.write_record(case, tmp_path)))
+        wrong = _differences(case["expect"], Analysis(cloud_cases.write_record(case, tmp_path)).save_diagnosis())
     else:
         wrong = _diagnosed(directory, case, tmp_path, fleets)
     assert not wrong, "\n".join([case["about"], *wrong])
@@ -184,10 +184,10 @@ def _diagnosed(directory: Path, case: dict[str, Any], here: Path, fleets: Fleets
     if "earlier" in case:
         earlier = here / "2027-01-01T00-00-00"
         write_record(directory, {**case, "edits": case["earlier"]}, earlier, fleets)
-        pipeline.diagnose(Record.open(earlier))
+        Analysis.open(earlier).save_diagnosis()
     record = here / "2027-01-01T01-00-00"
     roots = write_record(directory, case, record, fleets)
-    told = pipeline.diagnose(Record.open(record))
+    told = Analysis.open(record).save_diagnosis()
     return _differences(json.loads(json.dumps(case["expect"]).replace("ROOT", roots[0] if roots else "")), told)
 
 

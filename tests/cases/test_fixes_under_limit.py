@@ -10,7 +10,7 @@ import printed_commands
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay import firewall_fixes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from test_cases import ROOT, Fleets, fleets, write_record
 
 __all__ = ["fleets"]
@@ -34,7 +34,7 @@ def fixes(tmp_path: Path, fleets: Fleets) -> Fixes:
         write_record(ROOT / "tests/recorded/firewalls", case, tmp_path / "record", fleets)
         record = Record.open(tmp_path / "record")
         record.update_manifest({"left_out": len(others)})
-        findings = pipeline.every_finding(record)[check.partition(".")[0]]
+        findings = Analysis(record, keeps_passes=True).findings.by_role[check.partition(".")[0]]
         remedies = {finding.subject.key: finding.remedy for finding in findings if finding.check == check and finding.remedy}
         assert not list(printed_commands.flaws_of_fix(" ".join(remedies.values())))
         return remedies

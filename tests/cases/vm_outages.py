@@ -8,7 +8,7 @@ import csv
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from simulator import layout, simulate, tenants, write
 from simulator.model import Fleet, Host, StaleHost, Vm
 
@@ -38,8 +38,9 @@ def vms_of(fleet: Fleet) -> list[tuple[Host, Vm]]:
 def run(fleet: Fleet, path: Path) -> tuple[bool, set[str]]:
     """Diagnose the fleet, and return whether the run is green and which ports affected.csv lists."""
     record = write.write(simulate.fleet_state(fleet), path)
-    diagnosis = pipeline.diagnose(record)
-    errors = [*diagnosis["tool_errors"], *pipeline.render(record, diagnosis)]
+    analysis = Analysis(record)
+    diagnosis = analysis.diagnosis
+    errors = [*diagnosis["tool_errors"], *analysis.write_reports()]
     assert not errors, errors
     file = path / "affected.csv"
     lines = file.read_text("utf-8").splitlines() if file.exists() else []

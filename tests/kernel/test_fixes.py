@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from guest import HOST, Guest, boot
 from lab.advice import fixes_in
 from test_side_effects import READS, collect, pytestmark
@@ -29,7 +29,7 @@ for port in range(1000, 1063):
 def finding_of(check: str, guest: Guest, directory: Path) -> Finding:
     record = Record.create(directory, {"kind": "troubleshoot", "roles": ["underlay"], "hosts": {HOST: {"groups": ["compute"]}}})
     record.write_host_output(HOST, ["compute"], 1, "complete", "", collect(guest, COMMANDS).values())
-    [finding] = [finding for finding in pipeline.every_finding(record)["underlay"] if finding.check == check]
+    [finding] = [finding for finding in Analysis(record, keeps_passes=True).findings.by_role["underlay"] if finding.check == check]
     return finding
 
 

@@ -26,7 +26,7 @@ from ansible import constants
 from ansible.plugins import loader
 
 ROOT = Path(__file__).resolve().parents[2]
-CONTROLLER = "ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller"
+PLUGIN_UTILS = "ansible_collections.midonet.diagnostics.plugins.plugin_utils"
 TIMEOUT_S = 240
 
 
@@ -44,10 +44,9 @@ def load_collection() -> None:
     """Import all actions, and diagnose one record, which compiles the checks and the templates of the reports."""
     for path in sorted(ROOT.glob("plugins/action/*.py")):
         loader.action_loader.get(f"midonet.diagnostics.{path.stem}", class_only=True)
-    pipeline = importlib.import_module(f"{CONTROLLER}.run.pipeline")
+    public = importlib.import_module(f"{PLUGIN_UTILS}.analysis")
     with tempfile.TemporaryDirectory() as directory:
-        record = pipeline.Record.open(shutil.copytree(ROOT / "tests/inventories/demo-record", Path(directory) / "record"))
-        pipeline.render(record, pipeline.diagnose(record))
+        public.Analysis.open(shutil.copytree(ROOT / "tests/inventories/demo-record", Path(directory) / "record")).write_reports()
 
 
 def become(request: dict[str, Any]) -> None:

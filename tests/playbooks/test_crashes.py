@@ -123,7 +123,7 @@ def test_the_steps_are_not_imported_by_what_reports_their_crash():
     loaded = subprocess.run([sys.executable, "-c", program], cwd=COLLECTIONS, capture_output=True, text=True, check=True).stdout
     private = set(re.findall(r"\._(?:controller|host)\.(\S+)", loaded))
     assert "actions.verdict" in private
-    assert not private & {"run.options", "run.pipeline", "checks.evaluate", "report.screen"}
+    assert not private & {"run.options", "analysis.analysis", "checks.evaluate", "report.screen"}
 
 
 @pytest.mark.parametrize(

@@ -20,8 +20,8 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services.messages import is_overdue
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.known_messages import MEASUREMENTS, known_messages
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import waiting
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from simulator import generate, write
 
 from .in_process import InProcess
@@ -84,7 +84,7 @@ def record_of(directory: Path, *logged: Logged, fault: str = "", release: str = 
 
 
 def diagnose(directory: Path, *logged: Logged, **options: str) -> dict[str, Any]:
-    diagnosis = pipeline.diagnose(record_of(directory, *logged, **options))
+    diagnosis = Analysis(record_of(directory, *logged, **options)).save_diagnosis()
     assert diagnosis["tool_errors"] == []
     return diagnosis
 
@@ -123,11 +123,13 @@ def test_a_loss_on_several_hosts_is_one_cause(tmp_path: Path) -> None:
 @pytest.mark.parametrize("ages_s", [ONGOING, (100,)])
 def test_what_only_the_failing_host_logs_is_quoted_in_its_cause(ages_s: Iterable[int], tmp_path: Path) -> None:
     record = record_of(tmp_path, Logged("FAULTY", UNKNOWN, ages_s), fault=DISABLED_PORT)
-    diagnosis = pipeline.diagnose(record)
+    analysis = Analysis(record)
+    diagnosis = analysis.save_diagnosis()
     assert (len(diagnosis["causes"]), diagnosis["warnings"], diagnosis["unexplained"]) == (1, [], [])
-    assert pipeline.render(record, diagnosis, width=400) == []
+    assert analysis.write_reports() == []
+    quote = "Cannot update the table; IllegalStateException: queue is closed"
     for report in ("screen.txt", "report.md", "report.html"):
-        assert "Cannot update the table; IllegalStateException: queue is closed" in record.read_text(report), report
+        assert quote in " ".join(record.read_text(report).split()), report
 
 
 def test_what_a_healthy_host_logs_too_is_not_quoted(tmp_path: Path) -> None:
@@ -187,7 +189,7 @@ def test_the_next_run_sees_that_a_loss_has_ended(ages_s: Iterable[int], summary:
     before = record_of(tmp_path / "before", Logged("gw1", NAT))
     after = record_of(tmp_path / "after", Logged("gw1", NAT, ages_s))
     for day, record in enumerate((before, after), start=10):
-        diagnosis = pipeline.diagnose(Record.open(record.path.rename(tmp_path / f"2026-12-{day}T03-00-00")))
+        diagnosis = Analysis.open(record.path.rename(tmp_path / f"2026-12-{day}T03-00-00")).save_diagnosis()
     assert not diagnosis["causes"]
     assert [line.partition(":")[0] for line in diagnosis["history"]] == [summary]
 

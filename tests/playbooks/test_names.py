@@ -11,11 +11,11 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import merge
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (
     ResolvedEndpoint,
     resolve_endpoint,
 )
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from nova_stand_in import PASSWORD, TOKEN, openstack
 from recorded_nsdb import served
 from simulator import generate, topology
@@ -98,7 +98,7 @@ def test_a_vm_with_an_inactive_port_is_looked_for_on_all_hosts(cloud, runs_elsew
         domains.write_text(domains.read_text().replace(cloud.vm["server"], vm["server"]))
     screen, record = cloud.locate(vm["server"])
     assert ("compute01" in record.hosts()) == runs_elsewhere, screen
-    findings = [finding for finding in pipeline.evaluate(record, "vm") if finding.subject.key == vm["port"]]
+    findings = [finding for finding in Analysis(record).findings.by_role["vm"] if finding.subject.key == vm["port"]]
     assert [finding.status for finding in findings if finding.check == "vm.guest.state"] == [status], screen
 
 

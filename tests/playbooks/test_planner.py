@@ -31,14 +31,13 @@ from types import SimpleNamespace
 from ansible.plugins.callback import CallbackBase
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import intent_verification
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import verification
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import waiting
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import planning, waiting
 class CallbackModule(CallbackBase):
     CALLBACK_VERSION, CALLBACK_TYPE, CALLBACK_NAME = 2.0, "aggregate", "patches"
 """
 VERIFIES_IN_BACKGROUND = "intent_verification.LARGE_CLOUD_PORTS = 0"
 NEVER_VERIFIES = f"{VERIFIES_IN_BACKGROUND}; verification.verify = lambda topology: signal.pause()"
-HANGS = "pipeline.plan = lambda record, servers, say: (say(f'planner {os.getpid()}'), signal.pause())"
+HANGS = "planning.plan_probes = lambda analysis, servers, say: (say(f'planner {os.getpid()}'), signal.pause())"
 WAITS_13_TIMES = """
 attempts = iter([["compute1"]] * 12 + [["compute2"]])
 waiting.hosts_to_collect = lambda record, diagnosis: next(attempts, ["compute2"])

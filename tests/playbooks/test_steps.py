@@ -13,9 +13,9 @@ from unittest.mock import Mock
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import intent_verification
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record, RecordError
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import verification
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.jobs import ReadTopology, Round
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import collect
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import collect, connectivity, planning
 from nova_edits import READER, record_with, replaced
 from real_records import real_records
 
@@ -80,7 +80,7 @@ def test_a_trace_collects_only_from_the_hosts_of_its_vms_and_sends_nothing(in_pr
 
 @ERRORS
 def test_the_tools_are_undone_after_an_error(error, in_process, monkeypatch):
-    monkeypatch.setattr(pipeline, "plan", Mock(side_effect=error))
+    monkeypatch.setattr(planning, "plan_probes", Mock(side_effect=error))
     ended = trace(in_process, "midonet_capture=true")
     assert ended.code == 4 and "planted" in ended.lines[-1], ended.output
     started, undone = (step.jobs for step in in_process.steps if "opt-in tools" in step.title)
@@ -89,7 +89,7 @@ def test_the_tools_are_undone_after_an_error(error, in_process, monkeypatch):
 
 @ERRORS
 def test_the_test_network_is_removed_after_an_error(error, in_process, monkeypatch):
-    monkeypatch.setattr(pipeline, "has_working_endpoints", Mock(side_effect=error))
+    monkeypatch.setattr(connectivity, "_has_working_endpoints", Mock(side_effect=error))
     ended = replay(in_process, real_records()["connectivity-healthy"].unpack(in_process.path), "connectivity")
     assert ended.code == 4 and "planted" in ended.lines[-1], ended.output
     assert [title.split()[0] for title in titles(in_process) if "the test" in title] == ["Create", "Start", "Stop", "Remove"]
@@ -115,6 +115,7 @@ def test_verifying_in_the_background_gives_the_same_causes(is_killed, code, in_p
         return verify(topology)
 
     monkeypatch.setattr(intent_verification, "verify", verify_or_die)
+    monkeypatch.setattr(verification, "verify", verify_or_die)
     monkeypatch.setattr(intent_verification, "LARGE_CLOUD_PORTS", 0)
     assert causes("background", code) == expected
     assert verify.called == is_killed, "the planner verifies only in place of a process that has died"

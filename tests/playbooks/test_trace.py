@@ -21,8 +21,8 @@ from ansible.utils.display import Display
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import address, outside
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import traceroute
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from msgspec.structs import replace
 from recorded_cloud import uuid
 
@@ -81,7 +81,7 @@ def test_a_trace_neither_checks_nor_hides_the_intents_of_a_record(in_process: In
     diagnosis = in_process.path / "record" / "diagnosis.json"
     in_process.read_record("trace", record | question("web1 external"))
     assert not diagnosis.exists()
-    assert "topology.translation" in json.dumps(pipeline.diagnose(Record.open(diagnosis.parent))["causes"])
+    assert "topology.translation" in json.dumps(Analysis.open(diagnosis.parent).save_diagnosis()["causes"])
 
 
 @pytest.mark.newest_only

@@ -15,11 +15,11 @@ from typing import Any
 import real_neutron
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import traceroute
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.api_repairs import Request
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from real_neutron import Cloud
 
 FOLDER = Path(__file__).resolve().parent / "neutron-fixes"
@@ -50,7 +50,7 @@ def advice(listings: Cloud, asked: Sequence[Any] | None, folder: Path) -> list[t
         answer = traceroute.ask(topology, build_question(topology, *(resolve_endpoint(topology, end) for end in ends), traffic))
         explanation = answer.round_trip.explanation if answer.round_trip else None
         return [] if answer.verdict is traceroute.Reachability.REACHES else [(answer.summary, explanation.fix if explanation else "")]
-    findings = list(pipeline.evaluate(real_neutron.write_record(listings, folder), "topology"))
+    findings = list(Analysis(real_neutron.write_record(listings, folder)).findings.by_role["topology"])
     return [(finding.message, finding.remedy) for status in ("fail", "warn") for finding in findings if finding.status == status]
 
 

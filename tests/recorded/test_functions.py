@@ -10,10 +10,11 @@ from typing import Any
 from xml.etree import ElementTree
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.comparison import compare_records
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.comparison_screen import comparison_screen
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.waiting import _diagnosis_so_far
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from real_records import real_records
 
 RECORDS = real_records()
@@ -45,9 +46,10 @@ def states(diagnosis: dict[str, Any]) -> dict[str, str]:
 @pytest.mark.parametrize(("name", "outcome"), [("healthy", "incomplete"), ("healthy-connectivity", "healthy")])
 def test_a_required_function_must_be_seen_working(name, outcome, tmp_path):
     record = opened(name, tmp_path, require=["changes"], accept_incomplete=True)
-    diagnosis = pipeline.diagnose(record)
+    analysis = Analysis(record)
+    diagnosis = analysis.save_diagnosis()
     assert (diagnosis["verdict"]["outcome"], diagnosis["verdict"]["exceeded"]) == (outcome, outcome != "healthy")
-    assert pipeline.render(record, diagnosis) == []
+    assert analysis.write_reports() == []
     failed = [case.get("name") for case in ElementTree.parse(record.path / "junit.xml").findall(".//testcase[failure]")]
     assert failed == ([] if outcome == "healthy" else ["changes"])
     assert all("making changes" in (record.path / file).read_text() for file in ("report.html", "report.md", "screen.txt"))
@@ -59,14 +61,14 @@ def test_a_wait_ends_without_what_only_the_later_test_can_show(tmp_path):
 
 
 def test_a_function_whose_check_could_not_run_is_unknown_and_says_how_to_find_out(tmp_path):
-    diagnosis = pipeline.diagnose(without(opened("healthy", tmp_path), "gw1", "bgp.routes"))
+    diagnosis = Analysis(without(opened("healthy", tmp_path), "gw1", "bgp.routes")).save_diagnosis()
     [unknown] = [function for function in diagnosis["functions"] if function["state"] == "unknown"]
     assert (unknown["name"], unknown["hosts"], diagnosis["verdict"]["outcome"]) == ("outside", ["gw1"], "incomplete")
     assert unknown["fix"]
 
 
 def test_layers_that_were_not_chosen_leave_functions_out(tmp_path):
-    diagnosis = pipeline.diagnose(opened("healthy", tmp_path, roles=["underlay", "report"]))
+    diagnosis = Analysis(opened("healthy", tmp_path, roles=["underlay", "report"])).save_diagnosis()
     assert (set(states(diagnosis).values()), diagnosis["verdict"]["outcome"]) == ({"left_out"}, "healthy")
 
 
@@ -78,15 +80,15 @@ def test_a_waived_failure_is_named_beside_its_function(tmp_path):
         "reason": "static routes",
         "until": "2999-01-01",
     }
-    diagnosis = pipeline.diagnose(opened("nothing-announced", tmp_path, waivers=[waiver]))
+    diagnosis = Analysis(opened("nothing-announced", tmp_path, waivers=[waiver])).save_diagnosis()
     assert [function["name"] for function in diagnosis["functions"] if "1 failure waived" in function["detail"]] == ["outside"]
 
 
 def test_one_refusal_breaks_no_metadata_that_another_host_serves(tmp_path):
     record = edit(opened("metadata-secret-differs", tmp_path), "gw1/agent", "status of 403", "status of 404")
-    assert states(pipeline.diagnose(record))["metadata"] == "broken"
+    assert states(Analysis(record).save_diagnosis())["metadata"] == "broken"
     edit(record, "gw1/underlay", r"(?s)(underlay.ip_link round=2 .*? metadata: .*?RX:[^\n]*\n +\d+ +)", r"\g<1>9")
-    assert states(pipeline.diagnose(Record.open(record.path)))["metadata"] == "configured"
+    assert states(Analysis.open(record.path).save_diagnosis())["metadata"] == "configured"
 
 
 def metrics(minute: int, received: int, processed: int, dropped: int) -> str:
@@ -107,18 +109,18 @@ def metrics(minute: int, received: int, processed: int, dropped: int) -> str:
 def test_the_metrics_decide_where_the_datapath_shows_no_result(later, outcome, words, tmp_path):
     record = edit(opened("agent-handles-no-packets", tmp_path), "compute1/overlay", " to 33 ", " to 1 ")
     edit(record, "compute1/agent", r"(?ms)(^==== agent.metrics [^\n]*\n[^\n]*\n).*?(?=^====)", rf"\g<1>{metrics(41, 500, 500, 0)}{later}")
-    diagnosis = pipeline.diagnose(record)
+    diagnosis = Analysis(record).save_diagnosis()
     assert diagnosis["verdict"]["outcome"] == outcome
     assert all(expected in cause["title"] for expected, cause in zip(words, diagnosis["causes"], strict=True))
 
 
 def test_compare_passes_on_the_healthy_cloud(tmp_path):
-    comparison = pipeline.compare(opened("healthy-connectivity", tmp_path), opened("healthy", tmp_path))
+    comparison = compare_records(opened("healthy-connectivity", tmp_path), opened("healthy", tmp_path))
     assert comparison["verdict"] == {"threshold": "fail", "exceeded": False, "gaps": []}
 
 
 def test_compare_names_the_connections_that_an_announcement_took_along(tmp_path):
-    comparison = pipeline.compare(opened("healthy", tmp_path), opened("nothing-announced", tmp_path))
+    comparison = compare_records(opened("healthy", tmp_path), opened("nothing-announced", tmp_path))
     changes = comparison["connections"]["changes"]
     assert {(change["kind"], "no longer announces 203.0.113.0/24" in change["reason"]) for change in changes} == {("lost", True)}
     assert {"external hosts", "db1"} <= {source["name"] for change in changes for source in change["sources"]}
@@ -127,7 +129,7 @@ def test_compare_names_the_connections_that_an_announcement_took_along(tmp_path)
 @pytest.mark.parametrize("accepted", [False, True])
 def test_compare_does_not_pass_a_function_that_has_become_unknown(accepted, tmp_path):
     after = without(opened("healthy-readme", tmp_path, accept_incomplete=accepted), "gw1", "bgp.routes")
-    comparison = pipeline.compare(opened("healthy", tmp_path), after)
+    comparison = compare_records(opened("healthy", tmp_path), after)
     assert comparison["verdict"]["exceeded"] is not accepted
     assert "external connectivity: not tested before, unknown now" in comparison_screen(comparison)
     assert " ok " not in comparison_screen(comparison)
@@ -136,7 +138,7 @@ def test_compare_does_not_pass_a_function_that_has_become_unknown(accepted, tmp_
 def test_compare_does_not_pass_a_topology_that_was_cut_both_times(tmp_path):
     last_nodes = r"(?m)^.*\n### changes\n(?:\[.*\n)*"
     sides = (edit(opened(name, tmp_path), "controller/topology", last_nodes, "") for name in ("healthy", "healthy-readme"))
-    verdict = pipeline.compare(*sides)["verdict"]
+    verdict = compare_records(*sides)["verdict"]
     assert verdict["exceeded"]
     assert any("in the earlier run" in gap for gap in verdict["gaps"])
 
@@ -145,6 +147,6 @@ def test_compare_does_not_pass_a_topology_that_was_cut_both_times(tmp_path):
 def test_an_edge_without_neutron_must_announce_something_too(name, tmp_path):
     record = Record.open(RECORDS[name].unpack(tmp_path))
     edit(record, "nsdb1/topology", r"(?s)(### \S+/(?:ad_routes|bgp_networks)\n.*?\n\n)\[.*?\]", r"\1[]")
-    diagnosis = pipeline.diagnose(record)
+    diagnosis = Analysis(record).save_diagnosis()
     assert ["announces no network" in cause["title"] for cause in diagnosis["causes"]] == [True]
     assert states(diagnosis)["outside"] == "broken"

@@ -18,16 +18,16 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.vm import libvirt
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.facts import LoadedFacts
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.comparison import compare_records
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import facts_of, topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.nova_vms import NovaState
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import commands
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.anonymous import Aliases
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.vm_state import PortOnHost, find_vm_state
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import diagnose
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import render_result
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from simulator import generate, simulate, write
 from simulator.model import Counters
 from simulator.printers import flows
@@ -224,11 +224,11 @@ def record_of(fleet, path):
 
 
 def causes_in(record):
-    return [{finding["check"] for finding in cause["findings"]} for cause in pipeline.diagnose(record)["causes"]]
+    return [{finding["check"] for finding in cause["findings"]} for cause in Analysis(record).diagnosis["causes"]]
 
 
 def statuses_of(record, vm):
-    findings = [found for found in pipeline.evaluate(record, "vm").reported() if found.status != "skipped"]
+    findings = [found for found in Analysis(record).findings.by_role["vm"].reported() if found.status != "skipped"]
     return {found.check: found.status for found in findings if found.subject.key == vm.port}
 
 
@@ -246,9 +246,10 @@ def test_vms_as_libvirt_7_leaves_them_are_healthy_and_the_record_has_no_secret(f
 
     monkeypatch.setattr(write.libvirt, "domains", domains)
     record = record_of(fleet, tmp_path / "record")
-    diagnosis = pipeline.diagnose(record)
+    analysis = Analysis(record)
+    diagnosis = analysis.diagnosis
     assert (diagnosis["verdict"]["outcome"], diagnosis["causes"]) == ("healthy", [])
-    pipeline.render(record, diagnosis)
+    analysis.write_reports()
     written = b"".join(path.read_bytes() for path in record.path.rglob("*") if path.is_file())
     assert [word for word in (*SECRETS, "shop-prod") if word.encode() in written] == ["shop-prod"]
 
@@ -284,7 +285,7 @@ def test_the_tunnel_key_tells_a_stopped_vm_from_the_wrong_host(is_for_stopped_vm
     for host in fleet.agents:
         host.conversations.clear()
     fleet.misled_tunnels[sender.name, other.name] = receiver.name
-    diagnosis = pipeline.diagnose(record_of(fleet, tmp_path / "record"))
+    diagnosis = Analysis(record_of(fleet, tmp_path / "record")).diagnosis
     causes = [cause["findings"][0]["check"] for cause in diagnosis["causes"]]
     assert causes == ([] if is_for_stopped_vm else ["overlay.tunnel.destination"])
     assert not any("overlay.tunnel.destination" in gap["checks"] for gap in diagnosis["unknown"])
@@ -301,7 +302,7 @@ def test_different_states_on_one_host_are_different_causes(fleet, tmp_path):
 def test_stopping_a_vm_breaks_nothing_in_a_comparison(fleet, tmp_path):
     before = record_of(fleet, tmp_path / "before")
     put(fleet.of("compute")[1].vms[0], "stopped", exists=False)
-    comparison = pipeline.compare(before, record_of(fleet, tmp_path / "after"), "warn")
+    comparison = compare_records(before, record_of(fleet, tmp_path / "after"), "warn")
     assert not comparison["verdict"]["exceeded"]
 
 
@@ -310,7 +311,7 @@ def test_a_trace_names_the_vm_at_either_end(state, kind, words, fleet, tmp_path)
     hosts = fleet.of("compute")[1:3]
     put(hosts[0].vms[0], state, exists=False)
     record = record_of(fleet, tmp_path)
-    topology = LoadedFacts(record).build_fleet_index().topology
+    topology = Analysis(record).topology
     ends = [(resolve_endpoint(topology, host.vms[0].port), host.name) for host in hosts]
     collected = {host.name: facts_of(record, host.name) for host in hosts}
     for pair in (ends, ends[::-1]):

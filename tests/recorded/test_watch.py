@@ -8,9 +8,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.collect import outages_so_far
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import previous_causes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from real_records import extract_recording
 
 RECORDS = Path(__file__).parent / "watch"
@@ -30,7 +31,7 @@ def roots(diagnosis: dict[str, Any]) -> dict[tuple[str, str], str]:
 
 
 def test_a_healthy_cloud_stays_healthy(records: dict[str, Record]) -> None:
-    diagnosis = pipeline.diagnose(records["healthy"])
+    diagnosis = Analysis(records["healthy"]).save_diagnosis()
     assert (diagnosis["verdict"]["outcome"], diagnosis["timeline"]) == ("healthy", [])
     assert diagnosis["counts"]["by_check"]["underlay.watch.host"]["pass"] == 5
 
@@ -44,7 +45,7 @@ def test_a_healthy_cloud_stays_healthy(records: dict[str, Record]) -> None:
     ],
 )
 def test_each_fault_is_one_cause(records: dict[str, Record], name: str, expected: dict[tuple[str, str], str]) -> None:
-    titles = roots(pipeline.diagnose(records[name]))
+    titles = roots(Analysis(records[name]).save_diagnosis())
     assert titles.keys() == expected.keys()
     for root, pattern in expected.items():
         assert re.search(pattern, titles[root])
@@ -52,8 +53,9 @@ def test_each_fault_is_one_cause(records: dict[str, Record], name: str, expected
 
 def test_the_report_draws_every_outage(records: dict[str, Record]) -> None:
     record = records["outage"]
-    diagnosis = pipeline.diagnose(record)
-    assert pipeline.render(record, diagnosis) == []
+    analysis = Analysis(record)
+    diagnosis = analysis.save_diagnosis()
+    assert analysis.write_reports() == []
     assert (diagnosis["timeline"][0]["label"], len(diagnosis["timeline"][0]["bad"])) == ("all pings of compute2", 2)
     assert record.read_text("report.html").count('<rect class="bad"') == sum(len(row["bad"]) for row in diagnosis["timeline"])
 
@@ -62,7 +64,7 @@ def run_on(day: int, record: Record, directory: Path, **manifest: Any) -> dict[s
     """Diagnose a copy of the record as the run of that day."""
     copy = Record.open(shutil.copytree(record.path, directory / f"2026-12-{day}T03-00-00", ignore=shutil.ignore_patterns("findings")))
     copy.update_manifest(manifest)
-    return pipeline.diagnose(copy)
+    return Analysis(copy).save_diagnosis()
 
 
 @pytest.mark.parametrize(("turns", "minutes"), [(1, 2), (3, 4), (1000, 120)])
@@ -105,6 +107,6 @@ def test_a_subject_without_a_finding(records, check, subject, outcome, tmp_path,
 
 
 def test_each_outage_is_a_line(records: dict[str, Record]) -> None:
-    assert pipeline.outages_so_far(records["healthy"], "zk1") == []
-    lines = [line for line in pipeline.outages_so_far(records["pause"], "zk1") if line.endswith(" UTC  ZooKeeper on zk1: silent")]
+    assert outages_so_far(records["healthy"], "zk1") == []
+    lines = [line for line in outages_so_far(records["pause"], "zk1") if line.endswith(" UTC  ZooKeeper on zk1: silent")]
     assert len(set(lines)) == len(lines) >= 3

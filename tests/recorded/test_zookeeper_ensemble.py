@@ -10,8 +10,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.zookeeper import purge
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from real_records import extract_recording
 
 
@@ -24,7 +23,7 @@ def diagnose(name: str, directory: Path, without: tuple[str, ...] = ()) -> tuple
         shutil.rmtree(record / "hosts" / host)
         del manifest["hosts"][host]
     (record / "manifest.json").write_text(json.dumps(manifest))
-    diagnosis = pipeline.diagnose(Record.open(record))
+    diagnosis = Analysis.open(record).diagnosis
     findings = [finding for cause in diagnosis["causes"] for finding in cause["findings"]]
     return {f"{finding['check']}@{finding['subject']['host']}" for finding in findings}, json.dumps(diagnosis)
 

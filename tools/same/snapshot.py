@@ -25,16 +25,16 @@ from unittest import mock
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import facts_of, topology_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import facts_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import UserError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.loaders import as_user_error
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import vms
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import diagnose
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import render_result
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import all_port_endpoints
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from msgspec import Struct
 from msgspec.structs import asdict, astuple, replace
 
@@ -198,11 +198,10 @@ def snapshot_record(source: Path) -> dict[str, Any]:
     name = source.name.partition("@")[0]
     with tempfile.TemporaryDirectory() as directory:
         path = Path(shutil.copytree(source, Path(directory) / "record"))
-        record = Record.open(path)
-        facts = {host: facts_of(record, host) for host in record.hosts()}
-        results = {
-            name: {"hosts": facts, "fleet": fleet.build(facts.values(), topology_of(record)), "diagnosis": pipeline.diagnose(record)}
-        }
+        analysis = Analysis.open(path)
+        facts = {host: facts_of(analysis.record, host) for host in analysis.record.hosts()}  # as parsed, without any corrections
+        fleet_facts = fleet.build(facts.values(), analysis.topology)
+        results = {name: {"hosts": facts, "fleet": fleet_facts, "diagnosis": analysis.save_diagnosis()}}
         if name in _REAL_RECORDS or name.startswith("nsdb-"):
             results |= _snapshot_traces(path, name)
         return json.loads(json.dumps(results, default=to_json).replace(directory, ""))  # type: ignore[no-any-return]
@@ -216,11 +215,10 @@ def _snapshot_traces(record: Path, name: str) -> dict[str, Any]:
         with recorder.installed():
             result = offline_result(record, options)
         return {f"{name} trace": result, **recorder.results}
-    endpoints = all_port_endpoints(topology_of(Record.open(record)))
+    endpoints = all_port_endpoints(Analysis.open(record).topology)
     ports = sorted(endpoint["port"] for endpoint in endpoints if endpoint["kind"] == "vm")[:_TRACED_VMS]
     pairs = permutations([*ports, "external"], 2)
-    with mock.patch.object(pipeline, "diagnose", return_value=pipeline.diagnose(Record.open(record))):
-        return {f"{name} {a} to {b}": offline_result(record, {"midonet_from": a, "midonet_to": b}) for a, b in pairs}
+    return {f"{name} {a} to {b}": offline_result(record, {"midonet_from": a, "midonet_to": b}) for a, b in pairs}
 
 
 def main(directory: str, *subjects: str) -> None:

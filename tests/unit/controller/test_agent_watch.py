@@ -11,9 +11,11 @@ from unittest.mock import Mock
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.collect import _AGENT_WATCH_STEP_S, WATCH_LIMIT_S
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.jobs import Round
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.confirm import plan_rounds
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from nova_edits import Edit, record_with, replaced, rewritten, unresponsive
+from run_states import state_of
 
 HUNG = "nova-agent-hung-on-quiet-host"
 CLOCK = "1798688892 2026-12-31 03:48:12 +0000\n"
@@ -63,7 +65,7 @@ WATCHES = {
 def test_what_a_watch_shows(name, tmp_path):
     edits, outcome = WATCHES[name]
     record = record_with(tmp_path, [reported(60, 60)], [*edits, unresponsive("192.0.2.10")], name=HUNG)
-    assert pipeline.diagnose(record)["verdict"]["outcome"] == outcome
+    assert Analysis(record).diagnosis["verdict"]["outcome"] == outcome
 
 
 @pytest.mark.parametrize(
@@ -77,7 +79,7 @@ def test_what_a_watch_shows(name, tmp_path):
 )
 def test_who_is_watched(edits, is_watched, tmp_path):
     record = record_with(tmp_path, edits, name=HUNG)
-    plan = next(evaluation.evaluate(record, record.hosts()), None)
+    plan = next(plan_rounds(state_of(record), record.hosts()), None)
     assert (plan and (plan.watched_hosts, plan.reads_topology)) == ((["compute1"], False) if is_watched else None)
 
 

@@ -10,12 +10,10 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import vm_names
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import CheckConfig
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import facts_of, topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.secret_numbering import number_secrets
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from msgspec.structs import asdict
 from real_records import real_records
 
@@ -35,7 +33,7 @@ def after_round_1(name: str, directory: Path) -> tuple[Record, Record]:
     source = Record.open(RECORDS[name].unpack(directory))
     record = Record.create(directory / "live", {**source.manifest, "secrets": None})
     collect(source, record, 1)
-    assert LoadedFacts(record).overview
+    assert Analysis(record).facts.overview
     return source, record
 
 
@@ -49,8 +47,8 @@ def test_cached_facts_equal_fresh_ones(name: str, tmp_path: Path) -> None:
     source, record = after_round_1(name, tmp_path)
     collect(source, record, 2)
     number_secrets(record)
-    pipeline.diagnose(record)  # no check may change the shared facts
-    assert LoadedFacts(record).host_facts == uncached_facts(record)
+    Analysis(record).save_diagnosis()  # no check may change the shared facts
+    assert Analysis(record).facts.host_facts == uncached_facts(record)
     assert topology_of(record).origin == topology_of(Record.open(record.path)).origin
 
 
@@ -64,7 +62,7 @@ def test_a_run_parses_each_host_once_after_round_2(tmp_path: Path) -> None:
         mock.patch.object(facts, "build_subsystem", wraps=facts.build_subsystem) as build,
         mock.patch.object(vm_names, "vms_on") as read_names,
     ):
-        pipeline.render(record, pipeline.diagnose(record))
+        Analysis(record).write_reports()
         assert [facts_of(record, host, skip={"links"}) for host in record.hosts()] == expected
     rebuilt = [call.args[0] for call in build.call_args_list]
     assert rebuilt.count("links") == len(record.hosts())
@@ -76,7 +74,7 @@ def test_replaced_output_outdates_facts_topology_and_names(tmp_path: Path) -> No
     assert topology_of(record).ports and topology_of(record).directory.vms
     for host in record.hosts():
         Record.for_writing(record.path).forget_host_output(host)
-    assert LoadedFacts(record).host_facts == uncached_facts(record)
+    assert Analysis(record).facts.host_facts == uncached_facts(record)
     assert not topology_of(record).ports and not topology_of(record).directory.vms
 
 
@@ -87,13 +85,3 @@ def test_the_reason_for_a_missing_topology_stays_current(tmp_path: Path) -> None
     assert "not reached" not in topology_of(record).origin.reason
     record.add_evidence("api1", [Output("api.http", exit_code=0)])
     assert "does not respond" in topology_of(record).origin.reason
-
-
-def test_rules_are_loaded_again_only_after_a_change(tmp_path: Path) -> None:
-    record = Record.create(tmp_path, {"hosts": {"api1": {"groups": ["api"]}}})
-    rules = CheckConfig.of(record)
-    assert CheckConfig.of(record) is rules
-    record.write_host_output("api1", ["api"], 1, "complete", "", [])
-    assert CheckConfig.of(record).findings_key != rules.findings_key
-    record.override_manifest({"maintenance": ["api1"]})
-    assert CheckConfig.of(record).is_in_maintenance("api1")

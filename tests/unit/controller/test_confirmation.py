@@ -14,7 +14,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fl
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import archive
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import anonymised, merge
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.confirm import plan_rounds
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.planning import plan_probes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from nova_edits import (
     INACTIVE,
     NO_CARRIER,
@@ -29,6 +31,7 @@ from nova_edits import (
     unresponsive,
     written,
 )
+from run_states import state_of
 from simulator import generate
 
 NOT_YET = [no_tap(), NO_DOMAIN]
@@ -107,14 +110,14 @@ CASES = {
 
 
 def result_of(record: Record) -> str:
-    diagnosis = pipeline.diagnose(record)
+    diagnosis = Analysis(record).diagnosis
     assert diagnosis["tool_errors"] == []
     checks = {finding["check"] for cause in diagnosis["causes"] for finding in cause["findings"]}
     return " ".join(sorted(checks)) or diagnosis["verdict"]["outcome"]
 
 
 def next_round_of(record: Record):
-    return next(evaluation.evaluate(record, record.hosts()), None)
+    return next(plan_rounds(state_of(record), record.hosts()), None)
 
 
 @pytest.mark.parametrize("name", CASES)
@@ -144,14 +147,14 @@ def test_what_exceeds_the_bound_is_unknown(tmp_path, monkeypatch):
     assert next_round_of(record).hosts == []
     Record.create(record.path / "looks/1", {})
     assert next_round_of(record) is None
-    verdict = pipeline.diagnose(record)["verdict"]
+    verdict = Analysis(record).diagnosis["verdict"]
     assert (verdict["outcome"], verdict["exceeded"]) == ("incomplete", True)
     assert "too many" in verdict["not_checked"][0]["text"]
 
 
 @pytest.mark.parametrize("age_s", [20, 400])
 def test_no_fix_gets_in_the_way_of_a_migration(age_s, tmp_path):
-    diagnosis = pipeline.diagnose(record_with(tmp_path, [ON_GW1, written(age_s), in_nova("MIGRATING", "migrating")]))
+    diagnosis = Analysis(record_with(tmp_path, [ON_GW1, written(age_s), in_nova("MIGRATING", "migrating")])).diagnosis
     shown = str([diagnosis[key] for key in ("causes", "warnings", "notes")])
     assert "no network until it resumes" in shown
     assert not any(words in shown for words in ("bind", "stop the", "restart"))
@@ -166,7 +169,7 @@ def test_a_crash_in_a_confirmation_round_is_an_internal_error(tmp_path, monkeypa
         return index_hosts(*arguments) if len(indexed) == 1 else 1 / 0
 
     monkeypatch.setattr(builders, "index_hosts", only_once)
-    assert "ZeroDivisionError" in str(pipeline.diagnose(record)["tool_errors"])
+    assert "ZeroDivisionError" in str(Analysis(record).diagnosis["tool_errors"])
 
 
 @pytest.mark.slow
@@ -211,15 +214,15 @@ def test_a_host_that_is_collected_again_pings_the_peers_of_its_slice(tmp_path):
     shutil.rmtree(part.path / "hosts/compute02")
     part.update_manifest({"kind": "gather", "hosts": hosts})
     part = Record.open(part.path)
-    in_slice = pipeline.plan(part).params["compute01"]["tunnel_peers"]
+    in_slice = plan_probes(Analysis(part)).params["compute01"]["tunnel_peers"]
     merged, _notes = merge({"slice": part}, tmp_path / "merged")
     merged.update_manifest({"kind": "merge"})
-    assert pipeline.plan(merged).params["compute01"]["tunnel_peers"] == in_slice
+    assert plan_probes(Analysis(merged)).params["compute01"]["tunnel_peers"] == in_slice
 
 
 def test_a_booting_vm_is_no_cause_in_a_record_that_was_collected_for_other_checks(tmp_path):
     record = record_with(tmp_path, NOT_YET)
     record.update_manifest({"options": {"checks": ["zookeeper.disk"]}, "judged_by": {"options": {"checks": []}}})
-    diagnosis = pipeline.diagnose(Record.open(record.path))
+    diagnosis = Analysis.open(record.path).diagnosis
     assert (diagnosis["verdict"]["outcome"], diagnosis["causes"]) == ("incomplete", [])
     assert any("collected for other checks" in group["reason"] for group in diagnosis["unknown"])

@@ -11,7 +11,7 @@ import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from nova_edits import OUT_OF_DATAPATH, READER, Edit, record_with, replaced, unresponsive
 from simulator import generate, write
 
@@ -28,7 +28,7 @@ OLD = no_metadata("gw1")
 def run(directory: Path, day: int, edits: list[Edit], **manifest) -> dict:
     record = Record.open(record_with(directory, edits).path.rename(directory / f"2026-12-{day}T03-00-00"))
     record.update_manifest({"started": f"2026-12-{day}T03:00:00+00:00", **manifest})
-    return pipeline.diagnose(record)
+    return Analysis(record).save_diagnosis()
 
 
 def ages(diagnosis: dict) -> list[str]:
@@ -152,6 +152,6 @@ def test_a_waived_cause_is_not_fixed(tmp_path):
 def test_a_fix_may_change_the_subject(fault, tmp_path):
     def outcomes_on(day: int, *faults: str) -> set[str]:
         fleet_state, _expected = generate.fleet(14, "v5", 1, faults, laid=())
-        return set(outcomes(pipeline.diagnose(write.write(fleet_state, tmp_path / f"2026-12-{day}T03-00-00"))))
+        return set(outcomes(Analysis(write.write(fleet_state, tmp_path / f"2026-12-{day}T03-00-00")).save_diagnosis()))
 
     assert [outcomes_on(10, fault), outcomes_on(11, fault), outcomes_on(12)] == [set(), set(), {"fixed"}]

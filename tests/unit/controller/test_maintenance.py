@@ -10,7 +10,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fl
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import merge
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.connectivity import plan_connectivity
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from nova_edits import INACTIVE, OUT_OF_DATAPATH, PORT, STOPPED, no_tap, nodes, record_with, replaced, rewritten, unresponsive
 from real_records import real_records
 
@@ -28,7 +29,7 @@ def waived(host: str, check: str = "*", until: str = "2999-01-01") -> dict:
 
 def diagnosed(record: Record, **manifest) -> dict:
     record.update_manifest(manifest)
-    diagnosis = pipeline.diagnose(record)
+    diagnosis = Analysis(record).diagnosis
     assert not diagnosis["tool_errors"]
     return diagnosis
 
@@ -137,7 +138,7 @@ def test_a_large_neighbour_table_may_have_forgotten_who_got_metadata(tmp_path):
 
 
 def test_the_connectivity_test_leaves_the_host_out(drained):
-    assert list(pipeline.plan_connectivity(drained, "")[1]) == ["compute1"]
+    assert list(plan_connectivity(Analysis(drained), "")[1]) == ["compute1"]
     drained.update_manifest({"maintenance": ["compute1"]})
-    plan, blockers = pipeline.plan_connectivity(drained, "")
+    plan, blockers = plan_connectivity(Analysis(drained), "")
     assert (list(plan.agents), blockers) == (["gw1"], {})

@@ -8,14 +8,12 @@ import nova_edits as edits
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import intent_verification
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import CheckConfig, roles_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_results import (
     apply_new_rounds,
-    begin_confirmation,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.confirmation.rounds import Confirmation, RoundPlan
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from msgspec.structs import replace
 from simulator import generate, simulate, topology, write
 from simulator.printers import nsdb
@@ -42,7 +40,7 @@ def cloud(suspect: dict, neighbour: dict | None = None, agent: dict | None = Non
 
 
 def confirmation_of(record: Record) -> Confirmation:
-    return begin_confirmation(LoadedFacts(record), roles_of(record), CheckConfig.of(record).without_slow_checks())
+    return replace(Analysis(record).confirmation(is_preliminary=True), is_preliminary=False)
 
 
 def run_round(record: Record, confirmation: Confirmation, fleet_state: simulate.FleetState, plan: RoundPlan) -> None:
@@ -55,7 +53,8 @@ def run_round(record: Record, confirmation: Confirmation, fleet_state: simulate.
     for host, (outputs, _of_round_2) in write.host_outputs(fleet_state, tries_nsdb=False):
         if host in plan.hosts:
             round_record.write_host_output(host, hosts[host].groups, 1, "complete", "", outputs)
-    apply_new_rounds(confirmation, LoadedFacts(record), CheckConfig.of(record))
+    analysis = Analysis(record)
+    apply_new_rounds(confirmation, analysis.facts, analysis.config)
 
 
 def confirm(record: Record, later: simulate.FleetState, reads_parts: bool) -> tuple[str, object]:
@@ -65,7 +64,7 @@ def confirm(record: Record, later: simulate.FleetState, reads_parts: bool) -> tu
         reads.append("part" if plan.partial_read_ids else "whole")
         run_round(record, confirmation, later, plan if reads_parts else replace(plan, partial_read_ids=[]))
     assert not confirmation.tool_errors
-    results = confirmation.concluded(record, CheckConfig.of(record)).results_so_far().values()
+    results = confirmation.concluded(record, Analysis(record).config).results_so_far().values()
     findings = {(finding.check, finding.subject, finding.status) for of_role in results for finding in of_role.reported()}
     return " ".join(reads), (findings, confirmation.latest_state)
 
@@ -105,7 +104,7 @@ def test_an_object_waits_for_a_whole_snapshot(tmp_path):
     confirmation = confirmation_of(record)
     plan = confirmation.plan_next_round(record, record.hosts())
     torn = edits.record_with(tmp_path, [TORN, WRONG_NAT])
-    of_intents = begin_confirmation(LoadedFacts(torn), roles_of(torn), CheckConfig.of(torn)).open_problems
+    of_intents = Analysis(torn).confirmation().open_problems
     confirmation.open_problems |= of_intents
     run_round(record, confirmation, cloud(CUT_OFF), plan)
     assert confirmation.open_problems == of_intents

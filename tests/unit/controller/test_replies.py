@@ -8,9 +8,10 @@ Each fault is paired with a healthy cloud that resembles it.
 from __future__ import annotations
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.confirm import plan_rounds
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from nova_edits import Edit, record_with, replaced, rewritten, unresponsive
+from run_states import state_of
 
 SERVER = "100.64.9.9"
 # On compute1: the datapath port, the VM's addresses, its router's MAC address, and its address and port after NAT.
@@ -66,7 +67,7 @@ def samples(lines: list[Line], installed: int = 90) -> list[Edit]:
 
 def result(directory, *passes: list[Edit], name: str = "ha-healthy") -> tuple[str, str]:
     """Return the causes, or else the verdict, and the state of external connectivity."""
-    diagnosis = pipeline.diagnose(record_with(directory, *passes, name=name))
+    diagnosis = Analysis(record_with(directory, *passes, name=name)).diagnosis
     assert diagnosis["tool_errors"] == []
     roots = [cause["findings"][0] for cause in diagnosis["causes"]]
     causes = ", ".join(f"{root['check']}@{root['subject']['host']}" for root in roots)
@@ -136,7 +137,7 @@ def test_thin_evidence_gets_two_more_samples(tmp_path):
     for passes in (1, 2, 3):
         (tmp_path / str(passes)).mkdir()
         record = record_with(tmp_path / str(passes), *[samples(THIN)] * passes, name="ha-healthy")
-        plans.append(next(evaluation.evaluate(record, record.hosts()), None))
+        plans.append(next(plan_rounds(state_of(record), record.hosts()), None))
     first, second, third = plans
     assert first.hosts == second.hosts == ["compute1", "gw1", "gw2"]
     assert {SERVER, "203.0.113.111"} <= set(first.addresses["gw1"])
@@ -146,13 +147,13 @@ def test_thin_evidence_gets_two_more_samples(tmp_path):
 @pytest.mark.parametrize(("installed", "expected"), [(90, "configured"), (90_000, "unknown")])
 def test_a_partial_sample_may_hide_the_dropped_replies(tmp_path, installed, expected):
     edits = samples([request(vm, "gw2", 0, 2) for vm in VMS], installed)
-    _tunnels, connections, *_others = pipeline.diagnose(record_with(tmp_path, edits, name="ha-healthy"))["functions"]
+    _tunnels, connections, *_others = Analysis(record_with(tmp_path, edits, name="ha-healthy")).diagnosis["functions"]
     assert connections["state"] == expected
 
 
 def test_a_tunnel_whose_connections_get_replies_is_not_blamed_but_not_seen_either(tmp_path):
     answered = replaced("gw1", "overlay.flow_sample", r"(.* tunnel 192\.0\.2\.22 .*)", r"\1 completed 2 failed 0")
-    diagnosis = pipeline.diagnose(record_with(tmp_path, [answered], name="ha-tunnel-between-gateways"))
+    diagnosis = Analysis(record_with(tmp_path, [answered], name="ha-tunnel-between-gateways")).diagnosis
     assert diagnosis["causes"] == []
     assert diagnosis["functions"][0]["hosts"] == ["compute1"]
 
@@ -182,7 +183,7 @@ UNREAD_TUNNELS = rewritten("gw2", "overlay.datapath", lambda _text: "", rounds=(
 @pytest.mark.parametrize(("tunnels", "advice"), [([], "filters by VNI"), ([UNREAD_TUNNELS], "the whole tunnel may be broken")])
 def test_only_a_working_tunnel_narrows_the_loss_down_to_flow_state(tmp_path, tunnels, advice):
     edits = [*samples([*LOST, dropped_reply("app1", "gw2", 9)]), *tunnels]
-    [cause] = pipeline.diagnose(record_with(tmp_path, edits, name="ha-healthy"))["causes"]
+    [cause] = Analysis(record_with(tmp_path, edits, name="ha-healthy")).diagnosis["causes"]
     assert advice in cause["remedy"]
 
 
@@ -214,7 +215,7 @@ def test_an_uplink_is_fixed_only_if_the_next_test_uses_it(tmp_path, through_gw2,
     cured = [*answered_test(gw1=range(10, 30), gw2=through_gw2), *samples([])]
     for day, edits in ((10, []), (11, cured)):
         record = record_with(tmp_path, edits, name="ha2-black-hole-connectivity")
-        diagnosis = pipeline.diagnose(Record.open(record.path.rename(tmp_path / f"2026-12-{day}T03-00-00")))
+        diagnosis = Analysis.open(record.path.rename(tmp_path / f"2026-12-{day}T03-00-00")).diagnosis
     assert [cause["outcome"] for cause in diagnosis["earlier_causes"]] == [outcome]
 
 

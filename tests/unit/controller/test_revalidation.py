@@ -12,13 +12,13 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import Host
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.agent import flows
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import anonymised
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.collect import round_1_jobs
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.confirm import plan_rounds
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from dumped_flows import sample_of
 from msgspec.structs import replace
 from nova_edits import Edit, nodes, record_with, replaced, unresponsive
@@ -64,7 +64,7 @@ def dump(name: str) -> str:
 
 
 def replays_of(record) -> list[flows.FlowReplay]:
-    return list(flows.build_replays(LoadedFacts(record).build_fleet_index()))
+    return list(flows.build_replays(Analysis(record).facts.build_fleet_index()))
 
 
 DENIED = sampled(to_db("new", 40000))
@@ -155,7 +155,7 @@ CONFIRMATION_CASES = {
 @pytest.mark.parametrize("name", CONFIRMATION_CASES)
 def test_a_disagreement_counts_only_if_it_stays(name, tmp_path):
     *snapshots, outcome = CONFIRMATION_CASES[name]
-    diagnosis = pipeline.diagnose(record_with(tmp_path, *snapshots, name=STALE))
+    diagnosis = Analysis(record_with(tmp_path, *snapshots, name=STALE)).diagnosis
     assert (diagnosis["verdict"]["outcome"], diagnosis["tool_errors"]) == (outcome, [])
 
 
@@ -166,7 +166,7 @@ def sample_params(record: Record, host_count: int, addresses: dict[str, list[str
 
 def test_confirmation_samples_the_unconfirmed_flows_first(tmp_path):
     record = record_with(tmp_path, [DENIED], name=STALE)
-    plan = next(evaluation.evaluate(record, record.hosts()), None)
+    plan = next(plan_rounds(state_of(record), record.hosts()), None)
     params = sample_params(record, 3000, plan.addresses)
     assert (params["sample_size"], plan.waits_for_flow_expiry) == (200, False)
     assert " 10.0.2.11 5432 " in sample_of(dump("nova/flows/stale-rule.compute1"), 3, params["sample_addresses"])
@@ -175,7 +175,7 @@ def test_confirmation_samples_the_unconfirmed_flows_first(tmp_path):
 def test_several_wrong_flows_are_one_cause_also_when_anonymised(tmp_path):
     edit = sampled(to_db("new", 40000), leaves_as("new", "203.0.113.22"), tcp("new", HTTP, TO_GW1))
     copy, _aliases = anonymised(record_with(tmp_path, *[[edit]] * 3, name=STALE), tmp_path / "copy")
-    diagnosis = pipeline.diagnose(copy)
+    diagnosis = Analysis(copy).diagnosis
     assert [len(cause["findings"]) for cause in diagnosis["causes"]] == [2]
     assert any("Replayed 3 of 40 flows" in note["message"] for note in diagnosis["notes"])
     assert not [path for path in copy.path.rglob("*") if path.is_file() and "100.64.9.9" in path.read_text()]
@@ -183,7 +183,7 @@ def test_several_wrong_flows_are_one_cause_also_when_anonymised(tmp_path):
 
 @pytest.mark.parametrize(("handshakes", "is_seen"), [("", False), (" completed 0 failed 1", False), (" completed 1 failed 0", True)])
 def test_a_flow_that_agrees_shows_connections_working_only_with_a_reply(handshakes, is_seen, tmp_path):
-    functions = pipeline.diagnose(record_with(tmp_path, [sampled(tcp("new", HTTP, TO_GW1) + handshakes)], name=STALE))["functions"]
+    functions = Analysis(record_with(tmp_path, [sampled(tcp("new", HTTP, TO_GW1) + handshakes)], name=STALE)).diagnosis["functions"]
     assert any(function["name"] == "connections" and function["state"] == "seen_working" for function in functions) == is_seen
 
 
@@ -197,7 +197,7 @@ def test_three_agents_outvote_the_simulator_unless_one_agrees(against, in_favour
 
 def test_an_outvoted_simulator_makes_the_run_incomplete_and_advises_no_restart(tmp_path, monkeypatch):
     monkeypatch.setattr(flows, "_MIN_AGENTS_TO_OUTVOTE", 1)
-    verdict = pipeline.diagnose(record_with(tmp_path, *[[DENIED]] * 3, name=STALE))["verdict"]
+    verdict = Analysis(record_with(tmp_path, *[[DENIED]] * 3, name=STALE)).diagnosis["verdict"]
     assert (verdict["outcome"], verdict["exceeded"]) == ("incomplete", True)
     assert "simulator may be wrong" in verdict["not_checked"][0]["text"]
     assert "restart" not in str(verdict)

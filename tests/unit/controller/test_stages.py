@@ -10,12 +10,16 @@ from unittest import mock
 import nova_edits as edits
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import intent_verification
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.comparison import compare_records
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import copied
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.early_causes import EarlyCauses
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.confirm import plan_rounds
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.planning import plan_probes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent, loading
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from nova_edits import record_with
+from run_states import state_of
 from simulator import generate, write
 
 from .test_confirmation import CASES, NOT_YET, RULE, TORN, WRONG_NAT, result_of
@@ -38,10 +42,13 @@ def run_live(record: Record, screen: list[str]) -> Record:
         round_record.path.rename(record.path.with_name(f"round-{round_record.path.name}")) for round_record in record.confirmation_rounds()
     ]
     available = record.hosts() if prepared else None
-    for number, _questions in enumerate(evaluation.evaluate(record, available, screen.append), 1):
+    run = state_of(record)
+    run.say = screen.append
+    for number, _plan in enumerate(plan_rounds(run, available), 1):
         assert number < 4, "the confirmation rounds do not end"
         screen.append("confirming")
         shutil.copytree(prepared[:number][-1], record.path / "looks" / str(number))
+    run.analysis.save_findings()
     return record
 
 
@@ -57,11 +64,11 @@ def first_words(screen: list[str]) -> str:
 @pytest.mark.parametrize("name", [name for name, case in CASES.items() if len(case) > 2])
 def test_the_order_changes_no_result_and_shows_no_false_cause(name, tmp_path, screen):
     record = run_live(record_with(tmp_path, *CASES[name][:-1]), screen)
-    staged = pipeline.diagnose(record)
+    staged = Analysis(record).save_diagnosis()
     EarlyCauses(record, screen.append).print_corrections(staged)
     assert "revised" not in first_words(screen)
     shutil.rmtree(record.path / "findings")
-    assert pipeline.diagnose(Record.open(record.path)) == staged
+    assert Analysis.open(record.path).save_diagnosis() == staged
 
 
 @pytest.mark.parametrize(
@@ -83,8 +90,8 @@ def test_a_vm_is_confirmed_before_the_intents_and_the_verdict_waits_for_them(sna
 @pytest.mark.parametrize("fault", ["C14", "S25", "S34"], ids=["dead host", "stopped agent", "stopped ZooKeeper"])
 def test_a_cause_is_shown_once_and_before_the_intents(fault, tmp_path, screen):
     record = generated(tmp_path, fault)
-    pipeline.plan(record, say=screen.append)
-    (cause,) = pipeline.diagnose(run_live(record, screen))["causes"]
+    plan_probes(Analysis(record), say=screen.append)
+    (cause,) = Analysis(run_live(record, screen)).save_diagnosis()["causes"]
     assert screen == [f"found   {cause['title']}", VERIFYING]
 
 
@@ -99,7 +106,7 @@ def test_a_waived_host_is_not_shown(tmp_path, screen):
 @pytest.mark.parametrize("outcome", ["withdrawn", "follows from cause 1"])
 def test_an_early_cause_is_revised_on_the_screen_exactly_once(outcome, tmp_path, screen):
     record = run_live(generated(tmp_path, "S25"), screen)
-    (cause,) = pipeline.diagnose(record)["causes"]
+    (cause,) = Analysis(record).save_diagnosis()["causes"]
     later = [] if outcome == "withdrawn" else [{"number": 1, "findings": [], "symptoms": [cause]}]
     for _analysis in range(2):
         EarlyCauses(record, screen.append).print_corrections({"causes": later})
@@ -120,17 +127,17 @@ def test_a_run_that_is_interrupted_while_it_verifies_is_incomplete(run, tmp_path
 def test_the_report_loads_no_topology_again_and_is_the_same(tmp_path, screen):
     record = run_live(record_with(tmp_path, [edits.OUT_OF_DATAPATH]), screen)
     with mock.patch.object(loading, "load", side_effect=AssertionError):
-        assert pipeline.render(record, pipeline.diagnose(record)) == []
+        assert Analysis(record).write_reports() == []
     page = record.read_text("report.html")
     record = Record.open(record.path)
-    pipeline.render(record, pipeline.diagnose(record))
+    Analysis(record).write_reports()
     assert record.read_text("report.html") == page
 
 
 def test_compare_verifies_nothing_again(tmp_path, screen):
     before, after = record_with(tmp_path / "before", []), record_with(tmp_path / "after", [WRONG_NAT])
     assert [result_of(before), result_of(after)] == ["healthy", "topology.translation"]
-    assert pipeline.compare(Record.open(before.path), Record.open(after.path))["causes"]["new"]
+    assert compare_records(Record.open(before.path), Record.open(after.path))["causes"]["new"]
     assert screen == [VERIFYING] * 2
 
 
@@ -142,9 +149,9 @@ def test_a_cached_verification_hides_no_fault(origin, tmp_path):
     WRONG_NAT(record)
     head, body = healthy.read_text("findings/promises.json").splitlines(keepends=True)
     if origin == "an editor":
-        pipeline.diagnose(record)
+        Analysis(record).save_diagnosis()
         head, _body = record.read_text("findings/promises.json").splitlines(keepends=True)
-        (record.path / "findings/topology.json").unlink()
+        (record.path / "findings/checks.json").unlink()
     record.write_text("findings/promises.json", head + body)
     assert result_of(Record.open(record.path)) == "topology.translation"
 
@@ -168,12 +175,12 @@ def test_an_interruption_blames_no_host_and_loses_no_earlier_cause(tmp_path):
         shutil.rmtree(after.path / "hosts" / host)
     after = Record.open(after.path)
     after.update_manifest({"finished": None})
-    diagnosis = pipeline.diagnose(after)
+    diagnosis = Analysis(after).save_diagnosis()
     assert "that SSH reaches" not in str(diagnosis["verdict"]) and "does not respond" not in str(diagnosis["next"])
-    assert [cause["judged"] for cause in pipeline.compare(before, after)["causes"]["gone"]] == [False]
+    assert [cause["judged"] for cause in compare_records(before, after)["causes"]["gone"]] == [False]
 
     before.update_manifest({"finished": None})
-    assert "does not respond" in str(pipeline.diagnose(before)["next"])
+    assert "does not respond" in str(Analysis(before).save_diagnosis()["next"])
 
 
 @pytest.mark.parametrize("is_off", [True, False], ids=["switched off", "only without SSH"])
@@ -183,5 +190,5 @@ def test_an_unresponsive_host_is_shown_after_round_1_only_if_it_is_dead(is_off, 
         edits.unresponsive(record.hosts_in("compute")[0])(record)
     for host in record.hosts():
         record.forget_outputs(host, ["underlay.ping", "underlay.ping_full_size"])
-    pipeline.plan(record, say=screen.append)
+    plan_probes(Analysis(record), say=screen.append)
     assert [" is down" in line for line in screen] == [True] * is_off

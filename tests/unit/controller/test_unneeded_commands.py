@@ -7,14 +7,13 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import (
-    CheckConfig,
     roles,
     unneeded_commands,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.facts import HostOverview
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import commands, merge
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.planning import plan_probes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from real_records import real_records
 
 RECORDS = real_records()
@@ -39,9 +38,8 @@ def skip_unneeded(record: Record) -> None:
 
 
 def results(record: Record) -> dict[str, Any]:
-    diagnosis = pipeline.diagnose(record)
-    overview = HostOverview.of(record, CheckConfig.of(record))
-    findings = (finding for role in record.run.roles for finding in pipeline.evaluate(record, role).reported())
+    analysis = Analysis(record)
+    diagnosis, overview, findings = analysis.diagnosis, analysis.facts.overview, analysis.findings.reported()
     return {
         "findings": [(finding.check, finding.subject, finding.status, finding.remedy) for finding in findings],
         "counts": diagnosis["counts"]["by_layer"],
@@ -49,7 +47,7 @@ def results(record: Record) -> dict[str, Any]:
         "verdict": diagnosis["verdict"]["outcome"],
         "functions": [function["state"] for function in diagnosis["functions"]],
         "impact": (overview.vms, overview.groups, overview.providers),
-        "round 2": pipeline.plan(record).params,
+        "round 2": plan_probes(analysis).params,
     }
 
 
@@ -90,12 +88,12 @@ def test_which_runs_skip_commands(manifest: dict[str, Any], skips: bool, tmp_pat
 
 def test_a_skipped_command_makes_an_analysis_of_all_layers_incomplete(tmp_path: Path) -> None:
     record = Record.open(RECORDS["demo-healthy"].unpack(tmp_path))
-    assert pipeline.diagnose(record)["verdict"]["outcome"] == "healthy"
+    assert Analysis(record).diagnosis["verdict"]["outcome"] == "healthy"
     host = record.host(record.hosts()[0])
     record.write_host_output(host.name, host.groups, 1, "complete", "", [], skipped=["underlay.ipsec"])
     record.write_host_output(host.name, host.groups, 2, "complete", "", [])
     anonymised, _aliases = merge.anonymised(record, tmp_path / "copy")
     for analysed in (record, anonymised):
-        assert pipeline.diagnose(analysed)["verdict"]["outcome"] == "incomplete"
+        assert Analysis(analysed).diagnosis["verdict"]["outcome"] == "incomplete"
         analysed.override_manifest({"judged_by": {"roles": ["zookeeper", "report"]}})
-        assert pipeline.diagnose(analysed)["verdict"]["outcome"] == "healthy"
+        assert Analysis(analysed).diagnosis["verdict"]["outcome"] == "healthy"

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from formats.rest import Api
 from lab.fleet import load
 from simulator.model import Generation
@@ -87,7 +87,7 @@ def test_the_healthy_fleet_stays_healthy(generation: Generation, from_nsdb: bool
         file.unlink()
     for number in host.rounds:
         record.write_host_output("api1", host.groups, number, "complete", "", [one for one in outputs.values() if one.round == number])
-    told = pipeline.diagnose(Record.open(path))
+    told = Analysis.open(path).diagnosis
     assert [cause["title"] for cause in told["causes"]] == []
     assert [one["check"] for one in told["warnings"]] == []
     assert told["tool_errors"] == []

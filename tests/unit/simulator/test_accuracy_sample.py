@@ -7,8 +7,9 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from accuracy_harness import Case, examine, fleet, grade, pipeline, reported, smallest, write
+from accuracy_harness import Case, examine, fleet, grade, reported, smallest, write
 from accuracy_slices import gist, merged
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from simulator import healthy_variants, inject
 
 
@@ -53,7 +54,7 @@ def test_slices_see_what_the_whole_sees(tmp_path: Path, faults: tuple[str, ...],
     fleet_state = fleet(45, "v5", 1, faults)[0]
     whole = write(fleet_state, tmp_path / "whole")
     diagnosis, notes = merged(fleet_state, whole, way, 3)
-    assert (gist(diagnosis), notes) == (gist(pipeline.diagnose(whole)), [])
+    assert (gist(diagnosis), notes) == (gist(Analysis(whole).diagnosis), [])
 
 
 @pytest.mark.slow

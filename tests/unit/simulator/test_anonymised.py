@@ -13,7 +13,7 @@ from accuracy_harness import fleet, smallest, write
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.anonymous import Aliases
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import anonymised
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
 ADDRESSES = re.compile(
     r"(?<![0-9])(?:[0-9]{1,3}\.){3}[0-9]{1,3}(?![0-9])|(?:[0-9a-f]{2}:){5}[0-9a-f]{2}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"
@@ -41,9 +41,10 @@ def test_the_diagnosis_stays(fault: str, generation: str, tmp_path: Path) -> Non
     made, _expected = fleet(max(smallest((fault,), generation), 9), generation, 4, (fault,))
     record = write(made, tmp_path / "cloud", heavy=True)
     copy, aliases = anonymised(record, tmp_path / "copy")
-    told = pipeline.diagnose(copy)
-    assert pipeline.render(copy, told) == []
-    assert causes(told) == causes(pipeline.diagnose(record), aliases.rewrite) != set()
+    analysis = Analysis(copy)
+    told = analysis.diagnosis
+    assert analysis.write_reports() == []
+    assert causes(told) == causes(Analysis(record).diagnosis, aliases.rewrite) != set()
     text = texts(copy.path).replace(str(tmp_path), "")
     known = {address for address in ADDRESSES.findall(texts(record.path)) if not MEANT.match(address)}
     assert len(known) > 50 and not known.intersection(ADDRESSES.findall(text))

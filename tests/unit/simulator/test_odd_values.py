@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 from accuracy_harness import fleet, write
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
 NUMBERS = ("\u00b2", "1e999", "-1", "9" * 23, "NaN", "0x", "", "\u0663", "1_000", "007", "1.5.6", "null", "0")
 ADDRESSES = ("999.1.1.1", "10.0.0.1/33", "fe80::1%eth0", "::1", "10.0.0.01", "10.0.0.0/0", "host.", "-", "1.1", "ff02::1", "10.0.0.1;2")
@@ -40,5 +40,6 @@ def test_nothing_breaks(seed: int, tmp_path: Path) -> None:
         lines = path.read_text(errors="surrogateescape").split("\n")
         changed = [corrupt(line, rng) if line[:4] != "====" and rng.random() < 0.1 else line for line in lines]
         path.write_text("\n".join(changed), errors="surrogateescape")
-    told = pipeline.diagnose(record)
-    assert told["tool_errors"] + pipeline.render(record, told) == []
+    analysis = Analysis(record)
+    told = analysis.diagnosis
+    assert told["tool_errors"] + analysis.write_reports() == []

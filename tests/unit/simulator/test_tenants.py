@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import roles
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from simulator import generate, layout, tenants
 from simulator.model import Fleet
 from simulator.write import write
@@ -47,6 +47,6 @@ def test_a_large_cloud_has_the_assumed_shape() -> None:
 def test_the_cloud_is_healthy(tmp_path: Path) -> None:
     record = write(generate.fleet(12, "v5", 1, ports=120)[0], tmp_path / "record")
     for role in roles():
-        pipeline.evaluate(record, role)
-    pipeline.render(record, pipeline.diagnose(record))
+        Analysis(record).findings.by_role[role]
+    Analysis(record).write_reports()
     assert json.loads(record.read_text("diagnosis.json"))["causes"] == []

@@ -10,9 +10,9 @@ import quick
 EDGES = "tests/unit/controller/causes/test_edges.py"
 FAULTS = "tests/unit/controller/causes/test_faults.py"
 CASES = "tests/unit/controller/checks/test_cases.py"
-PIPELINE = "tests/unit/controller/test_pipeline.py"
+ANALYSIS = "tests/unit/controller/test_analysis.py"
 DOCS = "tests/unit/docs/test_docs.py"
-TESTS = [Path(test) for test in (EDGES, FAULTS, CASES, PIPELINE, DOCS)]
+TESTS = [Path(test) for test in (EDGES, FAULTS, CASES, ANALYSIS, DOCS)]
 
 
 @pytest.mark.parametrize(
@@ -20,7 +20,7 @@ TESTS = [Path(test) for test in (EDGES, FAULTS, CASES, PIPELINE, DOCS)]
     [
         (EDGES, {EDGES}),
         ("plugins/plugin_utils/_controller/causes/graph.py", {EDGES, FAULTS}),
-        ("plugins/plugin_utils/_controller/speed/packed.py", {PIPELINE}),
+        ("plugins/plugin_utils/_controller/speed/packed.py", {ANALYSIS}),
         ("tests/unit/controller/checks/cases.yml", {CASES}),
         ("roles/bgp/checks.yml", {CASES}),
         ("testbed/faults/S01.yml", {FAULTS}),

@@ -29,13 +29,15 @@ from ....module_utils._host.collector.command import Command, Output
 from ....module_utils._host.collector.script import TooLong
 from ....module_utils._host.underlay.watch import COMMAND as WATCH_COMMAND
 from ....module_utils._host.underlay.watch import TUNNEL_COMMAND
+from ..analysis.host_facts import facts_of, subsystem_of
 from ..analysis.vm_names import LIBVIRT_COMMAND, vms_on
-from ..fleet.agent.packet_processing import WATCH_LIMIT_S
+from ..fleet import Host, watch
+from ..fleet.agent.packet_processing import WATCH_LIMIT_S, needs_watch
 from ..inventory.nova_vms import NovaVm
 from ..record.commands import select
 from ..record.playbooks import Playbook, playbook_named
 from ..record.record import COLLECTED, CONFIRMATION_DIR, HostFile, Record, RecordError
-from ..run import jobs, loaders, pipeline, topology_readers
+from ..run import jobs, loaders, topology_readers
 from ..run.errors import UserError, one_line
 from ..texts import t
 from ..texts.plain import plain
@@ -178,7 +180,7 @@ class ActionModule(FleetAction):
             result = self._run_round(host, job)
             host.add_to_round_1(self._record, host.run(host.commands(METRICS)))
             finished_commands = result["answered"]
-            if is_last or not finished_commands or not pipeline.needs_watch(Record.open(self._record.path), host.name):
+            if is_last or not finished_commands or not _needs_watch(Record.open(self._record.path), host.name):
                 return result
 
     def _run_round(self, host: TaskHost, job: jobs.Round) -> dict[str, Any]:
@@ -241,7 +243,7 @@ class ActionModule(FleetAction):
     def _show_new_outages(self, host: str, shown: set[str]) -> None:
         """Print the host's outages that are not in `shown`, and add them to it."""
         with contextlib.suppress(Exception):  # the diagnosis will meet the same error and report it; the watch must go on
-            for outage in pipeline.outages_so_far(self._record, host):
+            for outage in outages_so_far(self._record, host):
                 if outage not in shown:
                     shown.add(outage)
                     self.note(plain(outage), "watch")
@@ -325,3 +327,13 @@ def adapt_to_playbook(commands: list[Command], playbook: Playbook) -> list[Comma
     if playbook.vm_options:  # it is about particular VMs, as locate and trace are
         adapted.sort(key=lambda command: command.id != _TRACE_COMMAND)
     return adapted
+
+
+def outages_so_far(record: Record, host: str) -> list[str]:
+    """Return a line for each outage that a host has seen so far in a running watch."""
+    return watch.outages(host, subsystem_of(record, host, "watch") or ())
+
+
+def _needs_watch(round_record: Record, host: str) -> bool:
+    """Return whether a confirmation round needs more samples to show if the host's agent is processing packets."""
+    return needs_watch(Host(facts_of(round_record, host), is_collected_again=True))

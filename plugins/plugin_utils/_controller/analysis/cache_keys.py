@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Compute the cache keys for facts and findings.
+"""Detect changes in a record, and compute the cache keys for its saved results.
 
 A key is a hash of the inputs, and a result cached in a record is reused only while its key matches.
 """
@@ -10,9 +10,66 @@ from __future__ import annotations
 import hashlib
 import json
 from functools import cache
+from pathlib import Path
 
-from .. import COLLECTION
-from ..record.record import Record, to_json
+from msgspec import Struct
+from msgspec.structs import asdict
+
+from .. import COLLECTION, texts
+from ..check_files import role_files
+from ..fleet.known_messages import known_messages
+from ..record.record import ERROR_LOG, Record, to_json
+from .vm_names import LATE_NAMES
+
+# The fields of the manifest that no finding depends on. All others outdate the findings, including any that are added later.
+_FIELDS_OF_DIAGNOSIS_ONLY = frozenset({"finished", "threshold", "accept_incomplete", "require", "judged_by"})
+
+
+class RecordVersion(Struct, frozen=True):
+    """Hashes of the parts of a record that an analysis reads, grouped by the first result that depends on them.
+
+    Attributes:
+        first_collection: The hosts' evidence and most of the manifest, on which everything depends.
+        confirmation_rounds: The evidence and manifest of each round, on which the findings depend.
+        rest: What only the diagnosis reads, such as the end of the run, internal errors, and names that were looked up late.
+    """
+
+    first_collection: str
+    confirmation_rounds: tuple[str, ...]
+    rest: str
+
+    @classmethod
+    def of(cls, record: Record) -> RecordVersion:
+        """Determine a record's version from its manifest and the sizes and times of its files, without reading any evidence."""
+        rest = (
+            [getattr(record.run, name) for name in sorted(_FIELDS_OF_DIAGNOSIS_ONLY)],
+            record.files.cache_keys().get(ERROR_LOG),
+            record.files.cache_keys("findings").get(f"{LATE_NAMES}.json"),
+        )
+        return cls(_collection_key(record), tuple(map(_collection_key, record.confirmation_rounds())), to_json(rest))
+
+    def continues(self, earlier: RecordVersion) -> bool:
+        """Return whether all that was collected in the earlier version is unchanged, although rounds may have been added."""
+        shared_rounds = self.confirmation_rounds[: len(earlier.confirmation_rounds)]
+        return self.first_collection == earlier.first_collection and shared_rounds == earlier.confirmation_rounds
+
+    @property
+    def findings_key(self) -> str:
+        """The cache key of the findings, which also changes with the collection's checks, thresholds and texts."""
+        role_texts = [path.read_text("utf-8") for path in _files_of_checks()]
+        return findings_key([self.first_collection, self.confirmation_rounds, role_texts, known_messages(), str(texts.catalogue())])
+
+
+def _files_of_checks() -> list[Path]:
+    """Return each role's checks.yml, and the file with its default thresholds."""
+    paths = [path for checks in role_files() for path in (checks, checks.parent / "defaults/main.yml")]
+    return [path for path in paths if path.exists()]
+
+
+def _collection_key(record: Record) -> str:
+    """Return a hash of the evidence of a record or a confirmation round, and of the settings that its findings depend on."""
+    settings = {name: value for name, value in asdict(record.run).items() if name not in _FIELDS_OF_DIAGNOSIS_ONLY}
+    return findings_key([facts_key(record), to_json(settings, sort_keys=True)])
 
 
 @cache

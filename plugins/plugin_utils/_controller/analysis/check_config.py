@@ -8,7 +8,7 @@ import datetime
 import json
 import re
 import tempfile
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from fnmatch import fnmatchcase, translate
 from functools import cached_property, lru_cache
 from pathlib import Path
@@ -17,16 +17,15 @@ from typing import Any
 from msgspec import Struct
 from msgspec.structs import replace
 
-from .. import causes, texts
+from .. import causes
 from ..check_files import role_files
 from ..checks import Check, CheckError, load_checks
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.waivers import WaiverRule, load_waivers
-from ..fleet.known_messages import known_messages
 from ..model import Finding
 from ..record.commands import only_for_other_layers
 from ..record.names import safe_name
-from ..record.record import Record, to_json
+from ..record.record import Record
 from ..report.pictures import checks_drawn
 from ..schema import FileError
 from . import cache_keys
@@ -50,8 +49,6 @@ class CheckConfig(Struct, frozen=True, dict=True):
         details: The checks' labels, proofs and other report settings.
         maintenance: Glob patterns for the hosts that the operator has put into maintenance or disabled in Nova.
         today: The day of the run, against which waivers expire.
-        findings_key: A cache key that changes with this configuration or the facts.
-        facts_key: A cache key that changes with the facts.
         unselected: The IDs of the checks that midonet_checks leaves out.
     """
 
@@ -62,60 +59,26 @@ class CheckConfig(Struct, frozen=True, dict=True):
     waivers: Sequence[WaiverRule]
     maintenance: Sequence[str]
     today: datetime.date
-    findings_key: str
-    facts_key: str
     unselected: frozenset[str] = frozenset()
 
     @classmethod
     def of(cls, record: Record) -> CheckConfig:
-        """Return a record's configuration, cached in memory until its evidence, confirmation rounds or manifest change.
+        """Build the configuration that a record's manifest asks for.
 
         Raises:
             FileError: The operator's checks or waivers in the record are invalid.
         """
-        facts_key = cache_keys.facts_key(record)
-        round_keys = [(cache_keys.facts_key(round_record), round_record.run.lookup) for round_record in record.confirmation_rounds()]
-        key = facts_key, round_keys, to_json(record.run)
-        return record.memo("rules", key, lambda: cls._load(record, facts_key, round_keys))
-
-    @classmethod
-    def _load(cls, record: Record, facts_key: str, round_keys: object) -> CheckConfig:
-        """Build a record's configuration, with a cache key that covers every input to its findings.
-
-        Args:
-            facts_key: The cache key of the record's facts.
-            round_keys: A value that identifies the content of the confirmation rounds. It only goes into the cache key.
-        """
         run = record.run
-        thresholds = thresholds_of(record)
-        today = day_of(record)
-        maintenance = [*run.maintenance, *sorted(set(run.nova.disabled).intersection(record.hosts()))]
-        inputs = (
-            facts_key,
-            run.lookup,
-            round_keys,
-            [path.read_text("utf-8") for path in _check_files()],
-            known_messages(),
-            str(texts.catalogue()),
-            run.checks,
-            run.options.checks,
-            run.waivers,
-            maintenance,
-            thresholds,
-            str(today),
-        )
         checks, edges = record.memo("checks", run.checks, lambda: with_stored_checks(run.checks, str(record.path)))
         operator_checks = checks[len(collection_checks()) :]
         return cls(
             checks=_assigned_to_roles(_applicable(checks, record), record),
             edges=edges,
             details=CheckDetails.with_custom_checks(check.definition for check in operator_checks),
-            thresholds=thresholds,
+            thresholds=thresholds_of(record),
             waivers=load_waivers(run.waivers),
-            maintenance=maintenance,
-            today=today,
-            findings_key=cache_keys.findings_key(inputs),
-            facts_key=facts_key,
+            maintenance=[*run.maintenance, *sorted(set(run.nova.disabled).intersection(record.hosts()))],
+            today=day_of(record),
             unselected=_unselected(checks, run.options.checks),
         )
 
@@ -151,12 +114,20 @@ class CheckConfig(Struct, frozen=True, dict=True):
         proofs_that_functions_work = self.details.having("shows")
         return for_causes.union(checks_drawn(self.details), peer_probes, proofs_that_functions_work)
 
+    def values_of_unreported_subjects(self, check: str) -> Collection[str]:
+        """Return the names of the values that root causes and pictures need from a check's passed and skipped subjects."""
+        for_causes = causes.required_passing_values(self.edges, check)
+        for_pictures = checks_drawn(self.details).get(check, ())
+        return for_causes.union(for_pictures)
+
+    def without_cloud_simulation(self) -> CheckConfig:
+        """Return a copy without the checks that simulate the whole cloud."""
+        return replace(self, checks=_without_cloud_simulation(self.checks))
+
     def without_slow_checks(self) -> CheckConfig:
         """Return a copy without the checks that simulate the whole cloud or decode every rule of MidoNet's chains."""
-        quick_checks = [
-            check for check in without_cloud_simulation(self.checks) if ".".join(check.subjects_path) not in _FACTS_DECODING_ALL_CHAIN_RULES
-        ]
-        return replace(self, checks=quick_checks)
+        checks = _without_cloud_simulation(self.checks)
+        return replace(self, checks=[check for check in checks if ".".join(check.subjects_path) not in _FACTS_DECODING_ALL_CHAIN_RULES])
 
     def checks_of(self, *wanted_roles: str) -> list[Check]:
         """Return the selected checks that these roles evaluate, in the order of the roles."""
@@ -289,10 +260,10 @@ def _applicable(checks: Sequence[Check], record: Record) -> Sequence[Check]:
         checks = [check for check in checks if check.id != "meta.evidence.age"]
     if record.run.left_out or record.run.hosts_of_missing_slices:  # uncollected hosts would look like agents missing from the inventory
         checks = [check for check in checks if check.id != "meta.inventory.matches"]
-    return checks if record.run.playbook.simulates_cloud else without_cloud_simulation(checks)
+    return checks if record.run.playbook.simulates_cloud else _without_cloud_simulation(checks)
 
 
-def without_cloud_simulation(checks: Sequence[Check]) -> Sequence[Check]:
+def _without_cloud_simulation(checks: Sequence[Check]) -> Sequence[Check]:
     """Return the checks that a trace evaluates: all except the ones that simulate the whole cloud."""
     return [check for check in checks if not check.definition.not_in_trace]
 

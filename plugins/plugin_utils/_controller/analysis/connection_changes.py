@@ -27,8 +27,8 @@ from ..topology.explain import names
 from ..topology.model import Topology
 from ..topology.symbolic import NotComputed
 from ..topology.symbolic.set_formatter import ALL, EVERY_ADDRESS
+from .analysis import Analysis
 from .check_config import CheckConfig, roles_of
-from .facts import LoadedFacts
 from .host_facts import topology_of
 
 # The kinds of change that count as problems, each with the ID that a waiver uses as its check. "opened" is newly reachable from outside.
@@ -62,7 +62,7 @@ def connection_changes(before: Record | HistoryWindow, after: Record, accepts_ne
     states: dict[str, NovaState] = {}
     for record in (after, *after.confirmation_rounds()):
         states.update(record.run.lookup.states)
-    context = _Context(CheckConfig.of(after), accepts_neutron_changes, window, after.path, states)
+    context = _Context(Analysis(after).config, accepts_neutron_changes, window, after.path, states)
     if isinstance(before, HistoryWindow):
         return {**_compare_topologies(before.at_start, before.now, context), "from_log": t("past.compared", reach=before.coverage_note)}
     earlier, later = topology_of(before), topology_of(after)
@@ -111,7 +111,7 @@ def _is_comparable(topology: Topology) -> bool:
 
 def _should_have_topology(record: Record) -> bool:
     """Return whether the run was expected to read the topology: it includes that role, and has an agent or an API host."""
-    fleet = LoadedFacts(record).build_fleet_index()
+    fleet = Analysis(record).facts.build_fleet_index()
     has_midonet = bool(fleet.agents or fleet.in_group("api"))
     return has_midonet and "topology" in roles_of(record)
 

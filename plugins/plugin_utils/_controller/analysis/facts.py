@@ -11,6 +11,7 @@ from typing import Any, TypeVar
 from msgspec import Struct
 from msgspec.structs import replace
 
+from ....module_utils._host.facts import HostFacts
 from .. import fleet
 from ..checks.evaluate import Evaluation
 from ..diagnosis.entries import change_entry
@@ -22,13 +23,11 @@ from ..fleet.redundancy_groups import providers, redundancy_groups
 from ..fleet.topology.problems import recent_changes
 from ..fleet.topology.vms import all_vms, hosts_with_unknown_vms
 from ..model import Function, RedundancyGroup, Vm, crash_text
-from ..record.cache import Cache
 from ..record.record import Record
 from ..report import timeline
 from ..texts import t
 from ..topology.model import Topology
 from ..topology.model.history import as_datetime
-from .check_config import CheckConfig
 from .host_facts import facts_of_hosts, topology_of
 from .intent_verification import find_violations
 
@@ -41,7 +40,7 @@ _LABELS = ("kernel", "os_version", "generation")
 class HostOverview(Struct):
     """Everything besides findings that the diagnosis needs to know about the hosts.
 
-    The overview is cached in the record, so that a diagnosis can be made without rebuilding the facts.
+    The overview is saved with the findings, so that a diagnosis can be made without rebuilding the facts.
     """
 
     hosts: dict[str, HostSummary]
@@ -57,19 +56,15 @@ class HostOverview(Struct):
     changes_source: str  # a sentence on the period that ZooKeeper's log covers; empty unless the changes come from that log
     last_known: str  # a caveat if the VMs and changes come from a snapshot taken without a ZooKeeper quorum; otherwise empty
 
-    @classmethod
-    def of(cls, record: Record, check_config: CheckConfig) -> HostOverview:
-        """Return the overview cached in the record, rebuilding it from the facts if it is missing, outdated or damaged."""
-        return Cache(record, "hosts", cls, check_config.facts_key).get_or_compute(lambda: LoadedFacts(record).overview)
-
-    def save(self, record: Record, check_config: CheckConfig) -> None:
-        """Cache the overview in the record, if that is writable."""
-        Cache(record, "hosts", HostOverview, check_config.facts_key).write(self)
-
     @property
     def labels(self) -> dict[str, dict[str, str]]:
         """Each host's labels, such as "role", "rack" and "kernel", by host name."""
         return {name: host.labels for name, host in self.hosts.items()}
+
+    @property
+    def responsive(self) -> dict[str, tuple[str, ...]]:
+        """The groups of each host that responded, by host name."""
+        return {name: host.groups for name, host in self.hosts.items() if host.responded}
 
     @property
     def roles(self) -> dict[str, str]:
@@ -77,7 +72,7 @@ class HostOverview(Struct):
         return {name: host.labels["role"] for name, host in self.hosts.items()}
 
 
-class LoadedFacts:
+class Facts:
     """The host facts, fleet facts and topology of a record, each built on first use.
 
     Attributes:
@@ -115,12 +110,12 @@ class LoadedFacts:
             topology.history = topology_of(self._initial_record).history
         return topology
 
-    def updated_by_round(self, round_record: Record) -> LoadedFacts:
+    def updated_by_round(self, round_record: Record) -> Facts:
         """Return new facts that combine these with the output of a confirmation round.
 
         A host keeps its earlier facts unless the round returned a complete list of its network links.
         """
-        later = LoadedFacts(round_record, is_confirmation=True)
+        later = Facts(round_record, is_confirmation=True)
         refreshed = {host.name: host for host in later._hosts_as_collected if host.lists_all("links")}
         later._initial_record = self._initial_record
         later.hosts_before_refresh = [host for host in self.hosts if host.name in refreshed]
@@ -136,6 +131,11 @@ class LoadedFacts:
     def host_facts(self) -> list[Any]:
         """Each host's facts, in the form that checks are evaluated on."""
         return [host.facts for host in self.hosts]
+
+    @property
+    def by_host(self) -> dict[str, HostFacts]:
+        """Each host's facts, by inventory name."""
+        return {host.name: host.facts for host in self.hosts}
 
     @cached_property
     def fleet_facts(self) -> fleet.FleetFacts:

@@ -9,7 +9,7 @@ do not have to be analysed again.
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Sequence
 from datetime import datetime
 from pathlib import Path
 
@@ -20,12 +20,11 @@ from ..diagnosis.entries import FindingKey, absent_hosts, entry_key, findings_of
 from ..diagnosis.inputs import DiagnosisInput
 from ..diagnosis.types import Diagnosis, EarlierCause, NumberedCause
 from ..model import EVALUATED
-from ..record.findings import CheckResults
 from ..record.names import records_in
 from ..record.record import Record, RecordError
 from ..texts import t
 from .check_config import CheckConfig, roles, roles_of
-from .diagnosis_input import gather_input
+from .findings import Findings
 from .previous_causes import PreviousCauses, open_causes
 
 _RECORDS_SEARCHED = 20
@@ -98,23 +97,60 @@ class DiagnosedRun:
         return ran_check and has_covered_hosts and not was_found
 
 
-def diagnose_with_history(record: Record, check_config: CheckConfig, results: Mapping[str, CheckResults]) -> Diagnosis:
-    """Build the diagnosis from each role's results, including the age of each cause and the outcome of earlier causes."""
-    inputs = gather_input(record, check_config, results)
-    diagnosis = _diagnose_with_ages(inputs, record)
-    earlier = _earlier_causes(record, inputs.zones)
-    return PreviousCauses(record, check_config, results.values(), diagnosis).with_outcomes(earlier) if earlier else diagnosis
+class History:
+    """The earlier runs whose records lie in the same directory as one record."""
 
+    def __init__(self, record: Record, is_ignored: bool = False) -> None:
+        """Refer to the runs before `record`. With `is_ignored`, behave as if there were none."""
+        self._record = record
+        self._is_ignored = is_ignored
 
-def checks_to_follow_up(record: Record, zones: Collection[str]) -> set[str]:
-    """Return the IDs of the checks that found the previous run's open causes.
+    def checks_to_follow_up(self, zones: Collection[str]) -> set[str]:
+        """Return the IDs of the checks that found the previous run's open causes.
 
-    These checks must keep a result for every subject, because a count of passes cannot show that a particular cause is fixed.
+        Args:
+            zones: The tunnel zones of this cloud, which identify its earlier records.
+        """
+        return {root["check"] for cause in self._open_causes(zones) for root in cause["findings"]}
 
-    Args:
-        zones: The tunnel zones of this cloud, which identify its earlier records.
-    """
-    return {root["check"] for cause in _earlier_causes(record, zones) for root in cause["findings"]}
+    def with_ages(self, diagnosis: Diagnosis, inputs: DiagnosisInput) -> Diagnosis:
+        """Return the diagnosis with each cause marked as new or old, if there is a comparable earlier run.
+
+        A run with no known duration, such as an interrupted one, is not compared.
+
+        Args:
+            inputs: What the diagnosis was built from. It is built again, because new causes rank higher.
+        """
+        earlier_records = self._paths()
+        if not earlier_records or inputs.times["seconds"] is None:
+            return diagnosis
+        now = DiagnosedRun(self._record, diagnosis)
+        before, notes = _find_previous_run(now, earlier_records, inputs.scope)
+        if before is not None and diagnosis["causes"]:
+            diagnosis = build_diagnosis(inputs, lambda cause: _with_age(cause, before, now))
+        return {**diagnosis, "history": notes}
+
+    def with_earlier_causes(self, diagnosis: Diagnosis, findings: Findings, check_config: CheckConfig) -> Diagnosis:
+        """Return the diagnosis with what became of the previous run's causes, such as fixed or not checked again."""
+        earlier = self._open_causes(findings.overview.zones)
+        if not earlier:
+            return diagnosis
+        return PreviousCauses(self._record, check_config, findings.by_role.values(), diagnosis).with_outcomes(earlier)
+
+    def _open_causes(self, zones: Collection[str]) -> list[EarlierCause]:
+        """Return the causes that the last run on the same cloud left open, even if that run was limited or interrupted."""
+        cloud = _Cloud.of(self._record, zones)
+        for path in self._paths():
+            with contextlib.suppress(*_DAMAGED_RECORD_ERRORS):  # _find_previous_run() reports damaged records
+                earlier = Record.open(path)
+                if earlier.run.playbook.has_history and "diagnosis.json" in earlier.files.names():
+                    diagnosis = earlier.read_json("diagnosis.json")
+                    if cloud.is_same_as(_Cloud.of(earlier, diagnosis.get("zones", ()))):
+                        return open_causes(diagnosis, earlier.hosts())
+        return []
+
+    def _paths(self) -> list[Path]:
+        return [] if self._is_ignored else _earlier_records(self._record)
 
 
 def _earlier_records(record: Record) -> list[Path]:
@@ -123,35 +159,6 @@ def _earlier_records(record: Record) -> list[Path]:
     if record.path not in records or not record.run.playbook.has_history:
         return []
     return list(reversed(records[: records.index(record.path)]))[:_RECORDS_SEARCHED]
-
-
-def _earlier_causes(record: Record, zones: Collection[str]) -> list[EarlierCause]:
-    """Return the causes that the last run on the same cloud left open, even if that run was limited or interrupted."""
-    cloud = _Cloud.of(record, zones)
-    for path in _earlier_records(record):
-        with contextlib.suppress(*_DAMAGED_RECORD_ERRORS):  # _find_previous_run() reports damaged records
-            earlier = Record.open(path)
-            if earlier.run.playbook.has_history and "diagnosis.json" in earlier.files.names():
-                diagnosis = earlier.read_json("diagnosis.json")
-                if cloud.is_same_as(_Cloud.of(earlier, diagnosis.get("zones", ()))):
-                    return open_causes(diagnosis, earlier.hosts())
-    return []
-
-
-def _diagnose_with_ages(inputs: DiagnosisInput, record: Record) -> Diagnosis:
-    """Build the diagnosis, and mark each cause as new or old if there is a comparable earlier run.
-
-    A run with no known duration, such as an interrupted one, is not compared.
-    """
-    diagnosis = build_diagnosis(inputs)
-    earlier_records = _earlier_records(record)
-    if not earlier_records or inputs.times["seconds"] is None:
-        return diagnosis
-    now = DiagnosedRun(record, diagnosis)
-    before, notes = _find_previous_run(now, earlier_records, inputs.scope)
-    if before is not None and diagnosis["causes"]:
-        diagnosis = build_diagnosis(inputs, lambda cause: _with_age(cause, before, now))
-    return {**diagnosis, "history": notes}
 
 
 def _find_previous_run(now: DiagnosedRun, earlier: Sequence[Path], scope: str) -> tuple[DiagnosedRun | None, list[str]]:

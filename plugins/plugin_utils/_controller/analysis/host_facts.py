@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Build the hosts' facts and the virtual topology from the output in a record. This is the first step of pipeline.py.
+"""Build the hosts' facts and the virtual topology from the output in a record.
 
 Facts are never written to the record. Facts and topology are cached in memory with the Record object, so callers share them and must not
 modify them.
@@ -8,9 +8,9 @@ modify them.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import partial
-from typing import Any
+from typing import Any, cast
 
 from msgspec.structs import asdict
 
@@ -38,6 +38,11 @@ def facts_of(record: Record, host: str, skip: Collection[str] = ()) -> facts.Hos
     if skip and not record.has_memo(*_memo_name_and_key(record, host)):
         return facts.build(*_read_host_output(record, host, skip))
     return _cached_facts(record, [host])[0]
+
+
+def subsystem_of(record: Record, host: str, name: str) -> Any:
+    """Return the facts of one of a host's subsystems, or None if they are unknown, without parsing the host's other output."""
+    return cast(Mapping[str, Any], facts_of(record, host, skip=facts.SUBSYSTEMS.keys() - {name}))[name]
 
 
 @without_garbage_collection()

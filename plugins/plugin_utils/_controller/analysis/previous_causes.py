@@ -10,7 +10,6 @@ from typing import get_args
 
 import msgspec
 
-from ....module_utils._host.facts import SUBSYSTEMS
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.comparison import is_same_subject
 from ..diagnosis.entries import absent_hosts, cause_titles, entry_key, finding_key, subject_of, unresponsive_hosts
@@ -25,7 +24,7 @@ from ..record.record import Record
 from ..texts import plain, t
 from ..topology.model import group_by
 from .check_config import CheckConfig
-from .host_facts import facts_of, topology_of
+from .host_facts import subsystem_of, topology_of
 
 # Unresolved causes are dropped after this time, or those of a decommissioned host would be listed for ever.
 _KEPT_OPEN_S = 3 * 86400
@@ -267,7 +266,7 @@ def _hosts_involved(cause: CauseEntry | EarlierCause) -> set[str]:
 
 def _seconds_sampled(record: Record, host: str) -> int:
     """Return for how many seconds the watch sampled a host. It takes one sample a second, and the longest series counts."""
-    all_series = facts_of(record, host, skip=SUBSYSTEMS.keys() - {"watch"})["watch"] or ()
+    all_series = subsystem_of(record, host, "watch") or ()
     return max((series["samples"] for series in all_series), default=0)
 
 

@@ -1,9 +1,11 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Write the reports of a diagnosis into its record."""
+"""Write a diagnosis and its reports into its record."""
 
 from __future__ import annotations
 
+import contextlib
+import json
 import re
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
@@ -26,29 +28,39 @@ from ..report.markdown import markdown
 from ..report.pictures import checks_drawn
 from ..report.screen import screen
 from ..report.spreadsheet import affected_csv
-from .check_config import CheckConfig, roles_of
-from .check_results import results_by_role
-from .diagnosis_input import latest_vms
+from .check_config import CheckConfig
 from .facts import HostOverview
+from .findings import Findings
+from .gc_tuning import without_garbage_collection
 from .host_facts import topology_of
 
 # Only the first clause of a description is a useful label. The rest explains special values.
 _FIRST_CLAUSE = re.compile(r"(.*?)(?: \(count\)|, 0 to 1|[;:]|\.$|\. |$)")
 _MAX_DESCRIPTION_LENGTH = 90
+_SCREEN_WIDTH = 100  # the columns of screen.txt
+_MAX_HOSTS_FOR_INDENTED_JSON = 200  # above this, diagnosis.json is not indented, which would double its size
 
 
-def write_reports(record: Record, diagnosis: Diagnosis, width: int) -> list[str]:
+def save_diagnosis(record: Record, diagnosis: Diagnosis) -> None:
+    """Write diagnosis.json into the record, unless that is read-only or its disk is full."""
+    with contextlib.suppress(RecordError):
+        if len(record.hosts()) <= _MAX_HOSTS_FOR_INDENTED_JSON:
+            record.write_json("diagnosis.json", diagnosis)
+        else:
+            record.write_text("diagnosis.json", json.dumps(diagnosis, sort_keys=True, separators=(",", ":")) + "\n")
+
+
+@without_garbage_collection()
+def write_reports(record: Record, check_config: CheckConfig, findings: Findings, diagnosis: Diagnosis) -> list[str]:
     """Write all report files into the record, and return one error line for each report that crashed.
 
-    Args:
-        width: The number of columns in screen.txt.
+    A report that crashes is left out, so that the others are not lost, and its error is added to diagnosis.json.
 
     Raises:
         RecordError: The record cannot be written.
     """
-    check_config = CheckConfig.of(record)
-    results = results_by_role(record, roles_of(record), check_config).values()
-    overview = HostOverview.of(record, check_config)
+    results = findings.by_role.values()
+    overview = findings.overview
     quote = _evidence_reader(record)
     to_draw = _findings_to_draw(results, check_config.details)
 
@@ -58,9 +70,9 @@ def write_reports(record: Record, diagnosis: Diagnosis, width: int) -> list[str]
         )
 
     renderers: dict[str, Callable[[], str]] = {
-        "screen.txt": lambda: screen(diagnosis, width, report="report.html"),
+        "screen.txt": lambda: screen(diagnosis, _SCREEN_WIDTH, report="report.html"),
         "junit.xml": lambda: _junit_report(diagnosis, results, overview),
-        "affected.csv": lambda: affected_csv(diagnosis["causes"], latest_vms(record, overview, next(iter(results)).latest)),
+        "affected.csv": lambda: affected_csv(diagnosis["causes"], findings.latest_vms(record)),
         "report.md": lambda: markdown(diagnosis, quote),
         "report.html": render_html,
     }
@@ -72,6 +84,9 @@ def write_reports(record: Record, diagnosis: Diagnosis, width: int) -> list[str]
             raise
         except Exception as error:
             errors.append(f"{name}: {crash_text(error)}")
+    if errors:
+        verdict = {**diagnosis["verdict"], "tool_failed": True}
+        record.write_json("diagnosis.json", {**diagnosis, "tool_errors": [*diagnosis["tool_errors"], *errors], "verdict": verdict})
     return errors
 
 

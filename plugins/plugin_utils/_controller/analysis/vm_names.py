@@ -20,6 +20,7 @@ from ..record.record import Record, to_json
 from ..topology.explain import names
 from ..topology.model import NameDirectory, Owner
 
+LATE_NAMES = "names"  # the file in findings/
 (LIBVIRT_COMMAND,) = SUBSYSTEMS["libvirt"].commands
 
 
@@ -84,7 +85,7 @@ def late_names(record: Record) -> Cache[list[Owner]]:
 
     They are stored outside the manifest, so that adding them does not invalidate the cached findings.
     """
-    return Cache(record, "names", list[Owner], key="")
+    return Cache(record, LATE_NAMES, list[Owner], key="")
 
 
 def with_late_names(vms: Iterable[Vm], record: Record) -> list[Vm]:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The results of one role's checks, in the form in which they are cached in the record."""
+"""The results of one role's checks, in the form in which they are saved in the record."""
 
 from __future__ import annotations
 

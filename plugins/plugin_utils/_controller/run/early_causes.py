@@ -10,13 +10,14 @@ from collections.abc import Callable, Iterable, Mapping
 from msgspec import Struct
 
 from .. import causes
+from ..analysis.analysis import Analysis
 from ..analysis.cache_keys import findings_key
-from ..analysis.check_config import CheckConfig, checks_left_out, roles_of, without_cloud_simulation
+from ..analysis.check_config import CheckConfig, checks_left_out, roles_of
 from ..analysis.check_results import findings_of
 from ..analysis.confirmation.rounds import Confirmation
-from ..analysis.diagnosis_input import gather_input, with_suppression
-from ..analysis.facts import LoadedFacts
-from ..analysis.unselected import with_unselected_suspect
+from ..analysis.facts import Facts
+from ..analysis.findings import Findings, with_suppression
+from ..analysis.root_causes import find_causes, with_unselected_suspect
 from ..diagnosis.entries import FindingKey, entry_key, finding_key, symptoms_of
 from ..diagnosis.title import title_and_details
 from ..diagnosis.types import Diagnosis
@@ -46,7 +47,7 @@ class EarlyCauses:
         # Stored in the record, because Ansible deletes its temporary directory on Ctrl-C.
         self._shown_causes_cache = Cache(record, "shown", list[_ShownCause], findings_key(record.path.resolve()))
 
-    def show_conclusive(self, facts: LoadedFacts, check_config: CheckConfig) -> None:
+    def show_conclusive(self, facts: Facts, check_config: CheckConfig) -> None:
         """Print the causes that are already certain after collection round 1, whatever round 2 finds.
 
         Only the checks marked `conclusive` are evaluated, plus the checks that could explain or confirm them.
@@ -69,16 +70,15 @@ class EarlyCauses:
         qualified = (with_unselected_suspect(cause, check_config.edges, left_out) for cause in found)
         self._show_new_causes(filter(is_certain, qualified), vms={})
 
-    def show_confirmed(self, confirmation: Confirmation, check_config: CheckConfig) -> None:
+    def show_confirmed(self, confirmation: Confirmation, analysis: Analysis) -> None:
         """Print the causes whose findings need no further confirmation, and that no pending check is likely to explain.
 
         While the results are preliminary, the slow checks are still pending, so their possible symptoms are held back. The checks that
         decode every chain rule count as pending only if malformed NSDB nodes have already been seen.
         """
-        checks_not_awaited = (
-            check_config.without_slow_checks().checks if confirmation.has_broken_nodes else without_cloud_simulation(check_config.checks)
-        )
-        pending = {check.id for check in check_config.checks} - {check.id for check in checks_not_awaited}
+        check_config = analysis.config
+        not_awaited = check_config.without_slow_checks() if confirmation.has_broken_nodes else check_config.without_cloud_simulation()
+        pending = {check.id for check in check_config.checks} - {check.id for check in not_awaited.checks}
         may_be_symptoms = set()
         if confirmation.is_preliminary:
             may_be_symptoms = {edge.effect for edge in check_config.edges if edge.cause in pending}
@@ -88,9 +88,10 @@ class EarlyCauses:
             return not confirmation.is_unconfirmed(root) and root.check not in may_be_symptoms
 
         with contextlib.suppress(Exception):  # the diagnosis will meet the same error and report it
-            inputs = gather_input(self._record, check_config, with_suppression(confirmation.results_so_far(), self._record, check_config))
-            certain = (cause for cause in inputs.causes if cause.certainty != "possible")
-            self._show_new_causes((cause for cause in certain if all(map(is_confirmed, cause.findings))), inputs.impact.by_port)
+            findings = with_suppression(Findings(confirmation.results_so_far(), analysis.facts.overview), self._record, check_config)
+            certain = (cause for cause in find_causes(findings, self._record, check_config).roots if cause.certainty != "possible")
+            vms = {vm.port: vm for vm in findings.latest_vms(self._record)}
+            self._show_new_causes((cause for cause in certain if all(map(is_confirmed, cause.findings))), vms)
 
     def print_corrections(self, diagnosis: Diagnosis) -> None:
         """Print a correction for each early cause whose root findings are not all root findings in the final diagnosis.

@@ -13,7 +13,7 @@ from collections.abc import Callable, Collection, Iterable
 from msgspec import structs
 
 from ....module_utils._host.redaction.outputs import Pseudonymiser
-from ..analysis.check_config import CheckConfig
+from ..analysis.analysis import Analysis
 from ..analysis.vm_names import directory_of, late_names, owner_of
 from ..diagnosis.types import Diagnosis
 from ..inventory import nova
@@ -80,7 +80,7 @@ def fetch_vm_names(record: Record, diagnosis: Diagnosis, cloud: str, note: Note)
     return late_names(record).write(list(map(owner_of, vms)))
 
 
-def fetch_maintenance_state(record: Record, cloud: str, note: Note) -> None:
+def fetch_maintenance_state(analysis: Analysis, cloud: str, note: Note) -> None:
     """Query Nova for disabled and idle compute hosts, and save their inventory names in the record's manifest.
 
     Nothing happens without OpenStack credentials. A failed query is only reported through `note`.
@@ -88,11 +88,12 @@ def fetch_maintenance_state(record: Record, cloud: str, note: Note) -> None:
     Raises:
         RecordError: The manifest cannot be written.
     """
+    record = analysis.record
     hosts = record.hosts_in("compute")
     if not hosts or not has_openstack_settings(cloud):
         return
     by_short_name = group_by(hosts, host_key)
-    in_maintenance = set(filter(CheckConfig.of(record).is_in_maintenance, hosts))
+    in_maintenance = set(filter(analysis.config.is_in_maintenance, hosts))
 
     def inventory_name(name: str) -> str:
         """Return the inventory name of a Nova host, or "" if no host or several hosts match."""

@@ -16,7 +16,7 @@ from ..schema import FileError
 from . import errors
 from .jobs import LAYER_PLAYS, Step
 from .state import Invocation, RunState
-from .steps import analyse, check, collect, compare, confirm, connectivity, records, repair, report, slices, vms, waiting, watch
+from .steps import analyse, check, collect, compare, confirm, connectivity, planning, records, repair, report, slices, vms, waiting, watch
 
 Stage = Callable[[RunState], Iterable[Step] | None]
 
@@ -24,7 +24,7 @@ _TROUBLESHOOT: Sequence[Stage] = (
     records.create,
     collect.round_1_and_topology,  # a large fleet collects from its servers first, and from the rest while reading the topology
     confirm.start_verifying_intents,  # a large cloud is simulated in the background, until check_and_confirm needs the result
-    collect.plan_round_2,  # also shows the causes that are certain already
+    planning.plan_round_2,  # also shows the causes that are certain already
     connectivity.begin_test,  # with midonet_connectivity
     watch.watch,  # with midonet_minutes, and in the playbook watch
     connectivity.end_test,
@@ -41,7 +41,7 @@ _INSPECT_VMS: Sequence[Stage] = (
     vms.choose_hosts,
     collect.round_1,
     vms.start_tools,  # with midonet_capture and the other opt-in tools
-    collect.plan_round_2,
+    planning.plan_round_2,
     collect.round_2,  # samples the flows of the VMs
     vms.undo_tools,
     confirm.check_and_confirm,
@@ -66,7 +66,7 @@ STAGES: dict[str, Sequence[Stage]] = {
     "role": (  # one layer's role in the user's own playbook
         records.create,
         collect.round_1_and_topology,
-        collect.plan_round_2,
+        planning.plan_round_2,
         connectivity.begin_test,
         connectivity.end_test,
         collect.round_2,
@@ -80,7 +80,7 @@ STAGES: dict[str, Sequence[Stage]] = {
     "split": (
         records.create,
         collect.round_1_and_topology,
-        collect.plan_round_2,
+        planning.plan_round_2,
         collect.round_2,
         records.close,
         report.summarize_collection,
@@ -91,7 +91,7 @@ STAGES: dict[str, Sequence[Stage]] = {
         records.create,
         collect.round_1_and_topology,
         confirm.start_verifying_intents,
-        collect.plan_round_2,
+        planning.plan_round_2,
         collect.round_2,
         confirm.check_and_confirm,  # a slice leaves this to merge
         records.close,

@@ -8,7 +8,7 @@ import re
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from ..analysis.facts import LoadedFacts
+from ..analysis.facts import Facts
 from ..fleet import FleetFacts
 from ..inventory.client import ApiError, Client
 from ..record.record import Record
@@ -21,7 +21,7 @@ Neutron = Callable[[str, str, object], Any]
 _PATH = re.compile(r"[a-z_-]+(/\w[\w.:-]*)*", re.ASCII)
 
 
-def find(facts: LoadedFacts, name: str, uuid: str) -> tuple[str, list[Request]]:
+def find(facts: Facts, name: str, uuid: str) -> tuple[str, list[Request]]:
     """Find the fault whose fix offers the repair `name` for the object `uuid`.
 
     Repairs are offered as a side effect of building the fleet facts, so those facts are built here while the offers are collected.

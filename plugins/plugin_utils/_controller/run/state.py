@@ -11,6 +11,7 @@ from typing import Any
 
 from msgspec import Struct, field
 
+from ..analysis.analysis import Analysis
 from ..analysis.layers import GROUPS
 from ..connectivity.plan import Plan
 from ..inventory.client import Client
@@ -79,7 +80,7 @@ class RunState(Struct):
 
     invocation: Invocation
     say: Callable[[str], None]  # prints text
-    record: Record = SET_LATER  # set by open()
+    _analysis: Analysis = SET_LATER  # set by open()
     latest_in: Path | None = None  # the directory whose link "latest" moves to the record when the run ends
     hosts: list[str] = field(default_factory=list)  # the hosts to collect from, in this order
     skipped_commands: Collection[str] = ()  # IDs of the commands that the selected layers do not need
@@ -97,9 +98,20 @@ class RunState(Struct):
         """The midonet_* options of the run."""
         return self.invocation.options
 
+    @property
+    def record(self) -> Record:
+        """The record that the run writes or reads."""
+        return self._analysis.record
+
+    @property
+    def analysis(self) -> Analysis:
+        """The analysis of the record as it is now. Get it again after each step, because hosts may have added output."""
+        self._analysis.refresh()
+        return self._analysis
+
     def open(self, record: Record) -> None:
         """Set the run's record, and store its path in the outcome."""
-        self.record = record
+        self._analysis = Analysis(record)
         self.outcome.record = str(record.path)
 
     def note(self, text: str, label: str = "note") -> None:

@@ -8,7 +8,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.agent.packet_processing import FLOW_LIFETIME_S
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, topology_readers
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import topology_readers
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import confirm
 from msgspec.structs import replace
 from nova_edits import NO_DOMAIN, no_tap, record_with
@@ -19,8 +19,8 @@ from run_states import state_of
 def test_only_a_live_run_waits_for_ports_and_flows(is_replayed, pauses_s, tmp_path, monkeypatch):
     record = record_with(tmp_path, [no_tap(), NO_DOMAIN])
     topology_readers.Progress(is_replayed=is_replayed).save(record)
-    first = next(evaluation.evaluate(record, record.hosts()))
-    monkeypatch.setattr(evaluation, "evaluate", lambda *_given: [first, replace(first, waits_for_flow_expiry=True)])
+    first = next(confirm.plan_rounds(state_of(record), record.hosts()))
+    monkeypatch.setattr(confirm, "plan_rounds", lambda *_given: [first, replace(first, waits_for_flow_expiry=True)])
 
     def start_of_first_round() -> float:
         return (record.confirmation_rounds()[0].path / "manifest.json").stat().st_mtime

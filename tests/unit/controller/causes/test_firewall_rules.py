@@ -12,7 +12,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import firewall_rules
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from broken_fleet import finding
 from real_records import real_records
 
@@ -73,6 +73,6 @@ def test_only_a_host_with_nothing_but_an_effect_is_compared() -> None:
 
 def test_the_rate_limit_of_a_real_record_is_shown(tmp_path: Path) -> None:
     record = Record.open(real_records()["connectivity-udp-rate-limit"].unpack(tmp_path / "record"))
-    [remark] = pipeline.diagnose(record)["causes"][0]["differences"]
+    [remark] = Analysis(record).diagnosis["causes"][0]["differences"]
     assert (remark["host"], remark["weight"]) == ("compute2", "remark")
     assert remark["text"].endswith("--hashlimit-name udpflood -j DROP")

@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from simulator import generate, write
 from simulator.model import Generation, Host
 
@@ -42,7 +42,7 @@ class Cloud:
             for number, outputs in enumerate(rounds, start=1):
                 edited = [replace(output, stdout=edit(host, output)) for output in outputs]
                 record.write_host_output(name, host.groups, number, "complete", "", edited, clock if number == 1 else None)
-        diagnosis = pipeline.diagnose(record)
+        diagnosis = Analysis(record).diagnosis
         assert diagnosis["tool_errors"] == []
         return diagnosis
 

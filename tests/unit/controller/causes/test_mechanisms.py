@@ -10,8 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[4] / "testbed"))
 from simulator import inject, layout
@@ -67,7 +66,7 @@ def only_cause(host: str, changes: Changes, path: Path) -> dict[str, Any]:
     for change in changes:
         inject.apply(fleet, change, {**fleet.hosts, "A": fleet.hosts[host]}, random.Random(1))
     write(fleet_state(fleet), path / "record")
-    [cause] = pipeline.diagnose(Record.open(path / "record"))["causes"]
+    [cause] = Analysis.open(path / "record").diagnosis["causes"]
     assert host in cause["description"]
     assert cause["certainty"] != "possible"
     return dict(cause)

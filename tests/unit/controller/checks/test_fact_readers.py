@@ -12,12 +12,12 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 
 import yaml
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import collection_checks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.load import known_schemas
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.schema import ValueShape
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 
-CONTROLLER = Path(pipeline.__file__).parents[1]
+CONTROLLER = COLLECTION / "plugins/plugin_utils/_controller"
 READING_PACKAGES = ("run", "causes", "fleet", "report", "topology", "trace")
 REASONS: dict[str, list[str]] = yaml.safe_load(Path(__file__).with_name("unread_facts.yml").read_text("utf-8"))
 EXEMPT = [pattern for patterns in REASONS.values() for pattern in patterns]

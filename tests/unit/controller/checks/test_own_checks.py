@@ -15,8 +15,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.an
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import CheckError, load_checks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.types import Diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
 DEMO = Path(__file__).parents[4] / "tests/inventories/demo-record"
 # In the form that older records keep: without the sections `report` and `causes`, and with `depends_on`.
@@ -59,7 +59,7 @@ def record(tmp_path_factory: pytest.TempPathFactory) -> Record:
 
 @pytest.fixture(scope="module")
 def diagnosis(record: Record) -> dict[str, Any]:
-    return pipeline.diagnose(record)
+    return Analysis(record).diagnosis
 
 
 def test_edges_lead_from_an_own_check_through_ours_to_an_own_check(diagnosis: dict[str, Any]) -> None:
@@ -75,7 +75,7 @@ def test_the_reports_show_label_and_proof(record: Record, diagnosis: dict[str, A
     assert "df /var/lib/zookeeper | awk " in cause["prove"][0]
     assert "{print $5}" in cause["prove"][0]
     assert cause["look_for"] == "more than 90%"
-    assert pipeline.render(record, diagnosis) == []
+    assert Analysis(record).write_reports() == []
     assert "monitoring blind" in record.read_text("report.html")
     _before, _title, of_quota = record.read_text("report.md").partition("### 2.")
     assert "100% /var/lib/zookeeper" in of_quota
@@ -89,7 +89,7 @@ def test_an_own_rate_is_watched_after_a_fix(diagnosis: dict[str, Any]) -> None:
 def test_a_copy_of_the_record_gives_the_same_diagnosis(record: Record, diagnosis: dict[str, Any], tmp_path: Path) -> None:
     derived = shutil.ignore_patterns("findings", "diagnosis.json")
     copy = Record.open(shutil.copytree(record.path, tmp_path / "record", ignore=derived))
-    assert pipeline.diagnose(copy) == diagnosis
+    assert Analysis(copy).diagnosis == diagnosis
 
 
 @pytest.mark.parametrize(

@@ -9,8 +9,7 @@ import shutil
 from pathlib import Path
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
 
 @pytest.mark.parametrize(("sent", "originated", "hosts"), [(0, True, ["gw1"]), (1, True, []), (0, False, ["gw1"])])
@@ -20,6 +19,6 @@ def test_an_outbound_filter(sent: int, originated: bool, hosts: list[str], tmp_p
     text = re.sub(r"(?m)\d+ N/A$", f"{sent} N/A", file.read_text())
     text = text if originated else re.sub(r"0\.0\.0\.0    ( +0 +)32768 i", r"203.0.113.2\1    0 64512 i", text)
     file.write_text(text.replace("neighbor(all)\n", "neighbor(all)\n  Outbound path policy configured\n"))
-    titles = [cause["title"] for cause in pipeline.diagnose(Record.open(record))["causes"]]
+    titles = [cause["title"] for cause in Analysis.open(record).diagnosis["causes"]]
     assert [title.partition(":")[0] for title in titles] == hosts
     assert all(title.endswith("its outbound filter lets nothing through") == originated for title in titles)

@@ -8,16 +8,15 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.verdict import _role_verdict
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.index import index_hosts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.redundancy_groups import unconfirmed_members
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.zookeeper import ensemble
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
 
 @pytest.fixture(scope="module")
 def hosts():
-    return LoadedFacts(Record.open(Path(__file__).parents[4] / "tests/inventories/demo-healthy"))
+    return Analysis.open(Path(__file__).parents[4] / "tests/inventories/demo-healthy").facts
 
 
 def only(hosts, *names):

@@ -7,12 +7,12 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import check_results
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.command_line import command_line
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import PlannedHost, Run
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.playbooks import PLAYBOOKS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.playbooks import OFFLINE_STAGES, STAGES
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
 ODD_VALUES = [None, True, 10**30, 1.5, "x\ny", "\udcff", [], {}, [None, [1], {"\udcff": 1}], {"\udcff": {"\udcff": []}, "hosts": 1}]
 
@@ -63,8 +63,8 @@ def test_retired_keys_are_no_problem(tmp_path):
 
 
 def test_the_diagnosis_lists_a_problem_until_it_is_fixed(tmp_path):
-    assert pipeline.diagnose(opened(tmp_path, left_out="two"))["coverage"]["unread"] == ["manifest.json: left_out: is text, not a number"]
-    assert pipeline.diagnose(opened(tmp_path, left_out=2))["coverage"]["unread"] == []
+    assert Analysis(opened(tmp_path, left_out="two")).diagnosis["coverage"]["unread"] == ["manifest.json: left_out: is text, not a number"]
+    assert Analysis(opened(tmp_path, left_out=2)).diagnosis["coverage"]["unread"] == []
 
 
 def test_every_kind_of_run_is_in_the_table():
@@ -73,4 +73,4 @@ def test_every_kind_of_run_is_in_the_table():
 
 def test_printed_commands_leave_out_the_options_that_troubleshoot_refuses(tmp_path):
     record = opened(tmp_path, kind="trace", given={"midonet_probe": "true", "midonet_since": "1h", "midonet_host_deadline": "90"})
-    assert check_results.command_line(record) == {"midonet_host_deadline": "90", "inventory": []}
+    assert command_line(record) == {"midonet_host_deadline": "90", "inventory": []}

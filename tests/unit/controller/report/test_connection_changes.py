@@ -15,12 +15,12 @@ import cloud_cases
 import pytest
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import connection_changes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.comparison import compare_records
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.change_tables import change_tables
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.comparison_screen import comparison_screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import comparison_html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.matrix import matrix_csv
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import Matrix, build_matrix
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import space
@@ -39,7 +39,7 @@ WEB2_STOPPED = {"changes": [{"path": "/ports", "where": {"id": uuid("port:web2")
 def compared(tmp_path: Path, before: dict[str, Any], after: dict[str, Any], *waivers: dict[str, str]) -> dict[str, Any]:
     records = [cloud_cases.write_record(case, tmp_path / name) for name, case in (("before", before), ("after", after))]
     records[1].update_manifest({"waivers": [{"reason": "planned", "until": "2999-01-01", **waiver} for waiver in waivers]})
-    return pipeline.compare(*records)
+    return compare_records(*records)
 
 
 @pytest.fixture(name="deleted_rule", scope="module")
@@ -150,7 +150,7 @@ def test_a_removed_vm_is_no_change(tmp_path):
 def test_a_topology_that_can_no_longer_be_read_is_not_unchanged(tmp_path):
     before = cloud_cases.write_record({}, tmp_path / "before")
     after = Record.create(tmp_path / "after", {"kind": "troubleshoot", "hosts": {}})
-    comparison = pipeline.compare(before, after)
+    comparison = compare_records(before, after)
     assert "connections were not compared" in comparison_screen(comparison, 200)
     assert comparison["verdict"]["exceeded"]
 
@@ -174,7 +174,7 @@ def test_a_difference_that_the_simulator_denies_is_a_gap_and_no_change(tmp_path,
 @pytest.mark.parametrize(("case", "counts"), [(NO_POSTGRES, False), ({"variant": "rule-missing"}, True)])
 def test_only_changes_through_neutron_can_be_accepted(case, counts, tmp_path):
     records = cloud_cases.write_record({}, tmp_path / "before"), cloud_cases.write_record(case, tmp_path / "after")
-    comparison = pipeline.compare(*records, accepts_neutron_changes=True)
+    comparison = compare_records(*records, accepts_neutron_changes=True)
     assert comparison["connections"]["counts"] is counts
     assert ("accepted: it was changed through Neutron" in comparison_screen(comparison)) is not counts
 

@@ -15,9 +15,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.di
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.affected_projects import affected_projects
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import render
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.project_drawing import Drawing, Drawings, Mark, Node
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Bridge, Port, Router, Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import RunningVms
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from recorded_cloud import uuid
 
 from ..topology.symbolic.test_agreement import CLOUDS
@@ -101,7 +101,7 @@ def test_a_long_ring_of_routers_is_drawn_in_pieces():
 def test_the_report_draws_the_projects_that_are_affected(tmp_path):
     case = json.loads((Path(cloud_cases.__file__).parent / "topology/default-route-for-other-sources/case.json").read_text())
     record = cloud_cases.write_record(case, tmp_path / "record")
-    assert pipeline.render(record, pipeline.diagnose(record)) == []
+    assert Analysis(record).write_reports() == []
     page = (record.path / "report.html").read_text()
     diagram, rest = page.split("</figure>")
     for part, drawings in ((diagram, 1), (rest, 3)):

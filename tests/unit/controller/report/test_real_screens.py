@@ -9,11 +9,11 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.an
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import parse_service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import ask
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.vm_state import PortOnHost, find_vm_state
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from real_records import real_records
 
 
@@ -41,19 +41,19 @@ def record_named(tmp_path):
     ],
 )
 def test_each_phrase_is_there_once(record_named, name, phrases):
-    text = " ".join(screen(pipeline.diagnose(record_named(name))).split())
+    text = " ".join(screen(Analysis(record_named(name)).diagnosis).split())
     assert {phrase: text.count(phrase) for phrase in phrases} == dict.fromkeys(phrases, 1), text
 
 
 def test_a_function_that_is_not_offered_has_no_exceptions(record_named):
-    functions = pipeline.diagnose(record_named("gateway-agent-killed"))["functions"]
+    functions = Analysis(record_named("gateway-agent-killed")).diagnosis["functions"]
     details = [function["detail"] for function in functions if function["state"] == "not_offered"]
     assert details
     assert not any("except on" in detail for detail in details)
 
 
 def test_background_is_left_to_the_verbose_screen(record_named):
-    diagnosis = pipeline.diagnose(record_named("demo-broken"))
+    diagnosis = Analysis(record_named("demo-broken")).diagnosis
     short, verbose = screen(diagnosis), screen(diagnosis, is_verbose=True)
     for phrase in ("Replayed 16 of 66", "explains 3 failures", "Changed in the topology", "after each fix", "no test port was created"):
         assert (phrase in short, phrase in verbose) == (False, True), phrase
@@ -63,7 +63,7 @@ def test_background_is_left_to_the_verbose_screen(record_named):
 
 
 def test_a_session_keeps_the_namespace_by_which_its_causes_are_joined(record_named):
-    [root] = pipeline.diagnose(record_named("bgp-peer-down"))["causes"][0]["findings"]
+    [root] = Analysis(record_named("bgp-peer-down")).diagnosis["causes"][0]["findings"]
     assert root["check"] == "bgp.session"
     assert root["values"]["namespace"]
 

@@ -8,8 +8,9 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.title import title_and_details
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding, Subject, Vm
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import nova_lookup, pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import nova_lookup
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.texts.plain import with_short_ids
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from nova_stand_in import openstack
 from real_records import real_records
 
@@ -56,7 +57,7 @@ def test_commands_keep_whole_ids():
 
 def test_nova_names_the_affected_vms_that_no_host_has_named(tmp_path, monkeypatch):
     record = Record.open(real_records()["cloud-migration-half-done"].unpack(tmp_path))
-    diagnosis = pipeline.diagnose(record)
+    diagnosis = Analysis(record).diagnosis
     [cause] = diagnosis["causes"]
     assert cause["title"] == "db2 runs on gw1, but its port is bound to compute1"
     [vm] = cause["impact"]["vms"]
@@ -64,14 +65,14 @@ def test_nova_names_the_affected_vms_that_no_host_has_named(tmp_path, monkeypatc
         for name, value in nova.environment.items():
             monkeypatch.setenv(name, value)
         assert nova_lookup.fetch_vm_names(record, diagnosis, "", pytest.fail)
-    [cause] = pipeline.diagnose(record)["causes"]
+    [cause] = Analysis(record).diagnosis["causes"]
     assert cause["title"] == "acme/billing runs on gw1, but its port is bound to compute1"
     assert cause["impact"]["projects"][0]["name"] == "acme"
 
 
 def test_evidence_from_the_topology_is_a_few_fields_with_names(tmp_path):
     record = Record.open(real_records()["demo-broken"].unpack(tmp_path))
-    pipeline.render(record, pipeline.diagnose(record))
+    Analysis(record).write_reports()
     assert "<samp>Port: host_id compute1 · interface_name tap9a56d4f9-e1 · admin_state_up true" in record.read_text("report.html")
 
 

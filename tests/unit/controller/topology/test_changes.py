@@ -15,11 +15,11 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.markdown import markdown
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import traceroute
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import changes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from formats import nsdb
 from real_records import real_records
 from recorded_nsdb import MODELS, in_protobuf
@@ -52,7 +52,7 @@ def ping(tree: dict, source: str, destination: str) -> traceroute.Answer:
 def diagnose(output: Output, path, *others: Output) -> dict:
     record = Record.create(path, {"kind": "troubleshoot", "roles": ["topology"], "hosts": {"nsdb1": {"groups": ["api"]}}})
     record.write_host_output("nsdb1", ["api"], 1, "complete", "", [*recorded_nsdb.redacted(output), *others], generation="v5")
-    return pipeline.diagnose(record)
+    return Analysis(record).diagnosis
 
 
 def group_rule(tree: dict):
@@ -92,7 +92,7 @@ def test_a_chain_that_lost_a_rule_is_named_with_its_last_change(tmp_path):
 
 @pytest.mark.parametrize(("name", "shown"), [("cloud-path-mtu-1400", set()), ("cloud-wrong-half-announced", {"edge"})])
 def test_the_screen_shows_only_the_changes_that_touch_a_cause(name, shown, tmp_path):
-    diagnosis = pipeline.diagnose(Record.open(real_records()[name].unpack(tmp_path)))
+    diagnosis = Analysis.open(real_records()[name].unpack(tmp_path)).diagnosis
     on_screen = " ".join(screen(diagnosis).split())
     assert {change["name"] for change in diagnosis["changes"] if change["text"] in on_screen} == shown
     assert "perhaps by a connectivity test" in markdown(diagnosis)

@@ -10,12 +10,13 @@ from pathlib import Path
 import pytest
 import recorded_cloud
 import recorded_nsdb
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.comparison import compare_records
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff, intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind, Problem
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import api_repairs
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Change, Topology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from real_records import extract_recording
 from recorded_cloud import Listings, rules, topology_of, uuid
 
@@ -60,7 +61,7 @@ def only_warning(bodies: Listings) -> Problem:
 
 @pytest.mark.parametrize("name", ["server-deleted", "server-migrating"])
 def test_a_really_deleted_vm_leaves_one_warning(name, tmp_path):
-    [finding] = (one for one in pipeline.evaluate(nova_record(name, tmp_path), "topology") if "10.0.1.110" in one.message)
+    [finding] = (one for one in Analysis(nova_record(name, tmp_path)).findings.by_role["topology"] if "10.0.1.110" in one.message)
     assert (finding.check, finding.status) == ("topology.sg.leftovers", "warn")
     assert "--become" in finding.remedy and "midonet_repair=addresses" in finding.remedy
 
@@ -147,7 +148,7 @@ def test_a_members_pair_or_floating_ip_is_spared(address):
 
 @pytest.mark.parametrize("accepts", [True, False])
 def test_compare_passes_tenants_real_work_if_it_accepts_neutrons_changes(accepts, tmp_path):
-    comparison = pipeline.compare(nova_record("healthy", tmp_path), nova_record("server-deleted", tmp_path), "fail", accepts)
+    comparison = compare_records(nova_record("healthy", tmp_path), nova_record("server-deleted", tmp_path), "fail", accepts)
     assert comparison["verdict"]["exceeded"] != accepts
 
 

@@ -10,11 +10,12 @@ from datetime import datetime
 import pytest
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.comparison import compare_records
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import merge
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import options, pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import options
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import UserError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.diff.history_window import (
@@ -64,7 +65,7 @@ def record(tmp_path) -> Record:
 
 
 def test_each_cut_is_named_with_its_time_and_value_and_no_harmless_change_is(window, record):
-    compared = pipeline.compare(window, record)
+    compared = compare_records(window, record)
     lost = (change for change in compared["connections"]["changes"] if change["kind"] == "lost")
     named = {event["time"][11:19]: event for change in lost for event in change["events"]}
     assert named.keys() == CUTS.keys() and compared["verdict"]["exceeded"]
@@ -82,12 +83,12 @@ def test_an_unbound_vm_is_a_loss_unless_nova_has_shelved_it(record, status, word
     [vm] = window.unbound_vms()
     window.now.ports[vm.port_id].server = "a-vm"
     record.override_manifest({"lookup": {"states": {"a-vm": {"status": status}} if status else {}}})
-    changes = pipeline.compare(window, record)["connections"]["changes"]
+    changes = compare_records(window, record)["connections"]["changes"]
     assert [change["reason"].split()[-1] for change in changes if change["object"] == vm.port_id] == words
 
 
 def test_a_host_that_died_and_came_back_is_no_change(window, record):
-    compared = pipeline.compare(HistoryWindow(window.now, at("16:31:30")), record)
+    compared = compare_records(HistoryWindow(window.now, at("16:31:30")), record)
     assert not compared["connections"]["changes"] and not compared["verdict"]["exceeded"]
 
 

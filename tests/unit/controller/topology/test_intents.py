@@ -13,11 +13,11 @@ import edge_cloud
 import pytest
 import real_neutron
 import recorded_cloud
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import names
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import Engine, SenderReachability, space
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from oxidd.util import DDMemoryError
 from recorded_cloud import Listings, rules, uuid
 
@@ -158,7 +158,7 @@ def test_a_rule_on_several_ports_is_not_always_the_operators(rule, vms, kinds):
 def diagnosis_with_edge_rule(path: Path, **rule: Any) -> dict[str, Any]:
     bodies = recorded_cloud.listings()
     first(EDGE_IN, **rule)(bodies)
-    return pipeline.diagnose(real_neutron.write_record(real_neutron.Cloud(bodies, {}), path))
+    return Analysis(real_neutron.write_record(real_neutron.Cloud(bodies, {}), path)).diagnosis
 
 
 def gaps_of(diagnosis: dict[str, Any]) -> list[str]:
@@ -180,7 +180,7 @@ def test_a_whole_unknown_intent_makes_the_run_incomplete(tmp_path):
 
 def test_out_of_memory_the_run_is_incomplete_and_the_audit_works(tmp_path, monkeypatch):
     monkeypatch.setattr(space, "Space", Mock(side_effect=DDMemoryError))
-    diagnosis = pipeline.diagnose(cloud_cases.write_record({"variant": "rule-missing"}, tmp_path))
+    diagnosis = Analysis(cloud_cases.write_record({"variant": "rule-missing"}, tmp_path)).diagnosis
     [cause] = diagnosis["causes"]
     assert "MidoNet lacks Neutron's rule" in cause["description"]
     assert sum("its sets need more" in gap for gap in gaps_of(diagnosis)) == 1
@@ -258,14 +258,14 @@ def new_rule(group: str, port: int) -> dict[str, Any]:
     ],
 )
 def test_a_difference_from_neutron_is_a_fault_only_if_a_vm_is_affected(case, status, words, tmp_path):
-    findings = pipeline.evaluate(cloud_cases.write_record(case, tmp_path), "topology")
+    findings = Analysis(cloud_cases.write_record(case, tmp_path)).findings.by_role["topology"]
     [finding] = [finding for finding in findings if finding.status in ("fail", "warn")]
     assert (finding.status, words in finding.message) == (status, True), finding.message
 
 
 @pytest.mark.parametrize(("case", "said"), [({}, True), ({"neutron": [{"path": "subnets", "body": []}]}, True), ({"neutron": []}, False)])
 def test_the_diagnosis_says_if_neutron_was_not_fully_compared(case, said, tmp_path):
-    unknown = pipeline.diagnose(cloud_cases.write_record(case, tmp_path))["unknown"]
+    unknown = Analysis(cloud_cases.write_record(case, tmp_path)).diagnosis["unknown"]
     assert any("topology.sync" in group["checks"] for group in unknown) is said
 
 

@@ -10,10 +10,10 @@ import pytest
 import real_fixes
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import admin_state
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Change
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from real_records import extract_recording
 from topology_sketch import built
 
@@ -24,7 +24,7 @@ def real_record(name, tmp_path) -> Record:
 
 
 def test_a_real_gateway_fault_affects_the_six_vms_that_had_external_connectivity(tmp_path):
-    [cause] = pipeline.diagnose(real_record("default-route-withdrawn", tmp_path))["causes"]
+    [cause] = Analysis(real_record("default-route-withdrawn", tmp_path)).diagnosis["causes"]
     assert {vm["name"] for vm in cause["impact"]["vms"]} == {"web1", "web2", "app1", "app2", "db1", "pub1"}
     assert [project["vm_count"] for project in cause["impact"]["projects"]] == [3, 2, 1]
 
@@ -32,7 +32,7 @@ def test_a_real_gateway_fault_affects_the_six_vms_that_had_external_connectivity
 @pytest.mark.parametrize("name", ["edge-disabled-in-neutron", "edge-enabled-in-midonet-only"])
 def test_a_real_edge_router_is_enabled_in_neutron(name, tmp_path):
     record = real_record(name, tmp_path)
-    [fix] = [finding.remedy for finding in pipeline.evaluate(record, "topology") if finding.status == "fail"]
+    [fix] = [finding.remedy for finding in Analysis(record).findings.by_role["topology"] if finding.status == "fail"]
     assert real_fixes.commands(fix)[0].startswith("openstack router set --enable ")
 
 

@@ -12,7 +12,6 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.connection_changes import connection_changes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import NeutronResponse
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (
     EndpointNotFound,
@@ -20,6 +19,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     resolve_endpoint,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.partial_read import UserQuery, needs_whole
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from msgspec.structs import replace
 from partial_reads import answer, read
 from recorded_nsdb import MODELS, recording
@@ -73,7 +73,7 @@ def test_a_record_of_a_part_passes_no_check_of_the_whole_cloud(tree, tmp_path):
     record = Record.create(tmp_path / "record", {"hosts": {"api1": {"groups": ["api"]}}})
     output = Output("topology.nsdb", exit_code=0, stdout=nsdb.snapshot(tree, names=OUTWARDS.names)[0])
     record.write_host_output("api1", ["api"], 1, "complete", "", [output])
-    counts = pipeline.evaluate(record, "topology").counts
+    counts = Analysis(record).findings.by_role["topology"].counts
     of_the_cloud = ("sg.chains", "translation", "promises", "disabled", "dead_ends", "coverage", "nodes", "test.left")
     assert {check: set(counts[f"topology.{check}"]) for check in of_the_cloud} == {check: {"unknown"} for check in of_the_cloud}
     assert connection_changes(record, record)["not_compared"]

@@ -11,9 +11,8 @@ from pathlib import Path
 import pytest
 import real_fixes
 import real_neutron
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.facts import LoadedFacts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import repair
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
 TRIALS = json.loads((real_fixes.FOLDER / "trials.json").read_text())
 BEHAVIOUR = Path(__file__).resolve().parents[4] / "docs/behaviour.md"
@@ -27,7 +26,7 @@ def steps_of(command: str, record: Path) -> list[str]:
     named = re.search(r"midonet_repair=(\S+) -e midonet_object=(\S+)", command)
     if named is None:
         return [command]
-    _fault, requests = repair.find(LoadedFacts(Record.open(record)), *named.groups())
+    _fault, requests = repair.find(Analysis.open(record).facts, *named.groups())
     return list(map(real_fixes.spelled, requests))
 
 

@@ -13,10 +13,10 @@ import real_neutron
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import facts_of, topology_of
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, traceroute
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
 
 @cache
@@ -30,7 +30,7 @@ def ask(source: str, destination: str, service: str) -> traceroute.Answer:
 
 def problems(cloud: real_neutron.Cloud, path: Path) -> list[str]:
     """Return the messages of all findings that fail or warn."""
-    results = pipeline.every_finding(real_neutron.write_record(cloud, path)).values()
+    results = Analysis(real_neutron.write_record(cloud, path), keeps_passes=True).findings.by_role.values()
     return [finding.message for findings in results for finding in findings if finding.status in ("fail", "warn")]
 
 
@@ -113,7 +113,7 @@ def test_unrelated_drifts_on_one_host_are_separate_causes(tmp_path):
     ports = {port["name"]: port for port in cloud.neutron["/v2.0/ports"]["ports"]}
     ports["web1"]["mac_address"] = "fa:16:3e:00:00:01"
     ports["app1"]["admin_state_up"] = False
-    causes = pipeline.diagnose(real_neutron.write_record(cloud, tmp_path))["causes"]
+    causes = Analysis(real_neutron.write_record(cloud, tmp_path)).diagnosis["causes"]
     drifts = [cause["findings"] for cause in causes if cause["findings"][0]["check"] == "topology.sync"]
     assert sorted([finding["subject"]["name"] for finding in findings] for findings in drifts) == [["port app1"], ["port web1"]]
 

@@ -10,12 +10,12 @@ from unittest.mock import Mock
 import pytest
 import real_fixes
 import real_neutron
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.client import ApiError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import repair
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import repair as action
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import api_repairs
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.api_repairs import PORTS
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
 NOBODY, STRANGER, MEMBER = ({"ports": [{"security_groups": [one]} for one in groups]} for groups in ([], ["db"], ["web"]))
 
@@ -28,7 +28,7 @@ def test_only_the_named_repair_of_a_present_fault_is_found(tmp_path):
     broken = real_fixes.cloud("cli-rule-deleted")
     [(_finding, fix)] = real_fixes.advice(broken, None, tmp_path / "advice")
     rule = real_fixes.commands(fix)[0].rpartition("=")[2]
-    facts = LoadedFacts(real_neutron.write_record(broken, tmp_path / "broken"))
+    facts = Analysis(real_neutron.write_record(broken, tmp_path / "broken")).facts
     assert [request.method for request in repair.find(facts, "rebuild", rule)[1]] == ["DELETE", "POST"]
     with pytest.raises(ApiError, match="may still exist"):  # this recording lacks Neutron's subnets
         repair.find(facts, "delete", rule)
@@ -36,13 +36,13 @@ def test_only_the_named_repair_of_a_present_fault_is_found(tmp_path):
 
 def test_a_healthy_cloud_gets_no_request(tmp_path):
     record = real_neutron.write_record(real_fixes.cloud("healthy", "drifts"), tmp_path)
-    assert repair.find(LoadedFacts(record), "addresses", "all") == ("", [])
+    assert repair.find(Analysis(record).facts, "addresses", "all") == ("", [])
 
 
 def test_nothing_is_repaired_without_neutron(tmp_path):
     record = real_neutron.write_record(real_fixes.cloud("cli-rule-deleted")._replace(neutron={}), tmp_path)
     with pytest.raises(ApiError, match="Neutron was not queried"):
-        repair.find(LoadedFacts(record), "addresses", "all")
+        repair.find(Analysis(record).facts, "addresses", "all")
 
 
 @pytest.mark.parametrize(

@@ -36,7 +36,7 @@ from ...texts import t
 from ...topology.model import Topology, group_by
 from .. import intent_verification
 from ..check_config import CheckConfig
-from ..facts import HostOverview, LoadedFacts
+from ..facts import Facts
 from ..host_facts import topology_of
 from .concurrent_changes import ConcurrentChanges
 from .resampling import Resampling
@@ -98,7 +98,7 @@ class ConfirmationRound:
 
     def __init__(
         self,
-        facts: LoadedFacts,
+        facts: Facts,
         findings: Sequence[Finding],
         requested_hosts: set[str],
         passed: Collection[FindingKey],
@@ -267,7 +267,7 @@ class Confirmation(Struct):
     has_broken_nodes: bool = False  # NSDB has broken nodes, as far as is known without the slow checks
 
     @classmethod
-    def begin(cls, facts: LoadedFacts, check_config: CheckConfig, results: dict[str, CheckResults]) -> Confirmation:
+    def begin(cls, facts: Facts, check_config: CheckConfig, results: dict[str, CheckResults]) -> Confirmation:
         """Start the confirmation of a run's first check results, which are given by role.
 
         Findings that may only result from reading their sources at different moments are grouped by the object they are about. Each group
@@ -284,8 +284,7 @@ class Confirmation(Struct):
         confirmation.plan_resampling(check_config)
         if not unconfirmed and not confirmation.resampling.inconclusive:
             return confirmation
-        overview = HostOverview.of(record, check_config)
-        confirmation.vms = {vm.port: vm for vm in overview.vms}
+        confirmation.vms = {vm.port: vm for vm in facts.overview.vms}
         confirmation.host_ids = {host.name: host.host_id for host in facts.hosts if host.host_id and host.host_id in topology.hosts}
         confirmation.unresponsive = set(filter(record.failed_to_respond, record.hosts()))
         by_problem_key = group_by(confirmation._initial_comparison_findings(), problem_key_of)

@@ -5,20 +5,22 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ...analysis import layers
-from ...analysis.check_config import CheckConfig, collection_checks, roles_of
+from ...analysis.analysis import Analysis
+from ...analysis.check_config import collection_checks
 from ...checks import Check
 from ...diagnosis.types import Diagnosis
+from ...fleet import redundancy_groups
 from ...model import Finding
 from ...record.commands import with_labels
 from ...record.findings import CheckResults
 from ...report import check_list
 from ...report.screen import screen
 from ...texts import count, plain, t
-from .. import pipeline, selection
+from .. import selection
 from ..jobs import LAYER_PLAYS, Step
 from ..state import Invocation, RunState
 
@@ -27,19 +29,19 @@ _STATUSES_SHOWN = ("fail", "warn", "unknown", "error", "pass")
 
 def show_layers(run: RunState) -> Iterator[Step]:
     """Store a line with each layer's result counts in the outcome, and let the layers' plays print them with -v."""
-    for role in roles_of(run.record):
+    for role, results in run.analysis.findings.by_role.items():
         if role != "connectivity" or run.invocation.tests_connectivity:
-            run.outcome.layers[role] = _progress_line(pipeline.evaluate(run.record, role))
+            run.outcome.layers[role] = _progress_line(results)
     yield LAYER_PLAYS
 
 
 def show_role(run: RunState) -> None:
     """Print the result counts and causes of a role that is used alone, and store the data that decides which hosts fail."""
-    (role,) = roles_of(run.record)
-    results = pipeline.evaluate(run.record, role)
+    analysis = run.analysis
+    [(role, results)] = analysis.findings.by_role.items()
     if line := _progress_line(results):
         run.say(line)
-    diagnosis = pipeline.diagnose(run.record)
+    diagnosis = analysis.save_diagnosis()
     if diagnosis["causes"]:
         run.say("\n" + screen(diagnosis, run.invocation.width, run.invocation.is_coloured, is_verbose=run.invocation.is_verbose))
     run.outcome.tool_errors += diagnosis["tool_errors"]
@@ -78,8 +80,8 @@ def _verdict_input(run: RunState, role: str, findings: Iterable[Finding]) -> dic
     Besides the findings, it describes the role's redundant groups, such as the ZooKeeper servers, because a member may only be stopped if
     the others are healthy.
     """
-    record = run.record
-    check_config = CheckConfig.of(record)
+    analysis = run.analysis
+    record, check_config = analysis.record, analysis.config
     _note_checks_of_other_roles(run, check_config.checks, role)
     needed_for = {check.id: check.definition.report.needed_for for check in check_config.checks}
     groups = sorted(layers.REDUNDANT_GROUPS.intersection(layers.ROLES[role]))
@@ -88,7 +90,7 @@ def _verdict_input(run: RunState, role: str, findings: Iterable[Finding]) -> dic
 
     collected = {group: record.hosts_in(group) for group in groups}
     left_out = {group: run.invocation.left_out(hosts, [group]) for group, hosts in collected.items() if hosts}
-    unconfirmed = pipeline.unconfirmed_members(record, left_out)
+    unconfirmed = _unconfirmed_members(analysis, left_out)
     return {
         "findings": entries,
         "members": collected,
@@ -100,6 +102,21 @@ def _verdict_input(run: RunState, role: str, findings: Iterable[Finding]) -> dic
             group: list(filter(check_config.is_out_of_service, collected[group] + uncollected)) for group, uncollected in left_out.items()
         },
     }
+
+
+def _unconfirmed_members(analysis: Analysis, left_out: Mapping[str, Sequence[str]]) -> dict[str, Sequence[str]]:
+    """Return, by group, the hosts outside this run whose health the collected hosts cannot confirm.
+
+    Groups without such hosts are omitted.
+
+    Args:
+        left_out: The inventory's hosts that the run did not collect from, by group.
+    """
+    if not left_out:
+        return {}
+    collected = analysis.facts.build_fleet_index()
+    by_group = {group: redundancy_groups.unconfirmed_members(collected, group, hosts) for group, hosts in left_out.items()}
+    return {group: hosts for group, hosts in by_group.items() if hosts}
 
 
 def _note_checks_of_other_roles(run: RunState, checks: Iterable[Check], role: str) -> None:

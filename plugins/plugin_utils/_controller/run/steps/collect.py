@@ -15,11 +15,10 @@ from ...model import SERVERS
 from ...network.ip import is_ipv4_address
 from ...record.record import RecordError
 from ...texts import t
-from .. import pipeline, topology_readers
+from .. import topology_readers
 from ..errors import UserError, logged_internal_errors
 from ..jobs import Counter, Job, ReadTopology, Round, Step
 from ..state import RunState
-from . import slices
 
 # The topology of a smaller fleet is read so quickly that it would take longer to split the round.
 LARGE_FLEET_HOSTS = 30
@@ -75,20 +74,6 @@ def _round_1_beside_topology(run: RunState) -> Iterator[Step]:
     agents_step = Step(_ROUND_1, first_reader | jobs, then=reader_jobs[len(first_reader) :])
     yield agents_step
     _record_errors(run, servers_step, agents_step)
-
-
-def plan_round_2(run: RunState) -> None:
-    """Choose the peers and servers that each host probes in round 2 and in the watch, from the output of round 1.
-
-    A trace sends no probes unless the user has enabled them.
-    """
-    servers_record = None
-    if run.record.run.is_slice:  # the split job has collected from the servers
-        servers_record, _slice_plan = slices.fetched_plan(run.invocation)
-    plan = pipeline.plan(run.record, servers_record, run.say)
-    run.watch = plan.watch or {}
-    is_passive_trace = run.flow_search is not None and not run.record.run.probe
-    run.round_2 = {} if is_passive_trace else plan.params
 
 
 def round_2(run: RunState) -> Iterator[Step]:

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from ...analysis.comparison import compare_records
 from ...record.record import Record
 from ...report.change_tables import change_tables
 from ...report.comparison_screen import comparison_screen
@@ -14,7 +15,7 @@ from ...texts import t
 from ...texts.plain import moment
 from ...topology.diff.history_window import HistoryWindow
 from ...topology.model.history import LAST_HOUR
-from .. import errors, loaders, nova_lookup, pipeline, topology_readers
+from .. import errors, loaders, nova_lookup, topology_readers
 from ..record_dir import short_path
 from ..state import RunState
 from .records import criteria_for, open_requested
@@ -60,7 +61,7 @@ def _build_comparison(run: RunState, before: Record | None, after: Record) -> di
         nova_lookup.fetch_vm_states(
             after, (earlier.now.owner(vm.port_id).server for vm in earlier.unbound_vms()), run.invocation.cloud, run.note
         )
-    return pipeline.compare(earlier, after, options.fail_on, options.accept_neutron_changes)
+    return compare_records(earlier, after, options.fail_on, options.accept_neutron_changes)
 
 
 def _failure_summary(comparison: Mapping[str, Any]) -> str:

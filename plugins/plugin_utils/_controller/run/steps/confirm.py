@@ -4,27 +4,29 @@
 
 from __future__ import annotations
 
+import gc
 import time
 from collections.abc import Callable, Collection, Iterator
 
 from msgspec import structs
 
 from ...analysis import intent_verification
-from ...analysis.check_config import CheckConfig, roles_of
-from ...analysis.confirmation.rounds import RoundPlan
-from ...analysis.host_facts import topology_of
+from ...analysis.check_config import roles_of
+from ...analysis.confirmation.rounds import Confirmation, RoundPlan
 from ...fleet.agent.packet_processing import FLOW_LIFETIME_S, WATCH_LIMIT_S
 from ...record.record import CONFIRMATION_DIR, Record
 from ...record.secret_numbering import number_secrets
 from ...schema import FileError
 from ...texts import plain, t
 from ...topology import progress
-from .. import evaluation, nova_lookup, nsdb_partial_read, pipeline, topology_readers
+from .. import nova_lookup, nsdb_partial_read, topology_readers
+from ..early_causes import EarlyCauses
 from ..errors import one_line
 from ..jobs import Round, Step, WatchAgent
 from ..state import RunState
 from ..verification import Verification
 from .collect import non_empty_params, round_1_jobs, snapshot_jobs
+from .planning import plan_probes
 
 # A real agent took up to 2.2 s to activate a port. Two collections within that time would wrongly confirm that it is inactive.
 _MIN_COLLECTION_INTERVAL_S = 3
@@ -35,10 +37,10 @@ def start_verifying_intents(run: RunState) -> None:
 
     Nothing is started in the jobs of a sliced run, if no selected check needs the simulation, or if its result is already cached.
     """
-    record = run.record
-    if record.run.plan or not intent_verification.is_large_run(record, topology_of(record)):
+    record, analysis = run.record, run.analysis
+    if record.run.plan or not intent_verification.is_large_run(record, analysis.topology):
         return
-    checks = CheckConfig.of(record).checks_of(*roles_of(record))
+    checks = analysis.config.checks_of(*roles_of(record))
     needs_simulation = any(check.definition.not_in_trace for check in checks)
     if needs_simulation and not intent_verification.is_verified(record):
         run.verification = Verification(record)
@@ -52,15 +54,73 @@ def check_and_confirm(run: RunState) -> Iterator[Step]:
     available = set(run.invocation.available).intersection(record.hosts())
     can_collect = not topology_readers.Progress.of(record).is_final
     collected_at = time.monotonic()
-    number_secrets(record)  # this rewrites evidence, so doing it later would invalidate the cached findings
+    number_secrets(record)  # this rewrites evidence, so doing it later would outdate the findings
     try:
-        for plan in evaluation.evaluate(record, available if can_collect else None, run.say, run.verification):
+        for plan in plan_rounds(run, available if can_collect else None):
             _announce(plan, run.note)
             _pause(run, plan, collected_at)
             yield from _run_confirmation_round(run, plan, available)
             collected_at = time.monotonic()
+        run.analysis.save_findings()
     except FileError as error:  # a full disk must not prevent the diagnosis, which also reports any invalid file itself
         run.note(f"findings could not be confirmed: {one_line(error)}")
+
+
+def plan_rounds(run: RunState, available: Collection[str] | None) -> Iterator[RoundPlan]:
+    """Evaluate all checks, and yield the plan of each confirmation round. The caller must collect that round before resuming.
+
+    Verifying the intents of a large cloud takes longer than everything else, and most causes do not depend on it. So a large run evaluates
+    the quick checks first, takes a round if a failure needs one, and shows the causes so far. The order never changes the results.
+
+    Args:
+        available: The hosts that may be collected from again; None if no round is possible, as in some replays.
+
+    Raises:
+        FileError: A file of checks, thresholds or waivers is invalid.
+    """
+    record = run.record
+
+    def next_plan(confirmation: Confirmation) -> RoundPlan | None:
+        return None if available is None else confirmation.plan_next_round(record, available)
+
+    def show_early_causes(confirmation: Confirmation) -> None:
+        if not record.run.playbook.collects:
+            return
+        analysis = run.analysis
+        if available is None:  # there is no round to wait for
+            confirmation = confirmation.concluded(record, analysis.config)
+        EarlyCauses(record, run.say).show_confirmed(confirmation, analysis)
+
+    if intent_verification.is_large_run(record, run.analysis.topology):
+        preliminary = run.analysis.confirmation(is_preliminary=True)
+        plan = next_plan(preliminary)
+        if plan and _is_urgent(preliminary, plan):
+            show_early_causes(preliminary)
+            yield plan
+            preliminary = run.analysis.confirmation(is_preliminary=True)
+        show_early_causes(preliminary)
+        if run.verification:
+            run.verification.finish(progress.announce)
+
+    confirmation = run.analysis.confirmation()
+    while plan := next_plan(confirmation):
+        show_early_causes(confirmation)
+        if confirmation.rounds_done:
+            gc.collect()  # free the previous round's topology
+        yield plan
+        confirmation = run.analysis.confirmation()
+
+
+def _is_urgent(confirmation: Confirmation, plan: RoundPlan) -> bool:
+    """Return whether the planned confirmation round should be collected before the intents are verified.
+
+    Verifying the intents (simulating all configured connectivity) is slow, so a failure that awaits its first confirmation round goes
+    ahead of it. That round must also read the topology, because it will later be used to confirm intent violations too.
+    """
+    has_unconfirmed_failure = any(
+        finding.status == "fail" for problem in confirmation.open_problems.values() for finding in problem.findings
+    )
+    return has_unconfirmed_failure and not confirmation.rounds_done and plan.reads_topology
 
 
 def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collection[str]) -> Iterator[Step]:
@@ -70,6 +130,7 @@ def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collectio
     snapshots.
     """
     record = run.record
+    round_2_params = plan_probes(run.analysis).params if record.run.slices else {}
     partial_read_ids = plan.partial_read_ids if nsdb_partial_read.can_search(plan.partial_read_ids) else []
     topology_attempts = (
         topology_readers.confirmation_attempts(record, available, reads_part=bool(partial_read_ids)) if plan.reads_topology else []
@@ -86,7 +147,6 @@ def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collectio
     )
     if not topology_readers.Progress.of(record).is_replayed:  # a replay gets the recorded states with the topology
         nova_lookup.fetch_vm_states(round_record, plan.vm_ids, run.invocation.cloud, run.note)
-    round_2_params = pipeline.plan(record).params if record.run.slices else {}
 
     title = f"Confirmation round {number}"
     jobs = round_1_jobs(run, plan.hosts, plan.addresses)

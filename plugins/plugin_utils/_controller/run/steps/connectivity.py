@@ -19,13 +19,16 @@ from typing import Any
 from msgspec.structs import asdict
 
 from .....module_utils._host.collector.command import Output
-from .....module_utils._host.connectivity.results import PROBE, START, STOP
+from .....module_utils._host.connectivity.results import PROBE, START, STOP, is_answered
 from ...analysis import layers
-from ...connectivity.plan import EMPTY_PARAMETER, CannotTest, Member, Plan, choose_peers
+from ...analysis.analysis import Analysis
+from ...analysis.gc_tuning import without_garbage_collection
+from ...analysis.host_facts import subsystem_of
+from ...connectivity.plan import EMPTY_PARAMETER, CannotTest, Member, Plan, choose_peers, plan_test
+from ...fleet import coverage
 from ...inventory.client import ApiError
 from ...record.record import Record
 from ...texts import plain, t
-from .. import pipeline
 from ..errors import UserError, one_line
 from ..jobs import Job, RunTestCommand, Step
 from ..state import ConnectivityTest, RunState
@@ -52,7 +55,7 @@ def begin_test(run: RunState) -> Iterator[Step]:
         return
     _refuse_slice(run)
     try:
-        plan, blockers = pipeline.plan_connectivity(run.record, run.options.external_address)
+        plan, blockers = plan_connectivity(run.analysis, run.options.external_address)
     except CannotTest as problem:
         _give_up(run, run.record.hosts_in("compute", "gateway"), str(problem))
         return
@@ -100,6 +103,32 @@ def end_test(run: RunState) -> Iterator[Step]:
             _mark_untested(run, host, t("connectivity.not_started"))
 
 
+@without_garbage_collection()
+def plan_connectivity(analysis: Analysis, external_address: str) -> tuple[Plan, dict[str, str]]:
+    """Plan a connectivity test from the output of round 1, without the hosts that are out of service.
+
+    Returns:
+        The plan, and the reason for each host that cannot take part.
+
+    Raises:
+        CannotTest: The test cannot run at all.
+    """
+    left_out = set(filter(analysis.config.is_out_of_service, analysis.record.hosts()))
+    return plan_test(analysis.facts.build_fleet_index(), external_address, left_out)
+
+
+def _absent_agents(analysis: Analysis) -> list[str]:
+    """Return the names of the agents that NSDB shows as alive, but that match none of the record's hosts."""
+    registered, _source = coverage.build_registered_hosts(analysis.facts.build_fleet_index())
+    return [agent.name for agent in registered or () if agent.alive and not agent.in_inventory]
+
+
+def _has_working_endpoints(record: Record, host: str) -> bool:
+    """Return whether the host's agent has answered the host's own test endpoints."""
+    test = subsystem_of(record, host, "connectivity")
+    return test is not None and is_answered(test)
+
+
 def _refuse_slice(run: RunState) -> None:
     """Raise UserError if the connectivity test runs in a sliced AWX job, because the test needs all hosts in one job.
 
@@ -109,7 +138,7 @@ def _refuse_slice(run: RunState) -> None:
     record = run.record
     if not record.run.connectivity or record.run.playbook.is_role or not run.invocation.is_under_runner:
         return
-    absent = pipeline.absent_agents(record)
+    absent = _absent_agents(run.analysis)
     # Uncollected hosts cannot be matched with NSDB's, whose names may differ, so they are only counted.
     excluded = run.invocation.left_out(record.hosts(), ("compute", "gateway"))
     if len(absent) > len(excluded):
@@ -159,7 +188,7 @@ def _send_probes(run: RunState, test: ConnectivityTest, members: list[Member]) -
         _mark_untested(run, host, t("connectivity.no_zone"))
     yield Step("Start the endpoints of the test", _agent_jobs(run, test, START, test.params))
 
-    working = [member for member in members if pipeline.has_working_endpoints(run.record, member.host)]
+    working = [member for member in members if _has_working_endpoints(run.record, member.host)]
     peers = choose_peers(working, run.record.hosts_in("gateway"))
     for host, host_peers in peers.items():
         test.params[host]["test_peers"] = [plan.agents[name].addresses for name in (host, *host_peers)]

@@ -130,7 +130,7 @@ def _find_maintenance(run: RunState) -> None:
         if not fnmatch.filter(inventory_hosts, pattern):
             run.note(t("service.no_host", pattern=pattern) + did_you_mean(pattern, inventory_hosts, lists_known=False))
     if run.record.run.playbook.collects_from_fleet and not run.invocation.is_replay:
-        nova_lookup.fetch_maintenance_state(run.record, run.invocation.cloud, run.note)
+        nova_lookup.fetch_maintenance_state(run.analysis, run.invocation.cloud, run.note)
 
 
 def open_unchanged(run: RunState) -> None:

@@ -12,7 +12,6 @@ from functools import partial
 from http import HTTPStatus
 from typing import Any
 
-from ...analysis.facts import LoadedFacts
 from ...inventory.client import ApiError
 from ...inventory.login import query_openstack
 from ...texts import t
@@ -32,7 +31,7 @@ def repair(run: RunState) -> None:
         UserError: The run is a replay, the repair cannot be shown to be safe, or a request fails.
     """
     name, uuid = str(run.options.repair), str(run.options.object)
-    facts = LoadedFacts(run.record)
+    facts = run.analysis.facts
     try:
         if run.invocation.is_replay:
             raise UserError(t("repair.replay"))

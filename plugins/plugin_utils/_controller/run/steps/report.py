@@ -13,7 +13,7 @@ from ...diagnosis.verdict import UNEXPLAINED, summarise_functions
 from ...record.record import COLLECTED, RecordError
 from ...report.screen import screen
 from ...texts import plain, t
-from .. import nova_lookup, pipeline
+from .. import nova_lookup
 from .. import options as run_options
 from ..early_causes import EarlyCauses
 from ..record_dir import prune, short_path
@@ -28,10 +28,10 @@ def diagnose(run: RunState) -> None:
     A live run fetches the missing names of affected VMs from Nova, and then builds the diagnosis again with them.
     """
     record, invocation, options = run.record, run.invocation, run.options
-    diagnosis = pipeline.diagnose(record)
+    diagnosis = run.analysis.save_diagnosis()
     is_live = not (options.is_offline(invocation.playbook) or invocation.is_replay)
     if is_live and nova_lookup.fetch_vm_names(record, diagnosis, invocation.cloud, run.note):
-        diagnosis = pipeline.diagnose(record)
+        diagnosis = run.analysis.save_diagnosis()
 
     shared_report = f"{options.handover}/report.html" if options.handover else ""
     is_record_temporary = invocation.is_under_runner and not options.record_dir
@@ -43,7 +43,7 @@ def diagnose(run: RunState) -> None:
     # Write files after printing, so that a full or slow disk does not delay the result.
     run.outcome.tool_errors += diagnosis["tool_errors"]
     try:
-        run.outcome.tool_errors += pipeline.render(record, diagnosis)
+        run.outcome.tool_errors += run.analysis.write_reports()
     except RecordError as error:
         run.note(f"there is no report: {error}")
     # Analysing an existing record must not delete its neighbours, such as other slices.

@@ -14,16 +14,18 @@ from msgspec.structs import replace
 
 from .....module_utils._host.collector.command import is_word
 from ...analysis import vm_names
-from ...analysis.diagnosis_input import command_line
-from ...analysis.facts import LoadedFacts
+from ...analysis.analysis import Analysis
+from ...analysis.check_results import findings_of
+from ...analysis.command_line import command_line
 from ...analysis.host_facts import facts_of, topology_of
 from ...diagnosis.commands import with_login
+from ...diagnosis.containers import remedy_for
 from ...diagnosis.types import Diagnosis
 from ...diagnosis.verdict import exceeded
 from ...fleet.agent.vms import VmLookup
 from ...fleet.underlay.packet_filter import host_rule, link_rule
 from ...inventory.nova_vms import NovaVm
-from ...model import UUID
+from ...model import UUID, Finding
 from ...network.service import Service
 from ...record.commands import with_labels
 from ...record.manifest import Lookup, QueriedName
@@ -61,7 +63,7 @@ from ...trace.observe.tool_plan import ToolTask, plan_tools, plan_vm_probes
 from ...trace.observe.tool_results import ToolResults, read_tool_results
 from ...trace.vm_status.faults import NEUTRON_SYNC_CHECK
 from ...trace.vm_status.verdict import PortEvidence, evaluate_vm_status
-from .. import loaders, nova_lookup, pipeline, topology_readers
+from .. import loaders, nova_lookup, topology_readers
 from ..errors import UserError
 from ..jobs import ListVms, Round, Step
 from ..record_dir import short_path
@@ -219,8 +221,9 @@ def show_status(run: RunState) -> None:
     """Print where a VM is, whether it works and who has to act; write locate.html and set the run's outcome."""
     record, options = run.record, run.options
     topology, ports_with_hosts, window = _resolve_to_show(run)
-    diagnosis = pipeline.diagnose(record)
-    evidence = _port_evidence(record, ports_with_hosts)
+    analysis = run.analysis
+    diagnosis = analysis.save_diagnosis()
+    evidence = _port_evidence(analysis, ports_with_hosts)
     vm_status = evaluate_vm_status(topology, diagnosis, evidence, options.service)
     ports = [{**port.vm, "stages": [stage.as_dict() for stage in stages]} for port, stages in zip(evidence, vm_status.stages, strict=True)]
     verdict = vm_status.verdict.as_dict()
@@ -257,17 +260,17 @@ def show_trace(run: RunState) -> None:
     verdict = diagnose.diagnose_trace(topology, facts, source_with_host, destination_with_host, service, tool_results, link_rule)
     if record.run.probe and not can_probe(source, destination, service):
         verdict = downgrade_silence_without_probes(verdict)
-    diagnosis, underlay_results = pipeline.diagnose_for_trace(record)
+    analysis = _analysis_for_trace(run)
+    diagnosis = analysis.diagnosis
     verdict = add_provisional_caveat(verdict, endpoints, diagnosis["in_flux"])
     verdict, causes = match_causes(verdict, endpoints, diagnosis["causes"])
     if not _blames_firewall(causes):
         attachments = [find_attachments(topology, facts, endpoint, host) for endpoint, host in endpoints_with_hosts]
-        firewall_findings = underlay_results.reported(_FIREWALL_CHECK)
-        verdict = add_firewall_rule(verdict, attachments, firewall_findings, host_rule)
+        verdict = add_firewall_rule(verdict, attachments, _firewall_findings(analysis), host_rule)
     trace_result = render_result(verdict)
     trace_result["fix"] = with_login(trace_result["fix"], command_line(record))
     if trace_result["fix"] and len(trace_result["hosts"]) == 1:
-        trace_result["fix"] = pipeline.adapt_fix_to_host(record, trace_result["hosts"][0], trace_result["fix"])
+        trace_result["fix"] = _adapt_fix_to_host(analysis, trace_result["hosts"][0], trace_result["fix"])
     traffic = verdict.expected.traffic if verdict.expected else Traffic(service)
     history_notes = (
         _history_notes(history_window, topology_history.describe_connection_history(history_window, endpoints, traffic))
@@ -283,6 +286,34 @@ def show_trace(run: RunState) -> None:
     summary = t("trace_answer.summary", answer=trace_result["answer"], cause=causes and causes[0]["title"])
     outcome = _OUTCOME_OF_PATH[trace_result["outcome"]]
     _set_outcome(run, diagnosis, outcome, t(f"trace.{outcome}"), summary)
+
+
+def _analysis_for_trace(run: RunState) -> Analysis:
+    """Return an analysis of the run's record that does not simulate the whole cloud.
+
+    Its diagnosis is saved only if the record has none yet and its playbook does not simulate the cloud either. The record of an earlier run
+    therefore keeps its own, fuller diagnosis.
+    """
+    record = run.record
+    if record.run.playbook.simulates_cloud or (record.path / "diagnosis.json").exists():
+        return Analysis(record, is_quick=True)
+    analysis = run.analysis
+    analysis.save_diagnosis()
+    return analysis
+
+
+def _firewall_findings(analysis: Analysis) -> list[Finding]:
+    """Return the findings of the firewall check, which a trace needs even if the record was analysed without the underlay."""
+    if "underlay" in analysis.findings.by_role:
+        return list(analysis.findings.reported(_FIREWALL_CHECK))
+    checks = [check for check in analysis.config.checks_of("underlay") if check.id == _FIREWALL_CHECK]
+    return findings_of(checks, analysis.facts, analysis.config)
+
+
+def _adapt_fix_to_host(analysis: Analysis, host: str, fix: str) -> str:
+    """Adapt the text of a fix to a host, so that its commands also work if the host's services run in containers."""
+    summary = analysis.findings.overview.hosts.get(host)
+    return remedy_for(summary, fix) if summary else fix
 
 
 def _write_report(run: RunState, name: str, html: str) -> None:
@@ -325,7 +356,7 @@ def _terminal_page(invocation: Invocation) -> TerminalPage:
     return TerminalPage(invocation.width, invocation.is_coloured, is_verbose=invocation.is_verbose)
 
 
-def _port_evidence(record: Record, ports: Sequence[tuple[ResolvedEndpoint, str | None]]) -> list[PortEvidence]:
+def _port_evidence(analysis: Analysis, ports: Sequence[tuple[ResolvedEndpoint, str | None]]) -> list[PortEvidence]:
     """Gather the evidence about each port of one VM: its host's facts, the VM's state there, and the results of probes.
 
     All three are left empty if the port's host is unknown or did not list its links.
@@ -333,7 +364,8 @@ def _port_evidence(record: Record, ports: Sequence[tuple[ResolvedEndpoint, str |
     Args:
         ports: Each port with the inventory name of its host, or None if that is unknown.
     """
-    fleet = LoadedFacts(record).build_fleet_index()
+    record = analysis.record
+    fleet = analysis.facts.build_fleet_index()
     vm_lookup = VmLookup(fleet)
     bindings = {binding.port: binding for binding in fleet.bindings if binding.host in fleet.by_name}
     gateways = record.hosts_in("gateway")

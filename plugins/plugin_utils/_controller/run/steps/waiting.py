@@ -18,7 +18,7 @@ from ...diagnosis.verdict import HEALTHY, UNEXPLAINED
 from ...host_access import REFUSALS, access_problem
 from ...record.record import Record
 from ...texts import plain, t
-from .. import pipeline, topology_readers
+from .. import topology_readers
 from ..jobs import Step
 from ..state import RunState
 from ..topology_readers import SNAPSHOT_COMMANDS
@@ -48,7 +48,7 @@ def wait_until_healthy(run: RunState) -> Iterator[Step]:
     for attempt in itertools.count():
         elapsed_s = round(time.time() - started_s)
         remaining_s = limit_s - elapsed_s
-        diagnosis = _diagnosis_so_far(record)
+        diagnosis = _diagnosis_so_far(run)
         hosts = hosts_to_collect(record, diagnosis)
         up_after_s = seconds_until_healthy(record, diagnosis, up_after_s, elapsed_s)
         if hosts and all(_has_refused_access(record, host) for host in hosts):
@@ -95,13 +95,14 @@ def _collect_again(run: RunState, hosts: list[str], reads_topology: bool) -> Ste
     return Step("Wait for the cloud", {host: jobs[host] for host in hosts}, then=snapshot_jobs(attempts))
 
 
-def _diagnosis_so_far(record: Record) -> Diagnosis:
+def _diagnosis_so_far(run: RunState) -> Diagnosis:
     """Return the diagnosis that the run would have if it finished now."""
+    record = run.record
     manifest = record.manifest
     # The connectivity test comes after the wait, so do not wait for results that only the test can provide.
     record.override_manifest({"finished": now(), "connectivity": False, "require": []})
     try:
-        return pipeline.diagnose(record)
+        return run.analysis.save_diagnosis()
     finally:
         record.override_manifest(manifest)
 

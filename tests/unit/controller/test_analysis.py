@@ -1,4 +1,4 @@
-"""The pipeline from a record to its reports: repeatability, damaged and edited records, and crashes in our own code."""
+"""The analysis from a record to its reports: repeatability, damaged and edited records, and crashes in our own code."""
 
 from __future__ import annotations
 
@@ -18,15 +18,12 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts import SUBSYSTEMS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import causes, fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import check_config, host_facts, reports
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import CheckConfig, roles
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.facts import HostOverview, LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import CheckError, Evaluator
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.types import Diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.cache import Cache
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
-from msgspec import structs
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
 sys.path.insert(0, str(Path(__file__).parents[3] / "testbed"))
 from simulator import generate, write
@@ -77,8 +74,13 @@ def roots(diagnosis: dict) -> list[tuple[str, str]]:
     return [(one["check"], one["subject"]["host"]) for cause in diagnosis["causes"] for one in cause["findings"]]
 
 
+def junit_report(analysis: Analysis) -> str:
+    analysis.write_reports()
+    return analysis.record.read_text("junit.xml")
+
+
 def test_stored_findings_keep_bytes_that_are_not_utf_8(record: Record) -> None:
-    evaluated = pipeline.evaluate(record, "underlay")
+    evaluated = Analysis(record).findings.by_role["underlay"]
     evaluated.findings["underlay.resource.disk"][0].values["device"] = "/dev/caf\udce9"
     Cache(record, "underlay", type(evaluated), "key").write(evaluated)
     assert Cache(record, "underlay", type(evaluated), "key").read() == evaluated
@@ -98,15 +100,13 @@ def test_the_topology_is_built_once_until_its_evidence_changes(with_several_api_
     assert (topology.origin.source, host_facts.topology_of(record).origin.source) == ("nsdb", "api")
 
 
-def test_live_and_offline_are_the_same_bytes(record: Record, tmp_path: Path) -> None:
-    for role in roles():  # as a live run does: one role at a time, each with a record of its own
-        pipeline.evaluate(Record.open(record.path), role)
-    pipeline.diagnose(Record.open(record.path))
+def test_computed_and_saved_findings_give_the_same_diagnosis_file(record: Record, tmp_path: Path) -> None:
+    Analysis.open(record.path).save_diagnosis()
     live = (record.path / "diagnosis.json").read_bytes()
-    pipeline.diagnose(Record.open(record.path))
+    Analysis.open(record.path).save_diagnosis()
     assert (record.path / "diagnosis.json").read_bytes() == live
     copy = without_derived(record, tmp_path / "copy")
-    pipeline.diagnose(copy)
+    Analysis(copy).save_diagnosis()
     named = f"midonet_record={record.path.name}".encode()  # in the commands to paste
     assert (copy.path / "diagnosis.json").read_bytes().replace(b"midonet_record=copy", named) == live
     assert ("underlay.resource.disk", "zk1") in roots(json.loads(live))
@@ -121,23 +121,19 @@ def test_counting_gives_the_diagnosis_of_every_finding(tmp_path: Path, hosts: in
     made, _expected = generate.fleet(hosts, generation, 7, faults)
     write.write(made, tmp_path / "record", lose=0.02)
     record = Record.open(tmp_path / "record")
-    counted = pipeline.diagnose(record)
-    pipeline.render(record, counted)
-    cases = (record.path / "junit.xml").read_text()
-    short = [pipeline.evaluate(record, role) for role in roles()]
-    every = pipeline.every_finding(record).values()
-    assert pipeline.diagnose(record) == counted
-    pipeline.render(record, counted)
-    assert (record.path / "junit.xml").read_text() == cases
-    statuses = Counter((one.check, one.status) for of_role in every for one in of_role)
-    counts = {check: told for one in short for check, told in one.counts.items()}
-    assert statuses == {(check, status): number for check, told in counts.items() for status, number in told.items()}
-    assert not any(one.every for one in short)
+    counting, listing = Analysis(record), Analysis(record, keeps_passes=True)
+    assert not counting.findings.has_all_passes
+    assert counting.diagnosis == listing.diagnosis
+    assert junit_report(counting) == junit_report(listing)
+
+    listed = Counter((finding.check, finding.status) for finding in listing.findings)
+    counts_by_check = {check: counts for results in counting.findings.by_role.values() for check, counts in results.counts.items()}
+    assert listed == {(check, status): number for check, counts in counts_by_check.items() for status, number in counts.items()}
 
 
 def test_no_command_uses_an_inventory_from_inside_the_record(record: Record) -> None:
     record.update_manifest({"given": {"inventory": ["production", str(record.path / "theirs.yml")]}})
-    command = pipeline.diagnose(record)["next"][0]["do"]
+    command = Analysis(record).save_diagnosis()["next"][0]["do"]
     assert "-i production" in command and "theirs.yml" not in command
 
 
@@ -148,19 +144,20 @@ def test_a_binding_list_that_was_not_read_lacks_nothing(tmp_path: Path) -> None:
         text, removed = re.subn(r"### /hosts/[^/]+/ports\n[^#]*interfaceName[^#]*", "", path.read_text(), count=1)
         assert removed
         path.write_text(text)
-    assert roots(pipeline.diagnose(record)) == []
+    assert roots(Analysis(record).save_diagnosis()) == []
 
 
 def test_an_interrupted_run_is_not_healthy(tmp_path: Path) -> None:
     record = write.write(generate.fleet(6, "v5", 3)[0], tmp_path / "record")
-    assert pipeline.diagnose(record)["verdict"]["outcome"] == "healthy"
+    assert Analysis(record).save_diagnosis()["verdict"]["outcome"] == "healthy"
     record.update_manifest({"finished": None})
-    assert pipeline.diagnose(record)["verdict"]["outcome"] == "incomplete"
+    assert Analysis(record).save_diagnosis()["verdict"]["outcome"] == "incomplete"
 
 
 def test_everything_follows_its_schema(record: Record) -> None:
-    diagnosis = pipeline.diagnose(record)
-    assert pipeline.render(record, diagnosis) == []
+    analysis = Analysis(record)
+    analysis.save_diagnosis()
+    assert analysis.write_reports() == []
     jsonschema.validate(json.loads((record.path / "diagnosis.json").read_text()), schema_of(Diagnosis))
     assert "100% full" in (record.path / "screen.txt").read_text()
     assert "41152736 41152736 0 100% /" in (record.path / "report.html").read_text()
@@ -171,10 +168,10 @@ def test_everything_follows_its_schema(record: Record) -> None:
 
 def test_an_edit_is_noticed(record: Record) -> None:
     """Users test a hypothesis by editing the evidence."""
-    before = pipeline.diagnose(record)
+    before = Analysis(record).save_diagnosis()
     evidence = record.path / "hosts/zk1/underlay.evidence"
     evidence.write_text(evidence.read_text().replace("41152736 0 100%", "9152736 30152736 24%"))
-    after = pipeline.diagnose(Record.open(record.path))
+    after = Analysis.open(record.path).save_diagnosis()
     assert ("underlay.resource.disk", "zk1") in roots(before)
     assert ("underlay.resource.disk", "zk1") not in roots(after)
 
@@ -182,11 +179,11 @@ def test_an_edit_is_noticed(record: Record) -> None:
 def test_the_manifest_decides(record: Record) -> None:
     waiver = {"check": "underlay.resource.*", "host": "zk1", "reason": "known", "until": "2026-11-22"}
     record.update_manifest({"waivers": [waiver]})
-    diagnosis = pipeline.diagnose(record)
+    diagnosis = Analysis(record).save_diagnosis()
     assert [one["check"] for one in diagnosis["waived"]] == ["underlay.resource.disk", "zookeeper.disk"]
     assert roots(diagnosis) == []
     record.update_manifest({"started": "2026-11-23T00:00:00+00:00"})  # the waiver ended the day before
-    assert ("underlay.resource.disk", "zk1") in roots(pipeline.diagnose(record))
+    assert ("underlay.resource.disk", "zk1") in roots(Analysis(record).save_diagnosis())
 
 
 def test_an_operators_own_checks(record: Record) -> None:
@@ -200,14 +197,14 @@ def test_an_operators_own_checks(record: Record) -> None:
         "message": "{mount} is used",
     }
     record.update_manifest({"checks": [{"file": "../../site.yml", "checks": [own]}]})
-    assert ("site.disk.any", "compute1") in roots(pipeline.diagnose(record))
+    assert ("site.disk.any", "compute1") in roots(Analysis(record).save_diagnosis())
     record.update_manifest({"checks": [{"file": "site.yml", "checks": [{**own, "fails_when": "used_ration > 0.2"}]}]})
     with pytest.raises(CheckError, match="used_ration"):
-        pipeline.diagnose(record)
+        Analysis(record).save_diagnosis()
 
 
 def test_hosts_that_are_unresponsive_are_told(record: Record) -> None:
-    diagnosis = pipeline.diagnose(record)
+    diagnosis = Analysis(record).save_diagnosis()
     assert [(one["host"], one["state"], one["reason"]) for one in diagnosis["coverage"]["hosts"]["incomplete"]] == [
         ("compute3", "not_reached", "ssh: timed out")
     ]
@@ -216,30 +213,22 @@ def test_hosts_that_are_unresponsive_are_told(record: Record) -> None:
 
 @pytest.mark.parametrize("damage", ["manifest", "host", "evidence", "everything derived", "no manifest"])
 def test_a_damaged_record_is_still_evaluated(record: Record, damage: str) -> None:
-    pipeline.diagnose(record)
+    Analysis(record).save_diagnosis()
     files = {
         "manifest": ["manifest.json"],
         "host": ["hosts/zk1/host.json"],
         "evidence": ["hosts/compute1/underlay.evidence"],
-        "everything derived": [f"findings/{name}.json" for name in ("hosts", *roles())],
+        "everything derived": ["findings/checks.json", "findings/promises.json"],
     }
     for name in files.get(damage, []):
         path = record.path / name
         path.write_bytes(path.read_bytes()[: path.stat().st_size // 2])
     if damage == "no manifest":
         (record.path / "manifest.json").unlink()
-    first = pipeline.diagnose(Record.open(record.path))
+    first = Analysis.open(record.path).save_diagnosis()
     assert ("underlay.resource.disk", "zk1") in roots(first)
     assert bool(first["coverage"]["unread"]) == (damage != "everything derived")
-    assert pipeline.diagnose(Record.open(record.path)) == first
-
-
-def test_the_saved_overview_is_used_unless_it_was_changed(record: Record) -> None:
-    pipeline.diagnose(record)
-    structs.replace(LoadedFacts(record).overview, zones=["saved"]).save(record, CheckConfig.of(record))
-    assert HostOverview.of(record, CheckConfig.of(record)).zones == ["saved"]
-    record.write_text("findings/hosts.json", record.read_text("findings/hosts.json").replace("saved", "other"))
-    assert HostOverview.of(record, CheckConfig.of(record)) == LoadedFacts(record).overview
+    assert Analysis.open(record.path).save_diagnosis() == first
 
 
 def test_a_crash_in_facts_spares_the_rest(record: Record, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -250,7 +239,7 @@ def test_a_crash_in_facts_spares_the_rest(record: Record, monkeypatch: pytest.Mo
 
     real = host_facts.facts.groups_without_agent
     monkeypatch.setattr(host_facts.facts, "groups_without_agent", broken)
-    diagnosis = pipeline.diagnose(record)
+    diagnosis = Analysis(record).save_diagnosis()
     assert diagnosis["verdict"]["tool_failed"]
     (error,) = diagnosis["tool_errors"]
     assert error.startswith("facts of compute1: ZeroDivisionError")
@@ -262,7 +251,7 @@ def test_a_crash_in_one_subsystem_is_the_tools(record: Record, monkeypatch: pyte
         raise KeyError("mtu")
 
     monkeypatch.setattr(SUBSYSTEMS["links"], "build", broken)
-    diagnosis = pipeline.diagnose(record)
+    diagnosis = Analysis(record).save_diagnosis()
     assert diagnosis["verdict"]["tool_failed"]
     assert any(error.startswith("facts of compute1, links: KeyError") for error in diagnosis["tool_errors"])
 
@@ -276,7 +265,7 @@ def test_a_crash_further_on_is_told(record: Record, monkeypatch: pytest.MonkeyPa
     else:
         real = Evaluator.evaluate
         monkeypatch.setattr(Evaluator, "evaluate", lambda self, check: 1 / 0 if check.id == "underlay.link.carrier" else real(self, check))
-    diagnosis = pipeline.diagnose(record)
+    diagnosis = Analysis(record).save_diagnosis()
     assert diagnosis["verdict"]["tool_failed"]
     assert any("ZeroDivisionError" in error for error in diagnosis["tool_errors"])
     if where != "fleet.build":  # that disk's check needs fleet facts
@@ -286,8 +275,8 @@ def test_a_crash_further_on_is_told(record: Record, monkeypatch: pytest.MonkeyPa
 
 def test_a_report_that_breaks_spares_the_others(record: Record, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(reports, "html", lambda *_: 1 / 0)
-    diagnosis = pipeline.diagnose(record)
-    (failed,) = pipeline.render(record, diagnosis)
+    analysis = Analysis(record)
+    (failed,) = analysis.write_reports()
     assert failed.startswith("report.html: ZeroDivisionError")
     assert (record.path / "junit.xml").exists()
     told = json.loads((record.path / "diagnosis.json").read_text())
@@ -300,12 +289,12 @@ def test_a_full_disk_keeps_nothing_from_the_screen(record: Record, monkeypatch: 
         raise OSError(errno.ENOSPC, "No space left on device")
 
     monkeypatch.setattr(record.files, "write", full)
-    assert ("underlay.resource.disk", "zk1") in roots(pipeline.diagnose(record))
+    assert ("underlay.resource.disk", "zk1") in roots(Analysis(record).save_diagnosis())
 
 
 def test_collection_errors_are_reported(record: Record) -> None:
     (record.path / "errors.log").write_text("==== 2026-11-22T03:14:09Z collect for compute1: KeyError: 'x' (a.py line 3)\nTraceback …\n")
-    diagnosis = pipeline.diagnose(record)
+    diagnosis = Analysis(record).save_diagnosis()
     assert diagnosis["tool_errors"] == ["collect for compute1: KeyError: 'x' (a.py line 3)"]
 
 
@@ -315,7 +304,7 @@ def test_a_record_that_cannot_be_written_can_be_evaluated(record: Record, monkey
 
     read_only = Record.open(record.path)
     monkeypatch.setattr(read_only.files, "write", refuse)
-    assert any(one.status == "fail" for one in pipeline.evaluate(read_only, "underlay"))
+    assert any(one.status == "fail" for one in Analysis(read_only).findings.by_role["underlay"])
     assert not (record.path / "findings").exists()
 
 
@@ -326,12 +315,12 @@ def test_without_a_date_the_day_is_today(tmp_path: Path) -> None:
 
 def test_roles_of_the_manifest(record: Record) -> None:
     record.update_manifest({"roles": ["underlay", "no such role", 3]})
-    diagnosis = pipeline.diagnose(record)
+    diagnosis = Analysis(record).save_diagnosis()
     assert {check.split(".")[0] for check in diagnosis["counts"]["by_check"]} == {"underlay"}
 
 
 def test_the_report_describes_the_values_of_a_views_source(record: Record) -> None:
-    pipeline.render(record, pipeline.diagnose(record))
+    Analysis(record).write_reports()
     assert "The fraction of non-reserved space in use" in (record.path / "report.html").read_text()
 
 
@@ -341,7 +330,7 @@ def test_a_stale_edge_of_an_own_check_names_the_fix(record: Record) -> None:
     own |= {"explains": [{"checks": ["agent.gone"], "join": "same", "because": "It was removed."}]}
     record.update_manifest({"checks": [{"file": "site.yml", "checks": [own]}]})
     with pytest.raises(CheckError, match=r"midonet_rules=ours: 1-site.yml.*agent.gone"):
-        pipeline.diagnose(record)
+        Analysis(record).save_diagnosis()
 
 
 def test_a_directory_in_place_of_evidence_is_no_crash(record: Record) -> None:
@@ -354,7 +343,7 @@ def test_a_proof_names_the_field_of_a_views_source(record: Record) -> None:
         own = {"id": "site.disk", "asserts": "Disks are empty.", "subjects": "fleet.used_filesystems", "subject": {"kind": "disk"}}
         own |= {"fails_when": "filesystem.used_ratio > 0.2", "message": "it is used", "report": {"proof": {"run": command}}}
         record.update_manifest({"checks": [{"file": "site.yml", "checks": [own]}]})
-        return pipeline.diagnose(record)
+        return Analysis(record).save_diagnosis()
 
     assert f"echo {41152736 * 1024}" in str(diagnose_with("echo {filesystem.size_bytes}"))
     with pytest.raises(CheckError, match=r'midonet_rules=ours: 1-site.yml.*did you mean "filesystem.size_bytes"'):

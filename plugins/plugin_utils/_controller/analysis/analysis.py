@@ -1,0 +1,193 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The way from a record to its verdict: config → facts → findings → causes → diagnosis."""
+
+from __future__ import annotations
+
+from functools import cached_property
+from pathlib import Path
+
+from msgspec.structs import replace
+
+from ..diagnosis.build import diagnosis as build_diagnosis
+from ..diagnosis.types import Diagnosis
+from ..record.cache import Cache
+from ..record.record import Record
+from ..topology.model import Topology
+from . import reports
+from .cache_keys import RecordVersion
+from .check_config import CheckConfig
+from .check_results import KeptSubjects, apply_new_rounds, evaluate_checks
+from .confirmation.rounds import Confirmation
+from .diagnosis_input import gather_input
+from .facts import Facts
+from .findings import Findings, with_adapted_remedies, with_suppression
+from .gc_tuning import without_garbage_collection
+from .history import History
+from .root_causes import Causes, find_causes
+
+# The results of an analysis. Each is computed from the ones before it.
+_RESULTS = ("config", "facts", "_confirmation", "_saved_findings", "findings", "causes", "diagnosis")
+
+
+class Analysis:
+    """The facts, findings, causes and diagnosis of one record.
+
+    Each result is computed when it is first read, and then shared, so callers must not modify it. Reading one raises FileError if the
+    record's own checks or waivers are invalid. A crash in our own code is caught where it happens, and listed in the diagnosis.
+    """
+
+    def __init__(self, record: Record, *, keeps_passes: bool = False, is_quick: bool = False) -> None:
+        """Prepare the analysis of an open record.
+
+        Args:
+            keeps_passes: Keep a finding for each subject that passed or was skipped, instead of just counting most of them.
+            is_quick: Leave out the earlier runs, and the slow checks unless their results are saved in the record. A trace needs neither.
+        """
+        self.record = record
+        self._keeps_passes = keeps_passes
+        self._is_quick = is_quick
+        self._history = History(record, is_ignored=is_quick)
+        self._version = RecordVersion.of(record)
+
+    @classmethod
+    def open(cls, path: str | Path, *, keeps_passes: bool = False) -> Analysis:
+        """Open the record in a directory, with the checks, thresholds and waivers of its last analysis.
+
+        Raises:
+            RecordError: `path` is not a record, or its format is newer than this version can read.
+        """
+        return cls(Record.open(Path(path).resolve()), keeps_passes=keeps_passes)
+
+    # ---- from the record to the verdict
+
+    @cached_property
+    def config(self) -> CheckConfig:
+        """The checks, thresholds and waivers that the record's manifest asks for."""
+        return CheckConfig.of(self.record)
+
+    @cached_property
+    def facts(self) -> Facts:
+        """The facts of each host and of the fleet, parsed from the evidence of the first collection."""
+        return Facts(self.record)
+
+    @property
+    def topology(self) -> Topology:
+        """The virtual topology, which is part of the facts."""
+        return self.facts.topology
+
+    @cached_property
+    @without_garbage_collection()
+    def findings(self) -> Findings:
+        """The results of the checks on the facts, after confirmation rounds, waivers and maintenance."""
+        if saved := self._saved_findings:
+            return saved
+        confirmed = self.confirmation().concluded(self.record, self.config)
+        findings = Findings(confirmed.results_so_far(), self.facts.overview)
+        findings = with_suppression(findings, self.record, self.config)
+        return with_adapted_remedies(findings, self.record)
+
+    @cached_property
+    @without_garbage_collection()
+    def causes(self) -> Causes:
+        """The root causes among the findings, each with the findings that it explains."""
+        return find_causes(self.findings, self.record, self.config)
+
+    @cached_property
+    @without_garbage_collection()
+    def diagnosis(self) -> Diagnosis:
+        """The content of diagnosis.json: the causes with their impact and age, what was not checked, and the verdict."""
+        inputs = gather_input(self.findings, self.causes, self.record, self.config)
+        diagnosis = build_diagnosis(inputs)
+        diagnosis = self._history.with_ages(diagnosis, inputs)
+        return self._history.with_earlier_causes(diagnosis, self.findings, self.config)
+
+    # ---- its files
+
+    def save_findings(self) -> None:
+        """Save the findings in the record if that is possible, so that a later playbook needs to parse no evidence.
+
+        Nothing is written if they lack the slow checks, or if the record has changed since the last refresh().
+        """
+        findings = self.findings
+        if findings is not self._saved_findings and not self._is_quick and RecordVersion.of(self.record) == self._version:
+            self._findings_file().write(findings)
+            self._saved_findings = findings
+
+    def save_diagnosis(self) -> Diagnosis:
+        """Save the findings and diagnosis.json in the record if that is possible, and return the diagnosis. Later runs compare with it."""
+        self.save_findings()
+        reports.save_diagnosis(self.record, self.diagnosis)
+        return self.diagnosis
+
+    def write_reports(self) -> list[str]:
+        """Write report.html and the other reports into the record, and return an error line for each one that crashed.
+
+        Raises:
+            RecordError: The record cannot be written.
+        """
+        return reports.write_reports(self.record, self.config, self.findings, self.diagnosis)
+
+    # ---- for a run that is still adding to the record
+
+    def refresh(self) -> None:
+        """Drop the results that depend on whatever has changed in the record since they were computed."""
+        before, now = self._version, RecordVersion.of(self.record)
+        self._version = now
+        if not now.continues(before):
+            self._drop_from("config")
+        elif now.confirmation_rounds != before.confirmation_rounds:
+            self._drop_from("_saved_findings")  # confirmation() applies only the new rounds
+        elif now != before:
+            self._drop_from("causes")
+
+    def _drop_from(self, first: str) -> None:
+        for name in _RESULTS[_RESULTS.index(first) :]:
+            vars(self).pop(name, None)
+
+    @without_garbage_collection()
+    def confirmation(self, is_preliminary: bool = False) -> Confirmation:
+        """Evaluate the checks and apply the record's confirmation rounds, as far as that has not been done yet.
+
+        The result has the findings so far, and plans the next round of a live run.
+
+        Args:
+            is_preliminary: Postpone the slow checks until a call without this flag.
+        """
+        # Taken out while it is updated, so that a crash cannot leave a half-applied round behind.
+        confirmation: Confirmation | None = vars(self).pop("_confirmation", None)
+        if confirmation is None:
+            confirmation = self._begin_confirmation(is_preliminary)
+        elif confirmation.is_preliminary and not is_preliminary:
+            confirmation = confirmation.completed_by(self._begin_confirmation(is_preliminary=False))
+        apply_new_rounds(confirmation, self.facts, self.config)
+        self._confirmation = confirmation
+        return confirmation
+
+    def _begin_confirmation(self, is_preliminary: bool) -> Confirmation:
+        """Evaluate the checks on the first collection, and identify the findings that a further round must confirm."""
+        config = self.config.without_slow_checks() if is_preliminary else self._affordable_config()
+        kept = KeptSubjects(self._keeps_passes, followed_up=self._history.checks_to_follow_up(self.facts.overview.zones))
+        confirmation = Confirmation.begin(self.facts, config, evaluate_checks(self.facts, config, kept))
+        if is_preliminary:
+            return replace(confirmation, is_preliminary=True, has_broken_nodes=bool(self.topology.broken))
+        self.facts.evaluations.clear()  # they list every subject that passed, and no further pass needs them
+        return confirmation
+
+    def _affordable_config(self) -> CheckConfig:
+        """Return the configuration, without the checks that a quick analysis has no time for."""
+        if not self._is_quick:
+            return self.config
+        # Decoding all rules, perhaps a hundred thousand, is worthwhile only if a malformed object has turned up.
+        return self.config.without_cloud_simulation() if self.topology.broken else self.config.without_slow_checks()
+
+    @cached_property
+    def _saved_findings(self) -> Findings | None:
+        """The findings that were saved for this version of the record, if they have all that this analysis needs."""
+        saved = self._findings_file().read()
+        if saved is None or (self._keeps_passes and not saved.has_all_passes):
+            return None
+        return saved
+
+    def _findings_file(self) -> Cache[Findings]:
+        return Cache(self.record, "checks", Findings, self._version.findings_key)
