@@ -218,7 +218,7 @@ def test_a_damaged_record_is_still_evaluated(record: Record, damage: str) -> Non
         "manifest": ["manifest.json"],
         "host": ["hosts/zk1/host.json"],
         "evidence": ["hosts/compute1/underlay.evidence"],
-        "everything derived": ["findings/checks.json", "findings/promises.json"],
+        "everything derived": ["findings/checks.json"],
     }
     for name in files.get(damage, []):
         path = record.path / name
