@@ -8,9 +8,9 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
-from accuracy_harness import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import SERVERS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import merge
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.planning import plan_probes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.slices import slice_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
