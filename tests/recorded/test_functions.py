@@ -16,6 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.waiting import _diagnosis_so_far
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from real_records import real_records
+from run_states import state_of
 
 RECORDS = real_records()
 
@@ -57,7 +58,7 @@ def test_a_required_function_must_be_seen_working(name, outcome, tmp_path):
 
 def test_a_wait_ends_without_what_only_the_later_test_can_show(tmp_path):
     record = opened("healthy-smoke", tmp_path, connectivity=True, require=["changes"])
-    assert _diagnosis_so_far(record)["verdict"]["outcome"] == "healthy"
+    assert _diagnosis_so_far(state_of(record))["verdict"]["outcome"] == "healthy"
 
 
 def test_a_function_whose_check_could_not_run_is_unknown_and_says_how_to_find_out(tmp_path):

@@ -19,6 +19,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.in
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import loaders, nova_lookup
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.options import HostOptions
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from nova_stand_in import TOKEN, openstack
 
 VMS = [("s1", "a", "Shop-1"), ("s2", "b", "shop-1"), ("s3", "a", "shop-10"), ("s4", "a", "büro (c++/x")]
@@ -111,5 +112,5 @@ def test_only_an_operator_plans_maintenance_in_nova(cloud, tmp_path, reason, gro
     cloud.vms = [{"status": status, "OS-EXT-SRV-ATTR:host": "compute1"}]
     host = "compute1.example.org"
     record = Record.create(tmp_path / "record", {"hosts": {host: {"groups": groups}, "gw1": {"groups": ["compute"]}}})
-    nova_lookup.fetch_maintenance_state(record, "", pytest.fail)
+    nova_lookup.fetch_maintenance_state(Analysis(record), "", pytest.fail)
     assert record.manifest["nova"] == {"disabled": [host] * disabled, "idle": [host] * idle}

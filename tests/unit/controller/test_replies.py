@@ -215,7 +215,7 @@ def test_an_uplink_is_fixed_only_if_the_next_test_uses_it(tmp_path, through_gw2,
     cured = [*answered_test(gw1=range(10, 30), gw2=through_gw2), *samples([])]
     for day, edits in ((10, []), (11, cured)):
         record = record_with(tmp_path, edits, name="ha2-black-hole-connectivity")
-        diagnosis = Analysis.open(record.path.rename(tmp_path / f"2026-12-{day}T03-00-00")).diagnosis
+        diagnosis = Analysis.open(record.path.rename(tmp_path / f"2026-12-{day}T03-00-00")).save_diagnosis()
     assert [cause["outcome"] for cause in diagnosis["earlier_causes"]] == [outcome]
 
 

@@ -4,12 +4,10 @@
 
 from __future__ import annotations
 
-import json
 from collections import Counter
 from pathlib import Path
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import roles
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from simulator import generate, layout, tenants
 from simulator.model import Fleet
@@ -46,7 +44,6 @@ def test_a_large_cloud_has_the_assumed_shape() -> None:
 
 def test_the_cloud_is_healthy(tmp_path: Path) -> None:
     record = write(generate.fleet(12, "v5", 1, ports=120)[0], tmp_path / "record")
-    for role in roles():
-        Analysis(record).findings.by_role[role]
-    Analysis(record).write_reports()
-    assert json.loads(record.read_text("diagnosis.json"))["causes"] == []
+    analysis = Analysis(record)
+    assert analysis.diagnosis["causes"] == []
+    assert analysis.write_reports() == []

@@ -191,7 +191,7 @@ def test_a_run_that_waits_reads_again_before_it_ends_as_healthy(run, monkeypatch
     cause = {"title": "the API is down", "findings": [{"evidence": [{"host": "a1", "item": "api.http"}]}], "symptoms": []}
     failing = {"unconfirmed": [], "causes": [cause], "verdict": {"outcome": "faults", "not_checked": []}}
     diagnoses = iter([failing, *[{"verdict": {"outcome": "healthy"}}] * 2])
-    monkeypatch.setattr(waiting, "_diagnosis_so_far", lambda _record: next(diagnoses))
+    monkeypatch.setattr(waiting, "_diagnosis_so_far", lambda _run: next(diagnoses))
     monkeypatch.setattr(waiting, "hosts_to_collect", lambda _record, diagnosis: ["a1"] if diagnosis is failing else [])
     monkeypatch.setattr(waiting, "seconds_until_healthy", lambda *_arguments: {})
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)

@@ -18,7 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ch
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.schema import ValueShape
 
 CONTROLLER = COLLECTION / "plugins/plugin_utils/_controller"
-READING_PACKAGES = ("run", "causes", "fleet", "report", "topology", "trace")
+READING_PACKAGES = ("run", "analysis", "causes", "fleet", "report", "topology", "trace")
 REASONS: dict[str, list[str]] = yaml.safe_load(Path(__file__).with_name("unread_facts.yml").read_text("utf-8"))
 EXEMPT = [pattern for patterns in REASONS.values() for pattern in patterns]
 
