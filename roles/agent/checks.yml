@@ -17,6 +17,7 @@ checks:
     fails_when: not running or (count > 1 and uptime_s > limit('agent_overlap_s'))
     log: agent
     warns_when: count > 1
+    keeps: [running]
     message:
       fail:
         - when: running
@@ -112,7 +113,7 @@ checks:
       proof: {run: tail -n 20 /var/log/midolman/midolman.log, look_for: what it does last, output: agent.log}
     causes:
       effect: true
-      circumstantial: true
+      circumstantial: [host]
     explains:
       # Seen on a real agent of 2015.06.
       - checks: [overlay.datapath.exists, overlay.datapath.base_ports, overlay.datapath.bound_ports, vm.tap.datapath,
@@ -950,7 +951,7 @@ checks:
     fails_when: weight == 'lost'
     warns_when: weight == 'unexplained'
     info_when: weight == 'context' and age_s < limit('agent_log_recent_s')
-    keeps: [signature, other_host]
+    keeps: [signature, other_host, exception, remedy]
     message: ["{account}: {message}; {exception}", "{account}: {message}"]
     remedy:
       - "{remedy}"

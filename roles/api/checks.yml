@@ -74,6 +74,7 @@ checks:
     # If only an anonymous request from elsewhere got a response, the result is unknown.
     warns_when: (answers and known(probe_failure) and reads_database) or http_status not in [200, 401]
     log: api
+    keeps: [running]
     message:
       - when: &only_the_probe_failed answers and not known(http_status)
         text: could not query the API on {host}, because {probe_failure}; it does serve clients
@@ -248,7 +249,7 @@ checks:
     fails_when: weight == 'lost'
     warns_when: weight == 'unexplained'
     info_when: weight == 'context' and age_s < limit('api_log_recent_s')
-    keeps: [signature, other_host]
+    keeps: [signature, other_host, exception, remedy]
     message: ["{account}: {message}; {exception}", "{account}: {message}"]
     remedy:
       - "{remedy}"

@@ -15,6 +15,7 @@ checks:
     skip_reason: its agent is not alive in NSDB
     fails_when: (not bound and len(free_ports) > 0) or (bound and not plugged)
     info_when: not bound
+    keeps: [namespace]
     message:
       fail:
         - when: not admin_up or not carrier
@@ -291,7 +292,7 @@ checks:
     fails_when: weight == 'lost'
     warns_when: weight == 'unexplained'
     info_when: weight == 'context' and age_s < limit('bgp_log_recent_s')
-    keeps: [signature, other_host]
+    keeps: [signature, other_host, exception, remedy]
     message: ["{account}: {message}; {exception}", "{account}: {message}"]
     remedy:
       - "{remedy}"
@@ -446,6 +447,7 @@ checks:
     none_reason: no gateway has a BGP session
     where: by_agent
     fails_when: session.state not in ['established', 'idle_admin'] and not is_on_link
+    keeps: [namespace]
     message: "BGP peer {address} lies outside the networks of {namespace} ({own_networks}), and the agent only peers with direct neighbours"
     remedy: Correct the peer's address, or the address and prefix length of the router's uplink port, in the API. The cabling of {host} is not at fault.
     unknown_reason: the addresses in the namespace were not read
@@ -478,6 +480,7 @@ checks:
     fails_when: >-
       session.neighbour_state in ['failed', 'incomplete']
       or (session.neighbour_state == 'absent' and session.state not in ['established', 'idle_max_prefixes'])
+    keeps: [namespace]
     message: "{address} does not answer ARP in {namespace}: {session.neighbour_state}"
     remedy: Check that router {address} is up and has that address, and the VLAN and switches between it and the uplink of {host}.
     unknown_reason: the neighbour table of the namespace was not read

@@ -83,6 +83,7 @@ checks:
     fails_when: not native_answers or (known(native_transport) and not native_transport)
     warns_when: &only_the_probe_failed native_answers and known(probe_failure)
     log: cassandra
+    keeps: [running]
     message:
       - when: *only_the_probe_failed
         text: could not query Cassandra on {host}, because {probe_failure}; it does serve clients
@@ -140,6 +141,7 @@ checks:
       or (down_views > 0 and (up_views > 0 or down_nodes > limit('cassandra_down_nodes_tolerated')))
     log: cassandra
     warns_when: down_views > 0 or not normal or missing_views > 0 or (known(other_schema) and other_schema)
+    keeps: [running]
     message:
       - when: down_views > 0 and not gossip
         text: gossip is off on Cassandra node {address}, so it is seen as down by {down_for}
@@ -197,7 +199,7 @@ checks:
     fails_when: weight == 'lost'
     warns_when: weight == 'unexplained'
     info_when: weight == 'context' and age_s < limit('cassandra_log_recent_s')
-    keeps: [signature, other_host]
+    keeps: [signature, other_host, exception, remedy]
     message: ["{account}: {message}; {exception}", "{account}: {message}"]
     remedy:
       - "{remedy}"

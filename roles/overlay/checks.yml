@@ -130,6 +130,7 @@ checks:
     fails_when: not address_on_host and (same_address > 1 or owner != '' or not in_common_subnet)
     warns_when: not in_common_subnet
     unknown_reason: the tunnel zone's addresses or the hosts' own addresses are unknown
+    keeps: [zone]
     message:
       fail:
         - when: owner != ''
@@ -438,7 +439,7 @@ checks:
     fails_when: weight == 'lost'
     warns_when: weight == 'unexplained'
     info_when: weight == 'context' and age_s < limit('overlay_log_recent_s')
-    keeps: [signature, other_host]
+    keeps: [signature, other_host, exception, remedy]
     message: ["{account}: {message}; {exception}", "{account}: {message}"]
     remedy:
       - "{remedy}"

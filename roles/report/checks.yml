@@ -9,6 +9,7 @@ checks:
     subject: {kind: host}
     fails_when: answer in ['not_reached', 'failed']
     warns_when: answer == 'partial'
+    keeps: [problem]
     message:
       fail: "{host} returned no data: {answer_reason}"
       warn:

@@ -289,6 +289,7 @@ checks:
     where: kind == 'disabled'
     # Only a warning, because somebody may have meant it.
     warns_when: problem != '' and len(vm_ports) > 0
+    keeps: [vm_ports]
     message: *with_vms
     remedy: "{fix:remedy}"
     report:
@@ -319,6 +320,7 @@ checks:
     subject: {kind: object, name: kind}
     # Only a warning, because all that exists keeps working.
     warns_when: networks != ''
+    keeps: [kind]
     message:
       - when: kind == 'external'
         text: no free IPv4 address is left in external {networks}, so a new floating IP or router gateway would fail

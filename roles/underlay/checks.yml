@@ -256,7 +256,7 @@ checks:
       caption: slow link
       proof: {run: 'ethtool {name}'}
     causes:
-      circumstantial: true
+      circumstantial: [name, speed_mbps, used_for]
     explains:
       - through: [packet_loss, isolation, timeouts]
         because: The link is too slow for its traffic.
@@ -345,7 +345,7 @@ checks:
       caption: degraded bond
       proof: {run: 'ip link show master {name}'}
     causes:
-      circumstantial: true
+      circumstantial: [name, failures]
     explains:
       - checks: [underlay.link.drops, underlay.ping.quality, underlay.ping.server]
         join: centre
@@ -411,7 +411,7 @@ checks:
       caption: mismatched bond
       proof: {run: 'cat /proc/net/bonding/{name}'}
     causes:
-      circumstantial: true
+      circumstantial: [name, mode, standby_members]
     explains:
       - through: [packet_loss, isolation, timeouts]
         because: The host and the switch disagree on which links carry traffic, so some of it is lost.
@@ -488,6 +488,7 @@ checks:
     fails_when: mtu < common_mtu
     warns_when: mtu > common_mtu
     unknown_reason: the MTU of the tunnel interface is unknown on this host or on its peers
+    keeps: [zone]
     message:
       # trace and --limit query only a part of the zone.
       - when: known(zone) and members == 2
@@ -599,6 +600,7 @@ checks:
     none_reason: no agent host is a member of a tunnel zone
     fails_when: not address_on_host or not link_up
     unknown_reason: the host's tunnel address or the state of its interface is unknown
+    keeps: [link, zone]
     message:
       - when: not address_on_host
         text: zone {zone_name} sends tunnel traffic for {host} to {address}, but the host does not have that address
@@ -674,7 +676,7 @@ checks:
     subjects: fleet.addresses
     subject: {kind: address, name: address, peer: peer, key: key}
     fails_when: holders > 1
-    keeps: [used_for]
+    keeps: [used_for, link]
     message:
       - "{address} is on {host} ({link}), but {card} also answers for it; that card was made by {maker}"
       - "{address} is on {host} ({link}), but {card} also answers for it"
@@ -719,6 +721,7 @@ checks:
     none_reason: no interface in use has an IPv4 network
     # Harmless as long as routes or proxy ARP make up for it.
     info_when: prefix_length != common_prefix_length
+    keeps: [link]
     message: "{link} has {address}/{prefix_length}, but the other hosts in its network use the netmask /{common_prefix_length}"
     remedy: Change the address of {link} on {host} to {address}/{common_prefix_length} in its network configuration, and restore its routes.
     report:
@@ -804,7 +807,7 @@ checks:
       - when: not found
         text: Restore the route to {address} on {host}. `ip route` on a host in the same network shows the gateway.
       - Correct the route to {address} on {host}.
-    keeps: [purpose, usual_destination]
+    keeps: [purpose, usual_destination, link, tunnel_link]
     report:
       label: broken routes
       caption: broken route
@@ -861,7 +864,7 @@ checks:
     report:
       label: unusual routes
     causes:
-      circumstantial: true
+      circumstantial: [odd_routes]
     explains:
       - through: [isolation, timeouts]
         because: The route discards packets or sends them to the wrong next hop.
@@ -892,7 +895,7 @@ checks:
         run: for sample in 1 2; do nstat -asz TcpExtIPReversePathFilter; sleep 5; done
         look_for: a counter that grows
     causes:
-      circumstantial: true
+      circumstantial: [delta.reverse_path_drops]
     explains:
       - through: [packet_loss, isolation, timeouts]
         because: The host drops packets whose return route uses a different interface.
@@ -906,6 +909,7 @@ checks:
     skip_when: not listed
     skip_reason: the neighbour table has no entry, so nothing was sent there recently
     fails_when: state in ['failed', 'incomplete']
+    keeps: [link]
     message: "{address} ({purpose:words}) does not answer ARP on {link}: {state}"
     remedy: Check that {address} is up and in the same VLAN as {link} on {host}. If it is behind a router, correct the route or netmask.
     report:
@@ -938,13 +942,14 @@ checks:
     skip_reason: the neighbour table has no entry
     # An entry may point to a proxy on purpose.
     info_when: known(actual_mac)
+    keeps: [link]
     message: "the permanent ARP entry for {address} on {link} is out of date: that address is at {actual_mac}"
     remedy: Run `ip neigh del {address} dev {link}` on {host} to delete the entry, and remove it from whatever set it.
     report:
       label: outdated ARP entries
       proof: {run: 'ip neigh show {name}', output: underlay.ip_neigh, line: '^{name} .*(FAILED|INCOMPLETE|PERMANENT)'}
     causes:
-      circumstantial: true
+      circumstantial: [address, link, actual_mac]
     explains:
       # The kernel never refreshes a permanent entry.
       - checks: [underlay.ping.peer, overlay.tunnel.delivery, connectivity.tunnel.delivery, nsdb.zookeeper.connect, nsdb.cassandra.connect,
@@ -965,6 +970,7 @@ checks:
     fails_when: ping.loss_ratio >= 1
     warns_when: ping.loss_ratio >= limit('underlay_ping_loss_warn_ratio')
     unknown_reason: ping gave no result
+    keeps: [other_path_answered]
     message:
       - when: other_path_answered
         text: "{received} of {ping.sent} pings from {from_address} to {to_address} were answered, but another ping between the two was"
@@ -1282,7 +1288,7 @@ checks:
       breaks: [tunnels]
       proof: {run: ip xfrm policy, output: underlay.ipsec}
     causes:
-      circumstantial: true
+      circumstantial: [host]
     explains:
       - through: [isolation, timeouts]
         because: The kernel discards packets that do not meet its IPsec policy.
@@ -1580,7 +1586,7 @@ checks:
       breaks: {tunnels: {signatures: [netdev_watchdog, card_failed, soft_lockup, neighbour_table_full]}}
       proof: {run: dmesg -T | tail -n 50, output: underlay.kernel_log, line: Killed process|table full|I/O error|Unit Hang|WATCHDOG|lockup|overflow}
     causes:
-      circumstantial: true
+      circumstantial: [troubles]
     explains:
       - checks: [agent.process.uptime]
         join: same
@@ -1748,7 +1754,7 @@ checks:
       proof: {run: nstat -asz IpReasmFails}
     causes:
       effect: true
-      circumstantial: true
+      circumstantial: [delta.reassembly_failures]
     explains:
       - checks: [overlay.tunnel.large, overlay.tunnel.delivery]
         join: centre
@@ -1764,6 +1770,7 @@ checks:
     fails_when: dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_link_drop_fail_ratio') and victims == 'vms'
     warns_when: dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_discard_warn_ratio') and victims in ['vms', 'maybe_vms']
     info_when: dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_discard_warn_ratio')
+    keeps: [link]
     message:
       - when: place == 'checksum'
         text: >-
@@ -1805,7 +1812,7 @@ checks:
       proof: {run: nstat -asz; tc -s qdisc show; ip -s link show}
     causes:
       effect: true
-      circumstantial: true
+      circumstantial: [counter, dropped, passed]
       group_by: key
     explains:
       - checks: [overlay.tunnel.delivery, overlay.tunnel.large, overlay.tunnel.traffic, overlay.tunnel.errors, overlay.tunnel.dropped]
@@ -2060,7 +2067,7 @@ checks:
       breaks: {connections: {program: [agent]}, changes: {program: [agent]}}
       proof: {run: 'ps -o pid,stat,wchan,comm -p {pid}', output: underlay.resources, section: halted, line: '{pid}'}
     causes:
-      circumstantial: true
+      circumstantial: [program, pid]
     explains:
       - checks: [nsdb.zookeeper.session, nsdb.events.expired, overlay.host.alive, overlay.datapath.lost, agent.process.uptime,
                  agent.bindings.port_active, overlay.datapath.bound_ports, bgp.session, bgp.session.stable]
@@ -2239,7 +2246,7 @@ checks:
       caption: short of memory
       proof: {run: vmstat 1 3}
     causes:
-      circumstantial: true
+      circumstantial: [available_ratio, services_swapped_bytes]
     explains:
       - through: [stall, timeouts, lost_keepalives, no_local_answer]
         because: A service stalls while its memory is read back from disk.
@@ -2275,7 +2282,7 @@ checks:
       rate: true
       proof: {run: vmstat 1 3}
     causes:
-      circumstantial: true
+      circumstantial: [delta.busiest_softirq_ratio, delta.steal_ratio]
     explains:
       - through: [stall, timeouts, lost_keepalives, no_local_answer]
         because: A service stalls while it waits for a CPU.
@@ -2300,7 +2307,7 @@ checks:
       rate: true
       proof: {run: vmstat 1 3}
     causes:
-      circumstantial: true
+      circumstantial: [delta.iowait_ratio]
     explains:
       - through: [stall, timeouts, lost_keepalives, no_local_answer]
         because: A service stalls while it waits for its disk.
@@ -2324,7 +2331,7 @@ checks:
       caption: high load
       proof: {run: vmstat 1 3}
     causes:
-      circumstantial: true
+      circumstantial: [count]
     explains:
       - through: [stall, timeouts, lost_keepalives, no_local_answer]
         because: A service stalls while it waits for a CPU.

@@ -723,7 +723,7 @@ checks:
       label: short session timeouts
       proof: {output: zookeeper.config}
     causes:
-      circumstantial: true
+      circumstantial: [limits.max_session_timeout_ms]
       settings: [limits.max_session_timeout_ms]
     explains:
       - through: [expired_sessions]
@@ -764,7 +764,7 @@ checks:
     warns_when: weight == 'unexplained'
     # Agents that lost their session to a slow disk may still be down.
     info_when: weight == 'context' and (age_s < limit('zookeeper_log_recent_s') or signature == 'zookeeper_slow_disk')
-    keeps: [signature, other_host]
+    keeps: [signature, other_host, exception, remedy]
     message: ["{account}: {message}; {exception}", "{account}: {message}"]
     remedy:
       - "{remedy}"
@@ -782,7 +782,7 @@ checks:
         line: '{message}'
     causes:
       effect: true
-      circumstantial: true
+      circumstantial: [message, exception]
       from_log: true
     explains:
       - checks: [zookeeper.latency, zookeeper.outstanding, zookeeper.followers, zookeeper.replica.progress]

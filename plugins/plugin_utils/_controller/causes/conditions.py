@@ -20,10 +20,6 @@ from .finding_index import FAILED, FindingIndex
 Side = Literal["cause", "effect"]
 Operator = Literal["in", "not_in", "contains_any", "at_least"]
 
-# Derived values: the status, the share of hosts on which the check failed, and the parts of a key or name like "tcp/2181" or
-# "10.0.0.1:2181".
-DERIVED_VALUES = frozenset({"status", "share", "port", "protocol"})
-
 
 class Test(Struct, frozen=True):
     """A comparison of one of a finding's values with a constant."""

@@ -2,38 +2,28 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Read the edges and traits that checks declare, and reject those that could never apply.
 
-check_files has already validated their syntax. This module validates the checks, mechanisms and values that they refer to.
+check_files has already validated their syntax. This module validates the checks and mechanisms that they refer to.
 """
 
 from __future__ import annotations
 
 import graphlib
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from functools import cache
-from pathlib import Path
 from typing import Any, Protocol, get_args
 
 from msgspec import structs, to_builtins
 from msgspec.structs import replace
 
-from ..check_files import ByCheck, read_yaml
-from ..check_files.definition import CheckId, Clause, Definition, EdgeEntry, Join, Traits
-from ..schema import FileError, Strict, convert, did_you_mean
-from .conditions import DERIVED_VALUES, AnyOf, Condition, HostCondition, Match, Operator, Side, Test
+from ..check_files import ByCheck, mechanisms
+from ..check_files.definition import Definition, EdgeEntry, Traits
+from ..schema import FileError, did_you_mean
+from .conditions import AnyOf, Condition, HostCondition, Match, Operator, Side, Test
 from .edges import Edge, Edges
 
 _SIDES: tuple[Side, ...] = get_args(Side)
 _OPERATORS: tuple[Operator, ...] = get_args(Operator)
-
-
-class SharedEffects(Strict, frozen=True):
-    """One part of a mechanism in mechanisms.yml: the checks that fail as a result, and how they are joined to the cause."""
-
-    checks: list[CheckId]
-    join: Join
-    when: list[Clause] = []
 
 
 class EdgeError(FileError):
@@ -55,10 +45,6 @@ class DeclaredCheck(Protocol):
     def definition(self) -> Definition:
         """The check as written in its file."""
 
-    @property
-    def paths(self) -> Collection[str]:
-        """The fields that the check's expressions and texts read. Only these become values of its findings."""
-
 
 Checks = Mapping[str, DeclaredCheck]
 
@@ -73,8 +59,7 @@ def read_edges(checks: Sequence[DeclaredCheck]) -> Edges:
         The edges, and each check's traits: the settings for root cause analysis under its key `causes`.
 
     Raises:
-        EdgeError: An edge names an unknown check or shared list of effects, tests a field that the check's findings lack, or closes a
-            cycle.
+        EdgeError: An edge names an unknown check or shared list of effects, or closes a cycle.
     """
     by_id = {check.id: check for check in checks}
     traits = ByCheck({check.id: check.definition.causes for check in checks}, Traits())
@@ -86,13 +71,6 @@ def read_edges(checks: Sequence[DeclaredCheck]) -> Edges:
     edges += _inherited_edges(edges, traits.having("explained_like"))
     _reject_cycle(edges, checks)
     return Edges(tuple(edges), traits)
-
-
-@cache
-def mechanisms() -> dict[str, list[SharedEffects]]:
-    """Load mechanisms.yml, by name. A mechanism is a list of effects that many causes share, and refer to with `through`."""
-    path = Path(__file__).with_name("mechanisms.yml")
-    return convert(read_yaml(path), dict[str, list[SharedEffects]], str(path))
 
 
 @contextmanager
@@ -161,7 +139,7 @@ def _edges_of_entry(declaring_check: str, entry: EdgeEntry, checks: Checks, is_c
         is_cause: True for an entry of `explains`, where the declaring check is the cause, and False for `explained_by`.
 
     Raises:
-        EdgeError: If the entry is invalid, or refers to a check or value that does not exist.
+        EdgeError: If the entry is invalid, or refers to a check that does not exist.
     """
     if not entry.checks:
         raise EdgeError('"checks" is missing')
@@ -177,8 +155,6 @@ def _edges_of_entry(declaring_check: str, entry: EdgeEntry, checks: Checks, is_c
             raise EdgeError("a check cannot explain itself")
         _require_check(other_check, checks)
         cause, effect = (declaring_check, other_check) if is_cause else (other_check, declaring_check)
-        _require_values(checks[cause], _values_needed(on_cause + matches))
-        _require_values(checks[effect], _values_needed(on_effect + matches))
         yield Edge(
             cause=cause,
             effect=effect,
@@ -233,13 +209,8 @@ def _parse_test(clause: Mapping[str, Any]) -> Test:
     return Test(side, clause[side], operator, operand, or_missing=clause.get("or_missing", False))
 
 
-def _values_needed(clauses: Iterable[Condition | Match]) -> list[str]:
-    """Return the names of the values that a finding must have for these clauses to hold."""
-    return [clause.name for clause in clauses if isinstance(clause, Test | Match) and not clause.or_missing]
-
-
 def _validate_traits(check: DeclaredCheck, checks: Checks) -> None:
-    """Raise EdgeError if a trait names a check that does not exist, or a value that findings lack."""
+    """Raise EdgeError if a trait names a check that does not exist."""
     traits = check.definition.causes
     checks_named = {
         "ruled_out_by": traits.ruled_out_by,
@@ -252,35 +223,16 @@ def _validate_traits(check: DeclaredCheck, checks: Checks) -> None:
             for other_check in filter(None, others):
                 _require_check(other_check, checks)
 
-    values_named: dict[str, Iterable[str]] = {
-        "other_hosts": [traits.other_hosts],
-        "except_hosts": [traits.except_hosts],
-        "settings": traits.settings,
-        "per_path": traits.per_path if isinstance(traits.per_path, dict) else (),
-        "shows_partition": traits.shows_partition.values if traits.shows_partition else (),
-    }
-    for key, names in values_named.items():
-        with _errors_at(f"causes.{key}"):
-            _require_values(check, filter(None, names))
-
     if rule := traits.needs_confirmation:
         with _errors_at("causes.needs_confirmation"):
             _require_check(rule.confirmed_by, checks)
-            for witness, names in rule.witnesses.items():
+            for witness in rule.witnesses:
                 _require_check(witness, checks)
-                _require_values(checks[witness], names)
 
 
 def _require_check(check: str, checks: Checks) -> None:
     if check not in checks:
         raise EdgeError(f'there is no check "{check}"{did_you_mean(check, checks)}')
-
-
-def _require_values(check: DeclaredCheck, names: Iterable[str]) -> None:
-    """Raise EdgeError if the check's findings can never have one of these values, because the check does not read that field."""
-    for name in names:
-        if name not in DERIVED_VALUES and name not in check.paths:
-            raise EdgeError(f'findings of {check.id} have no value "{name}", because its conditions and texts do not use that field')
 
 
 def _reject_cycle(edges: Iterable[Edge], checks: Sequence[DeclaredCheck]) -> None:

@@ -32,6 +32,7 @@ from operator import attrgetter
 
 from msgspec.structs import replace
 
+from ..check_files.needed_values import majority_field
 from ..model import CONSEQUENCE, LAYERS, Finding, PossibleCause
 from ..texts import t
 from .finding_index import PASSED, FindingIndex
@@ -252,8 +253,7 @@ def _healthy_values(check: str, name: str, groups: Iterable[FindingGroup], index
     These are the values on passing hosts, and the majority's value, which failed findings carry in the field common_<field>.
     """
     values = {_value_text(finding, name) for finding in index.of_check(check) if finding.status in PASSED}
-    parent, dot, field = name.rpartition(".")
-    values.update(_value_text(finding, f"{parent}{dot}common_{field}") for finding in findings_of(groups))
+    values.update(_value_text(finding, majority_field(name)) for finding in findings_of(groups))
     return values - {""}
 
 

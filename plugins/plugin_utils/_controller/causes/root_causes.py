@@ -288,13 +288,22 @@ class _Analysis:
         unusual = [finding for finding in findings if finding.status == "info"]
         if is_widespread({finding.subject.host for finding in unusual}, self.index):
             return []
-        harmless_messages = {finding.message for finding in unusual if finding.subject.host not in failing_hosts}
+        harmless_values = {self._unusual_value(finding) for finding in unusual if finding.subject.host not in failing_hosts}
         clues = []
         for finding in unusual:
-            is_harmless_elsewhere = finding.subject.host in failing_hosts and finding.message in harmless_messages
+            is_harmless_elsewhere = finding.subject.host in failing_hosts and self._unusual_value(finding) in harmless_values
             if not is_harmless_elsewhere:
                 clues.append(finding)
         return clues
+
+    def _unusual_value(self, finding: Finding) -> str:
+        """Return, as text to compare, the fields that the finding's check lists under `circumstantial`, or else its subject's name."""
+        fields = self.traits[finding.check].circumstantial
+        if isinstance(fields, bool):
+            return finding.subject.name
+        values = [finding.values.get(name) for name in fields]
+        # Measured ratios are never exactly equal, so compare whole percents.
+        return repr([round(value, 2) if isinstance(value, float) else value for value in values])
 
     # ---- groups of roots
 

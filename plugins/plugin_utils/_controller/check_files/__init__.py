@@ -3,7 +3,7 @@
 """Read and validate check files: roles/*/checks.yml and the operator's custom checks.
 
 Start with definition.py, which declares every key. read_check_file() returns the definitions, from which the `checks` package, the `causes`
-package and the report each use their own keys.
+package and the report each use their own keys. needed_values.py says which values of a finding they read.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from msgspec import Struct
 
 from .. import COLLECTION
 from ..schema import FileError, convert, name_of_entry
-from .definition import CheckFile, Definition, Reporting, Threshold, Traits
+from .definition import CheckFile, Definition, Reporting, SharedEffects, Threshold, Traits
 
 Section = TypeVar("Section", Traits, Reporting)
 
@@ -99,6 +99,13 @@ def read_yaml(path: Path, error_type: type[FileError] = FileError) -> Any:
 def role_files() -> dict[Path, Any]:
     """Return the parsed checks.yml of every role, by path. Raise FileError if one cannot be read."""
     return {path: read_yaml(path) for path in sorted(COLLECTION.glob("roles/*/checks.yml"))}
+
+
+@cache
+def mechanisms() -> dict[str, list[SharedEffects]]:
+    """Load mechanisms.yml, by name. A mechanism is a list of effects that many causes share, and refer to with `through`."""
+    path = Path(__file__).with_name("mechanisms.yml")
+    return convert(read_yaml(path), dict[str, list[SharedEffects]], str(path))
 
 
 def read_check_file(path: Path, error_type: type[FileError] = FileError) -> Content:

@@ -53,10 +53,18 @@ class EdgeEntry(Strict, frozen=True):
     because: Text
     checks: OneOrMore[CheckId] = []
     join: Join | None = None
-    through: OneOrMore[Text] = []  # names in causes/mechanisms.yml, in place of checks and join
+    through: OneOrMore[Text] = []  # names in mechanisms.yml, in place of checks and join
     when: OneOrMore[Clause] = []
     always: bool = False
     from_warning: bool | None = None  # by default, true only for an entry with `through`
+
+
+class SharedEffects(Strict, frozen=True):
+    """One part of a mechanism in mechanisms.yml: the checks that fail as a result, and how they are joined to the cause."""
+
+    checks: list[CheckId]
+    join: Join
+    when: list[Clause] = []
 
 
 # ---- under `causes`
@@ -102,7 +110,8 @@ class Traits(Strict, frozen=True):
 
     effect: bool = False  # a failure shows an effect, and not what caused it
     seen_directly: bool = False  # a failure counts as direct evidence even though `effect` is set
-    circumstantial: bool = False  # an unusual value counts only if it explains something that nothing else does
+    # An unusual value counts only if it explains something that nothing else does. A list names the fields that make up that value.
+    circumstantial: bool | OneOrMore[FieldName] = False
     conclusive: bool = False  # the second round can neither refute nor explain a failure
     predicted: bool = False  # a failure predicts harm, and without a symptom ranks with the warnings
     from_log: bool = False  # its findings are messages from a service's log
@@ -236,7 +245,7 @@ class Definition(Strict, frozen=True):
     unknown_when: Text = ""  # the subject cannot be checked although its facts are known
     unknown_reason: Text = ""  # the reason to show if a value is missing although the evidence was read
     log: Literal["agent", "api", "bgp", "cassandra", "zookeeper"] | None = None  # this service's last error is reported with a failure
-    keeps: list[Text] = []  # fields that become values of a finding although no condition or text reads them
+    keeps: list[Text] = []  # fields that are always among a finding's values, such as those that needed_values.py marks "if kept"
     # For a check that compares data read at different times: the fields that must be unchanged in a confirmation round.
     rests_on: list[Text] | None = None
     explains: list[EdgeEntry] = []  # the checks that fail because this one does

@@ -27,9 +27,9 @@ class Check(Struct, frozen=True):
         messages: The message for each status.
         remedies: The remedy for each status that has one.
         escalates_when: The extra condition of `fails_when_all`, if there is one.
-        proof_fields: The subject's fields that are inserted into the proof command.
-        kept_fields: The subject's fields to store in a finding's values even if no condition or text reads them.
-        paths: Every path that the conditions, texts and proof read, such as "delta.error_ratio" or "fleet.agents".
+        kept_fields: The fields that are always stored in a finding's values, because the check keeps them or a reader needs them.
+        reserved_names: The names that readers look up. A message or remedy that reads such a field does not store it.
+        paths: Every path that the conditions, texts and kept fields read, such as "delta.error_ratio" or "fleet.agents".
         thresholds: The default value of each threshold.
         place: "file:line", for error messages.
     """
@@ -48,8 +48,8 @@ class Check(Struct, frozen=True):
     messages: Mapping[str, Template] = field(default_factory=dict)
     remedies: Mapping[str, Template] = field(default_factory=dict)
     escalates_when: Expression | None = None
-    proof_fields: tuple[Expression, ...] = ()
-    kept_fields: tuple[Expression, ...] = ()
+    kept_fields: Mapping[str, Expression] = field(default_factory=dict)
+    reserved_names: frozenset[str] = frozenset()
     paths: frozenset[str] = frozenset()
     thresholds: Mapping[str, Any] = field(default_factory=dict)
     place: str = ""

@@ -362,8 +362,7 @@ def crash_finding(check: Check, host: str, error: Exception) -> Finding:
 def _build_finding(verdict: Verdict) -> Finding:
     """Build the full finding for a verdict: its message, remedy, values and evidence.
 
-    Expressions record every value that they read in the frame, and these become the finding's values. The proof fields are run only for
-    that side effect.
+    Expressions record every value that they read in the frame, and these become the finding's values.
     """
     check, frame = verdict.check, verdict.frame
     finding = Finding(check.id, verdict.subject(), verdict.status, check.layer, check.assertion, reason=verdict.reason)
@@ -371,10 +370,6 @@ def _build_finding(verdict: Verdict) -> Finding:
     _read_kept_fields(finding, check, frame)
     _overrule_by_observed_traffic(finding, frame)
     _mark_for_escalation(finding, check, frame)
-    may_escalate_to_failure = CONSEQUENCE in frame.values_read
-    if finding.status == "fail" or may_escalate_to_failure:
-        for proof_field in check.proof_fields:
-            proof_field.run(frame)
     finding.values = verdict.values()
     finding.evidence = _evidence(verdict)
     if check.definition.log and finding.status == "fail":
@@ -386,17 +381,22 @@ def _build_finding(verdict: Verdict) -> Finding:
 def _add_message(finding: Finding, check: Check, frame: Frame) -> None:
     """Fill in a finding's message and remedy, if one of the check's conditions, such as `fails_when`, decided its status.
 
-    For `unknown_when`, the message also serves as the reason.
+    For `unknown_when`, the message also serves as the reason. The values that the texts read are recorded in the frame for the report to
+    show, unless that would change what a reader of the finding sees.
     """
     status = finding.status
     is_decided_by_condition = not finding.reason and status in check.messages  # a skip, a crash or missing data comes with a reason
     if not is_decided_by_condition:
         return
-    finding.message = check.messages[status].render(frame)
+    wording = Frame(frame.variables, frame.thresholds, frame.entry)
+    finding.message = check.messages[status].render(wording)
     if status in check.remedies:
-        finding.remedy = check.remedies[status].render(frame)
+        finding.remedy = check.remedies[status].render(wording)
     if status == "unknown":
         finding.reason = finding.message
+    for path, value in wording.values_read.items():
+        if path in check.kept_fields or path not in check.reserved_names:
+            frame.values_read[path] = value
 
 
 def _read_kept_fields(finding: Finding, check: Check, frame: Frame) -> None:
@@ -405,7 +405,7 @@ def _read_kept_fields(finding: Finding, check: Check, frame: Frame) -> None:
     Reading a field records it in the frame, from which the finding later gets its values.
     """
     if finding.status in ("fail", "warn", "info") or finding.is_doubt:
-        for kept_field in check.kept_fields:
+        for kept_field in check.kept_fields.values():
             kept_field.run(frame)
 
 

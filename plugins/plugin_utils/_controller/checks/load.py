@@ -7,17 +7,19 @@ from __future__ import annotations
 import json
 import math
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
 from msgspec import to_builtins
+from msgspec.structs import replace
 
 from ....module_utils._host.facts import HostFacts
 from .. import COLLECTION
 from ..check_files import read_check_file, read_yaml
 from ..check_files.definition import Definition, Sentences, SentencesByStatus, Threshold
+from ..check_files.needed_values import Need, needs_of
 from ..fleet import schema as fleet_schema
 from ..model import EARLIER_GENERATIONS, PLACEHOLDER, Layer, Status
 from ..schema import Schema, convert, did_you_mean, schema_of
@@ -118,23 +120,57 @@ def load_checks(paths: Iterable[Path | str], schemas: Mapping[str, Schema] | Non
         loaded: Checks that are already compiled. Their IDs must not be used again.
 
     Raises:
-        CheckError: For any mistake, such as invalid YAML, an unknown key, a misspelt path, threshold or enum value, or a duplicate ID.
+        CheckError: For any mistake, such as invalid YAML, an unknown key, a misspelt path, threshold or enum value, a duplicate ID, or a
+            value that a reader needs and a subject lacks.
     """
     files = [Path(path) for path in paths]
     shapes = {name: ValueShape(schema) for name, schema in (schemas or known_schemas()).items()}
     thresholds = _default_thresholds(files)
-    checks = list(loaded)
-    places = {check.id: check.place for check in checks}
+    checks = {check.id: check for check in loaded}
+    new_checks = []
     for path in files:
         content = read_check_file(path, CheckError)
         thresholds = {**thresholds, **content.thresholds}
         for place, definition in content.checks:
             check = _Compiler(definition, place, shapes, thresholds).compile()
-            if check.id in places:
-                raise CheckError(f"{check.place}: {check.id}: this id is already used by {places[check.id]}")
-            places[check.id] = check.place
-            checks.append(check)
-    return checks
+            if check.id in checks:
+                raise CheckError(f"{check.place}: {check.id}: this id is already used by {checks[check.id].place}")
+            checks[check.id] = check
+            new_checks.append(check)
+    return _with_needed_values(checks, new_checks, shapes)
+
+
+def _with_needed_values(checks: Mapping[str, Check], declaring_checks: Iterable[Check], shapes: Mapping[str, ValueShape]) -> list[Check]:
+    """Return all `checks`, changed to store the values that the definitions of `declaring_checks` need from them.
+
+    Raises:
+        CheckError: If a subject lacks a required value. The error names the check that declares the need.
+    """
+    needs_by_check: dict[str, list[tuple[Need, Check]]] = {check_id: [] for check_id in checks}
+    for declaring_check in declaring_checks:
+        for need in needs_of(declaring_check.definition):
+            if need.check in checks:  # the causes package reports an unknown ID
+                needs_by_check[need.check].append((need, declaring_check))
+    return [_storing(check, needs_by_check[check.id], shapes) for check in checks.values()]
+
+
+def _storing(check: Check, needs: Sequence[tuple[Need, Check]], shapes: Mapping[str, ValueShape]) -> Check:
+    """Return a copy of the check that meets these needs, each of which comes with the check that declares it."""
+    if not needs:
+        return check
+    scope = _Compiler(check.definition, check.place, shapes, check.thresholds).scope
+    kept_fields = dict(check.kept_fields)
+    for need, declaring_check in needs:
+        if need.storage not in ("required", "if present") or need.name in kept_fields:
+            continue
+        try:
+            kept_fields[need.name] = compile_value(need.name, scope)
+        except ExpressionError as error:
+            if need.storage == "required":
+                place = f"{declaring_check.place}: {declaring_check.id}: {need.key}"
+                raise CheckError(f'{place}: needs the value "{need.name}" from {check.id}, but its subject has {error}') from None
+    reserved_names = {need.name for need, _declaring_check in needs if need.storage != "if quoted"}
+    return replace(check, kept_fields=kept_fields, reserved_names=check.reserved_names | reserved_names, paths=check.paths | scope.paths)
 
 
 def _default_thresholds(check_files: Iterable[Path]) -> dict[str, Any]:
@@ -172,6 +208,7 @@ class _Compiler:
             raise self._error("fails_when", "is missing, and so are warns_when and info_when")
         if bool(definition.skip_when) != bool(definition.skip_reason):
             raise self._error("skip_when", "must be used with skip_reason")
+        self._validate_proof_patterns()
         statuses = [status for status, _unused in status_conditions]
         id_prefix = definition.id.partition(".")[0]
         role = definition.role or _ROLE_BY_ID_PREFIX.get(id_prefix, id_prefix)
@@ -189,7 +226,6 @@ class _Compiler:
             messages=self._compile_templates("message", definition.message, statuses),
             remedies=self._compile_templates("remedy", definition.remedy, statuses),
             escalates_when=self._compile_escalates_when(),
-            proof_fields=self._compile_proof_fields(),
             kept_fields=self._compile_kept_fields(),
             paths=frozenset(self.scope.paths),
             thresholds=self.scope.thresholds,
@@ -197,16 +233,10 @@ class _Compiler:
             definition=definition,
         )
 
-    def _compile_kept_fields(self) -> tuple[Expression, ...]:
-        """Compile the fields that a finding must keep among its values, even if no condition or text reads them.
-
-        `keeps` lists them directly, `rests_on` has those that a confirmation round compares, and `report.breaks` those that decide which
-        cloud functions a failure breaks.
-        """
+    def _compile_kept_fields(self) -> dict[str, Expression]:
+        """Compile the fields that the check itself keeps among a finding's values: those of `keeps` and `rests_on`."""
         yaml_key_by_field = dict.fromkeys(self.definition.keeps, "keeps") | dict.fromkeys(self.definition.rests_on or (), "rests_on")
-        for values in self.definition.report.broken_functions.values():
-            yaml_key_by_field.update(dict.fromkeys(values, "report.breaks"))
-        return tuple(self._compile_value(key, name) for name, key in yaml_key_by_field.items())
+        return {name: self._compile_value(key, name) for name, key in yaml_key_by_field.items()}
 
     def _error(self, key: str, problem: str, column: int = 0, text: str = "") -> CheckError:
         """Return a CheckError about one YAML key of the check. It quotes the faulty expression `text` and the column, if given."""
@@ -253,25 +283,14 @@ class _Compiler:
             raise self._error("subjects", f"{path} is neither a list of objects nor an object")
         return entry
 
-    def _compile_proof_fields(self) -> tuple[Expression, ...]:
-        """Compile the {placeholders} that refer to facts in the check's proof, the command with which an operator verifies a failure.
-
-        Raises:
-            CheckError: If such a placeholder, or one of the proof's regular expressions, is invalid.
-        """
+    def _validate_proof_patterns(self) -> None:
+        """Raise CheckError if one of the regular expressions in the check's proof is invalid."""
         proof = self.definition.report.proof
         for key, pattern in (("line", proof.line), ("section", proof.section)):
             try:
                 re.compile(PLACEHOLDER.sub("(?:value)", pattern))
             except (re.error, OverflowError, RecursionError) as error:
                 raise self._error(f"report.proof.{key}", f"invalid regular expression: {getattr(error, 'msg', error)}") from None
-        # Include the names of nested fields: compiling one fails with an error that suggests its full path.
-        fields = set(self.scope.names).union(*(shape.fields() for shape in self.scope.names.values()))
-        # {name} and {key} refer to the finding's Subject, unless the entry has fields with these names.
-        subject_fields = {"name", "key"}.difference(self.scope.names)
-        placeholders = PLACEHOLDER.findall(proof.run + proof.module)
-        paths = [path for path in placeholders if path.partition(".")[0] in fields - subject_fields]
-        return tuple(self._compile_value("report.proof.run", path) for path in paths)
 
     def _compile_escalates_when(self) -> Expression | None:
         """Compile the extra condition (`and`) of the check's `fails_when_all` rule, or return None if there is none."""

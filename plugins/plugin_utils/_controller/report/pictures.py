@@ -13,6 +13,7 @@ from typing import Any
 from msgspec import Struct
 from msgspec.structs import replace
 
+from ..check_files.needed_values import PICTURE_VALUES
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import findings_of, subject_of, symptoms_of, unresponsive_hosts
 from ..diagnosis.impact import hosts_at_fault
@@ -26,13 +27,6 @@ from ..topology.model import group_by
 HOST_STATES = ("cause", "silent", "affected", "warning", "partial", "unconfirmed", "fine")
 _WORKING_STATES = ("pinged", "fine", "tested")
 TUNNEL_STATES = ("lost", "narrow", "slow", *_WORKING_STATES, "untested")
-# The values that each picture needs from the findings of its checks, including those that pass.
-_VALUES_DRAWN = {
-    "bgp_sessions": ("session.state",),
-    "bgp_prefixes": ("session.prefixes_received",),
-    "voters": ("mode",),
-    "clocks": ("apart_s",),
-}
 _MAX_MATRIX_ROWS = 30  # rows of the tunnel matrix
 _MAX_ROW_LENGTH = 80  # hosts per row
 # The boundaries between the bins of the clock histogram.
@@ -109,7 +103,7 @@ class Branch(Struct, frozen=True):
 
 def checks_drawn(details: CheckDetails) -> dict[str, tuple[str, ...]]:
     """Return the IDs of the checks that pictures show even when they pass, each with the names of the values that it must supply."""
-    in_pictures = {check: _VALUES_DRAWN.get(picture, ()) for check, picture in details.having("picture").items()}
+    in_pictures = {check: PICTURE_VALUES.get(picture, ()) for check, picture in details.having("picture").items()}
     return {**dict.fromkeys(details.having("tunnel_map"), ()), **in_pictures}
 
 

@@ -36,13 +36,16 @@ packet_loss:
   - checks: [underlay.watch.path]
     join: centre
 uplink_loss:
-  - checks: [bgp.session, bgp.session.stable]
+  - checks: [bgp.session]
     join: same
     when:
-      - {cause: used_for, contains_any: [uplink]}
+      - &on_uplink {cause: used_for, contains_any: [uplink]}
       - effect: down_reason
         in: &hold_time [the peer heard nothing from this host within the hold time, nothing came from the peer within the hold time, BFD lost the peer]
         or_missing: true
+  - checks: [bgp.session.stable]
+    join: same
+    when: [*on_uplink]
 lost_keepalives:
   - checks: [bgp.session]
     join: same
