@@ -17,7 +17,7 @@ checks:
     fails_when: not running or (count > 1 and uptime_s > limit('agent_overlap_s'))
     log: agent
     warns_when: count > 1
-    keeps: [running]
+    keeps: [running, ended_by, session_lost]
     message:
       fail:
         - when: running
@@ -183,6 +183,7 @@ checks:
       and not (known(last_exit_code) and last_exit_code == 143)))
     log: agent
     warns_when: restarts_last_hour >= limit('agent_restarts_warn')
+    keeps: [last_exit_code]
     message:
       - when: known(minions_errors)
         text: the agent restarted {restarts_last_hour} times in the last hour, most recently because its second process kept exiting (see minions.log)

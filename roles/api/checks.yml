@@ -48,6 +48,7 @@ checks:
     skip_when: not exists and facts.api.running
     skip_reason: the server is running with a configuration from another location
     fails_when: not exists
+    keeps: [name]
     message: "{host} has neither /etc/midonet/midonet.conf (5.x) nor /usr/share/midonet-api/WEB-INF/web.xml (earlier versions)"
     remedy: Restore the file on {host} from a backup, or reinstall midonet-cluster (midonet-api before 5.0), then start the server.
     unknown_reason: a configuration directory is not readable

@@ -15,7 +15,7 @@ checks:
     skip_reason: its agent is not alive in NSDB
     fails_when: (not bound and len(free_ports) > 0) or (bound and not plugged)
     info_when: not bound
-    keeps: [namespace]
+    keeps: [namespace, key]
     message:
       fail:
         - when: not admin_up or not carrier
@@ -572,7 +572,7 @@ checks:
     guide: [G38, G42]
     subjects: fleet.bgp_peers
     subject: {kind: peer, name: address, key: key}
-    keeps: [namespace]
+    keeps: [namespace, down_reason]
     none_reason: no gateway has a BGP session
     # After a start of the agent a session may need one connect-retry interval.
     fails_when: >-
@@ -764,6 +764,7 @@ checks:
     fails_when_all:
       and: fleet.outside.sees_all_uplinks
       means: no gateway announces all of its networks
+    keeps: [outward.stage]
     message:
       - when: outward.stage == 'valid'
         text: >-

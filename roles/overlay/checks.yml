@@ -233,6 +233,7 @@ checks:
     subject: {kind: host, key: host_id}
     none_reason: the run has no agent host
     fails_when: not alive
+    keeps: [registered]
     message:
       - when: not registered
         text: the agent on {host} ({host_id}) is not registered in NSDB

@@ -12,6 +12,7 @@ checks:
     where: is_edge
     fails_when: not admin_up
     info_when: not known(asn) or asn == 0
+    keeps: [key]
     message:
       fail: "router {name}, with ports on {hosts}, is administratively down{changed:aside}"
       info: "router {name}, with ports on {hosts}, has no AS number: it does not speak BGP"
@@ -80,6 +81,7 @@ checks:
     skip_when: len(learnt_by) < 1 or not routes_offered
     skip_reason: no BGP daemon of this router has learned a default route, or the API does not list its routes
     fails_when: not has_default
+    keeps: [key]
     message: "{learnt_by} learned a default route over BGP, but router {name} has none in NSDB, so VMs have no external connectivity"
     remedy: >-
       Search the agent log on {learnt_by} for RoutingHandler and max_bgp_peer_routes. Restarting the agent reinstalls the routes, but drops the
@@ -101,6 +103,7 @@ checks:
     none_reason: there are no router ports
     where: bound
     fails_when: not admin_up
+    keeps: [key]
     message: port {address} of router {router}, bound to {interface} on {host}, is administratively down{changed:aside}
     remedy: "{fix:remedy}"
     report:
@@ -395,7 +398,7 @@ checks:
     rests_on: [objects]
     fails_when: difference != '' and in_use
     warns_when: difference != ''
-    keeps: [vm_ports]
+    keeps: [vm_ports, key]
     message:
       - when: vms != ''
         text: "{name} {difference}; VMs: {vms}"

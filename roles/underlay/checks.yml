@@ -559,6 +559,7 @@ checks:
     fails_when: full_size.received == 0 and not full_size_traced
     warns_when: full_size.loss_ratio >= 0.5
     unknown_reason: ping gave no result
+    keeps: [path_mtu]
     message:
       fail:
         - traffic from {from_address} to {to_address} is limited to {path_mtu} bytes; tunnels need {full_size_bytes}
@@ -2419,6 +2420,7 @@ checks:
     skip_when: not ever_good
     skip_reason: no ping was answered, which is a state that other checks report
     fails_when: longest >= limit('underlay_watch_bad_in_a_row') or (times >= 3 and bad_ratio >= limit('underlay_watch_loss_ratio'))
+    keeps: [name]
     message: "{label} are lost {pattern}{meanwhile}"
     remedy:
       - when: "'link' in alongside"

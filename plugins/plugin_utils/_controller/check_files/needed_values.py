@@ -30,11 +30,11 @@ from . import mechanisms
 from .definition import Clause, Definition, EdgeEntry
 
 # How a value gets into a finding:
-# - required: it is always stored, and loading fails if the subject has no such field.
-# - if present: it is always stored if the subject has such a field.
-# - if kept: the check decides, with `keeps` or by reading it in a condition. A text that reads it does not store it.
-# - added: the engine computes it. A text that reads a field of the same name does not store it.
-# - if quoted: it is stored if a text reads it. Its reader only arranges that text.
+# - required: it is stored unless it is null, and loading fails if the subject has no such field.
+# - if present: likewise, but the subject need not have such a field.
+# - if kept: the check decides, with `keeps` or by reading it in a condition.
+# - added: the engine computes it.
+# - if quoted: it is stored if the message or remedy reads it, because its reader only arranges those texts. They store no other kind.
 Storage = Literal["required", "if present", "if kept", "added", "if quoted"]
 
 

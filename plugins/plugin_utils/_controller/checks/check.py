@@ -27,9 +27,10 @@ class Check(Struct, frozen=True):
         messages: The message for each status.
         remedies: The remedy for each status that has one.
         escalates_when: The extra condition of `fails_when_all`, if there is one.
-        kept_fields: The fields that are always stored in a finding's values, because the check keeps them or a reader needs them.
+        kept_fields: The fields of `keeps` and `rests_on`, which are stored in a finding's values even if they are null.
+        needed_fields: The fields that readers of a finding need (check_files/needed_values.py). They are stored unless they are null.
         reserved_names: The names that readers look up. A message or remedy that reads such a field does not store it.
-        paths: Every path that the conditions, texts and kept fields read, such as "delta.error_ratio" or "fleet.agents".
+        paths: Every path that the conditions, texts and readers use, such as "delta.error_ratio" or "fleet.agents".
         thresholds: The default value of each threshold.
         place: "file:line", for error messages.
     """
@@ -48,7 +49,8 @@ class Check(Struct, frozen=True):
     messages: Mapping[str, Template] = field(default_factory=dict)
     remedies: Mapping[str, Template] = field(default_factory=dict)
     escalates_when: Expression | None = None
-    kept_fields: Mapping[str, Expression] = field(default_factory=dict)
+    kept_fields: tuple[Expression, ...] = ()
+    needed_fields: Mapping[str, Expression] = field(default_factory=dict)
     reserved_names: frozenset[str] = frozenset()
     paths: frozenset[str] = frozenset()
     thresholds: Mapping[str, Any] = field(default_factory=dict)

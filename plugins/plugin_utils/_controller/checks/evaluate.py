@@ -367,7 +367,7 @@ def _build_finding(verdict: Verdict) -> Finding:
     check, frame = verdict.check, verdict.frame
     finding = Finding(check.id, verdict.subject(), verdict.status, check.layer, check.assertion, reason=verdict.reason)
     _add_message(finding, check, frame)
-    _read_kept_fields(finding, check, frame)
+    _read_declared_fields(finding, check, frame)
     _overrule_by_observed_traffic(finding, frame)
     _mark_for_escalation(finding, check, frame)
     finding.values = verdict.values()
@@ -395,18 +395,25 @@ def _add_message(finding: Finding, check: Check, frame: Frame) -> None:
     if status == "unknown":
         finding.reason = finding.message
     for path, value in wording.values_read.items():
-        if path in check.kept_fields or path not in check.reserved_names:
+        if path not in check.reserved_names:
             frame.values_read[path] = value
 
 
-def _read_kept_fields(finding: Finding, check: Check, frame: Frame) -> None:
-    """Read the extra fields that a check stores with its findings, if one of the check's conditions decided this finding's status.
+def _read_declared_fields(finding: Finding, check: Check, frame: Frame) -> None:
+    """Read the fields that the check keeps and those that readers need, if one of the check's conditions decided this finding's status.
 
     Reading a field records it in the frame, from which the finding later gets its values.
     """
-    if finding.status in ("fail", "warn", "info") or finding.is_doubt:
-        for kept_field in check.kept_fields.values():
-            kept_field.run(frame)
+    if finding.status not in ("fail", "warn", "info") and not finding.is_doubt:
+        return
+    for kept_field in check.kept_fields:
+        kept_field.run(frame)
+    # A null among the values means that evidence is missing, which can make a cause uncertain. A needed field may just not apply.
+    scratch = Frame(frame.variables, frame.thresholds, frame.entry)
+    for path, needed_field in check.needed_fields.items():
+        value = needed_field.run(scratch)
+        if value is not None:
+            frame.values_read[path] = value
 
 
 def _overrule_by_observed_traffic(finding: Finding, frame: Frame) -> None:

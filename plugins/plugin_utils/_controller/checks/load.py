@@ -159,18 +159,18 @@ def _storing(check: Check, needs: Sequence[tuple[Need, Check]], shapes: Mapping[
     if not needs:
         return check
     scope = _Compiler(check.definition, check.place, shapes, check.thresholds).scope
-    kept_fields = dict(check.kept_fields)
+    needed_fields = dict(check.needed_fields)
     for need, declaring_check in needs:
-        if need.storage not in ("required", "if present") or need.name in kept_fields:
+        if need.storage not in ("required", "if present") or need.name in needed_fields:
             continue
         try:
-            kept_fields[need.name] = compile_value(need.name, scope)
+            needed_fields[need.name] = compile_value(need.name, scope)
         except ExpressionError as error:
             if need.storage == "required":
                 place = f"{declaring_check.place}: {declaring_check.id}: {need.key}"
                 raise CheckError(f'{place}: needs the value "{need.name}" from {check.id}, but its subject has {error}') from None
-    reserved_names = {need.name for need, _declaring_check in needs if need.storage != "if quoted"}
-    return replace(check, kept_fields=kept_fields, reserved_names=check.reserved_names | reserved_names, paths=check.paths | scope.paths)
+    reserved_names = check.reserved_names.union(need.name for need, _declaring_check in needs if need.storage != "if quoted")
+    return replace(check, needed_fields=needed_fields, reserved_names=reserved_names, paths=check.paths | scope.paths)
 
 
 def _default_thresholds(check_files: Iterable[Path]) -> dict[str, Any]:
@@ -233,10 +233,10 @@ class _Compiler:
             definition=definition,
         )
 
-    def _compile_kept_fields(self) -> dict[str, Expression]:
+    def _compile_kept_fields(self) -> tuple[Expression, ...]:
         """Compile the fields that the check itself keeps among a finding's values: those of `keeps` and `rests_on`."""
         yaml_key_by_field = dict.fromkeys(self.definition.keeps, "keeps") | dict.fromkeys(self.definition.rests_on or (), "rests_on")
-        return {name: self._compile_value(key, name) for name, key in yaml_key_by_field.items()}
+        return tuple(self._compile_value(key, name) for name, key in yaml_key_by_field.items())
 
     def _error(self, key: str, problem: str, column: int = 0, text: str = "") -> CheckError:
         """Return a CheckError about one YAML key of the check. It quotes the faulty expression `text` and the column, if given."""
