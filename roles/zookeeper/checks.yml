@@ -164,7 +164,10 @@ checks:
       - checks: [agent.process.midolman]
         join: same
         because: The agent shuts down if it can only reach the local server and that server is not serving.
-        when: [{effect: session_lost, in: [true]}]
+        when:
+          - {effect: session_lost, in: [true]}
+          - &not_killed {effect: ended_by, not_in: [signal, watchdog, request], or_missing: true}
+          - &not_running {effect: running, in: [false], or_missing: true}
 
   - id: zookeeper.access
     asserts: ZooKeeper requires no authentication that its clients lack.
@@ -321,7 +324,10 @@ checks:
         because: Agents shut themselves down when the session does not come back.
         when:
           - {cause: status, in: [fail]}
-          - {any: [{effect: session_lost, in: [true]}, {effect: share, at_least: 0.5}]}
+          # Either most agents fail, or this one has shut itself down.
+          - {any: [&widespread {effect: share, at_least: 0.5}, {effect: session_lost, in: [true]}]}
+          - {any: [*widespread, *not_killed]}
+          - {any: [*widespread, *not_running]}
       - checks: [api.process]
         join: all
         because: The cluster shuts itself down when the session does not come back.

@@ -15,7 +15,10 @@ timeouts:
     when: [&session_expired {effect: last_exit_code, in: [29]}]
   - checks: [agent.process.midolman]
     join: same
-    when: [{effect: session_lost, in: [true]}]
+    when: &shut_itself_down
+      - {effect: session_lost, in: [true]}
+      - {effect: ended_by, not_in: [signal, watchdog, request], or_missing: true}
+      - {effect: running, in: [false], or_missing: true}
 # Some other hosts cannot exchange packets with it.
 isolation:
   - checks: [underlay.ping.peer, underlay.neigh.peers, overlay.tunnel.delivery]
@@ -60,7 +63,7 @@ expired_sessions:
     when: [*session_expired]
   - checks: [agent.process.midolman]
     join: all
-    when: [{effect: session_lost, in: [true]}]
+    when: *shut_itself_down
 no_local_answer:
   - checks: [zookeeper.ruok]
     join: same
