@@ -17,7 +17,7 @@ checks:
     fails_when: not running or (count > 1 and uptime_s > limit('agent_overlap_s'))
     log: agent
     warns_when: count > 1
-    keeps: [running, ended_by, session_lost]
+    keeps: [ended_by, session_lost]
     message:
       fail:
         - when: running

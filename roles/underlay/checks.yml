@@ -808,7 +808,7 @@ checks:
       - when: not found
         text: Restore the route to {address} on {host}. `ip route` on a host in the same network shows the gateway.
       - Correct the route to {address} on {host}.
-    keeps: [purpose, usual_destination, link, tunnel_link]
+    keeps: [purpose, usual_destination, link]
     report:
       label: broken routes
       caption: broken route

@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.an
     with_own_checks,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import Edges
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.declarations import mechanisms
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files import mechanisms
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.finding_index import FindingIndex
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.joins import JOINS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.partitions import probing_checks
@@ -93,9 +93,9 @@ def test_an_operator_s_check_has_edges_in_both_directions_and_traits(tmp_path: P
         (explains("checks: [site.mtu], join: same"), "a check cannot explain itself"),
         (explains("through: [timeout]"), 'there is no mechanism "timeout" (did you mean "timeouts"?)'),
         (explains("through: [timeouts], join: same"), '"through" replaces "checks" and "join"'),
-        (when("{cause: speed, at_least: 1}"), 'findings of site.mtu have no value "speed"'),
-        (when("{effect: mtu, in: [1]}"), 'findings of api.http have no value "mtu"'),
-        (when("{match: mtu}"), 'findings of api.http have no value "mtu"'),
+        (when("{cause: speed, at_least: 1}"), 'explains[1]: needs the value "speed" from site.mtu, but its subject has no field "speed"'),
+        (when("{effect: mtu, in: [1]}"), 'needs the value "mtu" from api.http'),
+        (when("{match: mtu}"), 'needs the value "mtu" from api.http'),
         (when("{cause: mtu}"), "a condition needs one of cause, effect and one of in, not_in"),
         (when("{cause: mtu, in: []}"), "when[1].in: is empty"),
         (when("{failed: api.auth}"), '"failed" needs "where"'),
@@ -103,7 +103,12 @@ def test_an_operator_s_check_has_edges_in_both_directions_and_traits(tmp_path: P
         (when("{any: [{cause: mtu, in: [1]}, {effect: status, in: [fail]}]}"), "must look at one side"),
         ("explained_by: [{checks: [no.such], join: same, because: So.}]", 'explained_by[1]: there is no check "no.such"'),
         ("ruled_out_by: [no.such]", 'ruled_out_by: there is no check "no.such"'),
-        ("settings: [speed]", 'settings: findings of site.mtu have no value "speed"'),
+        ("settings: [speed]", 'causes.settings: needs the value "speed" from site.mtu'),
+        ("split_by: speed", 'causes.split_by: needs the value "speed" from site.mtu'),
+        ("circumstantial: [speed]", 'causes.circumstantial: needs the value "speed" from site.mtu'),
+        ("report: {picture: clocks}", 'report.picture: needs the value "apart_s" from site.mtu'),
+        ("report: {breaks: {dhcp: {speed: [10]}}}", 'report.breaks: needs the value "speed" from site.mtu'),
+        ("report: {proof: {line: '{speed}'}}", 'report.proof.line: needs the value "speed" from site.mtu'),
         ("explained_by: [{through: [timeouts], because: So.}]", '"through" can only be used in "explains"'),
         ("causes: {conclusiv: true}", 'causes: unknown key "conclusiv" (did you mean "conclusive"?)'),
         ("report: [label]", "report: is a list, not a mapping"),
