@@ -176,6 +176,7 @@ checks:
     warns_when: open
     log: api
     unknown_reason: the API's response does not show whether a login is required or accepted
+    keeps: [login.blamed]
     message:
       fail:
         - when: login.blamed == 'identity_service'

@@ -129,6 +129,7 @@ checks:
     fails_when: not serving or (mode == 'standalone' and fleet.ensemble.voters > 1) or read_only
     log: zookeeper
     unknown_reason: the server did not report its role in the ensemble
+    keeps: [mode]
     message:
       - when: read_only
         text: ZooKeeper is read-only, and accepts no changes

@@ -121,11 +121,11 @@ def needs_of(check: Definition) -> Iterator[Need]:
     yield from _needs_of_report(check)
     yield from _needs_of_traits(check)
     for number, entry in enumerate(check.explains, 1):
-        for effect, clauses in _other_ends(entry):
+        for effect, clauses in _effects_of(entry):
             yield from _needs_of_edge(check.id, effect, clauses, f"explains[{number}]")
     for number, entry in enumerate(check.explained_by, 1):
-        for cause, clauses in _other_ends(entry):
-            yield from _needs_of_edge(cause, check.id, clauses, f"explained_by[{number}]")
+        for cause in entry.checks:
+            yield from _needs_of_edge(cause, check.id, entry.when, f"explained_by[{number}]")
 
 
 def _needs_of_report(check: Definition) -> Iterator[Need]:
@@ -168,8 +168,8 @@ def majority_field(setting: str) -> str:
     return f"{parent}{dot}common_{field}"
 
 
-def _other_ends(entry: EdgeEntry) -> Iterator[tuple[str, list[Clause]]]:
-    """Yield each check that an entry of `explains` or `explained_by` leads to, with the conditions of that edge."""
+def _effects_of(entry: EdgeEntry) -> Iterator[tuple[str, list[Clause]]]:
+    """Yield each check that an entry of `explains` leads to, with the conditions of that edge."""
     for check in entry.checks:
         yield check, entry.when
     for mechanism in entry.through:

@@ -66,6 +66,25 @@ def test_a_failed_check_explains_on_its_own_host_only() -> None:
     assert roots([agent(), alive(), alive(host="b")]) == [["agent.process.midolman@a"], ["overlay.host.alive@b"]]
 
 
+@pytest.mark.parametrize(
+    ("ending", "is_explained"),
+    [({"ended_by": "exit"}, True), ({"ended_by": "request"}, False), ({"ended_by": "signal"}, False), ({"running": True}, False)],
+    ids=str,
+)
+def test_a_lost_quorum_explains_only_an_agent_that_has_shut_itself_down(ending: dict[str, object], is_explained: bool) -> None:
+    lost_quorum = finding("zookeeper.quorum", "fail", kind="ensemble")
+    other_agents = [agent("pass", host) for host in ("b", "c")]
+    causes = roots([lost_quorum, agent(session_lost=True, **ending), *other_agents])
+    assert (["agent.process.midolman@a"] not in causes) == is_explained
+
+
+@pytest.mark.parametrize(("ratio_on_healthy_host", "cause"), [(0.301, "zookeeper.latency@a"), (0.6, "underlay.resource.iowait@a")])
+def test_an_unusual_value_explains_nothing_if_a_healthy_host_has_it_too(ratio_on_healthy_host: float, cause: str) -> None:
+    ratios = {"a": 0.302, "b": ratio_on_healthy_host}
+    waiting = [finding("underlay.resource.iowait", "info", host=host, **{"delta.iowait_ratio": ratio}) for host, ratio in ratios.items()]
+    assert roots([finding("zookeeper.latency", "fail", host="a"), *waiting]) == [[cause]]
+
+
 @pytest.mark.parametrize("status", ["pass", "info", "unknown", "skipped", "error"])
 def test_only_what_failed_explains(status: str) -> None:
     assert roots([agent(status), alive()]) == [["overlay.host.alive@a"]]

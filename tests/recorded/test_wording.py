@@ -1,0 +1,75 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Test that wording carries no data: a record has the same result if every message and remedy is replaced by a constant."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+from unittest import mock
+
+import pytest
+from accuracy_harness import smallest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.template import Template
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.entries import entry_key, symptoms_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import pictures
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from real_records import real_records
+from simulator import generate, write
+
+REAL_RECORDS = ()
+FAULTS = ()
+
+
+def result_of(path: Path) -> dict[str, Any]:
+    """Analyse a record, and return the parts of its result that are not text.
+
+    The causes are keyed by their findings, because equally urgent causes are numbered in the order of their descriptions.
+    """
+    record = Record.open(path)
+    diagnosis = pipeline.diagnose(record)
+    drawn = []
+    draw = pictures.draw
+
+    def draw_and_keep(*arguments: Any) -> dict[str, Any]:
+        drawn.append(draw(*arguments))
+        return drawn[-1]
+
+    with mock.patch.object(pictures, "draw", draw_and_keep):
+        pipeline.render(record, diagnosis)
+    causes = {
+        frozenset(map(entry_key, cause["findings"])): {
+            "symptoms": set(map(entry_key, symptoms_of(cause))),
+            "certainty": cause["certainty"],
+            "impact": cause["impact"],
+        }
+        for cause in diagnosis["causes"]
+    }
+    return {
+        "causes": causes,
+        "functions": {function["name"]: function["state"] for function in diagnosis["functions"]},
+        "verdict": diagnosis["verdict"]["outcome"],
+        "pictures": drawn[0],
+    }
+
+
+def result_without_wording(path: Path) -> dict[str, Any]:
+    with mock.patch.object(Template, "render", lambda _template, _frame: "constant"):
+        return result_of(path)
+
+
+@pytest.mark.sweep
+@pytest.mark.parametrize("name", REAL_RECORDS)
+def test_a_real_record_has_the_same_result_without_wording(name: str, tmp_path: Path) -> None:
+    worded, wordless = (real_records()[name].unpack(tmp_path / copy) for copy in ("worded", "wordless"))
+    assert result_without_wording(wordless) == result_of(worded)
+
+
+@pytest.mark.sweep
+@pytest.mark.parametrize("fault", FAULTS)
+def test_a_generated_fault_has_the_same_result_without_wording(fault: str, tmp_path: Path) -> None:
+    fleet_state, _expected = generate.fleet(smallest((fault,), "v5"), "v5", 1, (fault,))
+    for copy in ("worded", "wordless"):
+        write.write(fleet_state, tmp_path / copy)
+    assert result_without_wording(tmp_path / "wordless") == result_of(tmp_path / "worded")
