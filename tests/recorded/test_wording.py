@@ -10,16 +10,28 @@ from unittest import mock
 
 import pytest
 from accuracy_harness import smallest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.reports import _findings_to_draw
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.template import Template
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.entries import entry_key, symptoms_of
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import pictures
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from real_records import real_records
 from simulator import generate, write
 
-REAL_RECORDS = ()
-FAULTS = ()
+# In most of these, an edge, a trait or a picture needs a value that no condition of its check reads.
+REAL_RECORDS = (
+    "past-zookeeper-stopped",
+    "demo-broken",
+    "udp-6677-dropped",
+    "neutron-datapath-deleted",
+    "neutron-quorum-lost",
+    "ha-bgp-session-down",
+    "ha-cassandra-down",
+    "cloud-announcement-filtered",
+    "cloud-path-mtu-1400",
+    "stale-rule-deleted",
+)
+FAULTS = ("C04", "C02", "C07", "C15", "S02", "S12", "S13", "S24", "S26b", "S28", "S29", "S35", "S49", "S72", "S78")
 
 
 def result_of(path: Path) -> dict[str, Any]:
@@ -27,17 +39,9 @@ def result_of(path: Path) -> dict[str, Any]:
 
     The causes are keyed by their findings, because equally urgent causes are numbered in the order of their descriptions.
     """
-    record = Record.open(path)
-    diagnosis = pipeline.diagnose(record)
-    drawn = []
-    draw = pictures.draw
-
-    def draw_and_keep(*arguments: Any) -> dict[str, Any]:
-        drawn.append(draw(*arguments))
-        return drawn[-1]
-
-    with mock.patch.object(pictures, "draw", draw_and_keep):
-        pipeline.render(record, diagnosis)
+    analysis = Analysis.open(path)
+    diagnosis = analysis.diagnosis
+    to_draw = _findings_to_draw(analysis.findings.by_role.values(), analysis.config.details)
     causes = {
         frozenset(map(entry_key, cause["findings"])): {
             "symptoms": set(map(entry_key, symptoms_of(cause))),
@@ -50,7 +54,7 @@ def result_of(path: Path) -> dict[str, Any]:
         "causes": causes,
         "functions": {function["name"]: function["state"] for function in diagnosis["functions"]},
         "verdict": diagnosis["verdict"]["outcome"],
-        "pictures": drawn[0],
+        "pictures": pictures.draw(diagnosis, to_draw, analysis.findings.overview.labels),
     }
 
 
