@@ -15,10 +15,10 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.an
     with_own_checks,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import Edges
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files import mechanisms
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.finding_index import FindingIndex
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.joins import JOINS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.partitions import probing_checks
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files import mechanisms
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files.definition import Join, Traits
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import FileError
 
