@@ -18,11 +18,11 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis impor
 from real_records import real_records
 from simulator import generate, write
 
-# In most of these, an edge, a trait or a picture needs a value that no condition of its check reads.
+# These reach edges, traits and pictures that read values. In the first of each list, a cause depends on a value that no condition reads.
 REAL_RECORDS = (
+    "udp-6677-dropped",
     "past-zookeeper-stopped",
     "demo-broken",
-    "udp-6677-dropped",
     "neutron-datapath-deleted",
     "neutron-quorum-lost",
     "ha-bgp-session-down",
@@ -31,7 +31,7 @@ REAL_RECORDS = (
     "cloud-path-mtu-1400",
     "stale-rule-deleted",
 )
-FAULTS = ("C04", "C02", "C07", "C15", "S02", "S12", "S13", "S24", "S26b", "S28", "S29", "S35", "S49", "S72", "S78")
+FAULTS = ("S13", "C04", "C07", "C15", "S12", "S24", "S26b", "S28", "S29", "S35", "S02", "C02", "S49", "S72", "S78")
 
 
 def result_of(path: Path) -> dict[str, Any]:

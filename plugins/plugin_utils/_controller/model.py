@@ -136,7 +136,7 @@ class Finding(Struct):
     message: str
     remedy: str = ""
     reason: str = ""  # why it is unknown, skipped or error
-    values: dict[str, Any] = field(default_factory=dict)  # every value that the check read, by its name in the check
+    values: dict[str, Any] = field(default_factory=dict)  # by their names in the check; see check_files/needed_values.py
     evidence: tuple[Evidence, ...] = ()
     waiver: Waiver | None = None
 

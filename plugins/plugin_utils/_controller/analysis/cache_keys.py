@@ -16,7 +16,7 @@ from msgspec import Struct
 from msgspec.structs import asdict
 
 from .. import COLLECTION, texts
-from ..check_files import role_files
+from ..check_files import mechanisms, role_files
 from ..fleet.known_messages import known_messages
 from ..record.record import ERROR_LOG, Record, to_json
 from .vm_names import LATE_NAMES
@@ -57,7 +57,8 @@ class RecordVersion(Struct, frozen=True):
     def findings_key(self) -> str:
         """The cache key of the findings, which also changes with the collection's checks, thresholds and texts."""
         role_texts = [path.read_text("utf-8") for path in _files_of_checks()]
-        return findings_key([self.first_collection, self.confirmation_rounds, role_texts, known_messages(), str(texts.catalogue())])
+        definitions = [role_texts, str(mechanisms()), known_messages(), str(texts.catalogue())]
+        return findings_key([self.first_collection, self.confirmation_rounds, *definitions])
 
 
 def _files_of_checks() -> list[Path]:

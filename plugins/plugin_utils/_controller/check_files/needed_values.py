@@ -158,8 +158,8 @@ def _needs_of_traits(check: Definition) -> Iterator[Need]:
     if traits.shows_partition:
         yield from (_tested(check.id, name, "causes.shows_partition") for name in traits.shows_partition.values)
     if traits.needs_confirmation:
-        for witness, names in traits.needs_confirmation.witnesses.items():
-            yield from (_tested(witness, name, "causes.needs_confirmation") for name in names)
+        for witness, allowed_values in traits.needs_confirmation.witnesses.items():
+            yield from (_tested(witness, name, "causes.needs_confirmation") for name in allowed_values)
 
 
 def majority_field(setting: str) -> str:
