@@ -139,13 +139,15 @@ importer: .venv/.lint ## check the tarball with Galaxy's importer
 	@tools/importer.sh
 
 generated: .venv/.run ## check that generated files are up to date
+	.venv/bin/python tools/generate_nsdb_fields.py --check
 	.venv/bin/python tools/generate_commands.py --check
 	.venv/bin/python tools/generate_log_signatures.py --check
 	.venv/bin/python tools/generate_role_docs.py --check
 	.venv/bin/python tools/generate_fault_table.py --check
 	.venv/bin/python tools/generate_info_modules.py --check
 
-generate: .venv/.run ## regenerate role READMEs, argument specs, the compiled collector and the *_info modules
+generate: .venv/.run ## regenerate role READMEs, argument specs, the fields read from NSDB, the compiled collector and the *_info modules
+	.venv/bin/python tools/generate_nsdb_fields.py
 	.venv/bin/python tools/generate_commands.py
 	.venv/bin/python tools/generate_log_signatures.py
 	.venv/bin/python tools/generate_role_docs.py

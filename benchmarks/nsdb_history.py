@@ -16,7 +16,6 @@ import json
 import os
 import random
 import re
-import runpy
 import shutil
 import socket
 import struct
@@ -35,12 +34,14 @@ from typing import Any, NamedTuple
 ROOT = Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(ROOT / ".build"), str(ROOT / "testbed")]
 
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import read_program  # noqa: E402
 from formats import nsdb, nsdb_legacy  # noqa: E402
 from formats.nsdb import Node  # noqa: E402
 from nsdb_from_files import Member, NsdbSnapshot, read, read_copy  # noqa: E402
 from zookeeper_server import CREATE, DEBIAN_CLASSPATH, DELETE, EXISTS, SET_DATA, Session, Write, _packed, _sized  # noqa: E402
 
-KINDS = runpy.run_path(str(ROOT / "roles/topology/files/nsdb_kinds.py"))
+KINDS: dict[str, Any] = {}
+exec(read_program(ROOT / "roles/topology/files/nsdb_kinds.py"), KINDS)
 # 3.4.8 damages its own log if a transaction is larger than preAllocSize, which is in kilobytes.
 JAVA = "java -Xmx128m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dzookeeper.snapCount=200 -Dzookeeper.preAllocSize=1024".split()
 SETTINGS = """tickTime=200 initLimit=100 syncLimit=50 maxSessionTimeout=60000 forceSync=no clientPortAddress=127.0.0.1

@@ -61,6 +61,67 @@ topology:
   returned: when the host responded
   type: dict
   contains:
+    balancers:
+      description: Load balancers.
+      type: list
+      elements: dict
+      contains:
+        id: {description: UUID., type: str}
+        admin_up: {description: Whether it is enabled., type: bool}
+    pools:
+      description: The pools of load balancers.
+      type: list
+      elements: dict
+      contains:
+        id: {description: UUID., type: str}
+        admin_up: {description: Whether it is enabled., type: bool}
+        balancer_id: {description: UUID of its load balancer., type: str}
+    vips:
+      description: The virtual addresses of load balancers.
+      type: list
+      elements: dict
+      contains:
+        id: {description: UUID., type: str}
+        admin_up: {description: Whether it is enabled., type: bool}
+        pool_id: {description: UUID of its pool., type: str}
+        address: {description: Its address., type: str}
+        port: {description: Its TCP port., type: int}
+    pool_members:
+      description: The members of the pools.
+      type: list
+      elements: dict
+      contains:
+        id: {description: UUID., type: str}
+        admin_up: {description: Whether it is enabled., type: bool}
+        pool_id: {description: UUID of its pool., type: str}
+        address: {description: Its address., type: str}
+        port: {description: Its TCP port., type: int}
+        weight: {description: Its share of the connections., type: int}
+        status: {description: 'Its status in lower case: inactive if its health monitor fails.', type: str}
+    containers:
+      description: Service containers (5.x).
+      type: list
+      elements: dict
+      contains:
+        id: {description: UUID., type: str}
+        kind: {description: 'Its service type: haproxy, ipsec or quagga.', type: str}
+        port_id: {description: UUID of its router port., type: str}
+        host_id: {description: 'UUID of the host that it is scheduled on, if any.', type: str}
+        status: {description: 'running, starting, stopping, error, or stopped (also if no host reports on it); null without
+            a port.', type: str}
+        message: {description: The start of its status message., type: str}
+    traces:
+      description: Trace requests.
+      type: list
+      elements: dict
+      contains:
+        id: {description: UUID., type: str}
+        name: {description: Name., type: str}
+        device_kind: {description: 'port, bridge or router.', type: str}
+        device_id: {description: UUID of the device., type: str}
+        created_s: {description: 'When it was created, in seconds since 1970-01-01 UTC.', type: float}
+        limit: {description: 'Maximum packets to trace; null: no limit.', type: int}
+        enabled: {description: Whether it is enabled., type: bool}
     origin:
       description: Where it comes from.
       type: dict
@@ -352,67 +413,6 @@ topology:
       type: list
       elements: dict
       contains: *id002
-    balancers:
-      description: Load balancers.
-      type: list
-      elements: dict
-      contains:
-        id: {description: UUID., type: str}
-        admin_up: {description: Whether it is enabled., type: bool}
-    pools:
-      description: Their pools.
-      type: list
-      elements: dict
-      contains:
-        id: {description: UUID., type: str}
-        admin_up: {description: Whether it is enabled., type: bool}
-        balancer_id: {description: UUID of its load balancer., type: str}
-    vips:
-      description: Their virtual addresses.
-      type: list
-      elements: dict
-      contains:
-        id: {description: UUID., type: str}
-        admin_up: {description: Whether it is enabled., type: bool}
-        pool_id: {description: UUID of its pool., type: str}
-        address: {description: Its address., type: str}
-        port: {description: Its TCP port., type: int}
-    pool_members:
-      description: The members of the pools.
-      type: list
-      elements: dict
-      contains:
-        id: {description: UUID., type: str}
-        admin_up: {description: Whether it is enabled., type: bool}
-        pool_id: {description: UUID of its pool., type: str}
-        address: {description: Its address., type: str}
-        port: {description: Its TCP port., type: int}
-        weight: {description: Its share of the connections., type: int}
-        status: {description: 'Its status in lower case: inactive if its health monitor fails.', type: str}
-    containers:
-      description: Service containers (5.x).
-      type: list
-      elements: dict
-      contains:
-        id: {description: UUID., type: str}
-        kind: {description: 'Its service type: haproxy, ipsec or quagga.', type: str}
-        port_id: {description: UUID of its router port., type: str}
-        host_id: {description: 'UUID of the host that it is scheduled on, if any.', type: str}
-        status: {description: 'running, starting, stopping, error, or stopped (also if no host reports on it); null without
-            a port.', type: str}
-        message: {description: The start of its status message., type: str}
-    traces:
-      description: Trace requests.
-      type: list
-      elements: dict
-      contains:
-        id: {description: UUID., type: str}
-        name: {description: Name., type: str}
-        device_kind: {description: 'port, bridge or router.', type: str}
-        device_id: {description: UUID of the device., type: str}
-        created_s: {description: 'When it was created, in seconds since 1970-01-01 UTC.', type: float}
-        limit: {description: 'Maximum packets to trace; null: no limit.', type: int}
-        enabled: {description: Whether it is enabled., type: bool}
     vteps:
       description: Hardware VTEPs; only the API knows their state.
       type: list
@@ -577,6 +577,12 @@ topology:
       elements: dict
       contains: *id005
   sample:
+    balancers: []
+    pools: []
+    vips: []
+    pool_members: []
+    containers: []
+    traces: []
     origin:
       source: nsdb
       reading: {server: '172.16.1.11:2181', mode: follower, nodes: 147, unread: 0}
@@ -705,12 +711,6 @@ topology:
     address_groups: []
     port_groups: []
     port_bgp_peers: null
-    balancers: []
-    pools: []
-    vips: []
-    pool_members: []
-    containers: []
-    traces: []
     vteps: null
     neutron:
       networks:

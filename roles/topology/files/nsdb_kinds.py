@@ -2,8 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Define the kinds of ZooKeeper node that make up MidoNet's topology: their paths, and how to decode them.
 
-V5 lists the kinds of 5.x, and LEGACY those up to 2015.06. The tree also holds keys and passwords, so only the nodes and fields named here
-are printed.
+V5 lists the kinds of 5.x, and LEGACY those up to 2015.06. The tree also holds keys and passwords, so only declared nodes and fields
+are printed. The plain kinds, and the fields of the model's classes, come from the generated nsdb_fields.py. This file adds the other kinds,
+and the fields that only the readers, the loaders or the history use.
 """
 
 import base64
@@ -15,6 +16,9 @@ import re
 import socket
 import struct
 
+from nsdb_fields import LEGACY_FIELDS, PLAIN_KINDS, SECRET_FIELDS, V5_FIELDS
+from zookeeper_client import OLD_ROOT, setting
+
 UUID = re.compile(r"[0-9a-f]{8}-[0-9a-f-]{27}")
 # One field of protobuf's text format. UUIDs and addresses are messages, but are taken in one piece.
 FIELD = re.compile(
@@ -25,22 +29,16 @@ FIELD = re.compile(
 # speed, because "^" would be tried at every character.
 REDUNDANT_IN_RULE = re.compile(br"\n(?:(?:chain_)?id \{\n  msb: \d+\n  lsb: \d+\n\}| *\w+: false)(?=\n)")
 BOOLEANS = {"true": True, "false": False}
-REPEATED = frozenset(
-    """addresses allowed_address_pairs dns_nameservers dns_server_address extra_dhcp_opts fixed_ips host_routes hosts in_port_ids
-    insertion_ids interfaces ip_addr_ports nat_targets opt121_routes out_port_ids port_ids port_subnet route_ids routes rule_ids
-    security_group_rules security_groups bgp_network_ids bgp_peer_ids dhcp_ids floating_ip_ids pool_ids pool_member_ids subnets
-    vip_ids allocation_pools""".split()
-)
-# These fields are only printed as true. The same goes for unknown fields of a rule, because they may decide what it matches.
-SECRETS = ("password",)
+# An unknown field of a rule is printed as true, because it may decide what the rule matches. These fields do not.
 UNUSED_IN_RULES = frozenset(
     """id fip_port_id metadata jump_chain_name trace_rule_data properties targetsArray floatingIp floatingIpAddr meterName
     jumpToChainName""".split()
 )
 
 # A kind of ZooKeeper node. pattern: its path, as for kind_of(). open_steps: the positions of the "*" components, from the end.
-# decode: a function (data, kind) that returns a dict. fields: the names of the fields that may be printed.
-Kind = collections.namedtuple("Kind", "name pattern open_steps decode fields")
+# decode: a function (data, kind) that returns a dict. fields: the names of the fields that may be printed, at any depth.
+# repeated: those of them that are lists in protobuf.
+Kind = collections.namedtuple("Kind", "name pattern open_steps decode fields repeated")
 
 MAX_CACHED_RULES = 2000
 decoded_rules = {}
@@ -51,7 +49,7 @@ def is_masked(kind, name):
 
     This applies to secrets, and to unknown fields of a rule, which may affect what the rule matches.
     """
-    return name in SECRETS or (kind.name == "Rule" and name not in UNUSED_IN_RULES)
+    return name in SECRET_FIELDS or (kind.name == "Rule" and name not in UNUSED_IN_RULES)
 
 
 def rule(data, kind):
@@ -91,7 +89,7 @@ def protobuf(data, kind):
         if high and not is_wanted and kind.name != "Rule":
             continue
         field = protobuf_value(value, high, low, address, length)
-        if is_wanted and name in REPEATED:
+        if is_wanted and name in kind.repeated:
             message.setdefault(name, []).append(field)
         elif is_wanted:
             message[name] = field
@@ -206,11 +204,13 @@ def kind_of(name, pattern, fields="", decode=versioned_json):
 
     Args:
         pattern: The path below MidoNet's root, such as "hosts/*/?alive". "*" is any child, and "?NAME" a child that most parents lack.
-        fields: The names of the fields to print, separated by whitespace.
+        fields: The names of the fields to print, separated by whitespace. "NAME[]" is a repeated field of protobuf.
     """
     steps = pattern.split("/")
     open_steps = [number - len(steps) for number, step in enumerate(steps) if step == "*"]
-    return Kind(name, pattern, open_steps, decode, frozenset(fields.split()))
+    names = frozenset(fields.replace("[]", "").split())
+    repeated = frozenset(word[: -len("[]")] for word in fields.split() if word.endswith("[]"))
+    return Kind(name, pattern, open_steps, decode, names, repeated)
 
 
 def is_object(kind):
@@ -223,142 +223,125 @@ def model(name, fields, decode=protobuf):
     return kind_of(name, "models/%s/*" % name, fields, decode)
 
 
-DEVICE = "name tenant_id admin_state_up inbound_filter_id outbound_filter_id inbound_mirror_ids outbound_mirror_ids "
-BALANCING = "admin_state_up load_balancer_id pool_id address protocol_port weight status"
-GROUP_RULE = "security_group_id direction ethertype protocol port_range_min port_range_max remote_group_id remote_ip_prefix"
+def v5_fields(model_classes, others=""):
+    """Return the fields for kind_of() that these classes of the model declare for 5.x, and `others`. Both are separated by whitespace."""
+    return " ".join([V5_FIELDS[name] for name in model_classes.split()] + [others])
+
+
+def legacy_fields(model_classes, others=""):
+    """Do the same as v5_fields() for the releases up to 2015.06."""
+    return " ".join([LEGACY_FIELDS[name] for name in model_classes.split()] + [others])
+
+
+GROUP_RULE = "port_range_min port_range_max"
 NEUTRON = (
-    # The name in 5.x, the folder up to 2015.06, and the fields.
-    ("NeutronNetwork", "networks", "name status admin_state_up network_type provider:network_type subnets"),
-    (
-        "NeutronSubnet",
-        "subnets",
-        "name network_id cidr gateway_ip enable_dhcp dns_nameservers host_routes destination nexthop allocation_pools start end",
-    ),
-    ("NeutronRouter", "routers", "name status admin_state_up gw_port_id external_gateway_info enable_snat routes destination nexthop"),
-    (
-        "NeutronPort",
-        "ports",
-        """name status network_id mac_address admin_state_up fixed_ips ip_address device_owner device_id security_groups host_id
-        binding:host_id port_security_enabled allowed_address_pairs floating_ip_ids""",
-    ),
-    ("FloatingIp", "floating_ips", "router_id port_id floating_ip_address fixed_ip_address"),
-    ("SecurityGroup", "security_groups", "name security_group_rules id " + GROUP_RULE),
+    # The name in 5.x, the folder up to 2015.06, the classes of the model, and other fields.
+    ("NeutronNetwork", "networks", "NeutronNetwork", "subnets[]"),
+    ("NeutronSubnet", "subnets", "NeutronSubnet", "start end"),
+    ("NeutronRouter", "routers", "NeutronRouter", ""),
+    ("NeutronPort", "ports", "NeutronPort", "ip_address floating_ip_ids[]"),
+    ("FloatingIp", "floating_ips", "FloatingAddress", ""),
+    ("SecurityGroup", "security_groups", "SecurityGroup GroupRule", "security_group_rules[] id " + GROUP_RULE),
 )
+# The other fields of plain kinds: the references that a partial read follows, and what only the history shows.
+OTHER_V5_FIELDS = {"LoadBalancer": "pool_ids[]", "Pool": "status pool_member_ids[] vip_ids[]"}
+OTHER_LEGACY_FIELDS = {"Pool": "status", "Vip": "loadBalancerId"}
+
 # The kinds are read in this order, so if time runs out, the rules are the first to be missing.
 V5 = [
-    model("Host", "name port_ids"),
+    model("Host", v5_fields("Host", "port_ids[]")),
     kind_of("HostAlive", "state/*/Host/*/?alive", decode=presence),
-    kind_of("HostState", "state/*/Host/*/?host", "interfaces name type mac addresses up has_link mtu endpoint", protobuf),
-    model("TunnelZone", "name type hosts host_id ip"),
-    model(
-        "Port",
-        """network_id router_id vtep_id inbound_filter_id outbound_filter_id tunnel_key peer_id vif_id host_id interface_name admin_state_up
-        vlan_id port_subnet port_address port_mac route_ids service_container_id insertion_ids vni
-        inbound_mirror_ids outbound_mirror_ids post_in_filter_mirror_ids pre_out_filter_mirror_ids""",
-    ),
+    kind_of("HostState", "state/*/Host/*/?host", v5_fields("Interface", "interfaces[]"), protobuf),
+    model("TunnelZone", v5_fields("Zone ZoneMember", "hosts[]")),
+    model("Port", v5_fields("Port", "vtep_id port_subnet[] route_ids[] insertion_ids[]")),
     kind_of("PortActive", "state/*/Port/*/?active", decode=presence),
     kind_of("BgpStatus", "state/*/Port/*/?bgp", decode=bgp_status),
     kind_of("LearnedRoute", "state/*/Port/*/?routes/*", decode=learned_route),
-    model("Network", DEVICE + "port_ids dhcp_ids"),
-    model(
-        "Router",
-        DEVICE + "load_balancer_id route_ids as_number local_redirect_chain_id forward_chain_id port_ids bgp_peer_ids bgp_network_ids",
-    ),
-    model("Route", "src_subnet dst_subnet next_hop next_hop_port_id weight next_hop_gateway"),
-    model("BgpPeer", "as_number address keep_alive hold_time connect_retry router_id"),
-    model("BgpNetwork", "subnet router_id"),
-    model(
-        "Dhcp",
-        """network_id subnet_address server_address dns_server_address default_gateway interface_mtu opt121_routes dst_subnet gateway hosts
-        mac ip_address name extra_dhcp_opts value enabled""",
-    ),
+    model("Network", v5_fields("Bridge", "port_ids[] dhcp_ids[]")),
+    model("Router", v5_fields("Router", "route_ids[] port_ids[] bgp_peer_ids[] bgp_network_ids[]")),
+    model("Route", v5_fields("Route")),
+    model("BgpPeer", v5_fields("BgpPeer")),
+    model("BgpNetwork", v5_fields("BgpNetwork", "router_id")),
+    model("Dhcp", v5_fields("Subnet Lease", "network_id hosts[]")),
     kind_of("MacEntry", "tables/Network/*/mac_table/*/*", decode=table_entry),
     kind_of("ArpEntry", "tables/Network/*/ip4_mac_table/*", decode=table_entry),
-    model("IPAddrGroup", "name ip_addr_ports ip_address port_ids"),
-    model("PortGroup", "name tenant_id stateful port_ids"),
-    model("LoadBalancer", BALANCING + " pool_ids"),
-    model("Pool", BALANCING + " pool_member_ids vip_ids"),
-    model("Vip", BALANCING),
-    model("PoolMember", BALANCING),
-    kind_of("MemberStatus", "state/*/PoolMember/*/?status", decode=member_status),
-    model("ServiceContainer", "service_type port_id"),
-    kind_of("ContainerStatus", "state/*/ServiceContainer/*/?status", "status_code status_message", protobuf),
-    model("TraceRequest", "name enabled limit create_timestamp_ms port_id network_id router_id"),
-    model("Chain", "name tenant_id rule_ids"),
+    model("IPAddrGroup", "name ip_addr_ports[] ip_address port_ids[]"),
+    model("PortGroup", v5_fields("PortGroup", "tenant_id port_ids[]")),
 ]
-V5 += [model(name, "tenant_id " + fields) for name, _folder, fields in NEUTRON]
-V5.append(
-    model(
-        "Rule",
-        """type action condition jump_rule_data jump_chain_id nat_rule_data nat_targets nw_start nw_end tp_start tp_end dnat
-        reverse conjunction_inv match_forward_flow match_return_flow in_port_ids in_port_inv out_port_ids out_port_inv port_group_id
-        inv_port_group ip_addr_group_id_src inv_ip_addr_group_id_src ip_addr_group_id_dst inv_ip_addr_group_id_dst dl_type inv_dl_type
-        dl_src dl_src_mask inv_dl_src dl_dst dl_dst_mask inv_dl_dst nw_tos nw_tos_inv nw_proto nw_proto_inv nw_src_ip nw_dst_ip tp_src
-        tp_dst start end nw_src_inv nw_dst_inv tp_src_inv tp_dst_inv traversed_device traversed_device_inv fragment_policy no_vlan vlan
-        icmp_data_src_ip icmp_data_src_ip_inv icmp_data_dst_ip icmp_data_dst_ip_inv in_port_group_id inv_in_port_group out_port_group_id
-        inv_out_port_group match_nw_dst_rewritten transform_rule_data pop_vlan push_vlan target_port_id ingress fail_open""",
-        rule,
-    )
-)
+V5 += [model(name, v5_fields(model_class, OTHER_V5_FIELDS.get(name, ""))) for name, _folder, model_class in PLAIN_KINDS]
+V5 += [
+    kind_of("MemberStatus", "state/*/PoolMember/*/?status", decode=member_status),
+    kind_of("ContainerStatus", "state/*/ServiceContainer/*/?status", v5_fields("Container"), protobuf),
+    model("Chain", v5_fields("Chain", "rule_ids[]")),
+]
+V5 += [model(name, v5_fields(model_classes, others)) for name, _folder, model_classes, others in NEUTRON]
+OTHER_RULE_FIELDS = """type action condition dnat reverse conjunction_inv dl_src_mask dl_dst_mask start end
+    transform_rule_data pop_vlan push_vlan target_port_id ingress fail_open"""
+V5.append(model("Rule", v5_fields("Rule Condition", OTHER_RULE_FIELDS), rule))
 V5_BY_NAME = {kind.name: kind for kind in V5}
 
-OLD_DEVICE = "name properties tenant_id adminStateUp inboundFilter outboundFilter "
-OLD_BALANCING = "adminStateUp loadBalancerId poolId address protocolPort weight status"
-OLD_ROUTE = "dstNetworkAddr dstNetworkLength srcNetworkAddr srcNetworkLength nextHop nextHopGateway nextHopPort routerId weight learned"
+OLD_ROUTE = legacy_fields("Route", "routerId")
 LEGACY = [
-    kind_of("Host", "hosts/*", "name addresses"),
+    kind_of("Host", "hosts/*", legacy_fields("Host")),
     kind_of("HostAlive", "hosts/*/?alive", decode=presence),
-    kind_of("Interface", "hosts/*/?interfaces/*", "name type endpoint mac status mtu addresses", interface),
-    kind_of("Binding", "hosts/*/vrnMappings/ports/*", "localDeviceName"),
-    kind_of("TunnelZone", "tunnel_zones/*", "name @type"),
-    kind_of("ZoneMember", "tunnel_zones/*/memberships/*", "ip"),
-    kind_of(
-        "Port",
-        "ports/*",
-        OLD_DEVICE + "type vif_id device_id hostId interfaceName peerId nwAddr nwLength portAddr hwAddr vlanId tunnelKey",
-    ),
+    kind_of("Interface", "hosts/*/?interfaces/*", legacy_fields("Interface"), interface),
+    kind_of("Binding", "hosts/*/vrnMappings/ports/*", legacy_fields("Binding")),
+    kind_of("TunnelZone", "tunnel_zones/*", legacy_fields("Zone")),
+    kind_of("ZoneMember", "tunnel_zones/*/memberships/*", legacy_fields("ZoneMember")),
+    kind_of("Port", "ports/*", legacy_fields("Port", "name tenant_id")),
     kind_of("PortActive", "ports/*/active/*", decode=presence),
-    kind_of("Network", "bridges/*", OLD_DEVICE),
-    kind_of("Router", "routers/*", OLD_DEVICE + "loadBalancer"),
+    kind_of("Network", "bridges/*", legacy_fields("Bridge")),
+    kind_of("Router", "routers/*", legacy_fields("Router")),
     kind_of("Route", "routes/*", OLD_ROUTE),
     kind_of("LearnedRoute", "routers/*/routing_table/*", OLD_ROUTE, named_route),
-    kind_of("BgpPeer", "bgps/*", "localAS peerAddr peerAS portId"),
+    kind_of("BgpPeer", "bgps/*", legacy_fields("BgpPeer")),
     kind_of("BgpStatus", "device_status/bgp/*", decode=bgp_status),
-    kind_of("BgpNetwork", "ad_routes/*", "nwPrefix prefixLength bgpId"),
-    kind_of(
-        "Dhcp",
-        "bridges/*/dhcp/*",
-        "subnetAddr serverAddr dnsServerAddrs defaultGateway interfaceMTU opt121Routes rtDstSubnet gateway enabled",
-    ),
-    kind_of("Lease", "bridges/*/dhcp/*/hosts/*", "mac ip name extraDhcpOpts optName optValue"),
+    kind_of("BgpNetwork", "ad_routes/*", legacy_fields("BgpNetwork", "bgpId")),
+    kind_of("Dhcp", "bridges/*/dhcp/*", legacy_fields("Subnet")),
+    kind_of("Lease", "bridges/*/dhcp/*/hosts/*", legacy_fields("Lease")),
     kind_of("MacEntry", "bridges/*/mac_ports/*", decode=table_entry),
     kind_of("VlanMacEntry", "bridges/*/vlans/*/mac_ports/*", decode=table_entry),
     kind_of("ArpEntry", "bridges/*/ip4_mac_map/*", decode=table_entry),
     kind_of("IPAddrGroup", "ip_addr_groups/*", "name"),
     kind_of("GroupAddress", "ip_addr_groups/*/addrs/*", decode=presence),
-    kind_of("PortGroup", "port_groups/*", "name properties tenant_id stateful"),
+    kind_of("PortGroup", "port_groups/*", legacy_fields("PortGroup", "properties tenant_id")),
     kind_of("GroupPort", "port_groups/*/ports/*", decode=presence),
-    kind_of("LoadBalancer", "load_balancers/*", OLD_BALANCING),
-    kind_of("Pool", "pools/*", OLD_BALANCING),
-    kind_of("Vip", "vips/*", OLD_BALANCING),
-    kind_of("PoolMember", "pool_members/*", OLD_BALANCING),
-    kind_of("TraceRequest", "traces/*", "name deviceType deviceId creationTimestampMs limit enabledRule"),
-    kind_of("Chain", "chains/*", "name properties tenant_id"),
-    kind_of("RuleList", "chains/*/rules", "ruleList"),
-    kind_of("SecurityGroupRule", "neutron/security_group_rules/*", "tenant_id " + GROUP_RULE),
 ]
-LEGACY += [kind_of(name, "neutron/%s/*" % folder, "tenant_id " + fields) for name, folder, fields in NEUTRON]
-LEGACY.append(
-    kind_of(
-        "Rule",
-        "rules/*",
-        """type action chainId condition jumpToChainID dnat natTargets nwStart nwEnd tpStart tpEnd conjunctionInv matchForwardFlow
-        matchReturnFlow inPortIds inPortInv outPortIds outPortInv portGroup invPortGroup ipAddrGroupIdSrc invIpAddrGroupIdSrc
-        ipAddrGroupIdDst invIpAddrGroupIdDst etherType invDlType ethSrc ethSrcMask invDlSrc ethDst dlDstMask invDlDst nwTos nwTosInv nwProto
-        nwProtoInv nwSrcIp nwDstIp tpSrc tpDst start end nwSrcInv nwDstInv tpSrcInv tpDstInv traversedDevice traversedDeviceInv
-        fragmentPolicy""",
-    )
-)
+LEGACY += [
+    kind_of(name, folder + "/*", legacy_fields(model_class, OTHER_LEGACY_FIELDS.get(name, "")))
+    for name, folder, model_class in PLAIN_KINDS
+    if folder
+]
+LEGACY += [
+    kind_of("Chain", "chains/*", legacy_fields("Chain")),
+    kind_of("RuleList", "chains/*/rules", "ruleList"),
+    kind_of("SecurityGroupRule", "neutron/security_group_rules/*", legacy_fields("GroupRule", GROUP_RULE)),
+]
+LEGACY += [kind_of(name, "neutron/%s/*" % folder, legacy_fields(model_classes, others)) for name, folder, model_classes, others in NEUTRON]
+OTHER_OLD_RULE_FIELDS = "type action chainId condition dnat conjunctionInv ethSrcMask dlDstMask start end"
+LEGACY.append(kind_of("Rule", "rules/*", legacy_fields("Rule Condition", OTHER_OLD_RULE_FIELDS)))
+
+
+def layouts(wanted, root=None):
+    """List the places in ZooKeeper where MidoNet's topology may be.
+
+    Args:
+        wanted: The generation: "v5", "legacy", or "-" for both.
+        root: MidoNet's root_key. By default it is taken from this host's configuration.
+
+    Returns:
+        Tuples of (generation, root path, Kinds, landmark). The landmark is a folder that such a tree always has.
+    """
+    root = root or setting("root_key") or OLD_ROOT
+    v5_root = "/midonet" if root == OLD_ROOT else root
+    candidates = [("v5", v5_root + "/zoom/0", V5, "/models/Port"), ("legacy", root, LEGACY, "/ports")]
+    return [layout for layout in candidates if wanted in ("-", layout[0])]
+
+
+def key_of(kind, path):
+    """Return a node's key: the components of its path that match the wildcards in its kind's pattern, joined by "/"."""
+    steps = path.split("/")
+    return "/".join([steps[position] for position in kind.open_steps])
 
 
 def place_of(kind, key):

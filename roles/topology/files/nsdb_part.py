@@ -7,11 +7,12 @@ reads too little, the controller's simulation notices, and the full topology is 
 bindings and taps, but not their paths.
 """
 
+from nsdb_fields import KINDS_IN_EVERY_PART
 from nsdb_kinds import NEUTRON, V5_BY_NAME, is_uuid, texts_in
 from nsdb_objects import Objects
 from nsdb_search import IPV4, Search, covers, names_in
 
-WHOLE_KINDS = ("Host", "HostAlive", "TunnelZone", "TraceRequest")
+WHOLE_KINDS = ("Host", "HostAlive", "TunnelZone") + KINDS_IN_EVERY_PART
 # If the snapshot has an object of the kind in the key, all nodes of the kinds in the value are read.
 SERVICES = {"LoadBalancer": ("LoadBalancer", "Pool", "Vip", "PoolMember", "MemberStatus"), "ServiceContainer": ("ContainerStatus",)}
 # If a bridge has more ports than this, only the ports of next hops are read.
@@ -100,7 +101,7 @@ class PartialSnapshot(object):
             if objects.printed[kind_name]:
                 self.print_whole(related)
         if self.with_copies:
-            self.print_whole([name for name, _folder, _fields in NEUTRON])
+            self.print_whole([name for name, _folder, _classes, _others in NEUTRON])
         self.is_finished = True
 
     def print_whole(self, kind_names):

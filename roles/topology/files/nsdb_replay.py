@@ -12,8 +12,7 @@ Data from the log is not kept in memory, only its position in the file. Nodes of
 import collections
 import re
 
-from nsdb_kinds import NAME_DECODERS, decode_node, kind_of, last_writer, presence
-from nsdb_tree import key_of
+from nsdb_kinds import NAME_DECODERS, decode_node, key_of, kind_of, last_writer, presence
 from zookeeper_client import CLOSE_SESSION
 from zookeeper_files import Unusable, load_data, operations, snapshot_nodes
 
@@ -61,7 +60,7 @@ class Replay(object):
     Call read_log(), read_snapshot() and print_window(), in that order. They may raise Unusable or EnvironmentError.
 
     Args:
-        layout: An entry of nsdb_tree.layouts().
+        layout: An entry of nsdb_kinds.layouts().
         snapshot: The DataFile to start from.
     """
 

@@ -9,7 +9,7 @@ key is just the UUID.
 import collections
 import struct
 
-from nsdb_kinds import LEGACY, NAME_DECODERS, V5, last_writer
+from nsdb_kinds import NAME_DECODERS, key_of, last_writer, layouts
 from zookeeper_client import GET_CHILDREN, GET_DATA, OLD_ROOT, each_child, setting, take_bytes
 
 # zxid: the transaction that last wrote the node. children: the number of its children.
@@ -90,34 +90,12 @@ class Tree(object):
         return [last_writer(parse_node(bodies[path]).data) if bodies.get(path) else {} for path in paths]
 
 
-def layouts(wanted, root=None):
-    """List the places in ZooKeeper where MidoNet's topology may be.
-
-    Args:
-        wanted: The generation: "v5", "legacy", or "-" for both.
-        root: MidoNet's root_key. By default it is taken from this host's configuration.
-
-    Returns:
-        Tuples of (generation, root path, Kinds, landmark). The landmark is a folder that such a tree always has.
-    """
-    root = root or setting("root_key") or OLD_ROOT
-    v5_root = "/midonet" if root == OLD_ROOT else root
-    candidates = [("v5", v5_root + "/zoom/0", V5, "/models/Port"), ("legacy", root, LEGACY, "/ports")]
-    return [layout for layout in candidates if wanted in ("-", layout[0])]
-
-
 def find_layout(zookeeper, wanted):
     """Return (generation, root path, Kinds) for the first of layouts(wanted) that exists. Raise ValueError if none does."""
     for generation, root, kinds, landmark in layouts(wanted):
         if zookeeper.one(GET_DATA, root + landmark):
             return generation, root, kinds
     raise ValueError("ZooKeeper has no MidoNet topology under " + (setting("root_key") or OLD_ROOT))
-
-
-def key_of(kind, path):
-    """Return a node's key: the components of its path that match the wildcards in its kind's pattern, joined by "/"."""
-    steps = path.split("/")
-    return "/".join([steps[position] for position in kind.open_steps])
 
 
 def parse_node(body):

@@ -25,10 +25,10 @@ import sys
 import time
 import zlib
 
+from nsdb_kinds import layouts
 from nsdb_output import INCOMPLETE, NEEDS_MORE_TIME, Journal, give_up
 from nsdb_replay import Replay
 from nsdb_servers import status_of, why_unfit
-from nsdb_tree import layouts
 from zookeeper_client import AuthenticationRequired, ZooKeeper
 from zookeeper_config import ONLY_TLS, ServerConfig
 from zookeeper_directory import DataDirectory

@@ -184,7 +184,8 @@ def test_a_reason_names_its_command_by_label(reason, labelled):
 
 
 def test_a_program_and_its_inlined_modules_define_different_names():
-    sources = {path.stem: path.read_text() for path in ROOT.glob("roles/*/files/*.py")}
+    paths = [*ROOT.glob("roles/*/files/*.py"), ROOT / "plugins/module_utils/_host/topology/nsdb_fields.py"]
+    sources = {path.stem: path.read_text() for path in paths}
 
     def with_imports(module):
         imported = sources.keys() & re.findall(r"(?m)^from (\w+) import", sources[module])

@@ -15,12 +15,15 @@ from pathlib import Path
 
 _SHELL = Path(__file__).parent / "shell"
 _REDACTION = Path(__file__).parent.parent / "redaction"
+# Redaction needs this generated module too, so it cannot be among the roles' files.
+_SHARED_MODULES = {"nsdb_fields": Path(__file__).parent.parent / "topology" / "nsdb_fields.py"}
 
 _SECTION = re.compile(r"^#:: (\w+)\n", re.MULTILINE)
 _INCLUDE = re.compile(r'"\$\(include ([\w/.]+)\)"')
 _STRING_OR_INDENT = re.compile(r'(?ms)(?P<string>""".*?""")|^(?: {4})+')
 _IMPORT = re.compile(r"^from (\w+) import (?:\([^)]*\)|.*)\n", re.MULTILINE)
 _DOCSTRING = re.compile(r'^ *"""(?:(?!""").)*"""\n', re.MULTILINE | re.DOTALL)
+_TRAILING_COMMENT = re.compile(r"  # .*")
 
 
 def quote(text: str) -> str:
@@ -48,20 +51,21 @@ def read_program(path: Path) -> str:
     if path.suffix == ".py":
         python = _inline_imports(path, set())
         python = _strip_comments(_DOCSTRING.sub("", python))
-        return _shorten_indents(python)
+        return _shorten_indents(_TRAILING_COMMENT.sub("", python))
     return expand_includes(_strip_shell(path.read_text(encoding="utf-8")), path.parent)
 
 
 def _inline_imports(path: Path, included: set[Path]) -> str:
     """Return the source of a role's Python file, with each module that it imports from roles/*/files inlined at its first import.
 
-    `included` holds the files that have been inlined so far, and is updated.
+    The same goes for _SHARED_MODULES. `included` holds the files that have been inlined so far, and is updated.
     """
 
     def replace_import(import_match: re.Match[str]) -> str:
         """Return the source of the imported module, or "" if it is already inlined; keep imports from outside the roles unchanged."""
+        name = import_match[1]
         roles_directory = path.parents[2]
-        module = next(roles_directory.glob(f"*/files/{import_match[1]}.py"), None)
+        module = _SHARED_MODULES.get(name) or next(roles_directory.glob(f"*/files/{name}.py"), None)
         if module is None:
             return import_match[0]
         return "" if module in included else _inline_imports(module, included)

@@ -12,21 +12,20 @@ import json
 import re
 from functools import lru_cache
 
+from ..topology.nsdb_fields import TEXT_FIELDS
 from . import free_text
 from .allowlists import HIDDEN
 from .pseudonyms import PSEUDONYM_PREFIX, Pseudonymiser
 
 # The fields whose text is kept. They are in lower case and without separators, because each client spells them differently.
+# TEXT_FIELDS has those that the topology model declares; the others are read by other code.
 _ALLOWED_FIELDS = frozenset(
     """
-    action agenttype alive availability binary bindinghostid deviceowner devicetype direction endpoint ethertype fixedipaddresses fixedips
-    flowaction fragmentpolicy host id interfacename ipprotocol jumpchainname name portrange porttype project protocol providernetworktype
-    remote remotegroup remotesecuritygroup securitygroup securitygroups state status tenantid type uri version writeversion adminstateup
-    connectionstate servicetype statuscode
-    dlsrcmask dldstmask optname
-    @type hostid localdevicename networktype nexthop
+    action alive availability binary fixedipaddresses fixedips flowaction host id ipprotocol jumpchainname name portrange porttype project
+    remote remotegroup remotesecuritygroup securitygroup securitygroups state status type uri version writeversion adminstateup
+    dlsrcmask dldstmask
     """.split()
-)
+).union(TEXT_FIELDS)
 _UUID = r"[0-9a-f]{8}-[0-9a-f-]{27}"
 _ADDRESS = r"/?(?:\d+\.\d+\.\d+\.\d+|[0-9a-fA-F]{0,4}:[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]*(?:%[\w.-]+)?)(?:/\d+)?"
 _ID_OR_ADDRESS = re.compile(rf"|[A-Z_]*{_UUID}[A-Z_]*|{_ADDRESS}")
@@ -66,8 +65,8 @@ def redact_responses(text: str, pseudonymiser: Pseudonymiser) -> str:
     def mask_value(key: str, literal: str) -> str:
         """Redact a JSON string or number, given as its source text, according to its key."""
         if literal.startswith('"'):
-            return _mask_string(_normalise_key(key), literal, pseudonymiser)
-        return _mask_number(_normalise_key(key), literal)
+            return _mask_string(normalise_key(key), literal, pseudonymiser)
+        return _mask_number(normalise_key(key), literal)
 
     def mask_member(match: re.Match[str]) -> str:
         """Redact the JSON value at the end of a match, keeping its key and the harmless text that the pattern skipped."""
@@ -101,15 +100,20 @@ def _mask_credentials_in_name(name: str) -> str:
 
 
 @lru_cache(maxsize=1024)
-def _normalise_key(key: str) -> str:
+def normalise_key(key: str) -> str:
     """Convert a JSON key to lower case without separators, such as "binding:host_id" to "bindinghostid"."""
     return re.sub(r"[ _:-]", "", key.lower())
+
+
+def is_secret_field(field: str) -> bool:
+    """Return whether a result of normalise_key() suggests a key, password or token."""
+    return _SECRET_FIELD.search(field) is not None
 
 
 def _mask_number(field: str, literal: str) -> str:
     """Mask a JSON number if its field name suggests a PIN, key or code. Short codes, such as an HTTP status, stay."""
     is_long_code = field.endswith("code") and len(literal) > 3
-    if is_long_code or _SECRET_FIELD.search(field):
+    if is_long_code or is_secret_field(field):
         return f'"{HIDDEN}"'
     return literal
 
@@ -142,7 +146,7 @@ def _is_harmless(field: str, text: str) -> bool:
     """Return whether a JSON string is empty, is an ID or address outside a secret field, or is already redacted."""
     if not text:
         return True
-    if _ID_OR_ADDRESS.fullmatch(text) and not _SECRET_FIELD.search(field):
+    if _ID_OR_ADDRESS.fullmatch(text) and not is_secret_field(field):
         return True
     # Text that starts with a pseudonym could still have a secret after it, so it must also pass the strictest filter unchanged.
     return text.startswith(PSEUDONYM_PREFIX) and free_text.redact_comment(text) == text

@@ -21,6 +21,7 @@ PAIRS = ("5.6.0-every-kind", "5.6.0-agents", "2015.06-every-kind", "2015.06-agen
 
 # From the API, only the requested groups are known.
 OF_THE_SOURCE = {"origin", "changes", "address_groups", "port_groups"}
+NOT_READ_FROM_THE_API = {name for name, catalog in Topology().kind_catalogs.items() if not catalog.kind.api_path}
 
 
 @cache
@@ -76,7 +77,7 @@ def test_field_by_field(name):
             host["bindings"] = None  # 5.x stores a binding once, and the API computes each host's list from the ports
     if name == "5.6.0-neutron":
         hide_like_the_recording_with_neutron(from_nsdb)
-    for field in sorted(from_api.keys() - OF_THE_SOURCE):
+    for field in sorted(from_api.keys() - OF_THE_SOURCE - NOT_READ_FROM_THE_API):
         assert in_any_order(from_nsdb[field]) == in_any_order(from_api[field]), field
 
 

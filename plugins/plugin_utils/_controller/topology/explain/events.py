@@ -253,7 +253,7 @@ class TransactionDescriber(Struct, frozen=True):
         An object that exists in the topology goes by its own name. Any other node is named after its parent if possible, as in "route
         10.0.0.0/24 of router r1". Floating IPs and Neutron ports are always named without a parent.
         """
-        node, noun = write.node, names.noun_of(write.kind)
+        node, noun = write.node, names.noun_of(self.topology, write.kind)
         label = _label(node)
         is_part = _is_stored_under_owner(write)
         if not is_part and (existing := self._first_known_object(node["at"])):

@@ -27,12 +27,7 @@ _NOUNS = {
     "ArpEntry": "ARP entry",
     "MacEntry": "MAC entry",
     "Lease": "DHCP entry",
-    "LoadBalancer": "load balancer",
-    "Pool": "pool",
-    "PoolMember": "pool member",
     "PortGroup": "port group",
-    "TraceRequest": "trace request",
-    "Vip": "VIP",
 }
 _CHAIN_NAMES_BY_ROLE = {
     "OS_PORT_INBOUND": "the egress filter",
@@ -252,11 +247,14 @@ def of_kind(topology: Topology, object_id: str, kind: str) -> NamedObject:
         return from_list("tunnel zone", object_id, topology.zones)
     if kind == "Dhcp":
         return from_list("subnet", object_id, topology.neutron.subnets)
-    return NamedObject(noun_of(kind), object_id, object_id)
+    return NamedObject(noun_of(topology, kind), object_id, object_id)
 
 
-def noun_of(kind: str) -> str:
+def noun_of(topology: Topology, kind: str) -> str:
     """Convert an NSDB class name to a noun, such as "TunnelZone" to "tunnel zone", or "NeutronPort" to "port"."""
+    for catalog in topology.kind_catalogs.values():
+        if catalog.kind.node == kind:
+            return catalog.kind.noun
     return _NOUNS.get(kind) or re.sub(r"(?<=[a-z])(?=[A-Z])", " ", kind.removeprefix("Neutron")).lower()
 
 

@@ -63,7 +63,9 @@ def _in_midonet(topology: Topology, uuid: str) -> Any:
     subnet = topology.neutron.subnets.get(uuid)
     floating = topology.neutron.floating_ips.get(uuid)
     address = floating.address if floating else uuid
+    plain_objects = {name: [catalog[uuid]] for name, catalog in topology.kind_catalogs.items() if uuid in catalog}
     found = {
+        **plain_objects,
         "port": topology.ports.get(uuid),
         "host": topology.hosts.get(uuid),
         "tunnel_zone": topology.zones.get(uuid),

@@ -8,7 +8,8 @@ topology              the container for all objects
 devices               bridges, routers and their ports
 chains                rule chains, address groups and port groups
 hosts                 agents and tunnel zones
-services              load balancers and service containers
+services              load balancers, service containers and the other plain kinds of object
+kinds                 what the declaration of a plain kind consists of
 neutron               Neutron's objects
 owners                the names of VMs and projects
 origin                where the topology was read, and which objects were malformed

@@ -12,7 +12,7 @@ from msgspec import Struct, field
 
 from ...network.ip import is_ipv4
 from ...schema import SET_LATER
-from .fields import PROJECT, InvertedBy, Keys, ip_address, ip_prefix, lower, named, positive
+from .fields import NAME, PROJECT, InvertedBy, Keys, ip_address, ip_prefix, lower, named, positive
 from .partial_collections import PartialListing, unread
 
 MAC_MASKS = {"source_mac": Keys("dl_src_mask", "ethSrcMask", "dlSrcMask"), "destination_mac": Keys("dl_dst_mask", "dlDstMask", "dlDstMask")}
@@ -76,7 +76,7 @@ class Condition(Struct, eq=False):
     fragments: Annotated[
         str | None,
         "any, header, nonheader or unfragmented; null: the default.",
-        Keys("fragment_policy", "fragmentPolicy", "fragmentPolicy", lower),
+        Keys("fragment_policy", "fragmentPolicy", "fragmentPolicy", lower, is_text=True),
     ] = None
     source: Annotated[
         str | None,
@@ -215,7 +215,7 @@ class Chain(Struct, eq=False):
     """A named list of rules."""
 
     id: Annotated[str, "UUID.", named("id")]
-    name: Annotated[str | None, "Name.", named("name")] = None
+    name: Annotated[str | None, "Name.", NAME] = None
     project: Annotated[str | None, "Its project, if MidoNet stores one.", PROJECT] = None
     rules: Annotated[PartialListing[Rule], "Its rules, in the order in which they run."] = SET_LATER
 
@@ -245,7 +245,7 @@ class PortGroup(Group, eq=False):
     """A port group."""
 
     members: Annotated[PartialListing[str], "UUIDs of ports."] = unread("a port group")
-    name: Annotated[str | None, "Its name.", named("name")] = None
+    name: Annotated[str | None, "Its name.", NAME] = None
     stateful: Annotated[bool | None, "The hosts of its ports share their flow state; null if not read.", named("stateful")] = None
 
     @property

@@ -13,7 +13,7 @@ from msgspec import Struct, field
 from .....module_utils._host.bgp import vtysh_neighbors
 from ...network.ip import parse_network
 from ...schema import SET_LATER
-from .fields import ADMIN_STATE, PROJECT, Keys, ip_address, ip_prefix, lower, mac_address, named, positive
+from .fields import ADMIN_STATE, NAME, PROJECT, Keys, ip_address, ip_prefix, lower, mac_address, named, positive
 from .partial_collections import PartialListing, group_by, unread
 
 _IN_FILTER = Keys("inbound_filter_id", "inboundFilter", "inboundFilterId")
@@ -91,7 +91,7 @@ class BgpPeer(Struct, eq=False):
     keepalive_s: Annotated[int | None, "Keepalive interval, in seconds; null: the default.", Keys("keep_alive", "", "keepAlive")] = None
     hold_time_s: Annotated[int | None, "Hold time, in seconds; null: the default.", Keys("hold_time", "", "holdTime")] = None
     connect_retry_s: Annotated[int | None, "Seconds between attempts; null: the default.", Keys("connect_retry", "", "connectRetry")] = None
-    password: Annotated[bool, "The session has a password.", named("password", bool)] = False
+    password: Annotated[bool, "The session has a password.", Keys("password", "", "password", bool, is_secret=True)] = False
     status: Annotated[str | None, "The status reported by the daemon (2015.06).", Keys("", "bgpStatus", "status")] = None
     bgp_networks: Annotated[PartialListing[BgpNetwork], "What is announced to it (2015.06)."] = unread("the networks of a BGP peer")
 
@@ -100,11 +100,13 @@ class Port(Struct, eq=False):
     """A port of a bridge or router."""
 
     id: Annotated[str, "UUID.", named("id")]
-    kind: Annotated[str, "router, bridge or vxlan.", Keys("", "type", "type", _port_kind)]
+    kind: Annotated[str, "router, bridge or vxlan.", Keys("", "type", "type", _port_kind, is_text=True)]
     device_id: Annotated[str, "UUID of its router or bridge.", Keys("network_id|router_id", "device_id", "deviceId")]
     peer_id: Annotated[str | None, "UUID of the port at the other end of its link.", Keys("peer_id", "peerId", "peerId")] = None
     host_id: Annotated[str | None, "UUID of the host that it is bound to.", Keys("host_id", "hostId", "hostId")] = None
-    interface: Annotated[str | None, "Interface that it is bound to.", Keys("interface_name", "interfaceName", "interfaceName")] = None
+    interface: Annotated[
+        str | None, "Interface that it is bound to.", Keys("interface_name", "interfaceName", "interfaceName", is_text=True)
+    ] = None
     vif: Annotated[str | None, "UUID of the Neutron port.", Keys("vif_id", "properties.vif_id", "vifId")] = None
     project: Annotated[str | None, "The project of its Neutron port, or else of its device."] = None
     server: Annotated[str | None, "UUID of the VM that Neutron has attached it to."] = None
@@ -157,7 +159,7 @@ class Device(Struct, eq=False):
     """What bridges and routers have in common."""
 
     id: Annotated[str, "UUID.", named("id")]
-    name: Annotated[str | None, "Name.", named("name")] = None
+    name: Annotated[str | None, "Name.", NAME] = None
     project: Annotated[str | None, "Its project.", PROJECT] = None
     admin_up: Annotated[bool | None, "It is enabled.", ADMIN_STATE] = None
     in_filter: Annotated[str | None, "UUID of the inbound chain.", _IN_FILTER] = None
@@ -175,7 +177,7 @@ class Route(Struct):
     """A route of a virtual router."""
 
     router_id: str
-    type: Annotated[str, "normal, blackhole, reject, local or fip64.", Keys("next_hop", "nextHop", "type", _route_type)]
+    type: Annotated[str, "normal, blackhole, reject, local or fip64.", Keys("next_hop", "nextHop", "type", _route_type, is_text=True)]
     destination: Annotated[
         str, "Destination network.", Keys("dst_subnet", "dstNetworkAddr/dstNetworkLength", "dstNetworkAddr/dstNetworkLength", ip_prefix)
     ]
@@ -230,7 +232,7 @@ class HostRoute(Struct):
 class DhcpOption(Struct):
     """A DHCP option that replaces the subnet's for one VM."""
 
-    name: Annotated[str, "Its name or code.", Keys("name", "optName", "optName")] = ""
+    name: Annotated[str, "Its name or code.", Keys("name", "optName", "optName", is_text=True)] = ""
     value: Annotated[str, "Its value; *** unless it is a small number or made of addresses.", Keys("value", "optValue", "optValue")] = ""
 
 
@@ -240,7 +242,7 @@ class Lease(Struct):
     bridge_id: str
     mac: Annotated[str, "The VM's MAC address.", Keys("mac", "mac", "macAddr", mac_address)]
     address: Annotated[str | None, "Its address.", Keys("ip_address", "ip", "ipAddr", ip_address)] = None
-    name: Annotated[str | None, "Its name.", named("name")] = None
+    name: Annotated[str | None, "Its name.", NAME] = None
     options: Annotated[list[DhcpOption], "Its extra options.", Keys("extra_dhcp_opts", "extraDhcpOpts", "extraDhcpOpts")] = field(
         default_factory=list
     )

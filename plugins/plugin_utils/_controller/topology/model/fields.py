@@ -7,6 +7,7 @@ One declaration gives a field's type, its description, its name in each source, 
     mac: Annotated[str | None, "MAC address.", Keys("port_mac", "hwAddr", "portMac", lower)] = None
 
 A field without a default is required. sources/decoding.py reads these declarations, and data_type() documents them.
+tools/generate_nsdb_fields.py derives from them what may leave a host, and which text redaction keeps.
 The functions that normalise a value raise ValueError or TypeError if it is malformed.
 """
 
@@ -22,6 +23,7 @@ from typing import Annotated, Any, Literal, TypedDict, Union, get_args, get_orig
 from msgspec import Struct, StructMeta
 
 from ...network.ip import parse_address, parse_network
+from .kinds import KindCatalog
 from .partial_collections import OwnerCatalog, PartialCatalog, PartialListing
 
 Dialect = Literal["v5", "legacy", "api"]
@@ -39,24 +41,29 @@ class Keys(Struct, frozen=True):
         legacy: The key in NSDB up to 2015.06.
         api: The key in the REST API.
         normalise: A function that validates and converts the raw value.
+        is_text: The value is a name or a word, which the record must keep. Otherwise redaction keeps only numbers, UUIDs and addresses.
+        is_secret: The value must not leave the host, which prints true in its place.
     """
 
     v5: str = ""
     legacy: str = ""
     api: str = ""
     normalise: Callable[[Any], Any] | None = None
+    is_text: bool = False
+    is_secret: bool = False
 
 
 class InvertedBy(Keys, frozen=True):
     """The keys of the flag that negates one of a rule's match fields."""
 
 
-def named(key: str, normalise: Callable[[Any], Any] | None = None) -> Keys:
+def named(key: str, normalise: Callable[[Any], Any] | None = None, *, is_text: bool = False) -> Keys:
     """Return the Keys of a field that has the same name in both NSDB formats and in the API."""
-    return Keys(key, key, key, normalise)
+    return Keys(key, key, key, normalise, is_text=is_text)
 
 
-PROJECT = Keys("tenant_id", "properties.tenant_id", "tenantId")
+NAME = named("name", is_text=True)
+PROJECT = Keys("tenant_id", "properties.tenant_id", "tenantId", is_text=True)
 ADMIN_STATE = Keys("admin_state_up", "adminStateUp", "adminStateUp")
 
 
@@ -152,7 +159,7 @@ def data_type(hint: Any) -> Any:
     """
     origin = get_origin(hint)
     list_of: Any = list  # mypy rejects list[...] with a type that is computed at run time
-    if origin in (PartialListing, PartialCatalog, OwnerCatalog):
+    if origin in (PartialListing, PartialCatalog, OwnerCatalog, KindCatalog):
         return list_of[data_type(inner_type(hint))] | None
     if origin in (list, Sequence, Collection):
         return list_of[data_type(inner_type(hint))]

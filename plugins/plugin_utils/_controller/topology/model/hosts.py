@@ -8,7 +8,7 @@ from typing import Annotated, Any
 
 from msgspec import Struct, field
 
-from .fields import Keys, ip_address, lower, named
+from .fields import NAME, Keys, ip_address, lower, named
 from .partial_collections import PartialListing, unread
 
 _STATUS_UP = 0x1
@@ -44,13 +44,15 @@ def _endpoint(name: str) -> str:
 class Interface(Struct):
     """An interface as last reported by its host's agent."""
 
-    name: Annotated[str, "Name.", named("name")]
+    name: Annotated[str, "Name.", NAME]
     mac: Annotated[str | None, "MAC address.", named("mac", lower)] = None
     mtu: Annotated[int | None, "MTU, in bytes.", named("mtu")] = None
     up: Annotated[bool, "It is up.", Keys("up", "status", "status", _is_up)] = False
     link: Annotated[bool, "It has a carrier.", Keys("has_link", "status", "status", _has_carrier)] = False
-    type: Annotated[str, "Physical, Virtual, Tunnel or Unknown.", named("type", _interface_type)] = "Unknown"
-    endpoint: Annotated[str, "What it leads to, such as DATAPATH, PHYSICAL or TUNTAP.", named("endpoint", _endpoint)] = "UNKNOWN"
+    type: Annotated[str, "Physical, Virtual, Tunnel or Unknown.", named("type", _interface_type, is_text=True)] = "Unknown"
+    endpoint: Annotated[str, "What it leads to, such as DATAPATH, PHYSICAL or TUNTAP.", named("endpoint", _endpoint, is_text=True)] = (
+        "UNKNOWN"
+    )
     addresses: Annotated[list[str], "Its addresses.", named("addresses", _without_slashes)] = field(default_factory=list)
 
 
@@ -59,14 +61,14 @@ class Binding(Struct):
 
     host_id: Annotated[str, "UUID of the host."]
     port_id: Annotated[str, "UUID of the virtual port.", Keys(api="portId")]
-    interface: Annotated[str | None, "Name of the interface.", Keys("", "localDeviceName", "interfaceName")] = None
+    interface: Annotated[str | None, "Name of the interface.", Keys("", "localDeviceName", "interfaceName", is_text=True)] = None
 
 
 class Host(Struct, eq=False):
     """A host whose agent has registered in NSDB."""
 
     id: Annotated[str, "UUID.", named("id")]
-    name: Annotated[str | None, "Host name.", named("name")] = None
+    name: Annotated[str | None, "Host name.", NAME] = None
     alive: Annotated[bool | None, "Its agent has a session with NSDB.", Keys(api="alive")] = None
     addresses: Annotated[list[str], "Its addresses.", named("addresses", _without_slashes)] = field(default_factory=list)
     interfaces: Annotated[PartialListing[Interface], "Its interfaces."] = unread("a host's interfaces")
@@ -85,8 +87,8 @@ class Zone(Struct, eq=False):
     """A tunnel zone."""
 
     id: Annotated[str, "UUID.", named("id")]
-    name: Annotated[str | None, "Name.", named("name")] = None
-    type: Annotated[str | None, "gre, vxlan or vtep.", Keys("type", "@type", "type", lower)] = None
+    name: Annotated[str | None, "Name.", NAME] = None
+    type: Annotated[str | None, "gre, vxlan or vtep.", Keys("type", "@type", "type", lower, is_text=True)] = None
     members: Annotated[PartialListing[ZoneMember], "Its hosts."] = unread("a tunnel zone's members")
 
 
@@ -96,5 +98,5 @@ class Vtep(Struct):
     address: Annotated[str, "Its management address.", Keys(api="managementIp")]
     port: Annotated[int | None, "The TCP port of its OVSDB server.", Keys(api="managementPort")] = None
     state: Annotated[
-        str | None, "MidoNet's connection to it: connected, disconnected or error.", Keys("", "", "connectionState", lower)
+        str | None, "MidoNet's connection to it: connected, disconnected or error.", Keys("", "", "connectionState", lower, is_text=True)
     ] = None

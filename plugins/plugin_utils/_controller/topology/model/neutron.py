@@ -13,11 +13,11 @@ from typing import Annotated, Any
 from msgspec import Struct, field
 
 from ...network.ip import contains, is_in_network
-from .fields import Keys, lower, named, shortest_address
+from .fields import NAME, Keys, lower, named, shortest_address
 from .partial_collections import PartialCatalog, catalog, group_by
 
 _ADMIN_STATE = named("admin_state_up")
-_STATUS = named("status", lower)
+_STATUS = named("status", lower, is_text=True)
 
 
 def _fixed_addresses(fixed_ips: list[dict[str, Any]]) -> list[str]:
@@ -63,8 +63,10 @@ class NeutronRoute(Struct):
 class NeutronNetwork(NeutronObject):
     """A network."""
 
-    name: Annotated[str | None, "Name.", named("name")] = None
-    kind: Annotated[str | None, "Its type, such as vlan; only administrators see it.", named("network_type|provider:network_type")] = None
+    name: Annotated[str | None, "Name.", NAME] = None
+    kind: Annotated[
+        str | None, "Its type, such as vlan; only administrators see it.", named("network_type|provider:network_type", is_text=True)
+    ] = None
     admin_up: Annotated[bool | None, "It is administratively up.", _ADMIN_STATE] = None
     status: Annotated[str | None, "active, down, build or error.", _STATUS] = None
     mtu: Annotated[int | None, "Its MTU in bytes; null in MidoNet's copy.", named("mtu")] = None
@@ -75,7 +77,7 @@ class NeutronSubnet(NeutronObject):
 
     network_id: Annotated[str, "UUID of its network.", named("network_id")]
     prefix: Annotated[str, "Its addresses in CIDR notation.", named("cidr")]
-    name: Annotated[str | None, "Name.", named("name")] = None
+    name: Annotated[str | None, "Name.", NAME] = None
     gateway: Annotated[str | None, "Default gateway.", named("gateway_ip")] = None
     dhcp: Annotated[bool | None, "DHCP is enabled.", named("enable_dhcp")] = None
     routes: Annotated[list[NeutronRoute], "Its host routes.", named("host_routes")] = field(default_factory=list)
@@ -88,7 +90,7 @@ class NeutronSubnet(NeutronObject):
 class NeutronRouter(NeutronObject):
     """A router."""
 
-    name: Annotated[str | None, "Name.", named("name")] = None
+    name: Annotated[str | None, "Name.", NAME] = None
     status: Annotated[str | None, "active, down, build or error.", _STATUS] = None
     admin_up: Annotated[bool | None, "It is administratively up.", _ADMIN_STATE] = None
     gateway_port_id: Annotated[str | None, "UUID of its port on an external network, if reported.", named("gw_port_id")] = None
@@ -99,14 +101,14 @@ class NeutronRouter(NeutronObject):
 class NeutronPort(NeutronObject):
     """A port. Clients leave many columns out, which are then null."""
 
-    name: Annotated[str | None, "Name.", named("name")] = None
+    name: Annotated[str | None, "Name.", NAME] = None
     status: Annotated[str | None, "active, down, build or error.", _STATUS] = None
     mac: Annotated[str | None, "MAC address in lower case.", named("mac_address", lower)] = None
     addresses: Annotated[list[str] | None, "Its fixed addresses.", named("fixed_ips", _fixed_addresses)] = None
     security_groups: Annotated[list[str] | None, "UUIDs of its security groups.", named("security_groups")] = None
     network_id: Annotated[str | None, "UUID of its network.", named("network_id")] = None
-    kind: Annotated[str | None, "Its device_owner, such as compute:nova.", named("device_owner")] = None
-    host: Annotated[str | None, "The host that it is bound to.", Keys("host_id", "binding:host_id", "binding:host_id")] = None
+    kind: Annotated[str | None, "Its device_owner, such as compute:nova.", named("device_owner", is_text=True)] = None
+    host: Annotated[str | None, "The host that it is bound to.", Keys("host_id", "binding:host_id", "binding:host_id", is_text=True)] = None
     admin_up: Annotated[bool | None, "It is administratively up.", _ADMIN_STATE] = None
     device_id: Annotated[str | None, "UUID of the VM or router that it belongs to.", named("device_id")] = None
     port_security: Annotated[bool | None, "Port security is enabled.", named("port_security_enabled")] = None
@@ -147,16 +149,18 @@ class FloatingAddress(NeutronObject):
 class SecurityGroup(NeutronObject):
     """A security group."""
 
-    name: Annotated[str | None, "Name.", named("name")] = None
+    name: Annotated[str | None, "Name.", NAME] = None
 
 
 class GroupRule(NeutronObject):
     """A rule of a security group."""
 
     group: Annotated[str | None, "UUID of its group.", named("security_group_id")] = None
-    direction: Annotated[str | None, "ingress (to the port) or egress; null if not reported.", named("direction", lower)] = None
-    ether_type: Annotated[str | None, "ipv4 or ipv6.", named("ethertype", lower)] = None
-    protocol: Annotated[str | None, "IP protocol; null: any.", named("protocol", _none_if_any)] = None
+    direction: Annotated[str | None, "ingress (to the port) or egress; null if not reported.", named("direction", lower, is_text=True)] = (
+        None
+    )
+    ether_type: Annotated[str | None, "ipv4 or ipv6.", named("ethertype", lower, is_text=True)] = None
+    protocol: Annotated[str | None, "IP protocol; null: any.", named("protocol", _none_if_any, is_text=True)] = None
     ports: Annotated[str | None, "First and last port (22:22); null: any.", named("port_range")] = None
     remote: Annotated[str | None, "The remote network; null: any.", named("remote_ip_prefix", _none_if_any)] = None
     remote_group: Annotated[str | None, "The remote security group.", named("remote_group_id")] = None
@@ -166,8 +170,8 @@ class NeutronAgent(Struct):
     """One of Neutron's agents."""
 
     id: Annotated[str, "UUID.", named("id")]
-    agent_type: Annotated[str | None, "The agent type.", named("agent_type")] = None
-    host: Annotated[str | None, "The host on which it runs.", named("host")] = None
+    agent_type: Annotated[str | None, "The agent type.", named("agent_type", is_text=True)] = None
+    host: Annotated[str | None, "The host on which it runs.", named("host", is_text=True)] = None
     alive: Annotated[bool | None, "It has sent a recent heartbeat.", named("alive")] = None
     admin_up: Annotated[bool | None, "It is administratively up.", _ADMIN_STATE] = None
 

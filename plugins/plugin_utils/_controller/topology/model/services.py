@@ -1,17 +1,19 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Model classes for load balancers, service containers and trace requests."""
+"""The plain kinds of object, such as load balancers and service containers: their model classes, and their declarations in Services."""
 
 from __future__ import annotations
 
-from typing import Annotated
+from typing import Annotated, Any
 
 from msgspec import Struct
 
-from .fields import ADMIN_STATE, Keys, lower, named
+from .fields import ADMIN_STATE, NAME, Keys, lower, named
+from .kinds import Kind, KindCatalog, catalog_of
 
 _MAX_MESSAGE_LENGTH = 500  # characters; a VPN container's status message is the whole output of `ipsec whack --status`
 _NO_LIMIT = 2**63 - 1
+_BALANCER_LISTS = "the lists of load balancers"
 
 
 def _truncate_message(message: str) -> str | None:
@@ -61,20 +63,24 @@ class PoolMember(_PoolEndpoint):
     """A back end in a pool."""
 
     weight: Annotated[int, "Its share of the connections.", named("weight")] = 0
-    status: Annotated[str, "Its status in lower case: inactive if its health monitor fails.", named("status", lower)] = "active"
+    status: Annotated[str, "Its status in lower case: inactive if its health monitor fails.", named("status", lower, is_text=True)] = (
+        "active"
+    )
 
 
 class Container(Struct):
     """A service container (5.x): a health monitor, a VPN or a BGP daemon."""
 
     id: Annotated[str, "UUID.", named("id")]
-    kind: Annotated[str | None, "Its service type: haproxy, ipsec or quagga.", Keys("service_type", "", "serviceType", lower)] = None
+    kind: Annotated[
+        str | None, "Its service type: haproxy, ipsec or quagga.", Keys("service_type", "", "serviceType", lower, is_text=True)
+    ] = None
     port_id: Annotated[str | None, "UUID of its router port.", Keys("port_id", "", "portId")] = None
     host_id: Annotated[str | None, "UUID of the host that it is scheduled on, if any.", Keys(api="hostId")] = None
     status: Annotated[
         str | None,
         "running, starting, stopping, error, or stopped (also if no host reports on it); null without a port.",
-        Keys("status_code", "", "statusCode", lower),
+        Keys("status_code", "", "statusCode", lower, is_text=True),
     ] = None
     message: Annotated[str | None, "The start of its status message.", Keys("status_message", "", "statusMessage", _truncate_message)] = (
         None
@@ -85,8 +91,8 @@ class TraceRequest(Struct):
     """A request to log what agents do with some packets."""
 
     id: Annotated[str, "UUID.", named("id")]
-    name: Annotated[str | None, "Name.", named("name")] = None
-    device_kind: Annotated[str | None, "port, bridge or router.", named("deviceType", lower)] = None
+    name: Annotated[str | None, "Name.", NAME] = None
+    device_kind: Annotated[str | None, "port, bridge or router.", Keys("", "deviceType", "deviceType", lower, is_text=True)] = None
     device_id: Annotated[str | None, "UUID of the device.", Keys("port_id|network_id|router_id", "deviceId", "deviceId")] = None
     created_s: Annotated[
         float | None,
@@ -95,3 +101,34 @@ class TraceRequest(Struct):
     ] = None
     limit: Annotated[int | None, "Maximum packets to trace (count); null: no limit.", named("limit", _packet_limit)] = None
     enabled: Annotated[bool, "It is enabled.", Keys("enabled", "enabledRule", "enabled", bool)] = False
+
+
+class Services(Struct, eq=False, kw_only=True):
+    """The catalogs of the plain kinds of object, which Topology inherits. NSDB is read in this order."""
+
+    balancers: Annotated[KindCatalog[LoadBalancer], "Load balancers."] = catalog_of(
+        Kind(LoadBalancer, node="LoadBalancer", noun="load balancer", legacy_folder="load_balancers", api_path="/load_balancers"),
+        label=_BALANCER_LISTS,
+    )
+    pools: Annotated[KindCatalog[Pool], "The pools of load balancers."] = catalog_of(
+        Kind(Pool, node="Pool", noun="pool", legacy_folder="pools", api_path="/pools"), label=_BALANCER_LISTS
+    )
+    vips: Annotated[KindCatalog[Vip], "The virtual addresses of load balancers."] = catalog_of(
+        Kind(Vip, node="Vip", noun="VIP", legacy_folder="vips", api_path="/vips"), label=_BALANCER_LISTS
+    )
+    pool_members: Annotated[KindCatalog[PoolMember], "The members of the pools."] = catalog_of(
+        Kind(PoolMember, node="PoolMember", noun="pool member", legacy_folder="pool_members", api_path="/pool_members"),
+        label=_BALANCER_LISTS,
+    )
+    containers: Annotated[KindCatalog[Container], "Service containers (5.x)."] = catalog_of(
+        Kind(Container, node="ServiceContainer", noun="service container", api_path="/service_containers")
+    )
+    traces: Annotated[KindCatalog[TraceRequest], "Trace requests."] = catalog_of(
+        Kind(TraceRequest, node="TraceRequest", noun="trace request", legacy_folder="traces", api_path="/traces", is_in_every_part=True)
+    )
+
+    @property
+    def kind_catalogs(self) -> dict[str, KindCatalog[Any]]:
+        """The catalogs of all plain kinds by field name, such as "pools"."""
+        values = {name: getattr(self, name) for name in self.__struct_fields__}
+        return {name: value for name, value in values.items() if isinstance(value, KindCatalog)}

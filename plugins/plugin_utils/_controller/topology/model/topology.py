@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterable
 from functools import cached_property
 from typing import Annotated
 
-from msgspec import Struct, field
+from msgspec import field
 
 from ...inventory.nova_vms import NovaState
 from ...network.ip import PRIVATE_NETWORKS, is_ipv4, is_within
@@ -22,14 +22,13 @@ from .neutron import NeutronObjects, NeutronPort, NeutronResponse, is_neutron_se
 from .origin import BrokenObject, Change, Origin
 from .owners import NameDirectory, Owner
 from .partial_collections import NotRead, NotSimulated, OwnerCatalog, PartialCatalog, PartialListing, catalog, concatenate, group_by, unread
-from .services import Container, LoadBalancer, Pool, PoolMember, TraceRequest, Vip
+from .services import Services
 
 # Neutron's translation names a chain after its object: OS_SG_<id>_INGRESS, OS_PRE_ROUTING_<id>.
 _CHAIN_NAME = re.compile(r"(?P<prefix>[A-Z0-9_]+)_(?P<owner>[0-9a-f-]{36})(?P<suffix>_[A-Z_]+)?")
-_BALANCER_LISTS = "the lists of load balancers"
 
 
-class Topology(Struct, eq=False, dict=True):
+class Topology(Services, eq=False, dict=True):
     """The virtual topology. A list that was not read in full is null."""
 
     origin: Annotated[Origin, "Where it comes from."] = field(default_factory=Origin)
@@ -42,12 +41,6 @@ class Topology(Struct, eq=False, dict=True):
     address_groups: Annotated[OwnerCatalog[Group], "Address groups."] = catalog("the list of address groups", Group)
     port_groups: Annotated[OwnerCatalog[PortGroup], "Port groups."] = catalog("the list of port groups", PortGroup)
     port_bgp_peers: Annotated[PartialListing[BgpPeer], "The BGP peers of router ports (2015.06)."] = unread("the BGP peers of ports")
-    balancers: Annotated[PartialCatalog[LoadBalancer], "Load balancers."] = catalog(_BALANCER_LISTS)
-    pools: Annotated[PartialCatalog[Pool], "Their pools."] = catalog(_BALANCER_LISTS)
-    vips: Annotated[PartialCatalog[Vip], "Their virtual addresses."] = catalog(_BALANCER_LISTS)
-    pool_members: Annotated[PartialCatalog[PoolMember], "The members of the pools."] = catalog(_BALANCER_LISTS)
-    containers: Annotated[PartialCatalog[Container], "Service containers (5.x)."] = catalog("the list of service containers")
-    traces: Annotated[PartialCatalog[TraceRequest], "Trace requests."] = catalog("the list of trace requests")
     vteps: Annotated[PartialListing[Vtep], "Hardware VTEPs; only the API knows their state."] = unread("the list of VTEPs")
     neutron: Annotated[NeutronObjects, "MidoNet's copy of what Neutron sent."] = field(default_factory=NeutronObjects)
     neutron_copy_failed: Annotated[bool, "A request to the API for that copy failed or was cut off."] = False

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Build the topology from the responses of MidoNet's REST API.
 
-Only this module knows the API's paths. In a path template, {} is the UUID of the parent object.
+This module knows the API's paths, except those that the plain kinds declare. In a path template, {} is the UUID of the parent object.
 """
 
 from __future__ import annotations
@@ -24,17 +24,13 @@ from ..model import (
     Bridge,
     BrokenObject,
     Chain,
-    Container,
     Group,
     Host,
     Interface,
     Lease,
-    LoadBalancer,
     MacEntry,
     PartialCatalog,
     PartialListing,
-    Pool,
-    PoolMember,
     Port,
     PortGroup,
     Route,
@@ -42,8 +38,6 @@ from ..model import (
     Rule,
     Subnet,
     Topology,
-    TraceRequest,
-    Vip,
     Vtep,
     Zone,
     ZoneMember,
@@ -107,7 +101,7 @@ class ApiSource:
         self._fill_catalog(topology.routers, "/routers", "Router", Router)
         self._fill_catalog(topology.bridges, "/bridges", "Network", Bridge)
         self._fill_catalog(topology.chains, "/chains", "Chain", Chain)
-        self._fill_catalog(topology.traces, "/traces", "TraceRequest", TraceRequest)
+        self._read_plain_kinds()
         self.read_vteps()
         self._read_bgp()
         for router, path in self._requested_paths(topology.routers, _ROUTES):
@@ -117,7 +111,6 @@ class ApiSource:
         self._read_bridge_details()
         self._read_rules()
         self._read_groups()
-        self._read_services()
         topology.link()
         self._mark_owners_of_malformed_ports()
         _set_api_paths(topology)
@@ -218,14 +211,12 @@ class ApiSource:
             elif uuid in groups.absent:
                 groups.pop(uuid, None)
 
-    def _read_services(self) -> None:
-        """Fill in the load balancers, their pools, VIPs and members, and the service containers."""
-        topology = self._topology
-        self._fill_catalog(topology.balancers, "/load_balancers", "LoadBalancer", LoadBalancer)
-        self._fill_catalog(topology.pools, "/pools", "Pool", Pool)
-        self._fill_catalog(topology.vips, "/vips", "Vip", Vip)
-        self._fill_catalog(topology.pool_members, "/pool_members", "PoolMember", PoolMember)
-        self._fill_catalog(topology.containers, "/service_containers", "ServiceContainer", Container)
+    def _read_plain_kinds(self) -> None:
+        """Fill in the catalog of each kind that Services declares with a path in the API. The other kinds stay unread."""
+        for catalog in self._topology.kind_catalogs.values():
+            kind = catalog.kind
+            if kind.api_path:
+                self._fill_catalog(catalog, kind.api_path, kind.node, kind.model_class)
 
     # Reading a single response
 

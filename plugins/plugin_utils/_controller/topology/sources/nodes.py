@@ -13,21 +13,9 @@ from functools import partial
 from typing import Any, TypeVar
 
 from .....module_utils._host.topology.nsdb_nodes import Node, Tree
-from ..model import (
-    ArpEntry,
-    BrokenObject,
-    Chain,
-    LoadBalancer,
-    MacEntry,
-    PartialCatalog,
-    PartialListing,
-    Pool,
-    Rule,
-    Topology,
-    Vip,
-    group_by,
-)
+from ..model import ArpEntry, BrokenObject, Chain, MacEntry, PartialCatalog, PartialListing, Rule, Topology, group_by
 from ..model.fields import Dialect
+from ..model.kinds import KindCatalog
 from .decoding import Malformed, decode, is_test_object, list_in, require_type
 from .neutron import decode_neutron_copy
 from .rules import RuleDecoder
@@ -183,11 +171,14 @@ class NodeSource:
             self.topology.broken += [BrokenObject(owner_kind, owner, missing=uuid) for uuid in missing_ids if self.is_absent(kind, uuid)]
         return None
 
-    def fill_balancers(self) -> None:
-        """Fill in load balancers, pools and VIPs. Pool members differ between the layouts, and are left to the subclasses."""
-        self.fill_catalog(self.topology.balancers, "LoadBalancer", partial(self.decode_node, LoadBalancer))
-        self.fill_catalog(self.topology.pools, "Pool", partial(self.decode_node, Pool))
-        self.fill_catalog(self.topology.vips, "Vip", partial(self.decode_node, Vip))
+    def fill_plain_kinds(self) -> None:
+        """Fill in the catalog of each kind that Services declares. A kind that the snapshot does not list stays unread."""
+        for catalog in self.topology.kind_catalogs.values():
+            self.fill_kind(catalog)
+
+    def fill_kind(self, catalog: KindCatalog[Any]) -> None:
+        """Fill in the catalog of one plain kind, decoding each object from its own node alone."""
+        self.fill_catalog(catalog, catalog.kind.node, partial(self.decode_node, catalog.kind.model_class))
 
     # Chains
 

@@ -23,7 +23,6 @@ from ..model import (
     NeutronPort,
     NeutronRouter,
     NeutronSubnet,
-    PoolMember,
     Port,
     PortGroup,
     Route,
@@ -31,7 +30,6 @@ from ..model import (
     Rule,
     SecurityGroup,
     Subnet,
-    TraceRequest,
     Zone,
     ZoneMember,
     group_by,
@@ -65,7 +63,7 @@ class LegacySource(NodeSource):
         self.fill_mac_and_arp_tables(["MacEntry", "VlanMacEntry"])
         self._fill_chains()
         self._fill_groups()
-        self._fill_services()
+        self.fill_plain_kinds()
         self._fill_neutron_copy()
 
     def _fill_hosts(self) -> None:
@@ -159,13 +157,6 @@ class LegacySource(NodeSource):
         self.fill_catalog(port_groups, "PortGroup", partial(self.decode_node, PortGroup))
         self.fill_children({group.id: group.members for group in address_groups.values()}, "GroupAddress", partial(path_part, index=1))
         self.fill_children({group.id: group.members for group in port_groups.values()}, "GroupPort", partial(path_part, index=1))
-
-    def _fill_services(self) -> None:
-        """Fill in the load balancers, their pools, VIPs and members, and the trace requests."""
-        topology = self.topology
-        self.fill_balancers()
-        self.fill_catalog(topology.pool_members, "PoolMember", partial(self.decode_node, PoolMember))
-        self.fill_catalog(topology.traces, "TraceRequest", partial(self.decode_node, TraceRequest))
 
     def _fill_neutron_copy(self) -> None:
         """Fill in MidoNet's copy of Neutron's objects.

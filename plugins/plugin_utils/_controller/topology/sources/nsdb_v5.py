@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
-from typing import TypeVar
+from typing import Any, TypeVar
 
 from .....module_utils._host.parsing.json_text import get_str, get_strings
 from .....module_utils._host.topology.nsdb_nodes import Node, Tree
@@ -45,6 +45,7 @@ from ..model import (
     ZoneMember,
     group_by,
 )
+from ..model.kinds import KindCatalog
 from . import neutron
 from .decoding import Malformed, decode, list_in, require_type
 from .nodes import NodeSource, fill_well_formed, path_part, uuid_of
@@ -100,7 +101,7 @@ class V5Source(NodeSource):
         self.fill_catalog(topology.chains, "Chain", self.decode_chain)
         self.fill_catalog(topology.address_groups, "IPAddrGroup", _decode_address_group)
         self.fill_catalog(topology.port_groups, "PortGroup", _decode_port_group)
-        self._fill_services()
+        self.fill_plain_kinds()
         self._fill_neutron_copy()
 
     def _state_node(self, kind: str, host_id: str | None, uuid: str) -> Node:
@@ -267,20 +268,24 @@ class V5Source(NodeSource):
 
     # Services
 
-    def _fill_services(self) -> None:
-        """Fill in the load balancers, their pools, VIPs and members, the service containers and the trace requests.
+    def fill_kind(self, catalog: KindCatalog[Any]) -> None:
+        """Fill in the catalog of one plain kind. Some need more than their fields' keys, such as the state that a host reports."""
+        node = catalog.kind.node
+        if node == "PoolMember":
+            self._fill_pool_members()
+        elif node == "ServiceContainer":
+            self.fill_catalog(catalog, node, self._decode_container, also_needs=("ContainerStatus", "Port"))
+        elif node == "TraceRequest":
+            self.fill_catalog(catalog, node, self._decode_trace_request)
+        else:
+            super().fill_kind(catalog)
 
-        A pool member counts as malformed if its health monitor's node has no readable status.
-        """
-        topology = self.topology
+    def _fill_pool_members(self) -> None:
+        """Fill in the members of pools. A member counts as malformed if its health monitor's node has no readable status."""
+        members = self.topology.pool_members
         monitor_statuses = {_described_object_id(node): get_str(node, "status") for node in self.nodes("MemberStatus")}
-        self.fill_balancers()
-        self.fill_catalog(
-            topology.pool_members, "PoolMember", partial(self._decode_pool_member, monitor_statuses), also_needs=["MemberStatus"]
-        )
-        topology.pool_members.malformed.update(member for member, status in monitor_statuses.items() if status is None)
-        self.fill_catalog(topology.containers, "ServiceContainer", self._decode_container, also_needs=("ContainerStatus", "Port"))
-        self.fill_catalog(topology.traces, "TraceRequest", self._decode_trace_request)
+        self.fill_catalog(members, "PoolMember", partial(self._decode_pool_member, monitor_statuses), also_needs=["MemberStatus"])
+        members.malformed.update(member for member, status in monitor_statuses.items() if status is None)
 
     def _decode_pool_member(self, monitor_statuses: dict[str, str | None], node: Node) -> PoolMember:
         """Decode a pool member, replacing the status "monitored" with the status that its health monitor reports.
