@@ -367,30 +367,6 @@ def decode_node(kind, key, data):
     return dict(fields, at=place_of(kind, key))
 
 
-def texts_in(value, *names):
-    """Return the string values of all fields with these names, at any depth of a decoded node or a list of nodes.
-
-    List values are flattened. None, for a missing node, gives an empty list.
-    """
-    if isinstance(value, list):
-        return [text for element in value if isinstance(element, dict) for text in texts_in(element, *names)]
-    if not isinstance(value, dict):
-        return []
-    texts = []
-    for name, field in value.items():
-        if name in names:
-            elements = field if isinstance(field, list) else [field]
-            texts += [element for element in elements if hasattr(element, "lower")]  # Python 2 has two types of text
-        elif isinstance(field, (dict, list)):
-            texts += texts_in(field, *names)
-    return texts
-
-
-def is_uuid(text):
-    """Return whether the whole text looks like a UUID in lower case."""
-    return UUID.findall(text) == [text]
-
-
 def binary_fields(data):
     """Yield (field number, integer or bytearray) for a binary protobuf message that has only varints and length-delimited fields."""
     stream = iter(bytearray(data))

@@ -4,7 +4,7 @@
 
 import collections
 
-from nsdb_kinds import V5, V5_BY_NAME, decode_node, is_object, is_uuid, texts_in
+from nsdb_kinds import UUID, V5, V5_BY_NAME, decode_node, is_object
 
 # The objects that are printed along with an object: {its kind: {referenced kind: the fields that hold the references}}.
 REQUIRED_REFERENCES = {
@@ -38,6 +38,30 @@ OPTIONAL_REFERENCES = {
 
 # Objects to print. is_needed: another object depends on them, so one that does not exist is reported as absent.
 Batch = collections.namedtuple("Batch", "kind_name uuids is_needed")
+
+
+def texts_in(value, *names):
+    """Return the string values of all fields with these names, at any depth of a decoded node or a list of nodes.
+
+    List values are flattened. None, for a missing node, gives an empty list.
+    """
+    if isinstance(value, list):
+        return [text for element in value if isinstance(element, dict) for text in texts_in(element, *names)]
+    if not isinstance(value, dict):
+        return []
+    texts = []
+    for name, field in value.items():
+        if name in names:
+            elements = field if isinstance(field, list) else [field]
+            texts += [element for element in elements if hasattr(element, "lower")]  # Python 2 has two types of text
+        elif isinstance(field, (dict, list)):
+            texts += texts_in(field, *names)
+    return texts
+
+
+def is_uuid(text):
+    """Return whether the whole text looks like a UUID in lower case."""
+    return UUID.findall(text) == [text]
 
 
 def referenced_batches(objects, fields_by_kind, is_needed):

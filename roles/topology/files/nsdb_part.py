@@ -8,8 +8,8 @@ bindings and taps, but not their paths.
 """
 
 from nsdb_fields import KINDS_IN_EVERY_PART
-from nsdb_kinds import NEUTRON, V5_BY_NAME, is_uuid, texts_in
-from nsdb_objects import Objects
+from nsdb_kinds import NEUTRON, V5_BY_NAME
+from nsdb_objects import Objects, is_uuid, texts_in
 from nsdb_search import IPV4, Search, covers, names_in
 
 WHOLE_KINDS = ("Host", "HostAlive", "TunnelZone") + KINDS_IN_EVERY_PART

@@ -10,7 +10,8 @@ import re
 import socket
 import struct
 
-from nsdb_kinds import V5_BY_NAME, decode_node, is_uuid, texts_in
+from nsdb_kinds import V5_BY_NAME, decode_node
+from nsdb_objects import is_uuid, texts_in
 
 KEYWORDS = ("external", "dhcp", "metadata")
 IPV4 = re.compile(r"\d+\.\d+\.\d+\.\d+\Z")
