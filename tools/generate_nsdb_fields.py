@@ -164,7 +164,7 @@ def _render_table(classes: Sequence[type], dialect: Dialect) -> str:
             continue
         fields = " ".join(dict.fromkeys(_printed_fields(model_class, dialect)))
         lines = textwrap.wrap(f'"{model_class.__name__}": "{fields}",', _WIDTH, drop_whitespace=False)
-        entries.append("    " + '"\n        "'.join(lines) + "\n")
+        entries.append("    " + '"\n    "'.join(lines) + "\n")
     return "".join(entries)
 
 

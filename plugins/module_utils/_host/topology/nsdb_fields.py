@@ -25,14 +25,14 @@ V5_FIELDS = {
     "BgpPeer": "address router_id localAS as_number keep_alive hold_time connect_retry",
     "Binding": "",
     "Bridge": "name tenant_id admin_state_up inbound_filter_id outbound_filter_id inbound_mirror_ids outbound_mirror_ids "
-        "post_in_filter_mirror_ids pre_out_filter_mirror_ids",
+    "post_in_filter_mirror_ids pre_out_filter_mirror_ids",
     "Chain": "name tenant_id",
     "Condition": "dl_type inv_dl_type dl_src inv_dl_src dl_dst inv_dl_dst vlan no_vlan nw_proto nw_proto_inv nw_tos nw_tos_inv "
-        "fragment_policy nw_src_ip nw_src_inv nw_dst_ip nw_dst_inv tp_src tp_src_inv tp_dst tp_dst_inv ip_addr_group_id_src "
-        "inv_ip_addr_group_id_src ip_addr_group_id_dst inv_ip_addr_group_id_dst icmp_data_src_ip icmp_data_src_ip_inv icmp_data_dst_ip "
-        "icmp_data_dst_ip_inv in_port_ids[] in_port_inv out_port_ids[] out_port_inv port_group_id inv_port_group in_port_group_id "
-        "inv_in_port_group out_port_group_id inv_out_port_group traversed_device traversed_device_inv match_nw_dst_rewritten "
-        "match_forward_flow match_return_flow",
+    "fragment_policy nw_src_ip nw_src_inv nw_dst_ip nw_dst_inv tp_src tp_src_inv tp_dst tp_dst_inv ip_addr_group_id_src "
+    "inv_ip_addr_group_id_src ip_addr_group_id_dst inv_ip_addr_group_id_dst icmp_data_src_ip icmp_data_src_ip_inv icmp_data_dst_ip "
+    "icmp_data_dst_ip_inv in_port_ids[] in_port_inv out_port_ids[] out_port_inv port_group_id inv_port_group in_port_group_id "
+    "inv_in_port_group out_port_group_id inv_out_port_group traversed_device traversed_device_inv match_nw_dst_rewritten "
+    "match_forward_flow match_return_flow",
     "Container": "service_type port_id status_code status_message",
     "FloatingAddress": "tenant_id project_id floating_ip_address fixed_ip_address port_id router_id status",
     "Group": "",
@@ -44,24 +44,24 @@ V5_FIELDS = {
     "NeutronAgent": "agent_type host alive admin_state_up",
     "NeutronNetwork": "tenant_id project_id name network_type provider:network_type admin_state_up status mtu",
     "NeutronPort": "tenant_id project_id name status mac_address fixed_ips[] security_groups[] network_id device_owner host_id "
-        "admin_state_up device_id port_security_enabled allowed_address_pairs[]",
+    "admin_state_up device_id port_security_enabled allowed_address_pairs[]",
     "NeutronRouter": "tenant_id project_id name status admin_state_up gw_port_id external_gateway_info enable_snat routes[] "
-        "destination nexthop",
+    "destination nexthop",
     "NeutronSubnet": "tenant_id project_id network_id cidr name gateway_ip enable_dhcp host_routes[] destination nexthop "
-        "dns_nameservers[] allocation_pools[]",
+    "dns_nameservers[] allocation_pools[]",
     "Pool": "admin_state_up load_balancer_id",
     "PoolMember": "admin_state_up pool_id address protocol_port weight status",
     "Port": "network_id router_id peer_id host_id interface_name vif_id admin_state_up port_mac port_address vlan_id inbound_filter_id"
-        " outbound_filter_id tunnel_key service_container_id insertion_ids vni inbound_mirror_ids outbound_mirror_ids "
-        "post_in_filter_mirror_ids pre_out_filter_mirror_ids bgpStatus",
+    " outbound_filter_id tunnel_key service_container_id insertion_ids vni inbound_mirror_ids outbound_mirror_ids "
+    "post_in_filter_mirror_ids pre_out_filter_mirror_ids bgpStatus",
     "PortGroup": "name stateful",
     "Route": "next_hop dst_subnet src_subnet next_hop_gateway next_hop_port_id weight learned",
     "Router": "name tenant_id admin_state_up inbound_filter_id outbound_filter_id inbound_mirror_ids outbound_mirror_ids "
-        "post_in_filter_mirror_ids pre_out_filter_mirror_ids as_number local_redirect_chain_id forward_chain_id load_balancer_id",
+    "post_in_filter_mirror_ids pre_out_filter_mirror_ids as_number local_redirect_chain_id forward_chain_id load_balancer_id",
     "Rule": "jump_rule_data jump_chain_id nat_rule_data nat_targets[] nw_start nw_end tp_start tp_end",
     "SecurityGroup": "tenant_id project_id name",
     "Subnet": "subnet_address default_gateway server_address dns_server_address[] interface_mtu enabled opt121_routes[] dst_subnet "
-        "gateway",
+    "gateway",
     "TraceRequest": "name port_id network_id router_id create_timestamp_ms limit enabled",
     "Vip": "admin_state_up pool_id address protocol_port",
     "Vtep": "",
@@ -75,9 +75,9 @@ LEGACY_FIELDS = {
     "Bridge": "name properties tenant_id adminStateUp inboundFilter outboundFilter",
     "Chain": "name properties tenant_id",
     "Condition": "etherType invDlType ethSrc invDlSrc ethDst invDlDst vlan nwProto nwProtoInv nwTos nwTosInv fragmentPolicy nwSrcIp "
-        "nwSrcInv nwDstIp nwDstInv tpSrc tpSrcInv tpDst tpDstInv ipAddrGroupIdSrc invIpAddrGroupIdSrc ipAddrGroupIdDst invIpAddrGroupIdDst "
-        "inPortIds inPortInv outPortIds outPortInv portGroup invPortGroup traversedDevice traversedDeviceInv matchForwardFlow "
-        "matchReturnFlow",
+    "nwSrcInv nwDstIp nwDstInv tpSrc tpSrcInv tpDst tpDstInv ipAddrGroupIdSrc invIpAddrGroupIdSrc ipAddrGroupIdDst invIpAddrGroupIdDst "
+    "inPortIds inPortInv outPortIds outPortInv portGroup invPortGroup traversedDevice traversedDeviceInv matchForwardFlow "
+    "matchReturnFlow",
     "Container": "",
     "FloatingAddress": "tenant_id project_id floating_ip_address fixed_ip_address port_id router_id status",
     "Group": "",
@@ -89,15 +89,15 @@ LEGACY_FIELDS = {
     "NeutronAgent": "agent_type host alive admin_state_up",
     "NeutronNetwork": "tenant_id project_id name network_type provider:network_type admin_state_up status mtu",
     "NeutronPort": "tenant_id project_id name status mac_address fixed_ips security_groups network_id device_owner binding:host_id "
-        "admin_state_up device_id port_security_enabled allowed_address_pairs",
+    "admin_state_up device_id port_security_enabled allowed_address_pairs",
     "NeutronRouter": "tenant_id project_id name status admin_state_up gw_port_id external_gateway_info enable_snat routes destination "
-        "nexthop",
+    "nexthop",
     "NeutronSubnet": "tenant_id project_id network_id cidr name gateway_ip enable_dhcp host_routes destination nexthop dns_nameservers"
-        " allocation_pools",
+    " allocation_pools",
     "Pool": "adminStateUp loadBalancerId",
     "PoolMember": "adminStateUp poolId address protocolPort weight status",
     "Port": "type device_id peerId hostId interfaceName properties vif_id adminStateUp hwAddr portAddr nwAddr nwLength vlanId "
-        "inboundFilter outboundFilter tunnelKey bgpStatus",
+    "inboundFilter outboundFilter tunnelKey bgpStatus",
     "PortGroup": "name stateful",
     "Route": "nextHop dstNetworkAddr dstNetworkLength srcNetworkAddr srcNetworkLength nextHopGateway nextHopPort weight learned",
     "Router": "name properties tenant_id adminStateUp inboundFilter outboundFilter loadBalancer",
