@@ -45,7 +45,7 @@ def _sentences(diagnosis: Mapping[str, Any]) -> Iterator[str]:
     for entry in (*diagnosis["causes"], *diagnosis["warnings"]):
         yield from (entry["title"], *entry["details"], entry["remedy"])
     for change in diagnosis["changes"]:
-        yield from (change["text"], change["former"])
+        yield from (change["text"], change["previous_value"])
     yield from (with_labels(group["reason"]) for group in diagnosis["unknown"])
     yield from (function["detail"] for function in diagnosis["functions"])
     yield from (gap["text"] for gap in diagnosis["verdict"]["not_checked"])

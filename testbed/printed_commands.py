@@ -21,7 +21,7 @@ _SHELL_PROGRAM = re.compile(r"\$\(|\(\) \{|; (do|then) ")
 _QUOTATION_OR_COMMAND = re.compile(r'"(?:\\.|[^"\\])*"|`[^`]*`')
 _NESTED_BRACKETS = re.compile(r"\([^()]*(?:(?:\([^()]*\)[^()]*)+| \[[^()]*)\)")
 # These keys of a diagnosis hold raw facts and commands.
-_NOT_SENTENCES = ("values", "prove")
+_NOT_SENTENCES = ("values", "proof")
 
 
 def nested_brackets(value: object) -> Iterator[str]:
@@ -73,7 +73,7 @@ def flaws(diagnosis: Mapping[str, Any]) -> list[str]:
     titles = (entry["title"] for entry in (*diagnosis["causes"], *diagnosis["warnings"]))
     found = [f"no short title: {title}" for title in titles if len(title) > MAX_TITLE_LENGTH or _WHOLE_ID_OR_CUT.search(title)]
     for cause in diagnosis["causes"]:
-        for proof in cause["prove"]:
+        for proof in cause["proof"]:
             found += flaws_of_proof(proof, cause["findings"][0]["check"])
     for entry in (*diagnosis["causes"], *diagnosis["warnings"], *diagnosis["unexplained"]):
         found += flaws_of_fix(entry["remedy"])

@@ -75,7 +75,7 @@ def why_not_here(command: str) -> str:
 
 def printed_for(cause: Mapping[str, Any]) -> AdviceResult:
     """Return the proof and the remedy that the screen shows for a cause of diagnosis.json."""
-    return AdviceResult(cause["findings"][0]["check"], next(iter(cause["prove"]), ""), cause["remedy"])
+    return AdviceResult(cause["findings"][0]["check"], next(iter(cause["proof"]), ""), cause["remedy"])
 
 
 def run_proof(advice: AdviceResult, state: str) -> None:

@@ -41,7 +41,7 @@ def assert_nothing_hides(fault: str, generation: Any, directory: Path) -> None:
         return diagnosis(gather_input(suppressed, find_causes(suppressed, record, rules), record, rules))
 
     plain = under(rules)
-    if "hurt" not in plain["vms"]:
+    if "affected" not in plain["vms"]:
         return
     record.write_json("diagnosis.json", plain)
     findings = [finding for results in analysis.confirmation().results.values() for finding in results.reported()]

@@ -279,8 +279,8 @@ def _wrong_harm(expect: dict[str, Any], told: dict[str, Any]) -> list[str]:
     if len(ports) != expect.get("affected", len(ports)):
         wrong.append(f"{len(ports)} ports are affected, not {expect['affected']}")
     short_ids = sorted(port[:8] for port in ports)
-    if short_ids != sorted(expect.get("hurt", short_ids)):
-        wrong.append(f"affected: {short_ids}, not {expect['hurt']}")
+    if short_ids != sorted(expect.get("affected_ports", short_ids)):
+        wrong.append(f"affected: {short_ids}, not {expect['affected_ports']}")
     return wrong
 
 

@@ -105,14 +105,14 @@ def test_a_dead_route_is_the_tenants_if_neutron_has_it(is_in_neutron, owner):
     vm = resolve_endpoint(topology, "web1")
     subject = {"kind": "object", "host": "", "name": "route", "key": route.id}
     finding = {"check": "topology.promises", "subject": subject, "values": {"vm_ports": [vm["port"]]}, "message": "", "remedy": ""}
-    diagnosis = {"functions": [], "causes": [{"findings": [finding]}], "warnings": [], "unknown": [], "in_flux": []}
+    diagnosis = {"functions": [], "causes": [{"findings": [finding]}], "warnings": [], "unknown": [], "provisional": []}
     [stage] = Faults(topology, diagnosis, vm, None, []).port_problem_stages("topology")
     assert (stage.status, stage.owner) == (Status.BROKEN, owner)
 
 
 def first_problem(topology, vm: str, service: str):
     port = PortEvidence(resolve_endpoint(topology, vm), None, [], None, None, [])
-    no_findings = {"functions": [], "causes": [], "warnings": [], "unknown": [], "in_flux": []}
+    no_findings = {"functions": [], "causes": [], "warnings": [], "unknown": [], "provisional": []}
     [stages] = evaluate_vm_status(topology, no_findings, [port], parse_service(service) if service else ANY).stages
     return next(((stage.name, stage.status, stage.owner) for stage in stages if stage.owner), None)
 

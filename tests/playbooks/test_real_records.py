@@ -124,7 +124,7 @@ def test_the_proof_of_a_drift_shows_both_sides_of_that_object(ansible: AnsibleRu
     replay_a_drift(ansible)
     in_process.play("troubleshoot", "--become")
     causes = json.loads((ansible.records()[-1] / "diagnosis.json").read_text())["causes"]
-    [proof] = next(cause["prove"] for cause in causes if "203.0.113.22" in cause["title"])
+    [proof] = next(cause["proof"] for cause in causes if "203.0.113.22" in cause["title"])
     sides = json_in(ansible.run(*shlex.split(proof)).output)
     [in_neutron], [in_midonet] = sides["neutron"], sides["midonets_copy"]
     assert in_neutron["id"] == in_midonet["id"]

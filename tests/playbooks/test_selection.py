@@ -63,7 +63,7 @@ def test_a_pass_is_partial_and_shows_no_function_working(in_process):
     diagnosis = last_diagnosis(in_process)
     assert (ended.code, ended.lines[-1]) == (0, "no fault found; partial run: only overlay.*"), ended.output
     assert "partial run: only overlay.*" in (in_process.records()[-1] / "report.html").read_text()
-    assert [check for check in diagnosis["asserts"] if not check.startswith("meta.")] == diagnosis["selection"]["checks"]
+    assert [check for check in diagnosis["assertions"] if not check.startswith("meta.")] == diagnosis["selection"]["checks"]
     assert {function["state"] for function in diagnosis["functions"]} - {"not_offered"} == {"left_out"}
     assert "fine" not in diagnosis["vms"]
 
@@ -90,8 +90,8 @@ def test_a_symptom_is_only_possible_and_the_next_command_finds_its_cause(in_proc
     assert cause["certainty"] == "possible" and "zookeeper.disk" in cause["may_follow_from"][-1]["because"]
     assert "may be a symptom" in ended.output and "partial run" in ended.lines[-1]
     assert cause["confirm"][0].endswith(" -e 'midonet_checks=zookeeper.mod*'")
-    assert diagnosis["next"][0]["do"] in ended.output
-    in_process.run(*shlex.split(diagnosis["next"][0]["do"]))
+    assert diagnosis["next"][0]["action"] in ended.output
+    in_process.run(*shlex.split(diagnosis["next"][0]["action"]))
     [cause] = last_diagnosis(in_process)["causes"]
     assert (cause["findings"][0]["check"], cause["is_new"]) == ("zookeeper.disk", False)
 

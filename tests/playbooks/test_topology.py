@@ -60,7 +60,7 @@ def test_another_host_stands_in_for_the_api_host(in_process, cloud, limit):
     )
     assert ended.code == 2 and "only-in-nsdb" in ended.output, ended.output
     evidence = disabled_router(in_process.records()[0])["evidence"]
-    assert ("zk1", NSDB) in [(source["host"], source["item"]) for source in evidence]
+    assert ("zk1", NSDB) in [(source["host"], source["command_id"]) for source in evidence]
 
 
 @pytest.mark.newest_only

@@ -89,7 +89,7 @@ def test_one_refusal_breaks_no_metadata_that_another_host_serves(tmp_path):
     record = edit(opened("metadata-secret-differs", tmp_path), "gw1/agent", "status of 403", "status of 404")
     assert states(Analysis(record).save_diagnosis())["metadata"] == "broken"
     edit(record, "gw1/underlay", r"(?s)(underlay.ip_link round=2 .*? metadata: .*?RX:[^\n]*\n +\d+ +)", r"\g<1>9")
-    assert states(Analysis.open(record.path).save_diagnosis())["metadata"] == "configured"
+    assert states(Analysis.open(record.path).save_diagnosis())["metadata"] == "not_tested"
 
 
 def metrics(minute: int, received: int, processed: int, dropped: int) -> str:

@@ -56,8 +56,8 @@ def test_the_report_draws_every_outage(records: dict[str, Record]) -> None:
     analysis = Analysis(record)
     diagnosis = analysis.save_diagnosis()
     assert analysis.write_reports() == []
-    assert (diagnosis["timeline"][0]["label"], len(diagnosis["timeline"][0]["bad"])) == ("all pings of compute2", 2)
-    assert record.read_text("report.html").count('<rect class="bad"') == sum(len(row["bad"]) for row in diagnosis["timeline"])
+    assert (diagnosis["timeline"][0]["label"], len(diagnosis["timeline"][0]["outages"])) == ("all pings of compute2", 2)
+    assert record.read_text("report.html").count('<rect class="bad"') == sum(len(row["outages"]) for row in diagnosis["timeline"])
 
 
 def run_on(day: int, record: Record, directory: Path, **manifest: Any) -> dict[str, Any]:
@@ -69,7 +69,7 @@ def run_on(day: int, record: Record, directory: Path, **manifest: Any) -> dict[s
 
 @pytest.mark.parametrize(("turns", "minutes"), [(1, 2), (3, 4), (1000, 120)])
 def test_a_loss_is_watched_for_more_than_two_periods(records: dict[str, Record], turns: int, minutes: int, tmp_path: Path) -> None:
-    command = run_on(10, records["outage"], tmp_path, turns=turns)["next"][0]["do"]
+    command = run_on(10, records["outage"], tmp_path, turns=turns)["next"][0]["action"]
     assert "diagnostics.troubleshoot" in command and command.endswith(f"-e midonet_minutes={minutes}")
 
 

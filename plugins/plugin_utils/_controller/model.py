@@ -43,7 +43,7 @@ TRANSITIONAL_STATE = "transit"
 
 # Key in Finding.values that marks an unconfirmed finding (analysis/confirmation).
 # Its value is "gone", "overtaken" by a change, or "unsettled" if it may be a fault.
-CONFIRMATION = "second_look"
+CONFIRMATION = "confirmation"
 # Keys in Finding.values for the hosts and addresses whose flows a confirmation round samples if too little traffic was seen.
 SAMPLE_HOSTS = "sample_hosts"
 SAMPLE_ADDRESSES = "sample_addresses"

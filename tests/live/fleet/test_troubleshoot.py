@@ -116,7 +116,7 @@ def test_the_verdict_and_every_host(first_run: TroubleshootRun) -> None:
     assert set(told) == set(STATES)
     for host, (state, words) in STATES.items():
         assert (told[host][0], words in told[host][1]) == (state, True), (host, told[host])
-    assert first_run.diagnosis["tool_errors"] == [] and first_run.diagnosis["broken"] == []
+    assert first_run.diagnosis["tool_errors"] == [] and first_run.diagnosis["crashed"] == []
     assert not (first_run.record / "errors.log").exists()
 
 

@@ -119,7 +119,7 @@ def test_a_dead_session_in_a_container_is_named_and_its_proof_runs(clean: None, 
     ended = lab("run", "env", path, "ansible-playbook", "midonet.diagnostics.troubleshoot", *options)
     causes = json.loads(next(tmp_path.glob("*/diagnosis.json")).read_text("utf-8"))["causes"]
     assert [cause["findings"][0]["check"] for cause in causes] == ["bgp.session"], ended.stdout
-    proved = lab("run", "env", path, "sh", "-c", causes[0]["prove"][0])
+    proved = lab("run", "env", path, "sh", "-c", causes[0]["proof"][0])
     assert re.search(r'"state": "(active|connect|idle)"', proved.stdout), proved.stdout + proved.stderr
 
 

@@ -133,7 +133,7 @@ def test_counting_gives_the_diagnosis_of_every_finding(tmp_path: Path, hosts: in
 
 def test_no_command_uses_an_inventory_from_inside_the_record(record: Record) -> None:
     record.update_manifest({"given": {"inventory": ["production", str(record.path / "theirs.yml")]}})
-    command = Analysis(record).save_diagnosis()["next"][0]["do"]
+    command = Analysis(record).save_diagnosis()["next"][0]["action"]
     assert "-i production" in command and "theirs.yml" not in command
 
 

@@ -121,7 +121,7 @@ def test_an_unchecked_cause_stays_open_for_some_days(day, expected, tmp_path):
     ("changes", "expected"),
     [
         ({"values": {"limit.underlay_time_offset_fail_s": 0.001}}, ["the threshold underlay_time_offset_fail_s has changed"]),
-        ({"evidence": [{"host": "gw9", "item": "underlay.ip_link"}]}, ["this run leaves out gw9"]),
+        ({"evidence": [{"host": "gw9", "command_id": "underlay.ip_link"}]}, ["this run leaves out gw9"]),
         ({"values": 7}, []),
     ],
     ids=["threshold", "limit", "damaged"],

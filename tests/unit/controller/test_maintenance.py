@@ -43,7 +43,7 @@ def test_an_empty_host_that_is_off_only_costs_capacity(drained):
     diagnosis = diagnosed(drained)
     [cause] = diagnosis["causes"]
     assert cause["title"].startswith("compute1 is down") and "no VM is affected" in screen(diagnosis)
-    assert {function["state"] for function in diagnosis["functions"]} == {"configured"}
+    assert {function["state"] for function in diagnosis["functions"]} == {"not_tested"}
     assert diagnosis["verdict"]["exceeded"]
 
 
@@ -109,11 +109,11 @@ def test_a_host_that_nsdb_calls_otherwise_is_not_taken_for_empty(tmp_path):
     assert diagnosed(record_with(tmp_path, [*OFF, renamed]), maintenance=["compute1"])["verdict"]["exceeded"]
 
 
-@pytest.mark.parametrize(("edits", "state"), [([OUT_OF_DATAPATH], "hurt"), ([STOPPED, no_tap(), INACTIVE], "not_running")])
+@pytest.mark.parametrize(("edits", "state"), [([OUT_OF_DATAPATH], "affected"), ([STOPPED, no_tap(), INACTIVE], "not_running")])
 def test_only_a_running_vm_is_affected_on_a_host_in_maintenance(edits, state, tmp_path):
     diagnosis = diagnosed(record_with(tmp_path, edits), maintenance=["compute1"])
     assert diagnosis["vms"].keys() == {"fine", state} and diagnosis["vms"][state] == 1
-    assert diagnosis["verdict"]["exceeded"] == (state == "hurt")
+    assert diagnosis["verdict"]["exceeded"] == (state == "affected")
 
 
 def test_a_vm_whose_port_is_bound_beyond_the_limit_is_unknown(tmp_path):
@@ -126,7 +126,7 @@ def test_a_vm_whose_port_is_bound_beyond_the_limit_is_unknown(tmp_path):
 
 def test_a_vm_whose_port_is_bound_to_a_scrapped_host_is_affected(tmp_path):
     diagnosis = diagnosed(record_with(tmp_path, [BOUND_TO_STRANGER, INACTIVE]))
-    assert diagnosis["vms"]["hurt"] == 1
+    assert diagnosis["vms"]["affected"] == 1
     assert "meta.inventory.matches" in [warning["check"] for warning in diagnosis["warnings"]]
 
 

@@ -79,7 +79,7 @@ WORKING = [request("app1", "gw1", 4, 0), request("app1", "gw2", 4, 0)]
 SERVING = responses("gw1", 3, 0, range(1)) + responses("gw2", 3, 0, range(1, 2))
 THIN = [request("app1", "gw1", 1, 0), request("app1", "gw2", 0, 3)]
 LOST = [request("app1", "gw1", 4, 3), request("app1", "gw2", 0, 9)]
-SEEN, UNSEEN, INCOMPLETE = ("healthy", "seen_working"), ("healthy", "configured"), ("incomplete", "unknown")
+SEEN, UNSEEN, INCOMPLETE = ("healthy", "seen_working"), ("healthy", "not_tested"), ("incomplete", "unknown")
 BLACK_HOLE, NO_STATE = ("bgp.uplink.delivery@gw2", "broken"), ("overlay.flow_state.delivery@compute1", "broken")
 
 CASES = {
@@ -144,7 +144,7 @@ def test_thin_evidence_gets_two_more_samples(tmp_path):
     assert third is None
 
 
-@pytest.mark.parametrize(("installed", "expected"), [(90, "configured"), (90_000, "unknown")])
+@pytest.mark.parametrize(("installed", "expected"), [(90, "not_tested"), (90_000, "unknown")])
 def test_a_partial_sample_may_hide_the_dropped_replies(tmp_path, installed, expected):
     edits = samples([request(vm, "gw2", 0, 2) for vm in VMS], installed)
     _tunnels, connections, *_others = Analysis(record_with(tmp_path, edits, name="ha-healthy")).diagnosis["functions"]

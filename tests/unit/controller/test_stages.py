@@ -177,7 +177,7 @@ def test_an_interruption_blames_no_host_and_loses_no_earlier_cause(tmp_path):
     after.update_manifest({"finished": None})
     diagnosis = Analysis(after).save_diagnosis()
     assert "that SSH reaches" not in str(diagnosis["verdict"]) and "does not respond" not in str(diagnosis["next"])
-    assert [cause["judged"] for cause in compare_records(before, after)["causes"]["gone"]] == [False]
+    assert [cause["checked"] for cause in compare_records(before, after)["causes"]["gone"]] == [False]
 
     before.update_manifest({"finished": None})
     assert "does not respond" in str(Analysis(before).save_diagnosis()["next"])

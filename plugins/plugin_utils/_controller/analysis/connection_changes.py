@@ -76,8 +76,8 @@ def connection_changes(before: Record | HistoryWindow, after: Record, accepts_ne
 def _compare_topologies(earlier: Topology, later: Topology, context: _Context) -> ConnectionChanges:
     """Return the connections that differ between two topologies, and the gaps in the comparison.
 
-    VMs on failed hosts come first, then VMs that lost their binding. The result's `counts` is true if any change is a problem that is
-    neither waived nor accepted.
+    VMs on failed hosts come first, then VMs that lost their binding. The result's `has_regression` is true if any change is a problem
+    that is neither waived nor accepted.
     """
     gap_reasons = {"connections.cut_before": _incompleteness_reason(earlier), "connections.cut_after": _incompleteness_reason(later)}
     gaps = [t(key, reason=reason) for key, reason in gap_reasons.items() if reason]
@@ -95,11 +95,11 @@ def _compare_topologies(earlier: Topology, later: Topology, context: _Context) -
         not_compared="",
         gaps=gaps,
         changes=changes,
-        came=difference.added_vms,
-        went=difference.removed_vms,
+        added_vms=difference.added_vms,
+        removed_vms=difference.removed_vms,
         not_simulated=difference.not_simulated,
         unaddressed=difference.unaddressed,
-        counts=any(change["kind"] in WAIVABLE and not (change["waiver"] or change["accepted"]) for change in changes),
+        has_regression=any(change["kind"] in WAIVABLE and not (change["waiver"] or change["accepted"]) for change in changes),
         from_log="",
     )
 

@@ -64,7 +64,7 @@ class DiagnosedRun:
 
     def __init__(self, record: Record, diagnosis: Diagnosis) -> None:
         """Index a diagnosis's failures by (check ID, subject), and note which checks and hosts its run covered."""
-        self.cloud = _Cloud.of(record, diagnosis.get("zones", ()))
+        self.cloud = _Cloud.of(record, diagnosis.get("tunnel_zones", ()))
         self.first_seen_by_failure: dict[FindingKey, str] = {}  # when each failure's cause was first seen
         self.affected_hosts: dict[FindingKey, frozenset[str]] = {}  # not VMs, which come and go while a cause stays the same
         for cause in diagnosis["causes"]:
@@ -145,7 +145,7 @@ class History:
                 earlier = Record.open(path)
                 if earlier.run.playbook.has_history and "diagnosis.json" in earlier.files.names():
                     diagnosis = earlier.read_json("diagnosis.json")
-                    if cloud.is_same_as(_Cloud.of(earlier, diagnosis.get("zones", ()))):
+                    if cloud.is_same_as(_Cloud.of(earlier, diagnosis.get("tunnel_zones", ()))):
                         return open_causes(diagnosis, earlier.hosts())
         return []
 

@@ -153,7 +153,7 @@ class PreviousCauses:
         """Yield the reasons why the check of an earlier finding was not repeated: it did not run, or a threshold has changed."""
         if root["check"].startswith("connectivity.") and not self._record.run.connectivity:
             yield t("unchecked.no_test")
-        checks_of_this_run = self._diagnosis["asserts"].keys()
+        checks_of_this_run = self._diagnosis["assertions"].keys()
         if root["check"] not in checks_of_this_run:
             yield t("unchecked.no_check", check=root["check"])
         for path, value in root["values"].items():  # includes the thresholds that applied then, as "limit.NAME"

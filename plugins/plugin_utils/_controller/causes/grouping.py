@@ -4,15 +4,15 @@
 
 Only roots with the same check and status are grouped. The steps run in this order, each on the roots that are left:
 
-  all        warnings that fail only because they are true of all subjects
-  datum      all hosts that use one configured address or name fail with it
-  object     the same object seen on several hosts (a duplicate address, one BGP peer of two gateways)
-  path       only the traffic between two groups of hosts fails
-  server     several clients, which reach other servers, do not reach this one
-  host       one host has (nearly) all failures between host pairs, or the same failure several times
-  group      exactly the hosts with the same label (rack, kernel, …) fail
-  value      exactly the hosts with the same configured value fail
-  fleet      half of the fleet or more fails in the same way, which points to something shared or to the check itself
+  all               warnings that fail only because they are true of all subjects
+  configured_value  all hosts that use one configured address or name fail with it
+  object            the same object seen on several hosts (a duplicate address, one BGP peer of two gateways)
+  path              only the traffic between two groups of hosts fails
+  server            several clients, which reach other servers, do not reach this one
+  host              one host has (nearly) all failures between host pairs, or the same failure several times
+  group             exactly the hosts with the same label (rack, kernel, …) fail
+  value             exactly the hosts with the same configured value fail
+  fleet             half of the fleet or more fails in the same way, which points to something shared or to the check itself
 
 paths.py has the steps for findings with two ends. Findings from logs skip these steps: they are grouped by their message (message).
 

@@ -60,7 +60,7 @@ def _title(group: FindingGroup, traits: ByCheck[Traits], witnesses_by_check: _Wi
             return _title_of_outage(group, outage_texts)
         case "suspect":  # one unevaluated check could explain them all
             return t("title.more", title=_message_with_host(first), n=len(group.findings) - 1)
-        case "all" | "datum" | "isolated" | "multipath" | "partition":
+        case "all" | "configured_value" | "isolated" | "multipath" | "partition":
             return _title_of_pattern(group)
         case "server":
             return t("title.server", server=group.in_common, clients=join_names(sorted(hosts_of(group.findings))), message=message)
@@ -133,10 +133,10 @@ def remedy(group: FindingGroup, traits: ByCheck[Traits]) -> str:
     is_network_fault = group.grouped_by in ("isolated", "multipath", "partition")
     if is_network_fault:
         return t(f"title.fix_{group.grouped_by}", shared=group.in_common)
-    is_wrong_configured_value = group.grouped_by == "datum"
+    is_wrong_configured_value = group.grouped_by == "configured_value"
     if is_wrong_configured_value:
         first = group.findings[0]
-        return t("title.fix_datum", datum=group.in_common, place=traits[first.check].configured_in, fix=first.remedy)
+        return t("title.fix_configured_value", value=group.in_common, place=traits[first.check].configured_in, fix=first.remedy)
     if group.grouped_by == "path":  # one pair is enough to find the fault
         return _path_sentence("path_fix", group) or group.findings[0].remedy
     with_remedy = (finding for finding in group.findings if finding.remedy)

@@ -50,7 +50,7 @@ from .types import (
     WarningGroup,
 )
 
-FORMAT = 2
+FORMAT = 3
 _AddAge = Callable[[NumberedCause], NumberedCause]
 
 _STATUSES_BELOW_FAIL: tuple[Status, ...] = ("warn", "unknown", "info")
@@ -95,7 +95,7 @@ def diagnosis(inputs: DiagnosisInput, with_age: _AddAge = lambda cause: cause) -
             "by_layer": {layer: _status_counts(index.by_layer.get(layer, Counter())) for layer in LAYERS},
             "by_check": {check: _status_counts(by_status) for check, by_status in sorted(index.by_check.items())},
         },
-        "asserts": dict(sorted(inputs.assertion_by_check.items())),
+        "assertions": dict(sorted(inputs.assertion_by_check.items())),
         "causes": failed_causes,
         "unconfirmed": list(map(finding_dict, _sorted_findings(inputs.unconfirmed))),
         "warnings": _warning_groups(index, inputs),
@@ -110,9 +110,9 @@ def diagnosis(inputs: DiagnosisInput, with_age: _AddAge = lambda cause: cause) -
         "out_of_service": list(inputs.out_of_service),
         "ignored_waivers": [_note(info) for info in index.with_status("info") if info.subject.kind == "waiver"],
         "history": [],
-        "zones": list(inputs.zones),
-        "in_flux": _provisional_entries(index),
-        "broken": list(map(finding_dict, index.with_status("error"))),
+        "tunnel_zones": list(inputs.zones),
+        "provisional": _provisional_entries(index),
+        "crashed": list(map(finding_dict, index.with_status("error"))),
         "tool_errors": tool_errors,
         "functions": functions,
         "verdict": _verdict(index, inputs, functions, unresponsive, tool_failed),
@@ -142,7 +142,7 @@ def finding_dict(finding: Finding, with_evidence: bool = True) -> FindingEntry:
         "remedy": finding.remedy,
         "reason": finding.reason,
         "values": finding.values,
-        "evidence": [{"host": source.host, "item": source.command_id} for source in evidence],
+        "evidence": [{"host": source.host, "command_id": source.command_id} for source in evidence],
         "waiver": {"reason": finding.waiver.reason, "until": finding.waiver.until} if finding.waiver else None,
     }
 
@@ -211,7 +211,7 @@ class _FindingIndex(Struct):
         by_status: The findings that are not passed, skipped or waived, by status.
         waived: The findings that a waiver covers.
         reached_by: For each probed host, the hosts that reached it.
-        missed_by: For each probed host, the hosts that failed to reach it.
+        not_reached_by: For each probed host, the hosts that failed to reach it.
     """
 
     by_layer: dict[str, Counter[str]] = field(default_factory=dict)
@@ -219,7 +219,7 @@ class _FindingIndex(Struct):
     by_status: dict[str, list[Finding]] = field(default_factory=dict)
     waived: list[Finding] = field(default_factory=list)
     reached_by: dict[str, set[str]] = field(default_factory=dict)
-    missed_by: dict[str, set[str]] = field(default_factory=dict)
+    not_reached_by: dict[str, set[str]] = field(default_factory=dict)
 
     def with_status(self, status: str) -> list[Finding]:
         """Return the findings with this status that are not waived. Passed and skipped findings are not stored."""
@@ -231,7 +231,7 @@ class _FindingIndex(Struct):
         if probe.status in ("pass", "info", "warn"):
             self.reached_by.setdefault(subject.peer, set()).add(subject.host)
         elif probe.status == "fail":
-            self.missed_by.setdefault(subject.peer, set()).add(subject.host)
+            self.not_reached_by.setdefault(subject.peer, set()).add(subject.host)
 
 
 def _index_findings(
@@ -336,7 +336,7 @@ def _incomplete_host(host: HostSummary, index: _FindingIndex) -> IncompleteHost:
         "reason": host.reason,
         "missing": sorted(host.missing),
         "reached_by": [] if host.responded else natural_order(index.reached_by.get(host.name, ())),
-        "missed_by": [] if host.responded else natural_order(index.missed_by.get(host.name, ())),
+        "not_reached_by": [] if host.responded else natural_order(index.not_reached_by.get(host.name, ())),
     }
 
 
@@ -352,9 +352,9 @@ def _check_coverage(assertions: Mapping[str, str], index: _FindingIndex) -> Chec
     crashed = _checks_with(["error"], index)
     return {
         "total": len(checks),
-        "judged": len(evaluated),
-        "partly_judged": len(evaluated & unknown),
-        "not_judged": len(unknown - evaluated),
+        "checked": len(evaluated),
+        "partly_checked": len(evaluated & unknown),
+        "not_checked": len(unknown - evaluated),
         "not_applicable": len(checks - evaluated - unknown - crashed),
     }
 
@@ -403,7 +403,7 @@ def _numbered_causes(causes: Iterable[Cause], inputs: DiagnosisInput, with_age: 
             "is_new": False,
             "since": None,
             "impact": inputs.impact.entry(cause),
-            "prove": prove(entry, inputs.connection_options, host_by_group, summaries, inputs.details),
+            "proof": prove(entry, inputs.connection_options, host_by_group, summaries, inputs.details),
             "look_for": look_for(entry, inputs.details),
             "confirm": [_command_after_fix([entry], inputs)],
             **entry,
@@ -467,9 +467,9 @@ def _vm_state(vm: Vm, *, affected: set[str], changing: set[str], waived: Collect
         unchecked: The ports that cannot be called healthy because a check's result is unknown.
     """
     if vm.port in affected:
-        return "hurt"
+        return "affected"
     if vm.port in changing or vm.attachment == "in_transition":
-        return "on_its_way"
+        return "transitional"
     if vm.attachment == "stopped":
         return "not_running"
     if vm.port in waived:
@@ -518,7 +518,7 @@ def _cause_entry(cause: Cause, inputs: DiagnosisInput) -> CauseEntry:
         "remedy": cause.remedy,
         "quotes": [_message_entry(message) for message in cause.quotes if not _is_already_quoted(message, cause)],
         "differences": [{"host": difference.host, "text": difference.text, "weight": "remark"} for difference in cause.differences],
-        "folded": cause.grouped_by,
+        "grouped_by": cause.grouped_by,
         "group": cause.group,
     }
 
@@ -550,7 +550,7 @@ def _possible_causes(cause: Cause) -> list[PossibleCause]:
         reason = finding.reason or finding.message
         grouped[finding.check, reason, suspect.because, finding.status in EVALUATED].append(finding)
     return [
-        {"check": check, "hosts": _host_names(findings), "reason": reason, "because": because, "judged": evaluated}
+        {"check": check, "hosts": _host_names(findings), "reason": reason, "because": because, "checked": evaluated}
         for (check, reason, because, evaluated), findings in grouped.items()
     ]
 
@@ -644,7 +644,7 @@ def _warning_summary(warnings: Sequence[Finding], causes: Sequence[Cause]) -> st
 def _unknown_groups(findings: Sequence[Finding], unresponsive: set[str]) -> list[UnknownGroup]:
     """Group unknown findings, merging the hosts on which the same checks could not be evaluated for the same reason.
 
-    A group is marked "no_answer" if all its hosts are `unresponsive`. Findings about the whole fleet have the host "".
+    A group is marked "unresponsive" if all its hosts are `unresponsive`. Findings about the whole fleet have the host "".
     """
     checks_by_reason_and_host: dict[tuple[str, str], list[str]] = defaultdict(list)
     missing_fields: dict[tuple[str, str], set[str]] = defaultdict(set)  # by reason and check
@@ -660,13 +660,15 @@ def _unknown_groups(findings: Sequence[Finding], unresponsive: set[str]) -> list
             "checks": sorted(checks),
             "hosts": natural_order(hosts - {""}),
             "count": sum(len(checks_by_reason_and_host[reason, host]) for host in hosts),
-            "no_answer": hosts <= unresponsive,
+            "unresponsive": hosts <= unresponsive,
             "missing_fields": {check: sorted(missing_fields[reason, check]) for check in sorted(checks) if missing_fields[reason, check]},
         }
         for (reason, checks), hosts in groups.items()
     ]
     # The screen shows only a few groups, so cloud-wide ones (such as the comparison with Neutron) come first.
-    return sorted(entries, key=lambda entry: (entry["no_answer"], bool(entry["hosts"]), -entry["count"], entry["reason"], entry["checks"]))
+    return sorted(
+        entries, key=lambda entry: (entry["unresponsive"], bool(entry["hosts"]), -entry["count"], entry["reason"], entry["checks"])
+    )
 
 
 def _verdict(
@@ -762,21 +764,21 @@ def _next_steps(
     """
     steps: list[NextStep] = []
     if tool_failed:
-        steps.append({"why": t("next.bug"), "do": t("next.bug_do")})
+        steps.append({"why": t("next.bug"), "action": t("next.bug_do")})
     if _needs_all_checks(causes, inputs):
-        steps.append({"why": t("next.all_checks"), "do": rerun(inputs.connection_options, inputs.playbook_options, minutes=0)})
+        steps.append({"why": t("next.all_checks"), "action": rerun(inputs.connection_options, inputs.playbook_options, minutes=0)})
     if causes and not inputs.run.playbook.is_role:
-        steps.append({"why": t("next.after_fix"), "do": _command_after_fix(causes, inputs)})
+        steps.append({"why": t("next.after_fix"), "action": _command_after_fix(causes, inputs)})
     for name in natural_order(unresponsive - inputs.hosts_not_awaited):
         command = on_hosts("uptime", [name], inputs.connection_options)
         if command:
-            steps.append({"why": t("next.silent", host=name), "do": f"{command} -vvv"})
+            steps.append({"why": t("next.silent", host=name), "action": f"{command} -vvv"})
             break
-    has_idle_tunnels = any(function["name"] == "tunnels" and function["state"] == "configured" for function in functions)
+    has_idle_tunnels = any(function["name"] == "tunnels" and function["state"] == "not_tested" for function in functions)
     if not causes and has_idle_tunnels:
         steps.append(
-            {"why": t("next.connectivity"), "do": f"ansible-playbook midonet.diagnostics.connectivity {inputs.connection_options}"}
+            {"why": t("next.connectivity"), "action": f"ansible-playbook midonet.diagnostics.connectivity {inputs.connection_options}"}
         )
     if not causes and {"api", "compute"} <= inputs.groups:
-        steps.append({"why": t("next.trace"), "do": trace(inputs.connection_options)})
+        steps.append({"why": t("next.trace"), "action": trace(inputs.connection_options)})
     return steps

@@ -61,7 +61,7 @@ def perhaps_from(suspect: PossibleCause, details: CheckDetails) -> str:
     """
     if not suspect["check"]:  # it stands for the checks that midonet_checks leaves out
         return plain(suspect["reason"])
-    was_evaluated = suspect["judged"]
+    was_evaluated = suspect["checked"]
     if not was_evaluated:
         return t("cause.unchecked", gap=not_checked([suspect["check"]], hosts(suspect["hosts"]), suspect["reason"]))
     return t("cause.unlinked", check=label(suspect["check"], details), hosts=hosts(suspect["hosts"]), reason=why(suspect["reason"]))

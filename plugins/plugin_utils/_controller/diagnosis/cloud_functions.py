@@ -74,7 +74,7 @@ class Functions:
         assessment = (
             problem or self._assess_seen_working(function) or self._assess_not_covered(function) or self._assess_configured(function)
         )
-        seems_to_work = assessment.state in ("seen_working", "configured")
+        seems_to_work = assessment.state in ("seen_working", "not_tested")
         idle_failing_hosts = self._impact.failing_hosts[function] if seems_to_work else set()
         # Both texts leave the detail unchanged if there are no such hosts, or no waived failures.
         detail = t("function_detail.except_idle", hosts=hosts(idle_failing_hosts, 2), detail=assessment.detail)
@@ -271,14 +271,14 @@ class Functions:
         )
 
     def _assess_configured(self, function: Function) -> _Assessment:
-        """Return "configured": the cloud function's prerequisites were checked, but no traffic showed it working.
+        """Return "not_tested": the cloud function's prerequisites were checked, but no traffic showed it working.
 
         If a check that looks for such traffic left an info finding, its message becomes the detail text.
         """
         traffic_checks = self._checks_observing_traffic(function)
         messages = (info.message for info in self._findings_by_status.get("info", ()) if info.check in traffic_checks)
         measurement = next(messages, "")
-        return _Assessment("configured", measurement or t(f"function_idle.{function}"), fix=t(f"function_fix.{function}"))
+        return _Assessment("not_tested", measurement or t(f"function_idle.{function}"), fix=t(f"function_fix.{function}"))
 
     def _format_host_share(self, function: Function, names: Iterable[str]) -> str:
         """Format these hosts as a share of the function's providers, such as "on 2 of 40 hosts"; "" for no hosts."""

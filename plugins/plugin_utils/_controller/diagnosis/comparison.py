@@ -25,7 +25,7 @@ from .entries import FindingKey, cause_titles, entry_key, finding_key
 from .types import ConnectionChanges, Diagnosis
 from .verdict import unmet_requirements
 
-FORMAT = 2
+FORMAT = 3
 
 # The statuses of new problems that fail the comparison, by threshold. With "never", problems are still reported.
 _FAILING_STATUSES: dict[str, tuple[str, ...]] = {"fail": ("fail",), "warn": ("fail", "warn"), "never": ()}
@@ -53,7 +53,7 @@ class Side(Struct, frozen=True):
     @classmethod
     def without_hosts(cls, path: str, time: datetime, version: str) -> Side:
         """Create a side with no hosts or findings, for a point in time of which only the virtual topology is known."""
-        empty = {"asserts": {}, "causes": [], "functions": [], "coverage": {"hosts": {"total": 0, "complete": 0, "incomplete": []}}}
+        empty = {"assertions": {}, "causes": [], "functions": [], "coverage": {"hosts": {"total": 0, "complete": 0, "incomplete": []}}}
         diagnosis = cast("Diagnosis", {**empty, "times": {"started": time.isoformat()}, "tool": {"version": version}})
         return cls(path, diagnosis, findings=lambda: (), hosts=())
 
@@ -87,7 +87,7 @@ def comparison(
     gaps = [*_functions_no_longer_verified(before, after), *connections["gaps"]]
     unmet = [gap["text"] for gap in unmet_requirements(after.diagnosis["functions"])]
     is_incomplete = bool(unmet or (gaps and not accept_incomplete))
-    has_unaccepted_connection_changes = connections["counts"]
+    has_unaccepted_connection_changes = connections["has_regression"]
     if threshold != "never" and (has_unaccepted_connection_changes or is_incomplete):
         exceeded = True
     return {
@@ -95,8 +95,8 @@ def comparison(
         "before": _record_summary(before),
         "after": _record_summary(after),
         "hosts": _host_changes(before, after),
-        "checks": _added_and_removed(before.diagnosis["asserts"], after.diagnosis["asserts"]),
-        "limits": {
+        "checks": _added_and_removed(before.diagnosis["assertions"], after.diagnosis["assertions"]),
+        "thresholds": {
             name: {"before": before.thresholds.get(name), "after": after.thresholds.get(name)}
             for name in sorted({*before.thresholds, *after.thresholds})
             if before.thresholds.get(name) != after.thresholds.get(name)
@@ -135,7 +135,15 @@ def not_compared(reason: str, is_gap: bool) -> ConnectionChanges:
     """
     gaps = [reason] if is_gap else []
     return ConnectionChanges(
-        not_compared=reason, gaps=gaps, changes=[], came=[], went=[], not_simulated=0, unaddressed=0, counts=False, from_log=""
+        not_compared=reason,
+        gaps=gaps,
+        changes=[],
+        added_vms=[],
+        removed_vms=[],
+        not_simulated=0,
+        unaddressed=0,
+        has_regression=False,
+        from_log="",
     )
 
 
@@ -147,7 +155,7 @@ def _functions_no_longer_verified(before: Side, after: Side) -> Iterator[str]:
     earlier = {function["name"]: function["state"] for function in before.diagnosis["functions"]}
     for function in after.diagnosis["functions"]:
         name, state = function["name"], function["state"]
-        if earlier.get(name) in ("seen_working", "configured") and state in ("unknown", "left_out", "not_offered"):
+        if earlier.get(name) in ("seen_working", "not_tested") and state in ("unknown", "left_out", "not_offered"):
             states = {"before": t(f"function_state.{earlier[name]}"), "after": t(f"function_state.{state}")}
             yield t("compare.function", name=t(f"function.{name}"), detail=function["detail"], **states)
 
@@ -158,15 +166,16 @@ def _functions_no_longer_verified(before: Side, after: Side) -> Iterator[str]:
 def _finding_changes(before: Side, after: Side, pairs: Mapping[FindingKey, _FindingPair]) -> dict[str, list[dict[str, Any]]]:
     """Group the changed problems by kind of change, adding the title of each one's cause.
 
-    "untold" holds earlier problems that could not be checked again. These and the cleared problems have a cause only in the earlier record.
+    "not_checked" holds earlier problems that could not be checked again. These and the cleared problems have a cause only in the earlier
+    record.
     """
-    by_kind: dict[str, list[dict[str, Any]]] = {kind: [] for kind in ("appeared", "worse", "better", "cleared", "untold")}
+    by_kind: dict[str, list[dict[str, Any]]] = {kind: [] for kind in ("appeared", "worse", "better", "cleared", "not_checked")}
     earlier_titles = cause_titles(before.diagnosis)
     later_titles = cause_titles(after.diagnosis)
     for key, pair in pairs.items():
         kind = _change_kind(pair)
         if kind:
-            titles = earlier_titles if kind in ("cleared", "untold") else later_titles
+            titles = earlier_titles if kind in ("cleared", "not_checked") else later_titles
             by_kind[kind].append({**_change_entry(pair), "cause": titles.get(key, "")})
     return {kind: sorted(changes, key=_subject_order) for kind, changes in by_kind.items()}
 
@@ -282,12 +291,12 @@ def _fingerprint(finding: Finding) -> int:
 def _change_kind(pair: _FindingPair) -> str:
     """Classify how a problem changed between the records, or return "" if it did not.
 
-    "untold" means that an earlier problem could not be checked again.
+    "not_checked" means that an earlier problem could not be checked again.
     """
     if pair.before is None or not _is_problem(pair.before):
         return "appeared" if _is_problem(pair.after) else ""
     if pair.after is None or not _is_problem(pair.after):
-        return "cleared" if _was_checked(pair.after) else "untold"
+        return "cleared" if _was_checked(pair.after) else "not_checked"
     if pair.before.status == pair.after.status:
         return ""
     return "worse" if pair.after.status == "fail" else "better"
@@ -327,8 +336,8 @@ def _subject_order(change: Mapping[str, Any]) -> tuple[Any, ...]:
 def _cause_changes(before: Side, after: Side, pairs: Mapping[FindingKey, _FindingPair]) -> dict[str, list[dict[str, Any]]]:
     """Sort the causes of both records into "new", "still" (present in both) and "gone".
 
-    In each entry, "known" means that the other record has the problem too, and "judged" that the other record checked all of its findings.
-    A cause that is gone counts as fixed only if "judged" is true.
+    In each entry, "known" means that the other record has the problem too, and "checked" that the other record checked all of its findings.
+    A cause that is gone counts as fixed only if "checked" is true.
     """
     earlier = [_cause_change(cause, pairs, is_later=False) for cause in before.diagnosis["causes"]]
     later = [_cause_change(cause, pairs, is_later=True) for cause in after.diagnosis["causes"]]
@@ -342,7 +351,7 @@ def _cause_changes(before: Side, after: Side, pairs: Mapping[FindingKey, _Findin
             change["known"] = False  # it only warns now and belongs to no cause, so it counts as gone
         elif roots & unconfirmed:
             # No longer a cause, but not fixed either: for example a dead host whose neighbours now do not respond to confirm it.
-            change.update(known=False, judged=False)
+            change.update(known=False, checked=False)
     return {
         "new": [cause for cause in later if not cause["known"]],
         "still": [cause for cause in later if cause["known"]],
@@ -359,7 +368,7 @@ def _has_become_warning(change: Mapping[str, Any]) -> bool:
 def _cause_change(cause: Mapping[str, Any], pairs: Mapping[FindingKey, _FindingPair], is_later: bool) -> dict[str, Any]:
     """Build a cause's entry in comparison.json.
 
-    "known" is true if one of its findings is also a problem in the other record, and "judged" if that record checked all of them.
+    "known" is true if one of its findings is also a problem in the other record, and "checked" if that record checked all of them.
 
     Args:
         is_later: Whether the cause comes from the later record.
@@ -375,7 +384,7 @@ def _cause_change(cause: Mapping[str, Any], pairs: Mapping[FindingKey, _FindingP
         "remedy": cause["remedy"],
         "explains": cause["explains"]["findings"],
         "known": any(map(_is_problem, counterparts)),
-        "judged": all_checked,
+        "checked": all_checked,
         "findings": list(map(_change_entry, roots)),
     }
 
@@ -393,7 +402,7 @@ def _record_summary(side: Side) -> dict[str, Any]:
         "hosts": hosts["total"],
         "complete": hosts["complete"],
         "causes": len(side.diagnosis["causes"]),
-        "checks": len(side.diagnosis["asserts"]),
+        "checks": len(side.diagnosis["assertions"]),
     }
 
 

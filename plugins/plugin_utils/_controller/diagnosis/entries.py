@@ -64,7 +64,7 @@ def unresponsive_hosts(diagnosis: Diagnosis) -> list[IncompleteHost]:
 
 def absent_hosts(out_of_service: Iterable[OutOfServiceEntry]) -> set[str]:
     """Return the hosts that are allowed not to respond, because maintenance or a waiver suppresses all their findings."""
-    return {host for entry in out_of_service for host in entry["excused"]}
+    return {host for entry in out_of_service for host in entry["suppressed"]}
 
 
 def context_lines(diagnosis: Diagnosis) -> list[str]:
@@ -95,7 +95,7 @@ def change_entry(event: Event) -> RecentChange:
         writer=event.writer,
         text=event.text,
         time=time,
-        former=event.former,
+        previous_value=event.former,
     )
 
 
@@ -108,10 +108,10 @@ def fix_with_former_value(cause: CauseEntry, changes: Sequence[RecentChange]) ->
         return str(cause["remedy"])
     related = [change for change in changes_touching([cause], changes) if change["kind"] != "host"]
     mentioned = [change for change in related if any(change["text"] in finding["message"] for finding in cause["findings"])]
-    with_former_value = [change for change in mentioned or related if change["former"]]
+    with_former_value = [change for change in mentioned or related if change["previous_value"]]
     sentences = [cause["remedy"]]
     if with_former_value:
-        sentences.append(t("past.fix", time=moment(with_former_value[0]["time"]), former=with_former_value[0]["former"]))
+        sentences.append(t("past.fix", time=moment(with_former_value[0]["time"]), former=with_former_value[0]["previous_value"]))
     return " ".join(sentences)
 
 
@@ -149,7 +149,7 @@ def impact_of(cause: NumberedCause) -> str:
     """Describe a cause's impact in one line: the affected VMs, a mere loss of capacity, or that the impact is not known."""
     impact = cause["impact"]
     if impact["only_capacity"]:
-        remaining_redundancy = impact["left"]
+        remaining_redundancy = impact["remaining_redundancy"]
         return "; ".join([t("cause.no_impact"), *remaining_redundancy])
     if not impact["vm_count"]:
         return t("cause.impact_unknown" if impact["functions"] else "cause.no_known_impact")
@@ -162,7 +162,7 @@ def _name_affected(impact: ImpactEntry) -> str:
     if impact["vm_count"] > _MAX_NAMED:
         return _name_projects(impact)
     listed = names.listing((vm["name"] for vm in vms), _MAX_NAMED)
-    if all(vm["server_name"] for vm in vms):
+    if all(vm["vm_name"] for vm in vms):
         return listed
     return t("cause.impact_port" if len(vms) == 1 else "cause.impact_ports", ports=listed)
 

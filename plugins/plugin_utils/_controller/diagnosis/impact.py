@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
-from typing import Any, cast
+from typing import Any
 
 from msgspec import Struct, field
 
@@ -351,7 +351,7 @@ class Impact(Struct, frozen=True, dict=True):
             "vms": list(map(_vm_entry, vms[:_MAX_LISTED_VMS])),
             "more_ports": [vm.port for vm in vms[_MAX_LISTED_VMS:]],
             "only_capacity": not losses and self._only_costs_capacity(cause),
-            "left": self.describe_redundancy(blamed_hosts(root.subject for root in cause.findings)),
+            "remaining_redundancy": self.describe_redundancy(blamed_hosts(root.subject for root in cause.findings)),
         }
 
     def _only_costs_capacity(self, cause: Cause) -> bool:
@@ -403,13 +403,13 @@ def _has_values(finding: Finding, allowed: Mapping[str, Sequence[Any]]) -> bool:
 
 def hosts_at_fault(cause: CauseEntry) -> set[str]:
     """Return the hosts that a cause blames, or an empty set if the fault is in the network between them."""
-    is_unreachable_server = cause["folded"] == "server"
+    is_unreachable_server = cause["grouped_by"] == "server"
     return {cause["group"]} if is_unreachable_server else failing_hosts(cause)
 
 
 def failing_hosts(cause: CauseEntry) -> set[str]:
     """Return the hosts that a cause's findings count against, such as the clients of an unreachable server."""
-    grouping_rule = cause["folded"]
+    grouping_rule = cause["grouped_by"]
     return set() if grouping_rule in _FAULTS_BETWEEN_HOSTS else blamed_hosts(map(subject_of, cause["findings"]))
 
 
@@ -457,5 +457,13 @@ def _affected_projects(vms: Iterable[Vm]) -> list[AffectedProject]:
 
 def _vm_entry(vm: Vm) -> AffectedVm:
     """Select the fields of a VM that the diagnosis shows."""
-    shown = {name: getattr(vm, name) for name in AffectedVm.__annotations__}
-    return cast("AffectedVm", {**shown, "floating_ips": list(vm.floating_ips)})
+    return AffectedVm(
+        name=vm.name,
+        port=vm.port,
+        vm_id=vm.server,
+        vm_name=vm.server_name,
+        project=vm.project,
+        host=vm.host,
+        network=vm.network,
+        floating_ips=list(vm.floating_ips),
+    )

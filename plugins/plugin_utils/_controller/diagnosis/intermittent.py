@@ -34,14 +34,14 @@ def seconds_to_watch(cause: CauseEntry, timeline: Iterable[TimelineRow], details
     if not is_intermittent(cause, details):
         return 0
     hosts = {finding["subject"]["host"] for finding in cause["findings"]}
-    rows = [row for row in timeline if row["host"] in hosts and row["bad"]]
+    rows = [row for row in timeline if row["host"] in hosts and row["outages"]]
     # Use lost pings ("path") only if there are no other outages: a stray one does not show how often another fault recurs.
     rows = [row for row in rows if row["kind"] != "path"] or rows
     if not rows:
         return _DEFAULT_WATCH_S
     durations_s = []
     for row in rows:
-        outage_count = len(row["bad"])
+        outage_count = len(row["outages"])
         interval_s = row["period_s"] or row["watched_s"] // outage_count
         durations_s.append(min(row["watched_s"], _INTERVALS_TO_WATCH * interval_s))
     return int(max(_MIN_WATCH_S, *durations_s))

@@ -335,7 +335,7 @@ class Suppression(Struct, frozen=True, dict=True):
             parts = [t(f"service.{kind}", hosts=plain.hosts(hosts), vms=hidden_vm_count), *self.impact.describe_redundancy(absent)]
             dispensable = absent - members_still_needed
             text = t("service.needed", line="; ".join(parts), hosts=plain.hosts(hosts - dispensable))
-            yield OutOfServiceEntry(text=text, hosts=plain.natural_order(hosts), excused=plain.natural_order(absent))
+            yield OutOfServiceEntry(text=text, hosts=plain.natural_order(hosts), suppressed=plain.natural_order(absent))
 
 
 def _ids_to_suppress(findings: Sequence[Finding], accepted_ids: Collection[int], symptoms_of: SymptomLookup) -> set[int]:

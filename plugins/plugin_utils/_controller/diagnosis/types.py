@@ -10,15 +10,15 @@ from ..model import Function, Layer, Status, Threshold
 
 Outcome = Literal["faults", "incomplete", "unexplained", "healthy"]
 FixOutcome = Literal["unchecked", "replaced", "improved", "unseen", "fixed"]
-VmState = Literal["fine", "on_its_way", "not_running", "hurt", "waived", "unknown"]
-FunctionState = Literal["seen_working", "configured", "broken", "unknown", "not_offered", "left_out"]
+VmState = Literal["fine", "transitional", "not_running", "affected", "waived", "unknown"]
+FunctionState = Literal["seen_working", "not_tested", "broken", "unknown", "not_offered", "left_out"]
 
 
 class Source(TypedDict):
     """A reference to one command's output in the record."""
 
     host: Annotated[str, "Inventory name of the host."]
-    item: Annotated[str, "ID of the command."]
+    command_id: Annotated[str, "ID of the command."]
 
 
 class Waiver(TypedDict):
@@ -53,7 +53,7 @@ class TimelineRow(TypedDict):
     period_s: Annotated[int, "Seconds from one outage to the next; 0 unless they are regular."]
     start_s: Annotated[float, "When the watch of it began, in seconds since 1970."]
     watched_s: Annotated[int, "How long it was watched, in seconds."]
-    bad: Annotated[list[list[float]], "The start and end of each outage, in seconds since 1970."]
+    outages: Annotated[list[list[float]], "The start and end of each outage, in seconds since 1970."]
 
 
 class RecentChange(TypedDict):
@@ -66,7 +66,7 @@ class RecentChange(TypedDict):
     writer: Annotated[str | None, "api, neutron, containers, binding or health_monitor; null if NSDB does not record it."]
     text: Annotated[str, "What was written, when and by whom, in words."]
     time: Annotated[str | None, "When ZooKeeper logged it, in ISO 8601; null if only the object's last write is known."]
-    former: Annotated[str, "The previous value in ZooKeeper's log, in words; empty if there was nothing, or that is not known."]
+    previous_value: Annotated[str, "The previous value in ZooKeeper's log, in words; empty if there was nothing, or that is not known."]
 
 
 class IncompleteHost(TypedDict):
@@ -78,7 +78,7 @@ class IncompleteHost(TypedDict):
     reason: Annotated[str, "The reason, in one line."]
     missing: Annotated[list[str], "IDs of the commands that did not complete."]
     reached_by: Annotated[list[str], "Hosts that can reach it over the network, although we could not."]
-    missed_by: Annotated[list[str], "Hosts that cannot reach it either."]
+    not_reached_by: Annotated[list[str], "Hosts that cannot reach it either."]
 
 
 class HostCoverage(TypedDict):
@@ -96,9 +96,9 @@ class CheckCoverage(TypedDict):
     """Checks by completeness."""
 
     total: Annotated[int, "Checks in the run."]
-    judged: Annotated[int, "Checks with at least one verdict."]
-    partly_judged: Annotated[int, "Checks with a verdict on only some of their subjects."]
-    not_judged: Annotated[int, "Checks without any verdict."]
+    checked: Annotated[int, "Checks with at least one verdict."]
+    partly_checked: Annotated[int, "Checks with a verdict on only some of their subjects."]
+    not_checked: Annotated[int, "Checks without any verdict."]
     not_applicable: Annotated[int, "Checks that do not apply to this fleet."]
 
 
@@ -123,7 +123,7 @@ class PossibleCause(TypedDict):
     check: Annotated[str, "ID of the check; empty for those that midonet_checks leaves out, which `because` names."]
     hosts: Annotated[list[str], "Where it could not be checked."]
     reason: Annotated[str, "Why it was not checked, or its message if it failed."]
-    judged: Annotated[bool, "True if the check failed but could not be linked to this cause."]
+    checked: Annotated[bool, "True if the check failed but could not be linked to this cause."]
     because: Annotated[str, "How it would explain the cause if it had failed."]
 
 
@@ -215,7 +215,7 @@ class CauseEntry(TypedDict):
     remedy: Annotated[str, "What to do; may be empty."]
     quotes: Annotated[list[MessageEntry], "Messages that only the failing hosts log, most relevant first."]
     differences: Annotated[list[DifferenceEntry], "How the hosts differ from their peers. Only set if the findings show just an effect."]
-    folded: Annotated[str, "The rule that grouped the findings; empty for a single finding."]
+    grouped_by: Annotated[str, "The rule that grouped the findings; empty for a single finding."]
     group: Annotated[str, "What the grouped findings share: a rack, a server or a setting; may be empty."]
 
 
@@ -224,8 +224,8 @@ class AffectedVm(TypedDict):
 
     name: Annotated[str, "Display name: the VM's name, or else the port's name, address or interface."]
     port: Annotated[str, "UUID of its port."]
-    server: Annotated[str | None, "UUID of its VM."]
-    server_name: Annotated[str | None, "The VM's name, as its host knows it."]
+    vm_id: Annotated[str | None, "UUID of its VM."]
+    vm_name: Annotated[str | None, "The VM's name, as its host knows it."]
     project: Annotated[str | None, "ID of its project."]
     host: Annotated[str, "Inventory name of its host; empty if that is not in the inventory."]
     network: Annotated[str, "The name of its network."]
@@ -260,7 +260,7 @@ class ImpactEntry(TypedDict):
     vms: Annotated[list[AffectedVm], "The first 1,000 of their ports."]
     more_ports: Annotated[list[str], "UUIDs of the other ports; affected.csv describes all."]
     only_capacity: Annotated[bool, "It is certain that no VM is affected: only capacity or redundancy is lost."]
-    left: Annotated[list[str], "For each group of servers or gateways that has lost a member, how many are left, in words."]
+    remaining_redundancy: Annotated[list[str], "For each group of servers or gateways that has lost a member, how many are left, in words."]
 
 
 class NumberedCause(CauseEntry):
@@ -270,7 +270,7 @@ class NumberedCause(CauseEntry):
     is_new: Annotated[bool, "The run before this one could have seen it and did not, or it has spread since."]
     since: Annotated[str | None, "When the first of the earlier runs that saw it began, in ISO 8601; null if none did."]
     impact: Annotated[ImpactEntry, "What it breaks, and for whom."]
-    prove: Annotated[list[str], "Read-only commands that show the fault, ready to paste where the run was started."]
+    proof: Annotated[list[str], "Read-only commands that show the fault, ready to paste where the run was started."]
     look_for: Annotated[str, "What the first of these commands shows while the fault lasts; may be empty."]
     confirm: Annotated[list[str], "Commands that show whether it is fixed, ready to paste where the run was started."]
 
@@ -299,7 +299,7 @@ class UnknownGroup(_WithMissingFields):
     checks: Annotated[list[str], "IDs of the checks."]
     hosts: Annotated[list[str], "The hosts; empty for the whole fleet."]
     count: Annotated[int, "Number of findings."]
-    no_answer: Annotated[bool, "Whether the only reason is that these hosts did not respond."]
+    unresponsive: Annotated[bool, "Whether the only reason is that these hosts did not respond."]
 
 
 class Note(TypedDict):
@@ -324,7 +324,7 @@ class FunctionStatus(TypedDict):
     name: Annotated[Function, "Traffic between hosts, new connections, external connectivity, DHCP, metadata, or making changes."]
     state: Annotated[
         FunctionState,
-        "configured: all that it needs was checked, but no traffic showed it; left_out: by the run's layers, checks or hosts.",
+        "not_tested: all that it needs was checked, but no traffic showed it; left_out: by the run's layers, checks or hosts.",
     ]
     detail: Annotated[str, "The evidence that it works, the causes that break it, or why neither is known."]
     fix: Annotated[str, "How to find out whether it works; empty if that is known."]
@@ -357,14 +357,14 @@ class OutOfServiceEntry(TypedDict):
 
     text: Annotated[str, "One line about them."]
     hosts: Annotated[list[str], "Their inventory names."]
-    excused: Annotated[list[str], "The hosts whose findings are all suppressed, even if they do not respond."]
+    suppressed: Annotated[list[str], "The hosts whose findings are all suppressed, even if they do not respond."]
 
 
 class NextStep(TypedDict):
     """A suggested next step."""
 
     why: Annotated[str, "The purpose of the step."]
-    do: Annotated[str, "The command, or what to do."]
+    action: Annotated[str, "The command, or what to do."]
 
 
 class EarlierCause(TypedDict):
@@ -416,7 +416,7 @@ class Diagnosis(_WithOwnChecks, _WithEarlierCauses, _WithSelection):
     times: Annotated[Times, "When the run took place. Runs with the same findings differ only here."]
     coverage: Annotated[Coverage, "Host and check coverage."]
     counts: Annotated[Counts, "Finding counts."]
-    asserts: Annotated[dict[str, str], "The assertion of each check, by ID."]
+    assertions: Annotated[dict[str, str], "The assertion of each check, by ID."]
     causes: Annotated[list[NumberedCause], "The root causes, most important first."]
     unconfirmed: Annotated[
         list[FindingEntry], "Failures that are not causes by themselves: a host that merely did not respond, old log lines."
@@ -427,13 +427,13 @@ class Diagnosis(_WithOwnChecks, _WithEarlierCauses, _WithSelection):
     waived_causes: Annotated[list[CauseEntry], "Waived causes and their symptoms. They do not affect the verdict."]
     unknown: Annotated[list[UnknownGroup], "What could not be checked, by reason."]
     notes: Annotated[list[Note], "Information about the whole fleet that is not a fault."]
-    vms: Annotated[dict[str, int], "Ports of VMs by state: fine, on_its_way, not_running, hurt (affected), waived and unknown."]
+    vms: Annotated[dict[str, int], "Ports of VMs by state: fine, transitional, not_running, affected, waived and unknown."]
     out_of_service: Annotated[list[OutOfServiceEntry], "The hosts that are in maintenance, and those that are waived as a whole."]
     ignored_waivers: Annotated[list[Note], "The waivers that match a finding and do not apply, with the reason."]
     history: Annotated[list[str], "Lines about the earlier runs: what became of their causes, and records that were passed over."]
-    zones: Annotated[list[str], "UUIDs of the tunnel zones, by which a later run recognises the cloud."]
-    in_flux: Annotated[list[FindingEntry], "VMs in a transitional state, and unconfirmed findings."]
-    broken: Annotated[list[FindingEntry], "Checks that crashed."]
+    tunnel_zones: Annotated[list[str], "UUIDs of the tunnel zones, by which a later run recognises the cloud."]
+    provisional: Annotated[list[FindingEntry], "VMs in a transitional state, and unconfirmed findings."]
+    crashed: Annotated[list[FindingEntry], "Checks that crashed."]
     tool_errors: Annotated[list[str], "Internal errors, one line each. If there are any, the diagnosis is incomplete."]
     functions: Annotated[list[FunctionStatus], "What works, what is broken, and what is unknown."]
     verdict: Annotated[Verdict, "The overall result, which determines the exit code."]
@@ -493,9 +493,9 @@ class ConnectionChanges(TypedDict):
     not_compared: Annotated[str, "Why connections were not compared; empty if they were."]
     gaps: Annotated[list[str], "What should have been compared and was not, such as a missing or cut topology."]
     changes: Annotated[list[ConnectionChange], "Lost ones first."]
-    came: Annotated[list[str], "VMs that run only in the later record. Only external access to them counts as a change."]
-    went: Annotated[list[str], "VMs that run only in the earlier record. Those of a failed host are among the changes."]
+    added_vms: Annotated[list[str], "VMs that run only in the later record. Only external access to them counts as a change."]
+    removed_vms: Annotated[list[str], "VMs that run only in the earlier record. Those of a failed host are among the changes."]
     not_simulated: Annotated[int, "Senders (VMs, external hosts) with connections that could not be simulated in one record or both."]
     unaddressed: Annotated[int, "Running VMs that are left out as senders, because the topology has no IPv4 address for them."]
-    counts: Annotated[bool, "A change other than gained is neither waived nor accepted."]
+    has_regression: Annotated[bool, "A change other than gained is neither waived nor accepted."]
     from_log: Annotated[str, "With midonet_since: that hosts were not compared, and how far back ZooKeeper's files reach."]

@@ -201,7 +201,7 @@ def summarise_functions(diagnosis: Diagnosis) -> str:
     """
     is_green = diagnosis["verdict"]["outcome"] in (HEALTHY, UNEXPLAINED)
     parts: list[str] = []
-    states = ("seen_working", "configured", "left_out") if is_green else ("broken", "unknown")
+    states = ("seen_working", "not_tested", "left_out") if is_green else ("broken", "unknown")
     for state in states:
         number = sum(function["state"] == state for function in diagnosis["functions"])
         if number:
@@ -254,9 +254,9 @@ def coverage(diagnosis: Diagnosis) -> list[str]:
     check_counts = diagnosis["coverage"]["checks"]
     host_states = {state: host_counts[state] for state in ("complete", "partial", "not_reached", "failed")}
     check_states = {
-        "complete": check_counts["judged"] - check_counts["partly_judged"],
-        "partial": check_counts["partly_judged"],
-        "not_done": check_counts["not_judged"],
+        "complete": check_counts["checked"] - check_counts["partly_checked"],
+        "partial": check_counts["partly_checked"],
+        "not_done": check_counts["not_checked"],
         "not_applicable": check_counts["not_applicable"],
     }
     parts = [
@@ -283,11 +283,11 @@ def witnesses(unresponsive: IncompleteHost) -> str:
         return t("coverage.refused")
     if unresponsive["reached_by"]:
         return t("coverage.up", hosts=hosts(unresponsive["reached_by"], 2))
-    missed_by = unresponsive["missed_by"]
-    if not missed_by:
+    not_reached_by = unresponsive["not_reached_by"]
+    if not not_reached_by:
         return t("coverage.no_witness")
-    if len(missed_by) == 1:
-        return t("coverage.missed", hosts=plain(missed_by[0]))
-    if len(missed_by) <= 3:
-        return t("coverage.down", hosts=listed([plain(name) for name in missed_by]))
-    return t("coverage.down", hosts=count(len(missed_by), "host"))
+    if len(not_reached_by) == 1:
+        return t("coverage.missed", hosts=plain(not_reached_by[0]))
+    if len(not_reached_by) <= 3:
+        return t("coverage.down", hosts=listed([plain(name) for name in not_reached_by]))
+    return t("coverage.down", hosts=count(len(not_reached_by), "host"))

@@ -332,7 +332,7 @@ def _project_boxes(cause: NumberedCause) -> Iterator[Box]:
     projects = impact["projects"]
     shown = projects if len(projects) <= _MAX_ITEMS else projects[: _MAX_ITEMS - 1]
     for project in shown:
-        vms = {vm["server"] or vm["port"]: vm["server_name"] or vm["name"] for vm in vms_by_project.get(project["id"], ())}
+        vms = {vm["vm_id"] or vm["port"]: vm["vm_name"] or vm["name"] for vm in vms_by_project.get(project["id"], ())}
         names = sorted(vms.values(), key=natural)[: _MAX_ITEMS + 1]
         listed = t("diagram.names", names=", ".join(names), more=project["vm_count"] - len(names))
         title = t("diagram.project", name=project["name"] or with_short_ids(project["id"]))

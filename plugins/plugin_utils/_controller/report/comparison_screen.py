@@ -37,7 +37,7 @@ _FINDING_MARKS = {
     "worse": (" +  ", "yellow"),
     "better": (" -  ", ""),
     "cleared": (" -  ", ""),
-    "untold": (" ?  ", "yellow"),
+    "not_checked": (" ?  ", "yellow"),
 }
 
 
@@ -52,7 +52,7 @@ class _Comparison(TerminalPage):
     def draw(self, comparison: Mapping[str, Any]) -> str:
         """Return the whole screen: changed connections, causes, other changes, and whatever could not be compared.
 
-        A cause counts as gone only if it was checked again ("judged"). If the earlier state was rebuilt from ZooKeeper's log ("from_log"),
+        A cause counts as gone only if it was checked again ("checked"). If the earlier state was rebuilt from ZooKeeper's log ("from_log"),
         only the topology was compared, so the lines about hosts and the overall all-clear are left out.
         """
         self._add_heading(comparison)
@@ -61,8 +61,8 @@ class _Comparison(TerminalPage):
         causes = comparison["causes"]
         self._add_causes(" +  ", "new", causes["new"], "red")
         self._add_causes(" =  ", "still", causes["still"], "yellow")
-        confirmed_gone = [cause for cause in causes["gone"] if cause["judged"]]
-        not_rechecked = [cause for cause in causes["gone"] if not cause["judged"]]
+        confirmed_gone = [cause for cause in causes["gone"] if cause["checked"]]
+        not_rechecked = [cause for cause in causes["gone"] if not cause["checked"]]
         self._add_causes(" -  ", "gone", confirmed_gone, "green")
         self._add_causes(" ?  ", "unsure", not_rechecked, "yellow")
         self._add_other_problems(comparison)
@@ -120,14 +120,13 @@ class _Comparison(TerminalPage):
     def _add_connection_coverage(self, connections: Mapping[str, Any], is_otherwise_healthy: bool) -> None:
         """Add lines about the VMs and connections that could not be compared, and a line if no connection changed.
 
-        That line is green only if nothing else is wrong, because an unchanged virtual topology does not prove that VMs work. "came" and
-        "went" list the VMs that run only in the later or only in the earlier record.
+        That line is green only if nothing else is wrong, because an unchanged virtual topology does not prove that VMs work.
         """
         if connections["not_compared"]:
             if not connections["gaps"]:
                 self.put(" ?  ", connections["not_compared"], "yellow")
             return
-        for side in ("came", "went"):
+        for side in ("added_vms", "removed_vms"):
             if connections[side]:
                 self.put(" ~  ", t(f"connections.{side}", vms=hosts(connections[side])), "dim", max_lines=1)
         gaps = [gap for gap in ("not_simulated", "unaddressed") if connections[gap]]
@@ -206,7 +205,7 @@ class _Comparison(TerminalPage):
                 self.put(" ~  ", t(f"compare.checks_{kind}", n=len(checks), checks=listed(checks)), "dim", max_lines=1)
         for state in _COLLECTION_STATES:
             self._add_hosts_now_in(state, comparison["hosts"]["changed"])
-        for name, limit in list(comparison["limits"].items())[:_MAX_OTHERS]:
+        for name, limit in list(comparison["thresholds"].items())[:_MAX_OTHERS]:
             self.put(" ~  ", t("compare.threshold", change=_format_change(name, limit)), "yellow", max_lines=1)
         self.put(" ~  ", t("compare.secrets"), "dim")
 

@@ -46,7 +46,7 @@ def quotes_of(finding: FindingEntry, quote: Quote, details: CheckDetails) -> lis
         quote: Returns (path in the record, output) for a host and a command ID.
 
     Returns:
-        A list of at most one {"host", "item" (the command ID), "file", "lines"}, where each line is {"text", "marked"}.
+        A list of at most one {"host", "command_id", "file", "lines"}, where each line is {"text", "marked"}.
     """
     values = proof_values(finding)
     proof, sources = _where_to_look(finding, details)
@@ -63,7 +63,7 @@ def quotes_of(finding: FindingEntry, quote: Quote, details: CheckDetails) -> lis
             lines = _excerpt(section, line_pattern)
         if not lines:
             continue
-        quotation = {"host": host, "item": command_id, "file": file, "lines": lines}
+        quotation = {"host": host, "command_id": command_id, "file": file, "lines": lines}
         if line_pattern is None or any(line["marked"] for line in lines):
             return [quotation]
         unmarked.append(quotation)
@@ -124,7 +124,7 @@ def _where_to_look(finding: FindingEntry, details: CheckDetails) -> tuple[Proof,
     A finding that cites a log message is looked up in the logs. Otherwise, if the check's proof names a command, only that command's
     outputs are searched, starting on the finding's own host.
     """
-    sources = [(evidence["host"], evidence["item"]) for evidence in finding["evidence"]]
+    sources = [(evidence["host"], evidence["command_id"]) for evidence in finding["evidence"]]
     if finding["values"].get("log"):  # the service's own log gave the reason
         return Proof(line="{log}"), [(host, command_id) for host, command_id in reversed(sources) if command_id.endswith("log")]
     proof = details[finding["check"]].proof

@@ -201,7 +201,7 @@ def _hash(text: str) -> str:
 def _check_rows(diagnosis: Diagnosis) -> list[dict[str, Any]]:
     """Return a table row for each check with its assertion and its finding counts by status, worst status first."""
     rows = [
-        {"id": check, "asserts": diagnosis["asserts"].get(check, ""), "counts": counts, "worst": _worst_status(counts)}
+        {"id": check, "assertion": diagnosis["assertions"].get(check, ""), "counts": counts, "worst": _worst_status(counts)}
         for check, counts in diagnosis["counts"]["by_check"].items()
     ]
     return sorted(rows, key=lambda row: (STATUSES.index(row["worst"]), row["id"]))

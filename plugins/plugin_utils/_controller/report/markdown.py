@@ -87,8 +87,8 @@ def _subtitle(diagnosis: Diagnosis) -> str:
 def _cause_bullets(cause: NumberedCause, quote: Quote | None, details: CheckDetails) -> Iterator[str]:
     """Yield the text of each bullet point under a cause: details, commands, fix, evidence, impact and certainty."""
     yield from map(_escaped_line, cause["details"])
-    yield from (t("markdown.prove", command=_inline_code(command)) for command in cause["prove"])
-    if cause["prove"] and cause["look_for"]:
+    yield from (t("markdown.prove", command=_inline_code(command)) for command in cause["proof"])
+    if cause["proof"] and cause["look_for"]:
         yield t("markdown.look_for", what=_escaped_line(cause["look_for"]))
     if cause["remedy"]:
         yield _format_fix(cause["remedy"])

@@ -69,7 +69,7 @@ _FUNCTION_STYLES = {
     "broken": "red",
     "unknown": "yellow",
     "seen_working": "green",
-    "configured": "",
+    "not_tested": "",
     "left_out": "dim",
     "not_offered": "dim",
 }
@@ -266,8 +266,8 @@ class _Screen(TerminalPage):
 
     def _add_advice(self, cause: NumberedCause) -> None:
         """Add the command that demonstrates the cause and the fix, both unshortened however many causes there are."""
-        if cause["prove"]:
-            self.line(self.label("prove"), plain(cause["prove"][0]))
+        if cause["proof"]:
+            self.line(self.label("prove"), plain(cause["proof"][0]))
             if cause["look_for"]:
                 self.put(self._indent, t("cause.look_for", what=plain(cause["look_for"])), "dim")
         self.fix(cause["remedy"])
@@ -403,9 +403,9 @@ class _Screen(TerminalPage):
     def _split_unevaluated(self, diagnosis: Diagnosis) -> tuple[Sequence[UnknownGroup], Sequence[UnknownGroup]]:
         """Return the groups of unevaluated checks as (those to list, those to count).
 
-        Groups that only lack an unresponsive host's output ("no_answer"), or that the headline covers, have their own lines.
+        Groups that only lack an unresponsive host's output ("unresponsive"), or that the headline covers, have their own lines.
         """
-        groups = [group for group in diagnosis["unknown"] if not group["no_answer"] and not _is_under_headline(group, diagnosis)]
+        groups = [group for group in diagnosis["unknown"] if not group["unresponsive"] and not _is_under_headline(group, diagnosis)]
         max_groups = _MAX_UNKNOWN_REASONS
         if len(groups) == max_groups + 1:  # one more reason takes little more space than its summary
             max_groups += 1
@@ -440,7 +440,7 @@ class _Screen(TerminalPage):
         needs_step = diagnosis["tool_errors"] or lacks_hosts or "selection" in diagnosis
         steps, _omitted = self._split(diagnosis["next"], 1 if needs_step else 0)
         for step in steps:
-            self.line(f"{t('word.next'):<7} ", f"{plain(step['why'])}: {plain(step['do'])}")
+            self.line(f"{t('word.next'):<7} ", f"{plain(step['why'])}: {plain(step['action'])}")
         if report:
             self.line(f"{t('word.report'):<7} ", plain(report))
 
@@ -495,14 +495,14 @@ def _cites_a_change(cause_or_warning: NumberedCause | WarningGroup) -> bool:
 def _related_changes(cause: NumberedCause, changes: Sequence[RecentChange]) -> list[RecentChange]:
     """Return the recent topology changes to the objects of a cause, unless it already cites a change.
 
-    ZooKeeper's transaction log has many events, so these count only if they removed or replaced a value ("former") or are about agents.
+    ZooKeeper's transaction log has many events, so these count only if they removed or replaced a value or are about agents.
     """
     if _cites_a_change(cause):
         return []
     relevant = []
     for change in changes_touching([cause], changes):
         is_from_log = bool(change.get("time"))
-        if not is_from_log or change["former"] or change["kind"] == "host":  # NSDB's "host" objects represent agents
+        if not is_from_log or change["previous_value"] or change["kind"] == "host":  # NSDB's "host" objects represent agents
             relevant.append(change)
     return relevant
 

@@ -36,7 +36,7 @@ def rows(watched: Iterable[Mapping[str, Any]]) -> list[TimelineRow]:
             period_s=entry["period_s"],
             start_s=entry["start_s"],
             watched_s=entry["watched_s"],
-            bad=[[episode["start_s"], episode["end_s"]] for episode in entry["episodes"]],
+            outages=[[episode["start_s"], episode["end_s"]] for episode in entry["episodes"]],
         )
         for entry in with_outages
     ]
@@ -66,7 +66,7 @@ def drawing(timeline: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
             {
                 **row,
                 "watch": outage_bar(row["start_s"], row["start_s"] + row["watched_s"]),
-                "bars": [outage_bar(*span) for span in row["bad"]],
+                "bars": [outage_bar(*span) for span in row["outages"]],
             }
             for row in shown
         ],

@@ -67,7 +67,7 @@ def fetch_vm_names(record: Record, diagnosis: Diagnosis, cloud: str, note: Note)
         Whether any names were saved, so that the diagnosis should be rebuilt. False if there are no OpenStack credentials.
     """
     affected = (vm for cause in diagnosis["causes"] for vm in cause["impact"]["vms"])
-    uuids = list(dict.fromkeys(vm["server"] for vm in affected if vm["server"] and not vm["server_name"]))[:_MAX_NAMES]
+    uuids = list(dict.fromkeys(vm["vm_id"] for vm in affected if vm["vm_id"] and not vm["vm_name"]))[:_MAX_NAMES]
     if not uuids or not has_openstack_settings(cloud):
         return False
     try:

@@ -245,8 +245,8 @@ title:
   fleet: "{share}: {message}; they are {hosts}, so suspect something they share, or the check itself"
   fix_partition: Check the switches, links, routes and firewalls {shared}.
   all: ["{shared}; {example} (and {n} more)", "{shared}; {example}"]
-  datum: "{shared} fails on all {hosts} hosts that tried it, so suspect it rather than them; {example}"
-  fix_datum: "Check first that {datum} is right in {place}. If it is: {fix}"
+  configured_value: "{shared} fails on all {hosts} hosts that tried it, so suspect it rather than them; {example}"
+  fix_configured_value: "Check first that {value} is right in {place}. If it is: {fix}"
   isolated: "{shared} is cut off: it reaches no other host, and none reaches it; {example}"
   fix_isolated: Check the switch port of {shared} (VLAN, port security, port channel), then its cable, addresses and firewall.
   multipath: "one of several paths {shared} is bad: {pairs:host pair} affected, while other traffic passes; {example}"
@@ -293,7 +293,7 @@ verdict:
 # What users need from the network.
 function:
   {tunnels: traffic between hosts, connections: new connections, outside: external connectivity, dhcp: DHCP, metadata: metadata, changes: making changes}
-function_state: {seen_working: seen working, configured: not tested, broken: broken, unknown: unknown, not_offered: not offered, left_out: left out}
+function_state: {seen_working: seen working, not_tested: not tested, broken: broken, unknown: unknown, not_offered: not offered, left_out: left out}
 function_detail:
   vms: ["for {n:VM}", ""]
   share: on {n} of {total:host}
@@ -1376,7 +1376,7 @@ compare:
   worse: "worse than before: {kinds}"
   better: "better than before: {kinds}"
   cleared: "also fixed: {kinds}"
-  untold: "failed before and can no longer be checked: {kinds}"
+  not_checked: "failed before and can no longer be checked: {kinds}"
   value: ["changed: {change} on {hosts}", "changed: {change}"]
   more_values: … and {n:more value} in comparison.json
   hosts_added: "only in the later run: {hosts}"
@@ -1452,8 +1452,8 @@ connections:
   host_failed: the agent on {host} is no longer alive
   all_lost: "all connections of {sources} are lost: {reason}"
   verdict: "{n:change} affected connections since {when}"
-  came: "VMs whose port has become active: {vms}"
-  went: "VMs whose port is gone or no longer active: {vms}"
+  added_vms: "VMs whose port has become active: {vms}"
+  removed_vms: "VMs whose port is gone or no longer active: {vms}"
   not_simulated: "not simulated: some connections of {n:sender}; reachability_info lists them"
   unaddressed: "not simulated: {n:VM} without a known IPv4 address"
   no_topology_at_all: "connections were not compared: neither run read the rules of the virtual topology"
@@ -1607,7 +1607,7 @@ changes:
   unsure: No longer seen, but not fully checked
   appeared: New failures and warnings
   worse: Worse than before
-  untold: Could not be checked again
+  not_checked: Could not be checked again
   better: Better than before
   cleared: No longer failing
   settings: Other changed values

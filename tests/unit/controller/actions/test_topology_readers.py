@@ -173,7 +173,7 @@ def test_a_host_that_is_collected_again_keeps_its_snapshot(run):
 
 @pytest.mark.parametrize(("evidence", "reads_again"), [("api.http", False), (NSDB, True)])
 def test_a_run_that_waits_reads_again_only_for_what_depends_on_the_topology(run, evidence, reads_again):
-    cause = {"findings": [{"evidence": [{"host": "a1", "item": evidence}]}], "symptoms": []}
+    cause = {"findings": [{"evidence": [{"host": "a1", "command_id": evidence}]}], "symptoms": []}
     diagnosis = {"unconfirmed": [], "causes": [cause], "verdict": {"not_checked": [{"hosts": ["c1"]}]}}
     assert waiting.waits_for_topology(run.record, diagnosis) is reads_again
 
@@ -188,7 +188,7 @@ def test_a_run_that_waits_reads_again_before_it_ends_as_healthy(run, monkeypatch
     run.round_1()
     run.read()
     run.record.update_manifest({"started": waiting.now()})
-    cause = {"title": "the API is down", "findings": [{"evidence": [{"host": "a1", "item": "api.http"}]}], "symptoms": []}
+    cause = {"title": "the API is down", "findings": [{"evidence": [{"host": "a1", "command_id": "api.http"}]}], "symptoms": []}
     failing = {"unconfirmed": [], "causes": [cause], "verdict": {"outcome": "faults", "not_checked": []}}
     diagnoses = iter([failing, *[{"verdict": {"outcome": "healthy"}}] * 2])
     monkeypatch.setattr(waiting, "_diagnosis_so_far", lambda _run: next(diagnoses))

@@ -72,8 +72,8 @@ def test_edges_lead_from_an_own_check_through_ours_to_an_own_check(diagnosis: di
 
 def test_the_reports_show_label_and_proof(record: Record, diagnosis: dict[str, Any]) -> None:
     cause = diagnosis["causes"][1]
-    assert "df /var/lib/zookeeper | awk " in cause["prove"][0]
-    assert "{print $5}" in cause["prove"][0]
+    assert "df /var/lib/zookeeper | awk " in cause["proof"][0]
+    assert "{print $5}" in cause["proof"][0]
     assert cause["look_for"] == "more than 90%"
     assert Analysis(record).write_reports() == []
     assert "monitoring blind" in record.read_text("report.html")
@@ -82,7 +82,7 @@ def test_the_reports_show_label_and_proof(record: Record, diagnosis: dict[str, A
 
 
 def test_an_own_rate_is_watched_after_a_fix(diagnosis: dict[str, Any]) -> None:
-    assert diagnosis["next"][0]["do"].endswith("-e midonet_minutes=2")
+    assert diagnosis["next"][0]["action"].endswith("-e midonet_minutes=2")
     assert sum("midonet_minutes" in cause["confirm"][0] for cause in diagnosis["causes"]) == 1
 
 

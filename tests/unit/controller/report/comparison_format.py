@@ -67,14 +67,14 @@ class CauseChange(TypedDict):
     remedy: str
     explains: Annotated[int, "How many other findings it explains."]
     known: Annotated[bool, "Whether the other record has a problem among its findings."]
-    judged: Annotated[bool, "Whether the other record checked all of its findings."]
+    checked: Annotated[bool, "Whether the other record checked all of its findings."]
     findings: Annotated[list[FindingChange], "The findings that are the cause."]
 
 
 class CauseChanges(TypedDict):
     new: Annotated[list[CauseChange], "Causes of which nothing was a problem before."]
     still: Annotated[list[CauseChange], "Causes of which something was a problem before."]
-    gone: Annotated[list[CauseChange], "Causes of before of which nothing is a problem now; see judged."]
+    gone: Annotated[list[CauseChange], "Causes of before of which nothing is a problem now; see checked."]
 
 
 class ExplainedChange(FindingChange):
@@ -86,7 +86,7 @@ class FindingChanges(TypedDict):
     worse: Annotated[list[ExplainedChange], "Warnings that became failures."]
     better: Annotated[list[ExplainedChange], "Failures that became warnings."]
     cleared: Annotated[list[ExplainedChange], "Problems that were checked again and are none."]
-    untold: Annotated[list[ExplainedChange], "Problems that could not be checked again."]
+    not_checked: Annotated[list[ExplainedChange], "Problems that could not be checked again."]
 
 
 class ValueChange(TypedDict):
@@ -112,7 +112,7 @@ class Comparison(_WithOwnChecks):
     after: Annotated[RecordSummary, "The later record."]
     hosts: HostChanges
     checks: CheckChanges
-    limits: Annotated[dict[str, Change], "Thresholds that differ, by name."]
+    thresholds: Annotated[dict[str, Change], "Thresholds that differ, by name."]
     connections: ConnectionChanges
     causes: CauseChanges
     findings: FindingChanges

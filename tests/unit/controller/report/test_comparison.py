@@ -52,7 +52,7 @@ def test_nothing_changed() -> None:
         assert not any(result["findings"].values())
         assert (result["causes"]["new"], result["causes"]["gone"]) == ([], [])
         assert len(result["causes"]["still"]) == len(diagnosis(inputs)["causes"])
-        assert (result["values"], result["limits"], result["hosts"]) == ([], {}, {"added": [], "removed": [], "changed": []})
+        assert (result["values"], result["thresholds"], result["hosts"]) == ([], {}, {"added": [], "removed": [], "changed": []})
         assert result["verdict"] == {"threshold": "fail", "exceeded": False, "gaps": []}
 
 
@@ -63,7 +63,7 @@ def test_new_problems_are_fixed_in_the_reverse_comparison() -> None:
     assert forth["verdict"]["exceeded"]
     assert not back["verdict"]["exceeded"]
     came = {(one["check"], one["subject"]["text"]) for one in forth["findings"]["appeared"]}
-    went = {(one["check"], one["subject"]["text"]) for name in ("cleared", "untold") for one in back["findings"][name]}
+    went = {(one["check"], one["subject"]["text"]) for name in ("cleared", "not_checked") for one in back["findings"][name]}
     assert came == went
     assert forth["hosts"]["changed"] == [
         {"host": "cassandra1", "before": "complete", "after": "partial", "reason": "round 1: 1 of 9 items timed out"},
@@ -81,10 +81,10 @@ def test_new_problems_are_fixed_in_the_reverse_comparison() -> None:
         ("fail", "warn", "better"),
         ("fail", "pass", "cleared"),
         ("warn", "info", "cleared"),
-        ("fail", "unknown", "untold"),
-        ("fail", "skipped", "untold"),
-        ("fail", "error", "untold"),
-        ("fail", None, "untold"),
+        ("fail", "unknown", "not_checked"),
+        ("fail", "skipped", "not_checked"),
+        ("fail", "error", "not_checked"),
+        ("fail", None, "not_checked"),
         ("fail", "fail", ""),
         ("pass", "unknown", ""),
         (None, "pass", ""),
@@ -103,11 +103,11 @@ def test_a_problem_that_can_no_longer_be_checked_is_not_fixed() -> None:
     for now in ((), (replace(root, status="unknown", reason="no response"),)):
         result = compared(side_with(root, causes=[cause]), side_with(*now))
         (gone,) = result["causes"]["gone"]
-        assert not gone["judged"]
+        assert not gone["checked"]
         assert "no longer seen" in comparison_screen(result)
         assert "gone" not in comparison_screen(result)
     (gone,) = compared(side_with(root, causes=[cause]), side_with(replace(root, status="pass")))["causes"]["gone"]
-    assert gone["judged"]
+    assert gone["checked"]
 
 
 @pytest.mark.parametrize(
@@ -126,7 +126,7 @@ def test_a_fix_may_change_the_name_of_its_subject(check: str, broken: dict, heal
     (gone,) = compared(side_with(root, causes=[Cause("broken", (root,))]), side_with(finding(check, "c1", "pass", **healthy)))["causes"][
         "gone"
     ]
-    assert gone["judged"] is is_fixed
+    assert gone["checked"] is is_fixed
 
 
 def test_what_a_cause_left_behind_is_not_new() -> None:
@@ -182,7 +182,7 @@ def test_hosts_checks_and_thresholds() -> None:
     result = compared(before, after)
     assert result["hosts"] == {"added": ["c3"], "removed": ["c1"], "changed": []}
     assert result["checks"] == {"added": ["a.c"], "removed": ["a.b"]}
-    assert result["limits"] == {"y": {"before": 2, "after": 3}, "z": {"before": None, "after": 4}}
+    assert result["thresholds"] == {"y": {"before": 2, "after": 3}, "z": {"before": None, "after": 4}}
 
 
 @settings(deadline=None)
@@ -196,7 +196,7 @@ def test_each_finding_is_reported_once_and_swapping_swaps(data) -> None:
     changed = sum((one in problems or other in problems) and one != other for one, other in zip(then, now, strict=True))
     for result in (forth, back):
         assert sum(len(found) for found in result["findings"].values()) == changed
-    assert len(forth["findings"]["appeared"]) == len(back["findings"]["cleared"]) + len(back["findings"]["untold"])
+    assert len(forth["findings"]["appeared"]) == len(back["findings"]["cleared"]) + len(back["findings"]["not_checked"])
     assert len(forth["findings"]["worse"]) == len(back["findings"]["better"])
 
 

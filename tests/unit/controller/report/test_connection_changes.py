@@ -140,7 +140,7 @@ def test_a_waiver(waiver, exceeded, tmp_path):
 def test_a_removed_vm_is_no_change(tmp_path):
     comparison = compared(tmp_path, {}, WEB2_STOPPED)
     connections = comparison["connections"]
-    assert connections["went"] == ["web2"]
+    assert connections["removed_vms"] == ["web2"]
     # The topology does not show whether the VM itself still runs.
     assert "VMs whose port is gone or no longer active: web2" in comparison_screen(comparison)
     # The VM was a member of the load balancer's pool, and losing a member does count as a change.
@@ -175,7 +175,7 @@ def test_a_difference_that_the_simulator_denies_is_a_gap_and_no_change(tmp_path,
 def test_only_changes_through_neutron_can_be_accepted(case, counts, tmp_path):
     records = cloud_cases.write_record({}, tmp_path / "before"), cloud_cases.write_record(case, tmp_path / "after")
     comparison = compare_records(*records, accepts_neutron_changes=True)
-    assert comparison["connections"]["counts"] is counts
+    assert comparison["connections"]["has_regression"] is counts
     assert ("accepted: it was changed through Neutron" in comparison_screen(comparison)) is not counts
 
 
@@ -183,7 +183,7 @@ def test_the_vms_of_a_failed_host_have_lost_their_connections(tmp_path):
     host = next(port["hostId"] for port in recorded_cloud.listings()["/ports"] if port["id"] == uuid("port:web2"))
     dead = {"path": "/hosts", "where": {"id": host}, "set": {"alive": False}}
     connections = compared(tmp_path, {}, {"changes": [dead]})["connections"]
-    assert connections["went"] == []
+    assert connections["removed_vms"] == []
     assert connections["changes"][0]["text"].startswith("all connections of app2, db1, tool1, web2 are lost: the agent on")
     assert [row.sources[0] for row in change_tables(connections["changes"])[0].rows] == ["app2", "anywhere"]
 

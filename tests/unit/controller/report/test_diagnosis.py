@@ -58,8 +58,8 @@ def test_broken_fleet() -> None:
     }
     assert made["coverage"]["hosts"]["total"] == 16
     (unresponsive,) = [one for one in made["coverage"]["hosts"]["incomplete"] if one["state"] == "not_reached"]
-    assert (unresponsive["missed_by"], unresponsive["reached_by"]) == (["compute2", "zk1"], [])
-    assert [(one["reason"], one["count"], one["no_answer"]) for one in made["unknown"]] == [
+    assert (unresponsive["not_reached_by"], unresponsive["reached_by"]) == (["compute2", "zk1"], [])
+    assert [(one["reason"], one["count"], one["unresponsive"]) for one in made["unknown"]] == [
         ("nodetool did not respond within 10 s", 4, False),
         ("the host was not reached", 2, True),
     ]
@@ -72,7 +72,7 @@ def test_healthy_fleet() -> None:
     made = valid(healthy_fleet())
     assert made["causes"] == made["unconfirmed"] == made["warnings"] == made["unknown"] == made["next"] == []
     assert made["verdict"]["worst"] == "pass"
-    assert made["coverage"]["checks"] == {"total": 14, "judged": 13, "partly_judged": 0, "not_judged": 0, "not_applicable": 1}
+    assert made["coverage"]["checks"] == {"total": 14, "checked": 13, "partly_checked": 0, "not_checked": 0, "not_applicable": 1}
 
 
 def test_nothing_at_all() -> None:

@@ -61,12 +61,12 @@ def test_of_lossy_pairs_the_host_where_they_meet_is_at_fault() -> None:
 
 def test_hosts_behind_a_faulty_router_are_not_at_fault() -> None:
     found = [probe(host, "compute9", status="fail") for host in ("compute1", "compute2", "compute3")]
-    assert hosts_at_fault({**entries(*found), "folded": "partition"}) == set()
+    assert hosts_at_fault({**entries(*found), "grouped_by": "partition"}) == set()
 
 
 def test_an_unreachable_server_is_at_fault_and_its_clients_fail() -> None:
     found = [finding("nsdb.zookeeper.connect", host, kind="connection", peer="zk2") for host in ("compute1", "compute2")]
-    cause = {**entries(*found), "folded": "server", "group": "zk2"}
+    cause = {**entries(*found), "grouped_by": "server", "group": "zk2"}
     assert hosts_at_fault(cause) == {"zk2"}
     assert failing_hosts(cause) == {"compute1", "compute2"}
 

@@ -154,7 +154,7 @@ def test_the_reason_of_a_gap_is_repeated_only_for_further_hosts(hosts_of_checks:
     text = "not checked: 2 checks on c1: the ping to tunnel peers timed out"
     made["verdict"] |= {"outcome": "incomplete", "not_checked": [{"text": text, "hosts": ["c1"], "fix": ""}]}
     made["functions"] = [{"name": "tunnels", "state": "unknown", "detail": text}]
-    made["unknown"] = [{"reason": "underlay.ping timed out", "checks": ["a.b", "a.c"], "hosts": hosts_of_checks, "no_answer": False}]
+    made["unknown"] = [{"reason": "underlay.ping timed out", "checks": ["a.b", "a.c"], "hosts": hosts_of_checks, "unresponsive": False}]
     assert screen(made, 200).count("timed out") == times
 
 

@@ -61,7 +61,7 @@ def test_nova_names_the_affected_vms_that_no_host_has_named(tmp_path, monkeypatc
     [cause] = diagnosis["causes"]
     assert cause["title"] == "db2 runs on gw1, but its port is bound to compute1"
     [vm] = cause["impact"]["vms"]
-    with openstack({vm["project"]: "acme"}, [{"id": vm["server"], "name": "billing", "tenant_id": vm["project"]}]) as nova:
+    with openstack({vm["project"]: "acme"}, [{"id": vm["vm_id"], "name": "billing", "tenant_id": vm["project"]}]) as nova:
         for name, value in nova.environment.items():
             monkeypatch.setenv(name, value)
         assert nova_lookup.fetch_vm_names(record, diagnosis, "", pytest.fail)

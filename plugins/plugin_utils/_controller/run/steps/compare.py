@@ -69,7 +69,7 @@ def _failure_summary(comparison: Mapping[str, Any]) -> str:
     when = moment(comparison["before"]["started"])
     new_causes = comparison["causes"]["new"]
     gaps = comparison["verdict"]["gaps"]
-    if not new_causes and comparison["connections"]["counts"]:
+    if not new_causes and comparison["connections"]["has_regression"]:
         return t("connections.verdict", n=len(change_tables(comparison["connections"]["changes"])), when=when)
     if not new_causes and gaps:
         return t("verdict.line_incomplete", reason=gaps[0], more=len(gaps) - 1)

@@ -103,7 +103,7 @@ def _affected_hosts(diagnosis: Diagnosis) -> Iterator[str]:
 
 def _artifacts(diagnosis: Diagnosis, report: str) -> dict[str, Any]:
     """Return the variables that AWX passes to the next job of a workflow. `report` is the HTML report's location, or ""."""
-    causes = [{name: cause[name] for name in ("title", "details", "prove", "remedy", "confirm")} for cause in diagnosis["causes"]]
+    causes = [{name: cause[name] for name in ("title", "details", "proof", "remedy", "confirm")} for cause in diagnosis["causes"]]
     unexplained = [{name: message[name] for name in ("title", "hosts", "waiver")} for message in diagnosis["unexplained"]]
     return {
         "midonet_outcome": diagnosis["verdict"]["outcome"],

@@ -262,7 +262,7 @@ def show_trace(run: RunState) -> None:
         verdict = downgrade_silence_without_probes(verdict)
     analysis = _analysis_for_trace(run)
     diagnosis = analysis.diagnosis
-    verdict = add_provisional_caveat(verdict, endpoints, diagnosis["in_flux"])
+    verdict = add_provisional_caveat(verdict, endpoints, diagnosis["provisional"])
     verdict, causes = match_causes(verdict, endpoints, diagnosis["causes"])
     if not _blames_firewall(causes):
         attachments = [find_attachments(topology, facts, endpoint, host) for endpoint, host in endpoints_with_hosts]

@@ -152,7 +152,7 @@ def waits_for_topology(record: Record, diagnosis: Diagnosis) -> bool:
     if record.run.threshold == "warn":
         findings += [finding for warning in diagnosis["warnings"] for finding in warning["findings"]]
     has_fleet_wide_gap = any(not gap["hosts"] for gap in diagnosis["verdict"]["not_checked"])
-    return has_fleet_wide_gap or any(source["item"] in SNAPSHOT_COMMANDS for finding in findings for source in finding["evidence"])
+    return has_fleet_wide_gap or any(source["command_id"] in SNAPSHOT_COMMANDS for finding in findings for source in finding["evidence"])
 
 
 def seconds_until_healthy(record: Record, diagnosis: Diagnosis, earlier: Mapping[str, int | None], elapsed_s: int) -> dict[str, int | None]:

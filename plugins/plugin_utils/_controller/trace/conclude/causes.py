@@ -76,7 +76,7 @@ def add_provisional_caveat(result: TraceResult, endpoints: Iterable[ResolvedEndp
     The provisional finding about the VM's port then supplies the note and the fix, and the result's list of checks is cleared.
 
     Args:
-        provisional: The diagnosis's provisional findings (its key "in_flux").
+        provisional: The diagnosis's provisional findings.
     """
     ports = {endpoint["port"] for endpoint in endpoints} - {""}
     finding = next((finding for finding in provisional if finding["subject"]["key"] in ports), None)

@@ -105,7 +105,7 @@ class Faults:
         The usual stages cannot be checked for such a port, so this one replaces them. Its status follows the finding: BROKEN for "fail",
         PROVISIONAL for "info", and otherwise UNKNOWN. Differences between Neutron and MidoNet are ignored here.
         """
-        for finding in self._diagnosis["in_flux"]:
+        for finding in self._diagnosis["provisional"]:
             if finding["subject"]["key"] != self._vm["port"] or finding["check"] == NEUTRON_SYNC_CHECK:
                 continue
             if finding["status"] == "fail":
