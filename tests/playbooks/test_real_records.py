@@ -59,7 +59,7 @@ def assert_truth(real: RealRecord, record: Path, ended: RunResult) -> None:
     assert list(printed_commands.nested_brackets(screen)) == []
     if real.playbook == "analyse":
         assert causes_in(record) == sorted(real.causes)
-        diagnosis = json.loads((record / "diagnosis.json").read_text())
+        diagnosis = Record.open(record).stored_diagnosis()  # the next run must be able to read it
         assert printed_commands.flaws(diagnosis) == []
         states = {function["name"]: function["state"] for function in diagnosis["functions"]}
         assert {name: states[name] for name in real.functions} == real.functions

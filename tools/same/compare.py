@@ -3,6 +3,7 @@
 
 Both analyse the same records, which this tree makes (inputs.py). Each is observed by its own snapshot.py, so the code in between may be
 restructured freely. Exits with 1 if anything but wording differs. Changes of wording are listed, for a person to read.
+A diagnosis of an older format is upgraded first, as that of an old record would be.
 """
 
 from __future__ import annotations
@@ -29,6 +30,10 @@ _MATCH_NOTHING = "(?!)"
 _MAX_SHOWN = 5  # differences of one case
 _PROSE = re.compile(r"[a-z] [a-z]")
 _PLAIN_WORD = re.compile(r"[A-Za-z,;:.'()-]*")
+
+sys.path.insert(0, str(ROOT / ".build"))
+
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.upgrade import upgrade_diagnosis  # noqa: E402
 
 
 class Difference(NamedTuple):
@@ -97,6 +102,13 @@ def load_snapshots(directory: Path, subjects: Sequence[str]) -> Iterator[dict[st
         yield json.loads(gzip.decompress((directory / f"{Path(subject).name}.json.gz").read_bytes()))
 
 
+def with_current_format(results: Any) -> Any:
+    """Return the results of one case with their diagnosis, if they have one, upgraded to this tree's format."""
+    if isinstance(results, dict) and "diagnosis" in results:
+        return {**results, "diagnosis": upgrade_diagnosis(results["diagnosis"])}
+    return results
+
+
 def report(before: Path, after: Path, subjects: Sequence[str], ignored: str = _MATCH_NOTHING) -> int:
     """Print the differences between two directories of snapshots, and return the number of cases that differ in more than wording."""
     reworded: Counter[tuple[str, str]] = Counter()
@@ -104,7 +116,8 @@ def report(before: Path, after: Path, subjects: Sequence[str], ignored: str = _M
     for old, new in zip(load_snapshots(before, subjects), load_snapshots(after, subjects), strict=True):
         unmatched += len(old.keys() ^ new.keys())
         for name in sorted(old.keys() & new.keys()):
-            found = [difference for difference in differences(old[name], new[name]) if not re.search(ignored, difference.where)]
+            expected = with_current_format(old[name])
+            found = [difference for difference in differences(expected, new[name]) if not re.search(ignored, difference.where)]
             edits = [(difference, rewordings(difference)) for difference in found]
             for _difference, phrases in edits:
                 reworded.update(phrases or ())

@@ -33,7 +33,7 @@ _PATTERNS: dict[AccessProblem, str] = {
     r"|Password change required|account has expired",
     "sudo_rs": r"sudo-rs|interactive authentication is required",
     "become_timeout": BECOME_TIMEOUT,
-    "unresponsive": f"^{NO_OUTPUT}|^no answer within|during banner exchange",  # older records say "answer"
+    "unresponsive": f"^{NO_OUTPUT}|during banner exchange",
     "no_shell": "did not run the collector",
 }
 # The reason for a failed privilege escalation starts with the method, as in "sudo: the password is wrong".

@@ -52,9 +52,6 @@ SAMPLE_ADDRESSES = "sample_addresses"
 PLACEHOLDER = re.compile(r"{([a-z_][\w.]*)}")
 UUID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 
-# Generation names used by older records and checks.
-EARLIER_GENERATIONS = {"A": "legacy", "B": "v5"}
-
 # The inventory groups of the central servers. A sliced run collects from them first, before any slice.
 SERVERS = frozenset({"zookeeper", "cassandra", "api"})
 

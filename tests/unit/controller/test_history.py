@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import lzma
 from pathlib import Path
 
 import pytest
@@ -68,7 +69,7 @@ def test_what_a_run_could_not_see_is_neither_gone_nor_new(tmp_path):
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("changes", "note"),
-    [({"causes": [7]}, "is damaged"), ({"counts": None}, "is damaged"), ({"zones": ["other"]}, "is of another cloud")],
+    [({"causes": [7]}, "is damaged"), ({"counts": None}, "is damaged"), ({"tunnel_zones": ["other"]}, "is of another cloud")],
 )
 def test_an_unusable_record_is_passed_over(changes, note, tmp_path):
     run(tmp_path, 10, [OLD])
@@ -76,6 +77,23 @@ def test_an_unusable_record_is_passed_over(changes, note, tmp_path):
     (tmp_path / "2026-12-11T03-00-00/diagnosis.json").write_text(json.dumps(unusable))
     diagnosis = run(tmp_path, 12, [OLD])
     assert ages(diagnosis) == ["10"] and note in screen(diagnosis)
+
+
+@pytest.fixture
+def after_older_version(tmp_path: Path) -> Path:
+    """Return a directory with a run of day 10 that found OLD, with the diagnosis that the last version with format 2 wrote for it."""
+    record = record_with(tmp_path, [OLD])
+    record.files.write("diagnosis.json", data=lzma.decompress(Path(__file__).with_name("diagnosis-format-2.json.xz").read_bytes()))
+    record.path.rename(tmp_path / "2026-12-10T03-00-00")
+    return tmp_path
+
+
+def test_an_older_format_shows_which_causes_are_new(after_older_version):
+    assert ages(run(after_older_version, 11, [OLD, OUT_OF_DATAPATH])) == ["10", "new"]
+
+
+def test_a_cause_in_an_older_format_can_be_fixed(after_older_version):
+    assert outcomes(run(after_older_version, 11, [])) == ["fixed"]
 
 
 def test_a_limited_run_does_not_break_the_chain(tmp_path):

@@ -12,14 +12,15 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.upgrade import upgrade_diagnosis
 from same import inputs
 from same.compare import report
 
 BEFORE = {"outcome": "faults", "hosts": ["gw1"], "title": "the way from gw1 loses 3 packets"}
 
 
-def changed_cases(directory: Path, after: dict[str, Any]) -> int:
-    for name, result in (("before", BEFORE), ("after", after)):
+def changed_cases(directory: Path, after: dict[str, Any], before: dict[str, Any] = BEFORE) -> int:
+    for name, result in (("before", before), ("after", after)):
         (directory / name).mkdir()
         (directory / name / "record.json.gz").write_bytes(gzip.compress(json.dumps({"case": result}).encode()))
     return report(directory / "before", directory / "after", ["inputs/record"])
@@ -44,6 +45,13 @@ def test_a_changed_result_is_a_difference(change: dict[str, Any], tmp_path: Path
 def test_a_rewording_is_listed(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert changed_cases(tmp_path, BEFORE | {"title": "the path from gw1 loses 3 packets"}) == 0
     assert "wording: 'way' → 'path' (1)" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(("affected_now", "changed"), [(2, 0), (3, 1)])
+def test_an_older_diagnosis_is_compared_in_the_current_format(affected_now: int, changed: int, tmp_path: Path) -> None:
+    older = {"format": 2, "vms": {"hurt": 2}}
+    current = {**upgrade_diagnosis(older), "vms": {"affected": affected_now}}
+    assert changed_cases(tmp_path, before={"diagnosis": older}, after={"diagnosis": current}) == changed
 
 
 @pytest.mark.slow

@@ -25,7 +25,7 @@ from ....module_utils._host.redaction.outputs import REDACTION_TIMED_OUT, Pseudo
 from ..host_access import REFUSALS, TOO_SLOW, access_problem
 from ..record.archive import open_record
 from ..record.record import CollectionState, Record
-from ..run import loaders, topology_readers
+from ..run import loaders
 from ..run import options as run_options
 from ..run.errors import one_line
 from ..run.options import HostOptions
@@ -307,7 +307,7 @@ def replay(source: str, host: str, commands: Iterable[Command], round_number: in
     if host not in record.hosts():
         return HostOutput("not_reached", f"{source} does not contain this host")
     entry = record.host(host)
-    recorded = _with_neutron_in_round_1(_with_rules_from_retired_commands(record.outputs(host)))
+    recorded = _with_rules_from_retired_commands(record.outputs(host))
     outputs = tuple(recorded[command.id, round_number] for command in commands if (command.id, round_number) in recorded)
     state: CollectionState = entry.state
     problem_by_round = entry.rounds  # the text is empty for a round without a problem
@@ -318,22 +318,11 @@ def replay(source: str, host: str, commands: Iterable[Command], round_number: in
     return HostOutput(state, reason, outputs, dict(entry.clock) or None, entry.generation, entry.skipped)
 
 
-def _with_neutron_in_round_1(recorded: Mapping[tuple[str, int], Output]) -> Mapping[tuple[str, int], Output]:
-    """Copy the Neutron listing from round 2, where older records have it, to round 1, where a replay looks for it.
-
-    Args:
-        recorded: A host's outputs by (command ID, round).
-    """
-    listing = recorded.get((topology_readers.NEUTRON_COMMAND, 2))
-    if not listing:
-        return recorded
-    return {(listing.command_id, 1): dataclasses.replace(listing, round=1), **recorded}
-
-
 def _with_rules_from_retired_commands(recorded: Mapping[tuple[str, int], Output]) -> Mapping[tuple[str, int], Output]:
     """Add an output for the current command that lists chain rules, by joining the outputs of the commands that it replaced.
 
     Older records of locate and trace have the rules under command IDs that no longer exist. Other records are returned unchanged.
+    This is not in record/upgrade.py, because the findings of an analysis must cite the commands that the record has.
 
     Args:
         recorded: A host's outputs by (command ID, round).

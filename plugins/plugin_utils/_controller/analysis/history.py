@@ -59,23 +59,23 @@ class _Cloud(Struct, frozen=True):
 class DiagnosedRun:
     """The failures that a run found and the checks and hosts that it covered, for comparison with another run.
 
-    The constructor raises LookupError, TypeError, ValueError or AttributeError for a damaged diagnosis.
+    The constructor raises LookupError or ValueError if the diagnosis lacks a valid time.
     """
 
     def __init__(self, record: Record, diagnosis: Diagnosis) -> None:
         """Index a diagnosis's failures by (check ID, subject), and note which checks and hosts its run covered."""
-        self.cloud = _Cloud.of(record, diagnosis.get("tunnel_zones", ()))
+        self.cloud = _Cloud.of(record, diagnosis["tunnel_zones"])
         self.first_seen_by_failure: dict[FindingKey, str] = {}  # when each failure's cause was first seen
         self.affected_hosts: dict[FindingKey, frozenset[str]] = {}  # not VMs, which come and go while a cause stays the same
         for cause in diagnosis["causes"]:
             keys = [entry_key(finding) for finding in findings_of(cause) if finding["status"] == "fail"]
             keys += map(entry_key, cause["findings"])
-            since = datetime.fromisoformat(cause.get("since") or diagnosis["times"]["started"] or "").isoformat()
+            since = datetime.fromisoformat(cause["since"] or diagnosis["times"]["started"] or "").isoformat()
             self.first_seen_by_failure |= dict.fromkeys(keys, since)
             self.affected_hosts |= dict.fromkeys(keys, frozenset(cause["impact"]["hosts"]))
 
         # "" is included so that subjects without a host or peer always count as covered.
-        self._covered_hosts = {"", *self.cloud.hosts} - absent_hosts(diagnosis.get("out_of_service", ()))
+        self._covered_hosts = {"", *self.cloud.hosts} - absent_hosts(diagnosis["out_of_service"])
         self._waived_or_unconfirmed = set(map(entry_key, [*diagnosis["waived"], *diagnosis["unconfirmed"]]))
         self._blind_spots: set[tuple[str, str]] = set()  # (check ID, host) without a result; the host "" is the whole fleet
         for gap in diagnosis["unknown"]:
@@ -143,10 +143,9 @@ class History:
         for path in self._paths():
             with contextlib.suppress(*_DAMAGED_RECORD_ERRORS):  # _find_previous_run() reports damaged records
                 earlier = Record.open(path)
-                if earlier.run.playbook.has_history and "diagnosis.json" in earlier.files.names():
-                    diagnosis = earlier.read_json("diagnosis.json")
-                    if cloud.is_same_as(_Cloud.of(earlier, diagnosis.get("tunnel_zones", ()))):
-                        return open_causes(diagnosis, earlier.hosts())
+                diagnosis = earlier.stored_diagnosis() if earlier.run.playbook.has_history else None
+                if diagnosis and cloud.is_same_as(_Cloud.of(earlier, diagnosis["tunnel_zones"])):
+                    return open_causes(diagnosis, earlier.hosts())
         return []
 
     def _paths(self) -> list[Path]:
@@ -188,13 +187,16 @@ def _read_comparable_run(record: Record, scope: str) -> DiagnosedRun | None:
         scope: The text that describes the hosts, layers and checks to which the current run is limited; "" if it is not.
 
     Raises:
-        RecordError: The manifest's playbook or finish time is empty. An unfinished run has the finish time None instead.
+        RecordError: The diagnosis is unusable, or the manifest's playbook or finish time is empty. An unfinished run has the finish time
+            None instead.
     """
-    if "diagnosis.json" not in record.files.names() or not record.run.playbook.has_history or record.run.finished is None:
+    if not record.run.playbook.has_history or record.run.finished is None:
+        return None
+    diagnosis = record.stored_diagnosis()
+    if diagnosis is None:
         return None
     if not record.run.kind or not record.run.finished:
         raise RecordError(f"{record.path} has a damaged manifest")
-    diagnosis = record.read_json("diagnosis.json")
     is_partial = record.run.left_out or record.run.options.checks or set(roles_of(record)) != set(roles())
     has_same_scope = bool(scope) and diagnosis["verdict"]["scope"] == scope
     return None if is_partial and not has_same_scope else DiagnosedRun(record, diagnosis)

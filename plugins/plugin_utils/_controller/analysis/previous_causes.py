@@ -8,8 +8,6 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import cache, cached_property, partial
 from typing import get_args
 
-import msgspec
-
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.comparison import is_same_subject
 from ..diagnosis.entries import absent_hosts, cause_titles, entry_key, finding_key, subject_of, unresponsive_hosts
@@ -46,7 +44,7 @@ def open_causes(diagnosis: Diagnosis, hosts: Collection[str]) -> list[EarlierCau
         hosts: The hosts in the diagnosis's record. Each cause lists those of them that are needed to check it again.
 
     Raises:
-        ValueError: The diagnosis is damaged. LookupError, TypeError and the like are possible too.
+        ValueError: The diagnosis has the right types, but invalid values. LookupError and the like are possible too.
     """
     started = diagnosis["times"].get("started")
     details = CheckDetails.of(diagnosis)
@@ -68,7 +66,7 @@ def open_causes(diagnosis: Diagnosis, hosts: Collection[str]) -> list[EarlierCau
         age_s = times(earlier["last_seen"], started)["seconds"]
         if earlier["outcome"] in ("unchecked", "improved") and age_s is not None and age_s < _KEPT_OPEN_S:
             causes.append(earlier)
-    return msgspec.convert(causes, list[EarlierCause])
+    return causes
 
 
 class PreviousCauses:

@@ -22,8 +22,6 @@ from .definition import CheckFile, Definition, Reporting, SharedEffects, Thresho
 
 Section = TypeVar("Section", Traits, Reporting)
 
-_SECTION_OF_KEY = {**dict.fromkeys(Traits.__struct_fields__, "causes"), **dict.fromkeys(Reporting.__struct_fields__, "report")}
-
 
 class ByCheck(Generic[Section]):
     """One section of every check, `causes` or `report`, by the check's ID. An unknown check has the defaults."""
@@ -116,7 +114,7 @@ def read_check_file(path: Path, error_type: type[FileError] = FileError) -> Cont
     Raises:
         FileError: If the file is unreadable or invalid. It is raised as `error_type`, with a one-line message.
     """
-    document = _upgrade_layout(role_files().get(path) or read_yaml(path, error_type))
+    document = role_files().get(path) or read_yaml(path, error_type)
     if not isinstance(document, dict) or "checks" not in document:
         raise error_type(f'{path}: has no list "checks"')
     file = convert(document, CheckFile, str(path), error_type)
@@ -126,26 +124,9 @@ def read_check_file(path: Path, error_type: type[FileError] = FileError) -> Cont
         place = f"{path}:{entry.line}" if isinstance(entry, LocatedMapping) else str(path)
         name = name_of_entry(entry, f"check {number}")
         defaults = _deep_merge(defaults_by_role.get(name.partition(".")[0]), document.get("report", {}))
-        complete = _deep_merge({"report": defaults}, _upgrade_layout(entry))
+        complete = _deep_merge({"report": defaults}, entry)
         checks.append((place, convert(complete, Definition, f"{place}: {name}", error_type)))
     return Content(file.limits, checks)
-
-
-def _upgrade_layout(entry: Any) -> Any:
-    """Convert a check or a check file from the flat layout of older records to the current layout.
-
-    Top-level keys that now belong under `causes` or `report` are moved there, and the obsolete `depends_on` is dropped.
-    """
-    if not isinstance(entry, dict):
-        return entry
-    sections: dict[str, dict[str, Any]] = {}
-    other_keys = {}
-    for key, value in entry.items():
-        if key in _SECTION_OF_KEY:
-            sections.setdefault(_SECTION_OF_KEY[key], {})[key] = value
-        elif key != "depends_on":
-            other_keys[key] = value
-    return _deep_merge(sections, other_keys)
 
 
 def _deep_merge(defaults: Any, overrides: Any) -> Any:

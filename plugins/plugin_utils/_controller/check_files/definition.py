@@ -232,7 +232,7 @@ class Definition(Strict, frozen=True):
     layer: Layer | None = None  # by default, that of its role
     guide: list[Annotated[str, Meta(pattern="^G[0-9]{2}$", description="G and two digits")]] = []
     groups: OneOrMore[Group] = []  # the host groups to check; by default all
-    generations: OneOrMore[Literal["legacy", "v5", "A", "B"]] = []
+    generations: OneOrMore[Literal["legacy", "v5"]] = []
     not_in_trace: bool = False  # it simulates the whole cloud, so a trace leaves it out
     where: Text = ""  # which entries of the list are subjects
     none_reason: Text = ""  # the reason to show if the check is skipped for lack of subjects

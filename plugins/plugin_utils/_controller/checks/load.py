@@ -21,7 +21,7 @@ from ..check_files import read_check_file, read_yaml
 from ..check_files.definition import Definition, Sentences, SentencesByStatus, Threshold
 from ..check_files.needed_values import Need, needs_of
 from ..fleet import schema as fleet_schema
-from ..model import EARLIER_GENERATIONS, PLACEHOLDER, Layer, Status
+from ..model import PLACEHOLDER, Layer, Status
 from ..schema import Schema, convert, did_you_mean, schema_of
 from .check import Check
 from .errors import CheckError, ExpressionError
@@ -219,7 +219,7 @@ class _Compiler:
             layer=definition.layer or _LAYER_OF_ROLE.get(role, "underlay"),
             subjects_path=self.subjects_path,
             subject_expressions=tuple(map(self._compile_subject_part, ("name", "peer", "key"))),
-            generations=tuple(EARLIER_GENERATIONS.get(name, name) for name in definition.generations),
+            generations=tuple(definition.generations),
             where=self._compile_condition("where", definition.where),
             skip_when=self._compile_condition("skip_when", definition.skip_when),
             status_conditions=tuple(status_conditions),

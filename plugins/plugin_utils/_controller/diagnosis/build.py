@@ -29,6 +29,7 @@ from .inputs import DiagnosisInput, HostSummary
 from .intermittent import minutes_to_watch, seconds_to_watch
 from .title import title_and_details
 from .types import (
+    FORMAT,
     CauseEntry,
     CheckCoverage,
     Diagnosis,
@@ -50,7 +51,6 @@ from .types import (
     WarningGroup,
 )
 
-FORMAT = 3
 _AddAge = Callable[[NumberedCause], NumberedCause]
 
 _STATUSES_BELOW_FAIL: tuple[Status, ...] = ("warn", "unknown", "info")
@@ -437,7 +437,7 @@ def _urgency(cause: Cause, entry: NumberedCause) -> tuple[object, ...]:
     return is_outage, significance, impact["vm_count"], recency
 
 
-def _vms_by_state(inputs: DiagnosisInput, index: _FindingIndex, causes: Sequence[NumberedCause]) -> dict[str, list[Vm]]:
+def _vms_by_state(inputs: DiagnosisInput, index: _FindingIndex, causes: Sequence[NumberedCause]) -> dict[VmState, list[Vm]]:
     """Group the VMs by the state that the report shows for them.
 
     A run that is limited to some hosts omits the VMs on other hosts, unless a cause affects them.

@@ -53,7 +53,8 @@ class Side(Struct, frozen=True):
     @classmethod
     def without_hosts(cls, path: str, time: datetime, version: str) -> Side:
         """Create a side with no hosts or findings, for a point in time of which only the virtual topology is known."""
-        empty = {"assertions": {}, "causes": [], "functions": [], "coverage": {"hosts": {"total": 0, "complete": 0, "incomplete": []}}}
+        coverage = {"hosts": {"total": 0, "complete": 0, "incomplete": []}}
+        empty = {"assertions": {}, "causes": [], "unconfirmed": [], "functions": [], "coverage": coverage}
         diagnosis = cast("Diagnosis", {**empty, "times": {"started": time.isoformat()}, "tool": {"version": version}})
         return cls(path, diagnosis, findings=lambda: (), hosts=())
 
@@ -342,7 +343,7 @@ def _cause_changes(before: Side, after: Side, pairs: Mapping[FindingKey, _Findin
     earlier = [_cause_change(cause, pairs, is_later=False) for cause in before.diagnosis["causes"]]
     later = [_cause_change(cause, pairs, is_later=True) for cause in after.diagnosis["causes"]]
     in_later_causes = cause_titles(after.diagnosis).keys()
-    unconfirmed = set(map(entry_key, after.diagnosis.get("unconfirmed", ())))
+    unconfirmed = set(map(entry_key, after.diagnosis["unconfirmed"]))
     for change, cause in zip(earlier, before.diagnosis["causes"], strict=True):
         roots = set(map(entry_key, cause["findings"]))
         if not roots.isdisjoint(in_later_causes):

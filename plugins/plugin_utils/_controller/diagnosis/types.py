@@ -8,6 +8,9 @@ from typing import Annotated, Any, Literal, TypedDict
 
 from ..model import Function, Layer, Status, Threshold
 
+# Raise this when a field is renamed or removed or changes its meaning, and upgrade the older format in record/upgrade.py.
+FORMAT = 3
+
 Outcome = Literal["faults", "incomplete", "unexplained", "healthy"]
 FixOutcome = Literal["unchecked", "replaced", "improved", "unseen", "fixed"]
 VmState = Literal["fine", "transitional", "not_running", "affected", "waived", "unknown"]
@@ -49,7 +52,7 @@ class TimelineRow(TypedDict):
     kind: Annotated[str, "host, path, link, process, zookeeper, quorum, session or bgp."]
     host: Annotated[str, "The host that it is on, or that sent the pings."]
     label: Annotated[str, "What it is, in words."]
-    pattern: Annotated[str, "How often, how long and when it was bad, in words."]
+    pattern: Annotated[str, "How often, how long and when it was down, in words."]
     period_s: Annotated[int, "Seconds from one outage to the next; 0 unless they are regular."]
     start_s: Annotated[float, "When the watch of it began, in seconds since 1970."]
     watched_s: Annotated[int, "How long it was watched, in seconds."]
@@ -215,7 +218,7 @@ class CauseEntry(TypedDict):
     remedy: Annotated[str, "What to do; may be empty."]
     quotes: Annotated[list[MessageEntry], "Messages that only the failing hosts log, most relevant first."]
     differences: Annotated[list[DifferenceEntry], "How the hosts differ from their peers. Only set if the findings show just an effect."]
-    grouped_by: Annotated[str, "The rule that grouped the findings; empty for a single finding."]
+    grouped_by: Annotated[str, "The rule that grouped the findings, such as host, path or server; empty for a single finding."]
     group: Annotated[str, "What the grouped findings share: a rack, a server or a setting; may be empty."]
 
 
@@ -288,11 +291,7 @@ class WarningGroup(TypedDict):
     findings: Annotated[list[FindingEntry], "The findings in full."]
 
 
-class _WithMissingFields(TypedDict, total=False):
-    missing_fields: Annotated[dict[str, list[str]], "By check ID, the fields that it read and that had no value; absent in older records."]
-
-
-class UnknownGroup(_WithMissingFields):
+class UnknownGroup(TypedDict):
     """Checks that could not be evaluated on some hosts for the same reason."""
 
     reason: Annotated[str, "The reason."]
@@ -300,6 +299,7 @@ class UnknownGroup(_WithMissingFields):
     hosts: Annotated[list[str], "The hosts; empty for the whole fleet."]
     count: Annotated[int, "Number of findings."]
     unresponsive: Annotated[bool, "Whether the only reason is that these hosts did not respond."]
+    missing_fields: Annotated[dict[str, list[str]], "By check ID, the fields that it read and that had no value."]
 
 
 class Note(TypedDict):
@@ -427,13 +427,13 @@ class Diagnosis(_WithOwnChecks, _WithEarlierCauses, _WithSelection):
     waived_causes: Annotated[list[CauseEntry], "Waived causes and their symptoms. They do not affect the verdict."]
     unknown: Annotated[list[UnknownGroup], "What could not be checked, by reason."]
     notes: Annotated[list[Note], "Information about the whole fleet that is not a fault."]
-    vms: Annotated[dict[str, int], "Ports of VMs by state: fine, transitional, not_running, affected, waived and unknown."]
+    vms: Annotated[dict[VmState, int], "Ports of VMs by state: fine, transitional, not_running, affected, waived and unknown."]
     out_of_service: Annotated[list[OutOfServiceEntry], "The hosts that are in maintenance, and those that are waived as a whole."]
     ignored_waivers: Annotated[list[Note], "The waivers that match a finding and do not apply, with the reason."]
     history: Annotated[list[str], "Lines about the earlier runs: what became of their causes, and records that were passed over."]
     tunnel_zones: Annotated[list[str], "UUIDs of the tunnel zones, by which a later run recognises the cloud."]
-    provisional: Annotated[list[FindingEntry], "VMs in a transitional state, and unconfirmed findings."]
-    crashed: Annotated[list[FindingEntry], "Checks that crashed."]
+    provisional: Annotated[list[FindingEntry], "Findings about VMs in a transitional state, and those that were not confirmed."]
+    crashed: Annotated[list[FindingEntry], "The findings of checks that crashed."]
     tool_errors: Annotated[list[str], "Internal errors, one line each. If there are any, the diagnosis is incomplete."]
     functions: Annotated[list[FunctionStatus], "What works, what is broken, and what is unknown."]
     verdict: Annotated[Verdict, "The overall result, which determines the exit code."]

@@ -11,6 +11,7 @@
 
 Reading is tolerant, because a record may be truncated, edited by hand or malicious. Unreadable parts are listed in `problems`, and
 nothing outside the directory is touched (files.py). Evidence is sensitive, so directories get mode 0700 and files 0600.
+The content of older records is upgraded as it is read (upgrade.py).
 """
 
 from __future__ import annotations
@@ -25,13 +26,14 @@ from typing import Any, Literal, TypeVar, cast, get_args
 from msgspec import Struct, field, structs
 
 from ....module_utils._host.collector.command import Output
-from ..model import EARLIER_GENERATIONS
-from ..schema import FileError
+from ..diagnosis import types
+from ..schema import FileError, convert
 from . import text
 from .files import Directory
 from .manifest import FORMAT, Criteria, PlannedHost, Run
 from .names import is_safe, name_of, safe_name
 from .untrusted import as_dict, salvage
+from .upgrade import upgrade_diagnosis, upgrade_host_file, upgrade_manifest, upgrade_outputs
 
 # The maximum number of bytes to read from one file.
 EVIDENCE_CAP = 1024 * 1024 * 1024  # NSDB takes about 5 kB for each port
@@ -110,7 +112,7 @@ class HostFile(Struct):
     reason: str = ""
     rounds: list[_Round] = []  # every round that was attempted, including failed ones
     clock: dict[str, int | float | None] | None = None
-    generation: Literal["legacy", "v5", "A", "B"] | None = None
+    generation: Literal["legacy", "v5"] | None = None
     skipped: list[str] = []
 
 
@@ -235,7 +237,7 @@ class Record:
         For a few keys, {} means "not set", as in anonymised records. These get their defaults without being reported.
         """
         content = {key: value for key, value in manifest.items() if not (value == {} and key in _UNSET_IF_EMPTY)}
-        return salvage(content, Run, lambda problem: self._add_problem(f"manifest.json: {problem}"))
+        return salvage(upgrade_manifest(content), Run, lambda problem: self._add_problem(f"manifest.json: {problem}"))
 
     def override_manifest(self, changes: Mapping[str, Any]) -> None:
         """Override top-level keys of the manifest in memory, without writing it.
@@ -272,6 +274,23 @@ class Record:
         numbers = takewhile(lambda number: self.files.names(CONFIRMATION_DIR, number), CONFIRMATION_ROUNDS)
         return [Record(self.path / CONFIRMATION_DIR / number) for number in numbers]
 
+    def stored_diagnosis(self) -> types.Diagnosis | None:
+        """Read the diagnosis that the last analysis saved, in the current format; return None if the record has none.
+
+        Raises:
+            RecordError: The diagnosis is damaged, or its format is newer than this version can read.
+        """
+        if "diagnosis.json" not in self.files.names():
+            return None
+        path = self.path / "diagnosis.json"
+        content = self.read_json(path.name)
+        if not isinstance(content, dict):
+            raise RecordError(f"{path} cannot be read")
+        version = content.get("format")
+        if isinstance(version, int) and version > types.FORMAT:
+            raise RecordError(f"{path} is a diagnosis of format {version}; this version reads up to {types.FORMAT}")
+        return convert(upgrade_diagnosis(content), types.Diagnosis, f"{path} is damaged", RecordError)
+
     # ---- hosts
 
     def hosts(self) -> list[str]:
@@ -294,8 +313,7 @@ class Record:
     def host(self, name: str) -> HostEntry:
         """Read a host's collection status from its host.json and the manifest.
 
-        If neither lists the host's groups, they are inferred from its evidence files. The generation names of old records ("A", "B") are
-        translated.
+        If neither lists the host's groups, they are inferred from its evidence files.
 
         Raises:
             KeyError: The name is not in hosts().
@@ -313,7 +331,7 @@ class Record:
             clock={key: seconds for key, seconds in (host_file.clock or {}).items() if seconds is not None},
             address=planned.address or "",
             directory=directory,
-            generation=EARLIER_GENERATIONS.get(host_file.generation or "", host_file.generation),
+            generation=host_file.generation,
             skipped=tuple(host_file.skipped),
         )
 
@@ -331,7 +349,7 @@ class Record:
         path = f"hosts/{directory}/host.json"
         content = self.read_json(path)
         if isinstance(content, dict):
-            return salvage(content, HostFile, lambda problem: self._add_problem(f"{path}: {problem}"))
+            return salvage(upgrade_host_file(content), HostFile, lambda problem: self._add_problem(f"{path}: {problem}"))
         if self.evidence_files(directory):
             return HostFile(state="partial", reason="host.json is missing or cannot be read, so the host's status is unknown")
         return HostFile(state="not_reached", reason="the record has no output from it: the run was interrupted, or the disk was full")
@@ -360,7 +378,7 @@ class Record:
                 self._add_problem(f"{path}: {problem}")
             for output in evidence.outputs:
                 outputs[output.command_id, output.round] = output
-        return outputs
+        return upgrade_outputs(outputs)
 
     def has_output(self, name: str, command_id: str) -> bool:
         """Return whether the record has this command's output for the host, even if the command failed."""

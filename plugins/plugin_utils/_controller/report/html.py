@@ -98,7 +98,7 @@ def html(
         parts=sections,
         labels=labels,
         drawn=picture_data,
-        timeline=timeline.drawing(diagnosis.get("timeline", ())),
+        timeline=timeline.drawing(diagnosis["timeline"]),
         projects=projects,
         link=link,
         manual=os.environ.get("MIDONET_MANUAL_URL", "").rstrip("/"),

@@ -52,7 +52,7 @@ def _lines(diagnosis: Diagnosis, quote: Quote | None) -> Iterator[str]:
     if len(causes) > _MAX_CAUSES:
         yield "\n" + t("markdown.more_causes", n=len(causes) - _MAX_CAUSES)
     if causes:
-        yield from _section(t("page.changes"), [change["text"] for change in diagnosis.get("changes", ())])
+        yield from _section(t("page.changes"), [change["text"] for change in diagnosis["changes"]])
     yield from _section(t("page.functions"), list(map(describe_function, diagnosis["functions"])))
     yield from _section(t("page.unexplained"), [message["title"] for message in diagnosis["unexplained"]])
     if verdict["not_checked"]:

@@ -105,7 +105,7 @@ class _Screen(TerminalPage):
         """Add every part of the screen and return its text; `report` is the path of the full report, or ""."""
         host_counts, check_counts, *duration = coverage(diagnosis)
         self.columns([t("word.diagnosis"), host_counts, check_counts, *(duration if self.is_verbose else ())], "bold")
-        changes = diagnosis.get("changes", [])
+        changes = diagnosis["changes"]
         if diagnosis["causes"]:
             self._add_causes(diagnosis["causes"], changes)
         else:

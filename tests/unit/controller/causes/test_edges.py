@@ -102,8 +102,8 @@ def test_an_operator_s_check_has_edges_in_both_directions_and_traits(tmp_path: P
         (when("{failed: api.aut, where: cause.host}"), 'there is no check "api.aut"'),
         (when("{any: [{cause: mtu, in: [1]}, {effect: status, in: [fail]}]}"), "must look at one side"),
         ("explained_by: [{checks: [no.such], join: same, because: So.}]", 'explained_by[1]: there is no check "no.such"'),
-        ("ruled_out_by: [no.such]", 'ruled_out_by: there is no check "no.such"'),
-        ("settings: [speed]", 'causes.settings: needs the value "speed" from site.mtu'),
+        ("causes: {ruled_out_by: [no.such]}", 'ruled_out_by: there is no check "no.such"'),
+        ("causes: {settings: [speed]}", 'causes.settings: needs the value "speed" from site.mtu'),
         ("split_by: speed", 'causes.split_by: needs the value "speed" from site.mtu'),
         ("circumstantial: [speed]", 'causes.circumstantial: needs the value "speed" from site.mtu'),
         ("report: {picture: clocks}", 'report.picture: needs the value "apart_s" from site.mtu'),
@@ -112,8 +112,11 @@ def test_an_operator_s_check_has_edges_in_both_directions_and_traits(tmp_path: P
         ("explained_by: [{through: [timeouts], because: So.}]", '"through" can only be used in "explains"'),
         ("causes: {conclusiv: true}", 'causes: unknown key "conclusiv" (did you mean "conclusive"?)'),
         ("report: [label]", "report: is a list, not a mapping"),
-        ("conclusive: sometimes", "conclusive: is text, not true or false"),
-        ("needs_confirmation: {witnesses: {}, at_least: 1, confirmed_by: api.http, title: '{0.a}'}", "only {host} and {witnesses}"),
+        ("causes: {conclusive: sometimes}", "conclusive: is text, not true or false"),
+        (
+            "causes: {needs_confirmation: {witnesses: {}, at_least: 1, confirmed_by: api.http, title: '{0.a}'}}",
+            "only {host} and {witnesses}",
+        ),
     ],
 )
 def test_a_mistake_is_refused_in_one_line_with_its_place(line: str, expected: str, tmp_path: Path) -> None:

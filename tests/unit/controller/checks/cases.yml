@@ -971,7 +971,7 @@
   check: topology.sync
   host: a1
   item: topology.neutron
-  round: 2
+  round: 1
   at: ""
   expect: pass
   text: |
@@ -1223,7 +1223,7 @@
 
 - &own_range {check: bgp.uplink.proxy_arp, host: g1, item: underlay.ip_route, expect: warn, says: 172.16.0.192/26, fix: conf/eth1/proxy_arp,
               replace: ["### rules", "172.16.0.192/26 via 203.0.113.14 dev veth0\n### rules"], and: [*veth_uplink, *veth_address]}
-- &floating_in_range {check: bgp.uplink.proxy_arp, host: a1, at: g1, item: topology.neutron, round: 2, expect: fail, says: floating IP 172.16.0.200,
+- &floating_in_range {check: bgp.uplink.proxy_arp, host: a1, at: g1, item: topology.neutron, round: 1, expect: fail, says: floating IP 172.16.0.200,
                       text: "### /neutron/floating_ips\nHTTP/1.1 200 OK\n\n[{\"id\": \"fip\", \"floating_ip_address\": \"172.16.0.200\", \"port_id\": \"11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\"}]\n",
                       and: [*veth_uplink, *veth_address, *own_range]}
 - {check: bgp.uplink.proxy_arp, host: g1, item: underlay.resources, expect: pass, note: on its interface, and: [*veth_uplink, *veth_address, *own_range, *floating_in_range],
@@ -1501,5 +1501,5 @@
    text: "start 1790000000.5\nprocess midolman 0 900 9 up\n"}
 
 - {check: api.neutron, host: a1, item: topology.neutron, at: "", expect: pass, append: "", and: [*neutron]}
-- {check: api.neutron, host: a1, item: topology.neutron, round: 2, at: "", expect: unknown, says: Neutron does not respond, fix: start neutron-server, text: &only_the_copy "### /neutron/networks\nHTTP/1.1 200 OK\n\n[{\"id\": \"n\"}]\n", output: {stderr: Neutron does not respond}}
-- {check: api.neutron, host: a1, item: topology.neutron, round: 2, at: "", expect: skipped, text: *only_the_copy, output: {stderr: Neutron returned HTTP 403}}
+- {check: api.neutron, host: a1, item: topology.neutron, round: 1, at: "", expect: unknown, says: Neutron does not respond, fix: start neutron-server, text: &only_the_copy "### /neutron/networks\nHTTP/1.1 200 OK\n\n[{\"id\": \"n\"}]\n", output: {stderr: Neutron does not respond}}
+- {check: api.neutron, host: a1, item: topology.neutron, round: 1, at: "", expect: skipped, text: *only_the_copy, output: {stderr: Neutron returned HTTP 403}}

@@ -313,12 +313,12 @@ def test_no_subjects(tmp_path: Path) -> None:
 
 def test_groups_and_generations(tmp_path: Path) -> None:
     assert evaluate(tmp_path, CHECK.replace("layer: underlay", "layer: underlay\n    groups: [api]"), host(links=[link()])) == []
-    only_a = CHECK.replace("layer: underlay", "layer: underlay\n    generations: [A]")
-    (found,) = evaluate(tmp_path, only_a, host(links=[link()]))
+    only_legacy = CHECK.replace("layer: underlay", "layer: underlay\n    generations: [legacy]")
+    (found,) = evaluate(tmp_path, only_legacy, host(links=[link()]))
     assert (found.status, found.reason) == ("skipped", "does not apply to generation v5")
     nobody = host(links=[link()])
     nobody["host"]["generation"] = None
-    assert [one.status for one in evaluate(tmp_path, only_a, nobody)] == ["unknown"]
+    assert [one.status for one in evaluate(tmp_path, only_legacy, nobody)] == ["unknown"]
 
 
 def test_where_that_is_unknown_leaves_a_subject(tmp_path: Path) -> None:

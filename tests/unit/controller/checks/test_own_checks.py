@@ -12,40 +12,41 @@ import jsonschema
 import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import with_own_checks
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import CheckError, load_checks
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import CheckError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.types import Diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
 DEMO = Path(__file__).parents[4] / "tests/inventories/demo-record"
-# In the form that older records keep: without the sections `report` and `causes`, and with `depends_on`.
 SITE = """
-depends_on: [resources]
-proof: {output: underlay.filesystems}
+report:
+  proof: {output: underlay.filesystems}
 checks:
   - id: site.quota
-    label: quota exceeded
     asserts: ZooKeeper stays within its quota.
     subjects: facts.filesystems
     subject: {kind: filesystem, name: mount}
     where: mount == '/var/lib/zookeeper'
     fails_when: used_ratio > 0.9
     message: "{mount} is over its quota"
-    rate: true
-    conclusive: true
-    depends_on: [network]
-    impact: server
-    proof: {run: "df {name} | awk '{print $5}'", look_for: more than 90%, line: "{name}"}
+    report:
+      label: quota exceeded
+      rate: true
+      impact: server
+      proof: {run: "df {name} | awk '{print $5}'", look_for: more than 90%, line: "{name}"}
+    causes:
+      conclusive: true
     explains: [{checks: [zookeeper.disk], join: same, because: Nothing limits the snapshots.}]
   - id: site.probe
-    label: monitoring blind
     asserts: Monitoring can query ZooKeeper.
     groups: [zookeeper]
     subjects: facts.zookeeper
     subject: {kind: server}
     fails_when: not serving
     message: monitoring cannot query ZooKeeper
+    report:
+      label: monitoring blind
     explained_by: [{checks: [zookeeper.mode], join: same, because: It serves nobody.}]
 """
 
@@ -105,15 +106,3 @@ def test_a_wrong_proof_is_refused(old: str, new: str, expected: str, tmp_path: P
     with pytest.raises(CheckError) as caught:
         with_own_checks([path])
     assert expected in str(caught.value)
-
-
-def test_the_older_form_of_a_file_means_the_same(tmp_path: Path) -> None:
-    quota = yaml.safe_load(SITE)["checks"][0]
-    del quota["depends_on"]
-    quota["report"] = {key: quota.pop(key) for key in ("label", "rate", "impact", "proof")}
-    quota["causes"] = {"conclusive": quota.pop("conclusive")}
-    (tmp_path / "new.yml").write_text(yaml.safe_dump({"report": {"proof": {"output": "underlay.filesystems"}}, "checks": [quota]}))
-    (tmp_path / "old.yml").write_text(SITE)
-    old, new = (load_checks([tmp_path / name])[0].definition for name in ("old.yml", "new.yml"))
-    assert old == new
-    assert (new.causes.conclusive, new.report.proof.output, new.report.proof.line) == (True, "underlay.filesystems", "{name}")

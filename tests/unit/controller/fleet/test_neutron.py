@@ -29,8 +29,8 @@ RECORDED = Path(__file__).parents[3] / "recorded"
 def test_differences(release: str, old: str, new: str, expected: list[str]) -> None:
     lists = (RECORDED / "neutron-lists.txt").read_text().replace(old, new)
     copy = (RECORDED / f"midonet-{release}/neutron-copy.txt").read_text()
-    output = Output("topology.neutron", 2, stdout=f"{lists}{copy}### changing\n")
-    api = CollectedHost({(output.command_id, 2): output}, {"name": "api1", "groups": ["api"], "state": "complete"})
+    output = Output("topology.neutron", stdout=f"{lists}{copy}### changing\n")
+    api = CollectedHost({(output.command_id, 1): output}, {"name": "api1", "groups": ["api"], "state": "complete"})
     assert [one["difference"] for one in fleet_facts([api])["neutron_differences"] if one["difference"]] == expected
 
 
@@ -45,7 +45,7 @@ def test_differences(release: str, old: str, new: str, expected: list[str]) -> N
 )
 def test_why_nothing_was_compared(output: dict[str, Any], reason: str) -> None:
     copy = Output("topology.neutron_copy", stdout=(RECORDED / "midonet-5.6.0/neutron-copy.txt").read_text())
-    outputs = {("topology.neutron", 2): Output("topology.neutron", 2, **output), (copy.command_id, 1): copy}
+    outputs = {("topology.neutron", 1): Output("topology.neutron", **output), (copy.command_id, 1): copy}
     about = fleet_facts([CollectedHost(outputs, {"name": "api1", "groups": ["api"], "state": "complete"})])["about"]["neutron_differences"]
     assert (about["state"], reason in about["reason"]) == ("unknown", True)
 

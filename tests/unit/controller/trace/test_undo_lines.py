@@ -24,11 +24,9 @@ PROBE = "/var/run/midonet-undo.r1.probe"
         ("probe", f"### probe\n### left\ntimer {PROBE}\n### end\n", "its timer is running"),
         ("probe", f"### probe\n### left\nabandoned {PROBE}\n### end\n", f"run `sh {PROBE}/undo`"),
         ("probe", "### probe\n### left\n", "no timer was seen"),
-        ("probe", "### probe\n### undone\n", "done"),
         ("debug", f"### left\ntimer {DEBUG}\n### end\n", "to end that early"),
         ("debug", f"### left\nabandoned {DEBUG}\n### end\n", f"run `sh {DEBUG}/undo`"),
         ("debug", "### left\n### end\n", "already restored"),
-        ("debug", "### undone\n", "no timer was seen"),
         ("debug", "", "no timer was seen"),
     ],
 )

@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from msgspec.structs import replace
 
 from ...texts import t
@@ -32,10 +30,8 @@ def _restore_question(run: RunState) -> bool:
     playbook = recorded.playbook
     if not playbook.vm_options:
         return False
-    # Older records have only their command line, where a time such as 03:00 would now mean another day.
-    variables: dict[str, Any] = recorded.question or {**recorded.given, "midonet_since": None}
     try:
-        options = run.options.with_question(playbook, variables)
+        options = run.options.with_question(playbook, recorded.question)
     except UserError:
         run.note(t("records.no_question", playbook=playbook.name))
         return False

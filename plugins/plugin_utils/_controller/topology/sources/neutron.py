@@ -34,8 +34,7 @@ COPY_COMMAND = "topology.neutron_copy"
 _MAX_ERROR_LENGTH = 400  # characters; enough for both the controller's and a host's error
 _COPY_PATH = "/neutron/"
 # The errors that neutron_lists.py and its callers report when authentication succeeded but Neutron failed.
-# Older records have the wording with "answer".
-_OUTAGE = re.compile(r"Neutron ((does|did) not (respond|answer)|(returned|answered) HTTP 5)|Neutron's objects got no (response|answer)")
+_OUTAGE = re.compile(r"Neutron ((does|did) not respond|returned HTTP 5)|Neutron's objects got no response")
 # The model class for each list. A list has the same name in NeutronObjects, in the commands' output and in the API.
 _MODEL_CLASSES = {name: inner_type(hint) for name, (hint, _description) in declared_fields(NeutronObjects).items()}
 # In MidoNet's copy, a missing list is empty. In Neutron's responses, a missing list is unknown.
@@ -113,12 +112,11 @@ def has_copy_failed(evidence: Evidence, copy: NeutronObjects) -> bool:
 
 
 def _read_sections(evidence: Evidence, command_id: str) -> _Output:
-    """Split a command's output into sections, from whichever collection round ran it. The result is empty if neither round did."""
-    round_number = 1 if evidence.was_collected(command_id) else 2
-    if not evidence.was_collected(command_id, round_number):
+    """Split a command's output into sections. The result is empty if the command was not run."""
+    if not evidence.was_collected(command_id):
         return _Output(sections={}, error="")
-    section_texts = {section.name: section.text for section in sections(evidence.stdout(command_id, round_number)) if section.name}
-    output: Output = evidence.output(command_id, round_number)
+    section_texts = {section.name: section.text for section in sections(evidence.stdout(command_id)) if section.name}
+    output: Output = evidence.output(command_id)
     return _Output(section_texts, error_of(output), is_cut=output.truncated or output.state in ("timeout", "killed"))
 
 

@@ -109,8 +109,7 @@ def _parse_leftovers(sections: Mapping[str, str], started_tools: Collection[str]
         The leftovers by tool name, or None if the output was cut off, so that they are unknown.
     """
     if "end" not in sections:
-        # Output stored by older versions has "undone" in place of "end". It confirms the cleanup of every tool except debug logging.
-        return {} if "undone" in sections and "debug" not in started_tools else None
+        return None
     lines = re.findall(r"^(timer|abandoned) (\S+\.(\w+))$", sections.get("left", ""), flags=re.MULTILINE)
     return {tool: _Leftover(directory, state == "timer") for state, directory, tool in lines if tool in started_tools}
 

@@ -224,14 +224,14 @@ def test_a_tool_that_failed_says_why():
 
 def test_what_is_left_behind_is_reported():
     assert lines("probe", "### left\ntimer /run/x.probe\n### end\n")[1:] == [t("tool.undoing", tool="probe")]
-    assert lines("probe", "### left\nabandoned /run/x.capture\n### end\n")[1:] == lines("probe", "### undone\n")[1:] == [t("tool.undone")]
+    assert lines("probe", "### left\nabandoned /run/x.capture\n### end\n")[1:] == [t("tool.undone")]
     assert lines("debug", "### left\ntimer /run/x.debug\n### end\n") == [t("tool.debugging")]
     assert lines("debug", "### left\nabandoned /run/x.debug\n### end\n") == [
         t("tool.debug_set"),
         t("tool.abandoned", tool="debug", directory="/run/x.debug"),
     ]
     assert lines("debug", "### end\n") == [t("tool.debug_ended")]
-    assert lines("debug", "### undone\n") == [t("tool.debug_set"), t("tool.not_undone")]
+    assert lines("debug", "### left\n") == [t("tool.debug_set"), t("tool.not_undone")]
 
 
 def test_a_capture_is_summarised_by_outer_addresses_without_arp():
