@@ -145,14 +145,16 @@ generated: .venv/.run ## check that generated files are up to date
 	.venv/bin/python tools/generate_role_docs.py --check
 	.venv/bin/python tools/generate_fault_table.py --check
 	.venv/bin/python tools/generate_info_modules.py --check
+	.venv/bin/python tools/generate_diagnosis_schema.py --check
 
-generate: .venv/.run ## regenerate role READMEs, argument specs, the fields read from NSDB, the compiled collector and the *_info modules
+generate: .venv/.run ## regenerate role READMEs, argument specs, the fields read from NSDB, the compiled collector, the *_info modules and the schema of diagnosis.json
 	.venv/bin/python tools/generate_nsdb_fields.py
 	.venv/bin/python tools/generate_commands.py
 	.venv/bin/python tools/generate_log_signatures.py
 	.venv/bin/python tools/generate_role_docs.py
 	.venv/bin/python tools/generate_fault_table.py
 	.venv/bin/python tools/generate_info_modules.py
+	.venv/bin/python tools/generate_diagnosis_schema.py
 
 sanity: sanity-oldest sanity-newest ## ansible-test sanity with the oldest and the newest ansible-core
 

@@ -1,0 +1,50 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The published JSON Schema describes the diagnoses of real clouds, and upgraded ones of older versions."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from jsonschema import Draft202012Validator
+from real_records import ROOT, real_records
+
+SCHEMA = json.loads((ROOT / "docs/reference/diagnosis.schema.json").read_text("utf-8"))
+# The published schema allows further fields, which would hide one that it does not describe.
+STRICT_SCHEMA = {**SCHEMA, "$defs": {name: {**entry, "additionalProperties": False} for name, entry in SCHEMA["$defs"].items()}}
+RECORDS = real_records()
+
+
+def diagnosis_file_of(record: Path) -> dict[str, Any]:
+    return json.loads((record / "diagnosis.json").read_text("utf-8"))
+
+
+def violations(diagnosis: dict[str, Any], schema: dict[str, Any]) -> list[str]:
+    return [f"{error.json_path}: {error.message:.200}" for error in Draft202012Validator(schema).iter_errors(diagnosis)]
+
+
+def test_the_schema_is_valid() -> None:
+    Draft202012Validator.check_schema(SCHEMA)
+
+
+@pytest.mark.parametrize("name", ["demo-broken", "cloud-healthy", "neutron-quorum-lost", "nova-migration-failed"])
+def test_the_schema_describes_a_diagnosis(name: str, in_process) -> None:
+    record = RECORDS[name].unpack(in_process.path)
+    in_process.read_record("analyse", {"midonet_record": str(record)})
+    assert violations(diagnosis_file_of(record), STRICT_SCHEMA) == []
+
+
+@pytest.mark.parametrize(("name", "stored_format"), [("cloud-path-mtu-1400", 1), ("demo-broken", 2)])
+def test_the_schema_describes_an_upgraded_diagnosis(name: str, stored_format: int, tmp_path: Path) -> None:
+    record = RECORDS[name].unpack(tmp_path)
+    assert diagnosis_file_of(record)["format"] == stored_format
+    assert violations(Record.open(record).stored_diagnosis(), SCHEMA) == []
+
+
+def test_the_schema_rejects_an_older_format(tmp_path: Path) -> None:
+    stored = diagnosis_file_of(RECORDS["demo-broken"].unpack(tmp_path))
+    assert "$.format: 3 was expected" in violations(stored, SCHEMA)
