@@ -34,7 +34,7 @@ settings and load that no check has a limit for, shown by midonet_facts and the 
   - cassandra.exceptions
   - cassandra.heap_*_bytes
   - cassandra.native_versions
-  - cassandra.pools
+  - cassandra.pools.*
   - cassandra.ring.*
   - host.os_id
   - link_settings.*
