@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
+from typing import NamedTuple
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import collection_edges
@@ -51,8 +52,9 @@ def ping(host: str, peer: str, status: str = "fail") -> Finding:
     return finding("underlay.ping.peer", status, kind="pair", host=host, peer=peer, name=f"address of {peer}")
 
 
-def mesh(hosts: list[str], bad: set[str], status: str = "fail") -> list[Finding]:
-    return [ping(host, peer, status if {host, peer} & bad else "pass") for host in hosts for peer in hosts if host != peer]
+def ping_mesh(hosts: Sequence[str], unreachable: set[str], status: str = "fail") -> list[Finding]:
+    """Return a ping from each host to each other one. Those from or to an unreachable host have this status."""
+    return [ping(host, peer, status if {host, peer} & unreachable else "pass") for host in hosts for peer in hosts if host != peer]
 
 
 def placed(findings: Iterable[Finding]) -> list[str]:
@@ -348,7 +350,7 @@ def test_what_is_possible_comes_behind_what_is_certain() -> None:
     assert (certain.certainty, doubted.certainty) == ("direct evidence", "possible")
 
 
-def test_what_one_unchecked_subject_would_explain_is_one_card() -> None:
+def test_what_one_unchecked_subject_would_explain_is_one_cause() -> None:
     link = finding("underlay.link.oper_up", "unknown", kind="link", host="b")
     [cause] = name([ping("a", "b"), connect("b", "zk1", status="fail"), link], EDGES)
     assert (cause.grouped_by, len(cause.findings), cause.certainty) == ("suspect", 2, "possible")
@@ -379,16 +381,25 @@ def test_nothing_is_invented() -> None:
     assert name([agent("unknown"), alive("skipped"), ping("a", "b", "error")], EDGES) == []
 
 
-# --- folding
+# --- grouping
 
 
-def folded(findings: list[Finding], labels: dict[str, dict[str, str]] | None = None) -> list[tuple[str, str, int]]:
-    return [(cause.grouped_by, cause.group, len(cause.findings)) for cause in name(findings, EDGES, labels)]
+class Grouping(NamedTuple):
+    """How the findings of one cause were grouped."""
+
+    rule: str
+    in_common: str
+    finding_count: int
 
 
-def test_clients_that_miss_one_server_are_one_card() -> None:
+def groupings(findings: list[Finding], labels: dict[str, dict[str, str]] | None = None) -> list[Grouping]:
+    """Find the causes of these findings, and return the grouping of each."""
+    return [Grouping(cause.grouped_by, cause.group, len(cause.findings)) for cause in name(findings, EDGES, labels)]
+
+
+def test_clients_that_miss_one_server_are_one_cause() -> None:
     clients = [connect(host, server, "timeout" if server == "z1" else "open") for host in "abc" for server in ("z1", "z2", "z3")]
-    assert folded(clients) == [("server", "z1", 3)]
+    assert groupings(clients) == [Grouping("server", "z1", finding_count=3)]
     [cause] = name(clients, EDGES)
     assert cause.description.startswith("z1 is unreachable from a, b and c; ")
     assert cause.certainty == "inferred"
@@ -399,38 +410,45 @@ def test_a_server_that_one_rack_misses_is_a_path() -> None:
     clients = [
         connect(host, server, "timeout" if server == "z1" and host in "ab" else "open") for host in "abcd" for server in ("z1", "z2")
     ]
-    assert folded(clients, labels) == [("path", "between r1 and z1", 2)]
+    assert groupings(clients, labels) == [Grouping("path", "between r1 and z1", finding_count=2)]
 
 
-def test_a_client_that_reaches_nothing_is_its_own_card() -> None:
+def test_a_client_that_reaches_nothing_is_its_own_cause() -> None:
     clients = [connect(host, server, "timeout" if host == "a" else "open") for host in "abc" for server in ("z1", "z2", "z3")]
-    assert folded(clients) == [("host", "a", 3)]
+    assert groupings(clients) == [Grouping("host", "a", finding_count=3)]
 
 
-def test_a_rack_whose_clients_reach_nothing_is_one_card() -> None:
+def test_a_rack_whose_clients_reach_nothing_is_one_cause() -> None:
     labels = {"a": {"rack": "r1"}, "b": {"rack": "r1"}, "c": {"rack": "r2"}, "d": {"rack": "r2"}}
     clients = [connect(host, server, "timeout" if host in "ab" else "open") for host in "abcd" for server in ("z1", "z2")]
-    assert folded(clients, labels) == [("partition", "between r1 and the rest", 4)]
+    assert groupings(clients, labels) == [Grouping("partition", "between r1 and the rest", finding_count=4)]
 
 
-def test_clients_that_all_reach_nothing_are_one_card() -> None:
+def test_clients_that_all_reach_nothing_are_one_cause() -> None:
     clients = [connect(host, server) for host in "abcd" for server in ("z1", "z2")]
-    assert [one[0] for one in folded(clients)] == ["fleet"]
+    assert [grouping.rule for grouping in groupings(clients)] == ["fleet"]
 
 
-def test_the_host_that_has_the_failures_of_the_matrix() -> None:
-    assert folded(mesh(list("abcdef"), {"c"})) == [("isolated", "c", 10)]
-    stray = [ping("a", "b") if (one.subject.host, one.subject.peer) == ("a", "b") else one for one in mesh(list("abcdef"), {"c"})]
-    assert sorted(folded(stray)) == [("", "", 1), ("isolated", "c", 10)]
+def test_a_host_that_loses_all_its_pings_is_isolated() -> None:
+    pings = ping_mesh(hosts="abcdef", unreachable={"c"})
+    assert groupings(pings) == [Grouping("isolated", "c", finding_count=10)]
 
 
-def test_two_hosts_of_the_matrix() -> None:
-    assert sorted(one[:2] for one in folded(mesh(list("abcdefgh"), {"c", "e"}))) == [("isolated", "c"), ("isolated", "e")]
+def test_a_lost_ping_between_two_other_hosts_is_a_cause_of_its_own() -> None:
+    others = [result for result in ping_mesh(hosts="abcdef", unreachable={"c"}) if (result.subject.host, result.subject.peer) != ("a", "b")]
+    pings = [*others, ping("a", "b", "fail")]
+    assert sorted(groupings(pings)) == [Grouping("", "", finding_count=1), Grouping("isolated", "c", finding_count=10)]
 
 
-def test_both_directions_of_a_pair_are_one_card() -> None:
+def test_two_unreachable_hosts_are_isolated_separately() -> None:
+    found = groupings(ping_mesh(hosts="abcdefgh", unreachable={"c", "e"}))
+    assert [grouping.rule for grouping in found] == ["isolated", "isolated"]
+    assert {grouping.in_common for grouping in found} == {"c", "e"}
+
+
+def test_both_directions_of_a_pair_are_one_cause() -> None:
     pair = [ping(host, peer, "fail" if {host, peer} == {"a", "b"} else "pass") for host in "abcd" for peer in "abcd" if host != peer]
-    assert folded(pair) == [("path", "between a and b", 2)]
+    assert groupings(pair) == [Grouping("path", "between a and b", finding_count=2)]
 
 
 def test_a_low_path_mtu_is_one_sentence_with_one_fix() -> None:
@@ -443,11 +461,11 @@ def test_a_low_path_mtu_is_one_sentence_with_one_fix() -> None:
 def test_the_path_between_two_racks() -> None:
     labels = {host: {"rack": "r1" if host in "abc" else "r2", "kernel": "5.4"} for host in "abcdef"}
     cut = [ping(host, peer, "fail" if labels[host] != labels[peer] else "pass") for host in "abcdef" for peer in "abcdef" if host != peer]
-    assert folded(cut, labels) == [("partition", "between r1 and r2", 18)]
+    assert groupings(cut, labels) == [Grouping("partition", "between r1 and r2", finding_count=18)]
 
 
 @pytest.mark.parametrize("step", [1, 3])
-def test_a_rack_that_is_cut_off_is_one_card_though_few_pairs_are_probed(step: int) -> None:
+def test_a_rack_that_is_cut_off_is_one_cause_though_few_pairs_are_probed(step: int) -> None:
     hosts = names("compute", 12)
     labels = {host: {"rack": f"r{index % 3}"} for index, host in enumerate([*hosts, "z0", "z1", "z2"])}
 
@@ -467,22 +485,24 @@ def test_a_rack_that_is_cut_off_is_one_card_though_few_pairs_are_probed(step: in
 
 def test_exactly_the_hosts_of_a_rack() -> None:
     labels = {host: {"rack": "r1" if host in "abc" else "r2"} for host in "abcdef"}
-    assert folded([agent("fail" if host in "abc" else "pass", host) for host in "abcdef"], labels) == [("group", "r1", 3)]
-    assert len(folded([agent("fail" if host in "ab" else "pass", host) for host in "abcdef"], labels)) == 2
-    assert len(folded([agent("fail" if host in "abcd" else "pass", host) for host in "abcdefghi"], labels)) == 2
+    assert groupings([agent("fail" if host in "abc" else "pass", host) for host in "abcdef"], labels) == [
+        Grouping("group", "r1", finding_count=3)
+    ]
+    assert len(groupings([agent("fail" if host in "ab" else "pass", host) for host in "abcdef"], labels)) == 2
+    assert len(groupings([agent("fail" if host in "abcd" else "pass", host) for host in "abcdefghi"], labels)) == 2
 
 
 def test_a_new_kernel_is_a_group_too() -> None:
     labels = {host: {"rack": "r1" if host in "ace" else "r2", "kernel": "6.8" if host in "abf" else "5.4"} for host in "abcdef"}
     modules = [finding("underlay.kernel.ovs_matches", "fail" if host in "abf" else "pass", host=host) for host in "abcdef"]
-    assert folded(modules, labels) == [("group", "6.8", 3)]
+    assert groupings(modules, labels) == [Grouping("group", "6.8", finding_count=3)]
 
 
 def test_the_same_configured_value() -> None:
     def mtu(host: str, value: int) -> Finding:
         return finding("underlay.mtu.consistent", "pass" if value == 1500 else "fail", kind="link", host=host, name="eth1", mtu=value)
 
-    assert sorted(folded([mtu("a", 1400), mtu("b", 1400), mtu("c", 1300), mtu("d", 1500), mtu("e", 1500)])) == [
+    assert sorted(groupings([mtu("a", 1400), mtu("b", 1400), mtu("c", 1300), mtu("d", 1500), mtu("e", 1500)])) == [
         ("", "", 1),
         ("value", "mtu 1400", 2),
     ]
