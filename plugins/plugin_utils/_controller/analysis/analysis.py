@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The way from a record to its verdict: config → facts → findings → causes → diagnosis."""
+"""The way from a record to its verdict: config and facts → confirmation → findings → causes → diagnosis."""
 
 from __future__ import annotations
 
@@ -26,9 +26,6 @@ from .gc_tuning import without_garbage_collection
 from .history import History
 from .root_causes import Causes, find_causes
 
-# The results of an analysis. Each is computed from the ones before it.
-_RESULTS = ("config", "facts", "_confirmation", "_saved_findings", "findings", "causes", "diagnosis")
-
 
 class Analysis:
     """The facts, findings, causes and diagnosis of one record.
@@ -49,6 +46,7 @@ class Analysis:
         self._is_quick = is_quick
         self._history = History(record, is_ignored=is_quick)
         self._version = RecordVersion.of(record)
+        self._confirmation: Confirmation | None = None
 
     @classmethod
     def open(cls, path: str | Path, *, keeps_passes: bool = False) -> Analysis:
@@ -76,10 +74,30 @@ class Analysis:
         """The virtual topology, which is part of the facts."""
         return self.facts.topology
 
+    @without_garbage_collection()
+    def confirmation(self, is_preliminary: bool = False) -> Confirmation:
+        """Evaluate the checks on the facts, and then on each confirmation round that has been added since the last call.
+
+        A confirmation round collects again to see whether a disagreement between sources persists. The result has the findings so far,
+        and plans the next round of a live run.
+
+        Args:
+            is_preliminary: Postpone the slow checks until a call without this flag, so that a large run can show its first causes early.
+        """
+        # Taken out while it is updated, so that a crash cannot leave a half-applied round behind.
+        confirmation, self._confirmation = self._confirmation, None
+        if confirmation is None:
+            confirmation = self._begin_confirmation(is_preliminary)
+        elif confirmation.is_preliminary and not is_preliminary:
+            confirmation = confirmation.completed_by(self._begin_confirmation(is_preliminary=False))
+        apply_new_rounds(confirmation, self.facts, self.config)
+        self._confirmation = confirmation
+        return confirmation
+
     @cached_property
     @without_garbage_collection()
     def findings(self) -> Findings:
-        """The results of the checks on the facts, after confirmation rounds, waivers and maintenance."""
+        """The final results of the checks, with waivers and maintenance applied. Those that an earlier playbook saved are reused."""
         if saved := self._saved_findings:
             return saved
         confirmed = self.confirmation().concluded(self.record, self.config)
@@ -134,35 +152,20 @@ class Analysis:
         """Drop the results that depend on whatever has changed in the record since they were computed."""
         before, now = self._version, RecordVersion.of(self.record)
         self._version = now
-        if not now.continues(before):
-            self._drop_from("config")
-        elif now.confirmation_rounds != before.confirmation_rounds:
-            self._drop_from("_saved_findings")  # confirmation() applies only the new rounds
-        elif now != before:
-            self._drop_from("causes")
+        is_replaced = not now.continues(before)  # evidence or settings have changed, other than by adding a confirmation round
+        if is_replaced:
+            self._drop("config", "facts")
+            self._confirmation = None
+        if is_replaced or now.confirmation_rounds != before.confirmation_rounds:
+            self._drop("findings", "_saved_findings")
+        if now != before:  # for example, the run has ended or Nova has named a VM
+            self._drop("causes", "diagnosis")
 
-    def _drop_from(self, first: str) -> None:
-        for name in _RESULTS[_RESULTS.index(first) :]:
+    def _drop(self, *cached_properties: str) -> None:
+        for name in cached_properties:
             vars(self).pop(name, None)
 
-    @without_garbage_collection()
-    def confirmation(self, is_preliminary: bool = False) -> Confirmation:
-        """Evaluate the checks and apply the record's confirmation rounds, as far as that has not been done yet.
-
-        The result has the findings so far, and plans the next round of a live run.
-
-        Args:
-            is_preliminary: Postpone the slow checks until a call without this flag.
-        """
-        # Taken out while it is updated, so that a crash cannot leave a half-applied round behind.
-        confirmation: Confirmation | None = vars(self).pop("_confirmation", None)
-        if confirmation is None:
-            confirmation = self._begin_confirmation(is_preliminary)
-        elif confirmation.is_preliminary and not is_preliminary:
-            confirmation = confirmation.completed_by(self._begin_confirmation(is_preliminary=False))
-        apply_new_rounds(confirmation, self.facts, self.config)
-        self._confirmation = confirmation
-        return confirmation
+    # ---- helpers
 
     def _begin_confirmation(self, is_preliminary: bool) -> Confirmation:
         """Evaluate the checks on the first collection, and identify the findings that a further round must confirm."""
