@@ -16,6 +16,7 @@ major_changes:
   - The playbook ``connectivity`` sends real packets through the tunnels, over a test network that it removes again.
 minor_changes:
   - The result of a run is also in ``diagnosis.json``, which has a JSON Schema.
+  - Your own Python programs can open a record with the class ``Analysis``.
   - Each layer is a role, which can guard a playbook of your own.
   - The module ``midonet_facts`` and the ``*_info`` modules answer single questions.
   - The inventory plugin ``midonet`` takes the hosts from MidoNet's API.
