@@ -381,7 +381,7 @@ checks:
       any(one.signature == 'out_of_memory' and one.age_s < (3600 if running else 86400) for one in log.signatures)
       or any(one.kind == 'heap_dump' and one.service == 'agent' and one.age_s < (3600 if running else 86400) for one in facts.files.found)
     message:
-      - when: any(one.signature == 'out_of_memory' for one in log.signatures)
+      - when: &error_is_logged any(one.signature == 'out_of_memory' for one in log.signatures)
         text: the agent ran out of memory (OutOfMemoryError)
       - the agent left a heap dump (/var/log/midolman/*.hprof), as it does after an OutOfMemoryError
     remedy: >-
@@ -398,7 +398,7 @@ checks:
         line: OutOfMemoryError
     causes:
       effect: true
-      circumstantial: true
+      circumstantial: [*error_is_logged]
     explains:
       - checks: [agent.process.uptime, agent.process.midolman, nsdb.zookeeper.session, nsdb.events.expired,
                  overlay.datapath.lost]

@@ -2247,7 +2247,8 @@ checks:
       caption: short of memory
       proof: {run: vmstat 1 3}
     causes:
-      circumstantial: [available_ratio, services_swapped_bytes]
+      # In GB, because two hosts never have exactly the same number of bytes in swap.
+      circumstantial: [available_ratio, services_swapped_bytes / 1073741824]
     explains:
       - through: [stall, timeouts, lost_keepalives, no_local_answer]
         because: A service stalls while its memory is read back from disk.
@@ -2283,7 +2284,8 @@ checks:
       rate: true
       proof: {run: vmstat 1 3}
     causes:
-      circumstantial: [delta.busiest_softirq_ratio, delta.steal_ratio]
+      # The smaller share is normal, and differs between hosts.
+      circumstantial: ['max(delta.busiest_softirq_ratio, delta.steal_ratio)']
     explains:
       - through: [stall, timeouts, lost_keepalives, no_local_answer]
         because: A service stalls while it waits for a CPU.
@@ -2332,7 +2334,7 @@ checks:
       caption: high load
       proof: {run: vmstat 1 3}
     causes:
-      circumstantial: [count]
+      circumstantial: [count, delta.user_ratio + delta.system_ratio]
     explains:
       - through: [stall, timeouts, lost_keepalives, no_local_answer]
         because: A service stalls while it waits for a CPU.

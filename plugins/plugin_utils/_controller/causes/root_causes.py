@@ -297,7 +297,7 @@ class _Analysis:
         return clues
 
     def _unusual_value(self, finding: Finding) -> str:
-        """Return, as text to compare, the fields that the finding's check lists under `circumstantial`, or else its subject's name."""
+        """Return, as text to compare, the values that the finding's check lists under `circumstantial`, or else its subject's name."""
         fields = self.traits[finding.check].circumstantial
         if isinstance(fields, bool):
             return finding.subject.name

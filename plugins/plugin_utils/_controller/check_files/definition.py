@@ -110,8 +110,8 @@ class Traits(Strict, frozen=True):
 
     effect: bool = False  # a failure shows an effect, and not what caused it
     seen_directly: bool = False  # a failure counts as direct evidence even though `effect` is set
-    # An unusual value counts only if it explains something that nothing else does. A list names the fields that make up that value.
-    circumstantial: bool | OneOrMore[FieldName] = False
+    # An unusual value counts only if it explains something that nothing else does. A list has the expressions that give that value.
+    circumstantial: bool | OneOrMore[Text] = False
     conclusive: bool = False  # the second round can neither refute nor explain a failure
     predicted: bool = False  # a failure predicts harm, and without a symptom ranks with the warnings
     from_log: bool = False  # its findings are messages from a service's log
