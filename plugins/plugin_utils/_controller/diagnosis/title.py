@@ -40,9 +40,9 @@ def title_and_details(cause: Cause, vms: Mapping[str, Vm]) -> list[str]:
     statement, *details = map(with_names, split_details(cause.description, quotations))
     if len(statement) <= MAX_TITLE_LENGTH:
         return [statement, *details]
-    messages = tuple(with_names(split_details(root.message)[0]) for root in cause.findings[:1])
+    messages = [with_names(split_details(root.message)[0]) for root in cause.findings[:1]]
     # Do not split off the finding's own message, or the title would consist of host names only.
-    splits = [(title, rest) for title, rest in main_clauses(statement) if not rest.startswith(messages)]
+    splits = [(title, rest) for title, rest in main_clauses(statement) if not any(message in rest for message in messages)]
     splits_without_parentheses = [(without_parentheses(title), statement) for title, _rest in [(statement, ""), *splits]]
     for title, rest in splits + splits_without_parentheses:
         if len(title) <= MAX_TITLE_LENGTH:

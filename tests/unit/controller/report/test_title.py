@@ -43,6 +43,12 @@ def test_a_title_is_more_than_its_hosts():
     assert title_of(LONG, where="compute1 and compute2: ") == [f"compute1 and compute2: {LONG}"]
 
 
+def test_a_title_drops_what_its_hosts_have_in_common_rather_than_the_fault():
+    setting = f"(servers {'192.0.2.1:2181;' * 7})"
+    title, *_details = title_of("the servers are separated by semicolons", where=f"compute1 and compute2 {setting}: ")
+    assert title == "compute1 and compute2: the servers are separated by semicolons"
+
+
 def test_a_log_message_stays_in_one_piece():
     assert title_of("it is down; its log says: a; b", log="a; b") == ["it is down", "its log says: a; b"]
 
