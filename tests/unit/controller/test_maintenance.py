@@ -142,3 +142,19 @@ def test_the_connectivity_test_leaves_the_host_out(drained):
     drained.update_manifest({"maintenance": ["compute1"]})
     plan, blockers = plan_connectivity(Analysis(drained), "")
     assert (list(plan.agents), blockers) == (["gw1"], {})
+
+
+@pytest.mark.parametrize("message", ["cannot tell", "cannot tell, unlike on compute1"])
+def test_a_message_that_names_a_host_in_maintenance_suppresses_nothing(message, drained):
+    doubt = {
+        "id": "site.doubt",
+        "asserts": "The disks have space.",
+        "groups": ["gateway"],
+        "subjects": "facts.filesystems",
+        "subject": {"kind": "filesystem", "name": "mount"},
+        "unknown_when": "used_ratio >= 0",
+        "fails_when": "used_ratio > 1",
+        "message": message,
+    }
+    diagnosis = diagnosed(drained, maintenance=["compute1"], checks=[{"checks": [doubt]}])
+    assert diagnosis["counts"]["by_check"]["site.doubt"]["unknown"]

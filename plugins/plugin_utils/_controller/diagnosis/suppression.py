@@ -182,7 +182,9 @@ class Suppression(Struct, frozen=True, dict=True):
         other_hosts = {finding.subject.peer, finding.values.get(OTHER_HOST)}
         if finding.status == "unknown":
             is_needed = finding.is_unsettled or self.impact.details[finding.check].needed_for
-            if not is_needed:  # no cloud function depends on the result, so a mention of the host in the reason is enough
+            # If no cloud function depends on the result, it is enough that the reason for missing data mentions the host.
+            # A doubt's reason is only the wording of its check.
+            if not is_needed and not finding.is_doubt:
                 other_hosts.update(_WORD.findall(finding.reason))
             return sorted(self._hosts_allowed_down & other_hosts)
         return sorted(self._hosts_allowed_down & other_hosts) if finding.check in self.effect_only_checks else []
