@@ -19,7 +19,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts import SUBSYSTEMS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import causes, fleet
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import host_facts, reports
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import check_config, host_facts, reports
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import CheckError, Evaluator
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.types import Diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
@@ -209,6 +209,17 @@ def test_waivers_expire_by_today_if_the_run_has_no_date(record: Record) -> None:
     record.update_manifest({"started": "yesterday"})
     today = datetime.datetime.now(datetime.timezone.utc).date()
     assert abs(Analysis(record).config.today - today) <= datetime.timedelta(days=1)  # midnight may pass
+
+
+def test_saved_findings_do_not_outlive_a_waiver_if_the_run_has_no_date(record: Record) -> None:
+    waiver = {"check": "underlay.resource.*", "host": "zk1", "reason": "known", "until": DAY_OF_RUN}
+    record.update_manifest({"started": None, "waivers": [waiver]})
+    last_day = datetime.date.fromisoformat(DAY_OF_RUN)
+    with mock.patch.object(check_config, "day_of", return_value=last_day):
+        assert root_findings(Analysis(record).save_diagnosis()) == []
+
+    with mock.patch.object(check_config, "day_of", return_value=last_day + datetime.timedelta(days=1)):
+        assert FULL_DISK_OF_ZK1 in root_findings(Analysis(record).diagnosis)
 
 
 def test_only_the_known_roles_of_the_manifest_are_evaluated(record: Record) -> None:

@@ -193,4 +193,5 @@ class Analysis:
         return saved
 
     def _findings_file(self) -> Cache[Findings]:
-        return Cache(self.record, "checks", Findings, self._version.findings_key)
+        key = f"{self._version.findings_key} {self.config.today}"  # without a start time, waivers expire by the present day
+        return Cache(self.record, "checks", Findings, key)
