@@ -2,7 +2,7 @@
 # Set the exit code. With --limit, the failure counts against a host of the inventory, so an affected one comes first (see _plan.yml).
 
 - name: Set the exit code
-  hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_step']['affected_host'] | default('localhost', true) }}:all"
+  hosts: "{{ lookup('midonet.diagnostics.verdict_hosts') }}"
   gather_facts: false
   serial: 1
   become: false

@@ -17,7 +17,7 @@
     {{ midonet_api_group | default('api') }}"
   gather_facts: false
   strategy: linear
-  tags: [underlay]
+  tags: [midonet_underlay]
   tasks:
     - name: Run the role underlay
       ansible.builtin.import_role: {name: midonet.diagnostics.underlay, tasks_from: check, rolespec_validate: false}
@@ -26,7 +26,7 @@
   hosts: "{{ midonet_zookeeper_group | default('zookeeper') }}"
   gather_facts: false
   strategy: linear
-  tags: [zookeeper]
+  tags: [midonet_zookeeper]
   tasks:
     - name: Run the role zookeeper
       ansible.builtin.import_role: {name: midonet.diagnostics.zookeeper, tasks_from: check, rolespec_validate: false}
@@ -35,7 +35,7 @@
   hosts: "{{ midonet_cassandra_group | default('cassandra') }}"
   gather_facts: false
   strategy: linear
-  tags: [cassandra]
+  tags: [midonet_cassandra]
   tasks:
     - name: Run the role cassandra
       ansible.builtin.import_role: {name: midonet.diagnostics.cassandra, tasks_from: check, rolespec_validate: false}
@@ -45,7 +45,7 @@
     {{ midonet_api_group | default('api') }}"
   gather_facts: false
   strategy: linear
-  tags: [nsdb]
+  tags: [midonet_nsdb]
   tasks:
     - name: Run the role nsdb
       ansible.builtin.import_role: {name: midonet.diagnostics.nsdb, tasks_from: check, rolespec_validate: false}
@@ -55,7 +55,7 @@
     {{ midonet_api_group | default('api') }}"
   gather_facts: false
   strategy: linear
-  tags: [overlay]
+  tags: [midonet_overlay]
   tasks:
     - name: Run the role overlay
       ansible.builtin.import_role: {name: midonet.diagnostics.overlay, tasks_from: check, rolespec_validate: false}
@@ -64,7 +64,7 @@
   hosts: "{{ midonet_compute_group | default('compute') }}:{{ midonet_gateway_group | default('gateway') }}"
   gather_facts: false
   strategy: linear
-  tags: [agent]
+  tags: [midonet_agent]
   tasks:
     - name: Run the role agent
       ansible.builtin.import_role: {name: midonet.diagnostics.agent, tasks_from: check, rolespec_validate: false}
@@ -73,7 +73,7 @@
   hosts: "{{ midonet_gateway_group | default('gateway') }}"
   gather_facts: false
   strategy: linear
-  tags: [bgp]
+  tags: [midonet_bgp]
   tasks:
     - name: Run the role bgp
       ansible.builtin.import_role: {name: midonet.diagnostics.bgp, tasks_from: check, rolespec_validate: false}
@@ -82,7 +82,7 @@
   hosts: "{{ midonet_api_group | default('api') }}"
   gather_facts: false
   strategy: linear
-  tags: [api]
+  tags: [midonet_api]
   tasks:
     - name: Run the role api
       ansible.builtin.import_role: {name: midonet.diagnostics.api, tasks_from: check, rolespec_validate: false}
@@ -91,7 +91,7 @@
   hosts: "{{ midonet_api_group | default('api') }}"
   gather_facts: false
   strategy: linear
-  tags: [topology]
+  tags: [midonet_topology]
   tasks:
     - name: Run the role topology
       ansible.builtin.import_role: {name: midonet.diagnostics.topology, tasks_from: check, rolespec_validate: false}
@@ -100,7 +100,7 @@
   hosts: "{{ midonet_compute_group | default('compute') }}"
   gather_facts: false
   strategy: linear
-  tags: [vm]
+  tags: [midonet_vm]
   tasks:
     - name: Run the role vm
       ansible.builtin.import_role: {name: midonet.diagnostics.vm, tasks_from: check, rolespec_validate: false}
@@ -109,7 +109,7 @@
   hosts: "{{ midonet_compute_group | default('compute') }}:{{ midonet_gateway_group | default('gateway') }}"
   gather_facts: false
   strategy: linear
-  tags: [connectivity]
+  tags: [midonet_connectivity]
   tasks:
     - name: Run the role connectivity
       ansible.builtin.import_role: {name: midonet.diagnostics.connectivity, tasks_from: check, rolespec_validate: false}

@@ -15,6 +15,7 @@ major_changes:
     they read only the part of the topology that the question needs.
   - The playbook ``connectivity`` sends real packets through the tunnels, over a test network that it removes again.
 minor_changes:
+  - A run that is limited to some hosts, layers, checks or commands is at best ``partial``, and never ``healthy``.
   - The result of a run is also in ``diagnosis.json``, which has a JSON Schema.
   - Your own Python programs can open a record with the class ``Analysis``.
   - Each layer is a role, which can guard a playbook of your own.

@@ -14,7 +14,7 @@ author:
 description:
   - Intended for this collection's playbooks in a pipeline. Standard output is one JSON document, even if the run fails.
   - Its keys are C(failed), C(error), C(outcome), C(summary), C(record) and C(result). The last holds the diagnosis, or the answer of a
-    playbook such as C(trace) or C(compare).
+    playbook such as C(trace) or C(compare). For the C(ansible) command, it holds the module's result for each host.
   - Everything that P(midonet.diagnostics.quiet#callback) prints goes to standard error. The exit code is the same as with any callback.
 notes:
   - Ansible prints some verbose lines before it loads a callback. With C(-v), set C(ANSIBLE_VERBOSE_TO_STDERR=true) to be sure that they
@@ -53,6 +53,7 @@ class CallbackModule(quiet.CallbackModule):
         self._stats: Any = None  # set once the playbook has ended
         self._has_failed_verdict = False
         self._last_error = missing_packages()
+        self._module_results: dict[str, Any] = {}  # of an ad hoc command, by host
         atexit.register(self._print_document)  # after some errors, Ansible calls no further method of a callback
         keep_result()
         super().__init__()
@@ -62,8 +63,14 @@ class CallbackModule(quiet.CallbackModule):
         self._stats = None
         super().v2_playbook_on_start(playbook)
 
+    def v2_runner_on_ok(self, result: Any) -> None:
+        """Remember the result of an ad hoc command."""
+        self._keep_module_result(result)
+        super().v2_runner_on_ok(result)
+
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         """Remember a failed verdict, or the error of any other task."""
+        self._keep_module_result(result)
         data, _host, task = quiet._unpack(result)
         if quiet._runs_module(task, "verdict") and "summary" in data:
             self._has_failed_verdict = True
@@ -73,6 +80,7 @@ class CallbackModule(quiet.CallbackModule):
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
         """Remember the error, which may be the one that ends the run with exit code 4."""
+        self._keep_module_result(result)
         data, _host, _task = quiet._unpack(result)
         self._last_error = str(data.get("msg", ""))
         super().v2_runner_on_unreachable(result)
@@ -81,6 +89,11 @@ class CallbackModule(quiet.CallbackModule):
         """Remember how the playbook ended."""
         self._stats = stats
         super().v2_playbook_on_stats(stats)
+
+    def _keep_module_result(self, result: Any) -> None:
+        if self._ad_hoc_callback:
+            data, host, _task = quiet._unpack(result)
+            self._module_results[host] = json.loads(quiet._result_as_json(data))
 
     def _replace_process(self, command: list[str]) -> None:
         """Give standard output back, so that the analysis after Ctrl-C can print the document."""
@@ -92,22 +105,22 @@ class CallbackModule(quiet.CallbackModule):
         outcome = Outcome()
         with contextlib.suppress(UserError):  # no run has begun
             outcome = load_outcome()
-        error = self._error(outcome)
+        error = self._error()
         has_record = outcome.record and Path(outcome.record).exists()  # repair deletes its record
         document = {
-            "failed": bool(error) or self._has_failed_verdict,
+            "failed": bool(error) or any(self._stats.failures.values()),
             "error": error,
             "outcome": "error" if error else outcome.verdict or None,
             "summary": error or outcome.summary,
             "record": str(Path(outcome.record).absolute()) if has_record else None,
-            "result": outcome.result,
+            "result": self._module_results if self._ad_hoc_callback else outcome.result,
         }
         with contextlib.suppress(OSError), os.fdopen(self._document_fd, "w", encoding="ascii") as stream:
             stream.write(json.dumps(document) + "\n")
 
-    def _error(self, outcome: Outcome) -> str | None:
-        """Return why the run itself failed, or None if it ended with a verdict."""
-        if self._stats and outcome.is_final:
+    def _error(self) -> str | None:
+        """Return why the run itself failed, or None if Ansible came to its end and nothing but a verdict has failed."""
+        if self._stats:
             has_failed_task = any(self._stats.failures.values()) and not self._has_failed_verdict
             has_unreachable_host = any(self._stats.dark.values())
             if not has_failed_task and not has_unreachable_host:

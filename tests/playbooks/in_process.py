@@ -105,6 +105,8 @@ def _parse(arguments: Sequence[str]) -> argparse.Namespace:
     parser.add_argument("-e", dest="extra_vars", action="append", default=[])
     parser.add_argument("-v", dest="verbosity", action="count", default=Display().verbosity)
     parser.add_argument("--limit", dest="subset")
+    parser.add_argument("--tags", default="all")
+    parser.add_argument("--skip-tags", default="")
     parser.add_argument("--check", action="store_true")
     parser.add_argument("--become", action="store_true")
     return parser.parse_args(arguments)
@@ -148,6 +150,8 @@ class _Executor:
             "ansible_play_hosts_all": self._hosts,
             "ansible_play_batch": self._hosts[:1],
             "ansible_limit": given.subset,
+            "ansible_run_tags": given.tags.split(","),
+            "ansible_skip_tags": given.skip_tags.split(","),
             "hostvars": SimpleNamespace(raw_get=self._variables_of),
         }
         if given.playbook == "connectivity":

@@ -24,7 +24,7 @@ def replay(ansible: AnsibleRunner, *snapshots: list[Edit], name: str = "nova-hea
 
 def test_a_run_with_tags_collects_until_the_port_is_settled(ansible: AnsibleRunner) -> None:
     replay(ansible, NOT_YET, [INACTIVE], [])
-    ended = ansible.play("smoke", "--tags", "vm,agent")
+    ended = ansible.play("smoke", "--tags", "midonet_vm,midonet_agent")
     assert ended.code == 0, ended.output
     assert sorted(path.name for path in ansible.records()[0].glob("looks/*")) == ["1", "2"]
 

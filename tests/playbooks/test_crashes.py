@@ -13,7 +13,7 @@ import pytest
 from .runner import COLLECTIONS, ROOT, variants
 
 # One host and one layer are enough to reach every crash site.
-LITTLE = ("--limit", "c1", "--tags", "underlay")
+LITTLE = ("--limit", "c1", "--tags", "midonet_underlay")
 
 COLLECTION = "ansible_collections/midonet/diagnostics"
 CRASH = 'raise RuntimeError("planted")\n'

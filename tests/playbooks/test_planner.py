@@ -121,7 +121,7 @@ def test_no_process_outlives_a_killed_ansible(ansible):
 
 
 def test_a_run_may_have_more_steps_than_there_are_plays(ansible):
-    with started(ansible, "smoke", WAITS_13_TIMES, options=("-vv", "--tags", "underlay", "-e", "midonet_wait=7200")) as process:
+    with started(ansible, "smoke", WAITS_13_TIMES, options=("-vv", "--tags", "midonet_underlay", "-e", "midonet_wait=7200")) as process:
         output = output_of(process)
     assert process.returncode == 2 and "eth1 has no carrier" in output.partition("Diagnosis")[2], output
     assert [output.count(f"ok: {host}: Run the host's job") for host in ("compute1", "compute2")] == [13, 2], output

@@ -202,7 +202,7 @@ def test_a_fleet_of_which_no_host_can_be_reached_is_no_finding(ansible, playbook
     assert "Ansible could not query any host: " in ended.output
 
 
-@pytest.mark.parametrize("more", [[], ["--tags", "overlay"]])
+@pytest.mark.parametrize("more", [[], ["--tags", "midonet_overlay"]])
 def test_without_a_record_nothing_is_checked(ansible, more):
     ended = ansible.play("smoke", "--skip-tags", "always", *more)
     assert ended.code not in (0, 2), ended.output

@@ -171,7 +171,7 @@ def test_the_screen_comes_again_after_the_recap(ansible, existing_record):
 def test_a_limit_and_tags(ansible):
     """Only a host that the verdict concerns is marked as failed."""
     replayed = ("-e", f"midonet_replay={ROOT / 'tests/inventories/demo-record'}", "-i", str(ROOT / "tests/inventories/demo"))
-    limit = ("--limit", "compute1,compute2,compute3", "--tags", "underlay", "-v")
+    limit = ("--limit", "compute1,compute2,compute3", "--tags", "midonet_underlay", "-v")
     ended = ansible.run(
         "ansible-playbook", "midonet.diagnostics.smoke", *replayed, *limit, ANSIBLE_STDOUT_CALLBACK="default", ANSIBLE_NOCOLOR="1"
     )
@@ -214,7 +214,7 @@ def test_a_host_that_ansible_cannot_collect_from(ansible):
     fleet = yaml.safe_load((ansible.path / "fleet.yml").read_text())
     fleet["all"]["children"]["compute"]["hosts"]["c2"] = {"ansible_host": "{{ nothing_of_this_name }}"}
     (ansible.path / "fleet.yml").write_text(yaml.safe_dump(fleet))
-    ended = ansible.play("smoke", "--limit", "c1,c2", "--tags", "underlay")
+    ended = ansible.play("smoke", "--limit", "c1,c2", "--tags", "midonet_underlay")
     assert ended.code in (0, 2), ended.output
     (record,) = ansible.records()
     told = json.loads((record / "hosts" / "c2" / "host.json").read_text())

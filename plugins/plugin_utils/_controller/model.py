@@ -26,6 +26,7 @@ STATUSES: tuple[Status, ...] = ("error", "fail", "warn", "unknown", "info", "ski
 # Statuses that need no action.
 UNREPORTED: tuple[Status, ...] = ("pass", "skipped")
 # Statuses of a check that was carried out.
+RUN_CHECK_PREFIX = "meta."  # begins the ID of each check about the run itself, which says nothing about the cloud
 EVALUATED: tuple[Status, ...] = ("pass", "info", "warn", "fail")
 
 # Key in Finding.values of a warning that became a failure because it applies to all subjects. It says what the cloud lacks as a result.

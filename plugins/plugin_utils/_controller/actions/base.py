@@ -183,7 +183,7 @@ class PlanAction(BaseAction):
         """
         if outcome.error and not self._task.run_once:
             return outcome.error
-        result = self.result_with_step(affected_host=outcome.affected_host)
+        result = self.result_with_step()
         if outcome.artifacts:  # as set_stats does
             result["ansible_stats"] = {"data": outcome.artifacts, "per_host": False, "aggregate": False}
         return {**result, "is_final": True, "screen": outcome.screen_file, "findings": outcome.guard.get("findings", [])}
@@ -194,7 +194,7 @@ class PlanAction(BaseAction):
 
         Omitted keys get defaults. Otherwise, with hash_behaviour=merge, they would keep their values from the previous step.
         """
-        defaults = {"title": "", "hosts": [], "fleet": [], "delegates": [], "strategy": "linear", "affected_host": ""}
+        defaults = {"title": "", "hosts": [], "fleet": [], "delegates": [], "strategy": "linear"}
         return {"changed": False, "ansible_facts": {"midonet_step": defaults | step}}
 
 

@@ -22,6 +22,7 @@ from ....module_utils._host.collector.command import DEADLINE_PASSED, Command, O
 from ....module_utils._host.collector.stream import CollectorOutput
 from ....module_utils._host.evidence import FINISHED
 from ....module_utils._host.redaction.outputs import REDACTION_TIMED_OUT, Pseudonymiser
+from ..analysis.scope import collection_time
 from ..host_access import REFUSALS, TOO_SLOW, access_problem
 from ..record.archive import open_record
 from ..record.record import CollectionState, Record
@@ -56,6 +57,8 @@ class HostOutput(Struct, frozen=True):
     clock: Mapping[str, Any] | None = None
     generation: str | None = None  # the MidoNet generation that the collector detected: "legacy" or "v5"
     skipped: tuple[str, ...] = ()  # IDs of the commands that the run's layers do not need
+    excluded: tuple[str, ...] = ()  # IDs of the commands that midonet_skip_evidence excludes
+    recorded_at: str | None = None  # for replayed output, when it was first collected; "" if that is unknown
 
     def count_finished(self) -> int:
         """Count the commands that ran to completion."""
@@ -155,7 +158,8 @@ class TaskHost(Struct, frozen=True):
         Raises:
             RecordError: The output could not be written.
         """
-        record.write_host_output(self.name, self.groups, round_number, **asdict(collected))
+        excluded = (*collected.excluded, *loaders.excluded_commands(self.options, self.groups))
+        record.write_host_output(self.name, self.groups, round_number, **asdict(replace(collected, excluded=excluded)))
 
     def add_to_round_1(self, record: Record, collected: HostOutput) -> tuple[Output, ...]:
         """Save extra command outputs with the host's first collection round, and return them.
@@ -315,7 +319,8 @@ def replay(source: str, host: str, commands: Iterable[Command], round_number: in
     round_was_complete = round_number in problem_by_round and not reason
     if state == "partial" and round_was_complete:
         state = "complete"
-    return HostOutput(state, reason, outputs, dict(entry.clock) or None, entry.generation, entry.skipped)
+    recorded_at = collection_time(record.run, [entry]) or ""
+    return HostOutput(state, reason, outputs, dict(entry.clock) or None, entry.generation, entry.skipped, entry.excluded, recorded_at)
 
 
 def _with_rules_from_retired_commands(recorded: Mapping[tuple[str, int], Output]) -> Mapping[tuple[str, int], Output]:

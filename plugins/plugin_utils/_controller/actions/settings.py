@@ -4,8 +4,9 @@
 
 from __future__ import annotations
 
+import difflib
 import tempfile
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
@@ -42,7 +43,8 @@ from .current_run import chosen_cloud
 from .inventory import Inventory
 
 _LARGE_INVENTORY_HOSTS = 200  # a larger inventory is slow to read, so a progress message is printed
-_BUILTIN_TAGS = {"all", "always", "never", "tagged", "untagged"}
+_TAGS_OF_ALL_LAYERS = frozenset({"all", "tagged"})
+_TYPO_SIMILARITY = 0.75
 
 
 @loaders.as_user_error()
@@ -172,20 +174,31 @@ def layers_of_run(task_vars: Mapping[str, Any], options: Options) -> list[str]:
     """Return the roles selected by midonet_layers, --tags and --skip-tags. The report role is always included.
 
     Raises:
-        UserError: If a tag looks like a misspelt layer.
+        UserError: If a tag looks like that of a misspelt layer.
     """
-    tags = set(task_vars.get("ansible_run_tags") or ())
-    for tag in sorted(tags - set(layers.LAYERS) - _BUILTIN_TAGS):
-        # Unknown tags may belong to an importing playbook, so only likely typos are rejected.
-        suggestion = did_you_mean(tag, layers.LAYERS, lists_known=False)
-        if suggestion:
-            raise UserError(f"--tags {tag}: there is no such layer{suggestion}")
     chosen = set(options.layers or layers.LAYERS)
-    tagged_layers = tags & set(layers.LAYERS)
-    if tagged_layers:
+    if tagged_layers := _tagged_layers(task_vars):
         chosen &= tagged_layers
-    chosen -= set(task_vars.get("ansible_skip_tags") or ())
+    chosen -= _without_prefix(task_vars.get("ansible_skip_tags") or ())
     return [role for role in layers.ROLES if role in chosen or role == "report"]
+
+
+def _tagged_layers(task_vars: Mapping[str, Any]) -> set[str]:
+    """Return the layers that --tags selects; none if it does not narrow the run. Raises UserError for a misspelt layer.
+
+    Other tags may belong to an importing playbook, even with our prefix, so only likely typos are rejected.
+    """
+    tags = task_vars.get("ansible_run_tags") or ()
+    names = _without_prefix(tags)
+    for name in sorted(names.difference(layers.LAYERS)):
+        if similar := difflib.get_close_matches(name, layers.LAYERS, n=1, cutoff=_TYPO_SIMILARITY):
+            raise UserError(t("selection.no_such_tag", tag=layers.TAG_PREFIX + name, similar=layers.TAG_PREFIX + similar[0]))
+    return names.intersection(layers.LAYERS) if _TAGS_OF_ALL_LAYERS.isdisjoint(tags) else set()
+
+
+def _without_prefix(tags: Iterable[str]) -> set[str]:
+    """Return the tags that have our prefix, without it."""
+    return {tag.removeprefix(layers.TAG_PREFIX) for tag in tags if tag.startswith(layers.TAG_PREFIX)}
 
 
 # Options that apply to one run only, such as the choice of record. Suggested commands do not repeat them.
@@ -315,13 +328,18 @@ class Settings:
 
         Criteria that are stored in an existing record are not taken into account.
         """
+        roles = list(layers.ROLES)
+        named_layers = []
+        if not playbook.vm_options:  # only all layers can show that a VM works
+            roles = layers_of_run(self._task_vars, self.options)
+            named_layers = [role for role in roles if role in self.options.layers or role in _tagged_layers(self._task_vars)]
         return Criteria(
             limits=override_thresholds(self._default_thresholds, self.thresholds),
             waivers=self.waivers(),
             maintenance=self.maintenance(),
             checks=self.checks(),
-            roles=layers_of_run(self._task_vars, self.options),
-            options=RecordedOptions(self.options.layers, self.options.checks if "checks" in playbook.options else []),
+            roles=roles,
+            options=RecordedOptions(named_layers, self.options.checks if "checks" in playbook.options else []),
             threshold=self.options.fail_on,
             accept_incomplete=self.options.accept_incomplete,
             require=self.options.require,

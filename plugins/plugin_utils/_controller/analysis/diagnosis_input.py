@@ -9,12 +9,13 @@ from collections.abc import Iterable, Sequence
 from ..diagnosis.commands import format_run_options
 from ..diagnosis.impact import Impact
 from ..diagnosis.inputs import DiagnosisInput
-from ..diagnosis.verdict import scope, times
+from ..diagnosis.verdict import times
 from ..record.record import ERROR_LOG, Record
-from .check_config import CheckConfig, collection_checks, unneeded_commands
+from .check_config import CheckConfig, collection_checks, role_of, unneeded_commands
 from .command_line import command_line
 from .findings import FindingIndex, Findings, build_suppression
 from .root_causes import Causes
+from .scope import collection_time, evidence_source, scope_of
 
 # In the error log, each entry begins with this prefix, followed by the time and a one-line summary.
 _ERROR_HEADER = "==== "
@@ -33,6 +34,7 @@ def gather_input(findings: Findings, causes: Causes, record: Record, check_confi
     errors += _not_yet_reported(overview.crashes, errors)
     errors += causes.errors
 
+    entries = list(map(record.host, record.hosts()))
     unneeded = unneeded_commands(record)
     login, options = format_run_options(command_line(record), collection_checks()[-1].thresholds)
     return DiagnosisInput(
@@ -58,14 +60,16 @@ def gather_input(findings: Findings, causes: Causes, record: Record, check_confi
         changes_source=overview.changes_source,
         stale_topology_note=overview.last_known,
         hosts_not_awaited=frozenset(host for host in unresponsive if run.is_interrupted and not record.failed_to_respond(host)),
-        hosts_lacking_commands=[host for host in responsive if not unneeded.issuperset(record.host(host).skipped)],
+        hosts_lacking_commands=[host.name for host in entries if host.name in responsive and not unneeded.issuperset(host.skipped)],
         passing_hosts_by_check={check: results.hosts_that_passed(check) for check in check_config.details.having("shows")},
         role_by_needed_check=_needed_checks(check_config, suppression.impact),
-        scope=scope(run),
+        role_by_check={check.id: role_of(check) for check in check_config.checks},
+        scope=scope_of(run, entries),
+        source=evidence_source(run),
         connection_options=login,
         playbook_options=options,
         selection_option=_selection_option(record),
-        times=times(run.started, run.finished),
+        times={**times(run.started, run.finished), "collected": collection_time(run, entries)},
     )
 
 

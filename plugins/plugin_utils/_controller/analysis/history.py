@@ -19,13 +19,15 @@ from ..diagnosis.build import diagnosis as build_diagnosis
 from ..diagnosis.entries import FindingKey, absent_hosts, entry_key, findings_of
 from ..diagnosis.inputs import DiagnosisInput
 from ..diagnosis.types import Diagnosis, EarlierCause, NumberedCause
+from ..diagnosis.verdict import is_partial
 from ..model import EVALUATED
 from ..record.names import records_in
 from ..record.record import Record, RecordError
 from ..texts import t
-from .check_config import CheckConfig, roles, roles_of
+from .check_config import CheckConfig
 from .findings import Findings
 from .previous_causes import PreviousCauses, open_causes
+from .scope import scope_of
 
 _RECORDS_SEARCHED = 20
 _DAMAGED_RECORD_ERRORS = (RecordError, OSError, LookupError, TypeError, ValueError, AttributeError)
@@ -125,7 +127,7 @@ class History:
         if not earlier_records or inputs.times["seconds"] is None:
             return diagnosis
         now = DiagnosedRun(self._record, diagnosis)
-        before, notes = _find_previous_run(now, earlier_records, inputs.scope)
+        before, notes = _find_previous_run(now, earlier_records, diagnosis["verdict"]["scope"])
         if before is not None and diagnosis["causes"]:
             diagnosis = build_diagnosis(inputs, lambda cause: _with_age(cause, before, now))
         return {**diagnosis, "history": notes}
@@ -197,9 +199,8 @@ def _read_comparable_run(record: Record, scope: str) -> DiagnosedRun | None:
         return None
     if not record.run.kind or not record.run.finished:
         raise RecordError(f"{record.path} has a damaged manifest")
-    is_partial = record.run.left_out or record.run.options.checks or set(roles_of(record)) != set(roles())
     has_same_scope = bool(scope) and diagnosis["verdict"]["scope"] == scope
-    return None if is_partial and not has_same_scope else DiagnosedRun(record, diagnosis)
+    return None if is_partial(scope_of(record.run)) and not has_same_scope else DiagnosedRun(record, diagnosis)
 
 
 def _with_age(cause: NumberedCause, before: DiagnosedRun, now: DiagnosedRun) -> NumberedCause:

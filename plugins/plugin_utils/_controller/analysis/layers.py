@@ -36,6 +36,12 @@ ROLES: dict[str, tuple[str, ...]] = {
 # The roles that midonet_layers and --tags can select.
 LAYERS: tuple[str, ...] = tuple(name for name in ROLES if name != "report")
 
+# The layer whose checks need the connectivity test.
+CONNECTIVITY = "connectivity"
+
+# A layer's tag is its name with this prefix, so that the tags of a playbook that imports ours do not select layers.
+TAG_PREFIX = "midonet_"
+
 
 def role_file(role: str, *parts: str) -> Path:
     """Return the path of a file in one of our roles, wherever the collection is installed."""

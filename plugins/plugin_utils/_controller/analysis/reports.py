@@ -17,6 +17,7 @@ from ..checks.check import Check
 from ..checks.load import known_schemas
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.types import Diagnosis
+from ..diagnosis.verdict import last_line, with_tool_errors
 from ..model import Finding, crash_text
 from ..record.findings import CheckResults
 from ..record.record import Record, RecordError, evidence_file_of
@@ -28,6 +29,7 @@ from ..report.markdown import markdown
 from ..report.pictures import checks_drawn
 from ..report.screen import screen
 from ..report.spreadsheet import affected_csv
+from ..texts.plain import plain
 from .check_config import CheckConfig
 from .facts import HostOverview
 from .findings import Findings
@@ -54,11 +56,22 @@ def save_diagnosis(record: Record, diagnosis: Diagnosis) -> None:
 def write_reports(record: Record, check_config: CheckConfig, findings: Findings, diagnosis: Diagnosis) -> list[str]:
     """Write all report files into the record, and return one error line for each report that crashed.
 
-    A report that crashes is left out, so that the others are not lost, and its error is added to diagnosis.json.
+    A report that crashes is left out, so that the others are not lost. They and diagnosis.json are then written again with its error,
+    because the run will end with exit code 4.
 
     Raises:
         RecordError: The record cannot be written.
     """
+    errors = _render_reports(record, check_config, findings, diagnosis)
+    if errors:
+        with_errors = with_tool_errors(diagnosis, errors)
+        save_diagnosis(record, with_errors)
+        _render_reports(record, check_config, findings, with_errors)
+    return errors
+
+
+def _render_reports(record: Record, check_config: CheckConfig, findings: Findings, diagnosis: Diagnosis) -> list[str]:
+    """Write each report that does not crash, and return one error line for each that does."""
     results = findings.by_role.values()
     overview = findings.overview
     quote = _evidence_reader(record)
@@ -70,7 +83,7 @@ def write_reports(record: Record, check_config: CheckConfig, findings: Findings,
         )
 
     renderers: dict[str, Callable[[], str]] = {
-        "screen.txt": lambda: screen(diagnosis, _SCREEN_WIDTH, report="report.html"),
+        "screen.txt": lambda: screen(diagnosis, _SCREEN_WIDTH, report="report.html") + f"{plain(last_line(diagnosis))}\n",
         "junit.xml": lambda: _junit_report(diagnosis, results, overview),
         "affected.csv": lambda: affected_csv(diagnosis["causes"], findings.latest_vms(record)),
         "report.md": lambda: markdown(diagnosis, quote),
@@ -84,9 +97,6 @@ def write_reports(record: Record, check_config: CheckConfig, findings: Findings,
             raise
         except Exception as error:
             errors.append(f"{name}: {crash_text(error)}")
-    if errors:
-        verdict = {**diagnosis["verdict"], "tool_failed": True}
-        record.write_json("diagnosis.json", {**diagnosis, "tool_errors": [*diagnosis["tool_errors"], *errors], "verdict": verdict})
     return errors
 
 

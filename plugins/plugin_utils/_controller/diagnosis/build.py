@@ -15,7 +15,21 @@ from typing import cast
 from msgspec import Struct, field
 from msgspec.structs import asdict, replace
 
-from ..model import CONFIRMATION, EVALUATED, LAYERS, STATUSES, TRANSITIONAL_STATE, Cause, Finding, Message, Status, Subject, Symptom, Vm
+from ..model import (
+    CONFIRMATION,
+    EVALUATED,
+    LAYERS,
+    RUN_CHECK_PREFIX,
+    STATUSES,
+    TRANSITIONAL_STATE,
+    Cause,
+    Finding,
+    Message,
+    Status,
+    Subject,
+    Symptom,
+    Vm,
+)
 from ..texts import t
 from ..texts.plain import hosts as host_list
 from ..texts.plain import natural, natural_order
@@ -74,7 +88,6 @@ def diagnosis(inputs: DiagnosisInput, with_age: _AddAge = lambda cause: cause) -
     failed_causes = _numbered_causes(_failed_causes(inputs, index), inputs, with_age)
     crashes = [f"{finding.check} on {finding.subject}: {finding.reason}" for finding in index.with_status("error")]
     tool_errors = sorted({*inputs.tool_errors, *crashes})
-    tool_failed = bool(tool_errors)
     unresponsive = inputs.unresponsive - absent_hosts(inputs.out_of_service)
     vms = _vms_by_state(inputs, index, failed_causes)
     functions = Functions(inputs, index.by_status, failed_causes, vms.get("unknown", [])).statuses()
@@ -87,6 +100,7 @@ def diagnosis(inputs: DiagnosisInput, with_age: _AddAge = lambda cause: cause) -
         "changes": list(inputs.changes),
         "changes_source": inputs.changes_source,
         "coverage": {
+            "scope": inputs.scope,
             "hosts": _host_coverage(inputs.hosts, index),
             "checks": _check_coverage(inputs.assertion_by_check, index),
             "unread": list(inputs.unread),
@@ -113,20 +127,19 @@ def diagnosis(inputs: DiagnosisInput, with_age: _AddAge = lambda cause: cause) -
         "tunnel_zones": list(inputs.zones),
         "provisional": _provisional_entries(index),
         "crashed": list(map(finding_dict, index.with_status("error"))),
-        "tool_errors": tool_errors,
+        "tool_errors": [],
         "functions": functions,
-        "verdict": _verdict(index, inputs, functions, unresponsive, tool_failed),
-        "next": _next_steps(tool_failed, failed_causes, functions, unresponsive, inputs),
+        "verdict": _verdict(index, inputs, functions, unresponsive),
+        "next": _next_steps(bool(tool_errors), failed_causes, functions, unresponsive, inputs),
     }
     if inputs.run.options.checks:
         result["selection"] = {
-            "patterns": inputs.run.options.checks,
             "checks": sorted(inputs.selected_checks),
             "without_result": sorted(inputs.selected_checks - _checks_with(EVALUATED, index)),
         }
     if inputs.details.custom_sections:
         result["own_checks"] = inputs.details.custom_sections
-    return result
+    return verdict.with_tool_errors(result, tool_errors)
 
 
 def finding_dict(finding: Finding, with_evidence: bool = True) -> FindingEntry:
@@ -671,9 +684,7 @@ def _unknown_groups(findings: Sequence[Finding], unresponsive: set[str]) -> list
     )
 
 
-def _verdict(
-    index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[FunctionStatus], unresponsive: set[str], tool_failed: bool
-) -> Verdict:
+def _verdict(index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[FunctionStatus], unresponsive: set[str]) -> Verdict:
     """Decide the overall result of the run, and whether it ends with exit code 2.
 
     Accepting incomplete runs does not cover a cloud function that midonet_require names and that was not seen working. Unexplained log
@@ -683,18 +694,19 @@ def _verdict(
     unmet = verdict.unmet_requirements(functions)
     gaps = _gaps(index, inputs, functions, unresponsive) + unmet
     accept_incomplete = inputs.run.accept_incomplete and not unmet
-    outcome = verdict.outcome(worst, inputs.run.threshold, gaps, has_unexplained=bool(inputs.unexplained_messages))
+    outcome = verdict.outcome(worst, inputs.run.threshold, gaps, inputs.scope, has_unexplained=bool(inputs.unexplained_messages))
     if inputs.unexplained_messages and worst != "fail":
         worst = "warn"
     return {
         "outcome": outcome,
         "tested_pairs": inputs.tested_pairs,
-        "scope": inputs.scope,
+        "source": inputs.source,
+        "scope": verdict.describe_scope(inputs.run, inputs.scope),
         "not_checked": gaps,
         "worst": worst,
         "threshold": inputs.run.threshold,
         "exceeded": verdict.exceeded(outcome, inputs.run.threshold, accept_incomplete, has_unexplained=bool(inputs.unexplained_messages)),
-        "tool_failed": tool_failed,
+        "tool_failed": False,
     }
 
 
@@ -733,9 +745,18 @@ def _gaps(index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[Func
             gaps.append(verdict.unconfirmed(finding))
             break
     gaps = gaps or verdict.unknown_functions(functions)
-    if not gaps and not _checks_with(EVALUATED, index):
-        gaps.append(verdict.gap("nothing"))
-    return gaps
+    return gaps or _gaps_without_results(index, inputs)
+
+
+def _gaps_without_results(index: _FindingIndex, inputs: DiagnosisInput) -> list[NotChecked]:
+    """Return a gap for each layer that was asked for by name and has no result, or one gap if no check of the cloud has a result."""
+    evaluated = {check for check in _checks_with(EVALUATED, index) if not check.startswith(RUN_CHECK_PREFIX)}
+    if not evaluated:
+        return [verdict.gap("nothing")]
+    selected_layers = {inputs.role_by_check.get(check) for check in inputs.assertion_by_check}
+    evaluated_layers = {inputs.role_by_check.get(check) for check in evaluated}
+    idle_layers = [layer for layer in inputs.run.options.layers if layer in selected_layers - evaluated_layers]
+    return [verdict.gap("idle_layer", layer=layer) for layer in idle_layers]
 
 
 def _selection_gaps(index: _FindingIndex, inputs: DiagnosisInput) -> Iterator[NotChecked]:

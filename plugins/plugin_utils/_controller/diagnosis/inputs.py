@@ -15,7 +15,7 @@ from ..model import EVALUATED, Cause, Finding, Message
 from ..record.manifest import Run
 from .check_details import CheckDetails
 from .impact import Impact
-from .types import OutOfServiceEntry, RecentChange, TimelineRow, Times
+from .types import EvidenceSource, OutOfServiceEntry, RecentChange, Scope, TimelineRow, Times
 
 
 class HostSummary(Struct, frozen=True):
@@ -54,7 +54,8 @@ class DiagnosisInput(Struct, frozen=True):
         tool_errors: Internal errors, one line each.
         unread: The parts of the record that could not be read.
         role_by_needed_check: The Ansible role of each check that a cloud function needs, by check ID, even if it was not evaluated.
-        scope: A few words on what the run left out on purpose.
+        role_by_check: The Ansible role that evaluates each check, by check ID.
+        scope: The part of the cloud that the run was asked to check.
         passing_hosts_by_check: For each check that can show a function working, the hosts on which it passed; "" is the fleet.
         connection_options: Ansible's connection options: inventory, user and privileges.
         playbook_options: The playbook options to repeat after a fix.
@@ -83,7 +84,9 @@ class DiagnosisInput(Struct, frozen=True):
     tool_errors: Sequence[str] = ()
     unread: Sequence[str] = ()
     role_by_needed_check: Mapping[str, str] = field(default_factory=dict)
-    scope: str = ""
+    role_by_check: Mapping[str, str] = field(default_factory=dict)
+    scope: Scope = field(default_factory=lambda: Scope(layers=[], checks=[], skipped_commands=[], hosts_left_out=0))
+    source: EvidenceSource = "live"
     passing_hosts_by_check: Mapping[str, Collection[str]] = field(default_factory=dict)
     connection_options: str = "-i INVENTORY"
     playbook_options: str = ""

@@ -11,7 +11,8 @@ from ..model import Function, Layer, Status, Threshold
 # Raise this when a field is renamed or removed or changes its meaning, and upgrade the older format in record/upgrade.py.
 FORMAT = 3
 
-Outcome = Literal["faults", "incomplete", "unexplained", "healthy"]
+Outcome = Literal["faults", "incomplete", "partial", "unexplained", "healthy"]
+EvidenceSource = Literal["live", "replay"]
 FixOutcome = Literal["unchecked", "replaced", "improved", "unseen", "fixed"]
 VmState = Literal["fine", "transitional", "not_running", "affected", "waived", "unknown"]
 FunctionState = Literal["seen_working", "not_tested", "broken", "unknown", "not_offered", "left_out"]
@@ -44,6 +45,7 @@ class Times(TypedDict, total=False):
     started: Annotated[str | None, "ISO 8601."]
     finished: Annotated[str | None, "ISO 8601; null when the run was interrupted."]
     seconds: Annotated[float | None, "Duration in seconds."]
+    collected: Annotated[str | None, "When collection of the evidence began, in ISO 8601. In a replay, that of the replayed record."]
 
 
 class TimelineRow(TypedDict):
@@ -105,9 +107,19 @@ class CheckCoverage(TypedDict):
     not_applicable: Annotated[int, "Checks that do not apply to this fleet."]
 
 
-class Coverage(TypedDict):
-    """Host and check coverage."""
+class Scope(TypedDict):
+    """The part of the cloud that a run was asked to check. Every field is empty or 0 if that is the whole cloud."""
 
+    layers: Annotated[list[str], "The only layers that were evaluated, because of tags, midonet_layers, or a role that is used alone."]
+    checks: Annotated[list[str], "The IDs and patterns in midonet_checks."]
+    skipped_commands: Annotated[list[str], "IDs of the commands that midonet_skip_evidence excludes on at least one host."]
+    hosts_left_out: Annotated[int, "Hosts of the inventory that the run did not collect from, for example because of --limit."]
+
+
+class Coverage(TypedDict):
+    """What the run was asked to check, and how much of that it could."""
+
+    scope: Annotated[Scope, "The part of the cloud that the run was asked to check."]
     hosts: Annotated[HostCoverage, "Hosts by collection status."]
     checks: Annotated[CheckCoverage, "Checks by completeness."]
     unread: Annotated[list[str], "Parts of the record that could not be read, one line each."]
@@ -340,11 +352,12 @@ class Verdict(TypedDict):
     outcome: Annotated[
         Outcome,
         "faults: some were found; incomplete: none was found, but a host did not respond, or a function is unknown or "
-        "required and not seen working; unexplained: "
-        "nothing measured has failed, but messages of unknown effect keep coming; healthy: none of these.",
+        "required and not seen working; partial: none was found, but the run covered less than the whole cloud (coverage.scope); "
+        "unexplained: nothing measured has failed, but messages of unknown effect keep coming; healthy: none of these.",
     ]
+    source: Annotated[EvidenceSource, "live: the hosts gave the evidence; replay: some or all of it came from another record."]
     tested_pairs: Annotated[int, "Pairs of hosts between which the connectivity test sent real packets."]
-    scope: Annotated[str, "What the run left out on purpose; empty when it looked at everything."]
+    scope: Annotated[str, "What the run left out on purpose, in words; empty when it looked at everything."]
     not_checked: Annotated[list[NotChecked], "Why the run is incomplete."]
     worst: Annotated[Status, "The worst status among the findings that are not waived."]
     threshold: Annotated[Threshold, "The lowest status that makes a run end with exit code 2."]
@@ -390,15 +403,14 @@ class _WithEarlierCauses(TypedDict, total=False):
 
 
 class Selection(TypedDict):
-    """The checks of a partial run."""
+    """The checks that midonet_checks selects."""
 
-    patterns: Annotated[list[str], "The IDs and patterns in midonet_checks."]
-    checks: Annotated[list[str], "The IDs of the checks that they select."]
+    checks: Annotated[list[str], "The IDs of the selected checks."]
     without_result: Annotated[list[str], "The selected checks that applied nowhere or could not run."]
 
 
 class _WithSelection(TypedDict, total=False):
-    selection: Annotated[Selection, "Present only in a partial run, whose verdict covers just the checks in midonet_checks."]
+    selection: Annotated[Selection, "Present only in a run with midonet_checks."]
 
 
 class Diagnosis(_WithOwnChecks, _WithEarlierCauses, _WithSelection):
@@ -414,7 +426,7 @@ class Diagnosis(_WithOwnChecks, _WithEarlierCauses, _WithSelection):
     changes: Annotated[list[RecentChange], "The last hour's changes in NSDB: those from the log first, then those through the API."]
     changes_source: Annotated[str, "A sentence on how far back ZooKeeper's log covers the changes; empty if it was not read."]
     times: Annotated[Times, "When the run took place. Runs with the same findings differ only here."]
-    coverage: Annotated[Coverage, "Host and check coverage."]
+    coverage: Annotated[Coverage, "What the run was asked to check, and how much of that it could."]
     counts: Annotated[Counts, "Finding counts."]
     assertions: Annotated[dict[str, str], "The assertion of each check, by ID."]
     causes: Annotated[list[NumberedCause], "The root causes, most important first."]

@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The verdict of a run: faults, incomplete, unexplained or healthy.
+"""The verdict of a run: faults, incomplete, partial, unexplained or healthy.
 
 A run is incomplete if a host did not respond or a function of the cloud is unknown (cloud_functions.py).
-Other gaps are reported but do not change the verdict.
+Other gaps are reported but do not change the verdict. A run is partial if it was asked to check less than the whole cloud.
 """
 
 from __future__ import annotations
@@ -16,21 +16,24 @@ from ..host_access import REFUSALS, access_problem
 from ..model import Finding, duration
 from ..record.manifest import Run
 from ..texts import count, t
-from ..texts.plain import hosts, listed, natural, plain
+from ..texts.plain import hosts, listed, moment, natural, plain
 from .check_descriptions import not_checked
 from .inputs import HostSummary
-from .types import Diagnosis, FunctionStatus, IncompleteHost, NotChecked, Outcome, Times
+from .types import Diagnosis, FunctionStatus, IncompleteHost, NotChecked, Outcome, Scope, Times
 
 FAULTS: Final = "faults"
 INCOMPLETE: Final = "incomplete"
+PARTIAL: Final = "partial"
 UNEXPLAINED: Final = "unexplained"
 HEALTHY: Final = "healthy"
 
 _ROOT_UID = 0
+_MAX_SKIPPED_COMMANDS = 2  # named in the scope
+_MAX_REASON_WIDTH = 72  # a longer reason is only counted in the last line, and left to the screen
 
 
-def outcome(worst: str, threshold: str, gaps: Sequence[NotChecked], has_unexplained: bool) -> Outcome:
-    """Decide whether a run found faults, is incomplete, has unexplained log messages, or is healthy.
+def outcome(worst: str, threshold: str, gaps: Sequence[NotChecked], scope: Scope, has_unexplained: bool) -> Outcome:
+    """Decide whether a run found faults, is incomplete, is partial, has unexplained log messages, or is healthy, in this order.
 
     Args:
         worst: The most severe status among the findings.
@@ -42,7 +45,14 @@ def outcome(worst: str, threshold: str, gaps: Sequence[NotChecked], has_unexplai
         return FAULTS
     if gaps:
         return INCOMPLETE
+    if is_partial(scope):
+        return PARTIAL
     return UNEXPLAINED if has_unexplained else HEALTHY
+
+
+def is_partial(scope: Scope) -> bool:
+    """Return whether a run was asked to check less than the whole cloud."""
+    return any(scope.values())
 
 
 def exceeded(verdict: str, threshold: str, accept_incomplete: bool, has_unexplained: bool) -> bool:
@@ -134,8 +144,8 @@ def gap(kind: str, host_names: Collection[str] = (), **values: object) -> NotChe
 
     Args:
         kind: An AccessProblem, "root" (checks need root), "unconfirmed", "interrupted", "no_slice" (the hosts are in no slice of a sliced
-            run), "other_layers" (the hosts skipped needed commands), "not_applicable" (selected checks applied nowhere) or "nothing"
-            (no check was evaluated).
+            run), "other_layers" (the hosts skipped needed commands), "not_applicable" (selected checks applied nowhere), "idle_layer" (the
+            same for a layer), "tool_failed" or "nothing" (no check of the cloud was evaluated).
         **values: Further values for the text's placeholders.
     """
     return {
@@ -167,22 +177,30 @@ def describe_function(function: FunctionStatus) -> str:
     return f"{t('function.' + function['name'])}: {t('function_state.' + function['state'])}; {function['detail']}"
 
 
-def scope(run: Run) -> str:
+def describe_scope(run: Run, scope: Scope) -> str:
     """Describe what the run skipped on purpose; empty for a full run."""
     parts = []
-    if run.options.checks:
-        parts.append(t("selection.scope", patterns=", ".join(run.options.checks)))
+    if scope["checks"]:
+        parts.append(t("selection.scope", patterns=", ".join(scope["checks"])))
     if run.playbook.skips_second_round:
         parts.append(t("gap.smoke"))
     if run.slices:  # the fleet was collected in batches, not all at once
         seconds = times(run.slices.started, run.slices.finished)["seconds"]
         parts.append(t("gap.sliced", age=duration(seconds) if seconds else ""))
-    if run.options.layers:
-        parts.append(t("gap.layers", layers=", ".join(run.options.layers)))
-    if run.left_out:
+    if scope["layers"]:
+        parts.append(t("gap.layers", layers=", ".join(scope["layers"])))
+    if skipped := scope["skipped_commands"]:
+        parts.append(t("gap.skipped", commands=", ".join(skipped[:_MAX_SKIPPED_COMMANDS]), more=len(skipped[_MAX_SKIPPED_COMMANDS:])))
+    if scope["hosts_left_out"]:
         # A playbook that answers one question, such as a trace, picks its own hosts. Otherwise the operator limited them.
-        parts.append(t("gap.path" if run.playbook.vm_options else "gap.limit", n=run.left_out))
+        parts.append(t("gap.path" if run.playbook.vm_options else "gap.limit", n=scope["hosts_left_out"]))
     return "; ".join(parts)
+
+
+def describe_evidence(diagnosis: Diagnosis) -> str:
+    """Describe the time and source of the evidence, as in "replay of 2026-11-22 03:14 UTC"."""
+    collected = diagnosis["times"].get("collected")
+    return t(f"evidence.{diagnosis['verdict']['source']}", time=moment(collected) if collected else "")
 
 
 def times(started: str | None, finished: str | None) -> Times:
@@ -199,7 +217,7 @@ def summarise_functions(diagnosis: Diagnosis) -> str:
 
     If the run found faults or is incomplete, only the broken and unknown functions are counted.
     """
-    is_green = diagnosis["verdict"]["outcome"] in (HEALTHY, UNEXPLAINED)
+    is_green = diagnosis["verdict"]["outcome"] not in (FAULTS, INCOMPLETE)
     parts: list[str] = []
     states = ("seen_working", "not_tested", "left_out") if is_green else ("broken", "unknown")
     for state in states:
@@ -209,6 +227,45 @@ def summarise_functions(diagnosis: Diagnosis) -> str:
                 t("verdict.further_functions" if parts else "verdict.first_functions", n=number, state=t(f"function_state.{state}"))
             )
     return "; ".join(filter(None, (", ".join(parts), diagnosis["verdict"]["scope"])))
+
+
+def last_line(diagnosis: Diagnosis) -> str:
+    """Return the verdict in one line, with the earlier causes that were not checked again, and the time and source of the evidence."""
+    unchecked = sum(cause["outcome"] == "unchecked" for cause in diagnosis.get("earlier_causes", ()))
+    return f"{t('history.verdict', verdict=summary(diagnosis), n=unchecked)}; {describe_evidence(diagnosis)}"
+
+
+def summary(diagnosis: Diagnosis) -> str:
+    """Return the verdict of a run in one short line, with the states of the functions and what the run left out."""
+    verdict = diagnosis["verdict"]
+    extent = summarise_functions(diagnosis)
+    if verdict["outcome"] == FAULTS:
+        line = t("verdict.line_faults", causes=len(diagnosis["causes"]), warnings=len(diagnosis["warnings"]))
+    elif verdict["outcome"] == INCOMPLETE:
+        line = _incomplete_line(verdict["not_checked"])
+    else:
+        line = t(f"verdict.line_{verdict['outcome']}", n=len(diagnosis["unexplained"]))
+    return f"{line}; {extent}" if extent else line
+
+
+def _incomplete_line(gaps: Sequence[NotChecked]) -> str:
+    reason = gaps[0]["text"]
+    if len(reason) > _MAX_REASON_WIDTH:
+        return t("verdict.line_gaps", n=len(gaps))
+    return t("verdict.line_incomplete", reason=reason, more=len(gaps) - 1)
+
+
+def with_tool_errors(diagnosis: Diagnosis, errors: Sequence[str]) -> Diagnosis:
+    """Return the diagnosis with these further internal errors. They make a run without faults incomplete."""
+    if not errors:
+        return diagnosis
+    verdict = diagnosis["verdict"].copy()
+    if not verdict["tool_failed"]:
+        verdict["not_checked"] = [*verdict["not_checked"], gap("tool_failed")]
+    if verdict["outcome"] != FAULTS:
+        verdict["outcome"] = INCOMPLETE
+    verdict["tool_failed"] = True
+    return {**diagnosis, "tool_errors": [*diagnosis["tool_errors"], *errors], "verdict": verdict}
 
 
 def can_be_accepted(diagnosis: Diagnosis) -> bool:
@@ -242,10 +299,17 @@ def headline(diagnosis: Diagnosis) -> tuple[str, str]:
         return "unknown", t("verdict.incomplete")
     if result == UNEXPLAINED:
         return "warn", t("verdict.unexplained", n=len(diagnosis["unexplained"]))
-    if selection := diagnosis.get("selection"):
-        without_result = len(selection["without_result"])
-        return "pass", t("selection.healthy", n=len(selection["checks"]) - without_result, others=without_result)
+    if result == PARTIAL:
+        return "warn", _partial_headline(diagnosis)
     return "pass", t("verdict.healthy")
+
+
+def _partial_headline(diagnosis: Diagnosis) -> str:
+    selection = diagnosis.get("selection")
+    if not selection:
+        return t("verdict.partial")
+    without_result = len(selection["without_result"])
+    return t("selection.partial", n=len(selection["checks"]) - without_result, others=without_result)
 
 
 def coverage(diagnosis: Diagnosis) -> list[str]:

@@ -88,7 +88,7 @@ class Lookup(Struct):
 class RecordedOptions(Struct, frozen=True):
     """The options that the verdict mentions."""
 
-    layers: list[str] = []
+    layers: list[str] = []  # the layers that midonet_layers and --tags ask for by name
     checks: list[str] = []  # the IDs and patterns in midonet_checks
 
 

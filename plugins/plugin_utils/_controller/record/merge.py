@@ -199,7 +199,10 @@ def _merged_manifest(records: Sequence[Record], best_outputs: Mapping[str, _Reco
     first = records[0].manifest
     manifest = {key: first[key] for key in ("tool", "options", "given", *_SHARED_SETTINGS) if key in first}
     if len(records) == 1:  # a copy, such as the archive of a sliced run, must give the same diagnosis as the original
-        manifest |= {key: first[key] for key in ("left_out", "slices", "lookup", "question", "probe") if key in first}
+        manifest |= {key: first[key] for key in ("slices", "lookup", "question", "probe") if key in first}
+    fleet_size = max(len(record.hosts()) + record.run.left_out for record in records)
+    manifest["left_out"] = max(0, fleet_size - len(best_outputs))
+    manifest["replayed"] = any(record.run.replayed for record in records)
     manifest["nova"] = _hosts_in_nova(best_outputs)
     if any(record.run.fleet_probes for record in records):
         manifest["fleet_probes"] = True

@@ -80,6 +80,8 @@ class HostEntry(Struct, frozen=True):
         directory: The name of the host's directory under hosts/.
         generation: The MidoNet generation that the collector detected, "legacy" or "v5"; None if it detected neither.
         skipped: IDs of the commands that were skipped because the run's layers did not need them.
+        excluded: IDs of the host's commands that midonet_skip_evidence excluded.
+        recorded_at: For replayed output, when it was first collected (ISO 8601), or "" if that is unknown. None for live output.
     """
 
     name: str
@@ -92,6 +94,8 @@ class HostEntry(Struct, frozen=True):
     directory: str = ""
     generation: str | None = None
     skipped: tuple[str, ...] = ()
+    excluded: tuple[str, ...] = ()
+    recorded_at: str | None = None
 
 
 class _Round(Struct):
@@ -114,6 +118,8 @@ class HostFile(Struct):
     clock: dict[str, int | float | None] | None = None
     generation: Literal["legacy", "v5"] | None = None
     skipped: list[str] = []
+    excluded: list[str] = []
+    recorded_at: str | None = None
 
 
 class Record:
@@ -333,6 +339,8 @@ class Record:
             directory=directory,
             generation=host_file.generation,
             skipped=tuple(host_file.skipped),
+            excluded=tuple(host_file.excluded),
+            recorded_at=host_file.recorded_at,
         )
 
     def was_contacted(self, name: str) -> bool:
@@ -397,6 +405,8 @@ class Record:
         clock: Mapping[str, Any] | None = None,
         generation: str | None = None,
         skipped: Iterable[str] = (),
+        excluded: Iterable[str] = (),
+        recorded_at: str | None = None,
     ) -> None:
         """Store the outputs collected from a host in one round, and update its status in host.json.
 
@@ -409,6 +419,8 @@ class Record:
             clock: The clock skew, as in HostEntry; None keeps the earlier measurement.
             generation: The MidoNet generation, "legacy" or "v5"; None keeps the earlier value.
             skipped: IDs of the commands that were skipped because the run's layers did not need them.
+            excluded: IDs of the host's commands that midonet_skip_evidence excluded.
+            recorded_at: When replayed output was first collected, as in HostEntry; None keeps the earlier value.
         """
         directory = safe_name(host)
         self.add_evidence(host, outputs)
@@ -420,6 +432,9 @@ class Record:
         host_file = structs.replace(earlier, name=host, groups=sorted(groups), rounds=rounds, generation=generation or earlier.generation)
         host_file.state, host_file.reason = _overall_state(rounds)
         host_file.skipped = sorted({*earlier.skipped, *skipped})
+        host_file.excluded = sorted({*earlier.excluded, *excluded})
+        if recorded_at is not None:
+            host_file.recorded_at = recorded_at
         if clock:
             host_file.clock = dict(clock)
         self.write_json(f"hosts/{directory}/host.json", host_file)

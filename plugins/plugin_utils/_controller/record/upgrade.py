@@ -181,6 +181,7 @@ _ADDED_KEYS: dict[type, dict[str, Any]] = {
         "unexplained": [],
         "vms": {},
     },
+    types.Coverage: {"scope": {"layers": [], "checks": [], "skipped_commands": [], "hosts_left_out": 0}},
     types.CauseEntry: _ADDED_TO_CAUSES,
     types.NumberedCause: {**_ADDED_TO_CAUSES, "is_new": False, "since": None, "look_for": ""},
     types.ImpactEntry: {
@@ -195,7 +196,7 @@ _ADDED_KEYS: dict[type, dict[str, Any]] = {
     types.DifferenceEntry: {"weight": "remark"},
     types.RecentChange: {"previous_value": "", "time": None},
     types.UnknownGroup: {"missing_fields": {}},
-    types.Verdict: {"tested_pairs": 0},
+    types.Verdict: {"tested_pairs": 0, "source": "live"},
     types.WarningGroup: {"details": []},
 }
 

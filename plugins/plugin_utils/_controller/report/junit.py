@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Render findings as JUnit XML: one suite per layer, one case per check and host role, and a suite for the functions of the cloud.
+"""Render findings as JUnit XML: one suite per layer, one case per check and host role, and suites for the verdict and the functions.
 
 Symptoms and unexplained log messages become skipped cases, so a pipeline only shows the causes, and what they break, as failures.
 """
@@ -18,7 +18,7 @@ from ..diagnosis.check_descriptions import perhaps_from, why
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import FindingKey, cause_titles, entry_key, finding_key
 from ..diagnosis.types import Diagnosis, FunctionStatus
-from ..diagnosis.verdict import describe_function
+from ..diagnosis.verdict import HEALTHY, describe_function, last_line
 from ..model import LAYERS, Finding, Subject, UnreportedCount
 from ..texts import t
 from ..texts.plain import plain
@@ -73,18 +73,44 @@ def junit(diagnosis: Diagnosis, findings: Iterable[Finding], roles: Mapping[str,
         unreported: Counts of the passed and skipped subjects that are not in `findings`.
     """
     report = JUnitXml("Diagnosis")
+    report.add_testsuite(_verdict_suite(diagnosis))
     for layer, cases in _suites(diagnosis, findings, roles, unreported).items():
         if not cases:
             continue
-        suite = TestSuite(layer)
-        if started := diagnosis["times"].get("started"):
-            suite.timestamp = plain(started)[:19]  # JUnit's schema allows no time zone
+        suite = _empty_suite(layer, diagnosis)
         suite.add_testcases([_test_case(check, f"midonet.{layer}.{role}", case) for (check, role), case in sorted(cases.items())])
         report.add_testsuite(suite)
     report.update_statistics()
     document = io.BytesIO()
     report.write(document, pretty=True)
     return document.getvalue().decode()
+
+
+def _empty_suite(name: str, diagnosis: Diagnosis) -> TestSuite:
+    """Return a suite without cases that has the time of the evidence."""
+    suite = TestSuite(name)
+    if collected := diagnosis["times"].get("collected"):
+        suite.timestamp = plain(collected)[:19]  # JUnit's schema allows no time zone
+    return suite
+
+
+def _verdict_suite(diagnosis: Diagnosis) -> TestSuite:
+    """Return the suite whose only case follows the exit code: an error for 4, a failure for 2, and a pass only for a healthy cloud."""
+    verdict = diagnosis["verdict"]
+    line = plain(last_line(diagnosis))
+    case = TestCase("verdict", "midonet.verdict")
+    if verdict["tool_failed"]:
+        case.result = [Error(line)]
+    elif verdict["exceeded"]:
+        case.result = [Failure(line)]
+    elif verdict["outcome"] != HEALTHY:
+        case.result = [Skipped(line)]
+    case.system_out = "\n".join([line, *(plain(gap["text"]) for gap in verdict["not_checked"][:_MAX_LINES])])
+    suite = _empty_suite("verdict", diagnosis)
+    suite.add_property("outcome", verdict["outcome"])
+    suite.add_property("source", verdict["source"])
+    suite.add_testcase(case)
+    return suite
 
 
 def _suites(

@@ -14,9 +14,9 @@ from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import age_of, context_lines, impact_of
 from ..diagnosis.impact import hosts_at_fault
 from ..diagnosis.types import Diagnosis, NumberedCause
-from ..diagnosis.verdict import describe_function
+from ..diagnosis.verdict import describe_evidence, describe_function
 from ..texts import count, t
-from ..texts.plain import hosts, moment, plain, with_commands
+from ..texts.plain import hosts, plain, with_commands
 from .evidence_quotes import Quote, key_lines
 
 _MAX_CAUSES = 10
@@ -73,11 +73,10 @@ def _section(title: str, items: Sequence[str]) -> Iterator[str]:
 
 
 def _subtitle(diagnosis: Diagnosis) -> str:
-    """Return a line with the run's start time, host coverage and scope."""
-    started = diagnosis["times"].get("started")
+    """Return a line with the time and source of the evidence, host coverage and scope."""
     coverage = diagnosis["coverage"]["hosts"]
     parts = [
-        moment(started) if started else "",
+        describe_evidence(diagnosis),
         t("markdown.coverage", n=coverage["total"], complete=coverage["complete"]),
         diagnosis["verdict"]["scope"],
     ]

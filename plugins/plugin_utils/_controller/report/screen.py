@@ -33,7 +33,7 @@ from ..diagnosis.types import (
     UnknownGroup,
     WarningGroup,
 )
-from ..diagnosis.verdict import can_be_accepted, coverage, headline, witnesses
+from ..diagnosis.verdict import HEALTHY, PARTIAL, can_be_accepted, coverage, headline, witnesses
 from ..host_access import access_problem
 from ..record.playbooks import playbook_named
 from ..texts import t
@@ -112,7 +112,7 @@ class _Screen(TerminalPage):
             self._add_verdict_without_causes(diagnosis)
         if self.is_verbose:
             self._add_recent_changes(changes)
-        has_sections = self.is_verbose or diagnosis["verdict"]["outcome"] != "healthy"
+        has_sections = self.is_verbose or diagnosis["verdict"]["outcome"] not in (HEALTHY, PARTIAL)
         if has_sections:
             self.blank()
         if not playbook_named(diagnosis["kind"]).is_role:  # a single role checks hardly any of the functions

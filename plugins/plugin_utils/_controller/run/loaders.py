@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import replace
 from fnmatch import fnmatchcase
@@ -57,6 +57,12 @@ def commands_of_run(options: CommandOptions) -> list[Command]:
             raise UserError(f"midonet_skip_evidence={pattern}: there is no such command{did_you_mean(pattern, known_ids)}")
         skipped_ids |= matching
     return [with_limits(command, options) for command in all_commands if command.id not in skipped_ids]
+
+
+def excluded_commands(options: CommandOptions, groups: Collection[str]) -> list[str]:
+    """Return the IDs of the commands for a host in these groups that midonet_skip_evidence excludes."""
+    excluded = (command for command in commands() if any(fnmatchcase(command.id, pattern) for pattern in options.skip_evidence))
+    return [command.id for command in excluded if runs_on(command, groups)]
 
 
 def runs_on(command: Command, groups: Iterable[str]) -> bool:

@@ -39,7 +39,15 @@ PREFIX = "midonet_"
 SECRET = "midonet_pseudonym_key"  # its value is never shown
 
 # Our own artifacts, which AWX passes to the next job as extra variables.
-_ARTIFACTS = ("midonet_outcome", "midonet_summary", "midonet_functions", "midonet_causes", "midonet_unexplained", "midonet_report")
+_ARTIFACTS = (
+    "midonet_outcome",
+    "midonet_summary",
+    "midonet_evidence",
+    "midonet_functions",
+    "midonet_causes",
+    "midonet_unexplained",
+    "midonet_report",
+)
 _SECONDS_PER_UNIT = {"S": 1, "M": 60, "H": 3600, "D": 86400}
 _SWITCH_WORDS = {"always": True, "true": True, "yes": True, "never": False, "false": False, "no": False}
 

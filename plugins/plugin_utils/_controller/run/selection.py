@@ -1,18 +1,21 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Limit a run to the checks that midonet_checks selects.
+"""Limit a run to the checks that midonet_checks selects, and refuse a selection that would check nothing.
 
-The selection narrows the layers' checks, and not what is collected, so a later analysis of the record can evaluate the others.
+midonet_checks narrows the layers' checks, and not what is collected, so a later analysis of the record can evaluate the others.
 """
 
 from __future__ import annotations
 
 import difflib
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from fnmatch import fnmatchcase
 
+from ..analysis import layers
 from ..analysis.check_config import role_of, roles, with_stored_checks
+from ..analysis.scope import evaluated_layers
 from ..checks import Check
+from ..model import RUN_CHECK_PREFIX
 from ..record.manifest import Criteria
 from ..texts import t
 from ..texts.plain import listed
@@ -42,10 +45,34 @@ def selected_checks(invocation: Invocation, criteria: Criteria) -> list[Check]:
     return selected
 
 
-def validate(invocation: Invocation, criteria: Criteria) -> None:
-    """Raise UserError if midonet_checks is set and selected_checks() rejects it."""
-    if criteria.options.checks:
-        selected_checks(invocation, criteria)
+def validate(invocation: Invocation, criteria: Criteria, groups: Collection[str], has_test: bool) -> None:
+    """Raise UserError if the selected layers, checks and hosts leave no check of the cloud to evaluate, or midonet_checks is invalid.
+
+    Args:
+        groups: The groups that have a host in the run.
+        has_test: Whether the run includes a connectivity test.
+    """
+    playbook = invocation.playbook
+    if playbook.diagnoses and not playbook.is_role:  # a role decides for each of its hosts
+        _validate_layers(criteria, groups, has_test)
+    if criteria.options.checks and all(map(_is_about_the_run, selected_checks(invocation, criteria))):
+        raise UserError(t("selection.only_the_run"))
+
+
+def _is_about_the_run(check: Check) -> bool:
+    return check.id.startswith(RUN_CHECK_PREFIX)
+
+
+def _validate_layers(criteria: Criteria, groups: Collection[str], has_test: bool) -> None:
+    """Raise UserError if the run is limited to layers that it cannot check."""
+    selected = evaluated_layers(criteria, has_test)
+    if selected == evaluated_layers(Criteria(), has_test):
+        return
+    if not selected:
+        raise UserError(t("selection.needs_test" if layers.CONNECTIVITY in criteria.roles else "selection.no_layer"))
+    needed_groups = [group for group in layers.GROUPS if any(group in layers.ROLES[layer] for layer in selected)]
+    if set(groups).isdisjoint(needed_groups):
+        raise UserError(t("selection.no_host", groups=" or ".join(needed_groups)))
 
 
 def _validate_pattern(invocation: Invocation, pattern: str, known: Sequence[Check], selected: Sequence[Check]) -> None:

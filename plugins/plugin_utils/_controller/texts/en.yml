@@ -110,7 +110,7 @@ source:
   bgp.routes: BGP table
 status: {error: error, fail: failed, warn: warning, unknown: not checked, info: note, skipped: not applicable, pass: passed}
 collection_state: {complete: complete output, partial: partial output, not_reached: not reached, failed: no usable output}
-outcome: {faults: faults, incomplete: incomplete, unexplained: unexplained, healthy: healthy}
+outcome: {faults: faults, incomplete: incomplete, partial: partial, unexplained: unexplained, healthy: healthy}
 role: {compute: MidoNet agent and VMs, gateway: gateway, zookeeper: ZooKeeper, cassandra: Cassandra, api: MidoNet API}
 
 coverage:
@@ -280,6 +280,8 @@ verdict:
   incomplete: "Incomplete: no fault found in what was checked."
   unexplained: "Nothing measured has failed; {n:message is} unexplained."
   line_unexplained: "nothing measured has failed; {n:message is} unexplained"
+  partial: "Partial: no fault found in what this run covered."
+  line_partial: ["partial: no fault found; {n:message is} unexplained", "partial: no fault found"]
   healthy: "Healthy: no fault found."
   warnings: Nothing is broken, but midonet_fail_on counts {n:warning} as a failure.
   line_faults: ["faults: {causes:cause}", "faults: {warnings:warning}"]
@@ -289,6 +291,11 @@ verdict:
   first_functions: "{n:function} {state}"
   further_functions: "{n} {state}"
   accept: -e midonet_accept_incomplete=true makes this exit code 0.
+
+# The time and source of the evidence behind a verdict.
+evidence:
+  live: ["collected {time}", collected at an unknown time]
+  replay: ["replay of {time}", replay of an undated record]
 
 # What users need from the network.
 function:
@@ -393,7 +400,11 @@ gap:
   other_layers_fix: run again with all layers
   not_applicable: "{pattern} applies to nothing in this run, so it was not checked"
   not_applicable_fix: add the hosts or the test that it needs; the playbook list_checks shows its conditions
-  nothing: no check produced a result
+  idle_layer: "no check of the layer {layer} produced a result"
+  idle_layer_fix: add the hosts or the test that it needs, or leave it out of the layers or tags
+  tool_failed: an internal error occurred
+  tool_failed_fix: ""
+  nothing: no check of the cloud produced a result
   nothing_fix: check the inventory, the record and the selected layers
   no_agent: No MidoNet agent is installed on {hosts}, so MidoNet was not checked there
   no_pair: the connectivity test sent no packet through a tunnel
@@ -406,6 +417,7 @@ gap:
     - "in slices: tunnel counters from different moments were not compared"
   smoke: one round of checks
   layers: only {layers}
+  skipped: ["without {commands} and {more:more command}", "without {commands}"]
   limit: "{n:host} left out by --limit"
   path: "{n:host} not queried by trace or locate"
 
@@ -583,7 +595,10 @@ wait:
   line: "{elapsed} s of {limit} s, collecting from {hosts} again: {reason}"
   reason: ["{first} (and {more} more)", "{first}"]
   healthy: "healthy after {elapsed} s: {parts}"
-  unexplained: "up after {elapsed} s: {parts}"
+  unexplained: &up "up after {elapsed} s: {parts}"
+  partial: *up
+  incomplete: &stopped "stopped waiting after {elapsed} s because of an internal error"
+  faults: *stopped
   time_up: "time is up after {elapsed} s: {parts}"
   up_after: "{group} up after {seconds} s"
   not_up: "not up: {groups}"
@@ -706,7 +721,7 @@ trace:
   stops: stops there
   hops_seen: "no fault at {n:hop} on {hosts}"
   hops_unknown: "{n:hop} on {hosts} could not be checked"
-  last_line: "{outcome} (-v and the report have the details)"
+  last_line: "{outcome} (-v and the report have the details); {evidence}"
   healthy: no fault found
   faults: problem found
   incomplete: not everything could be checked
@@ -1293,11 +1308,10 @@ tool:
 
 # A run with midonet_checks.
 selection:
-  scope: "partial run: only {patterns}"
-  healthy:
-    - "No fault found by {n:selected check}; {others:other} did not apply."
-    - "No fault found by {n:selected check}."
-  line_healthy: "no fault found; {scope}"
+  scope: only {patterns}
+  partial:
+    - "Partial: no fault found by {n:selected check}; {others:other} did not apply."
+    - "Partial: no fault found by {n:selected check}."
   without_result: "no result from {checks}"
   suspect:
     - "may be a symptom: this partial run leaves out {n:check} that could explain it ({layers})"
@@ -1308,6 +1322,12 @@ selection:
     - "midonet_checks: no check matches {pattern}. The playbook midonet.diagnostics.list_checks lists them."
   other_layer: "midonet_checks: {pattern} belongs to {layers}, which is not among the layers of this run"
   no_test: "the connectivity test would not be evaluated: add connectivity.* to midonet_checks"
+  no_such_tag: "--tags {tag}: there is no such layer (did you mean {similar}?)"
+  no_layer: "this run would check nothing: no layer is selected by all of midonet_layers, --tags and --skip-tags"
+  needs_test: "the layer connectivity has nothing to check without its test: run the playbook connectivity, or add -e midonet_connectivity=true"
+  no_host: "this run would check nothing: the selected layers need a host in {groups}, and it has none"
+  only_the_run: "this run would check nothing of the cloud: midonet_checks selects only checks of the run itself"
+  no_command: "this run would check nothing: midonet_skip_evidence excludes every command"
 
 check_list:
   where: applies if

@@ -19,9 +19,10 @@ def groups_in(hosts):
 
 def test_each_layer_is_a_role_on_its_groups_in_order():
     plays = [play for play in PLAYBOOKS["troubleshoot"] if "hosts" in play]
-    assert [play["tags"] for play in plays] == [[role] for role in layers.LAYERS]
+    assert [play["tags"] for play in plays] == [[layers.TAG_PREFIX + role] for role in layers.LAYERS]
     for play in plays:
-        (role,), (task,), hosts = play["tags"], play["tasks"], play["hosts"]
+        role = play["tags"][0].removeprefix(layers.TAG_PREFIX)
+        (task,), hosts = play["tasks"], play["hosts"]
         assert task["ansible.builtin.import_role"]["name"] == f"midonet.diagnostics.{role}"
         assert groups_in(hosts) == tuple(group for group in layers.GROUPS if group in layers.ROLES[role])
 

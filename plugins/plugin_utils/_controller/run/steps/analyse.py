@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
+from ...analysis.scope import scope_of
 from ...texts import t
 from ...texts.plain import plain
 from ..errors import UserError
@@ -15,8 +16,9 @@ from . import report, vms
 
 def analyse(run: RunState) -> None:
     """Repeat the question of a record of locate or trace, and diagnose any other record."""
-    is_partial = bool(run.record.run.options.checks)  # only all checks can show that a VM works
-    if is_partial or not _restore_question(run):
+    scope = scope_of(run.record.run)
+    lacks_checks = scope["checks"] or scope["layers"]  # only all checks can show that a VM works
+    if lacks_checks or not _restore_question(run):
         report.diagnose(run)
     elif run.options.vm:
         vms.show_status(run)

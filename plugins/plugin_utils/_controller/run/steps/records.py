@@ -54,7 +54,7 @@ from ..record_dir import (
     reserve_subdirectory,
     short_path,
 )
-from ..state import Invocation, RunState
+from ..state import Hosts, Invocation, RunState
 from . import slices, watch
 
 # Servers take longest, and an interrupted run needs them most.
@@ -72,8 +72,10 @@ def create(run: RunState) -> None:
     invocation, options = run.invocation, run.options
     if invocation.playbook.vm_options:
         progress.announce(t("progress.looking_up", names=plain.plain(", ".join(options.question(invocation.playbook)))))
-    selection.validate(invocation, invocation.criteria)
+    selection.validate(invocation, invocation.criteria, _groups_of(invocation.hosts), invocation.tests_connectivity)
     commands = loaders.commands_of_run(options)
+    if not commands:
+        raise UserError(t("selection.no_command"))
     manifest = _manifest(invocation)
     record = Record.create(_new_path(run, len(manifest["hosts"])), manifest)
     run.skipped_commands = unneeded_commands(record) if invocation.playbook.diagnoses else ()
@@ -87,6 +89,11 @@ def create(run: RunState) -> None:
     if invocation.playbook.collects_from_fleet:
         run.hosts = list(dict.fromkeys(host for group in _SERVERS_FIRST for host in record.hosts_in(group)))
     _find_maintenance(run)
+
+
+def _groups_of(hosts: Hosts) -> set[str]:
+    """Return the groups that have one of these hosts."""
+    return {group for host in hosts.values() for group in host.groups}
 
 
 def _manifest(invocation: Invocation) -> dict[str, Any]:
@@ -240,7 +247,7 @@ def criteria_for(run: RunState, record: Record, note_prefix: str = "") -> Criter
     if selects_all_layers and (run.options.rules == "record" or _has_only_its_layers(record)):
         criteria.roles = recorded.roles
         criteria.options = structs.replace(criteria.options, layers=recorded.options.layers)
-    selection.validate(run.invocation, criteria)
+    selection.validate(run.invocation, criteria, _groups_of(record.run.hosts), record.run.connectivity)
     if differences:
         run.note(note_prefix + note)
     return criteria

@@ -4,22 +4,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from typing import Any
 
 from ...diagnosis.impact import failing_hosts
-from ...diagnosis.types import Diagnosis, NotChecked
-from ...diagnosis.verdict import UNEXPLAINED, summarise_functions
+from ...diagnosis.types import Diagnosis
+from ...diagnosis.verdict import last_line, with_tool_errors
 from ...record.record import COLLECTED, RecordError
 from ...report.screen import screen
-from ...texts import plain, t
+from ...texts import plain
 from .. import nova_lookup
 from .. import options as run_options
 from ..early_causes import EarlyCauses
 from ..record_dir import prune, short_path
 from ..state import RunState
-
-_MAX_REASON_WIDTH = 72  # a longer reason is only counted in the last line, and left to the screen
 
 
 def diagnose(run: RunState) -> None:
@@ -41,11 +39,11 @@ def diagnose(run: RunState) -> None:
     EarlyCauses(record, run.say).print_corrections(diagnosis)
 
     # Write files after printing, so that a full or slow disk does not delay the result.
-    run.outcome.tool_errors += diagnosis["tool_errors"]
     try:
-        run.outcome.tool_errors += run.analysis.write_reports()
+        diagnosis = with_tool_errors(diagnosis, run.analysis.write_reports())
     except RecordError as error:
         run.note(f"there is no report: {error}")
+    run.outcome.tool_errors += diagnosis["tool_errors"]
     # Analysing an existing record must not delete its neighbours, such as other slices.
     if not invocation.playbook.is_offline and record.path.parent == run_options.record_dir(options.record_dir):
         prune(record.path, options.keep_records)
@@ -79,7 +77,7 @@ def _set_outcome(run: RunState, diagnosis: Diagnosis, shared_report: str) -> Non
     outcome.result = diagnosis
     outcome.verdict = diagnosis["verdict"]["outcome"]
     outcome.fails = diagnosis["verdict"]["exceeded"]
-    outcome.summary = _last_line(diagnosis)
+    outcome.summary = last_line(diagnosis)
     causes = (f"{number}. {cause['title']}; fix: {cause['remedy']}" for number, cause in enumerate(diagnosis["causes"], 1))
     gaps = [] if diagnosis["causes"] else [gap["text"] for gap in diagnosis["verdict"]["not_checked"]]
     outcome.message = "\n".join([outcome.summary, *causes, *(gap for gap in gaps if gap not in outcome.summary)])
@@ -107,39 +105,10 @@ def _artifacts(diagnosis: Diagnosis, report: str) -> dict[str, Any]:
     unexplained = [{name: message[name] for name in ("title", "hosts", "waiver")} for message in diagnosis["unexplained"]]
     return {
         "midonet_outcome": diagnosis["verdict"]["outcome"],
-        "midonet_summary": _last_line(diagnosis),
+        "midonet_summary": last_line(diagnosis),
+        "midonet_evidence": {"source": diagnosis["verdict"]["source"], "collected": diagnosis["times"].get("collected")},
         "midonet_functions": {function["name"]: {key: function[key] for key in ("state", "detail")} for function in diagnosis["functions"]},
         "midonet_causes": causes,
         "midonet_unexplained": unexplained,
         "midonet_report": report,
     }
-
-
-def _last_line(diagnosis: Diagnosis) -> str:
-    """Return the verdict in one line, with a caveat if causes of the previous run could not be checked again."""
-    unchecked = sum(cause["outcome"] == "unchecked" for cause in diagnosis.get("earlier_causes", ()))
-    return t("history.verdict", verdict=summary(diagnosis), n=unchecked)
-
-
-def summary(diagnosis: Diagnosis) -> str:
-    """Return the verdict of a run in one short line, with the states of the functions and what the run left out."""
-    verdict = diagnosis["verdict"]
-    extent = summarise_functions(diagnosis)
-    if verdict["outcome"] == "faults":
-        line = t("verdict.line_faults", causes=len(diagnosis["causes"]), warnings=len(diagnosis["warnings"]))
-    elif verdict["outcome"] == "incomplete":
-        line = _incomplete_line(verdict["not_checked"])
-    elif verdict["outcome"] == UNEXPLAINED:
-        line = t("verdict.line_unexplained", n=len(diagnosis["unexplained"]))
-    elif "selection" in diagnosis:
-        return t("selection.line_healthy", scope=verdict["scope"])
-    else:
-        line = t("verdict.line_healthy")
-    return f"{line}; {extent}" if extent else line
-
-
-def _incomplete_line(gaps: Sequence[NotChecked]) -> str:
-    reason = gaps[0]["text"]
-    if len(reason) > _MAX_REASON_WIDTH:
-        return t("verdict.line_gaps", n=len(gaps))
-    return t("verdict.line_incomplete", reason=reason, more=len(gaps) - 1)

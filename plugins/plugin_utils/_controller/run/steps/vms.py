@@ -21,7 +21,7 @@ from ...analysis.host_facts import facts_of, topology_of
 from ...diagnosis.commands import with_login
 from ...diagnosis.containers import remedy_for
 from ...diagnosis.types import Diagnosis
-from ...diagnosis.verdict import exceeded
+from ...diagnosis.verdict import HEALTHY, PARTIAL, describe_evidence, describe_scope, exceeded, is_partial
 from ...fleet.agent.vms import VmLookup
 from ...fleet.underlay.packet_filter import host_rule, link_rule
 from ...inventory.nova_vms import NovaVm
@@ -564,10 +564,18 @@ def _search_terms(ports: _Ports) -> list[str]:
 
 
 def _set_outcome(run: RunState, diagnosis: Diagnosis, verdict: str, last_line: str, message: str) -> None:
-    """Fill in the outcome of locate or trace from its verdict, such as "healthy", "faults" or "incomplete"."""
+    """Fill in the outcome of locate or trace from its verdict, such as "healthy", "faults" or "incomplete".
+
+    These playbooks choose their own hosts, so only missing layers and skipped commands make them partial.
+    """
+    scope = diagnosis["coverage"]["scope"].copy()
+    scope["hosts_left_out"] = 0
+    if verdict == HEALTHY and is_partial(scope):
+        verdict = PARTIAL
+        last_line = f"{t('verdict.line_partial', n=0)}; {describe_scope(run.record.run, scope)}"
     outcome = run.outcome
     outcome.verdict = verdict
     outcome.fails = exceeded(verdict, run.options.fail_on, run.options.accept_incomplete, has_unexplained=False)
-    outcome.summary = t("trace.last_line", outcome=last_line)
+    outcome.summary = t("trace.last_line", outcome=last_line, evidence=describe_evidence(diagnosis))
     outcome.message = message
     outcome.tool_errors += diagnosis["tool_errors"]

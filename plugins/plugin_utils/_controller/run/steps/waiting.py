@@ -14,7 +14,7 @@ from ...analysis.layers import GROUPS
 from ...diagnosis.check_details import CheckDetails
 from ...diagnosis.entries import findings_of
 from ...diagnosis.types import Diagnosis, FindingEntry
-from ...diagnosis.verdict import HEALTHY, UNEXPLAINED
+from ...diagnosis.verdict import FAULTS, INCOMPLETE
 from ...host_access import REFUSALS, access_problem
 from ...record.record import Record
 from ...texts import plain, t
@@ -110,10 +110,11 @@ def _diagnosis_so_far(run: RunState) -> Diagnosis:
 def hosts_to_collect(record: Record, diagnosis: Diagnosis) -> list[str]:
     """Return the hosts to collect from again: those with faults or missing data, and with warnings if those fail the run.
 
-    The list is empty if the cloud is healthy or only has unexplained messages. It has all hosts if the problems name none.
+    The list is empty if the run has neither faults nor gaps, or if our own code has failed, which waiting will not change. It has all
+    hosts if the problems name none.
     """
     verdict = diagnosis["verdict"]
-    if verdict["outcome"] in (HEALTHY, UNEXPLAINED):
+    if verdict["outcome"] not in (FAULTS, INCOMPLETE) or verdict["tool_failed"]:
         return []
     hosts = _hosts_of_failures(diagnosis)
     hosts.update(host for gap in verdict["not_checked"] for host in gap["hosts"])

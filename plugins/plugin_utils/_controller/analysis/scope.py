@@ -1,0 +1,47 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What a verdict is about: the part of the cloud that its run was asked to check, and the time and source of the evidence."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from ..diagnosis.types import EvidenceSource, Scope
+from ..record.manifest import Criteria, Run
+from ..record.record import HostEntry
+from .layers import CONNECTIVITY, LAYERS
+
+
+def scope_of(run: Run, hosts: Iterable[HostEntry] = ()) -> Scope:
+    """Return the part of the cloud that a run was asked to check, whichever options narrowed it.
+
+    Args:
+        hosts: The run's hosts. They give the skipped commands, because each host can have its own midonet_skip_evidence.
+    """
+    layers = evaluated_layers(run, run.connectivity)
+    has_all_layers = layers == evaluated_layers(Criteria(), run.connectivity)
+    return Scope(
+        layers=[] if has_all_layers else layers or run.roles,
+        checks=run.options.checks,
+        skipped_commands=sorted({command for host in hosts for command in host.excluded}),
+        hosts_left_out=run.left_out,
+    )
+
+
+def evaluated_layers(criteria: Criteria, tests_connectivity: bool) -> list[str]:
+    """Return the selected layers, lowest first. Without its test, the layer connectivity has nothing to evaluate and is omitted."""
+    selected = [layer for layer in LAYERS if layer in (criteria.roles or LAYERS)]
+    return [layer for layer in selected if layer != CONNECTIVITY or tests_connectivity]
+
+
+def evidence_source(run: Run) -> EvidenceSource:
+    """Return whether all hosts were contacted, or the output of any was read from another record."""
+    return "replay" if run.replayed else "live"
+
+
+def collection_time(run: Run, hosts: Sequence[HostEntry]) -> str | None:
+    """Return when collection of these hosts' oldest output began, in ISO 8601, or None if that is unknown."""
+    if not run.replayed:
+        return run.started or None
+    recorded_times = [host.recorded_at for host in hosts if host.recorded_at is not None]
+    return min(recorded_times, default=None) or None
