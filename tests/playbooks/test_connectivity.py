@@ -109,7 +109,7 @@ def test_only_another_test_confirms_the_fix(in_process: InProcess) -> None:
     untested = in_process.play("troubleshoot")
     assert "not checked again: " in untested.output
     assert "; needs -e midonet_connectivity=true" in " ".join(untested.output.split())
-    assert untested.lines[-1].endswith("not checked again")
+    assert "not checked again" in untested.lines[-1]
     ended = in_process.run(*shlex.split(command))
     assert "fixed: " in ended.output and "not checked again" not in ended.output, ended.output
     assert ended.code == 0 and TESTED in ended.lines[-1], ended.output

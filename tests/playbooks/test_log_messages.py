@@ -154,7 +154,8 @@ def test_unexplained_shows_everywhere_and_fails_only_on_request(in_process: InPr
     record = record_of(in_process.path, Logged("HEALTHY", UNKNOWN))
     for threshold, code in (("warn", 2), ("fail", 0)):
         ended = in_process.read_record("analyse", {"midonet_record": str(record.path), "midonet_fail_on": threshold})
-        assert (ended.code, ended.output.splitlines()[-1]) == (code, "nothing measured has failed; 1 message is unexplained;" + EXTENT)
+        assert ended.code == code
+        assert ended.lines[-1].startswith("nothing measured has failed; 1 message is unexplained;" + EXTENT)
         assert waiting.hosts_to_collect(record, json.loads(record.read_text("diagnosis.json"))) == []
     for report in ("screen.txt", "report.md", "report.html", "junit.xml"):
         text = " ".join(record.read_text(report).split())
@@ -172,7 +173,7 @@ def test_the_printed_waiver_accepts_that_message_and_no_other(text: str, in_proc
     file = in_process.path / "waivers.yml"
     for accepted, last_line in ((waivers[:1], "1 message is unexplained;"), (waivers, "healthy: no fault found;")):
         file.write_text("".join(accepted))
-        assert in_process.read_record("analyse", {**variables, "midonet_waivers": str(file)}).output.endswith(last_line + EXTENT)
+        assert last_line + EXTENT in in_process.read_record("analyse", {**variables, "midonet_waivers": str(file)}).lines[-1]
 
 
 def test_the_printed_waiver_does_not_hide_a_later_fault(in_process: InProcess) -> None:

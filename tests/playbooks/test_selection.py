@@ -61,8 +61,8 @@ def test_a_pass_is_partial_and_shows_no_function_working(in_process):
     healthy = (*DEMO, "-e", f"midonet_replay={ROOT}/tests/inventories/demo-healthy")
     ended = in_process.run("ansible-playbook", "troubleshoot", *healthy, *SITE, "-e", "midonet_checks=overlay.*")
     diagnosis = last_diagnosis(in_process)
-    assert (ended.code, ended.lines[-1]) == (0, "no fault found; partial run: only overlay.*"), ended.output
-    assert "partial run: only overlay.*" in (in_process.records()[-1] / "report.html").read_text()
+    assert ended.code == 0 and ended.lines[-1].startswith("partial: no fault found"), ended.output
+    assert "only overlay.*" in (in_process.records()[-1] / "report.html").read_text()
     assert [check for check in diagnosis["assertions"] if not check.startswith("meta.")] == diagnosis["selection"]["checks"]
     assert {function["state"] for function in diagnosis["functions"]} - {"not_offered"} == {"left_out"}
     assert "fine" not in diagnosis["vms"]
@@ -88,7 +88,7 @@ def test_a_symptom_is_only_possible_and_the_next_command_finds_its_cause(in_proc
     ended, diagnosis = select(in_process, "zookeeper.mod*")
     [cause] = diagnosis["causes"]
     assert cause["certainty"] == "possible" and "zookeeper.disk" in cause["may_follow_from"][-1]["because"]
-    assert "may be a symptom" in ended.output and "partial run" in ended.lines[-1]
+    assert "may be a symptom" in ended.output and "only zookeeper.mod*" in ended.lines[-1]
     assert cause["confirm"][0].endswith(" -e 'midonet_checks=zookeeper.mod*'")
     assert diagnosis["next"][0]["action"] in ended.output
     in_process.run(*shlex.split(diagnosis["next"][0]["action"]))

@@ -177,7 +177,7 @@ def same_but_for_times(one: Path, other: Path) -> bool:
     texts = []
     for path in (one, other):
         diagnosis = json.loads(path.read_text())
-        assert set(diagnosis.pop("times")) == {"started", "finished", "seconds"}
+        assert set(diagnosis.pop("times")) == {"started", "finished", "seconds", "collected"}
         texts.append(json.dumps(diagnosis))
     return texts[0] == texts[1]
 
