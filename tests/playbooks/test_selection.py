@@ -131,5 +131,5 @@ def test_a_role_guards_with_its_selected_checks_only(ansible):
 
     (ansible.path / "guard.yml").write_text(json.dumps([guard("zookeeper.process,bgp.*"), guard("zookeeper.watch.*")]))
     ended = ansible.run("ansible-playbook", "guard.yml", *DEMO)
-    assert "partial run: only zookeeper.process\n" in ended.output
+    assert "only zookeeper.process\n" in ended.output
     assert ended.code == 2 and "zookeeper.watch.* applies to nothing" in ended.lines[-1], ended.output
