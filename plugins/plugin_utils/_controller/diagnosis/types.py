@@ -352,7 +352,8 @@ class Verdict(TypedDict):
     outcome: Annotated[
         Outcome,
         "faults: some were found; incomplete: none was found, but a host did not respond, or a function is unknown or "
-        "required and not seen working; partial: none was found, but the run covered less than the whole cloud (coverage.scope); "
+        "required and not seen working, or an internal error occurred; "
+        "partial: none was found, but the run covered less than the whole cloud (coverage.scope); "
         "unexplained: nothing measured has failed, but messages of unknown effect keep coming; healthy: none of these.",
     ]
     source: Annotated[EvidenceSource, "live: the hosts gave the evidence; replay: some or all of it came from another record."]

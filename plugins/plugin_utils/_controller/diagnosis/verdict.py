@@ -145,7 +145,7 @@ def gap(kind: str, host_names: Collection[str] = (), **values: object) -> NotChe
     Args:
         kind: An AccessProblem, "root" (checks need root), "unconfirmed", "interrupted", "no_slice" (the hosts are in no slice of a sliced
             run), "other_layers" (the hosts skipped needed commands), "not_applicable" (selected checks applied nowhere), "idle_layer" (the
-            same for a layer), "tool_failed" or "nothing" (no check of the cloud was evaluated).
+            same for a layer) or "nothing" (no check of the cloud was evaluated).
         **values: Further values for the text's placeholders.
     """
     return {
@@ -241,6 +241,8 @@ def summary(diagnosis: Diagnosis) -> str:
     extent = summarise_functions(diagnosis)
     if verdict["outcome"] == FAULTS:
         line = t("verdict.line_faults", causes=len(diagnosis["causes"]), warnings=len(diagnosis["warnings"]))
+    elif verdict["tool_failed"]:
+        line = t("verdict.line_tool_failed")
     elif verdict["outcome"] == INCOMPLETE:
         line = _incomplete_line(verdict["not_checked"])
     else:
@@ -260,8 +262,6 @@ def with_tool_errors(diagnosis: Diagnosis, errors: Sequence[str]) -> Diagnosis:
     if not errors:
         return diagnosis
     verdict = diagnosis["verdict"].copy()
-    if not verdict["tool_failed"]:
-        verdict["not_checked"] = [*verdict["not_checked"], gap("tool_failed")]
     if verdict["outcome"] != FAULTS:
         verdict["outcome"] = INCOMPLETE
     verdict["tool_failed"] = True

@@ -287,6 +287,7 @@ verdict:
   line_faults: ["faults: {causes:cause}", "faults: {warnings:warning}"]
   line_incomplete: ["incomplete: {reason}, and {more:more reason}", "incomplete: {reason}"]
   line_gaps: "incomplete: {n:gap} in the evidence"
+  line_tool_failed: "incomplete: an internal error occurred"
   line_healthy: "healthy: no fault found"
   first_functions: "{n:function} {state}"
   further_functions: "{n} {state}"
@@ -402,8 +403,6 @@ gap:
   not_applicable_fix: add the hosts or the test that it needs; the playbook list_checks shows its conditions
   idle_layer: "no check of the layer {layer} produced a result"
   idle_layer_fix: add the hosts or the test that it needs, or leave it out of the layers or tags
-  tool_failed: an internal error occurred
-  tool_failed_fix: ""
   nothing: no check of the cloud produced a result
   nothing_fix: check the inventory, the record and the selected layers
   no_agent: No MidoNet agent is installed on {hosts}, so MidoNet was not checked there
@@ -417,7 +416,7 @@ gap:
     - "in slices: tunnel counters from different moments were not compared"
   smoke: one round of checks
   layers: only {layers}
-  skipped: ["without {commands} and {more:more command}", "without {commands}"]
+  skipped: ["without {commands} and {more} more", "without {commands}"]
   limit: "{n:host} left out by --limit"
   path: "{n:host} not queried by trace or locate"
 

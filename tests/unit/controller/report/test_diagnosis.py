@@ -42,6 +42,7 @@ def test_broken_fleet() -> None:
     assert [(cause["number"], cause["explains"]["findings"]) for cause in made["causes"]] == [(1, 18), (2, 3)]
     assert made["verdict"] == {
         "outcome": "faults",
+        "source": "live",
         "scope": "",
         "not_checked": [
             {

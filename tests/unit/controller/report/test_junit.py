@@ -30,6 +30,7 @@ def test_a_case_for_each_check_and_role() -> None:
         "midonet.underlay.compute underlay.ping.peer",
         "midonet.underlay.zk underlay.ping.peer",
         "midonet.underlay.zk underlay.resource.disk",
+        "midonet.verdict verdict",
     }
     assert cases["midonet.simulation.zk", "zookeeper.process"] == {
         "failure": "1 of 3 failed: ZooKeeper has no quorum: zk2 and zk3 do not serve"
@@ -52,15 +53,15 @@ def test_counts_agree() -> None:
 
 def test_healthy_fleet_has_its_passes() -> None:
     root = parsed(healthy_fleet())
-    assert (root.get("tests"), root.get("failures"), root.get("errors"), root.get("skipped")) == ("66", "0", "0", "1")
-    assert root.find("testsuite/testcase").get("classname") == "midonet.underlay.api"
+    assert (root.get("tests"), root.get("failures"), root.get("errors"), root.get("skipped")) == ("67", "0", "0", "1")
+    assert root.find("testsuite[@name='underlay']/testcase").get("classname") == "midonet.underlay.api"
 
 
 def test_our_own_failures_are_errors() -> None:
     inputs = healthy_fleet()
     broken = finding("a.b", "h", "error", reason="boom")
     root = parsed(replace(inputs, findings=[*inputs.findings, broken], tool_errors=["facts of h: KeyError"]))
-    assert [suite.get("name") for suite in root if suite.get("errors") != "0"] == ["underlay", "tool"]
+    assert [suite.get("name") for suite in root if suite.get("errors") != "0"] == ["verdict", "underlay", "tool"]
 
 
 @given(st.text(), st.binary())
@@ -71,7 +72,7 @@ def test_any_words(text: str, raw: bytes) -> None:
         for status in ("fail", "warn", "unknown", "error", "pass")
     ]
     root = parsed(DiagnosisInput(hosts=[], findings=found, tool_errors=[words]))
-    assert (root.get("errors"), root.get("failures")) == ("1", "1")
+    assert (root.get("errors"), root.get("failures")) == ("2", "1")  # the verdict is an error too
 
 
 def test_a_failure_s_message_is_the_title_of_its_cause() -> None:
