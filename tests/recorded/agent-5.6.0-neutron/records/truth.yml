@@ -19,7 +19,7 @@ neutron-port-unbound:
   exit: 2
   causes: [topology.port.bound hv2]
 neutron-zookeeper-one-stopped:
-  functions: {changes: configured}
+  functions: {changes: not_tested}
   truth: ZooKeeper on db2 was stopped; the other two have a quorum
   exit: 2
   causes: [zookeeper.process db2]

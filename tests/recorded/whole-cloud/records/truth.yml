@@ -7,7 +7,7 @@ cloud-healthy-readme:
 cloud-healthy:
   truth: healthy (troubleshoot)
   exit: 0
-  functions: {tunnels: seen_working, connections: configured, dhcp: configured, metadata: configured, changes: configured}
+  functions: {tunnels: seen_working, connections: not_tested, dhcp: not_tested, metadata: not_tested, changes: not_tested}
 cloud-healthy-smoke:
   truth: healthy (smoke)
   exit: 0
@@ -48,7 +48,7 @@ cloud-wrong-half-announced:
 cloud-announcement-filtered:
   truth: the upstream router filters 203.0.113.0/24; the session is up; no packet passes between any VM and the outside
   exit: 0    # VMs that only send would look the same
-  functions: {outside: configured}
+  functions: {outside: not_tested}
   says: [40 packets left by the uplinks, only 5 came back]
 cloud-migration-half-done:
   truth: db2 runs on gw1, and Neutron says so, but its port is still bound to compute1
@@ -100,7 +100,7 @@ cloud-agent-with-stale-view:
     the topology thread of compute1's agent stands still: it forwards by its old view, and a new rule (web to web, tcp/22) works from
     web2 but not from web1
   exit: 0    # only the connectivity test can show it
-  functions: {changes: configured}
+  functions: {changes: not_tested}
 cloud-agent-with-stale-view-connectivity:
   truth: >-
     the topology thread of compute1's agent stands still: it forwards by its old view, and a new rule (web to web, tcp/22) works from
@@ -138,7 +138,7 @@ cloud2-tunnel-one-way:
 cloud2-upstream-drops:
   truth: the upstream router discards all that comes from the cloud, while pings go in and out at the same rate
   exit: 0    # no host can see it
-  functions: {outside: configured}
+  functions: {outside: not_tested}
 cloud2-nothing-announced-trace:
   truth: router edge announces nothing, and web1 pings the outside in vain
   playbook: trace
