@@ -44,9 +44,9 @@ class LookupModule(LookupBase):  # type: ignore[misc]  # Ansible has no types
         """Return the host pattern. Raises AnsibleError if the operator has asked for a verdict and no run has begun."""
         try:
             first_host = load_outcome().affected_host
-        except UserError:
+        except UserError as error:
             if _is_verdict_expected():
-                raise AnsibleError("there is no verdict, because --start-at-task or --skip-tags has skipped the run") from None
+                raise AnsibleError(str(error)) from None
             first_host = ""
         return [f"{first_host or 'localhost'}:all"]
 
