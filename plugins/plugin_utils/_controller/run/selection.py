@@ -19,6 +19,7 @@ from ..model import RUN_CHECK_PREFIX
 from ..record.manifest import Criteria
 from ..texts import t
 from ..texts.plain import listed
+from . import loaders
 from .errors import UserError
 from .state import Invocation
 
@@ -70,7 +71,9 @@ def _validate_layers(criteria: Criteria, groups: Collection[str], has_test: bool
         return
     if not selected:
         raise UserError(t("selection.needs_test" if layers.CONNECTIVITY in criteria.roles else "selection.no_layer"))
-    needed_groups = [group for group in layers.GROUPS if any(group in layers.ROLES[layer] for layer in selected)]
+    # A layer may get its evidence from more hosts than it reports on: any client of NSDB can read the topology.
+    commands = [command for command in loaders.commands() if command.id.partition(".")[0] in selected]
+    needed_groups = [group for group in layers.GROUPS if any(group in command.groups for command in commands)]
     if set(groups).isdisjoint(needed_groups):
         raise UserError(t("selection.no_host", groups=" or ".join(needed_groups)))
 
