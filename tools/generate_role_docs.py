@@ -131,8 +131,8 @@ def render_readme(role: Role) -> str:
     if role.name == REPORT:
         parts += [
             "Used by the fleet playbooks after all layers are checked. It prints the screen, writes `diagnosis.json`, `report.html`,\n"
-            "`junit.xml` and `screen.txt` into the record, and fails with one line when there are findings at or above the threshold\n"
-            "`midonet_fail_on`.",
+            "`junit.xml`, `metrics.prom` and `screen.txt` into the record, and fails with one line when there are findings at or above\n"
+            "the threshold `midonet_fail_on`.",
             _yaml(
                 "- name: Report on a record\n  hosts: localhost\n  gather_facts: false\n  roles:\n    - role: midonet.diagnostics.report\n"
                 "      vars:\n        report_record: records/2026-11-22T03-14-07"

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 import json
 import re
-import subprocess
-import sys
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
@@ -25,7 +23,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis impor
 from simulator import generate, write
 
 from .in_process import InProcess
-from .runner import ROOT
 
 pytestmark = pytest.mark.newest_only
 
@@ -160,8 +157,7 @@ def test_unexplained_shows_everywhere_and_fails_only_on_request(in_process: InPr
     for report in ("screen.txt", "report.md", "report.html", "junit.xml"):
         text = " ".join(record.read_text(report).split())
         assert "unexplained" in text and "queue is closed" in text, report
-    example = [sys.executable, ROOT / "docs/examples/ci/prometheus.py", record.path / "diagnosis.json"]
-    assert '{outcome="unexplained"} 1' in subprocess.check_output(example, text=True)
+    assert '{outcome="unexplained"} 1' in record.read_text("metrics.prom")
 
 
 @pytest.mark.slow

@@ -1,4 +1,4 @@
-"""The documented examples for CI pipelines, chat, monitoring and site-specific rules work as shown."""
+"""The documented examples for CI pipelines, chat and site-specific rules work as shown."""
 
 from __future__ import annotations
 
@@ -56,15 +56,13 @@ def steps(name: str) -> list[str]:
     text = (CI / name).read_text()
     if name == "Jenkinsfile":
         return re.findall(r"\bsh '(.*)'", text)
-    if name.endswith(".sh"):
-        return [text.replace('cd "$(dirname "$0")"', "cd .")]
     data = yaml.safe_load(text)
     if name == "gitlab-ci.yml":
         return [*data["midonet"]["before_script"], *data["midonet"]["script"]]
     return [step["run"] for step in data["jobs"]["diagnose"]["steps"] if "run" in step]
 
 
-@pytest.mark.parametrize("name", ["gitlab-ci.yml", "github-actions.yml", "Jenkinsfile", "nightly.sh"])
+@pytest.mark.parametrize("name", ["gitlab-ci.yml", "github-actions.yml", "Jenkinsfile"])
 def test_pipelines(name: str, record: Path, tmp_path: Path) -> None:
     """Each step runs in a real shell. A stub for our run leaves a record and exits with 2, and the job must exit with 2 too."""
     programs = tmp_path / ".venv/bin"
@@ -77,12 +75,11 @@ def test_pipelines(name: str, record: Path, tmp_path: Path) -> None:
     environment = {"PATH": f"{programs}:/usr/bin:/bin", "SSH_KEY": "key", "GITHUB_STEP_SUMMARY": "summary.md"}
     environment |= {"HOME": str(tmp_path), "SSH_KNOWN_HOSTS": "key"}
     ended = [subprocess.run(["sh", "-ec", step], cwd=tmp_path, env=environment, capture_output=True, check=False) for step in steps(name)]
-    assert [one.returncode for one in ended if one.returncode] == ([] if name.endswith(".sh") else [2])
+    assert [one.returncode for one in ended if one.returncode] == [2]
     assert b"faults" in b"".join(one.stdout for one in ended)
     given = (tmp_path / "given").read_text().split("\n")
-    is_nightly = name == "nightly.sh"
-    assert given[:4] == [f"midonet.diagnostics.{'troubleshoot' if is_nightly else 'smoke'}", "-i", "inventory", "--become"]
-    assert ("midonet_wait=300" in given) != is_nightly
+    assert given[:4] == ["midonet.diagnostics.smoke", "-i", "inventory", "--become"]
+    assert "midonet_wait=300" in given
     assert "midonet_record_dir=records" in given
     assert list(tmp_path.glob("records/2*/junit.xml"))
     assert name != "github-actions.yml" or "## Diagnosis" in (tmp_path / "summary.md").read_text()
@@ -129,15 +126,4 @@ def test_a_partial_run_gives_no_all_clear(record: Path, tmp_path: Path) -> None:
     diagnosis["verdict"].update(outcome="healthy", scope="partial run: only bgp.*")
     file = tmp_path / "diagnosis.json"
     file.write_text(json.dumps({**diagnosis, "selection": {"patterns": ["bgp.*"]}}))
-    assert 'outcome="incomplete"} 1' in subprocess.check_output([sys.executable, CI / "prometheus.py", file], text=True)
     assert chat_message(tmp_path, []).startswith("MidoNet: healthy; partial run")
-
-
-def test_metrics(record: Path) -> None:
-    done = subprocess.run(
-        [sys.executable, str(CI / "prometheus.py"), OLDER, str(record / "diagnosis.json")], check=True, capture_output=True, text=True
-    )
-    sample = re.compile(r'(# HELP \w+ .+|# TYPE \w+ gauge|\w+(\{(\w+="[\w.]+",?)+\})? [\d.]+)')
-    assert all(sample.fullmatch(line) for line in done.stdout.splitlines())
-    assert re.findall(r"# HELP (\w+)", done.stdout) == re.findall(r"# TYPE (\w+)", done.stdout)  # promtool demands both
-    assert 'midonet_diagnosis_outcome{outcome="faults"} 1\n' in done.stdout

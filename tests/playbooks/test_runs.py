@@ -13,7 +13,7 @@ import yaml
 
 from .runner import ROOT, AnsibleRunner
 
-DERIVED = ("diagnosis.json", "findings", "report.html", "report.md", "affected.csv", "junit.xml", "screen.txt")
+DERIVED = ("diagnosis.json", "findings", "report.html", "report.md", "affected.csv", "junit.xml", "metrics.prom", "screen.txt")
 
 ROLE = """
 - hosts: web

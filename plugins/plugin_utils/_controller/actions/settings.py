@@ -111,7 +111,7 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
 def _validate_options(playbook: Playbook, settings: Settings) -> None:
     """Raise UserError if an option is set that the playbook would ignore, or if a required option is missing.
 
-    A run that only analyses an existing record rejects the opt-in tools that `analyse` lacks, and midonet_since and midonet_checks unless
+    A run that only analyses an existing record rejects the opt-in tools that `analyse` lacks, and options such as midonet_since unless
     its playbook supports them. A dry run cannot be split into slices (midonet_handover).
     """
     options = settings.options
@@ -119,7 +119,7 @@ def _validate_options(playbook: Playbook, settings: Settings) -> None:
         raise UserError(dry_run.UNSUPPORTED)
     if options.is_offline(playbook) and not playbook.merges:
         settings.reject_unsupported_options(playbook_named("analyse"), TOOL_OPTIONS, message_suffix=", and not on a record")
-        settings.reject_unsupported_options(playbook, ["since", "checks"])
+        settings.reject_unsupported_options(playbook, ["since", "checks", "textfile_dir"])
         settings.reject_empty("after" if playbook.reads_only_topology else "record")
         return
     slices.validate_options(playbook, options, settings.extra_vars)

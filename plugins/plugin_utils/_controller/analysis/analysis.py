@@ -13,6 +13,7 @@ from ..diagnosis.build import diagnosis as build_diagnosis
 from ..diagnosis.types import Diagnosis
 from ..record.cache import Cache
 from ..record.record import Record
+from ..report.metrics import CauseSeries
 from ..topology.model import Topology
 from . import reports
 from .cache_keys import RecordVersion
@@ -120,6 +121,11 @@ class Analysis:
         diagnosis = self._history.with_ages(diagnosis, inputs)
         return self._history.with_earlier_causes(diagnosis, self.findings, self.config)
 
+    @cached_property
+    def previous_series(self) -> CauseSeries:
+        """The causes in the previous run's metrics.prom. They stay known after that run's record is pruned."""
+        return self._history.cause_series(self.findings.overview.zones)
+
     # ---- its files
 
     def save_findings(self) -> None:
@@ -144,7 +150,7 @@ class Analysis:
         Raises:
             RecordError: The record cannot be written.
         """
-        return reports.write_reports(self.record, self.config, self.findings, self.diagnosis)
+        return reports.write_reports(self.record, self.config, self.findings, self.diagnosis, self.previous_series)
 
     # ---- for a run that is still adding to the record
 

@@ -9,7 +9,7 @@ do not have to be analysed again.
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from datetime import datetime
 from pathlib import Path
 
@@ -23,6 +23,7 @@ from ..diagnosis.verdict import is_partial
 from ..model import EVALUATED
 from ..record.names import records_in
 from ..record.record import Record, RecordError
+from ..report.metrics import METRICS_FILE, CauseSeries, parse_cause_series
 from ..texts import t
 from .check_config import CheckConfig
 from .findings import Findings
@@ -139,16 +140,30 @@ class History:
             return diagnosis
         return PreviousCauses(self._record, check_config, findings.by_role.values(), diagnosis).with_outcomes(earlier)
 
+    def cause_series(self, zones: Collection[str]) -> CauseSeries:
+        """Return the series of the causes in the metrics of the last run on the same cloud that has any metrics."""
+        for earlier, _diagnosis in self._runs_on_same_cloud(zones):
+            with contextlib.suppress(*_DAMAGED_RECORD_ERRORS):
+                if text := earlier.read_text(METRICS_FILE):
+                    return parse_cause_series(text)
+        return {}
+
     def _open_causes(self, zones: Collection[str]) -> list[EarlierCause]:
         """Return the causes that the last run on the same cloud left open, even if that run was limited or interrupted."""
+        for earlier, diagnosis in self._runs_on_same_cloud(zones):
+            with contextlib.suppress(*_DAMAGED_RECORD_ERRORS):
+                return open_causes(diagnosis, earlier.hosts())
+        return []
+
+    def _runs_on_same_cloud(self, zones: Collection[str]) -> Iterator[tuple[Record, Diagnosis]]:
+        """Yield the earlier records of this cloud that have a diagnosis, newest first."""
         cloud = _Cloud.of(self._record, zones)
         for path in self._paths():
             with contextlib.suppress(*_DAMAGED_RECORD_ERRORS):  # _find_previous_run() reports damaged records
                 earlier = Record.open(path)
                 diagnosis = earlier.stored_diagnosis() if earlier.run.playbook.has_history else None
                 if diagnosis and cloud.is_same_as(_Cloud.of(earlier, diagnosis["tunnel_zones"])):
-                    return open_causes(diagnosis, earlier.hosts())
-        return []
+                    yield earlier, diagnosis
 
     def _paths(self) -> list[Path]:
         return [] if self._is_ignored else _earlier_records(self._record)

@@ -26,6 +26,7 @@ from ..report.evidence_quotes import Quote
 from ..report.html import html
 from ..report.junit import junit
 from ..report.markdown import markdown
+from ..report.metrics import METRICS_FILE, CauseSeries, metrics
 from ..report.pictures import checks_drawn
 from ..report.screen import screen
 from ..report.spreadsheet import affected_csv
@@ -53,24 +54,29 @@ def save_diagnosis(record: Record, diagnosis: Diagnosis) -> None:
 
 
 @without_garbage_collection()
-def write_reports(record: Record, check_config: CheckConfig, findings: Findings, diagnosis: Diagnosis) -> list[str]:
+def write_reports(record: Record, check_config: CheckConfig, findings: Findings, diagnosis: Diagnosis, previous: CauseSeries) -> list[str]:
     """Write all report files into the record, and return one error line for each report that crashed.
 
     A report that crashes is left out, so that the others are not lost. They and diagnosis.json are then written again with its error,
     because the run will end with exit code 4.
 
+    Args:
+        previous: The causes in the previous run's metrics.
+
     Raises:
         RecordError: The record cannot be written.
     """
-    errors = _render_reports(record, check_config, findings, diagnosis)
+    errors = _render_reports(record, check_config, findings, diagnosis, previous)
     if errors:
         with_errors = with_tool_errors(diagnosis, errors)
         save_diagnosis(record, with_errors)
-        _render_reports(record, check_config, findings, with_errors)
+        _render_reports(record, check_config, findings, with_errors, previous)
     return errors
 
 
-def _render_reports(record: Record, check_config: CheckConfig, findings: Findings, diagnosis: Diagnosis) -> list[str]:
+def _render_reports(
+    record: Record, check_config: CheckConfig, findings: Findings, diagnosis: Diagnosis, previous: CauseSeries
+) -> list[str]:
     """Write each report that does not crash, and return one error line for each that does."""
     results = findings.by_role.values()
     overview = findings.overview
@@ -85,6 +91,7 @@ def _render_reports(record: Record, check_config: CheckConfig, findings: Finding
     renderers: dict[str, Callable[[], str]] = {
         "screen.txt": lambda: screen(diagnosis, _SCREEN_WIDTH, report="report.html") + f"{plain(last_line(diagnosis))}\n",
         "junit.xml": lambda: _junit_report(diagnosis, results, overview),
+        METRICS_FILE: lambda: metrics(diagnosis, previous),
         "affected.csv": lambda: affected_csv(diagnosis["causes"], findings.latest_vms(record)),
         "report.md": lambda: markdown(diagnosis, quote),
         "report.html": render_html,

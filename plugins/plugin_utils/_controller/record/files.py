@@ -64,8 +64,8 @@ class Directory:
         except OSError:
             return {}
 
-    def write(self, *path: str, data: bytes) -> None:
-        """Write a file atomically with mode 0600, creating any missing subdirectories."""
+    def write(self, *path: str, data: bytes, mode: int | None = None) -> None:
+        """Write a file atomically, creating any missing subdirectories. Without a `mode`, only its owner can read it."""
         with self._descriptor(path[:-1], create=True) as handle:
             name = _checked_name(path[-1])
             temporary = f".{name[:100]}.{secrets.token_hex(6)}"
@@ -73,6 +73,8 @@ class Directory:
             try:
                 with os.fdopen(file, "wb") as stream:
                     stream.write(data)
+                    if mode is not None:
+                        os.fchmod(file, mode)
                 os.rename(temporary, name, src_dir_fd=handle, dst_dir_fd=handle)
             except BaseException:
                 os.unlink(temporary, dir_fd=handle)

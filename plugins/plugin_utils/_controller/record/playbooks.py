@@ -86,13 +86,19 @@ DRY_RUN = Playbook("plan", becomes_latest=False)
 PLAYBOOKS = (
     Playbook(
         "troubleshoot",
-        options=("connectivity", "minutes", "dry_run", "checks"),
+        options=("connectivity", "minutes", "dry_run", "checks", "textfile_dir"),
         collects=True,
         shows_progress=True,
         shows_early_causes=True,
     ),
-    Playbook("smoke", options=("connectivity", "wait", "dry_run", "checks"), collects=True, shows_progress=True, skips_second_round=True),
-    Playbook("watch", options=("connectivity", "minutes", "dry_run"), collects=True, shows_progress=True, watches=True),
+    Playbook(
+        "smoke",
+        options=("connectivity", "wait", "dry_run", "checks", "textfile_dir"),
+        collects=True,
+        shows_progress=True,
+        skips_second_round=True,
+    ),
+    Playbook("watch", options=("connectivity", "minutes", "dry_run", "textfile_dir"), collects=True, shows_progress=True, watches=True),
     Playbook("analyse", options=("checks",), is_offline=True),
     Playbook("list_checks", options=("checks",), is_offline=True),
     Playbook("report", is_offline=True),
@@ -129,7 +135,7 @@ PLAYBOOKS = (
 
 TOOL_OPTIONS = ("probe", "capture", "mm_trace", "debug_minutes")
 # Playbooks reject these options unless they list them, so the commands suggested in a report must not inherit them from the run.
-RESTRICTED_OPTIONS = (*TOOL_OPTIONS, "minutes", "wait", "since", "repair", "object", "dry_run", "checks")
+RESTRICTED_OPTIONS = (*TOOL_OPTIONS, "minutes", "wait", "since", "repair", "object", "dry_run", "checks", "textfile_dir")
 
 
 def playbook_named(kind: str) -> Playbook:

@@ -7,7 +7,7 @@
     hosts/<safe name>/host.json      one host's collection status: see HostFile
     hosts/<safe name>/<role>.evidence    its output: see text.py
     looks/<number>/                  a confirmation round, which collects again to confirm findings: a nested record
-    findings/ diagnosis.json report.html report.md affected.csv junit.xml screen.txt    computed from the above
+    findings/ diagnosis.json report.html report.md affected.csv junit.xml metrics.prom screen.txt    computed from the above
 
 Reading is tolerant, because a record may be truncated, edited by hand or malicious. Unreadable parts are listed in `problems`, and
 nothing outside the directory is touched (files.py). Evidence is sensitive, so directories get mode 0700 and files 0600.

@@ -520,6 +520,15 @@ earlier:
   unchecked: "not checked again: {title}; {reason}"
   more: "{n:more cause} of earlier runs, {gone} of them gone: see earlier_causes in diagnosis.json"
 
+textfile:
+  replay: "midonet_textfile_dir does not work with midonet_replay: a recording would replace the alerts of the live cloud"
+  narrowed: >-
+    midonet_textfile_dir needs a run of the whole cloud: with tags, midonet_layers, midonet_checks or --limit, it would resolve the alerts
+    of all that it leaves out. To run without it, add -e midonet_textfile_dir=
+  check_mode: "midonet_textfile_dir does not work with --check, because it changes the alerts"
+  not_writable: "midonet_textfile_dir={directory} is not a directory that this user can write to"
+  not_written: "the metrics in {directory} were not updated: {reason}"
+
 unchecked:
   interrupted: the run was interrupted
   left_out: this run leaves out {hosts}

@@ -39,7 +39,7 @@ from ...record.record import Record, RecordError
 from ...schema import did_you_mean
 from ...texts import count, plain, t
 from ...topology import progress
-from .. import loaders, nova_lookup, selection, topology_readers
+from .. import loaders, nova_lookup, selection, textfile, topology_readers
 from .. import options as run_options
 from ..errors import NAME, UserError, one_line
 from ..record_dir import (
@@ -73,6 +73,7 @@ def create(run: RunState) -> None:
     if invocation.playbook.vm_options:
         progress.announce(t("progress.looking_up", names=plain.plain(", ".join(options.question(invocation.playbook)))))
     selection.validate(invocation, invocation.criteria, _groups_of(invocation.hosts), invocation.tests_connectivity)
+    textfile.validate(invocation)
     commands = loaders.commands_of_run(options)
     if not commands:
         raise UserError(t("selection.no_command"))

@@ -13,7 +13,7 @@ from ...diagnosis.verdict import last_line, with_tool_errors
 from ...record.record import COLLECTED, RecordError
 from ...report.screen import screen
 from ...texts import plain
-from .. import nova_lookup
+from .. import nova_lookup, textfile
 from .. import options as run_options
 from ..early_causes import EarlyCauses
 from ..record_dir import prune, short_path
@@ -21,7 +21,7 @@ from ..state import RunState
 
 
 def diagnose(run: RunState) -> None:
-    """Evaluate any remaining checks, print the diagnosis, write the reports, prune old records, and set the run's outcome.
+    """Evaluate any remaining checks, print the diagnosis, write the reports, prune old records, set the outcome, and publish metrics.
 
     A live run fetches the missing names of affected VMs from Nova, and then builds the diagnosis again with them.
     """
@@ -48,6 +48,7 @@ def diagnose(run: RunState) -> None:
     if not invocation.playbook.is_offline and record.path.parent == run_options.record_dir(options.record_dir):
         prune(record.path, options.keep_records)
     _set_outcome(run, diagnosis, shared_report)
+    textfile.publish(run, diagnosis)
 
 
 def summarize_collection(run: RunState) -> None:

@@ -1,0 +1,191 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Send alerts through a real node_exporter, Prometheus and Alertmanager on loopback, with the rules as they are shipped.
+
+The programs must be on the PATH, under Debian's names. To get them without installing services:
+
+    apt-get download prometheus prometheus-node-exporter prometheus-alertmanager
+    for package in *.deb; do dpkg -x $package .; done; export PATH=$PWD/usr/bin:$PATH
+
+A replay may not publish metrics, so each run is the analysis of a real cloud's record, dated now, and published by the same code.
+"""
+
+from __future__ import annotations
+
+import json
+import queue
+import socket
+import subprocess
+import sys
+import threading
+import time
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, suppress
+from datetime import datetime, timezone
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from itertools import count
+from pathlib import Path
+from typing import Any
+from urllib.parse import urlencode
+from urllib.request import ProxyHandler, build_opener
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import textfile
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
+from nova_edits import Edit, unresponsive
+from real_records import ROOT, real_records
+
+pytestmark = pytest.mark.slow
+
+MONITORING = ROOT / "docs/examples/monitoring"
+BRIDGED_S = 300  # the rules' range, after which an alert without a series is resolved
+QUIET_S = 15  # many times the intervals of Prometheus and Alertmanager
+DEADLINE_S = 120
+FAULTS = [("topology.port.bound", "gw1"), ("underlay.link.admin_up", "gw1")]
+
+
+def free_address() -> str:
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        return f"127.0.0.1:{listener.getsockname()[1]}"
+
+
+def wait_until(condition: Callable[[], bool]) -> None:
+    deadline = time.monotonic() + DEADLINE_S
+    while time.monotonic() < deadline:
+        with suppress(OSError):  # the server may still be starting
+            if condition():
+                return
+        time.sleep(0.5)
+    pytest.fail("timed out")
+
+
+class Monitoring:
+    """The three servers, and a webhook that receives the notifications. Each alert is a group of its own."""
+
+    def __init__(self, directory: Path, stack: ExitStack) -> None:
+        self._directory = directory
+        self._stack = stack
+        self._notifications: queue.Queue[dict[str, Any]] = queue.Queue()
+        self._run_numbers = count(1)
+        self._exporter, self._prometheus, alertmanager = free_address(), free_address(), free_address()
+        for name in ("textfiles", "records"):
+            (directory / name).mkdir()
+        routing = {
+            "route": {"receiver": "operator", "group_by": ["..."], "group_wait": "1s", "group_interval": "1s"},
+            "receivers": [{"name": "operator", "webhook_configs": [{"url": self._start_webhook()}]}],
+        }
+        scraping = {
+            "global": {"scrape_interval": "1s", "evaluation_interval": "1s"},
+            "rule_files": [str(MONITORING / "midonet.rules.yml")],
+            "alerting": {"alertmanagers": [{"static_configs": [{"targets": [alertmanager]}]}]},
+            "scrape_configs": [{"job_name": "node", "static_configs": [{"targets": [self._exporter]}]}],
+        }
+        (directory / "alertmanager.yml").write_text(json.dumps(routing))
+        (directory / "prometheus.yml").write_text(json.dumps(scraping))
+        self.start_exporter()
+        self._start(
+            "prometheus-alertmanager", alertmanager, "--config.file=alertmanager.yml", "--storage.path=alerts", "--cluster.listen-address="
+        )
+        self._start("prometheus", self._prometheus, "--config.file=prometheus.yml", "--storage.tsdb.path=series")
+
+    def start_exporter(self) -> None:
+        only_textfiles = ("--collector.disable-defaults", "--collector.textfile", "--collector.textfile.directory=textfiles")
+        self.exporter_process = self._start("prometheus-node-exporter", self._exporter, *only_textfiles)
+
+    def publish(self, name: str, *edits: Edit) -> None:
+        """Diagnose a real record as if it had just been collected, and wait until Prometheus has its metrics."""
+        records = self._directory / "records"
+        record = Record.open(real_records()[name].unpack(records).rename(records / f"2027-01-01T00-00-{next(self._run_numbers):02}"))
+        now = datetime.now(timezone.utc).replace(microsecond=0)
+        record.update_manifest({"started": now.isoformat(), "finished": now.isoformat()})
+        for edit in edits:
+            edit(record)
+        analysis = Analysis.open(record.path)
+        analysis.save_diagnosis()
+        assert analysis.write_reports() == []
+        metrics = record.read_text("metrics.prom")
+        textfile.write(self._directory / "textfiles", metrics)
+        subprocess.run(["promtool", "check", "metrics"], input=metrics, text=True, check=True)
+        wait_until(lambda: self.holds(f"midonet_diagnosis_evidence_timestamp_seconds == {now.timestamp()}"))
+        assert self.holds("node_textfile_scrape_error == 0")
+
+    def holds(self, query: str) -> bool:
+        with build_opener(ProxyHandler({})).open(f"http://{self._prometheus}/api/v1/query?{urlencode({'query': query})}") as response:
+            return bool(json.load(response)["data"]["result"])
+
+    def notifications(self, wait_s: float) -> list[dict[str, Any]]:
+        """Wait so long for a notification, and return the alerts in it and in those that follow soon."""
+        alerts = []
+        with suppress(queue.Empty):
+            while True:
+                alerts += self._notifications.get(timeout=QUIET_S if alerts else wait_s)["alerts"]
+        return alerts
+
+    def _start(self, program: str, address: str, *arguments: str) -> subprocess.Popen[bytes]:
+        process = self._stack.enter_context(subprocess.Popen([program, f"--web.listen-address={address}", *arguments], cwd=self._directory))
+        self._stack.callback(process.terminate)
+        return process
+
+    def _start_webhook(self) -> str:
+        notifications = self._notifications
+
+        class Webhook(BaseHTTPRequestHandler):
+            def do_POST(self) -> None:
+                notifications.put(json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
+                self.send_response(200)
+                self.end_headers()
+
+        server = self._stack.enter_context(HTTPServer(("127.0.0.1", 0), Webhook))
+        threading.Thread(target=server.serve_forever).start()
+        self._stack.callback(server.shutdown)
+        return f"http://127.0.0.1:{server.server_port}"
+
+
+@pytest.fixture
+def monitoring(tmp_path: Path) -> Iterator[Monitoring]:
+    with ExitStack() as stack:
+        yield Monitoring(tmp_path, stack)
+
+
+def causes_in(alerts: list[dict[str, Any]], status: str) -> list[tuple[str, str]]:
+    assert {(alert["labels"]["alertname"], alert["status"]) for alert in alerts} == {("MidoNetFault", status)}
+    return sorted((alert["labels"]["check"], alert["labels"]["host"]) for alert in alerts)
+
+
+def test_a_fault_notifies_once_and_its_fix_resolves_it(monitoring: Monitoring) -> None:
+    monitoring.publish("demo-healthy")
+    assert monitoring.notifications(QUIET_S) == []
+
+    monitoring.publish("demo-broken")
+    alerts = monitoring.notifications(DEADLINE_S)
+    assert causes_in(alerts, "firing") == FAULTS
+    assert any("underlay.link.admin_up fails on gw1. Affected VMs: 6." in alert["annotations"]["description"] for alert in alerts)
+
+    monitoring.publish("demo-broken")
+    assert monitoring.notifications(QUIET_S) == []
+
+    monitoring.exporter_process.terminate()
+    wait_until(lambda: monitoring.holds("up == 0"))
+    assert monitoring.notifications(QUIET_S) == []
+    monitoring.start_exporter()
+
+    monitoring.publish("demo-broken", *map(unresponsive, ("gw1", "compute1", "controller")))
+    assert monitoring.holds('midonet_diagnosis_outcome{outcome="incomplete"} == 1')
+    assert monitoring.holds(f"count(midonet_diagnosis_cause_affected_vms) == {len(FAULTS)}")
+    assert monitoring.notifications(QUIET_S) == []
+
+    monitoring.publish("demo-healthy")
+    assert causes_in(monitoring.notifications(BRIDGED_S + DEADLINE_S), "resolved") == FAULTS
+
+
+def test_the_rules_pass_their_unit_tests() -> None:
+    subprocess.run(["promtool", "test", "rules", "midonet.rules.test.yml"], cwd=MONITORING, check=True)
+
+
+def test_systemd_accepts_the_units(tmp_path: Path) -> None:
+    programs = str(Path(sys.executable).parent)  # it demands that the program exists
+    for unit in MONITORING.glob("midonet-diagnostics.*"):
+        (tmp_path / unit.name).write_text(unit.read_text().replace("/var/lib/midonet-diagnostics/.venvs/midonet/bin", programs))
+    verified = subprocess.run(["systemd-analyze", "verify", *tmp_path.iterdir()], capture_output=True, text=True, check=False)
+    assert (verified.returncode, verified.stderr) == (0, "")
