@@ -203,7 +203,7 @@ bench: .venv/.lint $(if $(filter flow_reducer,$(NAME)),.venv-bench/.made) ## tim
 
 # SUITE=slices compares slices on isolated workers of ansible-runner with whole runs (ten minutes).
 # SUITE=tools runs the opt-in tools as root, through sudo and through su, kills them half-way, and compares the hosts (half an hour).
-# SUITE=monitoring sends alerts through a real Prometheus, node_exporter and Alertmanager, which must be on the PATH (seven minutes, no root).
+# SUITE=monitoring sends alerts through Debian's Prometheus, node_exporter and Alertmanager, which must be installed (seven minutes, no root).
 SUITE :=
 live: .venv/.lint .venv-molecule/.made ## run the quick tests that need root and network namespaces (SUITE=slices, tools or monitoring runs a long suite)
 ifeq (,$(SUITE))

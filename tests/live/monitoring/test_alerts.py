@@ -2,10 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Send alerts through a real node_exporter, Prometheus and Alertmanager on loopback, with the rules as they are shipped.
 
-The programs must be on the PATH, under Debian's names. To get them without installing services:
-
-    apt-get download prometheus prometheus-node-exporter prometheus-alertmanager
-    for package in *.deb; do dpkg -x $package .; done; export PATH=$PWD/usr/bin:$PATH
+This needs Debian's packages prometheus, prometheus-node-exporter and prometheus-alertmanager. It starts its own servers on free ports.
 
 A replay may not publish metrics, so each run is the analysis of a real cloud's record, dated now, and published by the same code.
 """
