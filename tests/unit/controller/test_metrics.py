@@ -16,7 +16,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import reports
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis import build
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.types import Outcome
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.verdict import gap
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.verdict import gap, with_tool_errors
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.metrics import (
@@ -144,12 +144,13 @@ def test_a_narrowed_run_passes_a_series_on_to_the_next(tmp_path: Path) -> None:
     assert found.items() <= causes(run(tmp_path, 12, unresponsive("gw1"))).items()
 
 
-def test_maintenance_ends_a_series_even_in_an_incomplete_run() -> None:
+def test_an_unchecked_cause_outlasts_a_crash_or_a_gap_but_not_maintenance() -> None:
     diagnosis = diagnosis_of(["zk1"])
     [cause] = diagnosis["causes"]
     diagnosis.update(causes=[], earlier_causes=[{**cause, "outcome": "unchecked"}])
     previous = {CauseLabels("zookeeper.process", "zk1"): 0}
     assert not causes(metrics(diagnosis, previous))
+    assert causes(metrics(with_tool_errors(diagnosis, ["crashed"]), previous))
     diagnosis["verdict"]["not_checked"] = [gap("silent", ["zk2"], n=1)]
     assert causes(metrics(diagnosis, previous))
     diagnosis["out_of_service"] = [{"text": "", "hosts": ["zk1"], "suppressed": ["zk1"]}]

@@ -141,12 +141,13 @@ def _count_vms(causes: Sequence[NumberedCause]) -> int:
 
 
 def _may_have_missed_causes(diagnosis: Diagnosis) -> bool:
-    """Return whether the run is incomplete or narrowed.
+    """Return whether the run is incomplete, had an internal error, or is narrowed.
 
     Any other run also ends the series of a cause whose subject is gone, such as a deleted VM. A narrowed run is never published, but has to
     pass the series on to the next run.
     """
-    return bool(diagnosis["verdict"]["not_checked"]) or is_narrowed(diagnosis["coverage"]["scope"])
+    verdict = diagnosis["verdict"]
+    return bool(verdict["not_checked"]) or verdict["tool_failed"] or is_narrowed(diagnosis["coverage"]["scope"])
 
 
 def _not_checked_again(diagnosis: Diagnosis, previous: CauseSeries) -> list[CauseLabels]:
