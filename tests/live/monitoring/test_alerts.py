@@ -167,7 +167,7 @@ def test_a_fault_notifies_once_and_its_fix_resolves_it(monitoring: Monitoring) -
     assert monitoring.notifications(QUIET_S) == []
     monitoring.start_exporter()
 
-    monitoring.publish("demo-broken", *map(unresponsive, ("gw1", "compute1", "controller")))
+    monitoring.publish("demo-healthy", *map(unresponsive, ("gw1", "compute1", "controller")))
     assert monitoring.holds('midonet_diagnosis_outcome{outcome="incomplete"} == 1')
     assert monitoring.holds(f"count(midonet_diagnosis_cause_affected_vms) == {len(FAULTS)}")
     assert monitoring.notifications(QUIET_S) == []
