@@ -30,7 +30,7 @@ def bare_python(tmp_path_factory):
     venv.create(directory, symlinks=True)
     [packages] = directory.glob("lib/*/site-packages")
     for installed in Path(sysconfig.get_path("purelib")).iterdir():
-        if not installed.name.startswith((*NAMES, "openstack")):
+        if not installed.name.replace("_", "-").startswith((*NAMES, "openstack")):
             (packages / installed.name).symlink_to(installed)
     return directory / "bin/python"
 
