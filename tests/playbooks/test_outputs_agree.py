@@ -84,6 +84,8 @@ def test_all_outputs_agree_with_the_exit_code(ansible: AnsibleRunner, outcome: s
     assert f">{badge}</span>" in html and evidence in html
     assert markdown.startswith(f"## Diagnosis: {badge}\n") and evidence in markdown
 
+    assert f'midonet_diagnosis_outcome{{outcome="{outcome}"}} 1' in (record / "metrics.prom").read_text()
+
     artifacts = json.loads((ansible.path / "artifacts.json").read_text())
     assert (artifacts["midonet_outcome"], artifacts["midonet_summary"]) == (outcome, last_line)
     assert artifacts["midonet_evidence"] == {"source": source, "collected": diagnosis["times"]["collected"]}
