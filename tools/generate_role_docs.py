@@ -101,9 +101,9 @@ def render_argument_specs(role: Role) -> str:
         options = {
             f"{role.name}_fail_on": {
                 "type": "raw",
-                "default": "never",
                 "description": "The lowest severity that makes the role fail for a host. One of V(fail), V(warn) or V(never). "
-                "Unless it is V(never), an unknown check that a function of the cloud needs fails the host too.",
+                "The default is C(midonet_fail_on) if that is set, and otherwise V(never). "
+                "Unless it is V(never), a host also fails if the role could not check it.",
             }
         }
     for one in role.thresholds:
@@ -140,17 +140,18 @@ def render_readme(role: Role) -> str:
         ]
     else:
         playbook = CONNECTIVITY if role.name == CONNECTIVITY else "troubleshoot"
+        tags = "" if role.name == CONNECTIVITY else "      tags: [always]\n"  # the test creates things, so it is no guard
         parts += [
             f"The playbook `midonet.diagnostics.{playbook}` checks this layer with the others and finds causes across them.\n"
             "You can also use the role alone in your own playbook:",
             _yaml(
                 f"- name: Check one layer\n  hosts: {_first_group(role)}\n  gather_facts: false\n  become: true\n  roles:\n"
-                f"    - role: midonet.diagnostics.{role.name}\n      vars:\n        {role.name}_fail_on: fail"
+                f"    - role: midonet.diagnostics.{role.name}\n{tags}      vars:\n        {role.name}_fail_on: fail"
             ),
             f"`{role.name}_findings` then holds the findings that neither passed nor were skipped: a list of `check`, `status`, `host`,\n"
-            "`subject`, `message`, `remedy`, `reason`, `needed_for` and `waived`.\n"
+            "`subject`, `message`, `remedy`, `reason`, `needed_for`, `commands` and `waived`.\n"
             f"The role needs `strategy: linear` and {_effect(role)}.\n"
-            "[Roles in your own playbook](../../docs/tasks/rolling-restart.md) explains `serial`, `--limit` and which hosts fail.",
+            "[Roles in your own playbook](../../docs/tasks/rolling-restart.md) explains which hosts it reads, and which fail.",
         ]
     if role.commands:
         parts += [
@@ -190,7 +191,7 @@ def _effect(role: Role) -> str:
 
 def _first_group(role: Role) -> str:
     if role.name == CONNECTIVITY:
-        return "compute:gateway:api"
+        return "compute:gateway"
     groups = {"zookeeper": "zookeeper", "cassandra": "cassandra", "api": "api", "topology": "api", "bgp": "gateway"}
     return groups.get(role.name, "compute")
 

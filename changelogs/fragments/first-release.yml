@@ -19,7 +19,7 @@ minor_changes:
   - The result of a run is also in ``diagnosis.json``, which has a JSON Schema.
   - Each diagnosis is also written as Prometheus metrics. A systemd timer and alert rules notify you once of each root cause.
   - Your own Python programs can open a record with the class ``Analysis``.
-  - Each layer is a role, which can guard a playbook of your own.
+  - Each layer is a role, which can guard a playbook of your own. A guard fails for a host that it could not check.
   - The module ``midonet_facts`` and the ``*_info`` modules answer single questions.
   - The inventory plugin ``midonet`` takes the hosts from MidoNet's API.
   - The playbooks ``split``, ``gather`` and ``merge`` collect a large fleet in slices.

@@ -18,7 +18,7 @@
   ansible.builtin.assert:
     that:
       - run.stdout | regex_findall('"restarting (\w+)"') == case.restarted | default([])
-      - collected == case.collected | default([])
+      - collected == case.collected | default(needed_hosts)
       - case.says | default([]) | reject('in', run.stdout) | list == []
     fail_msg: "{{ run.stdout }}"
     quiet: true

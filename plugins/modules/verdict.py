@@ -14,10 +14,13 @@ description:
   - Fails if the record has findings at or above C(midonet_fail_on), which makes C(ansible-playbook) exit with 2.
   - Reports the host as unreachable if the collection itself failed, which gives exit code 4. For a role used alone, it fails instead.
 options:
-  fail_on:
-    description: For a role used alone, the threshold at which its findings fail the task's host.
+  role:
+    description: For a role used alone, its name. The task then fails for each host as C(<role>_fail_on) or C(midonet_fail_on) says.
     type: str
-    choices: [fail, warn, never]
+  skipped:
+    description: Whether tags have skipped the tasks of that role. If it is set to fail, the task then fails.
+    type: bool
+    default: false
   planned:
     description: Whether the task that begins the run was executed. If not, any outcome is that of an earlier run, and is refused.
     type: bool

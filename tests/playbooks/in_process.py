@@ -63,6 +63,14 @@ class InProcess(AnsibleRunner):
             result = executor.run()
         return executor.ended(result, result["msg"])
 
+    def guard(self, role: str, host: str, *arguments: str) -> RunResult:
+        """Run a role in a play of this one host. The output is the message of its verdict, and `result` is <role>_findings."""
+        with self._executor(["role", *arguments], {}) as executor:
+            result = executor.run_role(role, host)
+            findings = load_outcome().guard.get("findings")
+        self.result = findings
+        return RunResult(2 if result.get("failed") else 0, result["msg"])
+
     def refusal(self, playbook: str, variables: Mapping[str, Any], **arguments: str) -> str:
         """Return the message with which a run refuses these variables, and assert that it created no record.
 
@@ -160,6 +168,17 @@ class _Executor:
     def run(self, **arguments: str) -> dict[str, Any]:
         """Run all steps, and return the result of the `verdict` action."""
         own = self._variables_of(self._hosts[0])
+        self._run_steps(own, **arguments)
+        return self._call(verdict, own)
+
+    def run_role(self, role: str, host: str) -> dict[str, Any]:
+        """Run all steps as roles/_common does in a play of one host, and return the result of the `verdict` action."""
+        self._play_vars |= {"ansible_play_hosts_all": [host], "ansible_play_batch": [host]}
+        own = self._variables_of(host)
+        self._run_steps(own, role=role)
+        return self._call(verdict, own, role=role)
+
+    def _run_steps(self, own: dict[str, Any], **arguments: str) -> None:
         planned = self._call(plan, own, playbook=self._given.playbook, **arguments)
         while not (planned.get("is_final") or planned.get("unreachable")):
             step = planned["ansible_facts"]["midonet_step"]
@@ -168,7 +187,6 @@ class _Executor:
             for position, host in enumerate(step["delegates"]):
                 self._call(collect, {**own, "ansible_delegated_vars": {host: self._variables_of(host)}}, position=position)
             planned = self._call(plan, own)
-        return self._call(verdict, own)
 
     def ended(self, result: Mapping[str, Any], last_line: str) -> RunResult:
         output = "\n".join([*self.printed, last_line])

@@ -11,7 +11,7 @@ from .in_process import InProcess
 from .runner import AnsibleRunner
 
 NOT_YET = [no_tap(), NO_DOMAIN]
-GUARD = [{"hosts": "all", "gather_facts": False, "roles": [{"role": "midonet.diagnostics.vm", "vm_fail_on": "fail"}]}]
+GUARD = [{"hosts": "compute", "gather_facts": False, "roles": [{"role": "midonet.diagnostics.vm", "vm_fail_on": "fail"}]}]
 
 
 def replay(ansible: AnsibleRunner, *snapshots: list[Edit], name: str = "nova-healthy") -> None:

@@ -17,7 +17,7 @@ NSDB = "topology.nsdb"
 ROUTER = "0df2aaaa-0000-4000-8000-000000000001"
 PORT = "0df2aaaa-0000-4000-8000-000000000002"
 ROLE = """
-- hosts: api:zookeeper:gateway
+- hosts: api
   gather_facts: false
   roles: [midonet.diagnostics.topology]
 """

@@ -5,6 +5,7 @@
   gather_facts: false
   roles:
     - role: midonet.diagnostics.zookeeper
+      tags: [always]
       vars:
         zookeeper_fail_on: fail
   tasks:

@@ -1,6 +1,11 @@
 ---
 # A layer's role in a playbook of your own. plugins/plugin_utils/_controller/run/playbooks.py lists its steps.
 
+- name: Forget the verdict of an earlier role
+  ansible.builtin.set_fact:
+    _common_verdict: {} # noqa: var-naming[no-role-prefix]
+  tags: [always]
+
 - name: Check the options, and open a record
   midonet.diagnostics.plan:
     playbook: role
@@ -23,5 +28,14 @@
 
 - name: Fail hosts with findings at or above the role's threshold, or with needed checks missing
   midonet.diagnostics.verdict:
+    role: "{{ _common_layer }}"
     planned: "{{ _common_opened is not skipped }}"
-    fail_on: "{{ lookup('ansible.builtin.vars', _common_layer ~ '_fail_on', default='never') }}"
+  register: _common_verdict # noqa: var-naming[no-role-prefix]
+
+# The verdict itself is not tagged, or --skip-tags always would leave a role that checks but never fails.
+- name: Fail hosts if the role is set to fail, but tags have skipped its checks
+  midonet.diagnostics.verdict:
+    role: "{{ _common_layer }}"
+    skipped: true
+  when: _common_verdict | length == 0
+  tags: [always]

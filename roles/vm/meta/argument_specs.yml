@@ -13,6 +13,6 @@ argument_specs:
     options:
       vm_fail_on:
         type: raw
-        default: never
-        description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) or V(never). Unless
-          it is V(never), an unknown check that a function of the cloud needs fails the host too.
+        description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) or V(never). The default
+          is C(midonet_fail_on) if that is set, and otherwise V(never). Unless it is V(never), a host also fails if the role
+          could not check it.

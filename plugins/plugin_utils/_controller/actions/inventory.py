@@ -26,8 +26,8 @@ class Inventory:
         batch: The hosts of the current `serial` batch that have not failed.
         play_hosts: All hosts of the play.
         has_other_batches: Whether the play has active hosts outside this batch.
-        is_replay: Whether midonet_replay is set for the task or any host. It is complete only after hosts_of_play().
-        has_live_host: Whether any host is contacted rather than replayed. It is set by hosts_of_play().
+        is_replay: Whether midonet_replay is set for the task or any host. It is complete only after the hosts have been chosen.
+        has_live_host: Whether any host is contacted rather than replayed. It is set when the hosts are chosen.
         limit: The pattern given with --limit, or None.
     """
 
@@ -45,18 +45,17 @@ class Inventory:
         self.has_live_host = False
         self.limit = task_vars.get("ansible_limit")
 
-    def hosts_of_run(self, extra_vars: Collection[str], default_groups: Sequence[str] = ()) -> Hosts:
+    def hosts_of_run(self, extra_vars: Collection[str]) -> Hosts:
         """Validate the group options, and return the play's MidoNet hosts by inventory name.
 
         Args:
             extra_vars: The names of the variables that were passed with -e.
-            default_groups: The groups to assume for a host that is in no MidoNet group. If empty, such hosts are left out.
 
         Raises:
             UserError: There are no hosts, or a midonet_*_group option is invalid.
         """
         self._validate_group_options(extra_vars)
-        hosts = self.hosts_of_play(default_groups)
+        hosts = self.hosts_of_play()
         if hosts:
             return hosts
 
@@ -68,21 +67,46 @@ class Inventory:
             "or map your own with -e midonet_compute_group=… (see inventories/example)"
         )
 
-    def hosts_of_play(self, default_groups: Sequence[str] = ()) -> Hosts:
-        """Return the play's hosts by inventory name, each with its MidoNet groups, address and labels.
-
-        Args:
-            default_groups: The groups to assume for a host that is in no MidoNet group. If empty, such hosts are left out.
+    def hosts_of_play(self) -> Hosts:
+        """Return the play's MidoNet hosts by inventory name, each with its groups, address and labels.
 
         Raises:
             UserError: midonet_dry_run is set for only some hosts.
         """
         hosts = {}
         for host in sorted(self.play_hosts):
-            groups = [group for group, members in self.hosts_by_group.items() if host in members] or list(default_groups)
-            if groups:
+            if groups := self._groups_of(host):
                 hosts[host] = _planned_host(self._read_host_variables(host), groups)
         return hosts
+
+    def hosts_of_role(self, extra_vars: Collection[str], default_groups: Sequence[str], changes_agents: bool) -> Hosts:
+        """Validate the group options, and return the current `serial` batch and the other hosts that a standalone role needs.
+
+        The play and --limit choose the hosts to check. The others are only read, through delegate_to, so they may be outside both.
+
+        Args:
+            extra_vars: The names of the variables that were passed with -e.
+            default_groups: The groups to assume for a host of the play that is in no MidoNet group.
+            changes_agents: Whether the role creates things on all compute and gateway hosts of its run, which must then be in the play.
+
+        Raises:
+            UserError: A midonet_*_group option is invalid.
+        """
+        self._validate_group_options(extra_vars)
+        groups_by_host = {}
+        # The implicit localhost can be in a play, but is not in the group all.
+        for host in dict.fromkeys([*self._inventory_groups.get("all", ()), *sorted(self.play_hosts)]):
+            groups = self._groups_of(host)
+            is_off_limits = changes_agents and not {"compute", "gateway"}.isdisjoint(groups)
+            if host in self.play_hosts:
+                groups_by_host[host] = groups or list(default_groups)
+            elif groups and not is_off_limits:
+                groups_by_host[host] = groups
+        needed = layers.hosts_needed(self.batch, groups_by_host)
+        return {host: _planned_host(self._read_host_variables(host), groups_by_host[host]) for host in needed}
+
+    def _groups_of(self, host: str) -> list[str]:
+        return [group for group, members in self.hosts_by_group.items() if host in members]
 
     def _read_host_variables(self, host: str) -> Mapping[str, Any]:
         """Return a host's untemplated variables, and note whether its output is replayed from a record or collected live.
@@ -98,13 +122,6 @@ class Inventory:
         self.is_replay |= bool(variables.get("midonet_replay"))
         self.has_live_host |= not (variables.get("midonet_replay") or self._task_vars.get("midonet_replay"))
         return variables
-
-    def hosts_of_batch(self, hosts: Hosts) -> Hosts:
-        """Return the hosts that a role collects from under `serial`: the current batch, and the play's servers and gateways.
-
-        Other compute hosts are left out, because collecting from all of them in every batch would take quadratic time.
-        """
-        return {name: host for name, host in hosts.items() if name in self.batch or layers.REDUNDANT_GROUPS.intersection(host.groups)}
 
     def _validate_group_options(self, extra_vars: Collection[str]) -> None:
         """Raise UserError if a midonet_*_group option names a group without hosts, or changes the default name without using -e."""

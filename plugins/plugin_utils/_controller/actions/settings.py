@@ -27,7 +27,7 @@ from ..diagnosis.commands import ANSIBLE_OPTIONS
 from ..diagnosis.waivers import load_waivers
 from ..record.manifest import Criteria, RecordedOptions
 from ..record.playbooks import PLAYBOOKS, RESTRICTED_OPTIONS, TOOL_OPTIONS, Playbook, playbook_named
-from ..run import loaders
+from ..run import guard, loaders
 from ..run import options as run_options
 from ..run.errors import UserError
 from ..run.options import Options
@@ -70,13 +70,13 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
     if playbook.is_role:
         criteria.roles = [arguments["role"]]
         default_groups = layers.ROLES[arguments["role"]][:1]  # the first of the inventory groups that the role checks
-        run_options.validate_fail_on(task_vars, action.template, criteria.roles)
+        guard.read_policy(arguments["role"], task_vars, action.template)  # a mistake is refused before any host is contacted
     hosts = {}
     tests_connectivity = False
     if not options.is_offline(playbook) and not playbook.merges:
         if len(inventory.play_hosts) > _LARGE_INVENTORY_HOSTS:
             action.show_progress(t("progress.inventory", n=len(inventory.play_hosts)))
-        hosts = _hosts_to_collect(playbook, settings, default_groups)
+        hosts = _hosts_to_collect(playbook, settings, criteria, default_groups)
         tests_connectivity = _wants_connectivity(playbook, settings, criteria)
     command_options = command_line_options(settings.extra_vars, task) | settings.command_line_thresholds()
     if tests_connectivity and not task.check_mode:  # suggested commands must repeat the test, if it really ran
@@ -89,7 +89,7 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
         log_in=api_access.log_in,
         hosts=hosts,
         default_groups=default_groups,
-        available=inventory.play_hosts,
+        available=set(hosts) if playbook.is_role else inventory.play_hosts,
         members={**inventory.hosts_by_group, "all": set(task_vars.get("groups", {}).get("all", ()))},
         given=command_options,
         thresholds=settings.thresholds,
@@ -99,7 +99,6 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
         is_coloured=display.coloured(options.color),
         is_verbose=Display().verbosity > 0,
         tests_connectivity=tests_connectivity,
-        has_limit=bool(inventory.limit),
         is_check_mode=bool(task.check_mode),
         is_diff_mode=bool(task.diff),
         is_replay=inventory.is_replay,
@@ -128,16 +127,17 @@ def _validate_options(playbook: Playbook, settings: Settings) -> None:
         raise UserError("repair needs midonet_repair and midonet_object: copy the command from the fix of a diagnosis")
 
 
-def _hosts_to_collect(playbook: Playbook, settings: Settings, default_groups: Sequence[str]) -> Hosts:
-    """Return the hosts to collect from: all hosts of the run, this job's slice, or a standalone role's `serial` batch."""
+def _hosts_to_collect(playbook: Playbook, settings: Settings, criteria: Criteria, default_groups: Sequence[str]) -> Hosts:
+    """Return the hosts to collect from: all hosts of the run, this job's slice, or those that a standalone role needs."""
     options = settings.options
     inventory = settings.inventory
     if options.handover and not playbook.splits:
         # This job is one slice of a run. AWX slices the inventory without regard to groups, so any group may be empty.
         number, total = options.slice or (1, 1)
         return slices.slice_of(inventory.hosts_of_play(), number, total)
-    hosts = inventory.hosts_of_run(settings.extra_vars, default_groups)
-    return inventory.hosts_of_batch(hosts) if playbook.is_role else hosts
+    if playbook.is_role:
+        return inventory.hosts_of_role(settings.extra_vars, default_groups, changes_agents=criteria.roles == [layers.CONNECTIVITY])
+    return inventory.hosts_of_run(settings.extra_vars)
 
 
 def _wants_connectivity(playbook: Playbook, settings: Settings, criteria: Criteria) -> bool:

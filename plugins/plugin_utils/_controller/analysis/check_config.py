@@ -35,7 +35,7 @@ from .gc_tuning import without_garbage_collection
 _REPORT_ROLE = "report"
 # This role needs every command to run, because it searches all their error messages for signs of broken files.
 _ROLE_NEEDING_ALL_COMMANDS = "underlay"
-_HOST_RESPONDED = "meta.host.answered"
+HOST_RESPONDED = "meta.host.answered"
 # These facts are slow to build, because they decode every rule in the topology.
 _FACTS_DECODING_ALL_CHAIN_RULES = frozenset({"fleet.broken_nodes", "fleet.topology_coverage"})
 
@@ -279,7 +279,7 @@ def _assigned_to_roles(checks: Sequence[Check], record: Record) -> Sequence[Chec
     role = roles_of(record)[0]
     assigned = []
     for check in checks:
-        needs_role = check.role not in roles() or check.id == _HOST_RESPONDED
+        needs_role = check.role not in roles() or check.id == HOST_RESPONDED
         assigned.append(replace(check, role=role) if needs_role else check)
     return assigned
 

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Collection, Mapping, Sequence
 
 from msgspec import Struct
@@ -15,7 +15,7 @@ from ..checks.evaluate import Evaluation, crash_finding
 from ..diagnosis.entries import FindingKey, finding_key
 from ..model import Finding, Status, UnreportedCount
 from ..record.findings import CheckResults, UnreportedSubject
-from .check_config import CheckConfig, roles_of
+from .check_config import HOST_RESPONDED, CheckConfig, roles_of
 from .confirmation.rounds import Confirmation, ConfirmationRound
 from .facts import Facts
 from .findings import checks_needing_unreported_subjects
@@ -134,6 +134,22 @@ def _passing_keys(check_ids: set[str], facts: Facts, check_config: CheckConfig) 
         [check for check in check_config.checks if check.id in check_ids], facts.host_facts, facts.fleet_facts, check_config.thresholds
     )
     return {finding_key(finding) for finding in findings if finding.status == "pass"}
+
+
+def statuses_by_host(facts: Facts, check_config: CheckConfig, role: str) -> defaultdict[str, set[Status]]:
+    """Evaluate a role's checks, and return the statuses of each host's subjects. Those of the whole fleet are under "".
+
+    The check that a host responded is left out, because it shows nothing about the role's layer.
+    """
+    evaluator = Evaluator(facts.host_facts, facts.fleet_facts, check_config.thresholds)
+    checks = [check for check in check_config.checks_of(role) if check.id != HOST_RESPONDED]
+    statuses: defaultdict[str, set[Status]] = defaultdict(set)
+    for evaluation in map(evaluator.evaluate, checks):
+        for finding in evaluation.findings:
+            statuses[finding.subject.host].add(finding.status)
+        for verdict in evaluation.unreported:
+            statuses[verdict.host].add(verdict.status)
+    return statuses
 
 
 def findings_of(checks: Sequence[Check], facts: Facts, check_config: CheckConfig) -> list[Finding]:

@@ -7,6 +7,7 @@ playbooks/troubleshoot.yml repeats the groups in its `hosts` lines, and a test k
 
 from __future__ import annotations
 
+from collections.abc import Collection, Mapping
 from pathlib import Path
 
 from .. import COLLECTION
@@ -41,6 +42,26 @@ CONNECTIVITY = "connectivity"
 
 # A layer's tag is its name with this prefix, so that the tags of a playbook that imports ours do not select layers.
 TAG_PREFIX = "midonet_"
+
+# With a role's own host, these make enough agents for a majority, and for telling a fault of the host from one of a peer.
+_COMPUTE_PEERS = 3
+
+
+def hosts_needed(batch: Collection[str], groups_by_host: Mapping[str, Collection[str]]) -> list[str]:
+    """Return the hosts whose evidence a role needs in order to check the hosts in `batch`, sorted.
+
+    The checks of every layer compare a host with its servers, its clients or its peers. So a role needs all servers and gateways, and some
+    other compute hosts. It takes only the next few of those, because all of them in every batch would take quadratic time. The previous
+    ones may have just been restarted.
+
+    Args:
+        groups_by_host: The MidoNet groups of each host that may be collected from, in the inventory's order.
+    """
+    needed = {host for host, groups in groups_by_host.items() if host in batch or REDUNDANT_GROUPS.intersection(groups)}
+    fleet = list(groups_by_host)
+    position = max(index for index, host in enumerate(fleet) if host in batch)
+    peers = [host for host in fleet[position:] + fleet[:position] if host not in needed]
+    return sorted(needed.union(peers[:_COMPUTE_PEERS]))
 
 
 def role_file(role: str, *parts: str) -> Path:

@@ -150,52 +150,28 @@ def _is_physical_on_external(neutron: NeutronObjects, port: Port) -> bool:
 # --- members that the run did not collect from
 
 
-def unconfirmed_members(fleet: Fleet, group: str, left_out: Sequence[str]) -> Sequence[str]:
-    """Return the members of a redundancy group that were not collected from, and that no other member reports as working.
+def unconfirmed_members(fleet: Fleet, group: str) -> list[str]:
+    """Return the members of a redundancy group that the inventory lacks, and that no other member reports as working.
 
     Args:
-        group: The inventory group, such as "zookeeper".
-        left_out: The group's inventory hosts that the run did not collect from.
+        group: The inventory group, such as "zookeeper". The run must have collected from all its hosts.
 
     Returns:
-        Inventory names. If left_out is empty, the addresses or names of further members that only the Cassandra ring or NSDB lists.
+        Their addresses or names, as the Cassandra ring or NSDB lists them. For ZooKeeper, the check of the quorum covers missing voters.
     """
-    if group == "zookeeper":
-        return [] if _all_voters_serve(fleet) else left_out
     if group == "cassandra":
-        return _not_up_in_ring(fleet, left_out)
+        return _not_up_in_ring(fleet)
     if group == "gateway":
         # NSDB cannot confirm that a gateway works, because it does not show what the gateway announces.
-        return left_out or _other_gateways(fleet)
-    return left_out
+        return _other_gateways(fleet)
+    return []
 
 
-def _all_voters_serve(fleet: Fleet) -> bool:
-    """Return whether a ZooKeeper ensemble has several voters and all of them serve, by their own reports or by the leader's."""
-    states, _about = build_ensemble_states(fleet)
-    ensemble, _about = build_ensemble(fleet, states)
-    if ensemble is None or ensemble.alone or ensemble.voters < 2:
-        return False
-    synced_voters = 1 + (ensemble.followers_synced or 0)  # the leader and its followers
-    return max(ensemble.serving_count, synced_voters) >= ensemble.voters
-
-
-def _not_up_in_ring(fleet: Fleet, left_out: Sequence[str]) -> Sequence[str]:
-    """Return the uncollected Cassandra nodes that the ring does not show as up and normal.
-
-    Args:
-        left_out: The inventory names of the uncollected nodes. Their addresses are unknown, so they cannot be matched to the ring: all are
-            returned if any node is in doubt. If this is empty, the doubtful nodes' addresses are returned instead.
-    """
+def _not_up_in_ring(fleet: Fleet) -> list[str]:
+    """Return the addresses of the uncollected Cassandra nodes that the ring does not show as up and normal."""
     ring, _about = build_ring(fleet)
-    ring_lacks_nodes = len(ring) < len(fleet.in_group("cassandra")) + len(left_out)
-    if ring_lacks_nodes:
-        return left_out
     uncollected = [node for node in ring if not node.host]
-    not_up = [node.key for node in uncollected if node.down_views or not node.up_views or not node.normal]
-    if not not_up:
-        return []
-    return left_out or not_up
+    return [node.key for node in uncollected if node.down_views or not node.up_views or not node.normal]
 
 
 def _other_gateways(fleet: Fleet) -> list[str]:

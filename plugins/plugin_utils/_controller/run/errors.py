@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import os
 import traceback
+from collections.abc import Sized
 from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any
@@ -36,6 +37,11 @@ def one_line(text: object, max_length: int = _MAX_LINE_LENGTH) -> str:
     if len(line) > max_length:
         return line[: max_length - 1] + "…"
     return line
+
+
+def and_more(failures: Sized) -> str:
+    """Return " (and N more)" for a message that names only the first failure, or "" if there are no others."""
+    return f" (and {len(failures) - 1} more)" if len(failures) > 1 else ""
 
 
 def printable(text: str) -> str:

@@ -394,7 +394,7 @@ def refuse_unknown(extra_vars: Iterable[str], thresholds: Iterable[str]) -> None
             raise UserError(f"{name} is not an option of this collection{did_you_mean(name, OPTIONS)}")
         role = name.partition("_")[0]
         if role in ROLES and name not in known_thresholds and name != fail_on_variable(role):
-            close_matches = difflib.get_close_matches(name, sorted({*known_thresholds, fail_on_variable(role)}), n=1, cutoff=0.85)
+            close_matches = difflib.get_close_matches(name, sorted(known_thresholds), n=1, cutoff=0.85)
             if close_matches:
                 raise UserError(f"{name} is not a threshold of role {role}{did_you_mean(name, close_matches)}")
 
@@ -407,15 +407,6 @@ def read_variables(task_vars: Mapping[str, Any], template: Template, names: Iter
 def fail_on_variable(role: str) -> str:
     """Return the name of a role's fail_on variable."""
     return f"{role}_fail_on"
-
-
-def validate_fail_on(task_vars: Mapping[str, Any], template: Template, roles: Iterable[str]) -> None:
-    """Raise UserError if a role's fail_on value is invalid.
-
-    argument_specs cannot do this: its errors exit with 2, which means that faults were found.
-    """
-    for name in map(fail_on_variable, roles):
-        read_one(name, task_vars, template, validate_as="midonet_fail_on")
 
 
 def record_dir(configured: str) -> Path:

@@ -39,7 +39,7 @@ class Invocation(Struct, frozen=True):
     log_in: Callable[[], Client]  # logs in to MidoNet's API; raises ApiError
     hosts: Hosts = field(default_factory=dict)  # the hosts that a new record will list
     default_groups: Sequence[str] = ()  # for a standalone role, the groups assumed for a host that is in none of the five
-    available: Collection[str] = ()  # the hosts within the play and --limit
+    available: Collection[str] = ()  # the hosts within the play and --limit, or all that a standalone role needs
     members: Mapping[str, set[str]] = field(default_factory=dict)  # hosts of the five groups and "all", regardless of --limit
     given: Mapping[str, Any] = field(default_factory=dict)  # stored under "given" in the manifest
     thresholds: Mapping[str, Any] = field(default_factory=dict)  # the thresholds that variables set
@@ -49,7 +49,6 @@ class Invocation(Struct, frozen=True):
     is_coloured: bool = False
     is_verbose: bool = False
     tests_connectivity: bool = False
-    has_limit: bool = False
     is_check_mode: bool = False
     is_diff_mode: bool = False
     is_replay: bool = False  # at least one host's output is replayed from a record

@@ -174,6 +174,12 @@ def confirmation_attempts(record: Record, available: Collection[str], reads_part
     return [attempt for attempt in attempts if attempt["source"] in sources or attempt == successful_file_read]
 
 
+def wants_topology(record: Record) -> bool:
+    """Return whether the run evaluates a role whose checks need the virtual topology."""
+    runs_all_roles = not record.run.roles
+    return runs_all_roles or not _ROLES_WITHOUT_TOPOLOGY.issuperset(record.run.roles)
+
+
 def wants_neutron(record: Record) -> bool:
     """Return whether the run evaluates a role that compares MidoNet with Neutron, and so needs Neutron's objects."""
     runs_all_roles = not record.run.roles
@@ -188,8 +194,7 @@ def _attempts(record: Record, available: Collection[str], reads_part: bool = Fal
     Next, a MidoNet host reports NSDB's root path, and the ZooKeeper servers read their data files with the "whole" requested history, or a
     "shorter" one. The fallbacks are a ZooKeeper client ("nsdb"), MidoNet's API, and data files that no quorum confirms ("unconfirmed").
     """
-    runs_all_roles = not record.run.roles
-    if not runs_all_roles and _ROLES_WITHOUT_TOPOLOGY.issuperset(record.run.roles):
+    if not wants_topology(record):
         return []
     candidates = {group: _candidates(record, available, group) for group in _GROUPS_IN_TURN}
     clients = _interleave_groups(candidates)[:_MAX_NSDB_CLIENTS]

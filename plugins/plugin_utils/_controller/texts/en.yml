@@ -1355,10 +1355,25 @@ guard:
   strategy: >-
     this role cannot run with the strategy {strategy}, because it checks all of its hosts together: set `strategy: linear` on its play
   other_check: '{check} was not run: it belongs to the role {role}'
-  uncollected: "Not collected: {hosts}. Nothing shows that the rest of the group {group} works. Add them to the inventory's group, the play's `hosts`
-    and any --limit, and use `serial` to go one host at a time. To go ahead without them, set midonet_accept_incomplete=true."
-  add_to_play: "Not collected: {hosts}. If the check needs them, add them to the play's `hosts`, and use `serial` to go one host at a time."
-  add_to_limit: "Not collected: {hosts}. If the check needs them, add them to --limit and the play's `hosts`, and use `serial` to go one host at a time."
+  uncollected: >-
+    Not collected: {hosts}. Nothing shows that the rest of the group {group} works. Add them to the inventory's group. To go ahead without
+    them, set midonet_accept_incomplete=true.
+  no_topology: >-
+    The checks need the virtual topology, which could not be read: {reason}. To go ahead without it, set midonet_accept_incomplete=true.
+  skipped_evidence: Run without midonet_skip_evidence, or set midonet_accept_incomplete=true to go ahead without this check.
+  out_of_service: "{other} (in the same group as {host}) is out of service, and does not count as a working member."
+  other_group: >-
+    The role {role} does not check {host}, because it is not in the group {groups}. Take it out of the play's `hosts`, or use the role of
+    one of its own layers.
+  nothing_checked: >-
+    No check of the role {role} has a result for {host}. Make sure that the host responds, and that midonet_checks and midonet_skip_evidence
+    leave a check that applies to it.
+  skipped: >-
+    The role {role} is set to fail, but tags have skipped its checks. Give it `tags: [always]`; include_role also needs
+    `apply: {{tags: [always]}}`.
+  delegated: The role {role} cannot check a host through delegate_to. Put the host into the play's `hosts` instead.
+  never: the role {role} is not set to fail
+  misspelt: '{name} is not an option of the role {role} (did you mean "{option}"?)'
 
 markdown:
   log: "**Log:** {title}"

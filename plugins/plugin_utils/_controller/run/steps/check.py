@@ -6,23 +6,26 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import Any
+
+import msgspec
 
 from ...analysis import layers
 from ...analysis.analysis import Analysis
 from ...analysis.check_config import collection_checks
+from ...analysis.check_results import statuses_by_host
 from ...checks import Check
 from ...diagnosis.types import Diagnosis
 from ...fleet import redundancy_groups
-from ...model import Finding
+from ...model import EVALUATED, Finding, Status
 from ...record.commands import with_labels
 from ...record.findings import CheckResults
 from ...report import check_list
 from ...report.screen import screen
 from ...texts import count, plain, t
-from .. import selection
+from .. import selection, topology_readers
+from ..guard import Gap, GuardInput, RoleFinding
 from ..jobs import LAYER_PLAYS, Step
-from ..state import Invocation, RunState
+from ..state import RunState
 
 _STATUSES_SHOWN = ("fail", "warn", "unknown", "error", "pass")
 
@@ -45,20 +48,19 @@ def show_role(run: RunState) -> None:
     if diagnosis["causes"]:
         run.say("\n" + screen(diagnosis, run.invocation.width, run.invocation.is_coloured, is_verbose=run.invocation.is_verbose))
     run.outcome.tool_errors += diagnosis["tool_errors"]
-    run.outcome.guard = _verdict_input(run, role, _causes_first(results.reported(), diagnosis))
+    _note_checks_of_other_roles(run, analysis.config.checks, role)
     if "selection" in diagnosis:
         _report_selection(run, diagnosis)
+    run.outcome.guard = msgspec.to_builtins(_guard_input(run, role, diagnosis))
 
 
 def _report_selection(run: RunState, diagnosis: Diagnosis) -> None:
-    """Print which checks midonet_checks has selected in a role, and pass those without a result on to the `verdict` task."""
+    """Print which checks midonet_checks has selected in a role, and which of them have no result."""
     selected = diagnosis["selection"]
-    gaps = diagnosis["verdict"]["not_checked"]
-    run.outcome.guard["gaps"] = gaps
     run.note(t("selection.scope", patterns=", ".join(selected["checks"])))
     if selected["without_result"]:
         run.note(t("selection.without_result", checks=", ".join(selected["without_result"])))
-    for gap in gaps:
+    for gap in diagnosis["verdict"]["not_checked"]:
         run.note(plain.plain(gap["text"]))
 
 
@@ -74,49 +76,85 @@ def list_checks(run: RunState) -> None:
     run.outcome.fails = False
 
 
-def _verdict_input(run: RunState, role: str, findings: Iterable[Finding]) -> dict[str, Any]:
-    """Return the data from which the `verdict` task decides which hosts fail, for a role that is used alone.
-
-    Besides the findings, it describes the role's redundant groups, such as the ZooKeeper servers, because a member may only be stopped if
-    the others are healthy.
-    """
+def _guard_input(run: RunState, role: str, diagnosis: Diagnosis) -> GuardInput:
+    """Return the data from which the `verdict` task decides which hosts fail, for a role that is used alone."""
     analysis = run.analysis
     record, check_config = analysis.record, analysis.config
-    _note_checks_of_other_roles(run, check_config.checks, role)
     needed_for = {check.id: check.definition.report.needed_for for check in check_config.checks}
-    groups = sorted(layers.REDUNDANT_GROUPS.intersection(layers.ROLES[role]))
-    inclusion_hint = _inclusion_hint(run.invocation, record.hosts(), groups)
-    entries = [_as_dict(finding, needed_for.get(finding.check, ()), inclusion_hint) for finding in findings if finding.status != "skipped"]
+    other_hosts = set(record.hosts()).difference(record.hosts_in(*layers.ROLES[role]))
+    checks_of_layer = {check.id for check in collection_checks() if check.role == role}
+    # The other hosts only supply evidence, so it is no finding of this role if they are down, or fail one of the operator's checks.
+    reported = analysis.findings.by_role[role].reported()
+    relevant = [finding for finding in reported if finding.check in checks_of_layer or finding.subject.host not in other_hosts]
+    findings = _causes_first(relevant, diagnosis)
+    redundant_groups = sorted(layers.REDUNDANT_GROUPS.intersection(layers.ROLES[role]))
+    members = {group: record.hosts_in(group) for group in redundant_groups}
+    gaps = [*_gaps_of_groups(analysis, members), *_gaps_of_topology(analysis)]
+    if "selection" in diagnosis:
+        gaps += [Gap(text=f"{gap['text']}.", hosts=gap["hosts"]) for gap in diagnosis["verdict"]["not_checked"]]
+    return GuardInput(
+        findings=[_as_dict(finding, needed_for.get(finding.check, ())) for finding in findings if finding.status != "skipped"],
+        members=members,
+        other_hosts=sorted(other_hosts),
+        out_of_service=list(filter(check_config.is_out_of_service, record.hosts())),
+        unchecked=_unchecked_hosts(run, role),
+        gaps=gaps,
+    )
 
-    collected = {group: record.hosts_in(group) for group in groups}
-    left_out = {group: run.invocation.left_out(hosts, [group]) for group, hosts in collected.items() if hosts}
-    unconfirmed = _unconfirmed_members(analysis, left_out)
-    return {
-        "findings": entries,
-        "members": collected,
-        "accept_incomplete": record.run.accept_incomplete,
-        # The error message for each group that has members of unknown state.
-        "unasked": {group: t("guard.uncollected", group=group, hosts=plain.hosts(hosts)) for group, hosts in unconfirmed.items()},
-        # The members that must not be counted on, whether or not the run collected from them.
-        "out_of_service": {
-            group: list(filter(check_config.is_out_of_service, collected[group] + uncollected)) for group, uncollected in left_out.items()
-        },
-    }
 
-
-def _unconfirmed_members(analysis: Analysis, left_out: Mapping[str, Sequence[str]]) -> dict[str, Sequence[str]]:
-    """Return, by group, the hosts outside this run whose health the collected hosts cannot confirm.
-
-    Groups without such hosts are omitted.
-
-    Args:
-        left_out: The inventory's hosts that the run did not collect from, by group.
-    """
-    if not left_out:
-        return {}
+def _gaps_of_groups(analysis: Analysis, members: Mapping[str, list[str]]) -> Iterator[Gap]:
+    """Yield a gap for each redundancy group with members that the inventory lacks, and whose health the others cannot confirm."""
+    if not members:
+        return
     collected = analysis.facts.build_fleet_index()
-    by_group = {group: redundancy_groups.unconfirmed_members(collected, group, hosts) for group, hosts in left_out.items()}
-    return {group: hosts for group, hosts in by_group.items() if hosts}
+    for group, hosts in members.items():
+        unconfirmed = redundancy_groups.unconfirmed_members(collected, group)
+        if hosts and unconfirmed:
+            yield Gap(text=t("guard.uncollected", group=group, hosts=plain.hosts(unconfirmed)), hosts=hosts)
+
+
+def _gaps_of_topology(analysis: Analysis) -> Iterator[Gap]:
+    """Yield a gap for the hosts that run MidoNet if the role needs the virtual topology, and it could not be read.
+
+    Without the topology, checks may pass or find no subject instead of being unknown. For example, nothing shows that a link is in use.
+    """
+    topology = analysis.topology
+    if topology.ports.was_read or not topology_readers.wants_topology(analysis.record):
+        return
+    hosts = [host.name for host in analysis.facts.hosts if host.is_agent or host.is_in("api")]
+    if hosts:
+        yield Gap(text=t("guard.no_topology", reason=with_labels(topology.origin.reason)), hosts=hosts)
+
+
+def _unchecked_hosts(run: RunState, role: str) -> dict[str, str]:
+    """Return the reason for each host of the run on which the role has not evaluated its layer."""
+    analysis = run.analysis
+    groups = layers.ROLES[role]
+    in_groups = set(analysis.record.hosts_in(*groups))
+    group_names = " or ".join(run.options.group_names[group] for group in groups)
+    statuses = statuses_by_host(analysis.facts, analysis.config, role)
+    reasons = {}
+    for host in analysis.facts.hosts:
+        runs_layer = host.name in analysis.facts.overview.responsive and any(map(host.is_in, groups))
+        if host.name not in in_groups:
+            reasons[host.name] = t("guard.other_group", role=role, host=host.name, groups=group_names)
+        elif not (runs_layer and _is_checked(statuses[host.name], statuses[""], has_selection=bool(run.options.checks))):
+            reasons[host.name] = t("guard.nothing_checked", role=role, host=host.name)
+    return reasons
+
+
+def _is_checked(of_host: set[Status], of_fleet: set[Status], has_selection: bool) -> bool:
+    """Return whether a host counts as checked, given the statuses of its own subjects and of the fleet's.
+
+    A host without subjects relies on the checks of the fleet, such as the quorum. If those have none either, there is nothing to check, as
+    on a compute host without VMs. That does not count if midonet_checks has left out the other checks.
+    """
+    for statuses in (of_host, of_fleet):
+        if statuses.intersection(EVALUATED):
+            return True
+        if statuses - {"skipped"}:
+            return False
+    return not has_selection
 
 
 def _note_checks_of_other_roles(run: RunState, checks: Iterable[Check], role: str) -> None:
@@ -143,42 +181,28 @@ def _progress_line(results: CheckResults) -> str:
     return f"{results.role} {host_count:>{20 - len(results.role)}}  {phrases or t('progress.nothing')}"
 
 
-def _inclusion_hint(invocation: Invocation, collected: Sequence[str], groups: Sequence[str]) -> str:
-    """Return advice to add the uncollected hosts of these groups to the play or to --limit, or "" if no host is missing.
-
-    If the groups are complete, the advice names any uncollected API hosts, which most roles need.
-    """
-    left_out = invocation.left_out(collected, groups) or invocation.left_out(collected, ["api"])
-    if not left_out:
-        return ""
-    return t("guard.add_to_limit" if invocation.has_limit else "guard.add_to_play", hosts=plain.hosts(left_out))
-
-
-def _as_dict(finding: Finding, needed_for: Sequence[str], inclusion_hint: str) -> dict[str, Any]:
+def _as_dict(finding: Finding, needed_for: Sequence[str]) -> RoleFinding:
     """Convert a finding to a dictionary for playbooks.
 
     Args:
         needed_for: The functions of the cloud that cannot be verified without this check. For a possible fault that was neither confirmed
             nor ruled out, it defaults to "connections".
-        inclusion_hint: Advice to include more hosts, used as the fix if a needed result is unknown and has none of its own.
     """
     subject = finding.subject
     if finding.is_unsettled and not needed_for:
         needed_for = ["connections"]
     message = finding.message
-    remedy = finding.remedy
     if finding.status in ("unknown", "error"):
         message = with_labels(finding.reason)
-    if finding.status == "unknown" and needed_for:
-        remedy = remedy or inclusion_hint
     return {
         "check": finding.check,
         "status": finding.status,
         "host": subject.host,
         "subject": str(subject),
         "message": message,
-        "remedy": remedy,
+        "remedy": finding.remedy,
         "reason": finding.reason,
         "needed_for": list(needed_for),
+        "commands": sorted({evidence.command_id for evidence in finding.evidence}),
         "waived": finding.waiver is not None,
     }

@@ -1,0 +1,57 @@
+"""Test how a role that is used alone reads its threshold."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.layers import LAYERS
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import guard, loaders, options
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import UserError
+
+
+def fail_on(role: str, variables: dict[str, Any]) -> str:
+    return guard.read_policy(role, variables, template=lambda value: value).fail_on
+
+
+@pytest.mark.parametrize(
+    ("variables", "expected"),
+    [
+        ({}, "never"),
+        ({"midonet_fail_on": "fail"}, "fail"),
+        ({"midonet_fail_on": "fail", "bgp_fail_on": "never"}, "never"),
+        ({"midonet_fail_on": "never", "bgp_fail_on": "warn"}, "warn"),
+        ({"midonet_fail_on": "warn", "bgp_fail_on": None}, "warn"),
+        ({"bgp_fail_on": " FAIL"}, "fail"),
+        ({"agent_fail_on": "fail"}, "never"),
+        ({"bgp_fail_on": "warn", "fail_on": "warn"}, "warn"),
+    ],
+)
+def test_the_role_s_own_threshold_wins(variables: dict[str, Any], expected: str) -> None:
+    assert fail_on("bgp", variables) == expected
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        *("bgp_failon", "bgp_fail_onn", "bgp_fial_on", "bgp_fails_on", "bgp_failed_on", "bgp_fail_in", "bgp_fail", "bgp-fail-on"),
+        *("BGP_FAIL_ON", "bpg_fail_on", "bgpd_fail_on", "fail_on", "midonet_failon", "midonet_bgp_fail_on", "midnet_fail_on"),
+    ],
+)
+def test_a_near_miss_is_refused(name: str) -> None:
+    with pytest.raises(UserError, match=f'{name} is not an option of the role bgp .did you mean "bgp_fail_on"'):
+        fail_on("bgp", {name: "fail"})
+
+
+def test_a_near_miss_is_refused_beside_the_option_and_with_any_value() -> None:
+    with pytest.raises(UserError, match="bgp_failon"):
+        fail_on("bgp", {"bgp_fail_on": "never", "bgp_failon": True})
+
+
+@pytest.mark.parametrize("role", LAYERS)
+def test_other_variables_are_left_alone(role: str) -> None:
+    own = {"failover": "warn", "fail_open": True, "fail_ok": True, "fail_count": 3, "fail_on_error": True, "log_level": "warn"}
+    variables = {f"{role}_{name}": value for name, value in own.items()}
+    variables |= {f"{prefix}_fail_on": "fail" for prefix in (*LAYERS, "lvm", "app") if prefix != role}
+    options.refuse_unknown(variables, loaders.default_thresholds())
+    assert fail_on(role, {**variables, **loaders.default_thresholds(), **dict.fromkeys(options.OPTIONS)}) == "never"
