@@ -23,6 +23,7 @@ NO_GROUPS = "all: {children: {web: {hosts: {w1: }}}}"
         ("midonet_host_deadline", "abc", "midonet_host_deadline=abc is not a number of seconds from 1 to 3600"),
         ("midonet_fail_on", "fial", 'did you mean "fail"?'),
         ("midonet_layers", "underlai", 'did you mean "underlay"?'),
+        ("midonet_require", "tunnels,metadata", "midonet_require=metadata can never be met"),
         ("midonet_color", "blue", "midonet_color=blue is not one of auto, always, never"),
         ("midonet_compute_group", "nova", "midonet_compute_group=nova: the group nova is not in the inventory"),
         ("midonet_compute_group", "empty", "the group empty is empty"),

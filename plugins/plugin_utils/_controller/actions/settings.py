@@ -116,6 +116,8 @@ def _validate_options(playbook: Playbook, settings: Settings) -> None:
     options = settings.options
     if options.dry_run and ("dry_run" not in playbook.options or options.handover):
         raise UserError(dry_run.UNSUPPORTED)
+    if "metadata" in options.require:
+        raise UserError("midonet_require=metadata can never be met, because no run sends a request to the metadata service: leave it out")
     if options.is_offline(playbook) and not playbook.merges:
         settings.reject_unsupported_options(playbook_named("analyse"), TOOL_OPTIONS, message_suffix=", and not on a record")
         settings.reject_unsupported_options(playbook, ["since", "checks", "textfile_dir"])
