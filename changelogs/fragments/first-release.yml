@@ -18,6 +18,7 @@ minor_changes:
   - A run that is limited to some hosts, layers, checks or commands is at best ``partial``, and never ``healthy``.
   - The result of a run is also in ``diagnosis.json``, which has a JSON Schema.
   - Each diagnosis is also written as Prometheus metrics. A systemd timer and alert rules notify you once of each root cause.
+  - A run that is interrupted, hangs or runs out of disk space says so, prints the command that analyses its record, and fails its JUnit report.
   - Your own Python programs can open a record with the class ``Analysis``.
   - Each layer is a role, which can guard a playbook of your own. A guard fails for a host that it could not check.
   - The module ``midonet_facts`` and the ``*_info`` modules answer single questions.

@@ -31,7 +31,7 @@ import os
 from pathlib import Path
 from typing import Any
 
-from ..plugin_utils._controller.actions.current_run import keep_result, load_outcome
+from ..plugin_utils._controller.actions.current_run import before_analysis, before_exit, keep_result, load_outcome
 from ..plugin_utils._controller.actions.requirements import missing_packages
 from ..plugin_utils._controller.run.errors import UserError
 from ..plugin_utils._controller.run.outcome import Outcome
@@ -55,6 +55,8 @@ class CallbackModule(quiet.CallbackModule):
         self._last_error = missing_packages()
         self._module_results: dict[str, Any] = {}  # of an ad hoc command, by host
         atexit.register(self._print_document)  # after some errors, Ansible calls no further method of a callback
+        before_exit.append(self._print_interruption)
+        before_analysis.append(lambda: os.dup2(self._document_fd, _STDOUT))  # the analysis prints the document
         keep_result()
         super().__init__()
 
@@ -95,10 +97,10 @@ class CallbackModule(quiet.CallbackModule):
             data, host, _task = quiet._unpack(result)
             self._module_results[host] = json.loads(quiet._result_as_json(data))
 
-    def _replace_process(self, command: list[str]) -> None:
-        """Give standard output back, so that the analysis after Ctrl-C can print the document."""
-        os.dup2(self._document_fd, _STDOUT)
-        super()._replace_process(command)
+    def _print_interruption(self, message: str) -> None:
+        """Write the document for a run that a signal has ended."""
+        self._last_error = message
+        self._print_document()
 
     def _print_document(self) -> None:
         """Write the document to the original standard output. A reader that has gone must not change the exit code."""

@@ -16,8 +16,6 @@ description:
   - On a terminal, progress is one line that is redrawn. During collection it shows how many hosts have responded and which ones the run is
     waiting for. A log gets that line after 15 seconds, and then at intervals that grow to a minute.
   - With C(-v) each round and each layer gets a line of counts, and the diagnosis has all its details.
-  - Ctrl-C ends C(troubleshoot), C(smoke) and C(watch) with the diagnosis of what was collected so far, and exit
-    code 2. A second Ctrl-C ends the run at once.
   - The C(*_info) modules show one table for all hosts, unless they have a C(query). The C(ansible) command uses this callback only with
     V(bin_ansible_callbacks=True), and then shows the results of all other modules as usual.
   - With C(-vv) the results of all tasks are printed too, as JSON, one line each.
@@ -25,19 +23,11 @@ requirements:
   - set as standard output callback in the configuration, V(stdout_callback=midonet.diagnostics.quiet)
 """
 
-import contextlib
 import json
-import multiprocessing
-import os
-import shutil
-import signal
-import sys
 import time
 from collections import Counter
-from pathlib import Path
 from typing import Any
 
-from ansible import constants
 from ansible.plugins.callback import CallbackBase
 from ansible.plugins.loader import callback_loader
 
@@ -92,8 +82,6 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         self._printed_messages: set[str] = set()
         self._record_directory = ""
         self._progress: Progress | None = None
-        self._main_pid = os.getpid()
-        self._ansible_sigint_handler: Any = None  # kept while ours is installed
         self._ad_hoc_callback: Any = None  # for the ansible command, the callback that it would use without ours
         self._results_by_table: dict[tuple[str, tables.Table], dict[str, tables.Result]] = {}  # by task ID and table
         self._is_lockstep = True
@@ -188,7 +176,6 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
             self._begin_round(data["counter"])
         if _runs_module(task, "plan") and data.get("is_final"):
             self._end_round()
-            self._release_sigint()
         if _runs_module(task, "verdict") and data.get("verdict"):
             self._print_once(data["summary"], "green" if data["verdict"] == "healthy" else "yellow")
         if self._display.verbosity > 1:
@@ -242,8 +229,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
     def _begin_round(self, round_info: dict[str, Any]) -> None:
         """Start tracking a collection round, with a progress counter if the playbook shows one.
 
-        In a log, the first round also gets a heading. In a playbook that ends with a diagnosis, Ctrl-C is intercepted from now on, so
-        that an interrupted run is still diagnosed.
+        In a log, the first round also gets a heading.
 
         Args:
             round_info: The round as the `plan` action describes it: label, hosts, playbook, record (the run's output directory),
@@ -259,39 +245,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         self._record_directory = round_info["record"]
         if is_first_round and not terminal.has_status_line():
             self._print(t("progress.collecting", n=len(self._pending_hosts), seconds=round(round_info["deadline_s"])))
-        if playbook.diagnoses and self._ansible_sigint_handler is None:
-            self._ansible_sigint_handler = signal.signal(signal.SIGINT, self._handle_sigint)
         watch_s = round_info["watch_s"]
         self._progress = Progress(self._round_label, len(self._pending_hosts), watch_s or round_info["deadline_s"], watches=bool(watch_s))
-
-    def _release_sigint(self) -> None:
-        """Restore Ansible's own Ctrl-C handler, if ours is installed."""
-        if self._ansible_sigint_handler is not None:
-            signal.signal(signal.SIGINT, self._ansible_sigint_handler)
-            self._ansible_sigint_handler = None
-
-    def _handle_sigint(self, _signal: int, _frame: Any) -> None:
-        """Stop the workers on Ctrl-C, and diagnose the output collected so far by executing the analyse playbook.
-
-        The process is replaced rather than reused, because the signal may have caught it in any state, even halfway through a fork.
-        """
-        signal.signal(signal.SIGINT, signal.SIG_DFL)
-        if os.getpid() != self._main_pid:  # a worker that has inherited this handler
-            signal.raise_signal(signal.SIGINT)
-        for worker in multiprocessing.active_children():
-            _kill_worker(worker)
-        shutil.rmtree(constants.DEFAULT_LOCAL_TMP, ignore_errors=True)
-        with contextlib.suppress(OSError):
-            for stream in (0, 1, 2):
-                os.set_inheritable(stream, True)  # ansible-core 2.19 and later switch this off
-            os.write(1, f"\n{t('progress.interrupted')}\n".encode())
-        # Analyse the run's directory with the checks and waivers that were saved in it.
-        options = json.dumps({"midonet_record": self._record_directory, "midonet_rules": "record"})
-        command = [sys.executable, sys.argv[0], "midonet.diagnostics.analyse", "-i", "localhost,", "-e", options]
-        self._replace_process(command)
-
-    def _replace_process(self, command: list[str]) -> None:
-        os.execve(sys.executable, command, {**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(Path(__file__).parents[5])})
 
     def _print(self, line: str, colour: str | None = None) -> None:
         self._display.display(line, color=colour)
@@ -318,16 +273,6 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         if line not in self._printed_messages:
             self._printed_messages.add(line)
             self._print(line, colour)
-
-
-def _kill_worker(worker: Any) -> None:
-    """Kill an Ansible worker process, and terminate its connection to the host.
-
-    SIGKILL is needed because a worker that has only just been forked would run its parent's handler for SIGTERM, and survive.
-    """
-    worker.kill()
-    with contextlib.suppress(OSError):  # a worker leads a process group only from ansible-core 2.19 on
-        os.killpg(worker.pid, signal.SIGTERM)
 
 
 def _progress_line(label: str, host_count: int, text: str) -> str:

@@ -21,7 +21,7 @@ description:
     C(clouds.yaml); no login.
   - The file's name must end in C(midonet.yml) or C(midonet.yaml).
   - The hosts are saved in C(~/.local/state/midonet/inventory), or below E(XDG_STATE_HOME). While the API or Keystone is down, those are
-    used, with a warning that gives their age, and C(nsdb_alive) is null.
+    used, with a warning that gives their age, and C(nsdb_alive) is null. A refused login or a certificate error is not an outage.
 options:
   plugin:
     description: The name of this plugin.
@@ -64,7 +64,8 @@ options:
     choices: [address, name]
     default: address
   validate_certs:
-    description: Whether to verify the API's TLS certificate.
+    description:
+      - Whether to verify the API's TLS certificate. The system's CAs are trusted, and so are E(OS_CACERT) and the C(cacert) of O(cloud).
     type: bool
     default: true
   timeout:
@@ -92,7 +93,11 @@ groups:
   dead_agents: nsdb_alive is false
 """
 
+import os
 import socket
+import sys
+from collections.abc import Mapping
+from pathlib import Path
 from typing import Any, NoReturn
 
 from ansible import constants
@@ -107,7 +112,7 @@ from ..plugin_utils._controller.run.errors import RUN_FAILED
 if not missing_packages():
     with cached_bytecode():
         from ..plugin_utils._controller.actions.api_access import open_api
-        from ..plugin_utils._controller.actions.current_run import choose_cloud
+        from ..plugin_utils._controller.actions.current_run import choose_cloud, save_inventory_error
         from ..plugin_utils._controller.inventory import host_cache
         from ..plugin_utils._controller.inventory.client import ApiError, ApiUnavailable
         from ..plugin_utils._controller.inventory.hosts import Host, discover
@@ -142,7 +147,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
         try:
             hosts = cached or self._query_api(key)
         except ApiError as error:
-            _fail_inventory(str(error))
+            _fail_inventory(str(error), self._vars)
         for host in hosts:
             self._add_host(host)
 
@@ -157,7 +162,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
         Raises:
             ApiError: The query failed, and saved hosts cannot be used instead.
         """
-        client, logins = open_api(self.get_option)
+        client, logins = open_api(self.get_option, str(self.get_option("cloud") or ""))
         try:
             hosts = read_as_administrator(client, logins, lambda: discover(client, _resolve))
         except ApiUnavailable as outage:
@@ -199,15 +204,27 @@ def _load_saved_hosts(api_url: str, outage: ApiUnavailable) -> list[Host]:
     return saved.hosts
 
 
-def _fail_inventory(reason: str) -> NoReturn:
+def _fail_inventory(reason: str, extra_vars: Mapping[str, Any]) -> NoReturn:
     """Fail the inventory with the given reason.
 
     If Ansible is configured to treat that as fatal, exit here: it would bury the reason under every other inventory plugin's errors.
     """
     if not constants.INVENTORY_ANY_UNPARSED_IS_FAILED:
+        save_inventory_error(reason)
         raise AnsibleParserError(reason) from None
     _warn(reason)
+    if Path(sys.argv[0]).name == "ansible-playbook":
+        _unlink_latest(str(extra_vars.get("midonet_record_dir") or ""))
     raise SystemExit(RUN_FAILED)
+
+
+def _unlink_latest(configured_directory: str) -> None:
+    """Remove the link to the latest record, whose JUnit report would otherwise be taken for that of the run that cannot begin."""
+    # Imported late, because that is slow and most inventories do not fail.
+    from ..plugin_utils._controller.run.options import record_dir  # noqa: PLC0415
+    from ..plugin_utils._controller.run.record_dir import unlink_latest  # noqa: PLC0415
+
+    unlink_latest(record_dir(os.path.expanduser(configured_directory)))  # noqa: PTH111 (Path would turn "" into ".")
 
 
 def _warn(line: str) -> None:

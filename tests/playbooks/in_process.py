@@ -128,7 +128,7 @@ class _Planner:
         self._say = say
 
     def start(self, invocation: Invocation, ansible_pid: int) -> None:
-        self._run = RunState(invocation, self._say)
+        self._run = RunState(invocation, self._say, outcome=load_outcome())
         self._coming = (step for step in steps_of(self._run) if step is not LAYER_PLAYS)
 
     def next_step(self, results: dict[str, Result], _say: object) -> PlannerReply:

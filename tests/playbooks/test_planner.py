@@ -9,6 +9,7 @@ import json
 import os
 import re
 import select
+import shlex
 import signal
 import subprocess
 import time
@@ -17,6 +18,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from junitparser import JUnitXml
 
 from .runner import ROOT, AnsibleRunner
 
@@ -31,13 +33,15 @@ from types import SimpleNamespace
 from ansible.plugins.callback import CallbackBase
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import intent_verification
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import verification
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import planning, waiting
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import planning, report, waiting
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import watchdog
 class CallbackModule(CallbackBase):
     CALLBACK_VERSION, CALLBACK_TYPE, CALLBACK_NAME = 2.0, "aggregate", "patches"
 """
 VERIFIES_IN_BACKGROUND = "intent_verification.LARGE_CLOUD_PORTS = 0"
 NEVER_VERIFIES = f"{VERIFIES_IN_BACKGROUND}; verification.verify = lambda topology: signal.pause()"
 HANGS = "planning.plan_probes = lambda analysis, servers, say: (say(f'planner {os.getpid()}'), signal.pause())"
+HANGS_IN_REPORT = "report._set_outcome = lambda run, *given: (run.say('writing'), signal.pause())"
 WAITS_13_TIMES = """
 attempts = iter([["compute1"]] * 12 + [["compute2"]])
 waiting.hosts_to_collect = lambda record, diagnosis: next(attempts, ["compute2"])
@@ -47,10 +51,14 @@ waiting.time = SimpleNamespace(sleep=time.sleep, time=lambda: time.time() + (0 i
 
 
 @contextlib.contextmanager
-def started(ansible: AnsibleRunner, playbook: str, *patches: str, options: tuple[str, ...] = ()) -> Iterator[subprocess.Popen[bytes]]:
+def started(
+    ansible: AnsibleRunner, playbook: str, *patches: str, options: tuple[str, ...] = (), **environment: str
+) -> Iterator[subprocess.Popen[bytes]]:
     """Start a playbook with patches to our code, and assert afterwards that all its processes exit."""
     (ansible.path / "patches.py").write_text("\n".join([CALLBACK, *patches]))
-    with ansible.start("ansible-playbook", f"midonet.diagnostics.{playbook}", *DEMO, *options, ANSIBLE_CALLBACK_PLUGINS=".") as process:
+    with ansible.start(
+        "ansible-playbook", f"midonet.diagnostics.{playbook}", *DEMO, *options, ANSIBLE_CALLBACK_PLUGINS=".", **environment
+    ) as process:
         try:
             yield process
             deadline = time.monotonic() + PATIENCE_S
@@ -73,13 +81,18 @@ def processes_of(ansible: AnsibleRunner) -> list[int]:
     return pids
 
 
-def hanging_planner(ansible: AnsibleRunner, process: subprocess.Popen[bytes]) -> int:
-    """Wait until the planner hangs, and return its PID. Its line must come through the pipe while the task is still running."""
+def read_until(process: subprocess.Popen[bytes], pattern: bytes) -> re.Match[bytes]:
+    """Wait for a line of the planner. It must come through the pipe while the task is still running."""
     output = b""
-    while not (said := re.search(rb"planner (\d+)\n", output)):
+    while not (said := re.search(pattern, output)):
         assert select.select([process.stdout], [], [], PATIENCE_S)[0] and process.poll() is None, output
         output += process.stdout.read1()
-    pid = int(said[1])
+    return said
+
+
+def hanging_planner(ansible: AnsibleRunner, process: subprocess.Popen[bytes]) -> int:
+    """Wait until the planner hangs, and return its PID."""
+    pid = int(read_until(process, rb"planner (\d+)\n")[1])
     children = Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
     assert len(children) == 1 and {pid, int(children[0])} <= set(processes_of(ansible)), "the intents are being verified"
     return pid
@@ -95,22 +108,60 @@ def test_no_process_outlives_a_run(ansible):
         assert process.returncode == 2 and "eth1 has no carrier" in output, output
 
 
+def assert_ended_early(ansible: AnsibleRunner) -> None:
+    """Assert that "latest" leads to a failing JUnit report of the only run, and that Ansible's temporary directory is gone."""
+    assert (ansible.path / "records/latest").resolve() == ansible.records()[0]
+    assert JUnitXml.fromfile(str(ansible.path / "records/latest/junit.xml")).errors == 1
+    assert not list(ansible.path.glob(".ansible/tmp/ansible-local-*"))
+
+
 @pytest.mark.representative
-def test_a_killed_planner_is_an_internal_error(ansible):
+def test_a_killed_planner_leaves_a_record_and_the_command_that_analyses_it(ansible):
     with started(ansible, "troubleshoot", NEVER_VERIFIES, HANGS) as process:
         os.kill(hanging_planner(ansible, process), signal.SIGKILL)
         output = output_of(process)
-        assert process.returncode == 4 and "the process that plans the run has ended" in output, output
+        assert process.returncode == 4 and "the process that plans the run has ended in the stage plan_round_2" in output, output
+    assert_ended_early(ansible)
+    (ansible.path / "patches.py").unlink()
+    analysed = ansible.run(*shlex.split(output.partition("To analyse what was collected, run:")[2]))
+    assert analysed.code == 2 and "eth1 has no carrier" in analysed.output, analysed.output
 
 
-def test_no_process_outlives_ctrl_c(ansible):
-    with started(ansible, "troubleshoot", NEVER_VERIFIES, HANGS) as process:
+def test_a_hanging_planner_is_stopped(ansible):
+    """The watchdog's decision is planted, so that the test needs no clock. test_watchdog.py covers it."""
+    impatient = "watchdog.POLL_S = 0.05; watchdog.Watchdog.poll = lambda self, record: 'planted' if os.path.exists('hangs') else ''"
+    with started(ansible, "troubleshoot", NEVER_VERIFIES, HANGS, impatient) as process:
+        os.kill(hanging_planner(ansible, process), signal.SIGSTOP)
+        (ansible.path / "hangs").touch()
+        output = output_of(process)
+        assert process.returncode == 4 and "hung in the stage plan_round_2, and was stopped: planted. To analyse" in output, output
+    assert_ended_early(ansible)
+
+
+@pytest.mark.parametrize(
+    ("number", "callback"), [(signal.SIGINT, "midonet.diagnostics.quiet"), (signal.SIGTERM, "default")], ids=["Ctrl-C", "SIGTERM"]
+)
+def test_an_interrupted_run_is_diagnosed(ansible, number, callback):
+    with started(ansible, "troubleshoot", NEVER_VERIFIES, HANGS, ANSIBLE_STDOUT_CALLBACK=callback) as process:
         hanging_planner(ansible, process)
         (ansible.path / "patches.py").unlink()  # the analysis that follows must not hang
-        os.killpg(process.pid, signal.SIGINT)
+        os.killpg(process.pid, number)
         output = output_of(process)
-        assert process.returncode == 2 and "eth1 has no carrier" in output.partition("interrupted")[2], output
-        assert "Traceback" not in output and (ansible.records()[0] / "report.html").exists()
+        assert process.returncode == 2 and "eth1 has no carrier" in output.partition("interrupted by")[2], output
+        assert "Traceback" not in output and (ansible.path / "records/latest/report.html").exists()
+    assert not list(ansible.path.glob(".ansible/tmp/ansible-local-*"))
+
+
+def test_a_run_that_is_interrupted_after_its_last_collection_has_failed(ansible):
+    """Its record is complete, so an analysis could end with 0."""
+    options = ("-e", f"midonet_replay={ROOT}/tests/inventories/demo-healthy")
+    with started(ansible, "smoke", HANGS_IN_REPORT, options=options, ANSIBLE_STDOUT_CALLBACK="midonet.diagnostics.json") as process:
+        read_until(process, rb"writing\n")
+        process.terminate()
+        document = json.loads(output_of(process).splitlines()[-1])
+    assert (process.returncode, document["outcome"], document["record"]) == (4, "error", str(ansible.records()[0]))
+    assert document["error"].startswith("interrupted by SIGTERM. To analyse")
+    assert_ended_early(ansible)
 
 
 def test_no_process_outlives_a_killed_ansible(ansible):
@@ -118,6 +169,7 @@ def test_no_process_outlives_a_killed_ansible(ansible):
         hanging_planner(ansible, process)
         process.kill()
         process.wait()
+    assert_ended_early(ansible)
 
 
 def test_a_run_may_have_more_steps_than_there_are_plays(ansible):

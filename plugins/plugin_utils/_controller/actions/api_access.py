@@ -12,10 +12,10 @@ from typing import Any
 from ansible.module_utils.urls import ConnectionError as TlsError
 from ansible.module_utils.urls import open_url
 from ansible.plugins.loader import inventory_loader
-from msgspec.structs import replace
 
 from ..inventory.client import ApiError, Client, Credentials
-from ..inventory.login import Settings, read_as_administrator
+from ..inventory.login import Settings, private_cas, read_as_administrator
+from ..topology import progress
 from .current_run import chosen_cloud
 
 GetOption = Callable[[str], Any]
@@ -24,11 +24,12 @@ GetOption = Callable[[str], Any]
 _RC_NAMES = {"api_url": "api_url", "username": "username", "password": "password", "project": "project_id"}
 
 
-def open_api(get_option: GetOption) -> tuple[Client, Settings]:
+def open_api(get_option: GetOption, cloud: str) -> tuple[Client, Settings]:
     """Return a MidoNet API client that has not logged in yet, and the settings to log in with.
 
     Args:
         get_option: Returns the value of an option of the inventory plugin.
+        cloud: The entry of clouds.yaml, or "" for the default.
 
     Raises:
         ApiError: No API URL is configured, or .midonetrc is invalid.
@@ -39,10 +40,10 @@ def open_api(get_option: GetOption) -> tuple[Client, Settings]:
     login_settings = Settings(
         token=str(get_option("token") or ""),
         credentials=Credentials(settings["username"], settings["password"], settings["project"]),
-        cloud=str(get_option("cloud") or ""),
+        cloud=cloud,
         timeout_s=get_option("timeout"),
     )
-    return Client(settings["api_url"], partial(_send, get_option)), login_settings
+    return Client(settings["api_url"], partial(_send, get_option), partial(private_cas, cloud)), login_settings
 
 
 def log_in() -> Client:
@@ -55,8 +56,8 @@ def log_in() -> Client:
     """
     plugin = inventory_loader.get("midonet.diagnostics.midonet")
     plugin.set_options(direct={"plugin": plugin.NAME})
-    client, login_settings = open_api(plugin.get_option)
-    read_as_administrator(client, replace(login_settings, cloud=chosen_cloud()), lambda: client.objects("/tunnel_zones", "TunnelZone-v1"))
+    client, login_settings = open_api(plugin.get_option, chosen_cloud())
+    read_as_administrator(client, login_settings, lambda: client.objects("/tunnel_zones", "TunnelZone-v1"))
     return client
 
 
@@ -72,8 +73,9 @@ def _read_api_settings(get_option: GetOption) -> dict[str, str]:
     return {option: str(get_option(option) or rc.get("cli", name, fallback="")) for option, name in _RC_NAMES.items()}
 
 
-def _send(get_option: GetOption, method: str, url: str, headers: Mapping[str, str], body: bytes | None) -> bytes:
+def _send(get_option: GetOption, method: str, url: str, headers: Mapping[str, str], body: bytes | None, ca_file: str) -> bytes:
     """Send one HTTP request with the inventory plugin's timeout and TLS options, and return the response body."""
+    progress.expect_wait(get_option("timeout"))
     try:
         # A redirect would take the token to another server.
         response = open_url(
@@ -83,9 +85,10 @@ def _send(get_option: GetOption, method: str, url: str, headers: Mapping[str, st
             headers=dict(headers),
             timeout=get_option("timeout"),
             validate_certs=get_option("validate_certs"),
+            ca_path=ca_file or None,
             follow_redirects="none",
             use_netrc=False,
         )
     except TlsError as error:
-        raise ApiError(f"{url} does not respond: {error}") from None
+        raise ApiError(f"TLS with {url} failed: {error}") from None
     return bytes(response.read())

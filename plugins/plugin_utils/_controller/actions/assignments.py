@@ -17,7 +17,7 @@ from msgspec import Struct
 from ..record.names import safe_name
 from ..run.jobs import Job, Result, Step
 from ..run.state import RunState
-from .current_run import private_file
+from .current_run import private_file, write_private
 
 
 class RunInfo(Struct):
@@ -67,7 +67,7 @@ class Assignment(Struct):
 
     def save(self) -> None:
         """Write the assignment to its file, where the run's other processes can load it."""
-        _job_file(self.host, self.position).write_bytes(encode(self))
+        write_private(_job_file(self.host, self.position), encode(self))
 
 
 def take_all() -> list[Assignment]:

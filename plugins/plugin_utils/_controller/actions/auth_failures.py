@@ -9,12 +9,12 @@ import json
 from pathlib import Path
 
 from ..record.record import CollectionState
-from .current_run import private_file
+from .current_run import private_file, write_private
 
 
 def save(run_id: str, host: str, state: CollectionState, reason: str) -> None:
     """Record that login or privilege escalation failed on a host, so that later tasks of this run do not retry it."""
-    _failure_file(run_id, host).write_text(json.dumps([state, reason]), encoding="utf-8")
+    write_private(_failure_file(run_id, host), json.dumps([state, reason]).encode())
 
 
 def load(run_id: str, host: str) -> tuple[CollectionState, str] | None:

@@ -28,7 +28,7 @@ from ..topology import progress
 from . import display as terminal
 from . import dry_run
 from .bytecode import cached_bytecode
-from .current_run import is_lockstep, load_outcome, save_outcome
+from .current_run import is_lockstep, load_outcome, raise_if_unwritable, save_error
 from .requirements import missing_packages
 
 _PACKAGE = __name__.rpartition(".")[0]
@@ -73,6 +73,8 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
             with progress.shown_by(self.show_progress):
                 result.update(self.act(dict(self._task.args), variables))
             return result
+        except errors.EarlyEnd as error:
+            return self.on_early_end(errors.ended_early(error))
         except errors.UserError as error:
             display.vvv(errors.full_text(error))
             return self.on_error(errors.refused(error))
@@ -93,6 +95,10 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
     def on_crash(self, error: BaseException, task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Return the task result for an unexpected exception in the collection's own code."""
         return self.on_error(errors.crashed(error))
+
+    def on_early_end(self, result: dict[str, Any]) -> dict[str, Any]:
+        """Return the task result for a problem of the controller that ends the whole run, such as a full disk."""
+        return self.on_error(result)
 
     def on_error(self, result: dict[str, Any]) -> dict[str, Any]:
         """Return the task result for an error. Subclasses override this to report errors differently.
@@ -168,10 +174,19 @@ class PlanAction(BaseAction):
 
     def on_error(self, result: dict[str, Any]) -> dict[str, Any]:
         """Save the error as the run's final outcome, and return the task result that ends the run."""
+        save_error(result)
         outcome = Outcome(is_final=True, error=result)
-        with contextlib.suppress(OSError):  # the verdict task will notice that there is no final outcome
-            save_outcome(outcome)
+        with contextlib.suppress(errors.UserError):  # the error could not be saved
+            outcome.error = load_outcome().error or result  # an earlier error is the cause of this one
         return self.end_of_run(outcome)
+
+    def on_crash(self, error: BaseException, task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """End the run with an internal error, unless a full temporary disk explains the exception."""
+        try:
+            raise_if_unwritable()
+        except errors.EarlyEnd as full_disk:
+            return self.on_early_end(errors.ended_early(full_disk))
+        return super().on_crash(error, task_vars)
 
     def end_of_run(self, outcome: Outcome) -> dict[str, Any]:
         """Return the task result for a run that has no further step.
@@ -208,6 +223,11 @@ class FleetAction(BaseAction):
             if record := load_outcome().record:
                 errors.log_internal_error(record, f"{action_name} for {task_vars.get('inventory_hostname', '?')}", error)
         return {"changed": False, "state": "failed", "msg": errors.crashed(error)["msg"]}
+
+    def on_early_end(self, result: dict[str, Any]) -> dict[str, Any]:
+        """Save the error for the next `plan` task, which ends the run."""
+        save_error(result)
+        return {"changed": False, "state": "failed", "msg": result["msg"]}
 
 
 class InfoAction(BaseAction):

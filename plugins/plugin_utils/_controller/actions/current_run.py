@@ -7,31 +7,74 @@ Each task runs in a separate process, so both are stored in files in Ansible's l
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
+from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
+from typing import Any
 
 from ansible import constants
 
-from ..run.errors import UserError
+from ..run.errors import EarlyEnd, UserError
 from ..run.outcome import Outcome
+from ..texts import t
 
 _KEEP_RESULT = "keep-result"
+_OUTCOME = "outcome.json"
+_RUNNING = "running"  # exists from a run's first task until its exit code is decided
+# The error that ends the run. Its space is reserved when the run begins, because the error may be that the disk is full.
+_ERROR = "error.json"
+_RESERVED = b" " * 16384
+
+# A callback may add functions for Ansible's main process to call after a signal, when no other cleanup runs.
+before_analysis: list[Callable[[], object]] = []  # before the process is replaced with the playbook analyse
+before_exit: list[Callable[[str], None]] = []  # with the message that ends the run
 
 
 def keep_result() -> None:
     """Make the saved outcome include the result. It is left out by default, because a large fleet's takes megabytes."""
-    private_file(_KEEP_RESULT).touch()
+    with contextlib.suppress(OSError):  # the run will report the full disk
+        private_file(_KEEP_RESULT).touch()
+
+
+def begin_run(outcome: Outcome) -> None:
+    """Forget any earlier run of the same playbook, and save the first outcome of a new one. Raises EarlyEnd."""
+    for name in (_OUTCOME, _ERROR):
+        private_file(name).unlink(missing_ok=True)
+    write_private(private_file(_ERROR), _RESERVED)
+    save_outcome(outcome)
+    write_private(private_file(_RUNNING), b"")
+
+
+def end_run() -> None:
+    """Note that the run's exit code is decided."""
+    with contextlib.suppress(OSError):
+        private_file(_RUNNING).unlink()
+
+
+def is_running() -> bool:
+    """Return whether a run has begun, and its exit code is not decided yet."""
+    return private_file(_RUNNING).exists()
 
 
 def save_outcome(outcome: Outcome) -> None:
-    """Save the run's outcome for later tasks, replacing the previous file atomically."""
+    """Save the run's outcome for later tasks. Raises EarlyEnd."""
     if not private_file(_KEEP_RESULT).exists():
         outcome = replace(outcome, result=None)
-    draft = private_file(f"outcome-{os.getpid()}")
-    draft.write_text(json.dumps(vars(outcome)), encoding="utf-8")
-    draft.replace(private_file("outcome.json"))
+    write_private(private_file(_OUTCOME), json.dumps(vars(outcome)).encode())
+
+
+def save_error(result: dict[str, Any]) -> None:
+    """End the run with this task result, unless an earlier error has ended it. This works on a full disk too."""
+    if _load_error():
+        return
+    file = private_file(_ERROR)
+    with contextlib.suppress(OSError):  # the verdict task will notice that there is no final outcome
+        file.touch()
+        with file.open("r+b") as stream:
+            stream.write(json.dumps(result).encode().ljust(len(_RESERVED)))
 
 
 def load_outcome() -> Outcome:
@@ -40,10 +83,51 @@ def load_outcome() -> Outcome:
     Raises:
         UserError: No run has been started.
     """
+    error = _load_error()
     try:
-        return Outcome(**json.loads(private_file("outcome.json").read_text(encoding="utf-8")))
+        outcome = Outcome(**json.loads(private_file(_OUTCOME).read_bytes()))
     except FileNotFoundError:
-        raise UserError("no record was opened: a run cannot begin in the middle, or without the tag always") from None
+        if not error:
+            raise_if_unwritable()
+            raise UserError("no record was opened: a run cannot begin in the middle, or without the tag always") from None
+        outcome = Outcome()
+    return replace(outcome, is_final=True, error=error) if error else outcome
+
+
+def _load_error() -> dict[str, Any] | None:
+    try:
+        return dict(json.loads(private_file(_ERROR).read_bytes()))
+    except (OSError, ValueError):  # the file is blank until there is an error
+        return None
+
+
+def write_private(file: Path, data: bytes) -> None:
+    """Write a file in Ansible's temporary directory atomically, so that no task reads half of it. Raises EarlyEnd."""
+    draft = private_file(f"draft-{os.getpid()}")
+    try:
+        draft.write_bytes(data)
+        draft.replace(file)
+    except OSError as error:
+        with contextlib.suppress(OSError):
+            draft.unlink()
+        raise EarlyEnd(t("early_end.temporary_disk", directory=draft.parent.parent, why=error.strerror)) from error
+
+
+def raise_if_unwritable() -> None:
+    """Raise EarlyEnd if Ansible's temporary directory takes no more files."""
+    write_private(private_file("write-test"), _RESERVED)
+
+
+def save_inventory_error(reason: str) -> None:
+    """Remember that the inventory plugin has failed. By default, Ansible only warns, and goes on without its hosts."""
+    with contextlib.suppress(EarlyEnd):  # the run will report the full disk
+        write_private(private_file("inventory-error"), reason.encode(errors="replace"))
+
+
+def inventory_error() -> str:
+    """Return why the inventory plugin has failed, or "" if it has not."""
+    file = private_file("inventory-error")
+    return file.read_text(encoding="utf-8") if file.exists() else ""
 
 
 def is_lockstep(strategy: str) -> bool:
@@ -53,7 +137,7 @@ def is_lockstep(strategy: str) -> bool:
 
 def choose_cloud(name: str) -> None:
     """Make the rest of the run log in with this entry of clouds.yaml."""
-    private_file("cloud").write_text(name, encoding="utf-8")
+    write_private(private_file("cloud"), name.encode())
 
 
 def chosen_cloud() -> str:

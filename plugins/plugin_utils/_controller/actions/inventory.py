@@ -13,6 +13,7 @@ from ..record.manifest import PlannedHost
 from ..record.untrusted import as_dict
 from ..run.errors import UserError
 from ..run.options import GroupOptions, Template
+from ..run.record_dir import LATEST
 from ..run.state import Hosts
 from ..schema import did_you_mean
 from . import dry_run
@@ -27,6 +28,7 @@ class Inventory:
         play_hosts: All hosts of the play.
         has_other_batches: Whether the play has active hosts outside this batch.
         is_replay: Whether midonet_replay is set for the task or any host. It is complete only after the hosts have been chosen.
+        replays_latest: Whether such a value names the link "latest".
         has_live_host: Whether any host is contacted rather than replayed. It is set when the hosts are chosen.
         limit: The pattern given with --limit, or None.
     """
@@ -42,6 +44,7 @@ class Inventory:
         self.has_other_batches = not self.batch.issuperset(task_vars.get("ansible_play_hosts") or ())
         # The value is not templated, because it may use variables that the implicit localhost lacks. Host variables can also set it.
         self.is_replay = bool(task_vars.get("midonet_replay"))
+        self.replays_latest = LATEST in str(task_vars.get("midonet_replay"))
         self.has_live_host = False
         self.limit = task_vars.get("ansible_limit")
 
@@ -120,6 +123,7 @@ class Inventory:
         if dry_run.is_set(variables, self._template) and not dry_run.is_set(self._task_vars, self._template):
             raise UserError(dry_run.PARTIAL)
         self.is_replay |= bool(variables.get("midonet_replay"))
+        self.replays_latest |= LATEST in str(variables.get("midonet_replay"))
         self.has_live_host |= not (variables.get("midonet_replay") or self._task_vars.get("midonet_replay"))
         return variables
 

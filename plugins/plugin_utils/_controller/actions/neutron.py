@@ -23,7 +23,7 @@ from ..record.record import Record
 from ..run.topology_readers import NEUTRON_COMMAND
 from ..texts import t
 from ..topology.sources.neutron import error_of
-from .current_run import chosen_cloud, private_file
+from .current_run import chosen_cloud, private_file, write_private
 
 
 class NeutronListCache:
@@ -37,7 +37,7 @@ class NeutronListCache:
 
     def keep(self, output: Output) -> None:
         """Store the redacted output of the Neutron listing, whether it succeeded or failed."""
-        self._file.write_text(json.dumps(asdict(output)), encoding="utf-8")
+        write_private(self._file, json.dumps(asdict(output)).encode())
 
     def has_succeeded(self) -> bool:
         """Return whether a complete listing of Neutron's objects is stored."""

@@ -15,18 +15,21 @@ from msgspec.structs import asdict, replace
 
 from ..record.playbooks import playbook_named
 from ..record.untrusted import as_dict
-from ..run.errors import as_failure, one_line
+from ..run import unfinished
+from ..run.errors import EarlyEnd, as_failure, one_line
 from ..run.jobs import Result, Step
 from ..run.outcome import Outcome
 from ..texts import t
-from . import assignments, planner
+from . import assignments, early_end, interruption, planner
 from .assignments import Assignment, PlannerReply
 from .base import PlanAction
-from .current_run import load_outcome, save_outcome
-from .settings import read_invocation
+from .current_run import begin_run, load_outcome
+from .settings import directory_of_latest, read_invocation
 
 # Host names that are safe in a play's `hosts`. Ansible would parse any other name as a pattern, so such hosts get delegated jobs.
 _PLAIN_NAME = re.compile(r"[\w.@+-]+|[0-9a-fA-F]*:[0-9a-fA-F]*:[0-9a-fA-F:]+")
+
+interruption.install()  # Ansible imports an action in its main process, and no other code of ours is sure to run there
 
 
 class ActionModule(PlanAction):
@@ -40,9 +43,7 @@ class ActionModule(PlanAction):
         if self._task.run_once and (refusal := self.refusal_of_strategy()):
             return as_failure(refusal)  # such a strategy ignores run_once, so each host fails here
         if arguments.get("playbook"):
-            invocation = read_invocation(self, arguments, task_vars)
-            save_outcome(Outcome())
-            planner.start(invocation, ansible_pid=os.getppid())
+            self._begin(arguments, task_vars)
         if not load_outcome().is_final:
             self.show_status(t("progress.working"))
             finished = assignments.take_all()
@@ -51,6 +52,21 @@ class ActionModule(PlanAction):
             if reply.step:
                 return self._assign(reply.step, reply, task_vars)
         return self.end_of_run(load_outcome())
+
+    def end_of_run(self, outcome: Outcome) -> dict[str, Any]:
+        """Return the task result for a run that has no further step. After an error, Ansible does not reach the verdict task."""
+        result = super().end_of_run(outcome)
+        return early_end.conclude(result) if result.get("unreachable") else result
+
+    def _begin(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> None:
+        """Start a new run and its planner. Raises UserError if its options are invalid."""
+        outcome = Outcome(latest_in=directory_of_latest(playbook_named(str(arguments["playbook"])), task_vars, self.template))
+        try:
+            begin_run(outcome)
+        except EarlyEnd as error:  # no later task will know of this run
+            unfinished.mark_failed(outcome, str(error))
+            raise
+        planner.start(read_invocation(self, arguments, task_vars), ansible_pid=os.getppid())
 
     def _assign(self, step: Step, reply: PlannerReply, task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Write a file for each of a step's jobs, and return the task result that configures the next play.

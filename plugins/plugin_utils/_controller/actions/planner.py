@@ -12,11 +12,14 @@ import contextlib
 import gc
 import json
 import os
+import selectors
+import shutil
 import signal
 import socket
 import threading
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import replace
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -25,19 +28,19 @@ import msgspec
 
 from ..analysis.check_config import collection_edges
 from ..fleet.known_messages import known_messages
+from ..run.errors import EarlyEnd, ended_early
 from ..run.jobs import Result, Step
+from ..run.outcome import Outcome
 from ..run.playbooks import steps_of
 from ..run.state import Invocation, RunState
+from ..texts import t
 from ..topology import progress
-from . import assignments
-from .current_run import private_file, save_outcome
+from . import assignments, watchdog
+from .current_run import load_outcome, private_file, save_error, save_outcome
 
 _SOCKET = "planner"
-_WATCHDOG_S = 0.2
-
-
-class PlannerLost(Exception):
-    """The planner process exited before the run was finished."""
+_RUN_CHECK_S = 0.2
+_RECEIVE_BYTES = 1024 * 1024
 
 
 def start(invocation: Invocation, ansible_pid: int) -> None:
@@ -51,15 +54,18 @@ def start(invocation: Invocation, ansible_pid: int) -> None:
         _call_with_socket_path(listener.bind)
         listener.listen()
         socket_inode = address.stat().st_ino
-        is_parent = os.fork() != 0
-        if is_parent:
+        outcome = load_outcome()
+        if planner_pid := os.fork():
+            save_outcome(replace(outcome, planner_pid=planner_pid))  # the planner saves nothing until this task has connected
             return
         try:
             _detach(keep=listener.fileno())
             threading.Thread(target=_exit_when_run_ends, args=(ansible_pid, socket_inode), daemon=True).start()
             # Facts and topology are millions of long-lived objects. Code that creates garbage runs the collector explicitly.
             gc.disable()
-            _Planner(invocation).serve(listener)
+            _Planner(invocation, replace(outcome, planner_pid=os.getpid())).serve(listener)
+        except EarlyEnd as error:
+            save_error(ended_early(error))
         finally:
             os._exit(0)
 
@@ -72,27 +78,65 @@ def next_step(results: Mapping[str, Result], say: Callable[[str], None]) -> assi
         say: Prints the lines of text that the planner sends before its reply.
 
     Raises:
-        PlannerLost: The planner cannot be reached, or exited without replying.
+        EarlyEnd: The planner has exited without replying, or it hung and was killed.
     """
-    with contextlib.suppress(OSError, json.JSONDecodeError), socket.socket(socket.AF_UNIX) as connection:
+    with contextlib.suppress(OSError), socket.socket(socket.AF_UNIX) as connection:
+        connection.settimeout(watchdog.BLOCKED_S)
         _call_with_socket_path(connection.connect)
-        connection.sendall(assignments.encode(results))
-        for message in map(json.loads, connection.makefile("rb")):
+        with contextlib.suppress(TimeoutError):  # the planner does not read, which the watchdog will report
+            connection.sendall(assignments.encode(results))
+        for message in _messages(connection):
             if isinstance(message, str):
                 say(message)
             elif "progress" in message:
                 progress.announce(message["progress"])
-            else:
+            elif "wait_s" not in message:
                 return msgspec.convert(message, assignments.PlannerReply)
-    raise PlannerLost("the process that plans the run has ended; the controller may be out of memory or disk space")
+    raise EarlyEnd(t("early_end.planner_lost", stage=load_outcome().stage))
+
+
+def kill(outcome: Outcome) -> None:
+    """Kill the run's planner and its children, even if they hang."""
+    if outcome.planner_pid and not outcome.is_final:
+        with contextlib.suppress(OSError):
+            os.killpg(outcome.planner_pid, signal.SIGKILL)
+
+
+def _messages(connection: socket.socket) -> Iterator[Any]:
+    """Yield the planner's messages until it closes the connection. Raises EarlyEnd if it hangs."""
+    unfinished_line = b""
+    wait_s = 0.0
+    while True:
+        _wait_for_data(connection, wait_s)
+        data = connection.recv(_RECEIVE_BYTES)
+        if not data:
+            return
+        *lines, unfinished_line = (unfinished_line + data).split(b"\n")
+        for message in map(json.loads, lines):
+            wait_s = message.get("wait_s", 0) if isinstance(message, dict) else 0
+            yield message
+
+
+def _wait_for_data(connection: socket.socket, announced_wait_s: float) -> None:
+    """Wait until the planner sends something or exits. If it hangs, kill it and raise EarlyEnd."""
+    observer = None
+    with selectors.DefaultSelector() as selector:
+        selector.register(connection, selectors.EVENT_READ)
+        while not selector.select(watchdog.POLL_S):
+            outcome = load_outcome()
+            observer = observer or watchdog.Watchdog(outcome.planner_pid, announced_wait_s)
+            if symptom := observer.poll(outcome.record):
+                kill(outcome)
+                raise EarlyEnd(t("early_end.planner_hung", stage=outcome.stage, symptom=symptom))
 
 
 class _Planner:
     """The server in the planner process. It accepts one connection from each `plan` task."""
 
-    def __init__(self, invocation: Invocation) -> None:
-        self._run = RunState(invocation, self._send)
-        self._steps = steps_of(self._run)
+    def __init__(self, invocation: Invocation, outcome: Outcome) -> None:
+        self._run = RunState(invocation, self._send, outcome=outcome)
+        # The outcome is saved before each stage, so that the tasks know the record and the stage if this process dies.
+        self._steps = steps_of(self._run, on_stage=lambda: save_outcome(self._run.outcome))
         self._connection: socket.socket
 
     def serve(self, listener: socket.socket) -> None:
@@ -110,7 +154,8 @@ class _Planner:
 
     def _plan_next_step(self) -> Step | None:
         """Resume the run's stages until they yield the next step for the hosts; return None when they have finished."""
-        with progress.shown_by(self._send_progress):  # restarted for each step, so that waiting for hosts is not timed as computation
+        # Restarted for each step, so that waiting for hosts is not timed as computation.
+        with progress.shown_by(self._send_progress, on_wait=self._announce_wait):
             return next(self._steps, None)
 
     def _receive_results(self, listener: socket.socket) -> dict[str, Result]:
@@ -126,6 +171,9 @@ class _Planner:
 
     def _send_progress(self, text: str) -> None:
         self._send({"progress": text})
+
+    def _announce_wait(self, seconds: float) -> None:
+        self._send({"wait_s": seconds})
 
     def _send(self, message: object) -> None:
         """Send a line to print, progress, or a PlannerReply, to the waiting task. Exit the process if the task has gone."""
@@ -179,8 +227,13 @@ def _exit_when_run_ends(ansible_pid: int, socket_inode: int) -> None:
 
     A new run replaces the socket, which changes its inode.
     """
-    with contextlib.suppress(OSError):
-        while private_file(_SOCKET).stat().st_ino == socket_inode:
-            os.kill(ansible_pid, 0)  # raises OSError once Ansible has exited
-            time.sleep(_WATCHDOG_S)
+    address = private_file(_SOCKET)
+    try:
+        while address.stat().st_ino == socket_inode:
+            os.kill(ansible_pid, 0)
+            time.sleep(_RUN_CHECK_S)
+    except ProcessLookupError:  # Ansible was killed before it could remove its temporary directory
+        shutil.rmtree(address.parent, ignore_errors=True)
+    except OSError:
+        pass
     os.killpg(0, signal.SIGKILL)

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import difflib
 import tempfile
 from collections.abc import Iterable, Mapping, Sequence
@@ -39,7 +40,7 @@ from ..texts import t
 from ..texts.plain import listed
 from . import api_access, display, dry_run
 from .base import BaseAction
-from .current_run import chosen_cloud
+from .current_run import chosen_cloud, inventory_error
 from .inventory import Inventory
 
 _LARGE_INVENTORY_HOSTS = 200  # a larger inventory is slow to read, so a progress message is printed
@@ -74,6 +75,8 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
     hosts = {}
     tests_connectivity = False
     if not options.is_offline(playbook) and not playbook.merges:
+        if reason := inventory_error():
+            raise UserError(f"the inventory is incomplete: {reason}")
         if len(inventory.play_hosts) > _LARGE_INVENTORY_HOSTS:
             action.show_progress(t("progress.inventory", n=len(inventory.play_hosts)))
         hosts = _hosts_to_collect(playbook, settings, criteria, default_groups)
@@ -102,9 +105,21 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
         is_check_mode=bool(task.check_mode),
         is_diff_mode=bool(task.diff),
         is_replay=inventory.is_replay,
+        replays_latest=inventory.replays_latest,
         has_live_host=inventory.has_live_host,
         is_under_runner=display.is_under_runner(),
     )
+
+
+def directory_of_latest(playbook: Playbook, task_vars: Mapping[str, Any], template: run_options.Template) -> str:
+    """Return the directory whose link "latest" is to lead to this run's JUnit report, or "" if the run writes none into a new record.
+
+    This is read before all other options, because a run that is refused must not leave an earlier report there.
+    """
+    with contextlib.suppress(Exception):  # read_invocation() reports invalid values
+        if playbook.collects and playbook.diagnoses and not dry_run.is_set(task_vars, template):
+            return str(run_options.record_dir(run_options.read_one("midonet_record_dir", task_vars, template) or ""))
+    return ""
 
 
 def _validate_options(playbook: Playbook, settings: Settings) -> None:

@@ -14,12 +14,19 @@ from typing import Any
 from ..run import errors
 from ..run.outcome import Outcome
 from ..texts import t
+from . import early_end
 from .base import BaseAction
-from .current_run import load_outcome
+from .current_run import end_run, load_outcome
 
 
 class ActionModule(BaseAction):
     """The last task of a run, which fails or succeeds according to the run's outcome."""
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        """Run the task, and note that the run is over, whatever its result."""
+        result = super().run(tmp, task_vars)
+        end_run()
+        return result
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Convert the saved outcome of the run into a task result. An internal error takes precedence over the diagnosis.
@@ -51,7 +58,7 @@ class ActionModule(BaseAction):
             return self._role_verdict(role, outcome, task_vars)
         has_diagnosis = outcome.fails is not None
         if crashes or not has_diagnosis:
-            return _crash_verdict(outcome, crashes, is_logged=bool(logged))
+            return self.on_error(_crash_verdict(outcome, crashes, is_logged=bool(logged)))
         message = outcome.message or outcome.summary
         return {"failed": outcome.fails, "changed": outcome.changed, "verdict": outcome.verdict, "summary": outcome.summary, "msg": message}
 
@@ -75,6 +82,7 @@ class ActionModule(BaseAction):
 
     def on_error(self, result: dict[str, Any]) -> dict[str, Any]:
         """Return the task result for an error. A standalone role reports an ordinary failure, so that the user's `rescue` works."""
+        result = early_end.conclude(result)
         is_standalone_role = "role" in self._task.args
         return errors.as_failure(result) if is_standalone_role else result
 

@@ -140,6 +140,12 @@ def with_record(command: str, record: Path) -> str:
     return f"{command} -e {shlex.quote(_extra_variable('midonet_record', str(path)))}"
 
 
+def analyse(record: str) -> str:
+    """Return the command that analyses a record with the thresholds and waivers of the run that collected it."""
+    variable = shlex.quote(_extra_variable("midonet_record", record))
+    return f"ansible-playbook midonet.diagnostics.analyse -i localhost, -e {variable} -e midonet_rules=record"
+
+
 def trace_options(command_line: Mapping[str, Any]) -> str:
     """Return the options that make a trace read the same record or inventory as this recorded command line.
 

@@ -7,20 +7,21 @@ from __future__ import annotations
 import base64
 import json
 import re
-from collections.abc import Callable, Mapping
+import ssl
+from collections.abc import Callable, Iterable, Mapping
 from http import HTTPStatus
 from http.client import HTTPException
 from typing import Any
-from urllib.error import HTTPError
+from urllib.error import HTTPError, URLError
 from urllib.parse import urlsplit
 
 from msgspec import Struct
 
 from ....module_utils._host.api.server import KEYSTONE_UNREACHABLE
 
-# Sends a request (method, URL, headers, body) and returns the response body.
+# Sends a request (method, URL, headers, body, CA file or "" for the system's CAs) and returns the response body.
 # Raises HTTPError for an error status, and OSError if there is no response.
-Send = Callable[[str, str, Mapping[str, str], bytes | None], bytes]
+Send = Callable[[str, str, Mapping[str, str], bytes | None, str], bytes]
 
 _AUTH_FAILURE_STATUSES = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN)
 _HINTS: dict[int, str] = {
@@ -28,6 +29,9 @@ _HINTS: dict[int, str] = {
     HTTPStatus.SERVICE_UNAVAILABLE: ": it cannot reach ZooKeeper or Keystone",
 }
 _MAX_REFUSAL_LENGTH = 4096  # bytes
+# A load balancer without a working server closes the connection during the handshake.
+_CONNECTION_CLOSED = (ssl.SSLEOFError, ssl.SSLZeroReturnError, ssl.SSLSyscallError)
+_CERTIFICATE_ADVICE = "Check its name and dates, and set OS_CACERT, or cacert in clouds.yaml, to the file of its CA"
 
 
 class ApiError(Exception):
@@ -52,6 +56,10 @@ class ApiUnavailable(ApiError):
     """The API or Keystone is down, so no other settings would help."""
 
 
+class _Untrusted(ApiError):
+    """The API's certificate cannot be verified. Another CA may work."""
+
+
 class Credentials(Struct, frozen=True):
     """The user, password and project name for MidoNet's own login."""
 
@@ -70,14 +78,18 @@ class Client:
     Attributes:
         url: The base URL, such as "http://controller:8181/midonet-api".
         token: The token to send with each request, which the caller sets. Empty if there is none.
+        ca_file: The private CA that has verified the API's certificate. Empty if none was needed.
     """
 
-    def __init__(self, url: str, send: Send) -> None:
+    def __init__(self, url: str, send: Send, private_cas: Callable[[], Iterable[str]]) -> None:
+        """Set up the client. `private_cas` returns the CA files to try if the system's CAs do not verify the API's certificate."""
         if not re.fullmatch(r"https?://[^/@\s]+(/\S*)?", url):
             raise ApiError("api_url must look like http://controller:8181/midonet-api, without a user or password in it")
         self.url = url.rstrip("/")
         self._send = send
+        self._private_cas = private_cas
         self.token = ""
+        self.ca_file = ""
 
     @property
     def server(self) -> str:
@@ -139,14 +151,42 @@ class Client:
         self._request(method, path, headers, None if body is None else json.dumps(body).encode())
 
     def _request(self, method: str, path: str, headers: Mapping[str, str], body: bytes | None = None) -> str:
+        """Send a request and return the response body. If the certificate is not trusted, try the private CAs and keep the right one.
+
+        Trying again is safe even for a change, because nothing is sent before the certificate has been verified.
+        """
+        try:
+            return self._request_once(method, path, headers, body)
+        except _Untrusted as error:
+            untrusted = error
+        for ca_file in self._private_cas():
+            _validate_ca_file(ca_file)
+            self.ca_file = ca_file
+            try:
+                return self._request_once(method, path, headers, body)
+            except _Untrusted as error:
+                untrusted = error
+        raise untrusted
+
+    def _request_once(self, method: str, path: str, headers: Mapping[str, str], body: bytes | None) -> str:
         """Send a request and return the response body, converting HTTP and connection errors to ApiError."""
         try:
-            return self._send(method, self.url + path, headers, body).decode(errors="replace")
+            return self._send(method, self.url + path, headers, body, self.ca_file).decode(errors="replace")
         except HTTPError as error:
             raise self._error_for(path, error) from None
         except (OSError, HTTPException) as error:
-            reason = getattr(error, "reason", type(error).__name__)
-            raise ApiUnavailable(f"MidoNet's API at {self.url} does not respond: {reason}") from None
+            raise self._error_without_response(error) from None
+
+    def _error_without_response(self, error: Exception) -> ApiError:
+        """Choose the exception for a failed connection. A TLS error is a wrong setting or an impostor, and not an outage."""
+        cause = error.reason if isinstance(error, URLError) else error
+        if isinstance(cause, ssl.SSLCertVerificationError):
+            reason = cause.verify_message.rstrip(".")
+            return _Untrusted(f"the certificate of MidoNet's API at {self.url} is not trusted: {reason}. {_CERTIFICATE_ADVICE}")
+        if isinstance(cause, ssl.SSLError) and not isinstance(cause, _CONNECTION_CLOSED):
+            return ApiError(f"TLS with MidoNet's API at {self.url} failed ({cause.reason}): check the URL and the server's TLS settings")
+        reason = getattr(error, "reason", type(error).__name__)
+        return ApiUnavailable(f"MidoNet's API at {self.url} does not respond: {reason}")
 
     def _error_for(self, path: str, response: HTTPError) -> ApiError:
         """Choose the exception for an HTTP error: ApiUnavailable for an outage, Refused for a rejected login, or else ApiError."""
@@ -166,6 +206,15 @@ class Client:
             return json.loads(body)
         except (ValueError, RecursionError):
             raise ApiError(f"{self.url}{path} did not return JSON: is this MidoNet's API?") from None
+
+
+def _validate_ca_file(ca_file: str) -> None:
+    """Raise ApiError if the file cannot be used as a CA. A request would report that like a failed connection."""
+    try:
+        ssl.create_default_context(cafile=ca_file)
+    except OSError as error:
+        reason = "it holds no PEM certificate" if isinstance(error, ssl.SSLError) else error.strerror
+        raise ApiError(f"the CA file {ca_file} cannot be used: {reason}. Check OS_CACERT, and cacert in clouds.yaml") from None
 
 
 def _blames_keystone(refusal: HTTPError) -> bool:

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import logging
 import os
 import queue
@@ -117,6 +118,19 @@ def has_openstack_settings(cloud: str) -> bool:
     return bool(cloud) or "OS_AUTH_URL" in os.environ or any(Path(file).expanduser().is_file() for file in files)
 
 
+def private_cas(cloud: str) -> list[str]:
+    """Return the CA files that the OpenStack settings name: OS_CACERT, and `cacert` of the chosen entry of clouds.yaml."""
+    files = [os.environ.get("OS_CACERT")]
+    if has_openstack_settings(cloud):
+        from openstack.config import OpenStackConfig  # noqa: PLC0415 (slow)
+
+        with contextlib.suppress(Exception):  # the login reports invalid settings
+            config = OpenStackConfig()
+            region = config.get_one(_choose_cloud(cloud, list(config.get_cloud_names())), validate=False)
+            files.append(region.config.get("cacert"))
+    return [os.path.expanduser(str(file)) for file in dict.fromkeys(files) if file]  # noqa: PTH111 (Path raises for an unknown user)
+
+
 def _keystone_token(settings: Settings) -> str:
     """Get a token directly from Keystone.
 
@@ -155,9 +169,10 @@ def log_in_to_keystone(cloud: str, timeout_s: float) -> tuple[Any, str]:
     except MissingRequiredOptions as error:
         missing = ", ".join(f"OS_{option.dest.upper()}" for option in error.options)
         raise Refused(f"the OpenStack settings lack {missing}") from None
-    except SSLError:
-        raise Refused("TLS with Keystone failed: check its certificate, and OS_CACERT") from None
-    except (NoConnection, DiscoveryFailure):
+    except (NoConnection, DiscoveryFailure) as error:
+        # The discovery of Keystone's version hides a TLS error behind an error of its own.
+        if isinstance(error, SSLError) or isinstance(error.__context__, SSLError):
+            raise Refused("TLS with Keystone failed: check its certificate, and OS_CACERT") from None
         raise _KeystoneDown(f"Keystone at {_keystone_address(region)} does not respond") from None
     except HttpError as error:
         if error.http_status >= HTTPStatus.INTERNAL_SERVER_ERROR:

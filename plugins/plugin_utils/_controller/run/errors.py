@@ -31,6 +31,10 @@ class UserError(Exception):
     """An invalid option, inventory or file. The message is one line for the user."""
 
 
+class EarlyEnd(UserError):
+    """The controller cannot go on with the run, although no option is wrong. The message quotes no evidence."""
+
+
 def one_line(text: object, max_length: int = _MAX_LINE_LENGTH) -> str:
     """Convert a value to a single printable line without escape codes, truncated with "…" to `max_length` characters."""
     line = printable(" ".join(str(text).split()))
@@ -96,6 +100,11 @@ def as_failure(result: dict[str, Any]) -> dict[str, Any]:
 def refused(error: Exception) -> dict[str, Any]:
     """Return the task result (exit code 4) for a user error, such as an invalid option, with secrets removed from the message."""
     return internal_error_result(one_line(without_secrets(str(error)), _MAX_REFUSAL_LENGTH), midonet_error="refused")
+
+
+def ended_early(reason: object) -> dict[str, Any]:
+    """Return the task result (exit code 4) for a run that cannot go on. It is not redacted, because that might change its paths."""
+    return internal_error_result(one_line(reason, _MAX_REFUSAL_LENGTH), midonet_error="ended early")
 
 
 def missing_packages_result(line: str) -> dict[str, Any]:

@@ -16,6 +16,11 @@ class Outcome:
     """The results of a run, which the `check` and `verdict` tasks present to the user."""
 
     record: str = ""  # the record's path; empty until one is open
+    analyse_command: str = ""  # analyses what the run has collected, should it end early
+    junit_file: str = ""  # set once the run has replaced any earlier report there
+    latest_in: str = ""  # if the run is to end with a JUnit report in a new record, the directory of the link "latest"
+    planner_pid: int = 0
+    stage: str = ""  # the name of the stage that began last
     layers: dict[str, str] = field(default_factory=dict)  # by role, a line with the counts of its findings
     is_final: bool = False
     error: dict[str, Any] | None = None  # the task result of an error that has ended the run

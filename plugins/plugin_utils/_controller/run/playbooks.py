@@ -124,16 +124,21 @@ def stages_of(invocation: Invocation) -> Sequence[Stage]:
     return (*table[invocation.playbook.name], records.update_latest)
 
 
-def steps_of(run: RunState) -> Iterator[Step]:
+def steps_of(run: RunState, on_stage: Callable[[], None] = lambda: None) -> Iterator[Step]:
     """Run the stages in order, and yield the steps that have work for Ansible. Errors are stored in run.outcome instead of raised.
 
     After a user error or a full disk, only the cleanup stages still run. After a crash in our own code the run continues and reports what
     it can, unless it has no record yet.
+
+    Args:
+        on_stage: Called before each stage, once the outcome names it.
     """
     outcome = run.outcome
     for stage in stages_of(run.invocation):
         if outcome.error and stage not in _CLEANUP:
             continue
+        outcome.stage = stage.__name__
+        on_stage()
         try:
             for step in stage(run) or ():
                 if step.jobs or step.then or step is LAYER_PLAYS:

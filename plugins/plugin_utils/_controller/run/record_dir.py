@@ -18,7 +18,7 @@ from ..record.record import JSON_CAP, Record, RecordError
 from ..texts import t
 from .errors import NAME, UserError
 
-LATEST = "latest"  # the link to the record of the last run that ended
+LATEST = "latest"  # the link to the record of the last run
 UNPACKED = "unpacked"  # archives are kept apart, so that they are never taken for earlier runs
 
 # A generous estimate of a record's size.
@@ -81,6 +81,14 @@ def link_latest(directory: Path, record: Path) -> None:
         for leftover in (draft, link):
             with contextlib.suppress(OSError):
                 leftover.unlink()
+
+
+def unlink_latest(directory: Path) -> None:
+    """Remove the link "latest" from `directory`, so that an earlier run's reports are not taken for those of a run that has none."""
+    link = directory / LATEST
+    with contextlib.suppress(OSError):
+        if link.is_symlink():
+            link.unlink()
 
 
 def latest_record(directory: Path) -> Path:

@@ -52,6 +52,7 @@ class Invocation(Struct, frozen=True):
     is_check_mode: bool = False
     is_diff_mode: bool = False
     is_replay: bool = False  # at least one host's output is replayed from a record
+    replays_latest: bool = False  # that record is reached through the link "latest", which must stay until the run ends
     has_live_host: bool = False  # at least one host is not replayed
     is_under_runner: bool = False  # run by ansible-runner, as in AWX, where a job's files are deleted when it ends
 

@@ -156,7 +156,23 @@ progress:
   waiting: ["waiting for {hosts} and {more} more", "waiting for {hosts}"]
   left: "{n} s left"
   planned: Nothing was run. Each host reads its script from standard input, with its own values filled in.
-  interrupted: "interrupted: diagnosing what was collected; press Ctrl-C again to quit"
+
+early_end:
+  advice: "{reason}. To analyse what was collected, run: {command}"
+  placeholder: the run is still going, was killed, or could not write its reports
+  interrupted: interrupted by {signal}
+  diagnosing: diagnosing what was collected
+  diagnosing_after_ctrl_c: diagnosing what was collected; press Ctrl-C again to quit
+  ansible_exited: Ansible stopped before the run had ended
+  temporary_disk: "Ansible's temporary directory {directory} cannot be written: {why}. Free some space, or set ANSIBLE_LOCAL_TEMP to another disk"
+  planner_lost:
+    - "the process that plans the run has ended in the stage {stage}: it was killed, or the controller is out of memory"
+    - "the process that plans the run has ended: it was killed, or the controller is out of memory"
+  planner_hung:
+    - "the process that plans the run hung in the stage {stage}, and was stopped: {symptom}"
+    - "the process that plans the run hung, and was stopped: {symptom}"
+  blocked: it did no work for {seconds} s
+  loop: it computed for {seconds} s without any progress
 
 early:
   found: found

@@ -17,8 +17,9 @@ _INTERVAL_S = 5.0
 class _Reporter:
     """A rate limiter for progress lines."""
 
-    def __init__(self, show: Callable[[str], None], clock: Callable[[], float]) -> None:
+    def __init__(self, show: Callable[[str], None], clock: Callable[[], float], on_wait: Callable[[float], None]) -> None:
         self.show = show
+        self.on_wait = on_wait
         self.clock = clock
         self.silent_since = clock()
 
@@ -34,13 +35,16 @@ _REPORTER: ContextVar[_Reporter | None] = ContextVar("reporter", default=None)
 
 
 @contextmanager
-def shown_by(show: Callable[[str], None], clock: Callable[[], float] = time.monotonic) -> Iterator[None]:
+def shown_by(
+    show: Callable[[str], None], clock: Callable[[], float] = time.monotonic, on_wait: Callable[[float], None] = lambda _seconds: None
+) -> Iterator[None]:
     """Send the progress lines of tracked() to `show` for the duration of the `with` block, at most one every five seconds.
 
     Args:
         clock: Returns the current time in seconds.
+        on_wait: Gets the seconds that are passed to expect_wait().
     """
-    token = _REPORTER.set(_Reporter(show, clock))
+    token = _REPORTER.set(_Reporter(show, clock, on_wait))
     try:
         yield
     finally:
@@ -51,6 +55,12 @@ def announce(text: str) -> None:
     """Show a progress line at once. Nothing is shown outside a shown_by() block."""
     if reporter := _REPORTER.get():
         reporter.show(text)
+
+
+def expect_wait(seconds: float) -> None:
+    """Announce that the caller is about to sleep, or to wait for a server, for up to `seconds`. That is then not taken for a hang."""
+    if reporter := _REPORTER.get():
+        reporter.on_wait(seconds)
 
 
 def tracked(items: Collection[_Item], activity: str) -> Iterator[_Item]:

@@ -88,6 +88,15 @@ def test_creation_on_the_controller_times_out_and_keeps_its_output(tmp_path, mon
     program = tmp_path / "objects.py"
     program.write_text("import time; print('creating 1', flush=True); time.sleep(5)")
     monkeypatch.setattr(connectivity.layers, "role_file", lambda *_: program)
-    run = Mock(options=Mock(host_deadline=1), invocation=Mock(is_replay=False, log_in=lambda: Mock(url="", token="")))
+    run = Mock(options=Mock(host_deadline=1), invocation=Mock(is_replay=False, log_in=lambda: Mock(url="", token="", ca_file="")))
     output = connectivity._run_on_controller(run, Mock(run="1", agents={}), "create")
     assert (output.state, output.stdout) == ("timeout", "creating 1\n")
+
+
+def test_creation_on_the_controller_trusts_the_ca_of_the_login(tmp_path, monkeypatch):
+    program = tmp_path / "objects.py"
+    program.write_text("import ssl; print(ssl.get_default_verify_paths().cafile)")
+    monkeypatch.setattr(connectivity.layers, "role_file", lambda *_: program)
+    client = Mock(url="", token="", ca_file=str(program))
+    run = Mock(options=Mock(host_deadline=240), invocation=Mock(is_replay=False, log_in=lambda: client))
+    assert connectivity._run_on_controller(run, Mock(run="1", agents={}), "create").stdout == f"{program}\n"

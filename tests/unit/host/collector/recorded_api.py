@@ -7,6 +7,7 @@ from __future__ import annotations
 import http.server
 import json
 import re
+import ssl
 import threading
 import time
 from collections.abc import Iterator
@@ -124,8 +125,8 @@ class _Server(http.server.ThreadingHTTPServer):
 
 
 @contextmanager
-def api(release: str, home: Path) -> Iterator[_Server]:
-    """Serve the recorded API of a release, and write a .midonetrc in `home` that points to it.
+def api(release: str, home: Path, tls: ssl.SSLContext | None = None) -> Iterator[_Server]:
+    """Serve the recorded API of a release, and write a .midonetrc in `home` that points to it. With `tls`, it serves HTTPS.
 
     Yields:
         The server, with these attributes for tests to read or set:
@@ -139,8 +140,10 @@ def api(release: str, home: Path) -> Iterator[_Server]:
     server = _Server(("127.0.0.1", 0), _Handler)
     server.release, server.requests, server.refuses, server.responses, server.silent_s = release, [], None, {}, 0  # type: ignore[attr-defined]
     server.meets, server.request_s = {}, 0  # type: ignore[attr-defined]
+    if tls:
+        server.socket = tls.wrap_socket(server.socket, server_side=True)
     threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True).start()
-    url = f"http://127.0.0.1:{server.server_port}/midonet-api"
+    url = f"{'https' if tls else 'http'}://127.0.0.1:{server.server_port}/midonet-api"
     (home / ".midonetrc").write_text(f"[cli]\napi_url = {url}\nusername = admin\npassword = secret\nproject_id = admin\n")
     try:
         yield server

@@ -184,5 +184,6 @@ def _pause(run: RunState, plan: RoundPlan, collected_at: float) -> None:
         seconds = round(first_round_began_s + FLOW_LIFETIME_S + _MIN_COLLECTION_INTERVAL_S - time.time())
         if seconds > 0:
             run.note(t("progress.waiting_for_flow_expiry", seconds=seconds))
+            progress.expect_wait(seconds)
             time.sleep(seconds)
     time.sleep(max(0, collected_at + _MIN_COLLECTION_INTERVAL_S - time.monotonic()))

@@ -29,6 +29,7 @@ from ...fleet import coverage
 from ...inventory.client import ApiError
 from ...record.record import Record
 from ...texts import plain, t
+from ...topology import progress
 from ..errors import UserError, one_line
 from ..jobs import Job, RunTestCommand, Step
 from ..state import ConnectivityTest, RunState
@@ -274,11 +275,13 @@ def _run_on_controller(run: RunState, plan: Plan, action: str, *arguments: str) 
     except ApiError as error:
         return Output(command_id, state="not_run", reason=str(error))
     environment = {**os.environ, "MIDONET_TEST_URL": client.url, "MIDONET_TEST_TOKEN": client.token}
+    if client.ca_file:
+        environment["SSL_CERT_FILE"] = client.ca_file
     command_line = [sys.executable, "-I", str(program), action, plan.run, *arguments]
+    timeout_s = _api_timeout_s(run, plan)
+    progress.expect_wait(timeout_s)
     try:
-        process = subprocess.run(
-            command_line, env=environment, capture_output=True, text=True, check=False, timeout=_api_timeout_s(run, plan)
-        )
+        process = subprocess.run(command_line, env=environment, capture_output=True, text=True, check=False, timeout=timeout_s)
     except subprocess.TimeoutExpired as expired:
         # The output so far shows whether there are objects to remove.
         return Output(command_id, state="timeout", stdout=(expired.stdout or b"").decode(errors="replace"))

@@ -28,6 +28,7 @@ from ... import COLLECTION
 from ...analysis import layers
 from ...analysis.check_config import unneeded_commands
 from ...checks import override_thresholds
+from ...diagnosis.commands import analyse as analyse_command
 from ...record import archive
 from ...record import merge as merging
 from ...record.commands import select
@@ -39,7 +40,7 @@ from ...record.record import Record, RecordError
 from ...schema import did_you_mean
 from ...texts import count, plain, t
 from ...topology import progress
-from .. import loaders, nova_lookup, selection, textfile, topology_readers
+from .. import loaders, nova_lookup, selection, textfile, topology_readers, unfinished
 from .. import options as run_options
 from ..errors import NAME, UserError, one_line
 from ..record_dir import (
@@ -82,7 +83,7 @@ def create(run: RunState) -> None:
     run.skipped_commands = unneeded_commands(record) if invocation.playbook.diagnoses else ()
     commands = [command for command in commands if command.id not in run.skipped_commands]
     script_lines = write_scripts(record, commands, record.run.hosts.values(), options.host_deadline)
-    run.open(record)
+    _open_new(run, record)
     if options.dry_run:
         run.say("\n".join([*script_lines, t("progress.planned")]))
         run.outcome.fails = False
@@ -95,6 +96,22 @@ def create(run: RunState) -> None:
 def _groups_of(hosts: Hosts) -> set[str]:
     """Return the groups that have one of these hosts."""
     return {group for host in hosts.values() for group in host.groups}
+
+
+def _open_new(run: RunState, record: Record) -> None:
+    """Make a new record the run's own, and prepare for an early end.
+
+    If the run is to write a JUnit report, "latest" leads to a failing one from now on, because a killed run cannot move the link.
+    """
+    run.open(record)
+    outcome = run.outcome
+    if record.run.playbook.becomes_latest:
+        outcome.analyse_command = analyse_command(short_path(record.path))
+    if not outcome.latest_in:
+        return
+    unfinished.write_placeholder(outcome)
+    if not run.invocation.replays_latest:
+        link_latest(Path(outcome.latest_in), record.path)
 
 
 def _manifest(invocation: Invocation) -> dict[str, Any]:
@@ -205,7 +222,7 @@ def merge(run: RunState) -> None:
         run.note(f"… and {len(notes) - _MAX_NOTES} more")
     run.note(_describe(record), "record")
     record.update_manifest({"judged_by": criteria_for(run, record)})
-    run.open(record)
+    _open_new(run, record)
 
 
 def close(run: RunState) -> None:

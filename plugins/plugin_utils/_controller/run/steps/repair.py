@@ -16,6 +16,7 @@ from ...inventory.client import ApiError
 from ...inventory.login import query_openstack
 from ...texts import t
 from ...texts.plain import plain
+from ...topology import progress
 from ...topology.explain.api_repairs import Request
 from .. import repair as repairs
 from ..errors import UserError
@@ -80,6 +81,7 @@ def _call_neutron(openstack: Any, method: str, path: str, body: object) -> Any:
 
     Raises ApiError if Neutron does not respond, or returns any other status than 200.
     """
+    progress.expect_wait(_TIMEOUT_S)
     try:
         with warnings.catch_warnings():
             warnings.simplefilter("ignore")  # keep openstacksdk's warnings off the screen

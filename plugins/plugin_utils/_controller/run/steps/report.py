@@ -13,7 +13,7 @@ from ...diagnosis.verdict import last_line, with_tool_errors
 from ...record.record import COLLECTED, RecordError
 from ...report.screen import screen
 from ...texts import plain
-from .. import nova_lookup, textfile
+from .. import nova_lookup, textfile, unfinished
 from .. import options as run_options
 from ..early_causes import EarlyCauses
 from ..record_dir import prune, short_path
@@ -26,6 +26,7 @@ def diagnose(run: RunState) -> None:
     A live run fetches the missing names of affected VMs from Nova, and then builds the diagnosis again with them.
     """
     record, invocation, options = run.record, run.invocation, run.options
+    unfinished.write_placeholder(run.outcome)  # an existing record has the report of an earlier analysis
     diagnosis = run.analysis.save_diagnosis()
     is_live = not (options.is_offline(invocation.playbook) or invocation.is_replay)
     if is_live and nova_lookup.fetch_vm_names(record, diagnosis, invocation.cloud, run.note):

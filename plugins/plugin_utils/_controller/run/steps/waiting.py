@@ -18,6 +18,7 @@ from ...diagnosis.verdict import FAULTS, INCOMPLETE
 from ...host_access import REFUSALS, access_problem
 from ...record.record import Record
 from ...texts import plain, t
+from ...topology import progress
 from .. import topology_readers
 from ..jobs import Step
 from ..state import RunState
@@ -79,9 +80,10 @@ def _pause(record: Record, diagnosis: Diagnosis, remaining_s: int, attempt: int)
 
     It must if the last snapshot did not come from NSDB, if a remaining problem depends on the snapshot, or if it is the last attempt.
     """
-    progress = topology_readers.Progress.of(record)
-    needs_snapshot = progress.source != "nsdb" or waits_for_topology(record, diagnosis)
-    seconds = pause_s(remaining_s, attempt, progress.reading_s if needs_snapshot else 0)
+    last_read = topology_readers.Progress.of(record)
+    needs_snapshot = last_read.source != "nsdb" or waits_for_topology(record, diagnosis)
+    seconds = pause_s(remaining_s, attempt, last_read.reading_s if needs_snapshot else 0)
+    progress.expect_wait(seconds)
     time.sleep(seconds)
     # The last attempt decides the verdict, so it must not compare new output with an old topology.
     return needs_snapshot or seconds >= remaining_s
