@@ -90,7 +90,7 @@ def test_a_healthy_cloud_is_tested_with_real_packets(tmp_path):
     code, output = play(tmp_path)
     assert code == 0, output
     assert "functions seen working" in last_line(output), output
-    for function in ("traffic between hosts", "new connections"):
+    for function in ("tunnels", "new connections"):
         assert any("seen working" in line and function in line for line in output.splitlines()), output
 
 

@@ -61,7 +61,7 @@ Layer = Literal["underlay", "overlay", "simulation", "topology"]
 # Lowest first, as in MidoNet's troubleshooting guide.
 LAYERS: tuple[Layer, ...] = ("underlay", "overlay", "simulation", "topology")
 
-# What users need from the network: traffic between hosts, new connections, external connectivity, DHCP, metadata, and making changes.
+# What users need from the network: tunnels, new connections, external connectivity, DHCP, metadata, and making changes.
 Function = Literal["tunnels", "connections", "outside", "dhcp", "metadata", "changes"]
 FUNCTIONS: tuple[Function, ...] = get_args(Function)
 

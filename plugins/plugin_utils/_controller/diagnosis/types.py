@@ -333,7 +333,7 @@ class NotChecked(TypedDict):
 class FunctionStatus(TypedDict):
     """The state of one cloud function, such as DHCP or external connectivity."""
 
-    name: Annotated[Function, "Traffic between hosts, new connections, external connectivity, DHCP, metadata, or making changes."]
+    name: Annotated[Function, "Tunnels, new connections, external connectivity, DHCP, metadata, or making changes."]
     state: Annotated[
         FunctionState,
         "not_tested: all that it needs was checked, but no traffic showed it; left_out: by the run's layers, checks or hosts.",

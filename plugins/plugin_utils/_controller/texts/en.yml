@@ -316,7 +316,7 @@ evidence:
 
 # What users need from the network.
 function:
-  {tunnels: traffic between hosts, connections: new connections, outside: external connectivity, dhcp: DHCP, metadata: metadata, changes: making changes}
+  {tunnels: tunnels, connections: new connections, outside: external connectivity, dhcp: DHCP, metadata: metadata, changes: making changes}
 function_state: {seen_working: seen working, not_tested: not tested, broken: broken, unknown: unknown, not_offered: not offered, left_out: left out}
 function_detail:
   vms: ["for {n:VM}", ""]

@@ -11,7 +11,7 @@ connectivity-left-behind:
   truth: healthy, without a test; an earlier one was killed, and the API host's timer was disabled
   vars: *with_its_waivers
   exit: 0
-  says: ["left its router, bridges and chain in MidoNet", begin with midonet-diagnostics-97101c5, not tested traffic between hosts]
+  says: ["left its router, bridges and chain in MidoNet", begin with midonet-diagnostics-97101c5, not tested tunnels]
   never: [mdt]
 connectivity-after-a-killed-one:
   truth: healthy; this test removed the objects of that one

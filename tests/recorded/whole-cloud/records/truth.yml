@@ -87,7 +87,7 @@ cloud-path-mtu-1400:
   truth: the switch drops packets above 1400 bytes between compute1 and gw1
   exit: 2
   causes: [underlay.mtu.path compute1, underlay.mtu.path gw1]
-  says: ["broken traffic between hosts", "— for 7 VMs: cause 1"]
+  says: ["broken tunnels", "— for 7 VMs: cause 1"]
 cloud-agent-handles-no-packets:
   truth: >-
     the packet thread of compute1's agent has stood still for 3 minutes; process, watchdog and ZooKeeper session live; no new

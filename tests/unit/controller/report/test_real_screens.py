@@ -27,7 +27,7 @@ def record_named(tmp_path):
     [
         (
             "connectivity-tcp-dropped",
-            ["loses bridged TCP", "tunnel.protocols", "gw1 → compute2", "seen working traffic between hosts — except on gw1"],
+            ["loses bridged TCP", "tunnel.protocols", "gw1 → compute2", "seen working tunnels — except on gw1"],
         ),
         ("connectivity-delayed", ["took 1350 ms", "took 1328 ms"]),
         ("connectivity-udp-rate-limit", ["fix Check first whether the firewall rules that only compute2 has"]),
