@@ -15,8 +15,8 @@ checks:
       warn:
         - when: problem == 'slow'
           text: "{host} was too slow for midonet_host_deadline; missing: {missing}"
-        - "{host} returned partial data; missing: {missing}"
-        - "{host} returned partial data"
+        - "some commands did not finish on {host}; missing: {missing}"
+        - "some of the output of {host} is missing"
     remedy:
       fail:
         - when: problem != 'silent'

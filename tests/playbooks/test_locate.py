@@ -44,21 +44,21 @@ def locate(in_process, record, vm: str) -> tuple[int, str, str]:
 @pytest.mark.parametrize(
     ("name", "vm", "code", "action", "stage", "reason"),
     [
-        ("cloud-healthy", "db2", 2, f"{TENANT}, unless", "- egress restricted", "no egress rule"),
+        ("cloud-healthy", "db2", 2, f"{TENANT}, unless", "- egress restricted; see the reason below", "no egress rule"),
         (
             "cloud-guest-without-address",
             "db1",
             2,
             f"probably {INSIDE_VM}",
-            "! address probably broken",
+            "! address probably at fault",
             "19 frames went to the VM in 23 s, and none came back",
         ),
-        ("cloud-migration-half-done", "db2", 2, OPERATOR, "!! binding broken", "Reason: the VM runs on gw1"),
-        ("cloud-agent-handles-no-packets", "web1", 2, OPERATOR, "!! agent broken", "Reason: the agent on compute1 handles no packets"),
-        ("cloud-metadata-rejected-by-firewall", "web1", 2, OPERATOR, "!! metadata broken", "Reason: compute1: the firewall"),
+        ("cloud-migration-half-done", "db2", 2, OPERATOR, "!! port binding at fault", "Reason: the VM runs on gw1"),
+        ("cloud-agent-handles-no-packets", "web1", 2, OPERATOR, "!! agent at fault", "Reason: the agent on compute1 handles no packets"),
+        ("cloud-metadata-rejected-by-firewall", "web1", 2, OPERATOR, "!! metadata at fault", "Reason: compute1: the firewall"),
         ("cloud-metadata-rejected-by-firewall", "web2", 2, "not known yet; no fault", "ok metadata", "Reason: the VM"),
-        ("cloud-path-mtu-1400", "web1", 2, OPERATOR, "!! tunnels broken", "Reason: full-size packets"),
-        ("cloud2-uplink-unbound", "web1", 2, OPERATOR, "!! egress broken", "Reason: gw1 has no uplink binding"),
+        ("cloud-path-mtu-1400", "web1", 2, OPERATOR, "!! tunnels at fault", "Reason: full-size packets"),
+        ("cloud2-uplink-unbound", "web1", 2, OPERATOR, "!! egress at fault", "Reason: gw1 has no uplink binding"),
         ("cloud2-tunnel-one-way", "web1", 2, "not known yet", "? tunnels unknown", "Reason: not checked: whether"),
     ],
 )

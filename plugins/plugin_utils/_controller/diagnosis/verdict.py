@@ -318,8 +318,8 @@ def coverage(diagnosis: Diagnosis) -> list[str]:
     check_counts = diagnosis["coverage"]["checks"]
     host_states = {state: host_counts[state] for state in ("complete", "partial", "not_reached", "failed")}
     check_states = {
-        "complete": check_counts["checked"] - check_counts["partly_checked"],
-        "partial": check_counts["partly_checked"],
+        "evaluated": check_counts["checked"] - check_counts["partly_checked"],
+        "partly_evaluated": check_counts["partly_checked"],
         "not_done": check_counts["not_checked"],
         "not_applicable": check_counts["not_applicable"],
     }
@@ -334,7 +334,7 @@ def coverage(diagnosis: Diagnosis) -> list[str]:
 
 
 def _states_text(counts: Mapping[str, int]) -> str:
-    """Format the non-zero counts by state, such as "103 complete, 4 partial"."""
+    """Format the non-zero counts by state, such as "103 evaluated, 4 not checked"."""
     return ", ".join(t(f"coverage.{state}", n=number) for state, number in counts.items() if number)
 
 

@@ -72,7 +72,7 @@ def _add_stages(page: TerminalPage, stages: Sequence[Mapping[str, Any]], verdict
     for stage in stages:
         mark, style = _STAGE_MARKS[stage["status"]]
         text = t(f"stage_status.{stage['status']}") if stage["text"] in reasons else stage["text"]
-        page.put(f"{mark}{_stage_name(stage):<12}", plain(text), style)
+        page.put(f"{mark}{_stage_name(stage):<14}", plain(text), style)
 
 
 def _stage_name(stage: Mapping[str, Any]) -> str:

@@ -120,6 +120,8 @@ coverage:
   partial: "{n} partial"
   not_reached: "{n} not reached"
   failed: "{n} gave no usable output"
+  evaluated: "{n} evaluated"
+  partly_evaluated: "{n} partly evaluated"
   not_done: "{n} not checked"
   not_applicable: "{n} not applicable"
   unread: ["the record could not be read completely: {problem} (and {more} more)", "the record could not be read completely: {problem}"]
@@ -208,7 +210,7 @@ cause:
   over_running: >-
     This run no longer finds what the log complains of, so restart the service on {host}, which interrupts its work. If the error returns: {fix}.
   recover: "{fix}. If the service on {host} does not recover, restart it, which interrupts its work."
-  similar: "1 of {n}: {example}"
+  similar: "{n} similar warnings, such as: {example}"
 
 # The first stage at which a service fails.
 blocker:
@@ -1134,7 +1136,7 @@ stage_name:
   guest: libvirt
   agent: agent
   tap: tap
-  binding: binding
+  binding: port binding
   dhcp: DHCP
   address: address
   gateway: gateway
@@ -1147,8 +1149,15 @@ stage_name:
   topology: topology
   host: host
 
+# The line of a stage whose own text is printed further down, as a reason for the verdict.
 stage_status:
-  {broken: broken, suspect: probably broken, in_flux: changing, unknown: unknown, limited: restricted, unconfirmed: not confirmed, warning: warning}
+  broken: at fault; see the reason below
+  suspect: probably at fault; see the reason below
+  in_flux: changing; see the reason below
+  unknown: unknown; see the reason below
+  limited: restricted; see the reason below
+  unconfirmed: not confirmed; see the reason below
+  warning: warning; see the reason below
 
 action_owner: {operator: operator, tenant: tenant, guest: inside the VM}
 

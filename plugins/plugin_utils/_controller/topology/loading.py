@@ -129,7 +129,7 @@ def _why_incomplete(topology: Topology) -> str:
     if origin.host and origin.readers[origin.host]["state"] == "known":
         return ""
     if origin.host:
-        summary = f"{origin.source_name} returned partial data"
+        summary = f"only part of the topology was read from {origin.source_name}"
     elif any(NSDB_COMMAND in status["evidence"] for status in origin.readers.values()):
         summary = "neither NSDB nor the API could be read"
     else:

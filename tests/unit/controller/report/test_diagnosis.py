@@ -142,7 +142,7 @@ def test_a_cause_that_only_warns_is_a_warning() -> None:
 def test_warnings_of_a_check_that_differ_are_represented_by_the_first() -> None:
     found = [finding("a.root", host, "warn", f"{host} gave partial output: {host}.log") for host in ("h1", "h2")]
     assert [one["title"] for one in valid(DiagnosisInput(hosts=[], findings=found))["warnings"]] == [
-        "1 of 2: h1 gave partial output: h1.log"
+        "2 similar warnings, such as: h1 gave partial output: h1.log"
     ]
 
 
