@@ -48,7 +48,7 @@ summary:
   description: The verdict in one line.
   returned: for a record that was diagnosed
   type: str
-  sample: "faults: 2 causes"
+  sample: "faults: 6 VMs affected; 2 causes"
 verdict:
   description: "C(healthy): every host responded, no function of the cloud is unknown, no fault was found. C(faults): faults were found.
     C(incomplete): none was found, but a host is missing, or a function is unknown or required and not seen working.

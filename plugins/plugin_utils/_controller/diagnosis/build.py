@@ -38,7 +38,7 @@ from . import verdict
 from .cloud_functions import Functions
 from .commands import look_for, on_hosts, prove, rerun, trace, waiver_for
 from .entries import absent_hosts, finding_key, fix_with_former_value
-from .impact import affected_ports
+from .impact import affected_ports, count_vms
 from .inputs import DiagnosisInput, HostSummary
 from .intermittent import minutes_to_watch, seconds_to_watch
 from .title import title_and_details
@@ -121,6 +121,7 @@ def diagnosis(inputs: DiagnosisInput, with_age: _AddAge = lambda cause: cause) -
         "unknown": _unknown_groups(index.with_status("unknown"), unresponsive),
         "notes": [*_note_on_stale_topology(inputs), *_notes(index.with_status("info"), inputs)],
         "vms": {state: len(vms[state]) for state in sorted(vms)},
+        "affected_vm_count": count_vms(vms.get("affected", ())),
         "out_of_service": list(inputs.out_of_service),
         "ignored_waivers": [_note(info) for info in index.with_status("info") if info.subject.kind == "waiver"],
         "history": [],

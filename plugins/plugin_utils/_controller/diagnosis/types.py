@@ -441,6 +441,7 @@ class Diagnosis(_WithOwnChecks, _WithEarlierCauses, _WithSelection):
     unknown: Annotated[list[UnknownGroup], "What could not be checked, by reason."]
     notes: Annotated[list[Note], "Information about the whole fleet that is not a fault."]
     vms: Annotated[dict[VmState, int], "Ports of VMs by state: fine, transitional, not_running, affected, waived and unknown."]
+    affected_vm_count: Annotated[int, "VMs that have lost a function. Each counts once, whatever the number of its ports and causes."]
     out_of_service: Annotated[list[OutOfServiceEntry], "The hosts that are in maintenance, and those that are waived as a whole."]
     ignored_waivers: Annotated[list[Note], "The waivers that match a finding and do not apply, with the reason."]
     history: Annotated[list[str], "Lines about the earlier runs: what became of their causes, and records that were passed over."]

@@ -215,11 +215,14 @@ def times(started: str | None, finished: str | None) -> Times:
 def summarise_functions(diagnosis: Diagnosis) -> str:
     """Count the cloud functions by state in one line, and add what the run left out on purpose.
 
-    If the run found faults or is incomplete, only the broken and unknown functions are counted.
+    If the run found faults or is incomplete, only the unknown functions are counted, and the broken ones if no VM is known
+    to be affected.
     """
     is_green = diagnosis["verdict"]["outcome"] not in (FAULTS, INCOMPLETE)
     parts: list[str] = []
-    states = ("seen_working", "not_tested", "left_out") if is_green else ("broken", "unknown")
+    # One VM alone can lose five functions, and their count would read like an outage of the cloud.
+    bad_states = ("unknown",) if diagnosis["affected_vm_count"] else ("broken", "unknown")
+    states = ("seen_working", "not_tested", "left_out") if is_green else bad_states
     for state in states:
         number = sum(function["state"] == state for function in diagnosis["functions"])
         if number:
@@ -240,7 +243,7 @@ def summary(diagnosis: Diagnosis) -> str:
     verdict = diagnosis["verdict"]
     extent = summarise_functions(diagnosis)
     if verdict["outcome"] == FAULTS:
-        line = t("verdict.line_faults", causes=len(diagnosis["causes"]), warnings=len(diagnosis["warnings"]))
+        line = _faults_line(diagnosis)
     elif verdict["tool_failed"]:
         line = t("verdict.line_tool_failed")
     elif verdict["outcome"] == INCOMPLETE:
@@ -248,6 +251,16 @@ def summary(diagnosis: Diagnosis) -> str:
     else:
         line = t(f"verdict.line_{verdict['outcome']}", n=len(diagnosis["unexplained"]))
     return f"{line}; {extent}" if extent else line
+
+
+def _faults_line(diagnosis: Diagnosis) -> str:
+    """Count the affected VMs and the causes, or the warnings if only these fail the run."""
+    causes = diagnosis["causes"]
+    if not causes:
+        return t("verdict.line_warnings", n=len(diagnosis["warnings"]))
+    has_unknown_impact = any(cause["impact"]["functions"] and not cause["impact"]["vm_count"] for cause in causes)
+    vms = t("verdict.some_vms" if has_unknown_impact else "verdict.vms", n=diagnosis["affected_vm_count"])
+    return t("verdict.line_faults", vms=vms, causes=len(causes))
 
 
 def _incomplete_line(gaps: Sequence[NotChecked]) -> str:

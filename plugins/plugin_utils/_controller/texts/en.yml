@@ -302,7 +302,10 @@ verdict:
   line_partial: ["partial: no fault found; {n:message is} unexplained", "partial: no fault found"]
   healthy: "Healthy: no fault found."
   warnings: Nothing is broken, but midonet_fail_on counts {n:warning} as a failure.
-  line_faults: ["faults: {causes:cause}", "faults: {warnings:warning}"]
+  line_faults: "faults: {vms}; {causes:cause}"
+  line_warnings: "faults: {n:warning}"
+  vms: ["{n:VM} affected", no VM known to be affected]
+  some_vms: ["at least {n:VM} affected", impact on VMs unknown]
   line_incomplete: ["incomplete: {reason}, and {more:more reason}", "incomplete: {reason}"]
   line_gaps: "incomplete: {n:gap} in the evidence"
   line_tool_failed: "incomplete: an internal error occurred"
