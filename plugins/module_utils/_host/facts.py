@@ -27,7 +27,7 @@ from .api.server import Api
 from .bgp.routers import Bgp
 from .cassandra.facts import Cassandra
 from .connectivity.results import Connectivity
-from .evidence import DECLARED_SUBSYSTEMS, Evidence, Missing, NotApplicable, Outputs, Subsystem, with_detail
+from .evidence import DECLARED_SUBSYSTEMS, Evidence, Missing, NotApplicable, Outputs, Subsystem
 from .nsdb.connections import Nsdb
 from .overlay.datapath import Datapath, Upcalls
 from .overlay.flow_sample import FlowSample
@@ -235,11 +235,14 @@ def _cached_status(
 
 
 def _collection_failure(host: Mapping[str, Any]) -> str:
-    """Return why nothing was collected from the host, or "" if it responded."""
+    """Return why nothing was collected from the host, or "" if it responded.
+
+    The error itself is only in the fact `host`, because every check that lacks this host's facts repeats this reason.
+    """
     if host.get("state") == "not_reached":
-        return with_detail("the host was not reached", host.get("reason"))
+        return "the host was not reached"
     if host.get("state") == "failed":
-        return with_detail("the host could not be queried", host.get("reason"))
+        return "the host could not be queried"
     return ""
 
 

@@ -118,7 +118,7 @@ def diagnosis(inputs: DiagnosisInput, with_age: _AddAge = lambda cause: cause) -
         ],
         "waived": list(map(finding_dict, index.waived)),
         "waived_causes": [_cause_entry(cause, inputs) for cause in inputs.waived_causes],
-        "unknown": _unknown_groups(index.with_status("unknown"), unresponsive),
+        "unknown": _unknown_groups(index.with_status("unknown"), _with_fleet_if_silent(unresponsive, inputs)),
         "notes": [*_note_on_stale_topology(inputs), *_notes(index.with_status("info"), inputs)],
         "vms": {state: len(vms[state]) for state in sorted(vms)},
         "affected_vm_count": count_vms(vms.get("affected", ())),
@@ -655,6 +655,11 @@ def _warning_summary(warnings: Sequence[Finding], causes: Sequence[Cause]) -> st
     return f"{host_list(hosts)}: {message}"
 
 
+def _with_fleet_if_silent(unresponsive: set[str], inputs: DiagnosisInput) -> set[str]:
+    """Add the host "", which stands for the whole fleet, if no host responded. That is then why no fleet-wide check could run."""
+    return unresponsive | {""} if unresponsive and not inputs.has_output else unresponsive
+
+
 def _unknown_groups(findings: Sequence[Finding], unresponsive: set[str]) -> list[UnknownGroup]:
     """Group unknown findings, merging the hosts on which the same checks could not be evaluated for the same reason.
 
@@ -728,7 +733,9 @@ def _gaps(index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[Func
     functions in an unknown state are listed only if there is no other reason.
     """
     needed = inputs.selected_checks.union(inputs.role_by_needed_check)
-    gaps = verdict.gaps(index.with_status("unknown"), needed, unresponsive, inputs.hosts)
+    explained_hosts = _with_fleet_if_silent(unresponsive, inputs)
+    unknown = [finding for finding in index.with_status("unknown") if finding.subject.host not in explained_hosts]
+    gaps = verdict.gaps(unknown, needed, unresponsive, inputs.hosts)
     gaps += _selection_gaps(index, inputs)
     if inputs.hosts_lacking_commands:
         gaps.insert(0, verdict.gap("other_layers", inputs.hosts_lacking_commands))

@@ -105,6 +105,11 @@ class DiagnosisInput(Struct, frozen=True):
         return {host.name for host in self.hosts if not host.responded}
 
     @property
+    def has_output(self) -> bool:
+        """Whether any host returned usable output."""
+        return any(host.responded for host in self.hosts)
+
+    @property
     def checks_by_pattern(self) -> dict[str, list[str]]:
         """The IDs of this run's checks that each entry of midonet_checks selects."""
         return {pattern: fnmatch.filter(self.assertion_by_check, pattern) for pattern in self.run.options.checks}

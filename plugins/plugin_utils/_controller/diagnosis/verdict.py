@@ -289,11 +289,15 @@ def can_be_accepted(diagnosis: Diagnosis) -> bool:
     return not unmet_requirements(diagnosis["functions"]) and not checked_nothing(diagnosis)
 
 
+def has_output(diagnosis: Diagnosis) -> bool:
+    """Return whether any host returned usable output."""
+    host_counts = diagnosis["coverage"]["hosts"]
+    return bool(host_counts["complete"] or host_counts["partial"])
+
+
 def checked_nothing(diagnosis: Diagnosis) -> bool:
     """Return whether no host responded or no check passed."""
-    host_counts = diagnosis["coverage"]["hosts"]
-    has_output = host_counts["complete"] or host_counts["partial"]
-    return not has_output or not any(counts["pass"] for counts in diagnosis["counts"]["by_layer"].values())
+    return not has_output(diagnosis) or not any(counts["pass"] for counts in diagnosis["counts"]["by_layer"].values())
 
 
 def headline(diagnosis: Diagnosis) -> tuple[str, str]:

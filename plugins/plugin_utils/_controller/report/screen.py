@@ -33,7 +33,7 @@ from ..diagnosis.types import (
     UnknownGroup,
     WarningGroup,
 )
-from ..diagnosis.verdict import HEALTHY, PARTIAL, can_be_accepted, coverage, headline, witnesses
+from ..diagnosis.verdict import HEALTHY, PARTIAL, can_be_accepted, coverage, has_output, headline, witnesses
 from ..host_access import access_problem
 from ..record.playbooks import playbook_named
 from ..texts import t
@@ -242,6 +242,8 @@ class _Screen(TerminalPage):
 
     def _reasons_shown(self, diagnosis: Diagnosis) -> tuple[str, ...]:
         """Return the reasons for unevaluated checks that the screen gives, under the headline or at the end."""
+        if not has_output(diagnosis):  # each function would list its share of the hosts that the headline names
+            return tuple(function["detail"] for function in diagnosis["functions"])
         shown, _omitted = self._split_unevaluated(diagnosis)
         under_headline = [group for group in diagnosis["unknown"] if _is_under_headline(group, diagnosis)]
         return tuple(why(group["reason"]) for group in (*under_headline, *shown))

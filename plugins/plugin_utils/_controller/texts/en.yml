@@ -1414,6 +1414,7 @@ markdown:
   confirm: "**Confirm:** {command}"
   evidence: "**Evidence** on {host}: {line}"
   hosts: "**Hosts:** {hosts}"
+  error: "**Error** on {host}: {reason}"
   explains: ["**Explains** {n:failure} on {hosts}", "**Explains** {n:failure}"]
   certainty: "**Certainty:** {certainty}"
 

@@ -149,13 +149,13 @@ def test_nothing_collected() -> None:
     assert built["links"] is None
     assert built["about"]["links"] == {
         "state": "unknown",
-        "reason": "the host was not reached: ssh: connection timed out",
+        "reason": "the host was not reached",
         "evidence": ["underlay.ip_link"],
         "cut": [],
         "unread": 0,
         "crash": None,
     }
-    assert built["host"]["answer"] == "not_reached"
+    assert (built["host"]["answer"], built["host"]["answer_reason"]) == ("not_reached", "ssh: connection timed out")
     assert built["host"]["name"] == "compute1"
 
 

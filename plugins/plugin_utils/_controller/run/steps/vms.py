@@ -511,7 +511,11 @@ def _require_topology(record: Record) -> Topology:
     topology = topology_of(record)
     if topology.ports.was_read:
         return topology
-    reasons = [f"{host}: {status['reason']}" for host, status in topology.origin.readers.items() if record.was_contacted(host)]
+    reasons = [
+        f"{host}: {record.host(host).reason if record.failed_to_respond(host) else status['reason']}"
+        for host, status in topology.origin.readers.items()
+        if record.was_contacted(host)
+    ]
     why = "; ".join(reasons[:3]) or "no host that could read them is in the inventory and within --limit"
     raise UserError(f"neither NSDB nor the API returned the virtual ports: {with_labels(why)}")
 
