@@ -739,6 +739,7 @@ trace:
   title: Trace
   there: Forward path
   back: Return path
+  no_return_path: The return path is not shown, because the request already fails on the forward path.
   details: Details
   because: because
   seen: seen

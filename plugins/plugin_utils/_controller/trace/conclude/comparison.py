@@ -13,7 +13,7 @@ from ..localize.localization import lost
 from ..localize.loss_reason import TAP_FAULTS, Loss, LossReason
 from ..localize.trace import Trace, missed
 from ..observe.measurements import Measurements
-from ..observe.observation import API, all_checked, all_seen, ends_on_forward_path, seen_observations
+from ..observe.observation import API, Direction, Observations, all_checked, all_seen, ends_on_forward_path, in_direction, seen_observations
 from ..phrases import Text, phrase
 from .conclusion import conclude
 from .loss import Suspects, find_suspects
@@ -126,8 +126,7 @@ def _report_agent_ignores_topology(result: TraceResult, forward: Measurements, e
 def _conclude_blocked(result: TraceResult, forward: Measurements, explanation: DropExplanation) -> TraceResult:
     """Build the result for traffic that the virtual topology blocks, or may block.
 
-    From the measured `result`, only the hops that saw packets are kept, since the other hops merely reflect the block. If a rule drops a
-    protocol or port that had to be guessed, the text points that out.
+    If a rule drops a protocol or port that had to be guessed, the text points that out.
     """
     expected = forward.expected
     key = "trace_answer.blocked" if expected.is_certain else "trace_answer.may_block"
@@ -139,13 +138,24 @@ def _conclude_blocked(result: TraceResult, forward: Measurements, explanation: D
     return TraceResult(
         outcome="broken" if expected.is_certain or explanation.is_fault else "unknown",
         answer=fault,
-        observations=seen_observations(result.observations),
+        observations=_hops_before_block(result, forward),
         hosts=suspects.hosts,
         reason=LossReason.BLOCKED_BY_TOPOLOGY,
         fault=fault,
         fix=explanation.fix,
         checks=suspects.checks,
     )
+
+
+def _hops_before_block(result: TraceResult, forward: Measurements) -> Observations:
+    """Return the measured hops that blocked traffic can have passed. Those that missed the packets merely reflect the block.
+
+    The sender's agent stops a blocked request, so whatever other hosts and the return path saw was other traffic.
+    """
+    seen = seen_observations(result.observations)
+    if forward.expected.loses_reply or not forward.expected.is_certain:
+        return seen
+    return tuple(hop for hop in in_direction(seen, Direction.FORWARD) if hop.host == forward.sender.host_label)
 
 
 def _merge_with_blocked(result: TraceResult, forward: Measurements, blocked: TraceResult) -> TraceResult:
