@@ -752,6 +752,7 @@ trace:
   hops_seen: "no fault at {n:hop} on {hosts}"
   hops_unknown: "{n:hop} on {hosts} could not be checked"
   last_line: "{outcome} (-v and the report have the details); {evidence}"
+  with_undo: ["{outcome}; undo not confirmed on {hosts}", "{outcome}"]
   healthy: no fault found
   faults: problem found
   incomplete: not everything could be checked
@@ -766,6 +767,7 @@ vm: {owner: owner, address: address, role: is, MAC: MAC, name: name, host: host,
 # In the answers and fixes of trace, {a} sends to {b}; {x} and {y} are their hosts.
 trace_answer:
   in_flux: '{answer} This may not last: {why}.'
+  not_undone: 'An opt-in tool may still be in place on {hosts}, because its undo was not confirmed.'
   blocked: 'The virtual topology stops this traffic: {summary}.'
   may_block: 'The virtual topology may stop this traffic: {summary}.'
   not_simulated: 'Nothing is known to be broken, but {summary}.'
@@ -1332,6 +1334,7 @@ tool:
   no_result: 'no result: the host did not respond, or the 60 s had passed'
   failed: 'failed: {why}'
   sent: sent
+  left: 'an opt-in tool may still be in place on {hosts}, because its undo was not confirmed'
   undone: done
   undoing: '{tool} is not undone yet; its timer is running and will finish that'
   abandoned: '{tool} could not be undone: run `sh {directory}/undo` on this host'

@@ -226,11 +226,13 @@ def show_status(run: RunState) -> None:
     evidence = _port_evidence(analysis, ports_with_hosts)
     vm_status = evaluate_vm_status(topology, diagnosis, evidence, options.service)
     ports = [{**port.vm, "stages": [stage.as_dict() for stage in stages]} for port, stages in zip(evidence, vm_status.stages, strict=True)]
-    verdict = vm_status.verdict.as_dict()
+    tool_results = {port.host: read_tool_results(record.outputs(port.host), [port.vm], {}) for port in evidence if port.host}
+    not_undone = _hosts_not_undone(tool_results)
+    vm_verdict = vm_status.verdict.with_unconfirmed_undo(not_undone) if not_undone else vm_status.verdict
+    verdict = vm_verdict.as_dict()
     for stage in verdict["deciding"]:
         stage["fix"] = with_login(stage["fix"], command_line(record))
 
-    tool_results = {port.host: read_tool_results(record.outputs(port.host), [port.vm], {}) for port in evidence if port.host}
     history_notes = (
         _history_notes(window, topology_history.describe_vm_history(window, [port.vm for port in evidence], options.service))
         if window
@@ -241,8 +243,9 @@ def show_status(run: RunState) -> None:
     _write_report(run, "locate.html", vm_page(topology, ports, verdict, str(record.run.started), history_notes))
 
     run.outcome.result = {"verdict": verdict, "ports": ports, "notes": notes}
-    outcome = "faults" if vm_status.has_warning and options.fail_on == "warn" else vm_status.verdict.outcome
-    _set_outcome(run, diagnosis, outcome, plain(vm_status.verdict.action), plain(vm_status.verdict.summary))
+    outcome = "faults" if vm_status.has_warning and options.fail_on == "warn" else vm_verdict.outcome
+    last_line = t("trace.with_undo", outcome=plain(vm_verdict.action), hosts=not_undone)
+    _set_outcome(run, diagnosis, outcome, last_line, plain(vm_verdict.summary))
 
 
 def show_trace(run: RunState) -> None:
@@ -267,7 +270,8 @@ def show_trace(run: RunState) -> None:
     if not _blames_firewall(causes):
         attachments = [find_attachments(topology, facts, endpoint, host) for endpoint, host in endpoints_with_hosts]
         verdict = add_firewall_rule(verdict, attachments, _firewall_findings(analysis), host_rule)
-    trace_result = render_result(verdict)
+    not_undone = _hosts_not_undone(tool_results)
+    trace_result = render_result(verdict.with_unconfirmed_undo(not_undone) if not_undone else verdict)
     trace_result["fix"] = with_login(trace_result["fix"], command_line(record))
     if trace_result["fix"] and len(trace_result["hosts"]) == 1:
         trace_result["fix"] = _adapt_fix_to_host(analysis, trace_result["hosts"][0], trace_result["fix"])
@@ -285,7 +289,12 @@ def show_trace(run: RunState) -> None:
     run.outcome.result = {"verdict": trace_result, "endpoints": endpoints, "causes": causes, "notes": notes}
     summary = t("trace_answer.summary", answer=trace_result["answer"], cause=causes and causes[0]["title"])
     outcome = _OUTCOME_OF_PATH[trace_result["outcome"]]
-    _set_outcome(run, diagnosis, outcome, t(f"trace.{outcome}"), summary)
+    _set_outcome(run, diagnosis, outcome, t("trace.with_undo", outcome=t(f"trace.{outcome}"), hosts=not_undone), summary)
+
+
+def _hosts_not_undone(tool_results: Mapping[str, ToolResults]) -> str:
+    """List the hosts on which an opt-in tool may still be in place, or return "" if there are none."""
+    return list_hosts(host for host, results in tool_results.items() if results.may_be_left)
 
 
 def _analysis_for_trace(run: RunState) -> Analysis:

@@ -40,6 +40,11 @@ class TraceResult(Struct, frozen=True):
         """Return a copy whose answer is the message trace_answer.<key> from en.yml, with the old answer as its {answer}."""
         return replace(self, answer=phrase(f"trace_answer.{key}", answer=self.answer, **values))
 
+    def with_unconfirmed_undo(self, hosts: str) -> TraceResult:
+        """Return a copy that says that opt-in tools may be left on these hosts. Such a result is never "works"."""
+        result = self.with_sentence(phrase("trace_answer.not_undone", hosts=hosts))
+        return replace(result, outcome="unknown") if self.outcome == "works" else result
+
     def with_second_fault(self, other: TraceResult) -> TraceResult:
         """Return a copy whose answer also mentions the fault in `other`, which lies further along the path."""
         # One link that loses packets usually loses them in both directions.

@@ -40,6 +40,7 @@ class ToolResults(Struct):
     capture_requested: bool = False  # captures were requested
     probes_requested: bool = False  # probes were requested
     vm_probes: list[VmProbe] = field(default_factory=list)
+    may_be_left: bool = False  # a tool may still be in place, and no timer was seen that would undo it
 
     @property
     def a_capture_hit_its_limit(self) -> bool:
@@ -88,7 +89,9 @@ def read_tool_results(
         else:  # "probe"
             lines = [_describe_probe(sections[tool].strip())]
         results.lines += [(tool, line) for line in lines]
-    results.lines += [("undo", line) for line in _describe_cleanup(leftovers, started_tools.keys() - {"ask"})]
+    tools_to_undo = started_tools.keys() - {"ask"}
+    results.lines += [("undo", line) for line in _describe_cleanup(leftovers, tools_to_undo)]
+    results.may_be_left = bool(tools_to_undo) if leftovers is None else not all(leftover.has_timer for leftover in leftovers.values())
     return results
 
 

@@ -84,6 +84,13 @@ class Verdict(Struct, frozen=True):
         reason = self.deciding[0].text if self.deciding else ""
         return t("action.summary", action=self.action, reason=reason)
 
+    def with_unconfirmed_undo(self, hosts: str) -> Verdict:
+        """Return a copy with the further reason that opt-in tools may be left on these hosts. Such a verdict is never "healthy"."""
+        undo = Stage("", Status.UNKNOWN, t("tool.left", hosts=hosts), owner="operator")
+        if self.outcome == "healthy":
+            return _verdict("incomplete", "certain", [undo, *self.deciding])
+        return replace(self, deciding=[*self.deciding, undo])
+
     def as_dict(self) -> dict[str, Any]:
         """Return the fields as a dict that can be serialised as JSON."""
         return {**asdict(self), "deciding": [stage.as_dict() for stage in self.deciding]}
