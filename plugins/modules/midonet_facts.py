@@ -15,6 +15,7 @@ description:
   - As a task, it only needs a shell on the host. As a fact module of C(gather_facts), it runs on the host and needs Python 3.8, or
     newer if your ansible-core requires it.
   - Missing values are null, and C(midonet.about) says why.
+  - As a task, it replaces only the subsystems that it gathers. The others keep their values from earlier tasks or from the fact cache.
 options:
   gather_subset:
     description:
@@ -41,6 +42,7 @@ options:
 notes:
   - By default, M(ansible.builtin.gather_facts) runs fact modules in parallel and stops each after about five seconds, which is too
     short for Java tools. Set O(ansible.builtin.gather_facts#module:parallel=false).
+  - Under M(ansible.builtin.gather_facts), the module cannot see the earlier fact, so any subset of it replaces all of C(midonet).
 seealso:
   - module: ansible.builtin.gather_facts
 extends_documentation_fragment:
@@ -1180,7 +1182,8 @@ def main() -> None:
         facts = on_host.facts(module.params["gather_subset"], module.params["gather_timeout"])
     except ValueError as error:
         module.fail_json(msg=str(error))
-    module.exit_json(changed=False, ansible_facts={"midonet": facts})
+    has_subsystems = bool(facts["about"])  # subsets of ansible.builtin.setup select none, and must not erase an earlier fact
+    module.exit_json(changed=False, ansible_facts={"midonet": facts} if has_subsystems else {})
 
 
 if __name__ == "__main__":

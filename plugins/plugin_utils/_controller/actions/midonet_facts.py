@@ -24,9 +24,25 @@ class ActionModule(InfoAction):
         arguments = validate_arguments(self, "midonet_facts", arguments, ARGUMENTS)
         query = Query(arguments["query"], schema_of(HostFacts)) if arguments["query"] else None
         task_result = run_module(self, arguments, task_vars)
-        if query is None or "unreachable" in task_result:
+        if "unreachable" in task_result:
             return task_result
-        return query.result(task_result["ansible_facts"]["midonet"])
+        gathered = task_result["ansible_facts"]["midonet"]
+        if query is not None:
+            return query.result(gathered)
+        return {"ansible_facts": {"midonet": _merged(self._earlier_fact(task_vars), gathered)}}
+
+    def _earlier_fact(self, task_vars: Mapping[str, Any]) -> object:
+        """Return the fact `midonet` of the host that gets this task's facts, or None if it has none yet."""
+        if self._task.delegate_to and self._task.delegate_facts:
+            task_vars = task_vars["hostvars"].raw_get(self._task.delegate_to) or {}
+        return task_vars.get("ansible_facts", {}).get("midonet")
+
+
+def _merged(earlier: object, gathered: dict[str, Any]) -> dict[str, Any]:
+    """Add the subsystems of an earlier fact that were not gathered again, because Ansible replaces a fact as a whole."""
+    if not isinstance(earlier, Mapping) or not isinstance(earlier.get("about"), Mapping):
+        return gathered
+    return {**earlier, **gathered, "about": {**earlier["about"], **gathered["about"]}}
 
 
 def run_module(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
