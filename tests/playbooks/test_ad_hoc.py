@@ -241,6 +241,30 @@ def test_all_modules_on_this_host_without_a_group_or_python(ansible: AnsibleRunn
     assert re.findall(r"told (\w+) (?:known|partial|unknown|several) True", ended.output) == MODULES
 
 
+def test_a_subset_keeps_the_other_subsystems_of_a_cached_fact(ansible: AnsibleRunner) -> None:
+    cache = {"ANSIBLE_CACHE_PLUGIN": "jsonfile", "ANSIBLE_CACHE_PLUGIN_CONNECTION": str(ansible.path / "facts")}
+    first = demo(ansible, "ansible", "compute1:gw1", "-m", "midonet.diagnostics.midonet_facts", "-a", "gather_subset=links", **cache)
+    assert first.code == 0, first.output[-3000:]
+    expected = [
+        "ansible_facts.midonet.keys() | sort == ['about', 'clock', 'links']",
+        "ansible_facts.midonet.about.keys() | sort == ['clock', 'links']",
+        "hostvars.gw1.ansible_facts.midonet.keys() | sort == ['about', 'links', 'routes']",
+    ]
+    tasks = [
+        {"midonet.diagnostics.midonet_facts": {"gather_subset": "clock"}},
+        {"midonet.diagnostics.midonet_facts": {"gather_subset": "routes"}, "delegate_to": "gw1", "delegate_facts": True},
+        {"ansible.builtin.gather_facts": {"gather_subset": "hardware"}},  # this runs the module itself, which selects no subsystem
+        {"ansible.builtin.assert": {"that": expected}},
+    ]
+    variables = {
+        "ansible_facts_modules": ["midonet.diagnostics.midonet_facts"],
+        "ansible_python_interpreter": "{{ ansible_playbook_python }}",
+        "ansible_become": False,
+    }
+    ended = play(ansible, [{"hosts": "compute1", "gather_facts": False, "vars": variables, "tasks": tasks}], **cache)
+    assert ended.code == 0, ended.output[-3000:]
+
+
 def test_defaults_of_one_module_are_not_those_of_another(ansible: AnsibleRunner) -> None:
     defaults = {
         "midonet.diagnostics.midonet_facts": {"gather_subset": ["clock"]},

@@ -71,6 +71,13 @@ def test_the_whole_real_cloud(name, vm, code, action, stage, reason, in_process)
     assert "r-alpha" in (record / "locate.html").read_text("utf-8").partition("</section>")[0].partition('class="drawing"')[2]
 
 
+def test_a_working_vm_is_not_healthy_after_an_undo_that_was_not_confirmed():
+    verdict = decide([Stage("tap", Status.WORKS, "it is up")])
+    assert verdict.outcome == "healthy"
+    verdict = verdict.with_unconfirmed_undo("compute1")
+    assert (verdict.outcome, verdict.owner, "in place on compute1" in verdict.summary) == ("incomplete", OPERATOR, True)
+
+
 @pytest.mark.sweep
 @pytest.mark.parametrize(
     ("variant", "vm", "service", "expected"),

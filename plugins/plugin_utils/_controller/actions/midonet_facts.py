@@ -34,7 +34,7 @@ class ActionModule(InfoAction):
     def _earlier_fact(self, task_vars: Mapping[str, Any]) -> object:
         """Return the fact `midonet` of the host that gets this task's facts, or None if it has none yet."""
         if self._task.delegate_to and self._task.delegate_facts:
-            task_vars = task_vars["hostvars"].raw_get(self._task.delegate_to) or {}
+            task_vars = task_vars["ansible_delegated_vars"][self._task.delegate_to]
         return task_vars.get("ansible_facts", {}).get("midonet")
 
 

@@ -124,9 +124,8 @@ def path_html(ends: Iterable[Mapping[str, Any]], path: Mapping[str, Any], causes
     """
     simulation = path["simulation"]
     steps = [{**step, "state": packets_pass_step(simulation, step)} for step in simulation["steps"]] if simulation else []
-    failed_directions = {step["way"] for step in steps if step["state"] is False} | {
-        hop["way"] for hop in path["hops"] if hop["seen"] is False
-    }
+    failed_directions = {step["way"] for step in steps if step["state"] is False}
+    failed_directions |= {hop["way"] for hop in path["hops"] if hop["seen"] is False}
     # A green return path beside a request that fails would suggest that replies arrive.
     only_request_fails = path["outcome"] == "broken" and failed_directions == {"there"}
     directions = ("there",) if only_request_fails else ("there", "back")

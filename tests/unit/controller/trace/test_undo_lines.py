@@ -32,5 +32,7 @@ PROBE = "/var/run/midonet-undo.r1.probe"
 )
 def test_the_undo_message(tool: str, read_out: str, last_line: str) -> None:
     outputs = {(f"vm.{tool}", START_ROUND): Output(f"vm.{tool}"), ("vm.undo", UNDO_ROUND): Output("vm.undo", stdout=read_out)}
-    _tool, line = read_tool_results(outputs, [], {}).lines[-1]
+    results = read_tool_results(outputs, [], {})
+    _tool, line = results.lines[-1]
     assert last_line in line
+    assert results.may_be_left == last_line.startswith(("run `sh", "no timer"))
