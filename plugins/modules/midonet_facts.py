@@ -42,7 +42,8 @@ options:
 notes:
   - By default, M(ansible.builtin.gather_facts) runs fact modules in parallel and stops each after about five seconds, which is too
     short for Java tools. Set O(ansible.builtin.gather_facts#module:parallel=false).
-  - Under M(ansible.builtin.gather_facts), the module cannot see the earlier fact, so any subset of it replaces all of C(midonet).
+  - Under M(ansible.builtin.gather_facts), the module cannot see the earlier fact, so a subset from C(module_defaults) replaces all
+    of C(midonet).
 seealso:
   - module: ansible.builtin.gather_facts
 extends_documentation_fragment:
@@ -1182,8 +1183,7 @@ def main() -> None:
         facts = on_host.facts(module.params["gather_subset"], module.params["gather_timeout"])
     except ValueError as error:
         module.fail_json(msg=str(error))
-    has_subsystems = bool(facts["about"])  # subsets of ansible.builtin.setup select none, and must not erase an earlier fact
-    module.exit_json(changed=False, ansible_facts={"midonet": facts} if has_subsystems else {})
+    module.exit_json(changed=False, ansible_facts={"midonet": facts})
 
 
 if __name__ == "__main__":

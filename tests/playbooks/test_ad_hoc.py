@@ -253,15 +253,9 @@ def test_a_subset_keeps_the_other_subsystems_of_a_cached_fact(ansible: AnsibleRu
     tasks = [
         {"midonet.diagnostics.midonet_facts": {"gather_subset": "clock"}},
         {"midonet.diagnostics.midonet_facts": {"gather_subset": "routes"}, "delegate_to": "gw1", "delegate_facts": True},
-        {"ansible.builtin.gather_facts": {"gather_subset": "hardware"}},  # this runs the module itself, which selects no subsystem
         {"ansible.builtin.assert": {"that": expected}},
     ]
-    variables = {
-        "ansible_facts_modules": ["midonet.diagnostics.midonet_facts"],
-        "ansible_python_interpreter": "{{ ansible_playbook_python }}",
-        "ansible_become": False,
-    }
-    ended = play(ansible, [{"hosts": "compute1", "gather_facts": False, "vars": variables, "tasks": tasks}], **cache)
+    ended = play(ansible, [{"hosts": "compute1", "gather_facts": False, "tasks": tasks}], **cache)
     assert ended.code == 0, ended.output[-3000:]
 
 

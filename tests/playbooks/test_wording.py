@@ -4,17 +4,19 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.verdict import summary
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.report import summary
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_results import START_ROUND, UNDO_ROUND
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from real_records import real_records
 
 from .in_process import InProcess
+from .runner import ROOT
 
 pytestmark = pytest.mark.newest_only
 
@@ -74,6 +76,17 @@ def test_locate_names_the_error_that_kept_it_from_the_topology(in_process: InPro
     assert (ended.code, SSH_ERROR in ended.lines[-1]) == (4, True), ended.output
 
 
+@pytest.mark.parametrize("name", ["demo-healthy", "demo-broken"])
+def test_a_host_whose_commands_are_all_skipped_is_not_called_unresponsive(name: str, in_process: InProcess) -> None:
+    (in_process.path / "one.ini").write_text("compute1 midonet_skip_evidence=*\n")
+    inventories = ("-i", str(ROOT / "inventories/real.yml"), "-i", "one.ini")
+    ended = in_process.run("ansible-playbook", "smoke", *inventories, "-e", f"midonet_replay={unpacked(name, in_process)}")
+    assert ended.code == 2, ended.output
+    assert "3 hosts: 2 complete, 1 skipped" in ended.output
+    assert "midonet_skip_evidence leaves nothing to collect from compute1" in ended.output
+    assert not re.search("not respond|not reached|interrupted", ended.output), ended.output
+
+
 def with_debug_logging(path: Path, host: str, undo_output: str) -> str:
     """Add to a record that an opt-in tool was started on a host, and what its undo printed. Return the record's path."""
     outputs = [Output("vm.debug", START_ROUND, exit_code=0), Output("vm.undo", UNDO_ROUND, exit_code=0, stdout=undo_output)]
@@ -103,5 +116,5 @@ def test_a_blocked_request_has_no_return_path(service: str, is_blocked: bool, in
     question = {"midonet_from": "10.0.1.11", "midonet_to": "10.0.2.11", "midonet_service": service}
     in_process.read_record("trace", {"midonet_record": str(record), **question})
     assert ("<h2>Return path" not in (record / "trace.html").read_text("utf-8")) == is_blocked
-    places = {(hop["way"], hop["host"]) for hop in in_process.result["path"]["hops"]}
+    places = {(hop["way"], hop["host"]) for hop in in_process.result["hops"]}
     assert (places == {("there", "compute1")}) == is_blocked

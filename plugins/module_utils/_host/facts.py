@@ -27,7 +27,7 @@ from .api.server import Api
 from .bgp.routers import Bgp
 from .cassandra.facts import Cassandra
 from .connectivity.results import Connectivity
-from .evidence import DECLARED_SUBSYSTEMS, Evidence, Missing, NotApplicable, Outputs, Subsystem
+from .evidence import ALL_COMMANDS_EXCLUDED, DECLARED_SUBSYSTEMS, Evidence, Missing, NotApplicable, Outputs, Subsystem
 from .nsdb.connections import Nsdb
 from .overlay.datapath import Datapath, Upcalls
 from .overlay.flow_sample import FlowSample
@@ -239,6 +239,8 @@ def _collection_failure(host: Mapping[str, Any]) -> str:
 
     The error itself is only in the fact `host`, because every check that lacks this host's facts repeats this reason.
     """
+    if host.get("reason") == ALL_COMMANDS_EXCLUDED:
+        return ALL_COMMANDS_EXCLUDED
     if host.get("state") == "not_reached":
         return "the host was not reached"
     if host.get("state") == "failed":

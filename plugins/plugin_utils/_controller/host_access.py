@@ -10,10 +10,11 @@ from __future__ import annotations
 import re
 from typing import Literal
 
+from ...module_utils._host.evidence import ALL_COMMANDS_EXCLUDED
 from .texts import t
 
 AccessProblem = Literal[
-    "ssh_client", "host_key", "login", "sudo_rs", "become", "become_timeout", "slow", "unresponsive", "no_shell", "silent"
+    "ssh_client", "host_key", "login", "sudo_rs", "become", "become_timeout", "slow", "unresponsive", "no_shell", "excluded", "silent"
 ]
 
 # With these problems the host is up but access is denied. They are not retried, as that could lock the account.
@@ -35,6 +36,7 @@ _PATTERNS: dict[AccessProblem, str] = {
     "become_timeout": BECOME_TIMEOUT,
     "unresponsive": f"^{NO_OUTPUT}|during banner exchange",
     "no_shell": "did not run the collector",
+    "excluded": ALL_COMMANDS_EXCLUDED,
 }
 # The reason for a failed privilege escalation starts with the method, as in "sudo: the password is wrong".
 _BECOME_METHOD = re.compile(r"[\w.]+: ")

@@ -27,6 +27,7 @@ from ....module_utils._host.agent.metrics_log import METRICS
 from ....module_utils._host.collector import sources
 from ....module_utils._host.collector.command import Command, Output
 from ....module_utils._host.collector.script import TooLong
+from ....module_utils._host.evidence import ALL_COMMANDS_EXCLUDED
 from ....module_utils._host.underlay.watch import COMMAND as WATCH_COMMAND
 from ....module_utils._host.underlay.watch import TUNNEL_COMMAND
 from ..analysis.host_facts import facts_of, subsystem_of
@@ -191,6 +192,9 @@ class ActionModule(FleetAction):
         """
         commands = self._choose_commands(host, job)
         if not commands:
+            if job.number == 1 and host.options.skip_evidence and not self._record.was_contacted(host.name):
+                with contextlib.suppress(RecordError):  # a host without an entry counts as missing too
+                    host.save(self._record, job.number, HostOutput("not_reached", ALL_COMMANDS_EXCLUDED))
             return _task_result("complete", "")
         skipped = [command.id for command in commands if command.id in self._run_info.skipped_commands]
         commands = [command for command in commands if command.id not in skipped]

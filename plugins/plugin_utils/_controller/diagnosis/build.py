@@ -15,6 +15,7 @@ from typing import cast
 from msgspec import Struct, field
 from msgspec.structs import asdict, replace
 
+from ..host_access import access_problem
 from ..model import (
     CONFIRMATION,
     EVALUATED,
@@ -798,7 +799,8 @@ def _next_steps(
         steps.append({"why": t("next.all_checks"), "action": rerun(inputs.connection_options, inputs.playbook_options, minutes=0)})
     if causes and not inputs.run.playbook.is_role:
         steps.append({"why": t("next.after_fix"), "action": _command_after_fix(causes, inputs)})
-    for name in natural_order(unresponsive - inputs.hosts_not_awaited):
+    excluded = {host.name for host in inputs.hosts if access_problem(host.state, host.reason) == "excluded"}
+    for name in natural_order(unresponsive - inputs.hosts_not_awaited - excluded):
         command = on_hosts("uptime", [name], inputs.connection_options)
         if command:
             steps.append({"why": t("next.silent", host=name), "action": f"{command} -vvv"})

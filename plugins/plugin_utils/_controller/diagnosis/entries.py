@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
+from ..host_access import access_problem
 from ..model import Finding, Subject
 from ..texts import t
 from ..texts.plain import moment, plain
@@ -60,6 +61,11 @@ def unresponsive_hosts(diagnosis: Diagnosis) -> list[IncompleteHost]:
     """Return the hosts that produced no usable output, except those that are allowed to be out of service."""
     absent = absent_hosts(diagnosis["out_of_service"])
     return [host for host in diagnosis["coverage"]["hosts"]["incomplete"] if host["state"] != "partial" and host["host"] not in absent]
+
+
+def is_excluded(host: IncompleteHost) -> bool:
+    """Return whether a host was not contacted, because midonet_skip_evidence excludes all its commands."""
+    return access_problem(host["state"], host["reason"]) == "excluded"
 
 
 def absent_hosts(out_of_service: Iterable[OutOfServiceEntry]) -> set[str]:

@@ -18,6 +18,7 @@ from ..record.manifest import Run
 from ..texts import count, t
 from ..texts.plain import hosts, listed, moment, natural, plain
 from .check_descriptions import not_checked
+from .entries import is_excluded
 from .inputs import HostSummary
 from .types import Diagnosis, FunctionStatus, IncompleteHost, NotChecked, Outcome, Scope, Times
 
@@ -334,6 +335,8 @@ def coverage(diagnosis: Diagnosis) -> list[str]:
     host_counts = diagnosis["coverage"]["hosts"]
     check_counts = diagnosis["coverage"]["checks"]
     host_states = {state: host_counts[state] for state in ("complete", "partial", "not_reached", "failed")}
+    host_states["excluded"] = sum(map(is_excluded, host_counts["incomplete"]))
+    host_states["not_reached"] -= host_states["excluded"]
     check_states = {
         "evaluated": check_counts["checked"] - check_counts["partly_checked"],
         "partly_evaluated": check_counts["partly_checked"],

@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterator, Sequence
 
 from ..diagnosis.check_details import CheckDetails
-from ..diagnosis.entries import age_of, context_lines, impact_of, unresponsive_hosts
+from ..diagnosis.entries import age_of, context_lines, impact_of, is_excluded, unresponsive_hosts
 from ..diagnosis.impact import hosts_at_fault
 from ..diagnosis.types import Diagnosis, NumberedCause
 from ..diagnosis.verdict import describe_evidence, describe_function
@@ -60,7 +60,8 @@ def _lines(diagnosis: Diagnosis, quote: Quote | None) -> Iterator[str]:
         for gap in verdict["not_checked"][:_MAX_GAPS]:
             fix = f" {_format_fix(gap['fix'])}" if gap["fix"] else ""
             yield f"- {_escaped_line(gap['text'])}{fix}"
-        for host in unresponsive_hosts(diagnosis)[:1]:
+        with_errors = [host for host in unresponsive_hosts(diagnosis) if not is_excluded(host)]
+        for host in with_errors[:1]:
             yield f"- {t('markdown.error', host=_escaped_line(host['host']), reason=_escaped_line(host['reason']))}"
 
 

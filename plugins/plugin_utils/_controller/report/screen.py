@@ -18,7 +18,7 @@ from rich.cells import cell_len
 
 from ..diagnosis.check_descriptions import label, not_checked, perhaps_from, why
 from ..diagnosis.check_details import CheckDetails
-from ..diagnosis.entries import age_of, changes_touching, context_lines, impact_of, unresponsive_hosts
+from ..diagnosis.entries import age_of, changes_touching, context_lines, impact_of, is_excluded, unresponsive_hosts
 from ..diagnosis.types import (
     Diagnosis,
     FindingEntry,
@@ -350,7 +350,9 @@ class _Screen(TerminalPage):
         for error in diagnosis["tool_errors"][:_MAX_TOOL_ERRORS]:
             self.put(" !! ", t("screen.error", error=plain(error)), "magenta", max_lines=2)
         self.more(" !! ", diagnosis["tool_errors"][_MAX_TOOL_ERRORS:], "magenta")
-        self._add_unresponsive_hosts(unresponsive_hosts(diagnosis), diagnosis)
+        without_output = unresponsive_hosts(diagnosis)
+        self._add_unresponsive_hosts([host for host in without_output if not is_excluded(host)], diagnosis)
+        self._add_excluded_hosts([host["host"] for host in without_output if is_excluded(host)], diagnosis)
         self._add_unevaluated_checks(diagnosis)
         unread = diagnosis["coverage"]["unread"]  # the parts of the record that could not be read
         if unread:
@@ -402,6 +404,12 @@ class _Screen(TerminalPage):
         if omitted:
             self.put(" !  ", t("screen.more_unresponsive", n=len(omitted), hosts=hosts(omitted, 3)), "yellow", max_lines=1)
 
+    def _add_excluded_hosts(self, names: Sequence[str], diagnosis: Diagnosis) -> None:
+        """Add the hosts for which midonet_skip_evidence leaves no command, unless a gap under the headline names them."""
+        text = t("gap.excluded", hosts=hosts(names))
+        if names and all(gap["text"] != text for gap in _gaps_under_headline(diagnosis)):
+            self.put(" ?  ", text, "yellow", max_lines=2)
+
     def _split_unevaluated(self, diagnosis: Diagnosis) -> tuple[Sequence[UnknownGroup], Sequence[UnknownGroup]]:
         """Return the groups of unevaluated checks as (those to list, those to count).
 
@@ -438,7 +446,7 @@ class _Screen(TerminalPage):
 
     def _add_footer(self, diagnosis: Diagnosis, report: str) -> None:
         """Add the next step if the run went wrong or is partial, or all steps on the verbose screen, and then any report's path."""
-        lacks_hosts = not diagnosis["causes"] and unresponsive_hosts(diagnosis)
+        lacks_hosts = not diagnosis["causes"] and not all(map(is_excluded, unresponsive_hosts(diagnosis)))
         needs_step = diagnosis["tool_errors"] or lacks_hosts or "selection" in diagnosis
         steps, _omitted = self._split(diagnosis["next"], 1 if needs_step else 0)
         for step in steps:

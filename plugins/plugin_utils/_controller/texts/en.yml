@@ -120,6 +120,7 @@ coverage:
   partial: "{n} partial"
   not_reached: "{n} not reached"
   failed: "{n} gave no usable output"
+  excluded: "{n} skipped"
   evaluated: "{n} evaluated"
   partly_evaluated: "{n} partly evaluated"
   not_done: "{n} not checked"
@@ -407,6 +408,8 @@ gap:
   slow_fix: run again with a larger midonet_host_deadline (30 s by default)
   no_shell: "the login shell ran no commands on {n:host}: {hosts}"
   no_shell_fix: use an account with an unrestricted shell
+  excluded: "midonet_skip_evidence leaves nothing to collect from {hosts}"
+  excluded_fix: skip fewer commands, or leave the host out with --limit
   root: "{n:check needs} root on {hosts}"
   root_fix: run again with --become
   unconfirmed: "not confirmed by anything else: {message}"
