@@ -116,5 +116,5 @@ def test_a_blocked_request_has_no_return_path(service: str, is_blocked: bool, in
     question = {"midonet_from": "10.0.1.11", "midonet_to": "10.0.2.11", "midonet_service": service}
     in_process.read_record("trace", {"midonet_record": str(record), **question})
     assert ("<h2>Return path" not in (record / "trace.html").read_text("utf-8")) == is_blocked
-    places = {(hop["way"], hop["host"]) for hop in in_process.result["hops"]}
+    places = {(hop["way"], hop["host"]) for hop in in_process.result["verdict"]["hops"]}
     assert (places == {("there", "compute1")}) == is_blocked

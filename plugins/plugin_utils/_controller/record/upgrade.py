@@ -169,6 +169,7 @@ _ADDED_TO_CAUSES: dict[str, Any] = {"details": [], "description": "", "quotes": 
 # The keys that were added within formats 1 and 2, with values that claim nothing. A cause's `impact` has no such value.
 _ADDED_KEYS: dict[type, dict[str, Any]] = {
     types.Diagnosis: {
+        "affected_vm_count": 0,
         "changes": [],
         "changes_source": "",
         "functions": [],
