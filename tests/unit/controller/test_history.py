@@ -92,6 +92,14 @@ def test_an_older_format_shows_which_causes_are_new(after_older_version):
     assert ages(run(after_older_version, 11, [OLD, OUT_OF_DATAPATH])) == ["10", "new"]
 
 
+def test_a_diagnosis_without_a_key_that_was_added_later_is_not_damaged(tmp_path):
+    earlier = run(tmp_path, 10, [OLD])
+    del earlier["affected_vm_count"]
+    (file,) = tmp_path.glob("*/diagnosis.json")
+    file.write_text(json.dumps(earlier))
+    assert ages(run(tmp_path, 11, [OLD])) == ["10"]
+
+
 def test_a_cause_in_an_older_format_can_be_fixed(after_older_version):
     assert outcomes(run(after_older_version, 11, [])) == ["fixed"]
 

@@ -166,7 +166,7 @@ _RENAMED_WORDS = {
     "vms": {"hurt": "affected", "on_its_way": "transitional"},
 }
 _ADDED_TO_CAUSES: dict[str, Any] = {"details": [], "description": "", "quotes": []}
-# The keys that were added within formats 1 and 2, with values that claim nothing. A cause's `impact` has no such value.
+# The keys that were added within a format, with values that claim nothing. A cause's `impact` has no such value.
 _ADDED_KEYS: dict[type, dict[str, Any]] = {
     types.Diagnosis: {
         "affected_vm_count": 0,
@@ -206,7 +206,10 @@ _field_types = cache(get_type_hints)
 
 def upgrade_diagnosis(diagnosis: dict[str, Any]) -> dict[str, Any]:
     """Return the content of diagnosis.json in the current format. A diagnosis of an unknown format is returned unchanged."""
-    if diagnosis.get("format") not in (1, 2):
+    version = diagnosis.get("format")
+    lacks_added_key = not diagnosis.keys() >= _ADDED_KEYS[types.Diagnosis].keys()  # a new key does not change the format
+    is_outdated = version in (1, 2) or (version == types.FORMAT and lacks_added_key)
+    if not is_outdated:
         return diagnosis
     return {**_upgrade_value(diagnosis, types.Diagnosis), "format": types.FORMAT}
 
