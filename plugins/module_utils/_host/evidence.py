@@ -41,8 +41,6 @@ COMMAND_NOT_FOUND = 127
 FINISHED = ("ok", "failed")
 # The states of a host that returned nothing.
 NOT_COLLECTED = ("not_reached", "failed")
-# The reason of a host that returned nothing because it was not contacted.
-ALL_COMMANDS_EXCLUDED = "midonet_skip_evidence excludes all commands of the host"
 
 # The states of a command that did not finish, each with its wording for messages.
 _UNFINISHED_STATES = {

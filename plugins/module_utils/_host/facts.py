@@ -26,8 +26,9 @@ from .annotated import Annotated
 from .api.server import Api
 from .bgp.routers import Bgp
 from .cassandra.facts import Cassandra
+from .collector.command import ALL_COMMANDS_EXCLUDED
 from .connectivity.results import Connectivity
-from .evidence import ALL_COMMANDS_EXCLUDED, DECLARED_SUBSYSTEMS, Evidence, Missing, NotApplicable, Outputs, Subsystem
+from .evidence import DECLARED_SUBSYSTEMS, Evidence, Missing, NotApplicable, Outputs, Subsystem
 from .nsdb.connections import Nsdb
 from .overlay.datapath import Datapath, Upcalls
 from .overlay.flow_sample import FlowSample

@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 from typing import Literal
 
-from ...module_utils._host.evidence import ALL_COMMANDS_EXCLUDED
+from ...module_utils._host.collector.command import ALL_COMMANDS_EXCLUDED
 from .texts import t
 
 AccessProblem = Literal[

@@ -25,9 +25,8 @@ from msgspec.structs import replace
 
 from ....module_utils._host.agent.metrics_log import METRICS
 from ....module_utils._host.collector import sources
-from ....module_utils._host.collector.command import Command, Output
+from ....module_utils._host.collector.command import ALL_COMMANDS_EXCLUDED, Command, Output
 from ....module_utils._host.collector.script import TooLong
-from ....module_utils._host.evidence import ALL_COMMANDS_EXCLUDED
 from ....module_utils._host.underlay.watch import COMMAND as WATCH_COMMAND
 from ....module_utils._host.underlay.watch import TUNNEL_COMMAND
 from ..analysis.host_facts import facts_of, subsystem_of

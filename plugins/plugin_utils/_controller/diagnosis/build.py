@@ -656,6 +656,10 @@ def _warning_summary(warnings: Sequence[Finding], causes: Sequence[Cause]) -> st
     return f"{host_list(hosts)}: {message}"
 
 
+def _without_hosts(findings: Iterable[Finding], hosts: Collection[str]) -> list[Finding]:
+    return [finding for finding in findings if finding.subject.host not in hosts]
+
+
 def _with_fleet_if_silent(unresponsive: set[str], inputs: DiagnosisInput) -> set[str]:
     """Add the host "", which stands for the whole fleet, if no host responded. That is then why no fleet-wide check could run."""
     return unresponsive | {""} if unresponsive and not inputs.has_output else unresponsive
@@ -734,8 +738,7 @@ def _gaps(index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[Func
     functions in an unknown state are listed only if there is no other reason.
     """
     needed = inputs.selected_checks.union(inputs.role_by_needed_check)
-    explained_hosts = _with_fleet_if_silent(unresponsive, inputs)
-    unknown = [finding for finding in index.with_status("unknown") if finding.subject.host not in explained_hosts]
+    unknown = _without_hosts(index.with_status("unknown"), _with_fleet_if_silent(unresponsive, inputs))
     gaps = verdict.gaps(unknown, needed, unresponsive, inputs.hosts)
     gaps += _selection_gaps(index, inputs)
     if inputs.hosts_lacking_commands:

@@ -60,9 +60,14 @@ def _lines(diagnosis: Diagnosis, quote: Quote | None) -> Iterator[str]:
         for gap in verdict["not_checked"][:_MAX_GAPS]:
             fix = f" {_format_fix(gap['fix'])}" if gap["fix"] else ""
             yield f"- {_escaped_line(gap['text'])}{fix}"
-        with_errors = [host for host in unresponsive_hosts(diagnosis) if not is_excluded(host)]
-        for host in with_errors[:1]:
-            yield f"- {t('markdown.error', host=_escaped_line(host['host']), reason=_escaped_line(host['reason']))}"
+        yield from _first_access_error(diagnosis)
+
+
+def _first_access_error(diagnosis: Diagnosis) -> Iterator[str]:
+    """Yield a bullet with the error of the first host that did not respond, if there is one."""
+    with_errors = [host for host in unresponsive_hosts(diagnosis) if not is_excluded(host)]
+    for host in with_errors[:1]:
+        yield f"- {t('markdown.error', host=_escaped_line(host['host']), reason=_escaped_line(host['reason']))}"
 
 
 def _section(title: str, items: Sequence[str]) -> Iterator[str]:
