@@ -86,6 +86,19 @@ def test_a_requested_layer_without_a_result_makes_the_run_incomplete(in_process:
     assert ended.lines[-1].startswith(f"incomplete: no check of the layer {layer} produced a result")
 
 
+@pytest.mark.parametrize(
+    "options",
+    [
+        ["--tags", "midonet_underlay", "--limit", "gw1"],
+        ["-e", "midonet_checks=underlay.link.admin_up", "-e", "midonet_skip_evidence=topology.*"],
+    ],
+)
+@pytest.mark.newest_only
+def test_a_run_that_cannot_know_that_a_down_link_is_the_uplink_does_not_pass(in_process: InProcess, options: list[str]) -> None:
+    ended = smoke(in_process, *options, record="demo-broken")
+    assert ended.code == 2 and "the checks need the virtual topology" in ended.output, ended.output
+
+
 @pytest.mark.newest_only
 def test_incomplete_outranks_partial(in_process: InProcess) -> None:
     ended = smoke(in_process, "-e", "midonet_skip_evidence=overlay.*")

@@ -52,7 +52,7 @@ def test_a_required_function_must_be_seen_working(name, outcome, tmp_path):
     assert (diagnosis["verdict"]["outcome"], diagnosis["verdict"]["exceeded"]) == (outcome, outcome != "healthy")
     assert analysis.write_reports() == []
     failed = [case.get("name") for case in ElementTree.parse(record.path / "junit.xml").findall(".//testcase[failure]")]
-    assert failed == ([] if outcome == "healthy" else ["changes"])
+    assert failed == ([] if outcome == "healthy" else ["verdict", "changes"])
     assert all("making changes" in (record.path / file).read_text() for file in ("report.html", "report.md", "screen.txt"))
 
 
@@ -70,7 +70,7 @@ def test_a_function_whose_check_could_not_run_is_unknown_and_says_how_to_find_ou
 
 def test_layers_that_were_not_chosen_leave_functions_out(tmp_path):
     diagnosis = Analysis(opened("healthy", tmp_path, roles=["underlay", "report"])).save_diagnosis()
-    assert (set(states(diagnosis).values()), diagnosis["verdict"]["outcome"]) == ({"left_out"}, "healthy")
+    assert (set(states(diagnosis).values()), diagnosis["verdict"]["outcome"]) == ({"left_out"}, "partial")
 
 
 def test_a_waived_failure_is_named_beside_its_function(tmp_path):

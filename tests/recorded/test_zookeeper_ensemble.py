@@ -32,7 +32,7 @@ def diagnose(name: str, directory: Path, without: tuple[str, ...] = ()) -> tuple
     ("name", "expected", "words"),
     [
         ("healthy", set(), "purgeInterval=720 overflows"),
-        ("sasl-required", set(), '"outcome": "healthy"'),
+        ("sasl-required", set(), '"outcome": "partial"'),
         ("log-disk-full", {"zookeeper.disk@zk1"}, "/srv is 100% full"),
         ("quorum-lost", {"zookeeper.process@zk1", "zookeeper.process@zk2"}, "ZooKeeper has no quorum"),
         ("voters-cut-off", {"zookeeper.peer_ports@zk1", "zookeeper.peer_ports@zk2", "zookeeper.process@zk4"}, "no quorum: zk1 and zk2 are"),

@@ -96,4 +96,4 @@ def test_a_skipped_command_makes_an_analysis_of_all_layers_incomplete(tmp_path: 
     for analysed in (record, anonymised):
         assert Analysis(analysed).diagnosis["verdict"]["outcome"] == "incomplete"
         analysed.override_manifest({"judged_by": {"roles": ["zookeeper", "report"]}})
-        assert Analysis(analysed).diagnosis["verdict"]["outcome"] == "healthy"
+        assert Analysis(analysed).diagnosis["verdict"]["outcome"] == "partial"

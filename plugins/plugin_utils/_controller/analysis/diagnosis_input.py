@@ -66,6 +66,7 @@ def gather_input(findings: Findings, causes: Causes, record: Record, check_confi
         role_by_check={check.id: role_of(check) for check in check_config.checks},
         scope=scope_of(run, entries),
         source=evidence_source(run),
+        topology_gap=overview.topology_gap,
         connection_options=login,
         playbook_options=options,
         selection_option=_selection_option(record),

@@ -16,13 +16,15 @@ from .. import fleet
 from ..checks.evaluate import Evaluation
 from ..diagnosis.entries import change_entry
 from ..diagnosis.inputs import HostSummary
-from ..diagnosis.types import RecentChange, TimelineRow
+from ..diagnosis.types import NotChecked, RecentChange, TimelineRow
+from ..diagnosis.verdict import gap
 from ..fleet import probe_failures
 from ..fleet.index import Fleet, index_hosts
 from ..fleet.redundancy_groups import providers, redundancy_groups
 from ..fleet.topology.problems import recent_changes
 from ..fleet.topology.vms import all_vms, hosts_with_unknown_vms
 from ..model import Function, RedundancyGroup, Vm, crash_text
+from ..record.commands import with_labels
 from ..record.record import Record
 from ..report import timeline
 from ..texts import t
@@ -30,6 +32,7 @@ from ..topology.model import Topology
 from ..topology.model.history import as_datetime
 from .host_facts import facts_of_hosts, topology_of
 from .intent_verification import find_violations
+from .scope import wants_topology
 
 T = TypeVar("T")
 
@@ -55,6 +58,7 @@ class HostOverview(Struct):
     zones: list[str]  # UUIDs of the tunnel zones
     changes_source: str  # a sentence on the period that ZooKeeper's log covers; empty unless the changes come from that log
     last_known: str  # a caveat if the VMs and changes come from a snapshot taken without a ZooKeeper quorum; otherwise empty
+    topology_gap: NotChecked | None = None  # set if the hosts' checks need the virtual topology, and it was not read
 
     @property
     def labels(self) -> dict[str, dict[str, str]]:
@@ -172,7 +176,18 @@ class Facts:
             zones=sorted(self.topology.zones),
             changes_source=_describe_log_period("past.source", self.topology.last_known or self.topology),
             last_known=_describe_log_period("past.last_known", self.topology.last_known),
+            topology_gap=self._topology_gap(),
         )
+
+    def _topology_gap(self) -> NotChecked | None:
+        """Return a gap for the hosts that run MidoNet if the run needs the virtual topology, and it was not read.
+
+        Without the topology, checks may pass or find no subject instead of being unknown. For example, nothing shows that a link is in use.
+        """
+        if self.topology.ports.was_read or not wants_topology(self.record.run):
+            return None
+        hosts = [host.name for host in self.hosts if host.is_agent or host.is_in("api")]
+        return gap("no_topology", hosts, reason=with_labels(self.topology.origin.reason)) if hosts else None
 
     def _try_build(self, activity: str, build: Callable[[], T]) -> T | None:
         """Return the result of `build()`, or None after adding its exception to `errors`, prefixed with `activity`."""

@@ -11,6 +11,8 @@ from ..record.manifest import Criteria, Run
 from ..record.record import HostEntry
 from .layers import CONNECTIVITY, LAYERS
 
+_ROLES_WITHOUT_TOPOLOGY = frozenset({"zookeeper", "cassandra", "report"})
+
 
 def scope_of(run: Run, hosts: Iterable[HostEntry] = ()) -> Scope:
     """Return the part of the cloud that a run was asked to check, whichever options narrowed it.
@@ -32,6 +34,12 @@ def evaluated_layers(criteria: Criteria, tests_connectivity: bool) -> list[str]:
     """Return the selected layers, lowest first. Without its test, the layer connectivity has nothing to evaluate and is omitted."""
     selected = [layer for layer in LAYERS if layer in (criteria.roles or LAYERS)]
     return [layer for layer in selected if layer != CONNECTIVITY or tests_connectivity]
+
+
+def wants_topology(criteria: Criteria) -> bool:
+    """Return whether a run evaluates a role whose checks need the virtual topology."""
+    runs_all_roles = not criteria.roles
+    return runs_all_roles or not _ROLES_WITHOUT_TOPOLOGY.issuperset(criteria.roles)
 
 
 def evidence_source(run: Run) -> EvidenceSource:

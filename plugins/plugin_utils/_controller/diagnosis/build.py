@@ -757,6 +757,8 @@ def _gaps(index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[Func
             gaps.append(verdict.unconfirmed(finding))
             break
     gaps = gaps or verdict.unknown_functions(functions)
+    if not gaps and inputs.topology_gap:  # in a narrowed run, no function that needs the topology is there to be unknown
+        gaps.append(inputs.topology_gap)
     return gaps or _gaps_without_results(index, inputs)
 
 

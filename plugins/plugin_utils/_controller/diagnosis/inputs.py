@@ -15,7 +15,7 @@ from ..model import EVALUATED, Cause, Finding, Message
 from ..record.manifest import Run
 from .check_details import CheckDetails
 from .impact import Impact
-from .types import EvidenceSource, OutOfServiceEntry, RecentChange, Scope, TimelineRow, Times
+from .types import EvidenceSource, NotChecked, OutOfServiceEntry, RecentChange, Scope, TimelineRow, Times
 
 
 class HostSummary(Struct, frozen=True):
@@ -56,6 +56,7 @@ class DiagnosisInput(Struct, frozen=True):
         role_by_needed_check: The Ansible role of each check that a cloud function needs, by check ID, even if it was not evaluated.
         role_by_check: The Ansible role that evaluates each check, by check ID.
         scope: The part of the cloud that the run was asked to check.
+        topology_gap: The gap that arises if the checks need the virtual topology, and it was not read.
         passing_hosts_by_check: For each check that can show a function working, the hosts on which it passed; "" is the fleet.
         connection_options: Ansible's connection options: inventory, user and privileges.
         playbook_options: The playbook options to repeat after a fix.
@@ -87,6 +88,7 @@ class DiagnosisInput(Struct, frozen=True):
     role_by_check: Mapping[str, str] = field(default_factory=dict)
     scope: Scope = field(default_factory=lambda: Scope(layers=[], checks=[], skipped_commands=[], hosts_left_out=0))
     source: EvidenceSource = "live"
+    topology_gap: NotChecked | None = None
     passing_hosts_by_check: Mapping[str, Collection[str]] = field(default_factory=dict)
     connection_options: str = "-i INVENTORY"
     playbook_options: str = ""

@@ -146,7 +146,7 @@ def gap(kind: str, host_names: Collection[str] = (), **values: object) -> NotChe
     Args:
         kind: An AccessProblem, "root" (checks need root), "unconfirmed", "interrupted", "no_slice" (the hosts are in no slice of a sliced
             run), "other_layers" (the hosts skipped needed commands), "not_applicable" (selected checks applied nowhere), "idle_layer" (the
-            same for a layer) or "nothing" (no check of the cloud was evaluated).
+            same for a layer), "no_topology" or "nothing" (no check of the cloud was evaluated).
         **values: Further values for the text's placeholders.
     """
     return {
@@ -286,6 +286,8 @@ def can_be_accepted(diagnosis: Diagnosis) -> bool:
     """Return whether the run fails only because it is incomplete, and midonet_accept_incomplete would let it pass."""
     verdict = diagnosis["verdict"]
     if verdict["outcome"] != INCOMPLETE or not verdict["exceeded"] or diagnosis["tool_errors"]:
+        return False
+    if gap("interrupted") in verdict["not_checked"]:  # the option never lets a run pass that a signal has ended
         return False
     return not unmet_requirements(diagnosis["functions"]) and not checked_nothing(diagnosis)
 

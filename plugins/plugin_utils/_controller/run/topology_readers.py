@@ -23,6 +23,7 @@ import msgspec
 from msgspec import Struct, field
 
 from ....module_utils._host.collector.command import Command, Output
+from ..analysis.scope import wants_topology
 from ..record.record import Record
 from ..topology.loading import nsdb_failure
 from .nsdb_files import Ensemble, with_shell_prefix
@@ -48,7 +49,6 @@ _MAX_CANDIDATES_PER_GROUP = 7
 # After attempts that took this long, ZooKeeper is slow or the topology is large. Another host would only add to the load.
 _MAX_FAILED_CLIENT_TIME_S = 15
 _MAX_FAILED_FILE_READ_TIME_S = 60
-_ROLES_WITHOUT_TOPOLOGY = frozenset({"zookeeper", "cassandra", "report"})
 _ROLES_WITH_NEUTRON = frozenset({"topology", "vm"})
 _PROGRESS_FILE = "plan/topology.json"
 
@@ -174,12 +174,6 @@ def confirmation_attempts(record: Record, available: Collection[str], reads_part
     return [attempt for attempt in attempts if attempt["source"] in sources or attempt == successful_file_read]
 
 
-def wants_topology(record: Record) -> bool:
-    """Return whether the run evaluates a role whose checks need the virtual topology."""
-    runs_all_roles = not record.run.roles
-    return runs_all_roles or not _ROLES_WITHOUT_TOPOLOGY.issuperset(record.run.roles)
-
-
 def wants_neutron(record: Record) -> bool:
     """Return whether the run evaluates a role that compares MidoNet with Neutron, and so needs Neutron's objects."""
     runs_all_roles = not record.run.roles
@@ -194,7 +188,7 @@ def _attempts(record: Record, available: Collection[str], reads_part: bool = Fal
     Next, a MidoNet host reports NSDB's root path, and the ZooKeeper servers read their data files with the "whole" requested history, or a
     "shorter" one. The fallbacks are a ZooKeeper client ("nsdb"), MidoNet's API, and data files that no quorum confirms ("unconfirmed").
     """
-    if not wants_topology(record):
+    if not wants_topology(record.run):
         return []
     candidates = {group: _candidates(record, available, group) for group in _GROUPS_IN_TURN}
     clients = _interleave_groups(candidates)[:_MAX_NSDB_CLIENTS]

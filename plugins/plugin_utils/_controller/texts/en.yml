@@ -425,6 +425,8 @@ gap:
   other_layers_fix: run again with all layers
   not_applicable: "{pattern} applies to nothing in this run, so it was not checked"
   not_applicable_fix: add the hosts or the test that it needs; the playbook list_checks shows its conditions
+  no_topology: "the checks need the virtual topology, which could not be read: {reason}"
+  no_topology_fix: include an API host or a ZooKeeper server in the run, and do not skip the commands topology.*
   idle_layer: "no check of the layer {layer} produced a result"
   idle_layer_fix: add the hosts or the test that it needs, or leave it out of the layers or tags
   nothing: no check of the cloud produced a result
@@ -1393,8 +1395,7 @@ guard:
   uncollected: >-
     Not collected: {hosts}. Nothing shows that the rest of the group {group} works. Add them to the inventory's group. To go ahead without
     them, set midonet_accept_incomplete=true.
-  no_topology: >-
-    The checks need the virtual topology, which could not be read: {reason}. To go ahead without it, set midonet_accept_incomplete=true.
+  no_topology: "The role cannot check this host: {gap}. To go ahead without it, set midonet_accept_incomplete=true."
   skipped_evidence: Run without midonet_skip_evidence, or set midonet_accept_incomplete=true to go ahead without this check.
   out_of_service: "{other} (in the same group as {host}) is out of service, and does not count as a working member."
   other_group: >-

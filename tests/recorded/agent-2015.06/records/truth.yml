@@ -70,10 +70,11 @@
   says: [Wait a minute, hangs in its shutdown]
   never: [--bind-port]
 2015.06-healthy-trace-external-as-root:
-  truth: healthy; traced with a capture, the tracer and DEBUG, as root
+  truth: healthy; traced with a capture, the tracer and DEBUG, as root; the undo on compute1 was not confirmed
   playbook: trace
   vars: {midonet_from: 10.0.0.11, midonet_to: 203.0.113.9}
-  exit: 0
+  exit: 2
+  says: [Packets get from 10.0.0.11 to 203.0.113.9 and back, may still be in place on compute1]
 2015.06-healthy-trace-tools-with-sudo:
   truth: healthy; traced with a probe, a capture and the tracer through sudo; mm-dpctl timed out, so that no flow proves the path
   playbook: trace

@@ -66,11 +66,11 @@ healthy-trace-external:
   vars: {midonet_from: 10.0.0.11, midonet_to: 203.0.113.9}
   exit: 0
 healthy-trace-routed-with-tools:
-  truth: healthy; made with probes, captures and a tracer
+  truth: healthy; made with probes, captures and a tracer; their undo was not confirmed
   playbook: trace
   vars: {midonet_from: 10.0.0.11, midonet_to: 10.0.1.13}
-  exit: 0
-  says: [10.0.0.1 of router edge, into the tunnel to host compute2]
+  exit: 2
+  says: [may still be in place on compute1, 10.0.0.1 of router edge, into the tunnel to host compute2]
 chain-drops-ssh:
   truth: chain guard, the outbound filter of the port of 10.0.0.12, drops tcp/22
   playbook: trace

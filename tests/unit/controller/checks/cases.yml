@@ -72,7 +72,7 @@
 - {check: underlay.mtu.uplink, host: g1, item: underlay.ip_link, name: eth2, expect: fail, note: the API does not tell the bindings, replace: ["eth2: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500", "eth2: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1300"],
    and: [{host: a1, item: topology.rest}]}
 - {check: underlay.mtu.uplink, host: g1, item: underlay.ip_link, expect: unknown}
-- {check: underlay.mtu.uplink, host: g1, item: overlay.datapath, expect: unknown, note: nobody tells the uplink, says: the API returned, and: [{host: a1, item: topology.rest}]}
+- {check: underlay.mtu.uplink, host: g1, item: overlay.datapath, expect: unknown, note: nobody tells the uplink, says: only part of the topology, and: [{host: a1, item: topology.rest}]}
 
 - {check: underlay.link.lro_off, host: g1, item: underlay.link_settings, name: eth2, expect: warn, says: eth2, regex: ["(?s)(Features for eth2:.*?large-receive-offload): off", '\1: on']}
 - {check: underlay.link.lro_off, host: g1, item: underlay.link_settings, name: eth2, expect: pass, note: of another link, regex: ["(?s)(Features for eth1:.*?large-receive-offload): off", '\1: on']}

@@ -122,6 +122,8 @@ def test_the_files_have_their_format(record: Record) -> None:
     assert record.read_json("manifest.json") == {**manifest(), "format": 1, "hosts": planned}
     assert record.read_json("hosts/compute1/host.json") == {
         "skipped": [],
+        "excluded": [],
+        "recorded_at": None,
         "format": 1,
         "name": "compute1",
         "groups": ["compute"],

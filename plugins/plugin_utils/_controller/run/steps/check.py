@@ -22,7 +22,7 @@ from ...record.findings import CheckResults
 from ...report import check_list
 from ...report.screen import screen
 from ...texts import count, plain, t
-from .. import selection, topology_readers
+from .. import selection
 from ..guard import Gap, GuardInput, RoleFinding
 from ..jobs import LAYER_PLAYS, Step
 from ..state import RunState
@@ -89,9 +89,12 @@ def _guard_input(run: RunState, role: str, diagnosis: Diagnosis) -> GuardInput:
     findings = _causes_first(relevant, diagnosis)
     redundant_groups = sorted(layers.REDUNDANT_GROUPS.intersection(layers.ROLES[role]))
     members = {group: record.hosts_in(group) for group in redundant_groups}
-    gaps = [*_gaps_of_groups(analysis, members), *_gaps_of_topology(analysis)]
+    gaps = list(_gaps_of_groups(analysis, members))
+    topology_gap = analysis.findings.overview.topology_gap
+    if topology_gap:
+        gaps.append(Gap(text=t("guard.no_topology", gap=topology_gap["text"]), hosts=topology_gap["hosts"]))
     if "selection" in diagnosis:
-        gaps += [Gap(text=f"{gap['text']}.", hosts=gap["hosts"]) for gap in diagnosis["verdict"]["not_checked"]]
+        gaps += [Gap(text=f"{gap['text']}.", hosts=gap["hosts"]) for gap in diagnosis["verdict"]["not_checked"] if gap != topology_gap]
     return GuardInput(
         findings=[_as_dict(finding, needed_for.get(finding.check, ())) for finding in findings if finding.status != "skipped"],
         members=members,
@@ -111,19 +114,6 @@ def _gaps_of_groups(analysis: Analysis, members: Mapping[str, list[str]]) -> Ite
         unconfirmed = redundancy_groups.unconfirmed_members(collected, group)
         if hosts and unconfirmed:
             yield Gap(text=t("guard.uncollected", group=group, hosts=plain.hosts(unconfirmed)), hosts=hosts)
-
-
-def _gaps_of_topology(analysis: Analysis) -> Iterator[Gap]:
-    """Yield a gap for the hosts that run MidoNet if the role needs the virtual topology, and it could not be read.
-
-    Without the topology, checks may pass or find no subject instead of being unknown. For example, nothing shows that a link is in use.
-    """
-    topology = analysis.topology
-    if topology.ports.was_read or not topology_readers.wants_topology(analysis.record):
-        return
-    hosts = [host.name for host in analysis.facts.hosts if host.is_agent or host.is_in("api")]
-    if hosts:
-        yield Gap(text=t("guard.no_topology", reason=with_labels(topology.origin.reason)), hosts=hosts)
 
 
 def _unchecked_hosts(run: RunState, role: str) -> dict[str, str]:

@@ -95,5 +95,5 @@ def _why_nothing_was_read(evidence: Evidence) -> str:
     _note_failure(nsdb_evidence, nsdb.COMMAND)
     # The collector sends an unauthenticated request first. If that hangs, it does not request the lists.
     api_hangs = evidence.output(rest.LISTS) is None and no_response_reason(evidence, "api.http") is not None
-    api_reason = "the API does not respond" if api_hangs else (evidence.describe_gaps() or "the API returned nothing")
+    api_reason = "the API does not respond" if api_hangs else (evidence.describe_gaps() or "its topology was not collected")
     return "; ".join(filter(None, (nsdb_evidence.describe_gaps(), api_reason)))
