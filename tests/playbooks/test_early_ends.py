@@ -11,7 +11,7 @@ from unittest.mock import Mock
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import reports
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.files import Directory
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import unfinished
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.delivery import unfinished
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.outcome import Outcome
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import collect
 from junitparser import JUnitXml

@@ -16,7 +16,7 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import host
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import textfile
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.delivery import textfile
 
 from .in_process import InProcess
 from .runner import ROOT, AnsibleRunner

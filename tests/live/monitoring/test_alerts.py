@@ -28,7 +28,7 @@ from urllib.request import ProxyHandler, build_opener
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import textfile
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.delivery import textfile
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from nova_edits import Edit, unresponsive
 from real_records import ROOT, real_records

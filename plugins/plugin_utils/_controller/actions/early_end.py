@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 from typing import Any
 
-from ..run import unfinished
+from ..run.delivery import unfinished
 from ..run.errors import UserError
 from ..run.outcome import Outcome
 from .current_run import end_run, is_running, load_outcome

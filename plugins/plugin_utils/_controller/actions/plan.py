@@ -15,7 +15,7 @@ from msgspec.structs import asdict, replace
 
 from ..record.playbooks import playbook_named
 from ..record.untrusted import as_dict
-from ..run import unfinished
+from ..run.delivery import unfinished
 from ..run.errors import EarlyEnd, as_failure, one_line
 from ..run.jobs import Result, Step
 from ..run.outcome import Outcome

@@ -28,8 +28,9 @@ from ..diagnosis.commands import ANSIBLE_OPTIONS
 from ..diagnosis.waivers import load_waivers
 from ..record.manifest import Criteria, RecordedOptions
 from ..record.playbooks import PLAYBOOKS, RESTRICTED_OPTIONS, TOOL_OPTIONS, Playbook, playbook_named
-from ..run import guard, loaders
+from ..run import loaders
 from ..run import options as run_options
+from ..run.delivery import guard
 from ..run.errors import UserError
 from ..run.options import Options
 from ..run.record_dir import short_path

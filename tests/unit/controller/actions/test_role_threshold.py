@@ -6,7 +6,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.layers import LAYERS
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import guard, loaders, options
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import loaders, options
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.delivery import guard
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import UserError
 
 

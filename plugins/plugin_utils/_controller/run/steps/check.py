@@ -23,7 +23,7 @@ from ...report import check_list
 from ...report.screen import screen
 from ...texts import count, plain, t
 from .. import selection
-from ..guard import Gap, GuardInput, RoleFinding
+from ..delivery.guard import Gap, GuardInput, RoleFinding
 from ..jobs import LAYER_PLAYS, Step
 from ..state import RunState
 

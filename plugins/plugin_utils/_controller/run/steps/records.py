@@ -40,8 +40,9 @@ from ...record.record import Record, RecordError
 from ...schema import did_you_mean
 from ...texts import count, plain, t
 from ...topology import progress
-from .. import loaders, nova_lookup, selection, textfile, topology_readers, unfinished
+from .. import loaders, nova_lookup, selection, topology_readers
 from .. import options as run_options
+from ..delivery import textfile, unfinished
 from ..errors import NAME, UserError, one_line
 from ..record_dir import (
     LATEST,

@@ -13,8 +13,9 @@ from ...diagnosis.verdict import last_line, with_tool_errors
 from ...record.record import COLLECTED, RecordError
 from ...report.screen import screen
 from ...texts import plain
-from .. import nova_lookup, textfile, unfinished
+from .. import nova_lookup
 from .. import options as run_options
+from ..delivery import textfile, unfinished
 from ..early_causes import EarlyCauses
 from ..record_dir import prune, short_path
 from ..state import RunState

@@ -16,10 +16,10 @@ from typing import Any, TypedDict
 import msgspec
 from msgspec import Struct
 
-from ..model import Threshold
-from ..texts import t
-from .errors import UserError, and_more
-from .options import Template, fail_on_variable, read_one
+from ...model import Threshold
+from ...texts import t
+from ..errors import UserError, and_more
+from ..options import Template, fail_on_variable, read_one
 
 # For each threshold, the statuses of findings that make a host fail.
 _FAILING_STATUSES = {"fail": ("fail",), "warn": ("fail", "warn")}

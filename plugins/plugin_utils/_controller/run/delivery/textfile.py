@@ -9,14 +9,14 @@ from pathlib import Path
 
 from msgspec import structs
 
-from ..analysis.scope import scope_of
-from ..diagnosis.types import Diagnosis, Scope
-from ..record.files import Directory
-from ..record.manifest import Run
-from ..report.metrics import is_narrowed, metrics
-from ..texts import t
-from .errors import UserError
-from .state import Invocation, RunState
+from ...analysis.scope import scope_of
+from ...diagnosis.types import Diagnosis, Scope
+from ...record.files import Directory
+from ...record.manifest import Run
+from ...report.metrics import is_narrowed, metrics
+from ...texts import t
+from ..errors import UserError
+from ..state import Invocation, RunState
 
 FILE = "midonet.prom"
 _WORLD_READABLE = 0o644  # node_exporter runs as another user

@@ -9,12 +9,12 @@ from pathlib import Path
 
 from junitparser import Error, JUnitXml, JUnitXmlError, TestCase, TestSuite
 
-from ..record.files import Directory
-from ..record.record import JSON_CAP
-from ..texts import t
-from ..texts.plain import plain
-from .outcome import Outcome
-from .record_dir import link_latest, unlink_latest
+from ...record.files import Directory
+from ...record.record import JSON_CAP
+from ...texts import t
+from ...texts.plain import plain
+from ..outcome import Outcome
+from ..record_dir import link_latest, unlink_latest
 
 _SUITE = "verdict"  # as in report/junit.py
 
