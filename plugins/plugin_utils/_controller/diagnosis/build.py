@@ -757,13 +757,13 @@ def _gaps(index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[Func
             gaps.append(verdict.unconfirmed(finding))
             break
     gaps = gaps or verdict.unknown_functions(functions)
-    if not gaps and inputs.topology_gap:  # in a narrowed run, no function that needs the topology is there to be unknown
-        gaps.append(inputs.topology_gap)
     return gaps or _gaps_without_results(index, inputs)
 
 
 def _gaps_without_results(index: _FindingIndex, inputs: DiagnosisInput) -> list[NotChecked]:
-    """Return a gap for each layer that was asked for by name and has no result, or one gap if no check of the cloud has a result."""
+    """Return the gaps that no unknown finding shows: a missing topology, no result for the cloud, or none for a requested layer."""
+    if inputs.topology_gap:  # in a narrowed run, no function that needs the topology is there to be unknown
+        return [inputs.topology_gap]
     evaluated = {check for check in _checks_with(EVALUATED, index) if not check.startswith(RUN_CHECK_PREFIX)}
     if not evaluated:
         return [verdict.gap("nothing")]
