@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import os
+import shutil
 import signal
 import subprocess
 import time
@@ -72,7 +73,11 @@ def test_a_copy_of_the_mark_is_not_the_mark(shell: str, tool: Tool) -> None:
 
 @pytest.mark.slow
 def test_the_tool_ends_without_its_timer(tool: Tool) -> None:
-    Run([make_command("arm", f"undo_later {tool.lock} 1 'echo >>../undone' 'sleep 600' && kill -9 $(cat {tool.lock}/timer)")])
+    slow_setsid = tool.path / "setsid"  # a busy host starts the tool's session late
+    slow_setsid.write_text(f'#!/bin/sh\nsleep 0.5\nexec {shutil.which("setsid")} "$@"\n')
+    slow_setsid.chmod(0o755)
+    kill_timer = f"kill -9 -$(cat {tool.lock}/timer)"
+    Run([make_command("arm", f"PATH={tool.path}:$PATH; undo_later {tool.lock} 2 'echo >>../undone' 'sleep 600' && {kill_timer}")])
     assert not tool.has_timer()
     assert eventually(lambda: not tool.lock.exists())
     assert tool.is_undone()

@@ -20,10 +20,12 @@ if ! { printf %s "$undo" >undo && echo $$ >timer; }; then
 fi
 exec 9<undo
 echo armed
-exec >/dev/null 2>&1
+exec 8>&1 >/dev/null 2>&1
 echo 0 >/proc/self/oom_score_adj
-# The tool has a session of its own, and ends by itself if this timer is killed.
-setsid sh -c 'eval "$2" & sleep "$1"; exec sh undo 9<&-' midonet-tool $(($2 + 5)) "$4" 9<undo &
+# The tool has a session of its own, and ends by itself if this timer is killed. The caller waits until descriptor 8 is closed, so it
+# changes nothing before both exist.
+setsid sh -c 'exec 8>&-; eval "$2" & sleep "$1"; exec sh undo 9<&-' midonet-tool $(($2 + 5)) "$4" 9<undo &
+exec 8>&-
 while [ "$left" -gt 0 ] && [ ! -e stop ]; do
   sleep 1
   left=$((left - 1))
