@@ -23,7 +23,8 @@ options:
         leave one out.
       - Subsystems that you name are collected regardless of the host's groups, including expensive commands. Otherwise the host's
         groups decide, and expensive commands are skipped.
-      - Subsets of M(ansible.builtin.setup) are accepted and ignored, because C(gather_facts) passes the same list to all fact modules.
+      - Subsets of M(ansible.builtin.setup) are accepted and ignored, so that both modules can share one list.
+      - Ansible does not pass a play's C(gather_subset) or C(gather_timeout) to this module. Set them with C(module_defaults).
     type: list
     elements: str
     default: [all]
