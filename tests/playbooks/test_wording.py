@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import re
+import shutil
 from pathlib import Path
 
 import pytest
@@ -68,7 +69,7 @@ def test_the_error_is_also_shown_once_if_only_servers_are_unreachable(in_process
     record.write_host_output("c1", ["compute"], 1, "complete", "", ())
     ended = in_process.read_record("analyse", {"midonet_record": str(record.path)})
     assert (ended.code, ended.output.count(SSH_ERROR)) == (2, 1), ended.output
-    assert "the API returned nothing" in ended.output
+    assert "nothing was read from the API" in ended.output
 
 
 def test_locate_names_the_error_that_kept_it_from_the_topology(in_process: InProcess) -> None:
@@ -85,6 +86,17 @@ def test_a_host_whose_commands_are_all_skipped_is_not_called_unresponsive(name: 
     assert "3 hosts: 2 complete, 1 skipped" in ended.output
     assert "midonet_skip_evidence leaves nothing to collect from compute1" in ended.output
     assert not re.search("not respond|not reached|interrupted", ended.output), ended.output
+    assert "<b>not reached</b>" not in (in_process.records()[-1] / "report.html").read_text("utf-8")
+
+
+def test_a_host_that_an_interruption_cut_off_is_not_called_unresponsive(in_process: InProcess) -> None:
+    record = Record.open(unpacked("demo-healthy", in_process))
+    record.update_manifest({"finished": None})
+    shutil.rmtree(record.path / "hosts/compute1")
+    record.write_host_output("gw2", ["gateway"], 1, "not_reached", SSH_ERROR, ())
+    gaps = [gap["text"] for gap in Analysis(Record.open(record.path)).diagnosis["verdict"]["not_checked"]]
+    assert "the run ended before it had the output of 1 host: compute1" in gaps
+    assert "1 host did not respond: gw2" in gaps
 
 
 def with_debug_logging(path: Path, host: str, undo_output: str) -> str:

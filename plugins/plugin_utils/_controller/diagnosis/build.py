@@ -739,18 +739,14 @@ def _gaps(index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[Func
     """
     needed = inputs.selected_checks.union(inputs.role_by_needed_check)
     unknown = _without_hosts(index.with_status("unknown"), _with_fleet_if_silent(unresponsive, inputs))
-    gaps = verdict.gaps(unknown, needed, unresponsive, inputs.hosts)
+    gaps = verdict.gaps(unknown, needed, unresponsive, inputs.hosts, inputs.hosts_not_awaited)
     gaps += _selection_gaps(index, inputs)
     if inputs.hosts_lacking_commands:
         gaps.insert(0, verdict.gap("other_layers", inputs.hosts_lacking_commands))
     if inputs.run.hosts_of_missing_slices:
         gaps.insert(0, verdict.gap("no_slice", inputs.run.hosts_of_missing_slices))
     if inputs.run.is_interrupted:
-        interruption = verdict.gap("interrupted")
-        for gap in gaps:
-            if gap["hosts"] and inputs.hosts_not_awaited.issuperset(gap["hosts"]):  # the run did not wait for these hosts
-                gap["fix"] = interruption["fix"]
-        gaps.insert(0, interruption)
+        gaps.insert(0, verdict.gap("interrupted"))
     for finding in _sorted_findings(inputs.unconfirmed):
         involves_unresponsive_host = finding.subject.host in unresponsive or finding.subject.peer in unresponsive
         if finding.status == "fail" and not finding.waiver and not involves_unresponsive_host:

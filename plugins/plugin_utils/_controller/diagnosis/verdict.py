@@ -74,7 +74,11 @@ def exceeded(verdict: str, threshold: str, accept_incomplete: bool, has_unexplai
 
 
 def gaps(
-    unknown: Iterable[Finding], needed: Collection[str], unresponsive: Collection[str], summaries: Sequence[HostSummary]
+    unknown: Iterable[Finding],
+    needed: Collection[str],
+    unresponsive: Collection[str],
+    summaries: Sequence[HostSummary],
+    not_awaited: Collection[str] = (),
 ) -> list[NotChecked]:
     """List the missing evidence that makes a run incomplete.
 
@@ -85,13 +89,14 @@ def gaps(
         needed: The IDs of the checks that a cloud function needs, or that midonet_checks selects.
         unresponsive: The hosts that returned no usable output.
         summaries: All hosts of the run.
+        not_awaited: The unresponsive hosts that an interrupted run did not wait for.
 
     Returns:
         Entries with "text", "hosts" and "fix": first for unresponsive or slow hosts, then for hosts collected without root, and then for
         each other reason, largest first.
     """
     uids = {host.name: host.uid for host in summaries if host.uid is not None}
-    problems = {host.name: access_problem(host.state, host.reason) for host in summaries}
+    problems = {host.name: "not_awaited" if host.name in not_awaited else access_problem(host.state, host.reason) for host in summaries}
     inaccessible = set(unresponsive)
     unchecked = [finding for finding in unknown if finding.subject.host not in unresponsive]
     unprivileged = set()
@@ -144,9 +149,10 @@ def gap(kind: str, host_names: Collection[str] = (), **values: object) -> NotChe
     """Build a reason why the run is incomplete, from the texts gap.KIND and gap.KIND_fix in en.yml.
 
     Args:
-        kind: An AccessProblem, "root" (checks need root), "unconfirmed", "interrupted", "no_slice" (the hosts are in no slice of a sliced
-            run), "other_layers" (the hosts skipped needed commands), "not_applicable" (selected checks applied nowhere), "idle_layer" (the
-            same for a layer), "no_topology" or "nothing" (no check of the cloud was evaluated).
+        kind: An AccessProblem, "root" (checks need root), "unconfirmed", "interrupted", "not_awaited" (the interruption cut the hosts
+            off), "no_slice" (the hosts are in no slice of a sliced run), "other_layers" (the hosts skipped needed commands),
+            "not_applicable" (selected checks applied nowhere), "idle_layer" (the same for a layer), "no_topology" or
+            "nothing" (no check of the cloud was evaluated).
         **values: Further values for the text's placeholders.
     """
     return {

@@ -22,7 +22,7 @@ import jinja2
 from ..diagnosis import verdict
 from ..diagnosis.check_descriptions import label, perhaps_from, why
 from ..diagnosis.check_details import CheckDetails
-from ..diagnosis.entries import age_of, context_lines, entry_key, impact_of, symptoms_of
+from ..diagnosis.entries import age_of, context_lines, entry_key, impact_of, is_excluded, symptoms_of
 from ..diagnosis.impact import hosts_at_fault
 from ..diagnosis.types import Diagnosis, FindingEntry, NumberedCause
 from ..model import STATUSES, Finding
@@ -178,6 +178,7 @@ def _environment(own_checks: str) -> jinja2.Environment:
     environment.filters.update(anchor=_anchor, files=_host_files_url, with_commands=with_commands, at_fault=hosts_at_fault)
     environment.filters.update(age_of=age_of, context_lines=context_lines, impact_of=impact_of, with_short_ids=with_short_ids)
     environment.filters.update(number=lambda value: f"{value:,}", hosts=lambda names, most=12: hosts(names, most))
+    environment.tests.update(excluded=is_excluded)
     environment.globals.update(t=lambda key, **values: plain(t(key, **values)), count=count, most=_MAX_LIST_LENGTH, statuses=STATUSES)
     environment.globals.update(host_states=pictures.HOST_STATES, tunnel_states=pictures.TUNNEL_STATES, verdict=verdict, texts=catalogue())
     return environment

@@ -109,7 +109,7 @@ source:
   topology.rest: virtual topology
   bgp.routes: BGP table
 status: {error: error, fail: failed, warn: warning, unknown: not checked, info: note, skipped: not applicable, pass: passed}
-collection_state: {complete: complete output, partial: partial output, not_reached: not reached, failed: no usable output}
+collection_state: {complete: complete output, partial: partial output, not_reached: not reached, failed: no usable output, excluded: skipped}
 outcome: {faults: faults, incomplete: incomplete, partial: partial, unexplained: unexplained, healthy: healthy}
 role: {compute: MidoNet agent and VMs, gateway: gateway, zookeeper: ZooKeeper, cassandra: Cassandra, api: MidoNet API}
 
@@ -421,6 +421,8 @@ gap:
   unaccounted_fix: run midonet.diagnostics.locate with -e midonet_vm={port}, and without --limit
   interrupted: the run was interrupted
   interrupted_fix: run again and let it finish
+  not_awaited: "the run ended before it had the output of {n:host}: {hosts}"
+  not_awaited_fix: run again and let it finish
   other_layers: only some layers were collected from {hosts}
   other_layers_fix: run again with all layers
   not_applicable: "{pattern} applies to nothing in this run, so it was not checked"

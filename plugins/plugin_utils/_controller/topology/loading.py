@@ -133,7 +133,7 @@ def _why_incomplete(topology: Topology) -> str:
     elif any(NSDB_COMMAND in status["evidence"] for status in origin.readers.values()):
         summary = "neither NSDB nor the API could be read"
     else:
-        summary = "the API returned nothing"
+        summary = "nothing was read from the API"
     hosts = list(origin.readers)[:_MAX_REASONS]
     reasons = (f"{host}: {textwrap.shorten(origin.reason_of(host), _MAX_REASON_LENGTH, placeholder=' …')}" for host in hosts)
     return f"{summary}: {'; '.join(reasons)}"

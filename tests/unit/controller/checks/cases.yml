@@ -399,7 +399,7 @@
 - {check: agent.config.zk_hosts, host: c1, item: agent.config, expect: fail, says: "10.0.0.99", replace: ["10.0.0.16:2181", "10.0.0.99:2181"]}
 - {check: agent.config.zk_hosts, host: c1, item: agent.config, expect: fail, note: other root, replace: ["root_key = /midonet", "root_key = /midonet/v1"]}
 - {check: agent.config.zk_hosts, host: c1, item: agent.config, expect: unknown}
-- {check: agent.config.zk_hosts, host: c1, item: agent.config, expect: unknown, note: its own reason comes first, says: "agent.config timed out; the API returned nothing",
+- {check: agent.config.zk_hosts, host: c1, item: agent.config, expect: unknown, note: its own reason comes first, says: "agent.config timed out; nothing was read from the API",
    and: [{host: a1, host_state: not_reached}]}
 
 - {check: agent.log.files, host: c1, item: agent.files, expect: warn, says: 14000 s ago, regex: ['^\d+(?= .*/midolman.log)', "1795303247"]}
