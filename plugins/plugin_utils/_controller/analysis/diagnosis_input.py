@@ -15,7 +15,7 @@ from .check_config import CheckConfig, collection_checks, role_of, unneeded_comm
 from .command_line import command_line
 from .findings import FindingIndex, Findings, build_suppression
 from .root_causes import Causes
-from .scope import collection_time, evidence_source, scope_of
+from .scope import collection_time, commands_left_out, evidence_source, scope_of
 
 # In the error log, each entry begins with this prefix, followed by the time and a one-line summary.
 _ERROR_HEADER = "==== "
@@ -64,7 +64,7 @@ def gather_input(findings: Findings, causes: Causes, record: Record, check_confi
         passing_hosts_by_check={check: results.hosts_that_passed(check) for check in check_config.details.having("shows")},
         role_by_needed_check=_needed_checks(check_config, suppression.impact),
         role_by_check={check.id: role_of(check) for check in check_config.checks},
-        scope=scope_of(run, entries),
+        scope=scope_of(run, commands_left_out(record, entries)),
         source=evidence_source(run),
         topology_gap=overview.topology_gap,
         connection_options=login,

@@ -8,26 +8,39 @@ from collections.abc import Iterable, Sequence
 
 from ..diagnosis.types import EvidenceSource, Scope
 from ..record.manifest import Criteria, Run
-from ..record.record import HostEntry
+from ..record.record import HostEntry, Record
+from ..topology.sources import neutron
 from .layers import CONNECTIVITY, LAYERS
 
 _ROLES_WITHOUT_TOPOLOGY = frozenset({"zookeeper", "cassandra", "report"})
+_ROLES_WITH_NEUTRON = frozenset({"topology", "vm"})
 
 
-def scope_of(run: Run, hosts: Iterable[HostEntry] = ()) -> Scope:
+def scope_of(run: Run, skipped_commands: Iterable[str] = ()) -> Scope:
     """Return the part of the cloud that a run was asked to check, whichever options narrowed it.
 
     Args:
-        hosts: The run's hosts. They give the skipped commands, because each host can have its own midonet_skip_evidence.
+        skipped_commands: The result of commands_left_out(), once the run has collected.
     """
     layers = evaluated_layers(run, run.connectivity)
     has_all_layers = layers == evaluated_layers(Criteria(), run.connectivity)
     return Scope(
         layers=[] if has_all_layers else layers or run.roles,
         checks=run.options.checks,
-        skipped_commands=sorted({command for host in hosts for command in host.excluded}),
+        skipped_commands=sorted(skipped_commands),
         hosts_left_out=run.left_out,
     )
+
+
+def commands_left_out(record: Record, hosts: Iterable[HostEntry]) -> set[str]:
+    """Return the IDs of the commands that the operator's options kept out of a record.
+
+    Each host can have its own midonet_skip_evidence. And a later analysis can evaluate more layers than Neutron was listed for.
+    """
+    commands = {command for host in hosts for command in host.excluded}
+    if wants_neutron(record.run) and not wants_neutron(record.original_run):
+        commands.add(neutron.COMMAND)
+    return commands
 
 
 def evaluated_layers(criteria: Criteria, tests_connectivity: bool) -> list[str]:
@@ -40,6 +53,13 @@ def wants_topology(criteria: Criteria) -> bool:
     """Return whether a run evaluates a role whose checks need the virtual topology."""
     runs_all_roles = not criteria.roles
     return runs_all_roles or not _ROLES_WITHOUT_TOPOLOGY.issuperset(criteria.roles)
+
+
+def wants_neutron(run: Run) -> bool:
+    """Return whether a run evaluates a role that compares MidoNet with Neutron, and so needs Neutron's objects."""
+    runs_all_roles = not run.roles
+    compares_with_neutron = runs_all_roles or not _ROLES_WITH_NEUTRON.isdisjoint(run.roles)
+    return compares_with_neutron and not run.playbook.reads_only_topology
 
 
 def evidence_source(run: Run) -> EvidenceSource:

@@ -23,7 +23,7 @@ import msgspec
 from msgspec import Struct, field
 
 from ....module_utils._host.collector.command import Command, Output
-from ..analysis.scope import wants_topology
+from ..analysis.scope import wants_neutron, wants_topology
 from ..record.record import Record
 from ..topology.loading import nsdb_failure
 from .nsdb_files import Ensemble, with_shell_prefix
@@ -49,7 +49,6 @@ _MAX_CANDIDATES_PER_GROUP = 7
 # After attempts that took this long, ZooKeeper is slow or the topology is large. Another host would only add to the load.
 _MAX_FAILED_CLIENT_TIME_S = 15
 _MAX_FAILED_FILE_READ_TIME_S = 60
-_ROLES_WITH_NEUTRON = frozenset({"topology", "vm"})
 _PROGRESS_FILE = "plan/topology.json"
 
 
@@ -145,7 +144,7 @@ def plan(record: Record, available: Collection[str], collected_again: Collection
     """
     attempts = _attempts(record, available)
     api_readers = [attempt["host"] for attempt in attempts if attempt["source"] == "api"]
-    progress = Progress(wants_neutron=wants_neutron(record), ensemble=Ensemble(len(record.hosts_in("zookeeper"))))
+    progress = Progress(wants_neutron=wants_neutron(record.run), ensemble=Ensemble(len(record.hosts_in("zookeeper"))))
     if collected_again is not None and attempts:
         _forget_snapshot(record, (*SNAPSHOT_COMMANDS, *API_DETAILS) if api_readers else SNAPSHOT_COMMANDS)
         progress.outdated = [host for host in api_readers if host not in collected_again]  # these must query the API afresh
@@ -172,13 +171,6 @@ def confirmation_attempts(record: Record, available: Collection[str], reads_part
         sources.append("root")
     attempts = _attempts(record, available, reads_part)
     return [attempt for attempt in attempts if attempt["source"] in sources or attempt == successful_file_read]
-
-
-def wants_neutron(record: Record) -> bool:
-    """Return whether the run evaluates a role that compares MidoNet with Neutron, and so needs Neutron's objects."""
-    runs_all_roles = not record.run.roles
-    compares_with_neutron = runs_all_roles or not _ROLES_WITH_NEUTRON.isdisjoint(record.run.roles)
-    return compares_with_neutron and not record.run.playbook.reads_only_topology
 
 
 def _attempts(record: Record, available: Collection[str], reads_part: bool = False) -> list[Attempt]:

@@ -13,6 +13,7 @@ from msgspec import structs
 from ...analysis import intent_verification
 from ...analysis.check_config import roles_of
 from ...analysis.confirmation.rounds import Confirmation, RoundPlan
+from ...analysis.scope import wants_neutron
 from ...fleet.agent.packet_processing import FLOW_LIFETIME_S, WATCH_LIMIT_S
 from ...record.record import CONFIRMATION_DIR, Record
 from ...record.secret_numbering import number_secrets
@@ -142,9 +143,7 @@ def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collectio
     )
     # Reuse what the run knows about the ZooKeeper ensemble, but forget any earlier failure.
     ensemble = structs.replace(topology_readers.Progress.of(record).ensemble, failure="")
-    topology_readers.Progress(wants_neutron=topology_readers.wants_neutron(record), part=partial_read_ids, ensemble=ensemble).save(
-        round_record
-    )
+    topology_readers.Progress(wants_neutron=wants_neutron(record.run), part=partial_read_ids, ensemble=ensemble).save(round_record)
     if not topology_readers.Progress.of(record).is_replayed:  # a replay gets the recorded states with the topology
         nova_lookup.fetch_vm_states(round_record, plan.vm_ids, run.invocation.cloud, run.note)
 
