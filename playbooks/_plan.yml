@@ -23,4 +23,4 @@
     # A condition that cannot be evaluated ends ansible-playbook with 1.
     - name: End the play after the first host
       ansible.builtin.meta: end_play
-      when: midonet_planned is success or midonet_planned.nothing | mandatory('the run cannot go on, for the reason above')
+      when: midonet_planned is undefined or midonet_planned is success or midonet_planned.nothing | mandatory('the run cannot go on, for the reason above')

@@ -93,7 +93,6 @@ groups:
   dead_agents: nsdb_alive is false
 """
 
-import os
 import socket
 import sys
 from collections.abc import Mapping
@@ -112,7 +111,7 @@ from ..plugin_utils._controller.run.errors import RUN_FAILED
 if not missing_packages():
     with cached_bytecode():
         from ..plugin_utils._controller.actions.api_access import open_api
-        from ..plugin_utils._controller.actions.current_run import choose_cloud, save_inventory_error
+        from ..plugin_utils._controller.actions.current_run import choose_cloud, forget_latest, save_inventory_error
         from ..plugin_utils._controller.inventory import host_cache
         from ..plugin_utils._controller.inventory.client import ApiError, ApiUnavailable
         from ..plugin_utils._controller.inventory.hosts import Host, discover
@@ -214,17 +213,8 @@ def _fail_inventory(reason: str, extra_vars: Mapping[str, Any]) -> NoReturn:
         raise AnsibleParserError(reason) from None
     _warn(reason)
     if Path(sys.argv[0]).name == "ansible-playbook":
-        _unlink_latest(str(extra_vars.get("midonet_record_dir") or ""))
+        forget_latest(extra_vars, template=lambda value: value)
     raise SystemExit(RUN_FAILED)
-
-
-def _unlink_latest(configured_directory: str) -> None:
-    """Remove the link to the latest record, whose JUnit report would otherwise be taken for that of the run that cannot begin."""
-    # Imported late, because that is slow and most inventories do not fail.
-    from ..plugin_utils._controller.run.options import record_dir  # noqa: PLC0415
-    from ..plugin_utils._controller.run.record_dir import unlink_latest  # noqa: PLC0415
-
-    unlink_latest(record_dir(os.path.expanduser(configured_directory)))  # noqa: PTH111 (Path would turn "" into ".")
 
 
 def _warn(line: str) -> None:

@@ -23,6 +23,7 @@ _raw:
   elements: str
 """
 
+from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
@@ -31,7 +32,7 @@ from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
 from ..plugin_utils._controller import COLLECTION
-from ..plugin_utils._controller.actions.current_run import load_outcome
+from ..plugin_utils._controller.actions.current_run import forget_latest, load_outcome
 from ..plugin_utils._controller.run.errors import NAME, UserError
 
 _OPTIONS_THAT_RUN_NOTHING = ("syntax", "listhosts", "listtasks", "listtags")
@@ -46,9 +47,15 @@ class LookupModule(LookupBase):  # type: ignore[misc]  # Ansible has no types
             first_host = load_outcome().affected_host
         except UserError as error:
             if _is_verdict_expected():
+                forget_latest(_variables_of_controller(variables or {}), self._templar.template)
                 raise AnsibleError(str(error)) from None
             first_host = ""
         return [f"{first_host or 'localhost'}:all"]
+
+
+def _variables_of_controller(play_variables: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Return the variables that a run reads its options from. A play's own lack those of the inventory."""
+    return {**play_variables["hostvars"].raw_get("localhost"), **play_variables}
 
 
 def _is_verdict_expected() -> bool:

@@ -137,12 +137,24 @@ def test_a_replay_of_a_replay_keeps_the_time_of_the_evidence(in_process: InProce
     assert in_process.result["times"]["collected"] == original["started"] != in_process.result["times"]["started"]
 
 
+@pytest.mark.newest_only
+def test_the_analysis_of_more_layers_than_were_collected_for_is_partial(in_process: InProcess) -> None:
+    smoke(in_process, "-e", "midonet_layers=underlay")
+    ended = in_process.read_record("analyse", {"midonet_record": str(in_process.records()[-1])})
+    assert (ended.code, in_process.result["verdict"]["outcome"]) == (0, "partial"), ended.output
+    assert in_process.result["coverage"]["scope"] == WHOLE_CLOUD | {"skipped_commands": ["topology.neutron"]}
+
+
 @pytest.mark.parametrize(
-    "options", [["--start-at-task", "No such task"], ["--start-at-task", "Set the exit code"], ["--skip-tags", "tagged"]]
+    "options", [["--start-at-task", "No such task"], ["--start-at-task", "End the play after the first host"], ["--skip-tags", "always"]]
 )
-def test_a_skipped_run_does_not_pass(ansible: AnsibleRunner, options: list[str]) -> None:
+def test_a_skipped_run_does_not_pass_or_leave_an_earlier_report(ansible: AnsibleRunner, options: list[str]) -> None:
+    latest = ansible.path / "records/latest"
+    (latest.parent / "earlier").mkdir(parents=True)
+    latest.symlink_to("earlier")
     ended = ansible.play("smoke", *options)
     assert ended.code not in (0, 2), ended.output
+    assert not latest.exists(), ended.output
 
 
 def deployment(directory: Path) -> str:

@@ -28,7 +28,7 @@ from ..topology import progress
 from . import display as terminal
 from . import dry_run
 from .bytecode import cached_bytecode
-from .current_run import is_lockstep, load_outcome, raise_if_unwritable, save_error
+from .current_run import forget_latest, is_lockstep, load_outcome, raise_if_unwritable, save_error
 from .requirements import missing_packages
 
 _PACKAGE = __name__.rpartition(".")[0]
@@ -75,6 +75,9 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
             return result
         except errors.EarlyEnd as error:
             return self.on_early_end(errors.ended_early(error))
+        except errors.NotBegun as error:
+            forget_latest(variables, self.template)
+            return self.on_error(errors.refused(error))
         except errors.UserError as error:
             display.vvv(errors.full_text(error))
             return self.on_error(errors.refused(error))

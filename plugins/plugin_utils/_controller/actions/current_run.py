@@ -10,14 +10,14 @@ from __future__ import annotations
 import contextlib
 import json
 import os
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 from ansible import constants
 
-from ..run.errors import EarlyEnd, UserError
+from ..run.errors import EarlyEnd, NotBegun, UserError
 from ..run.outcome import Outcome
 from ..texts import t
 
@@ -81,7 +81,7 @@ def load_outcome() -> Outcome:
     """Load the outcome so far of the most recently started run.
 
     Raises:
-        UserError: No run has been started.
+        NotBegun: No run has been started.
     """
     error = _load_error()
     try:
@@ -89,9 +89,19 @@ def load_outcome() -> Outcome:
     except FileNotFoundError:
         if not error:
             raise_if_unwritable()
-            raise UserError("no record was opened: a run cannot begin in the middle, or without the tag always") from None
+            raise NotBegun("no record was opened: a run cannot begin in the middle, or without the tag always") from None
         outcome = Outcome()
     return replace(outcome, is_final=True, error=error) if error else outcome
+
+
+def forget_latest(variables: Mapping[str, Any], template: Callable[[Any], Any]) -> None:
+    """Remove the link to the latest record, whose JUnit report would otherwise be taken for that of a run that cannot begin."""
+    # Imported late, because that is slow and most runs begin.
+    from ..run.options import read_one, record_dir  # noqa: PLC0415
+    from ..run.record_dir import unlink_latest  # noqa: PLC0415
+
+    with contextlib.suppress(UserError):  # no earlier run can have used an invalid directory
+        unlink_latest(record_dir(read_one("midonet_record_dir", variables, template) or ""))
 
 
 def _load_error() -> dict[str, Any] | None:

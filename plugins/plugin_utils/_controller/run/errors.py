@@ -35,6 +35,10 @@ class EarlyEnd(UserError):
     """The controller cannot go on with the run, although no option is wrong. The message quotes no evidence."""
 
 
+class NotBegun(UserError):
+    """Ansible has skipped the first task of a run, but not a later one."""
+
+
 def one_line(text: object, max_length: int = _MAX_LINE_LENGTH) -> str:
     """Convert a value to a single printable line without escape codes, truncated with "…" to `max_length` characters."""
     line = printable(" ".join(str(text).split()))
