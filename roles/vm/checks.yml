@@ -76,6 +76,30 @@ checks:
         join: pair
         because: The destination host drops packets for a VM that cannot receive them.
 
+  - id: vm.port.leftover
+    asserts: No port is left over from a VM that was deleted, is gone from its host, or failed more than a day ago.
+    subjects: fleet.nova_ports
+    subject: {kind: port, name: interface, key: key}
+    rests_on: [key]
+    none_reason: no VM was looked up in Nova
+    warns_when: leftover != ''
+    message: "{leftover}"
+    remedy: "{fix:remedy}"
+    report:
+      label: leftover ports
+      caption: leftover port
+      volatile: [leftover, fix]
+      proof:
+        run: virsh list --all; ip link show {name}
+        look_for: no running VM, and a tap that is missing or has NO-CARRIER
+        output: vm.libvirt
+    explains:
+      - checks: [underlay.packets.discarded]
+        join: same
+        from_warning: true
+        because: No VM takes the packets.
+        when: [{effect: place, in: [vm]}]
+
   - id: vm.guest.unique
     asserts: A VM runs on only one host, unless it is migrating.
     subjects: fleet.vm_copies

@@ -126,8 +126,9 @@ def write_record(directory: Path, case: dict[str, Any], record: Path, fleets: Fl
         shutil.copytree(base, record)
     for host in case.get("not_in_inventory", ()):
         _remove_host(record, host)
+    nova_states = _with_deleted_vms(case.get("nova", {}), record)
     for number in range(1, case.get("looks", 0) + 1):
-        _add_confirmation(record, number, case.get("nova", {}))
+        _add_confirmation(record, number, nova_states)
     for number, snapshot in enumerate([Record.open(record), *Record.open(record).confirmation_rounds()]):
         edits = [edit for edit in case.get("edits", ()) if number in edit.get("readings", [number])]
         edited_hosts = _apply_edits(snapshot, edits, roots, directory)
@@ -145,6 +146,15 @@ def _remove_host(record: Path, host: str) -> None:
     manifest = json.loads((record / "manifest.json").read_text("utf-8"))
     del manifest["hosts"][host]
     (record / "manifest.json").write_text(json.dumps(manifest), "utf-8")
+
+
+def _with_deleted_vms(states: dict[str, Any], record: Path) -> dict[str, Any]:
+    """Add the VMs that a case leaves out of Nova's answers as deleted, as a run does if it has an administrator's credentials."""
+    is_administrator = any(state.get("host") for state in states.values())
+    if not is_administrator:
+        return states
+    vm_ids = {port.server for port in Analysis.open(record).topology.ports.values() if port.server}
+    return {vm_id: {"status": "DELETED"} for vm_id in sorted(vm_ids)} | states
 
 
 def _add_confirmation(record: Path, number: int, nova_states: dict[str, Any]) -> None:

@@ -41,6 +41,7 @@ STATES = {
     "stopped and plugged again": ([STOPPED, NO_CARRIER, written(100), in_nova("SHUTOFF")], TENANT, "server start"),
     "killed": ([CRASHED, no_tap(), INACTIVE, in_nova("SHUTOFF")], OPERATOR, "has crashed"),
     "shelved": ([*NOWHERE, in_nova("SHELVED_OFFLOADED")], TENANT, "server unshelve"),
+    "deleted": ([no_tap(), NO_DOMAIN, INACTIVE, in_nova("DELETED", host="")], OPERATOR, "port was left behind"),
     "migrating": (MIGRATING, NOBODY_YET, "no network until it resumes"),
     "queued": ([in_nova("MIGRATING", "migrating")], NOBODY_YET, "is waiting to migrate"),
     "left unbound": ([UNBOUND, in_nova("ACTIVE")], OPERATOR, "--bind-port"),
@@ -68,6 +69,12 @@ def test_a_vm_in_error_has_no_port(in_process: InProcess) -> None:
     vm_id = "f4711d87-a6e7-4955-82f7-1bed6bf90235"
     screen = answer(in_process, [in_nova("ERROR", fault="No valid host was found", vm_id=vm_id)], "locate", midonet_vm=vm_id)
     assert f"Action: {OPERATOR}" in screen and "No valid host" in screen
+
+
+def test_a_uuid_that_nova_does_not_know_is_not_a_vm(in_process: InProcess) -> None:
+    vm_id = "f4711d87-a6e7-4955-82f7-1bed6bf90235"
+    record = record_with(in_process.path, [in_nova("DELETED", host="", vm_id=vm_id)])
+    assert in_process.read_record("locate", {"midonet_record": str(record.path), "midonet_vm": vm_id}).code == 4
 
 
 @pytest.mark.parametrize(("edits", "binds"), [(MIGRATING, False), ([ON_GW1], True)])

@@ -22,6 +22,7 @@ class OpenStack(ThreadingHTTPServer):
         projects: Project names by ID.
         vms: The VMs as Nova lists them.
         failing: The paths that return an error, which quotes the token.
+        is_administrator: Whether a list of VMs has the fields that only administrators see.
     """
 
     def __init__(self, projects: dict[str, str], vms: list[dict[str, str]]) -> None:
@@ -29,6 +30,7 @@ class OpenStack(ThreadingHTTPServer):
         self.projects, self.vms = projects, vms
         self.ports: list[dict[str, str]] = []
         self.services: list[dict] = []
+        self.is_administrator = True
         self.failing: dict[str, int] = {}
         self.url = f"http://127.0.0.1:{self.server_address[1]}"
         self.environment = {"OS_AUTH_URL": f"{self.url}/v3", "OS_USER_ID": "admin", "OS_PASSWORD": PASSWORD, "OS_PROJECT_ID": "admin"}
@@ -44,11 +46,14 @@ class OpenStack(ThreadingHTTPServer):
             return {"services": [service for service in self.services if service["binary"] == query["binary"]]}
         if path == "/v2.1/servers/detail" and "host" in query:
             return {"servers": [vm for vm in self.vms if vm.get("OS-EXT-SRV-ATTR:host") == query["host"]]}
+        if path == "/v2.1/servers/detail" and "limit" in query:
+            return {"servers": [vm if self.is_administrator else {"id": vm["id"]} for vm in self.vms[: int(query["limit"])]]}
         if path == "/v2.1/servers/detail":
             visible = [vm for vm in self.vms if "all_tenants" in query and re.search(query.get("name", ""), vm["name"])]
             return {"servers": [vm for vm in visible if query.get("project_id") in (None, vm["tenant_id"])]}
         if path.startswith("/v2.1/servers/"):
-            return {"server": next(vm for vm in self.vms if path.endswith(vm["id"]))}
+            found = [vm for vm in self.vms if path.endswith(vm["id"])]
+            return {"server": found[0]} if found else {"itemNotFound": {"code": 404, "message": "Instance could not be found."}}
         if path.startswith("/v2.0/"):
             return {path.removeprefix("/v2.0/"): [], "ports": self.ports}
         return {"version": {"id": path[1:], "status": "CURRENT", "links": [{"rel": "self", "href": self.url + path}]}}
@@ -61,7 +66,7 @@ class _Handler(BaseHTTPRequestHandler):
         url = urlsplit(self.path)
         status = self.server.failing.get(url.path, 200)
         body = self.server.respond(url.path.rstrip("/"), dict(parse_qsl(url.query))) if status == 200 else {"error": {"message": TOKEN}}
-        self.send_response(status)
+        self.send_response(404 if "itemNotFound" in body else status)
         self.send_header("Content-Type", "application/json")
         self.send_header("X-Subject-Token", TOKEN)
         self.end_headers()

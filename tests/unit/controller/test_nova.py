@@ -53,13 +53,51 @@ def test_the_states_of_real_vms_are_kept_without_secrets(cloud, tmp_path):
     recorded = json.loads(Path(recorded_cloud.__file__).with_name("nova").joinpath("nova-api.json").read_text())
     cloud.vms = recorded["servers/detail?all_tenants=1"]["servers"][:3]
     cloud.vms[1]["fault"] = {"message": "cannot reach mysql://nova:invented-secret@db/nova", "details": "a traceback"}
-    cloud.failing["/v2.1/servers/deleted"] = 404
     record = Record.create(tmp_path / "record", {})
     nova_lookup.fetch_vm_states(record, ["deleted", *(vm["id"] for vm in cloud.vms)], "", pytest.fail)
     states = record.run.lookup.states.values()
-    assert [(state.status, state.host) for state in states] == [("ACTIVE", "gw1"), ("ERROR", ""), ("SHELVED_OFFLOADED", "")]
+    assert [(state.status, state.host) for state in states] == [
+        ("ACTIVE", "gw1"),
+        ("ERROR", ""),
+        ("SHELVED_OFFLOADED", ""),
+        ("DELETED", ""),
+    ]
     kept = (record.path / "manifest.json").read_text()
     assert "cannot reach" in kept and "invented-secret" not in kept and "traceback" not in kept
+
+
+def states_of(cloud, tmp_path, vm_ids: list[str], running: list[str]) -> tuple[dict[str, str], list[str]]:
+    """Look VMs up in a Nova that has only the `running` ones, and return the recorded statuses and the notes."""
+    cloud.vms = [{"id": uuid, "status": "ACTIVE", "updated": "2027-01-01T00:00:00Z", "OS-EXT-SRV-ATTR:host": "c1"} for uuid in running]
+    record, notes = Record.create(tmp_path / "record", {}), []
+    nova_lookup.fetch_vm_states(record, vm_ids, "", notes.append)
+    return {uuid: state.status for uuid, state in record.run.lookup.states.items()}, notes
+
+
+@pytest.mark.parametrize("listing_status", [200, 403])
+def test_a_tenant_cannot_tell_that_a_vm_is_deleted(cloud, tmp_path, listing_status):
+    cloud.is_administrator = False
+    cloud.failing["/v2.1/servers/detail"] = listing_status
+    assert states_of(cloud, tmp_path, ["foreign", "own"], running=["own"]) == ({"own": "ACTIVE"}, [])
+
+
+def test_a_404_that_is_not_novas_is_no_answer(cloud, tmp_path):
+    cloud.failing["/v2.1/servers/web"] = 404
+    statuses, notes = states_of(cloud, tmp_path, ["web"], running=["web"])
+    assert not statuses and "could not be queried" in notes[0]
+
+
+def test_only_vms_that_should_run_use_up_the_limit(cloud, tmp_path, monkeypatch):
+    monkeypatch.setattr(nova_lookup, "_MAX_STATES", 2)
+    statuses, _notes = states_of(cloud, tmp_path, list("abcdefgh"), running=list("efgh"))
+    assert statuses == dict.fromkeys("abcd", "DELETED") | dict.fromkeys("ef", "ACTIVE")
+
+
+def test_a_failure_keeps_the_earlier_batches(cloud, tmp_path, monkeypatch):
+    monkeypatch.setattr(nova_lookup, "_MAX_STATES", 2)
+    cloud.failing["/v2.1/servers/c"] = 500
+    statuses, notes = states_of(cloud, tmp_path, list("abcde"), running=["z"])
+    assert (list(statuses), len(notes)) == (["a", "b"], 1)
 
 
 def test_a_service_that_the_catalog_lacks_is_named_as_such(cloud):

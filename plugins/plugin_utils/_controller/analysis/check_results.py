@@ -13,6 +13,8 @@ from ....module_utils._host.facts import SUBSYSTEMS
 from ..checks import Check, Evaluator, evaluate
 from ..checks.evaluate import Evaluation, crash_finding
 from ..diagnosis.entries import FindingKey, finding_key
+from ..fleet.agent.transitional_states import has_recent_task
+from ..inventory.nova_vms import NovaState
 from ..model import Finding, Status, UnreportedCount
 from ..record.findings import CheckResults, UnreportedSubject
 from .check_config import HOST_RESPONDED, CheckConfig, roles_of
@@ -109,11 +111,15 @@ def apply_new_rounds(confirmation: Confirmation, facts: Facts, check_config: Che
     if len(round_records) == confirmation.rounds_done:
         return
     known_names = facts.topology.directory
+    nova_states = dict(facts.record.run.lookup.states)
     for number, round_record in enumerate(round_records, start=1):
         facts = facts.updated_by_round(round_record)
+        nova_states |= round_record.run.lookup.states
         if number <= confirmation.rounds_done:
             continue
         facts.topology.directory.add(known_names.vms.values())
+        # Nova is not asked again about a settled leftover, which would look like a new fault without the earlier answer.
+        facts.topology.directory.states = _lastingly_down(nova_states) | round_record.run.lookup.states
         findings = findings_of(confirmation.checks_to_repeat(check_config, facts.topology), facts, check_config)
         # The hosts whose own state this round tried to collect. Output counts only if it includes the network links.
         collected = {
@@ -126,6 +132,11 @@ def apply_new_rounds(confirmation: Confirmation, facts: Facts, check_config: Che
         confirmation.apply_round(ConfirmationRound(facts, findings, collected, passed, confirmation.vms))
         confirmation.plan_resampling(check_config)
         confirmation.tool_errors += facts.errors
+
+
+def _lastingly_down(states: Mapping[str, NovaState]) -> dict[str, NovaState]:
+    """Select the states of the VMs that are down in Nova, and have no task in progress that may change that."""
+    return {uuid: state for uuid, state in states.items() if state.is_down and not has_recent_task(state)}
 
 
 def _passing_keys(check_ids: set[str], facts: Facts, check_config: CheckConfig) -> set[FindingKey]:

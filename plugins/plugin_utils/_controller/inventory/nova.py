@@ -15,7 +15,7 @@ from urllib.parse import quote
 from msgspec import Struct
 
 from .login import query_openstack
-from .nova_vms import NovaState, NovaVm
+from .nova_vms import DELETED, STOPPED_STATUSES, NovaState, NovaVm
 
 
 class ComputeHosts(Struct, frozen=True):
@@ -27,7 +27,6 @@ class ComputeHosts(Struct, frozen=True):
 
 # How the reason begins when Nova's libvirt driver, its count of failed builds, or Masakari has disabled a service.
 _AUTOMATIC_REASONS = ("AUTO: ", "Auto-disabled", "Masakari")
-_STOPPED_STATUSES = ("SHUTOFF", "SUSPENDED", "SHELVED", "SHELVED_OFFLOADED", "SOFT_DELETED")
 
 
 def compute_hosts(cloud: str, is_in_maintenance: Callable[[str], bool], deadline_s: float) -> ComputeHosts:
@@ -66,7 +65,7 @@ def _is_idle(connection: Any, host: str) -> bool:
     """
     page = _get_json(connection, "/servers/detail", all_tenants="1", host=host)
     is_complete = bool(page["servers"]) and not page.get("servers_links")  # the links lead to further pages
-    return is_complete and all(vm["status"] in _STOPPED_STATUSES for vm in page["servers"])
+    return is_complete and all(vm["status"] in STOPPED_STATUSES for vm in page["servers"])
 
 
 def _get_json(connection: Any, path: str, **query: str) -> Any:
@@ -77,7 +76,10 @@ def _get_json(connection: Any, path: str, **query: str) -> Any:
 
 
 def vm_states(cloud: str, uuids: Collection[str], deadline_s: float) -> dict[str, NovaState]:
-    """Fetch the states of VMs from Nova, keyed by UUID and leaving out VMs that do not exist.
+    """Fetch the states of VMs from Nova, keyed by UUID.
+
+    A VM that Nova does not find gets the status DELETED. It is left out instead if the credentials are limited to one project, because Nova
+    responds in the same way for another project's VM.
 
     Args:
         cloud: An entry of clouds.yaml, or "" for the default.
@@ -87,19 +89,35 @@ def vm_states(cloud: str, uuids: Collection[str], deadline_s: float) -> dict[str
     """
 
     def query(connection: Any) -> dict[str, NovaState]:
-        return {uuid: _parse_state(vm, date) for uuid, vm, date in _fetch_vm_details(connection, uuids)}
+        details = list(_fetch_vm_details(connection, uuids))
+        states = {uuid: _parse_state(vm, date) for uuid, vm, date in details if vm}
+        not_found = [uuid for uuid, vm, _date in details if not vm]
+        if not_found and _sees_all_projects(connection):
+            states |= dict.fromkeys(not_found, NovaState(DELETED))
+        return states
 
     return query_openstack(cloud, deadline_s, "querying the state of VMs", query)
 
 
-def _fetch_vm_details(connection: Any, uuids: Collection[str]) -> Iterator[tuple[str, Mapping[str, Any], str | None]]:
-    """Yield (UUID, Nova's server object, the response's Date header) for each of the VMs that exists.
+def _sees_all_projects(connection: Any) -> bool:
+    """Return whether Nova lists the VMs of all projects, and treats the user as an administrator.
+
+    A policy may allow anybody to ask for all projects, so the response must also have a field that only administrators see.
+    """
+    response = connection.compute.get("/servers/detail", params={"all_tenants": "1", "limit": "1"})
+    return bool(response.ok) and any("OS-EXT-SRV-ATTR:host" in vm for vm in response.json()["servers"])
+
+
+def _fetch_vm_details(connection: Any, uuids: Collection[str]) -> Iterator[tuple[str, Mapping[str, Any] | None, str | None]]:
+    """Yield (UUID, Nova's server object, the response's Date header) for each VM. The object is None if Nova does not find the VM.
 
     Each VM takes its own request, because Nova's list of servers can omit the `fault` field (see docs/behaviour.md).
     """
     for uuid in uuids:
         response = connection.compute.get(f"/servers/{quote(uuid, safe='')}")
-        if response.status_code == HTTPStatus.NOT_FOUND:
+        # A 404 without Nova's fault in its body comes from a proxy or a wrong URL, and is an error like any other.
+        if response.status_code == HTTPStatus.NOT_FOUND and "itemNotFound" in response.text:
+            yield uuid, None, None
             continue
         response.raise_for_status()
         yield uuid, response.json()["server"], response.headers.get("Date")
@@ -134,8 +152,9 @@ def look_up_names(cloud: str, uuids: Collection[str], deadline_s: float) -> list
     def query(connection: Any) -> Iterator[NovaVm]:
         projects = {project.id: project.name for project in connection.identity.projects()}
         for uuid, vm, _date in _fetch_vm_details(connection, uuids):
-            project = vm["tenant_id"]
-            yield NovaVm(id=uuid, name=str(vm["name"]), project_id=project, project=projects.get(project), host=None)
+            if vm:
+                project = vm["tenant_id"]
+                yield NovaVm(id=uuid, name=str(vm["name"]), project_id=project, project=projects.get(project), host=None)
 
     return query_openstack(cloud, deadline_s, "querying the names of VMs", lambda connection: list(query(connection)))
 

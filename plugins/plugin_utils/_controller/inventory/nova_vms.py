@@ -8,6 +8,19 @@ from typing import TypedDict
 
 from msgspec import Struct
 
+DELETED = "DELETED"  # also recorded for a VM that Nova does not know
+# The statuses of a VM that its tenant has stopped, each with the `openstack server` subcommand that brings the VM back.
+START_COMMANDS = {
+    "SHUTOFF": "start",
+    "PAUSED": "unpause",
+    "SUSPENDED": "resume",
+    "SHELVED": "unshelve",
+    "SHELVED_OFFLOADED": "unshelve",
+    "SOFT_DELETED": "restore",
+}
+STOPPED_STATUSES = frozenset(START_COMMANDS) - {"PAUSED"}  # a paused VM keeps its process and its taps
+STOPPING_TASKS = ("powering-off", "suspending", "shelving", "deleting", "soft-deleting")  # prefixes
+
 
 class NovaVm(TypedDict):
     """A VM's identity, as stored in a record. The anonymiser relies on these keys to find the names."""
@@ -41,3 +54,18 @@ class NovaState(Struct, frozen=True):
     def is_active_and_idle(self) -> bool:
         """Whether the VM should be running, and Nova is not working on it."""
         return self.status == "ACTIVE" and not self.task
+
+    @property
+    def is_deleted(self) -> bool:
+        """Whether the VM no longer exists. One that is SOFT_DELETED still does, and can be restored."""
+        return self.status == DELETED
+
+    @property
+    def is_stopping(self) -> bool:
+        """Whether Nova is stopping or deleting the VM."""
+        return self.task.startswith(STOPPING_TASKS)
+
+    @property
+    def is_down(self) -> bool:
+        """Whether Nova shows the VM as deleted, stopped, failed or not yet built, or is stopping it. It may be running nevertheless."""
+        return self.status in STOPPED_STATUSES or self.status in (DELETED, "ERROR", "BUILD") or self.is_stopping

@@ -19,7 +19,7 @@ from ..diagnosis.types import Diagnosis
 from ..inventory import nova
 from ..inventory.client import ApiError
 from ..inventory.login import has_openstack_settings
-from ..inventory.nova_vms import NovaVm
+from ..inventory.nova_vms import NovaState, NovaVm
 from ..network.endpoint import extract_vm_name
 from ..record.manifest import NovaHosts
 from ..record.record import Record
@@ -38,26 +38,46 @@ _SECONDS_PER_STATE = 0.5
 
 
 def fetch_vm_states(record: Record, vm_ids: Iterable[str | None], cloud: str, note: Note) -> None:
-    """Fetch the state of the first _MAX_STATES of these VMs from Nova, and save it in the record's manifest.
+    """Fetch the states of these VMs from Nova, in order, and save them in the record's manifest.
 
-    Nothing happens without OpenStack credentials. A failed query is only reported through `note`.
+    The queries stop after _MAX_STATES VMs, not counting those that are down in Nova, of which an old cloud can have any number. Nothing
+    happens without OpenStack credentials. A failed query is only reported through `note`.
 
     Raises:
         RecordError: The manifest cannot be written.
     """
-    uuids = list(dict.fromkeys(filter(None, vm_ids)))[:_MAX_STATES]
+    uuids = list(dict.fromkeys(filter(None, vm_ids)))
     if not uuids or not has_openstack_settings(cloud):
         return
-    try:
-        states = nova.vm_states(cloud, uuids, _SEARCH_TIMEOUT_S + len(uuids) * _SECONDS_PER_STATE)
-    except ApiError as error:
-        note(plain.plain(t("lookup.no_states", why=error)))
+    states = _query_states(uuids, cloud, note)
+    if not states:
         return
     # Nova's fault message may quote a command line or a database URL, and so contain a password.
     redact = Pseudonymiser(secrets.token_bytes(32)).scrub_text
     lookup = record.run.lookup
     lookup.states = {uuid: structs.replace(state, fault=state.fault and one_line(redact(state.fault))) for uuid, state in states.items()}
     record.update_manifest({"lookup": lookup})
+
+
+def _query_states(uuids: list[str], cloud: str, note: Note) -> dict[str, NovaState]:
+    """Query Nova in batches, until _MAX_STATES VMs have counted towards the limit or a batch fails.
+
+    Each batch has its own deadline, so a hung Nova costs no more time in a cloud with many leftovers.
+    """
+    states: dict[str, NovaState] = {}
+    counted = 0
+    for start in range(0, len(uuids), _MAX_STATES):
+        batch = uuids[start : start + _MAX_STATES]
+        try:
+            found = nova.vm_states(cloud, batch, _SEARCH_TIMEOUT_S + len(batch) * _SECONDS_PER_STATE)
+        except ApiError as error:
+            note(plain.plain(t("lookup.no_states", why=error)))
+            break
+        states |= found
+        counted += len(batch) - sum(state.is_down for state in found.values())
+        if counted >= _MAX_STATES:
+            break
+    return states
 
 
 def fetch_vm_names(record: Record, diagnosis: Diagnosis, cloud: str, note: Note) -> bool:

@@ -1086,6 +1086,19 @@ flows:
   delivered: ["that should go to {port} on {host} as {nat}", "that should go to {port} on {host}"]
   ended: that should be {how} by {device}
 
+leftover:
+  deleted: '{vm} was deleted in Nova; its port is still bound to {host}'
+  stopped: '{vm} is {status} in Nova; its port is still bound to {host}'
+  failed:
+    - '{vm} {in_libvirt}; Nova has shown it as {status} for {time}'
+    - '{vm} does not run on {host}; Nova has shown it as {status} for {time}'
+  stuck: '{vm} does not run; it has been {activity} in Nova for {time}'
+  fix_deleted: 'Delete the port, which releases its addresses: {delete}. To keep it, unbind it instead with {unbind} on {host}.'
+  fix_stopped: ['If it should run: {start}. {caution}', 'If it should run: {start}.']
+  fix_failed: Nova's fault, if it has one, is in the output of {show}.
+  fix_stuck: Check that nova-compute is running on its host, and search that log for the VM.
+  fix_vm: '{advice} If its owner no longer needs it, delete the VM and its local disks: {delete}.'
+
 lookup:
   no_states: 'Nova could not be queried for the state of its VMs: {why}'
   no_credentials: the controller has no credentials for Nova
@@ -1251,6 +1264,7 @@ vm_answer:
 
 stage_fix:
   at_rest: 'If it should run: {command}.'
+  deleted: Its port was left behind. The playbook troubleshoot checks that no host runs the VM, and shows how to remove the port.
   error: Search the logs of nova-conductor and nova-compute for {vm} to see what failed.
   stuck: Search Nova's logs for the VM to see what it is waiting for.
   late_binding: >-

@@ -301,6 +301,13 @@ def _nova_tap_warning(libvirt: Libvirt) -> str:
     return "With libvirt 9.0 or later, do not hard-reboot it or attach a port through Nova: libvirt refuses the tap that Nova creates."
 
 
+def start_caution(libvirt: Libvirt | None) -> str:
+    """Return the warning that follows a command to start a VM through Nova, or "" if libvirt is known to be older than 9.0."""
+    if libvirt and _refuses_novas_tap(libvirt) is False:
+        return ""
+    return "This fails with libvirt 9.0 or later, which refuses the tap that Nova creates."
+
+
 def _state_in_nova(domain: Domain, port: PortOnHost) -> str:
     """Write a sentence with the VM's state in Nova, or with the command that shows it if Nova did not report it."""
     if port.nova.summary:
@@ -334,8 +341,7 @@ def _how_to_start(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> str:
             "Nova stops it again unless it has the VM as active."
         )
     verb = "resume" if domain["reason"] == "saved" else "start"
-    may_refuse = has_managed_tap and _refuses_novas_tap(libvirt) is None
-    caution = "This fails with libvirt 9.0 or later, which refuses the tap that Nova creates." if may_refuse else ""
+    caution = start_caution(libvirt) if has_managed_tap else ""
     return f"`openstack server {verb} {shlex.quote(domain['uuid'] or '')}`. {caution}"
 
 

@@ -7,6 +7,7 @@
 #                   nodes: changes to the objects of topology.nsdb (testbed/simulator/nsdb_edits.py);
 #                   with none of these, the command timed out
 #   and             further changes made before
+#   nova            the status of every VM in Nova; by default Nova was not queried
 #   says            words of the message or the reason
 #   never           words that the message must not have
 #   fix             words of the remedy
@@ -741,6 +742,10 @@
 
 - {check: vm.guest.state, host: c1, item: vm.libvirt, expect: fail, says: created again, fix: virsh destroy, replace: ['"held":"yes"', '"held":"no"']}
 - {check: vm.guest.state, host: c1, item: vm.libvirt, expect: unknown}
+- &leftover {check: vm.port.leftover, host: c1, item: underlay.ip_link, nova: DELETED, expect: warn, says: was deleted, fix: openstack port delete,
+             replace: [" tap11f2c21f-6b:", " tap99f2c21f-6b:"], and: [{host: c1, item: vm.libvirt, regex: ['^.*tap11f2c21f-6b.*\n', ""]}]}
+- {<<: *leftover, nova: ACTIVE, expect: pass, says: "", fix: ""}
+- {check: vm.port.leftover, host: a1, item: topology.rest, at: "", expect: unknown}
 - {check: vm.guest.unique, host: c2, item: underlay.ip_link, expect: warn, says: runs on both c2 and c1, replace: &second_copy [tap12f2c21f-6b, tap11f2c21f-6b]}
 - {check: vm.guest.unique, host: c2, item: underlay.ip_link, expect: pass, note: a migration, replace: *second_copy,
    and: [{host: c1, item: vm.libvirt, regex: ['"running","reason":"\w+"', '"paused","reason":"migration"']}]}

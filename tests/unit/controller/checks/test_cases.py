@@ -19,8 +19,8 @@ CHECKS = {check.id: check for check in checks.load_checks(sorted(ROLES.glob("*/c
 THRESHOLDS = checks.load_thresholds(sorted(ROLES.glob("*/defaults/main.yml")))
 
 
-def evaluate(ids: list[str], built: list[dict[str, Any]]) -> list[Any]:
-    return checks.evaluate([CHECKS[one] for one in ids], built, fleet_views(built), THRESHOLDS)
+def evaluate(ids: list[str], built: list[dict[str, Any]], status_in_nova: str = "") -> list[Any]:
+    return checks.evaluate([CHECKS[one] for one in ids], built, fleet_views(built, status_in_nova), THRESHOLDS)
 
 
 @pytest.fixture(scope="module")
@@ -36,7 +36,7 @@ def changed(case: dict[str, Any], healthy_facts: dict[str, dict[str, Any]]) -> l
 
 @pytest.mark.parametrize("case", CASES, ids=lambda case: f"{case['check']}-{case['expect']}-{case.get('note', '')}".rstrip("-"))
 def test_case(case: dict[str, Any], healthy_facts: dict[str, dict[str, Any]]) -> None:
-    found = evaluate([case["check"]], changed(case, healthy_facts))
+    found = evaluate([case["check"]], changed(case, healthy_facts), case.get("nova", ""))
     where = case.get("at", case["host"] if isinstance(case["host"], str) else "")
     of_host = [one for one in found if where in ("*", one.subject.host) and case.get("name", one.subject.name) == one.subject.name]
     statuses = {one.status for one in of_host}

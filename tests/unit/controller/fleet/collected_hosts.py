@@ -9,6 +9,7 @@ from typing import Any
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.nova_vms import NovaState
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import loading
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 
@@ -30,7 +31,10 @@ def fleet_facts(hosts: Iterable[Any]) -> dict[str, Any]:
     return fleet.build(hosts, topology_of(hosts))
 
 
-def fleet_views(hosts: Iterable[Any]) -> fleet.FleetFacts:
-    """Return the fleet facts in the form that checks read."""
+def fleet_views(hosts: Iterable[Any], status_in_nova: str = "") -> fleet.FleetFacts:
+    """Return the fleet facts in the form that checks read, optionally with one status in Nova for all VMs."""
     hosts = list(hosts)
-    return fleet.FleetFacts(map(fleet.Host, hosts), topology_of(hosts))
+    topology = topology_of(hosts)
+    if status_in_nova:
+        topology.directory.states = {port.server: NovaState(status_in_nova) for port in topology.ports.values() if port.server}
+    return fleet.FleetFacts(map(fleet.Host, hosts), topology)

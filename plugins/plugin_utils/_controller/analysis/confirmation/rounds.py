@@ -333,16 +333,28 @@ class Confirmation(Struct):
         if not (is_needed or addresses_by_host) or self.rounds_done == len(CONFIRMATION_ROUNDS):
             return None
         subject_keys = [finding.subject.key for problem in chosen for finding in problem.findings]
-        vm_ids = [self.vms[key].server for key in subject_keys if key in self.vms]
         if self.is_sliced_run:  # the servers' output comes from an earlier job, and may be hours old
             hosts |= server_hosts(record).intersection(available) - self.unresponsive
         return self._build_plan(
             chosen,
             sorted(hosts.union(addresses_by_host)),
-            vm_ids,
+            self._vms_to_look_up(chosen, topology_of(record)),
             addresses_by_host,
-            self._ids_for_partial_read(record, subject_keys, hosts),
+            self._ids_for_partial_read(record, subject_keys, hosts) if len(chosen) == len(self.open_problems) else [],
         )
+
+    def _vms_to_look_up(self, chosen: Sequence[UnconfirmedProblem], topology: Topology) -> list[str | None]:
+        """Return the UUIDs of the VMs whose state the next round fetches from Nova, which may stop before the end of the list.
+
+        Nova's answer alone settles a leftover, so the problems that are not `chosen` for this round are included. VMs that run nowhere come
+        first, because the leftovers among them do not count towards the limit.
+
+        Args:
+            topology: The first snapshot. A partial one has only MidoNet's copy of a port, which does not tell Nova from Kuryr.
+        """
+        ports = (finding.subject.key for problem in (*chosen, *self.open_problems.values()) for finding in problem.findings)
+        vms = [self.vms[port] for port in dict.fromkeys(ports) if port in self.vms and not topology.has_other_owner(port)]
+        return [vm.server for vm in sorted(vms, key=lambda vm: vm.attachment != "stopped")]
 
     def _build_plan(
         self,
@@ -552,11 +564,14 @@ class Confirmation(Struct):
             self.latest_state.groups = list(redundancy_groups(this_round.fleet))
 
     def _update_problem(self, problem_key: str, before: UnconfirmedProblem, now: UnconfirmedProblem, this_round: ConfirmationRound) -> None:
-        """Settle one open problem, or record why it stays open. Nothing changes if the round left out one of its hosts.
+        """Settle one open problem, or record why it stays open. Only a leftover is settled if the round left out one of its hosts.
 
         `before` is the problem as last seen, and `now` as this round shows it. For a possibly hung agent, the result of watching it is
         final.
         """
+        if now.is_leftover:
+            self._settle(problem_key, now.findings)
+            return
         if not before.hosts.issubset(this_round.requested_hosts):
             return
         if this_round.lacks_data_for(before):

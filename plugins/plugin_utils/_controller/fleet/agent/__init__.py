@@ -3,6 +3,7 @@
 """Fleet facts about the MidoNet agents and the VMs on their hosts.
 
 Start with agents.py (registration and settings) and bindings.py (virtual ports and their interfaces). vms.py and transitional_states.py add
-the state of each port's VM. flows.py, conversations.py and packet_processing.py show whether an agent forwards packets correctly. The other
-modules cover the metadata proxy, flapping ports, software versions and ZooKeeper settings.
+the state of each port's VM, and leftovers.py finds the ports that no VM needs. flows.py, conversations.py and packet_processing.py show
+whether an agent forwards packets correctly. The other modules cover the metadata proxy, flapping ports, software versions and ZooKeeper
+settings.
 """

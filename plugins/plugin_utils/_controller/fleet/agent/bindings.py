@@ -21,7 +21,6 @@ from ..entry import Built, HostEntry, InNova
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
 from ..overlay.tunnels import is_in_datapath
-from .transitional_states import TransitionalStates
 from .vms import VmLookup, shows_all_vms
 
 Purpose = Literal["vm", "container", "uplink"]
@@ -78,23 +77,21 @@ _TYPO_SIMILARITY = 0.9
 
 
 @fleet_fact("bindings")
-def build_bindings(
-    fleet: Fleet, purposes: Purposes, vm_lookup: VmLookup, transitional_states: TransitionalStates
-) -> Built[Iterable[Binding] | None]:
-    """List the port bindings on inventory hosts, except those of VMs in a transitional state; null if no topology was read."""
+def build_bindings(fleet: Fleet, purposes: Purposes, vm_lookup: VmLookup, exempt_ports: Container[str]) -> Built[Iterable[Binding] | None]:
+    """List the port bindings on inventory hosts, except leftovers and VMs in a transitional state; null if no topology was read."""
     provenance = fleet.provenance_of(fleet.topology.bindings, "underlay.ip_link", "overlay.datapath")
     if not fleet.topology.bindings.was_read:
         return None, provenance
-    return _bindings(fleet, purposes, vm_lookup, transitional_states), provenance
+    return _bindings(fleet, purposes, vm_lookup, exempt_ports), provenance
 
 
 @fleet_fact("bound_ports")
-def build_bound_ports(fleet: Fleet, transitional_states: TransitionalStates) -> Built[Iterable[BoundPort] | None]:
+def build_bound_ports(fleet: Fleet, exempt_ports: Container[str]) -> Built[Iterable[BoundPort] | None]:
     """List the port bindings on inventory hosts, compared with those of the whole cloud; null if no topology was read."""
     provenance = fleet.provenance_of(fleet.topology.bindings, "underlay.ip_link")
     if not fleet.topology.bindings.was_read:
         return None, provenance
-    stable_bindings = (binding for binding in fleet.bindings if binding.host and binding.port not in transitional_states)
+    stable_bindings = (binding for binding in fleet.bindings if binding.host and binding.port not in exempt_ports)
     return map(_CloudBindings(fleet).compare, stable_bindings), provenance
 
 
@@ -106,13 +103,13 @@ def tap_name(port_id: str) -> str:
 # --- each binding against its host
 
 
-def _bindings(fleet: Fleet, purposes: Purposes, vm_lookup: VmLookup, transitional_states: TransitionalStates) -> Iterator[Binding]:
-    """Yield an entry for each binding whose VM is not starting, stopping or moving.
+def _bindings(fleet: Fleet, purposes: Purposes, vm_lookup: VmLookup, exempt_ports: Container[str]) -> Iterator[Binding]:
+    """Yield an entry for each binding, unless it is a leftover or its VM is starting, stopping or moving.
 
     If a VM's tap is missing or has no carrier, the entry also records whether the VM's state explains that.
     """
     for nsdb_binding, purpose in purposes.items():
-        if nsdb_binding.port in transitional_states:
+        if nsdb_binding.port in exempt_ports:
             continue
         binding = _binding_entry(fleet, nsdb_binding, purpose)
         is_unattached = binding.link_exists is False or binding.carrier is False

@@ -9,11 +9,12 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping
 from typing import Annotated, Literal
 
 from msgspec.structs import replace
 
+from ...inventory.nova_vms import STOPPING_TASKS, NovaState
 from ...network.ip import short_name
 from ...topology.explain import names
 from ...topology.model import Port, Topology
@@ -45,7 +46,7 @@ PLUG_LIMIT_S = 300  # Nova's vif_plugging_timeout
 # Patterns for the prefixes of Nova's task states. Other tasks, such as taking a snapshot, do not touch the VM's ports.
 _TASKS: dict[Activity, str] = {
     "starting": "scheduling|block_device_mapping|networking|spawning|powering-on|reboot|rebuild|resuming|(un)?rescuing|unshelving",
-    "stopping": "powering-off|suspending|shelving|(soft-)?deleting",
+    "stopping": "|".join(STOPPING_TASKS),
     "moving": "resize",
     "migrating": "migrating",
 }
@@ -58,9 +59,12 @@ def transitional_states(fleet: Fleet) -> TransitionalStates:
 
 
 @fleet_fact("transits")
-def build_transitional_states(fleet: Fleet, transitional_states: TransitionalStates) -> Built[Iterable[TransitionalState]]:
-    """List the ports of the VMs that are in a transitional state."""
-    return list(transitional_states.values()), about(evidence=["underlay.ip_link"], shared=fleet.topology_evidence("topology.rest"))
+def build_transitional_states(
+    fleet: Fleet, transitional_states: TransitionalStates, leftovers: Container[str]
+) -> Built[Iterable[TransitionalState]]:
+    """List the ports of the VMs that are in a transitional state, except leftovers."""
+    states = [state for state in transitional_states.values() if state.key not in leftovers]
+    return states, about(evidence=["underlay.ip_link"], shared=fleet.topology_evidence("topology.rest"))
 
 
 def has_just_migrated(topology: Topology, port: Port, host: Host) -> bool:
@@ -74,6 +78,11 @@ def activity_of(task: str) -> Activity | None:
         if re.match(pattern, task):
             return activity
     return None
+
+
+def has_recent_task(nova_state: NovaState) -> bool:
+    """Return whether Nova is starting, stopping or moving a VM, and is not known to be stuck at it."""
+    return activity_of(nova_state.task) is not None and (nova_state.unchanged_s or 0) <= PLUG_LIMIT_S
 
 
 def _states_from_nova(fleet: Fleet) -> Iterator[TransitionalState]:
@@ -141,7 +150,7 @@ def _activity_on_host(
     awaits_vm = reason == "starting up" or (has_never_run and not has_carrier)
     if not awaits_vm or not is_newly_bound(topology, port):
         return None
-    is_known_to_nova = port.server in topology.directory.states
+    is_known_to_nova = bool(topology.nova_state(port.id).status)
     if reason is None and is_known_to_nova:  # Nova's state outweighs a guess from the tap alone
         return None
     return "migrating" if runs_elsewhere else "starting"

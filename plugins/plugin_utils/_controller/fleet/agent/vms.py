@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator
 from functools import cached_property
 from typing import Annotated
 
@@ -149,7 +149,7 @@ def build_vm_lookup(fleet: Fleet) -> VmLookup:
 
 
 @fleet_fact("guests")
-def build_bound_vms(fleet: Fleet, vm_lookup: VmLookup, transitional_states: TransitionalStates) -> Built[Iterable[BoundVm] | None]:
+def build_bound_vms(fleet: Fleet, vm_lookup: VmLookup, exempt_ports: Container[str]) -> Built[Iterable[BoundVm] | None]:
     """List the libvirt VM behind each bound port that has one; null without libvirt or a topology."""
     evidence = ("vm.libvirt",)
     responsive = [host for host in fleet.agents if host.links is not None or host.facts["libvirt"]]
@@ -157,7 +157,7 @@ def build_bound_vms(fleet: Fleet, vm_lookup: VmLookup, transitional_states: Tran
         return None, about("not_applicable", "no host showed libvirt")
     if not fleet.topology.bindings.was_read:
         return None, about("unknown", fleet.topology.origin.reason, evidence)
-    return _bound_vms(fleet, vm_lookup, transitional_states), about(evidence=evidence)
+    return _bound_vms(fleet, vm_lookup, exempt_ports), about(evidence=evidence)
 
 
 @fleet_fact("vm_copies")
@@ -212,14 +212,14 @@ def _may_be_migrating(fleet: Fleet, port: Port, bound_host: str, other_host: str
     return bound_host_reason in ("migrated", None) and is_newly_bound(fleet.topology, port)
 
 
-def _bound_vms(fleet: Fleet, vm_lookup: VmLookup, transitional_states: TransitionalStates) -> Iterator[BoundVm]:
-    """Yield an entry for the VM behind each binding on an inventory host, except VMs in a transitional state.
+def _bound_vms(fleet: Fleet, vm_lookup: VmLookup, exempt_ports: Container[str]) -> Iterator[BoundVm]:
+    """Yield an entry for the VM behind each binding on an inventory host, except leftovers and VMs in a transitional state.
 
     A tap without a known VM gets an entry without values if its host did not list all VMs.
     """
     for binding in fleet.bindings:
         host = fleet.by_name.get(binding.host)
-        if host is None or binding.port in transitional_states:
+        if host is None or binding.port in exempt_ports:
             continue
         state = vm_lookup.vm_state(binding)
         if state is not None:

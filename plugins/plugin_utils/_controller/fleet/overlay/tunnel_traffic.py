@@ -21,7 +21,8 @@ from .....module_utils._host.overlay.tunnels import Delta, Peer
 from ...three_valued import any_of
 from ...topology.model import group_by
 from ..agent.conversations import Conversation, addresses_of
-from ..agent.vms import shows_all_vms, stopped_taps
+from ..agent.leftovers import runs_nowhere
+from ..agent.vms import VmLookup, shows_all_vms, stopped_taps
 from ..builders import fleet_fact, intermediate
 from ..connectivity.paths import ProbedPath
 from ..entry import NO_SECOND_ROUND, Built, Entry, about
@@ -315,10 +316,17 @@ def _unanswered_attempts(conversations: Iterable[Conversation]) -> dict[tuple[st
 
 
 def _stopped_vm_keys(fleet: Fleet, hosts: list[Host]) -> dict[str, set[int | None]]:
-    """Map each host to the tunnel keys of its stopped VMs' ports. A set contains None if a port's key is unknown."""
+    """Map each host to the tunnel keys of its stopped VMs' ports. A set contains None if a port's key is unknown.
+
+    A VM that has crashed or is gone counts as stopped. The checks of its port decide whether that is a fault.
+    """
+    vm_lookup = VmLookup(fleet)
+    in_datapath = {host.name: set(host.datapath_port_names or ()) for host in hosts}
     keys: dict[str, dict[str, int | None]] = {host.name: dict.fromkeys(stopped_taps(host)) for host in hosts}
     for binding in fleet.bindings:
-        if binding.interface in keys.get(binding.host, ()):
+        if binding.host not in keys or binding.interface in in_datapath[binding.host]:
+            continue
+        if binding.interface in keys[binding.host] or runs_nowhere(fleet, vm_lookup, binding):
             port = fleet.topology.ports.get(binding.port)
             keys[binding.host][binding.interface] = port.tunnel_key if port else None
     return {host: set(by_tap.values()) for host, by_tap in keys.items()}

@@ -8,17 +8,17 @@ from collections.abc import Collection, Iterator
 
 from msgspec.structs import asdict, replace
 
+from ...inventory.nova_vms import STOPPED_STATUSES
 from ...model import Attachment, Vm
 from ...topology.explain import names
 from ...topology.model import NotSimulated, Port, Topology, is_neutron_service_port
 from ...topology.relations import distances_from, floating_ips
 from ...topology.vm_state import has_ended, uncollected_hosts
 from ..agent.bindings import tap_name
+from ..agent.leftovers import find_leftovers
 from ..agent.vms import VmLookup, stopped_taps
 from ..index import Fleet, NsdbBinding
 from ..overlay.tunnels import is_in_datapath
-
-_STOPPED_IN_NOVA = ("SHUTOFF", "SUSPENDED", "SHELVED", "SHELVED_OFFLOADED", "SOFT_DELETED")
 
 
 def all_vms(fleet: Fleet, idle_hosts: Collection[str] = ()) -> list[Vm]:
@@ -32,6 +32,7 @@ def all_vms(fleet: Fleet, idle_hosts: Collection[str] = ()) -> list[Vm]:
     """
     vm_lookup = VmLookup(fleet)
     attachments = {binding.port: _attachment(fleet, vm_lookup, binding, idle_hosts) for binding in fleet.bindings if binding.host}
+    leftovers = find_leftovers(fleet, vm_lookup)
     running_host_by_port = _hosts_by_running_port(fleet)
     in_use = _vms_in_use(fleet, running_host_by_port)
     live_vm_ids = _live_vm_ids(fleet)
@@ -43,6 +44,8 @@ def all_vms(fleet: Fleet, idle_hosts: Collection[str] = ()) -> list[Vm]:
         A binding that works or is in transition is trusted. Otherwise, a VM whose tap has a carrier is placed on that tap's host, with an
         "unproven" attachment. Any other VM is "stopped" if Nova or libvirt says so. "left_out" means bound to no host of the run.
         """
+        if vm.port in leftovers:
+            return replace(vm, attachment="stopped")
         attachment = attachments.get(vm.port, "left_out")
         if attachment in ("plugged", "in_transition"):
             return replace(vm, attachment=attachment)
@@ -75,8 +78,9 @@ def _is_stopped(topology: Topology, vm: Vm, stopped_vm_taps: Collection[str], li
         stopped_vm_taps: The tap names of the stopped VMs on all agent hosts.
         live_vm_ids: The UUIDs of all VMs that libvirt runs; None unless all hosts were collected.
     """
-    if in_nova := topology.directory.states.get(vm.server or ""):
-        return in_nova.status in _STOPPED_IN_NOVA
+    in_nova = topology.directory.states.get(vm.server or "")
+    if in_nova and not in_nova.is_deleted:  # that counts only if the hosts confirm it
+        return in_nova.status in STOPPED_STATUSES
     if vm.attachment == "left_out" and vm.interface:
         # The port is bound to no host of the run, but that may be the former ID of a host that was collected.
         return vm.interface in stopped_vm_taps

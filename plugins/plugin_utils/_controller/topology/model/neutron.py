@@ -18,6 +18,7 @@ from .partial_collections import PartialCatalog, catalog, group_by
 
 _ADMIN_STATE = named("admin_state_up")
 _STATUS = named("status", lower, is_text=True)
+_CONTAINER_OWNERS = ("compute:kuryr", "compute:zun")  # these services borrow Nova's prefix
 
 
 def _fixed_addresses(fixed_ips: list[dict[str, Any]]) -> list[str]:
@@ -113,6 +114,11 @@ class NeutronPort(NeutronObject):
     device_id: Annotated[str | None, "UUID of the VM or router that it belongs to.", named("device_id")] = None
     port_security: Annotated[bool | None, "Port security is enabled.", named("port_security_enabled")] = None
     address_pairs: Annotated[list[str] | None, "Other addresses or networks it may use.", named("allowed_address_pairs", _addresses)] = None
+
+    @property
+    def is_owned_by_nova(self) -> bool:
+        """Whether the device_owner is Nova's, which is "compute:" and an availability zone."""
+        return str(self.kind).startswith("compute:") and self.kind not in _CONTAINER_OWNERS
 
     def may_use(self, address: str) -> bool:
         """Return whether `address` is one of the port's fixed addresses, or is covered by an allowed address pair.

@@ -159,10 +159,24 @@ class Topology(Services, eq=False, dict=True):
         return self.ports[port_id]
 
     def nova_state(self, port_id: str) -> NovaState:
-        """Return Nova's state of the VM that a port belongs to. It is empty if Nova was not queried for that VM, or did not respond."""
+        """Return Nova's state of the VM that a port belongs to. It is empty if Nova was not queried for that VM, or did not respond.
+
+        Nova does not know the devices of other services either, so DELETED counts only for a port that it owns.
+        """
         states = self.directory.states
         vm_id = self.owner(port_id).server if states else None
-        return states.get(vm_id or "") or NovaState()
+        state = states.get(vm_id or "") or NovaState()
+        return NovaState() if state.is_deleted and not self.is_owned_by_nova(port_id) else state
+
+    def is_owned_by_nova(self, port_id: str) -> bool:
+        """Return whether Neutron's API, or else MidoNet's copy, shows that Nova has attached a port to the VM that owner() returns."""
+        neutron_port = self._neutron_port_of(port_id)
+        return neutron_port is not None and neutron_port.is_owned_by_nova and neutron_port.device_id == self.owner(port_id).server
+
+    def has_other_owner(self, port_id: str) -> bool:
+        """Return whether a port is known to belong to a service other than Nova."""
+        neutron_port = self._neutron_port_of(port_id)
+        return neutron_port is not None and bool(neutron_port.kind) and not neutron_port.is_owned_by_nova
 
     def owner(self, port_id: str) -> Owner:
         """Return the VM and project that a port belongs to, even if the port exists only in Neutron.
@@ -172,7 +186,7 @@ class Topology(Services, eq=False, dict=True):
         port = self.ports.get(port_id)
         if port and port.server:
             return self.directory.owner(port.server, port.project)
-        neutron_port = self._find_neutron_port(port.vif if port and port.vif else port_id)
+        neutron_port = self._neutron_port_of(port_id)
         project = port.project if port else None
         if neutron_port is None or is_neutron_service_port(neutron_port):
             return self.directory.owner(vm_id=None, project=project)
@@ -197,6 +211,11 @@ class Topology(Services, eq=False, dict=True):
     @cached_property
     def _vms_by_port(self) -> dict[str, str | None]:
         return {port_id: self.owner(port_id).server for port_id in (*self.neutron.ports, *self.neutron_api_objects.ports)}
+
+    def _neutron_port_of(self, port_id: str) -> NeutronPort | None:
+        """Look up the Neutron port behind a virtual port, which may have an ID of its own."""
+        port = self.ports.get(port_id)
+        return self._find_neutron_port(port.vif if port and port.vif else port_id)
 
     def _find_neutron_port(self, neutron_id: str) -> NeutronPort | None:
         """Look up a port in the responses of Neutron's API, and then in MidoNet's copy of Neutron's objects."""

@@ -457,7 +457,8 @@ class _NameMatcher:
         self._text = text
         is_free_text = bool(extract_vm_name(text))
         directory = topology.directory
-        is_known_uuid = text in directory.vms or text in directory.states
+        exists_in_nova = text in directory.states and not directory.states[text].is_deleted
+        is_known_uuid = text in directory.vms or exists_in_nova
         self.vm_ids = [text] if is_known_uuid else []
         if is_free_text:
             self.vm_ids = directory.vms_named(text)

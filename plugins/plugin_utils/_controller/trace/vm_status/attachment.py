@@ -11,7 +11,7 @@ from .....module_utils._host.facts import HostFacts
 from .....module_utils._host.underlay.links import Link
 from ...diagnosis.check_descriptions import why
 from ...fleet.agent.transitional_states import PLUG_LIMIT_S, activity_of
-from ...inventory.nova_vms import NovaState
+from ...inventory.nova_vms import START_COMMANDS, NovaState
 from ...model import duration
 from ...texts import t
 from ...topology.explain import drops
@@ -22,16 +22,6 @@ from ..endpoints.resolve import ResolvedEndpoint
 from .drop_owners import drop_owner
 from .faults import Faults
 from .stage import Stage, Status
-
-# The Nova statuses of a VM that its tenant has stopped, each with the `openstack server` subcommand that brings the VM back.
-_START_COMMANDS = {
-    "SHUTOFF": "start",
-    "PAUSED": "unpause",
-    "SUSPENDED": "resume",
-    "SHELVED": "unshelve",
-    "SHELVED_OFFLOADED": "unshelve",
-    "SOFT_DELETED": "restore",
-}
 
 _STATUSES_SHOWN_BY_LIBVIRT = ("SHUTOFF", "SUSPENDED", "PAUSED")  # Nova statuses that add nothing to the libvirt domain's state
 
@@ -194,7 +184,7 @@ class HostedPort(Struct, frozen=True):
             return faults
         kind = "server" if self.vm["server"] else "port"
         fix = t(f"stage_fix.unbound_{kind}", command=remedy("`openstack {} show {}`", kind, self.vm["server"] or self.vm["port"]))
-        nova_state_is_known = self.vm["server"] in self.topology.directory.states
+        nova_state_is_known = bool(self.topology.nova_state(self.vm["port"]).status)
         if nova_state_is_known:  # the VM should be running, since stages() has already dealt with VMs that Nova reports as stopped
             return [Stage("binding", Status.BROKEN, t("stage_text.unbound"), owner="operator", fix=t("stage_fix.troubleshoot"))]
         if self._looks_shelved():
@@ -214,15 +204,17 @@ class HostedPort(Struct, frozen=True):
 def nova_stage(topology: Topology, vm: ResolvedEndpoint) -> Stage | None:
     """Return the "server" stage, which shows the VM's state in Nova, or None if that state was not fetched."""
     state = topology.directory.states.get(vm["server"] or "")
-    if state is None:
+    if state is None or (state.is_deleted and not topology.is_owned_by_nova(vm["port"])):
         return None
     text = t("stage_text.nova", status=state.status, detail=state.task or state.fault)
+    if state.is_deleted:
+        return Stage("server", Status.BROKEN, text, owner="operator", fix=t("stage_fix.deleted"))
     if activity_of(state.task) or state.status == "BUILD":
         return _transitional_stage(state, text)
     if state.status == "ERROR":
         return Stage("server", Status.BROKEN, text, owner="operator", fix=t("stage_fix.error", vm=vm["server"]))
-    if state.status in _START_COMMANDS:
-        command = remedy("`openstack server {} {}`", _START_COMMANDS[state.status], vm["server"])
+    if state.status in START_COMMANDS:
+        command = remedy("`openstack server {} {}`", START_COMMANDS[state.status], vm["server"])
         return Stage("server", Status.BROKEN, text, owner="tenant", fix=t("stage_fix.at_rest", command=command))
     return Stage("server", Status.WORKS, text)
 

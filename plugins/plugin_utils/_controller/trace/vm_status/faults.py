@@ -21,8 +21,8 @@ from .drop_owners import is_extra_route, object_owner
 from .stage import Stage, Status
 
 NEUTRON_SYNC_CHECK = "topology.sync"
-# Findings of these checks are left out: the "guest" and "binding" stages report the same problems, and also who has to act.
-_CHECKS_COVERED_BY_STAGES = ("vm.guest.state", "topology.port.vm_admin")
+# Findings of these checks are left out: the "server", "guest" and "binding" stages report the same, and also who has to act.
+_CHECKS_COVERED_BY_STAGES = ("vm.guest.state", "vm.port.leftover", "topology.port.vm_admin")
 
 
 class Faults:
