@@ -26,7 +26,7 @@ from ..host_facts import topology_of
 _QUIET_PERIOD_S = 30
 _TOPOLOGY_KINDS = ("object", "fleet")  # the kinds of subject whose findings are based on the snapshot alone
 _NEEDS_WATCH = "needs_watch"
-_LEFTOVER_CHECK = "vm.port.leftover"
+_LEFTOVER = "leftover"
 
 
 class UnconfirmedProblem(Struct):
@@ -61,7 +61,8 @@ class UnconfirmedProblem(Struct):
     @property
     def is_leftover(self) -> bool:
         """Whether the problem is only a leftover port. Nova and the host agree on that, so there is no disagreement to confirm."""
-        return {finding.check for finding in self.findings if is_problem(finding)} == {_LEFTOVER_CHECK}
+        problems = list(filter(is_problem, self.findings))
+        return bool(problems) and all(finding.values.get(_LEFTOVER) for finding in problems)
 
     @property
     def can_use_partial_snapshot(self) -> bool:
@@ -139,7 +140,7 @@ def _needs_confirmation(finding: Finding) -> bool:
 
     This includes a migration that is only inferred from taps (`is_presumed`), because Nova may know that it has failed.
     """
-    if finding.check == _LEFTOVER_CHECK:
+    if finding.values.get(_LEFTOVER):
         return False
     return is_problem(finding) or needs_watch(finding) or bool(finding.values.get("is_presumed"))
 
