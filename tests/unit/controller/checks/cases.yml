@@ -743,8 +743,9 @@
 - {check: vm.guest.state, host: c1, item: vm.libvirt, expect: fail, says: created again, fix: virsh destroy, replace: ['"held":"yes"', '"held":"no"']}
 - {check: vm.guest.state, host: c1, item: vm.libvirt, expect: unknown}
 - &leftover {check: vm.port.leftover, host: c1, item: underlay.ip_link, nova: DELETED, expect: warn, says: was deleted, fix: openstack port delete,
-             replace: [" tap11f2c21f-6b:", " tap99f2c21f-6b:"], and: [{host: c1, item: vm.libvirt, regex: ['^.*tap11f2c21f-6b.*\n', ""]},
-               {host: a1, item: topology.nsdb, nodes: [{kind: NeutronPort, add: {at: [11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000], device_id: web1}}]}]}
+             replace: [" tap11f2c21f-6b:", " tap99f2c21f-6b:"],
+             and: [{host: c1, item: vm.libvirt, regex: ['^.*tap11f2c21f-6b.*\n', ""]},
+                   {host: a1, item: topology.nsdb, nodes: [{kind: NeutronPort, add: {at: [11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000], device_id: web1}}]}]}
 - {<<: *leftover, nova: ACTIVE, expect: pass, says: "", fix: ""}
 - {check: vm.port.leftover, host: a1, item: topology.rest, at: "", expect: unknown}
 - {check: vm.guest.unique, host: c2, item: underlay.ip_link, expect: warn, says: runs on both c2 and c1, replace: &second_copy [tap12f2c21f-6b, tap11f2c21f-6b]}

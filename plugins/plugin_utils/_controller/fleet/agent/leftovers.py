@@ -139,17 +139,24 @@ def _classify(nova: NovaState, state: VmState | None) -> Kind | None:
     if has_recent_task(nova):
         return None
     has_task = activity_of(nova.task) is not None
-    has_crashed = state is not None and state.outcome == "fail"
-    if state and not has_crashed and not has_task:  # an ordinary stopped VM
+    is_plainly_stopped = state is not None and state.outcome != "fail"
+    if is_plainly_stopped and not has_task:
         return None
-    is_unwanted = nova.status == "SOFT_DELETED" or nova.task.endswith("deleting")
-    has_not_started = nova.status in ("ERROR", "BUILD") or (has_task and not nova.is_stopping)
-    has_failed = (has_crashed or has_not_started) and not is_unwanted
+    has_failed = _has_failed(nova, state)
     if has_failed and (nova.unchanged_s or 0) < _RECENT_S:
         return None
     if has_task:
         return "stuck"
     return "failed" if has_failed else "stopped"
+
+
+def _has_failed(nova: NovaState, state: VmState | None) -> bool:
+    """Return whether a VM that its owner still wants has crashed or did not start."""
+    if nova.status == "SOFT_DELETED" or nova.task.endswith("deleting"):
+        return False
+    has_crashed = state is not None and state.outcome == "fail"
+    is_starting = activity_of(nova.task) is not None and not nova.is_stopping
+    return has_crashed or is_starting or nova.status in ("ERROR", "BUILD")
 
 
 def _fix(fleet: Fleet, binding: NsdbBinding, kind: Kind, state: VmState | None) -> str:
