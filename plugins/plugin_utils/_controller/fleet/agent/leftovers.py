@@ -49,6 +49,12 @@ def find_leftovers(fleet: Fleet, vm_lookup: VmLookup) -> Leftovers:
     return {entry.key: entry for entry in entries if entry}
 
 
+@intermediate("leftover_ports")
+def leftover_ports(leftovers: Leftovers) -> set[str]:
+    """Return just the UUIDs of the leftover ports, for the modules that this one imports."""
+    return set(leftovers)
+
+
 @intermediate("exempt_ports")
 def exempt_ports(transitional_states: TransitionalStates, leftovers: Leftovers) -> set[str]:
     """Return the UUIDs of the ports that need no working tap: the leftovers, and those whose VM is starting, stopping or moving."""

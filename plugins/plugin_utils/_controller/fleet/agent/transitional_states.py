@@ -60,10 +60,10 @@ def transitional_states(fleet: Fleet) -> TransitionalStates:
 
 @fleet_fact("transits")
 def build_transitional_states(
-    fleet: Fleet, transitional_states: TransitionalStates, leftovers: Container[str]
+    fleet: Fleet, transitional_states: TransitionalStates, leftover_ports: Container[str]
 ) -> Built[Iterable[TransitionalState]]:
     """List the ports of the VMs that are in a transitional state, except leftovers."""
-    states = [state for state in transitional_states.values() if state.key not in leftovers]
+    states = [state for state in transitional_states.values() if state.key not in leftover_ports]
     return states, about(evidence=["underlay.ip_link"], shared=fleet.topology_evidence("topology.rest"))
 
 
