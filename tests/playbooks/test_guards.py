@@ -131,7 +131,8 @@ def test_a_selected_check_of_the_whole_group_counts_for_its_members(in_process: 
 def test_missing_evidence_must_be_accepted(in_process: InProcess, role: str, host: str, skipped: str, said: str) -> None:
     ended = guard(in_process, role, host, f"midonet_skip_evidence={skipped}", fleet=HEALTHY)
     assert ended.code == 2 and said in ended.output, ended.output
-    assert guard(in_process, role, host, f"midonet_skip_evidence={skipped}", ACCEPT, fleet=HEALTHY).code == 0
+    accepted = guard(in_process, role, host, f"midonet_skip_evidence={skipped}", ACCEPT, fleet=HEALTHY)
+    assert accepted.code == 0 and said in accepted.output.partition("passes only because")[2], accepted.output
 
 
 def test_skipping_evidence_of_other_layers_does_not_fail_a_host(in_process: InProcess) -> None:

@@ -78,6 +78,10 @@ class ActionModule(BaseAction):
         hosts = task_vars["ansible_play_batch"] if self._task.run_once else [host]
         if refusal := guard.refusal(outcome.guard, policy, hosts):
             return {"failed": True, "msg": refusal}
+        if policy.accept_incomplete and (reason := guard.overridden_refusal(outcome.guard, policy, hosts)):
+            message = t("guard.accepted", host=host, reason=reason)
+            self.note(message)
+            return {"msg": message}
         return {"msg": "nothing at or above the threshold"}
 
     def on_error(self, result: dict[str, Any]) -> dict[str, Any]:

@@ -1411,6 +1411,7 @@ guard:
   uncollected: >-
     Not collected: {hosts}. Nothing shows that the rest of the group {group} works. Add them to the inventory's group. To go ahead without
     them, set midonet_accept_incomplete=true.
+  accepted: "{host} passes only because midonet_accept_incomplete is set. Without it: {reason}"
   no_topology: "The role cannot check this host: {gap}. To go ahead without it, set midonet_accept_incomplete=true."
   skipped_evidence: Run without midonet_skip_evidence, or set midonet_accept_incomplete=true to go ahead without this check.
   out_of_service: "{other} (in the same group as {host}) is out of service, and does not count as a working member."

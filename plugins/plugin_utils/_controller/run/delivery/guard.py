@@ -157,6 +157,11 @@ def refusal(saved_input: Mapping[str, Any], policy: Policy, hosts: Iterable[str]
     return next(filter(None, (_refusal_of(host, results, policy) for host in hosts)), "")
 
 
+def overridden_refusal(saved_input: Mapping[str, Any], policy: Policy, hosts: Iterable[str]) -> str:
+    """Return what refusal() would without midonet_accept_incomplete. An inventory may set that for all runs, with no guard in mind."""
+    return refusal(saved_input, msgspec.structs.replace(policy, accept_incomplete=False), hosts)
+
+
 def _refusal_of(host: str, results: GuardInput, policy: Policy) -> str:
     """Return why a host fails, or "". A finding goes before the other reasons, because it names the fault and its fix."""
     groups = [members for members in results.members.values() if host in members]
