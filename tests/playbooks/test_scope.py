@@ -135,6 +135,8 @@ def test_a_replay_of_a_replay_keeps_the_time_of_the_evidence(in_process: InProce
     smoke(in_process)
     smoke(in_process, "-e", f"midonet_replay={in_process.records()[-1]}")
     assert in_process.result["times"]["collected"] == original["started"] != in_process.result["times"]["started"]
+    ended = in_process.run("ansible-playbook", "analyse")
+    assert f"collected {original['started'][:10]}" in ended.lines[0], ended.output
 
 
 @pytest.mark.newest_only

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 
 from ..diagnosis.types import EvidenceSource, Scope
 from ..record.manifest import Criteria, Run
@@ -67,7 +67,7 @@ def evidence_source(run: Run) -> EvidenceSource:
     return "replay" if run.replayed else "live"
 
 
-def collection_time(run: Run, hosts: Sequence[HostEntry]) -> str | None:
+def collection_time(run: Run, hosts: Iterable[HostEntry]) -> str | None:
     """Return when collection of these hosts' oldest output began, in ISO 8601, or None if that is unknown."""
     if not run.replayed:
         return run.started or None

@@ -27,6 +27,7 @@ from .....module_utils._host.underlay.watch import COMMAND as WATCH_COMMAND
 from ... import COLLECTION
 from ...analysis import layers
 from ...analysis.check_config import unneeded_commands
+from ...analysis.scope import collection_time
 from ...checks import override_thresholds
 from ...diagnosis.commands import analyse as analyse_command
 from ...record import archive
@@ -385,13 +386,14 @@ def _find(run: RunState, name: str) -> Path:
 def _describe(record: Record) -> str:
     """Return a record's path with the time of its collection and its age."""
     path = plain.plain(short_path(record.path))
+    collected = collection_time(record.run, map(record.host, record.hosts()))
     try:
-        age = datetime.now(timezone.utc) - datetime.fromisoformat(record.run.started or "")
+        age = datetime.now(timezone.utc) - datetime.fromisoformat(collected or "")
     except (ValueError, TypeError):
         return t("records.undated", path=path)
     minutes = max(0, int(age.total_seconds() // 60))
     hours = minutes // 60
-    return t("records.used", path=path, time=plain.moment(record.run.started), days=hours // 24, hours=hours, minutes=minutes)
+    return t("records.used", path=path, time=plain.moment(collected), days=hours // 24, hours=hours, minutes=minutes)
 
 
 def raise_if_collector_is_broken(record: Record) -> None:
