@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shutil
 import subprocess
 from pathlib import Path
 from typing import Any
@@ -89,6 +90,14 @@ def test_all_outputs_agree_with_the_exit_code(ansible: AnsibleRunner, outcome: s
     artifacts = json.loads((ansible.path / "artifacts.json").read_text())
     assert (artifacts["midonet_outcome"], artifacts["midonet_summary"]) == (outcome, last_line)
     assert artifacts["midonet_evidence"] == {"source": source, "collected": diagnosis["times"]["collected"]}
+
+
+@pytest.mark.parametrize(("is_accepted", "exit_code"), [(True, 0), (False, 2)])
+def test_junit_fails_for_an_unreachable_host_only_if_the_run_does(in_process: InProcess, is_accepted: bool, exit_code: int) -> None:
+    record = real_records()["demo-healthy"].unpack(in_process.path)
+    shutil.rmtree(record / "hosts/compute1")
+    ended = in_process.read_record("analyse", {"midonet_record": str(record), "midonet_accept_incomplete": is_accepted})
+    assert (ended.code, JUnitXml.fromfile(str(record / "junit.xml")).failures > 0) == (exit_code, not is_accepted), ended.output
 
 
 def test_a_report_that_crashes_leaves_no_other_report_green(in_process: InProcess, monkeypatch: pytest.MonkeyPatch) -> None:

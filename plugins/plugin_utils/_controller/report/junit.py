@@ -18,7 +18,7 @@ from ..diagnosis.check_descriptions import perhaps_from, why
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import FindingKey, cause_titles, entry_key, finding_key
 from ..diagnosis.types import Diagnosis, FunctionStatus
-from ..diagnosis.verdict import HEALTHY, describe_function, last_line
+from ..diagnosis.verdict import HEALTHY, INCOMPLETE, describe_function, last_line
 from ..model import LAYERS, Finding, Subject, UnreportedCount
 from ..texts import t
 from ..texts.plain import plain
@@ -127,6 +127,7 @@ def _suites(
     root_titles, symptom_titles = _root_and_symptom_titles(diagnosis)
     caveats = _caveats(diagnosis)
     unexplained = {entry_key(entry) for message in diagnosis["unexplained"] for entry in message["findings"]}
+    accepted = _accepted_failures(diagnosis)
     suites: dict[str, dict[tuple[str, str], _Case]] = {layer: defaultdict(_Case) for layer in (*LAYERS, "functions", "tool")}
     for counted in unreported:
         example = Finding(counted.check, Subject("fleet"), counted.status, counted.layer, "", reason=counted.reason)
@@ -136,7 +137,9 @@ def _suites(
         case = suites[finding.layer][finding.check, role]
         case.cause_title = case.cause_title or root_titles.get(finding_key(finding), "")
         outcome = None if finding.waiver else _OUTCOME_OF_STATUS.get(finding.status)
-        if outcome == "warned" and finding_key(finding) in unexplained:
+        if finding.status == "fail" and finding_key(finding) in accepted:
+            case.add("not checked", f"{finding.subject}: {finding.message}")
+        elif outcome == "warned" and finding_key(finding) in unexplained:
             case.add("unexplained", f"{finding.subject.host}: {finding.message}")
         elif outcome and case.is_full(outcome):  # avoids formatting a line that would be dropped
             case.counts[outcome] += 1
@@ -147,6 +150,13 @@ def _suites(
     for error in diagnosis["tool_errors"]:
         suites["tool"]["internal_errors", "tool"].add("broke", error)
     return suites
+
+
+def _accepted_failures(diagnosis: Diagnosis) -> set[FindingKey]:
+    """Return the failures that midonet_accept_incomplete has let pass, such as a host that merely did not respond."""
+    verdict = diagnosis["verdict"]
+    is_accepted = verdict["outcome"] == INCOMPLETE and not verdict["exceeded"] and verdict["threshold"] != "never"
+    return set(map(entry_key, diagnosis["unconfirmed"])) if is_accepted else set()
 
 
 def _function_outcome(function: FunctionStatus) -> str:
