@@ -49,10 +49,17 @@ def test_the_last_line_does_not_count_an_unknown_impact_as_none(in_process: InPr
     assert summary(diagnosis).startswith("faults: at least 6 VMs affected; 2 causes")
 
 
+def test_the_last_line_does_not_rule_out_an_impact_if_functions_are_unknown(in_process: InProcess) -> None:
+    record = Record.open(unpacked("demo-broken", in_process))
+    for host in ("compute1", "controller"):
+        shutil.rmtree(record.path / "hosts" / host)
+    assert summary(Analysis(Record.open(record.path)).diagnosis).startswith("faults: impact on VMs unknown")
+
+
 def record_of_unreachable_hosts(in_process: InProcess) -> Record:
     record = Record.create(in_process.path / "record", {"hosts": {host: {"groups": groups} for host, groups in GROUPS.items()}})
     for number, (host, groups) in enumerate(GROUPS.items(), start=1):
-        record.write_host_output(host, groups, 1, "not_reached", f"ssh: connect to host 192.0.2.{number} port 22: {SSH_ERROR}", ())
+        record.write_host_output(host, groups, 1, "not_reached", f"ssh: connect to host 192.0.2.{number} port 22{number}: {SSH_ERROR}", ())
     return record
 
 
@@ -62,6 +69,12 @@ def test_the_error_of_unreachable_hosts_is_shown_once(in_process: InProcess) -> 
     assert (ended.code, ended.output.count(SSH_ERROR)) == (2, 1), ended.output
     assert "not checked:" not in ended.output
     assert (record.path / "report.md").read_text("utf-8").count(SSH_ERROR) == 1
+
+
+def test_a_run_that_reached_no_host_cannot_be_accepted(in_process: InProcess) -> None:
+    record = record_of_unreachable_hosts(in_process)
+    ended = in_process.read_record("analyse", {"midonet_record": str(record.path), "midonet_accept_incomplete": True})
+    assert ended.code == 2, ended.output
 
 
 def test_the_error_is_also_shown_once_if_only_servers_are_unreachable(in_process: InProcess) -> None:

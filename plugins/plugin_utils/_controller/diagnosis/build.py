@@ -698,13 +698,15 @@ def _unknown_groups(findings: Sequence[Finding], unresponsive: set[str]) -> list
 def _verdict(index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[FunctionStatus], unresponsive: set[str]) -> Verdict:
     """Decide the overall result of the run, and whether it ends with exit code 2.
 
-    Accepting incomplete runs does not cover a cloud function that midonet_require names and that was not seen working. Unexplained log
-    messages count as a warning.
+    Accepting incomplete runs does not cover a run that checked nothing, nor a cloud function that midonet_require names and that was not
+    seen working. Unexplained log messages count as a warning.
     """
     worst = _worst_status(index, inputs.unconfirmed)
     unmet = verdict.unmet_requirements(functions)
     gaps = _gaps(index, inputs, functions, unresponsive) + unmet
-    accept_incomplete = inputs.run.accept_incomplete and not unmet
+    has_output = any(host.name not in unresponsive for host in inputs.hosts)
+    checked_anything = has_output and bool(_evaluated_checks(index))
+    accept_incomplete = inputs.run.accept_incomplete and checked_anything and not unmet
     outcome = verdict.outcome(worst, inputs.run.threshold, gaps, inputs.scope, has_unexplained=bool(inputs.unexplained_messages))
     if inputs.unexplained_messages and worst != "fail":
         worst = "warn"
@@ -760,13 +762,18 @@ def _gaps_without_results(index: _FindingIndex, inputs: DiagnosisInput) -> list[
     """Return the gaps that no unknown finding shows: a missing topology, no result for the cloud, or none for a requested layer."""
     if inputs.topology_gap:  # in a narrowed run, no function that needs the topology is there to be unknown
         return [inputs.topology_gap]
-    evaluated = {check for check in _checks_with(EVALUATED, index) if not check.startswith(RUN_CHECK_PREFIX)}
+    evaluated = _evaluated_checks(index)
     if not evaluated:
         return [verdict.gap("nothing")]
     selected_layers = {inputs.role_by_check.get(check) for check in inputs.assertion_by_check}
     evaluated_layers = {inputs.role_by_check.get(check) for check in evaluated}
     idle_layers = [layer for layer in inputs.run.options.layers if layer in selected_layers - evaluated_layers]
     return [verdict.gap("idle_layer", layer=layer) for layer in idle_layers]
+
+
+def _evaluated_checks(index: _FindingIndex) -> set[str]:
+    """Return the IDs of the checks of the cloud that have a result. Those of the run itself do not count."""
+    return {check for check in _checks_with(EVALUATED, index) if not check.startswith(RUN_CHECK_PREFIX)}
 
 
 def _selection_gaps(index: _FindingIndex, inputs: DiagnosisInput) -> Iterator[NotChecked]:

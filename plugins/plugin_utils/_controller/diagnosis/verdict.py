@@ -266,6 +266,8 @@ def _faults_line(diagnosis: Diagnosis) -> str:
     if not causes:
         return t("verdict.line_warnings", n=len(diagnosis["warnings"]))
     has_unknown_impact = any(cause["impact"]["functions"] and not cause["impact"]["vm_count"] for cause in causes)
+    if not diagnosis["affected_vm_count"]:  # "no VM" would reassure, although an unknown function may be broken for all
+        has_unknown_impact |= any(function["state"] == "unknown" for function in diagnosis["functions"])
     vms = t("verdict.some_vms" if has_unknown_impact else "verdict.vms", n=diagnosis["affected_vm_count"])
     return t("verdict.line_faults", vms=vms, causes=len(causes))
 

@@ -51,7 +51,7 @@ _MAX_PAIRS = 4  # with more pairs of hosts, only the senders are listed
 _MAX_TITLE_LINES = 4  # on a narrow screen
 _MAX_DETAIL_LINES = 4  # a quoted message ends with its exception, which is the most useful part
 # Addresses are masked so that hosts with the same error are grouped.
-_ADDRESS = re.compile(r"\b(?:\d{1,3}\.){3}\d{1,3}\b|\b[0-9a-fA-F]{0,4}(?::[0-9a-fA-F]{0,4}){3,7}\b")
+_ADDRESS = re.compile(r"(?<= port )\d+|\b(?:\d{1,3}\.){3}\d{1,3}\b|\b[0-9a-fA-F]{0,4}(?::[0-9a-fA-F]{0,4}){3,7}\b")
 _MAX_SUSPECTS = 2  # unevaluated checks that could explain a cause
 _MAX_UNRESPONSIVE_LINES = 2  # distinct reasons why hosts did not respond
 _MAX_UNKNOWN_REASONS = 2
