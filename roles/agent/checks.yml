@@ -950,6 +950,7 @@ checks:
     none_reason: the run has no agent host
     where: service == 'agent'
     fails_when: weight == 'lost'
+    sample: {lost: failed_requests, minimum: "limit('agent_metadata_failures_least')"}
     warns_when: weight == 'unexplained'
     info_when: weight == 'context' and age_s < limit('agent_log_recent_s')
     keeps: [signature, other_host, exception, remedy]

@@ -474,12 +474,11 @@ checks:
     subject: {kind: peer, name: address, key: key}
     none_reason: no gateway has a BGP session
     where: by_agent or known(session.neighbour_state)
-    skip_when: session.state == 'idle_admin'
-    skip_reason: the session is administratively shut down
-    # STALE, DELAY and PROBE are ordinary ageing. The entry also ages out while a prefix limit keeps the daemon from connecting.
-    fails_when: >-
-      session.neighbour_state in ['failed', 'incomplete']
-      or (session.neighbour_state == 'absent' and session.state not in ['established', 'idle_max_prefixes'])
+    # An entry is missing whenever the daemon has sent nothing for a while, whether or not the peer would answer.
+    skip_when: session.state == 'idle_admin' or (known(session.neighbour_state) and session.neighbour_state == 'absent')
+    skip_reason: the session is administratively shut down, or the neighbour table has no entry for the peer
+    # STALE, DELAY and PROBE are ordinary ageing.
+    fails_when: session.neighbour_state in ['failed', 'incomplete']
     keeps: [namespace]
     message: "{address} does not answer ARP in {namespace}: {session.neighbour_state}"
     remedy: Check that router {address} is up and has that address, and the VLAN and switches between it and the uplink of {host}.

@@ -94,7 +94,9 @@ checks:
     subjects: fleet.probed_paths
     subject: {kind: pair}
     none_reason: &no_pair no two hosts with a working agent share a tunnel zone
-    fails_when: loss != 'none'
+    # The test's endpoints are gone before a confirmation round, so a small loss without a pattern cannot be sampled again.
+    fails_when: loss != 'none' and (loss != 'scattered' or lost >= limit('connectivity_tunnel_lost_least'))
+    warns_when: loss != 'none'
     keeps: [arrived, other_path_answered]
     message:
       - when: loss == 'all' and never_left

@@ -386,6 +386,7 @@ checks:
     skip_when: not exists or (exists and not known(delta))
     skip_reason: needs a datapath and a second sample of its counters
     fails_when: delta.lost_ratio >= limit('overlay_datapath_lost_fail_ratio')
+    sample: {lost: delta.lost, total: delta.misses, minimum: "limit('overlay_loss_least')"}
     warns_when: delta.lost > 0
     message: "{delta.lost} of {delta.misses} packets for the agent were lost in {delta.seconds:.0f} s"
     remedy: The agent on {host} is overloaded. Check its CPU usage and look for a VM that opens a large number of connections.
@@ -546,6 +547,10 @@ checks:
     skip_when: not present or (present and not known(port.delta))
     skip_reason: needs the port and a second sample of its counters
     fails_when: port.delta.rx_errors + port.delta.tx_errors > 0
+    sample:
+      lost: port.delta.rx_errors + port.delta.tx_errors
+      total: port.delta.rx_errors + port.delta.tx_errors + port.delta.rx_packets + port.delta.tx_packets
+      minimum: limit('overlay_loss_least')
     message: "{name} had {port.delta.rx_errors} receive and {port.delta.tx_errors} transmit errors in {port.delta.seconds:.0f} s"
     remedy: Fix any underlay findings on {host} and its peers first, then check its MTU, routes and kernel log.
     report:
@@ -572,6 +577,10 @@ checks:
     fails_when: >-
       (port.delta.rx_dropped > 0 or port.delta.tx_dropped > limit('overlay_tunnel_own_drops'))
       and port.delta.drop_ratio >= limit('overlay_tunnel_drop_fail_ratio')
+    sample:
+      lost: port.delta.rx_dropped + port.delta.tx_dropped
+      total: port.delta.rx_dropped + port.delta.tx_dropped + port.delta.rx_packets + port.delta.tx_packets
+      minimum: limit('overlay_loss_least')
     warns_when: port.delta.rx_dropped > 0 or port.delta.tx_dropped > limit('overlay_tunnel_own_drops')
     message: >-
       {name} dropped {port.delta.rx_dropped} incoming and {port.delta.tx_dropped} outgoing packets in {port.delta.seconds:.0f} s
@@ -705,7 +714,7 @@ checks:
     none_reason: no sampled connection was opened between two hosts
     # Flow state is sent once, so a single lost packet costs one connection.
     fails_when: dropped > accepted and (dropped > 1 or gets_no_state)
-    unknown_when: dropped * 4 > accepted or (accepted == 0 and may_hide_drops)
+    unknown_when: (dropped * 4 > accepted and not is_isolated_drop) or (accepted == 0 and may_hide_drops)
     message:
       fail: >-
         flow state does not get from {host} to {peer}, which drops the replies to new connections; one of {dropped} is {example}

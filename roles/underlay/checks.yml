@@ -146,6 +146,10 @@ checks:
     skip_when: known(name) and not known(interface.delta)
     skip_reason: needs a second sample of the counters
     fails_when: interface.delta.error_ratio >= limit('underlay_link_error_fail_ratio')
+    sample:
+      lost: interface.delta.rx_errors + interface.delta.tx_errors
+      total: interface.delta.rx_errors + interface.delta.tx_errors + interface.delta.rx_packets + interface.delta.tx_packets
+      minimum: limit('underlay_link_error_least')
     warns_when: interface.delta.rx_errors + interface.delta.tx_errors > 0
     keeps: [used_for]
     unknown_reason: the interface's counters could not be compared
@@ -557,7 +561,8 @@ checks:
     skip_reason: small packets are lost too, or a firewall drops some pings
     # What gets through once has room; that the rest is lost has another reason.
     fails_when: full_size.received == 0 and not full_size_traced
-    warns_when: full_size.loss_ratio >= 0.5
+    sample: {lost: full_size.sent - full_size.received, total: full_size.sent, minimum: "limit('underlay_ping_loss_least')"}
+    warns_when: full_size.received == 0
     unknown_reason: ping gave no result
     keeps: [path_mtu]
     message:
@@ -1028,8 +1033,8 @@ checks:
     none_reason: no host has a tunnel peer to probe
     skip_when: ping.loss_ratio >= 1 or both_ways_sent < limit('underlay_ping_quality_least_sent')
     skip_reason: too few pings were sent or answered to measure loss
-    # A single packet may get lost anywhere.
-    fails_when: both_ways_lost > 1 and both_ways_loss_ratio >= limit('underlay_ping_quality_loss_ratio')
+    fails_when: both_ways_loss_ratio >= limit('underlay_ping_quality_loss_ratio')
+    sample: {lost: both_ways_lost, total: both_ways_sent, minimum: "limit('underlay_ping_loss_least')"}
     warns_when: ping.rtt_avg_ms > limit('underlay_ping_slow_times') * usual_rtt_ms and ping.rtt_avg_ms > limit('underlay_ping_slow_ms')
     message:
       fail: "{both_ways_lost} of {both_ways_sent} packets between {from_address} and {to_address} were lost"
@@ -1117,8 +1122,9 @@ checks:
     # Connections are checked elsewhere.
     skip_when: ping.received == 0 or filtered != 'none'
     skip_reason: a firewall drops some or all pings, which is not a fault
-    # A single packet may get lost anywhere.
+    # Several clients ping each server, so a single lost packet needs no further sample.
     fails_when: lost > 1 and loss_ratio >= limit('underlay_ping_quality_loss_ratio')
+    sample: {lost: lost, total: ping.sent, minimum: "limit('underlay_ping_loss_least')"}
     warns_when: ping.rtt_avg_ms > limit('underlay_ping_server_slow_ms')
     message:
       fail: "{lost} of {ping.sent} pings to {address} were lost"

@@ -189,8 +189,8 @@ commands:
     label: the ping to tunnel peers
     # Twenty, so that the loss of one in twenty shows.
     describes: >-
-      Twenty small pings from the tunnel address to each tunnel peer. A peer that doesn't answer is pinged by three more processes, which bonds
-      and ECMP may hash to other paths, and is probed with ARP if it is local.
+      Twenty small pings from the tunnel address to each tunnel peer, or sixty in a zone of more than 30 hosts. A peer that doesn't answer is
+      pinged by three more processes, which bonds and ECMP may hash to other paths, and is probed with ARP if it is local.
     groups: [compute, gateway]
     rounds: [2]
     needs: [tunnel_address, tunnel_peers]

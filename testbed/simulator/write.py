@@ -52,6 +52,7 @@ CommandOutputs = list[tuple[str, CommandResult]]  # (command ID, (stdout, stderr
 
 # The number of small packets per ping, and the fraction that a lossy interface loses.
 _SMALL_PACKETS = 20
+_ONE_WAY_PACKETS = 60  # in a zone of more than 30 members
 _LOST_ON_LOSSY = 0.05
 
 _NSDB_READERS = 4
@@ -66,17 +67,18 @@ _API_IN_FULL = {
 NOT_REACHED = "ssh: connect to host {address} port 22: Connection timed out"
 
 
-def write(fleet_state: FleetState, path: Path, lose: float = 0.0, heavy: bool = False, tries_nsdb: bool = True) -> Record:
+def write(fleet_state: FleetState, path: Path, lose: float = 0.0, heavy: bool = False, tries_nsdb: bool = True, look: int = 0) -> Record:
     """Write the record into an empty or new directory.
 
     Args:
         lose: The fraction of commands that time out, chosen by the seed.
         heavy: Whether to include the commands that only modules run, and a fleet run omits.
         tries_nsdb: See host_outputs().
+        look: The number of a confirmation round, in which other pings are lost.
     """
     fleet = fleet_state.fleet
     record = Record.create(path, manifest(fleet))
-    for name, (first, second) in host_outputs(fleet_state, lose, heavy, tries_nsdb):
+    for name, (first, second) in host_outputs(fleet_state, lose, heavy, tries_nsdb, look):
         host = fleet.hosts[name]
         if not host.powered:
             record.write_host_output(name, host.groups, 1, "not_reached", NOT_REACHED.format(address=host.management), [])
@@ -116,7 +118,7 @@ def _instant(seconds: float, zone: str) -> str:
 
 
 def host_outputs(
-    fleet_state: FleetState, lose: float = 0.0, heavy: bool = False, tries_nsdb: bool = True
+    fleet_state: FleetState, lose: float = 0.0, heavy: bool = False, tries_nsdb: bool = True, look: int = 0
 ) -> Iterator[tuple[str, tuple[list[Output], list[Output]]]]:
     """Yield each host's name with its outputs of both rounds.
 
@@ -128,7 +130,7 @@ def host_outputs(
     clients, extra_connections = _clients(fleet_state), _extra_connections(fleet)
     for name in sorted(fleet.hosts):
         host = fleet.hosts[name]
-        rng = random.Random(f"answers {fleet.seed} {name}")
+        rng = random.Random(f"answers {fleet.seed} {name}{look or ''}")
         if not host.powered:
             yield name, ([], [])
             continue
@@ -607,19 +609,25 @@ def _ping_small(fleet_state: FleetState, host: Host, source: str, peer: str, rng
     packet_path = fleet_state.pings(host, source, peer, 84)
     # Draw a number for every pair, so that making one pair lossy does not change the others.
     dice = rng.random()
-    lost = _lost_packet_count(dice) if _is_lossy(fleet_state, host, packet_path) else int((host.name, peer) in fleet_state.fleet.lone_lost)
-    received = 0 if packet_path.disposition != "arrives" else _SMALL_PACKETS - lost
-    return ping.ping(source, peer, 56, _SMALL_PACKETS, received, packet_path, rng.uniform(0.1, 0.9))
+    is_one_way = any(len(zone.members) > 30 and source in dict(zone.members).values() for zone in fleet_state.fleet.zones)
+    sent = _ONE_WAY_PACKETS if is_one_way else _SMALL_PACKETS
+    lost = (
+        _lost_packet_count(dice, sent)
+        if _is_lossy(fleet_state, host, packet_path)
+        else int((host.name, peer) in fleet_state.fleet.lone_lost)
+    )
+    received = 0 if packet_path.disposition != "arrives" else sent - lost
+    return ping.ping(source, peer, 56, sent, received, packet_path, rng.uniform(0.1, 0.9))
 
 
-def _lost_packet_count(dice: float) -> int:
+def _lost_packet_count(dice: float, sent: int) -> int:
     """Convert a random number in [0, 1) to the number of packets that a ping loses on a lossy interface.
 
     Packets are lost independently, so the distribution is binomial.
     """
     number, left = 0, dice
-    while number < _SMALL_PACKETS:
-        share = math.comb(_SMALL_PACKETS, number) * _LOST_ON_LOSSY**number * (1 - _LOST_ON_LOSSY) ** (_SMALL_PACKETS - number)
+    while number < sent:
+        share = math.comb(sent, number) * _LOST_ON_LOSSY**number * (1 - _LOST_ON_LOSSY) ** (sent - number)
         if left < share:
             break
         number, left = number + 1, left - share

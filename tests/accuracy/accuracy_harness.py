@@ -19,7 +19,12 @@ import yaml
 ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [path for path in (str(ROOT / ".build"), str(ROOT / "testbed")) if path not in sys.path]
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import CONFIRMATION_DIR  # noqa: E402
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import THIN_SAMPLE  # noqa: E402
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import (  # noqa: E402
+    CONFIRMATION_DIR,
+    CONFIRMATION_ROUNDS,
+    Record,
+)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis  # noqa: E402
 from simulator import inject, layout  # noqa: E402
 from simulator.generate import fleet  # noqa: E402
@@ -152,6 +157,10 @@ def _needs_another_sample(fleet_state: FleetState, path: Path) -> bool:
     return has_connections and Analysis.open(path).diagnosis["verdict"]["outcome"] == "incomplete"
 
 
+def _has_thin_sample(diagnosis: dict[str, Any]) -> bool:
+    return any(THIN_SAMPLE in finding["values"] for warning in diagnosis["warnings"] for finding in warning["findings"])
+
+
 def _diagnosed(fleet_state: FleetState, lose: float, twice: bool = False) -> tuple[dict[str, Any], float]:
     with tempfile.TemporaryDirectory(prefix="accuracy-") as directory:
         path = Path(directory) / "record"
@@ -160,6 +169,10 @@ def _diagnosed(fleet_state: FleetState, lose: float, twice: bool = False) -> tup
             write(fleet_state, path / CONFIRMATION_DIR / "1", lose)
         before = sum(os.times()[:4])
         diagnosis, seconds = Analysis.open(path).diagnosis, sum(os.times()[:4]) - before
+        if _has_thin_sample(diagnosis):
+            for look in range(len(Record.open(path).confirmation_rounds()) + 1, len(CONFIRMATION_ROUNDS) + 1):
+                write(fleet_state, path / CONFIRMATION_DIR / str(look), lose, look=look)
+            diagnosis = Analysis.open(path).diagnosis
         assert not printed_commands.flaws(diagnosis), printed_commands.flaws(diagnosis)
         if twice:
             assert Analysis.open(path, keeps_passes=True).diagnosis == diagnosis, (

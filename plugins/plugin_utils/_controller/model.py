@@ -48,6 +48,8 @@ CONFIRMATION = "confirmation"
 # Keys in Finding.values for the hosts and addresses whose flows a confirmation round samples if too little traffic was seen.
 SAMPLE_HOSTS = "sample_hosts"
 SAMPLE_ADDRESSES = "sample_addresses"
+# Key in Finding.values that marks a loss of fewer packets than the minimum of its check's `sample` (analysis/confirmation/thin_samples.py).
+THIN_SAMPLE = "thin_sample"
 
 # A {name} in a check's proof command or patterns, to be replaced with a value of the finding. Other braces, such as awk's, do not match.
 PLACEHOLDER = re.compile(r"{([a-z_][\w.]*)}")
@@ -151,6 +153,11 @@ class Finding(Struct):
         """Whether the observed traffic suggests packet loss, but the sample is too small to be sure."""
         requests_another_sample = SAMPLE_HOSTS in self.values
         return self.is_doubt and requests_another_sample
+
+    @property
+    def is_thin(self) -> bool:
+        """Whether the share of lost packets is that of a fault, but they are so few that chance may explain them."""
+        return THIN_SAMPLE in self.values
 
     @property
     def is_provisional(self) -> bool:

@@ -9,6 +9,9 @@ agent_restarts_fail: 5
 # Beside a failure of its host, quote an error that was last logged within this many seconds.
 agent_log_recent_s: 300
 
+# Failed metadata requests, on all hosts together, that are a fault. With fewer, the log is read again.
+agent_metadata_failures_least: 2
+
 # Seconds after startup before the agent is expected to have written to its log.
 agent_log_grace_s: 300
 

@@ -33,6 +33,11 @@ argument_specs:
         default: 300
         description: Beside a failure of its host, quote an error that was last logged within this many seconds. Must be a
           number.
+      agent_metadata_failures_least:
+        type: raw
+        default: 2
+        description: Failed metadata requests, on all hosts together, that are a fault. With fewer, the log is read again.
+          Must be a number.
       agent_log_grace_s:
         type: raw
         default: 300

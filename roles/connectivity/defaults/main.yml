@@ -1,4 +1,7 @@
 ---
+# Test packets between two hosts that must be lost for a fault, if the loss has no pattern. Two or more are a warning.
+connectivity_tunnel_lost_least: 4
+
 # Test packets in a row, one a second, that must be lost for a tunnel to count as intermittent in a watch.
 connectivity_watch_bad_in_a_row: 3
 

@@ -17,6 +17,11 @@ argument_specs:
         description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) or V(never). The default
           is C(midonet_fail_on) if that is set, and otherwise V(never). Unless it is V(never), a host also fails if the role
           could not check it.
+      connectivity_tunnel_lost_least:
+        type: raw
+        default: 4
+        description: Test packets between two hosts that must be lost for a fault, if the loss has no pattern. Two or more
+          are a warning. Must be a number.
       connectivity_watch_bad_in_a_row:
         type: raw
         default: 3

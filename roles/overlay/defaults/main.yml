@@ -8,6 +8,9 @@ overlay_datapath_lost_fail_ratio: 0.01
 # Fraction of packets dropped by a tunnel port between the two samples (0 to 1) at which the check fails.
 overlay_tunnel_drop_fail_ratio: 0.001
 
+# Lost upcalls, or drops or errors of a tunnel port, from which one sample is a fault. With fewer, the host is sampled again.
+overlay_loss_least: 10
+
 # Outgoing packets that a healthy tunnel port may drop between the two samples. The GRE port drops the host's own IPv6 router
 # solicitations and multicast reports, which have no tunnel destination.
 overlay_tunnel_own_drops: 5

@@ -26,6 +26,11 @@ argument_specs:
         default: 0.001
         description: Fraction of packets dropped by a tunnel port between the two samples (0 to 1) at which the check fails.
           Must be a number.
+      overlay_loss_least:
+        type: raw
+        default: 10
+        description: Lost upcalls, or drops or errors of a tunnel port, from which one sample is a fault. With fewer, the
+          host is sampled again. Must be a number.
       overlay_tunnel_own_drops:
         type: raw
         default: 5

@@ -5,6 +5,9 @@
 # crawl.
 underlay_link_error_fail_ratio: 0.01
 
+# Errors from which one sample is a fault. With fewer, the interface is sampled again.
+underlay_link_error_least: 10
+
 # Fraction of packets (0 to 1) that an interface may drop between the two samples.
 underlay_link_drop_warn_ratio: 0.001
 underlay_link_drop_fail_ratio: 0.05
@@ -43,8 +46,11 @@ underlay_disk_fail_ratio: 0.95
 # Warn when this fraction of pings between tunnel peers is lost (0 to 1).
 underlay_ping_loss_warn_ratio: 0.5
 
-# Fraction of pings lost between two tunnel peers in both directions (0 to 1). A single lost ping is ignored.
+# Fraction of pings lost between two tunnel peers in both directions (0 to 1).
 underlay_ping_quality_loss_ratio: 0.05
+
+# Lost pings from which one sample of a path is a fault. With fewer, the path is pinged again.
+underlay_ping_loss_least: 4
 
 # Minimum number of pings needed to measure loss.
 underlay_ping_quality_least_sent: 20

@@ -22,6 +22,10 @@ argument_specs:
         default: 0.01
         description: Fraction of packets with errors between the two samples (0 to 1) at which an interface fails. Any error
           is a warning; 1% makes TCP crawl. Must be a number.
+      underlay_link_error_least:
+        type: raw
+        default: 10
+        description: Errors from which one sample is a fault. With fewer, the interface is sampled again. Must be a number.
       underlay_link_drop_warn_ratio:
         type: raw
         default: 0.001
@@ -93,8 +97,12 @@ argument_specs:
       underlay_ping_quality_loss_ratio:
         type: raw
         default: 0.05
-        description: Fraction of pings lost between two tunnel peers in both directions (0 to 1). A single lost ping is ignored.
-          Must be a number.
+        description: Fraction of pings lost between two tunnel peers in both directions (0 to 1). Must be a number.
+      underlay_ping_loss_least:
+        type: raw
+        default: 4
+        description: Lost pings from which one sample of a path is a fault. With fewer, the path is pinged again. Must be
+          a number.
       underlay_ping_quality_least_sent:
         type: raw
         default: 20

@@ -158,6 +158,18 @@ def test_a_tunnel_whose_connections_get_replies_is_not_blamed_but_not_seen_eithe
     assert diagnosis["functions"][0]["hosts"] == ["compute1"]
 
 
+@pytest.mark.parametrize(("later_drops", "expected"), [(None, "incomplete"), (1, "healthy"), (9, NO_STATE[0])])
+def test_one_dropped_connection_is_a_fault_only_if_more_follow(tmp_path, later_drops, expected):
+    def sample(drops: int) -> list[Edit]:
+        _host, dropped = dropped_reply("app1", "gw2", 0)
+        _port, source, router, _translated = VMS["app1"]
+        forwarded = dropped.replace(" drop", f" tunnel 192.0.2.11 {router} {SERVER} 80 > {source} 40000 completed 2 failed 0")
+        return samples([WORKING[0], request("app1", "gw2", 2, drops), ("gw2", forwarded), dropped_reply("app1", "gw2", drops)])
+
+    later = [sample(later_drops)] if later_drops else []
+    assert result(tmp_path, sample(1), *later)[0] == expected
+
+
 def test_a_few_dropped_replies_in_a_partial_sample_are_no_fault(tmp_path):
     lines = [request("app1", "gw1", 500, 0), request("app1", "gw2", 500, 2), dropped_reply("app1", "gw2", 2)]
     assert result(tmp_path, samples(lines, installed=90_000)) == SEEN

@@ -23,7 +23,7 @@ ARGUMENT_LIMIT = 40_000
 MARK = "MIDONET_COLLECTOR"
 
 # Parameters that are passed to the script whenever they are given, even if no command lists them in `needs`.
-OPTIONAL = ("log_bytes", "log_age_s", "sample_addresses")
+OPTIONAL = ("log_bytes", "log_age_s", "sample_addresses", "tunnel_pings")
 
 # Space in the slow lane's buffer for one command's markers and standard error.
 _MARKERS_AND_STDERR_BYTES = 20_000

@@ -11,7 +11,7 @@ from msgspec import Struct
 
 from ....module_utils._host.facts import SUBSYSTEMS
 from ..checks import Check, Evaluator, evaluate
-from ..checks.evaluate import Evaluation, crash_finding
+from ..checks.evaluate import Evaluation, Verdict, crash_finding
 from ..diagnosis.entries import FindingKey, finding_key
 from ..fleet.agent.transitional_states import has_recent_task
 from ..inventory.nova_vms import NovaState
@@ -128,7 +128,7 @@ def apply_new_rounds(confirmation: Confirmation, facts: Facts, check_config: Che
             if round_record.failed_to_respond(host) or round_record.has_output(host, *SUBSYSTEMS["links"].commands)
         }
         resampled_checks = {check for check, _subject in confirmation.resampling.inconclusive}
-        passed = _passing_keys(resampled_checks, facts, check_config)
+        passed = _passing_keys(resampled_checks | confirmation.thin_samples.checks, facts, check_config)
         confirmation.apply_round(ConfirmationRound(facts, findings, collected, passed, confirmation.vms))
         confirmation.plan_resampling(check_config)
         confirmation.tool_errors += facts.errors
@@ -140,11 +140,15 @@ def _lastingly_down(states: Mapping[str, NovaState]) -> dict[str, NovaState]:
 
 
 def _passing_keys(check_ids: set[str], facts: Facts, check_config: CheckConfig) -> set[FindingKey]:
-    """Evaluate the checks with these IDs, and return the keys of the findings that pass."""
-    findings = evaluate(
-        [check for check in check_config.checks if check.id in check_ids], facts.host_facts, facts.fleet_facts, check_config.thresholds
-    )
-    return {finding_key(finding) for finding in findings if finding.status == "pass"}
+    """Evaluate the checks with these IDs, and return the keys of the findings that pass. A rate needs at least one packet for that."""
+    evaluator = Evaluator(facts.host_facts, facts.fleet_facts, check_config.thresholds)
+    verdicts = (verdict for check in check_config.checks if check.id in check_ids for verdict in evaluator.evaluate(check).unreported)
+    return {finding_key(verdict.finding()) for verdict in verdicts if verdict.status == "pass" and not _has_empty_sample(verdict)}
+
+
+def _has_empty_sample(verdict: Verdict) -> bool:
+    sample = verdict.check.sample
+    return sample is not None and not verdict.count(sample.total)
 
 
 def statuses_by_host(facts: Facts, check_config: CheckConfig, role: str) -> defaultdict[str, set[Status]]:

@@ -218,6 +218,14 @@ class FailsWhenAll(Strict, frozen=True):
     condition: Text = field(default="", name="and")  # what must also hold for each subject that warns
 
 
+class Sample(Strict, frozen=True):
+    """The counts behind a rate, as expressions. `fails_when` is a fault only from a minimum count on (docs/internals/rates.md)."""
+
+    lost: Text  # null if the rule does not apply to this subject
+    minimum: Text
+    total: Text = ""  # without it, `lost` is a running count of failures, as in a log
+
+
 class Definition(Strict, frozen=True):
     """One check as written in its file, with the defaults of the file and of its role applied."""
 
@@ -240,6 +248,7 @@ class Definition(Strict, frozen=True):
     skip_reason: Text = ""
     fails_when: Text = ""
     fails_when_all: FailsWhenAll | None = None
+    sample: Sample | None = None
     warns_when: Text = ""
     info_when: Text = ""
     unknown_when: Text = ""  # the subject cannot be checked although its facts are known

@@ -24,6 +24,7 @@ from ..model import (
     PLACEHOLDER,
     SAMPLE_ADDRESSES,
     SAMPLE_HOSTS,
+    THIN_SAMPLE,
     TRANSITIONAL_STATE,
 )
 from . import mechanisms
@@ -81,7 +82,7 @@ KNOWN_VALUES = (
     *map(_values_of_picture, PICTURE_VALUES),
     # checks/evaluate.py and confirmation/
     KnownValues(("running",), "if kept", lambda check: check.log),
-    KnownValues((LAST_ERROR, BLOCKER, CONSEQUENCE, CONFIRMATION), "added"),
+    KnownValues((LAST_ERROR, BLOCKER, CONSEQUENCE, CONFIRMATION, THIN_SAMPLE), "added"),
     # titles, remedies and the screen
     KnownValues(("message", "changed", "others", "vms"), "if quoted"),
 )

@@ -16,6 +16,14 @@ from .expression import Expression
 from .template import Template
 
 
+class SampleCounts(Struct, frozen=True):
+    """The compiled expressions of a check's `sample`."""
+
+    lost: Expression
+    minimum: Expression
+    total: Expression | None
+
+
 class Check(Struct, frozen=True):
     """One check, with its expressions and texts compiled.
 
@@ -27,6 +35,7 @@ class Check(Struct, frozen=True):
         messages: The message for each status.
         remedies: The remedy for each status that has one.
         escalates_when: The extra condition of `fails_when_all`, if there is one.
+        sample: The counts behind its rate, if it declares them.
         kept_fields: The fields of `keeps` and `rests_on`, which are stored in a finding's values even if they are null.
         needed_fields: The fields that readers of a finding need (check_files/needed_values.py). They are stored unless they are null.
         reserved_names: The names that readers look up. A message or remedy that reads such a field does not store it.
@@ -49,6 +58,7 @@ class Check(Struct, frozen=True):
     messages: Mapping[str, Template] = field(default_factory=dict)
     remedies: Mapping[str, Template] = field(default_factory=dict)
     escalates_when: Expression | None = None
+    sample: SampleCounts | None = None
     kept_fields: tuple[Expression, ...] = ()
     needed_fields: Mapping[str, Expression] = field(default_factory=dict)
     reserved_names: frozenset[str] = frozenset()

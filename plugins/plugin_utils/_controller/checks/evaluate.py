@@ -13,10 +13,10 @@ from typing import Any
 
 from msgspec import Struct, field
 
-from ..model import AFFECTED_PORTS, BLOCKER, CONSEQUENCE, LAST_ERROR, UNREPORTED, Evidence, Finding, Status, Subject, duration
+from ..model import AFFECTED_PORTS, BLOCKER, CONSEQUENCE, LAST_ERROR, THIN_SAMPLE, UNREPORTED, Evidence, Finding, Status, Subject, duration
 from ..texts import t
 from .check import Check
-from .expression import Frame, field_of
+from .expression import Expression, Frame, field_of
 
 NOTHING_TO_CHECK = "there is nothing to check"
 _MAX_LIST_LENGTH = 20  # entries of a list that are kept among a finding's values
@@ -113,6 +113,11 @@ class Verdict(Struct):
                 values[path] = list(value if path in kept_whole else value[:_MAX_LIST_LENGTH])
         return values
 
+    def count(self, expression: Expression | None) -> Any:
+        """Evaluate an expression of the check's `sample` for this subject, without adding to the values that the check read."""
+        frame = self.frame
+        return expression.run(Frame(frame.variables, frame.thresholds, frame.entry)) if expression else None
+
     def finding(self) -> Finding:
         """Build the full finding, with message, remedy, values and evidence. If that crashes, return a finding with status error."""
         try:
@@ -166,6 +171,8 @@ class Evaluator:
                     findings.append(verdict.finding())
         if check.definition.fails_when_all:
             _escalate(findings, unreported)
+        if check.sample:
+            _accept_shared_loss(findings)
         return Evaluation(findings, unreported)
 
     def _contexts(self, check: Check) -> list[Context]:
@@ -349,6 +356,31 @@ def _escalate(findings: Sequence[Finding], unreported: Iterable[Verdict]) -> Non
             finding.status = "fail"
 
 
+def _mark_thin_sample(finding: Finding, verdict: Verdict) -> None:
+    """Mark a failure that has lost fewer packets than the minimum of its check's `sample`, so that it is sampled again.
+
+    Until then it is a warning, unless it has lost several packets and they are at least half of all.
+    """
+    sample = verdict.check.sample
+    if sample is None or finding.status != "fail":
+        return
+    lost, minimum, total = map(verdict.count, (sample.lost, sample.minimum, sample.total))
+    if lost is None or minimum is None or lost >= minimum:
+        return
+    finding.values[THIN_SAMPLE] = {"lost": lost, "minimum": minimum, "is_running_count": sample.total is None}
+    has_lost_most = total is not None and lost > 1 and 2 * lost >= total
+    if not has_lost_most:
+        finding.status = "warn"
+
+
+def _accept_shared_loss(findings: Sequence[Finding]) -> None:
+    """Remove the mark of a thin sample from one check's failures if there are several, because they confirm each other."""
+    failures = [finding for finding in findings if finding.status == "fail"]
+    if len(failures) > 1:
+        for failure in failures:
+            failure.values.pop(THIN_SAMPLE, None)
+
+
 # --- wording
 
 
@@ -371,6 +403,7 @@ def _build_finding(verdict: Verdict) -> Finding:
     _overrule_by_observed_traffic(finding, frame)
     _mark_for_escalation(finding, check, frame)
     finding.values = verdict.values()
+    _mark_thin_sample(finding, verdict)
     finding.evidence = _evidence(verdict)
     if check.definition.log and finding.status == "fail":
         _add_last_error(finding, verdict)

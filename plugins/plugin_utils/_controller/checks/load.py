@@ -23,7 +23,7 @@ from ..check_files.needed_values import Need, needs_of
 from ..fleet import schema as fleet_schema
 from ..model import PLACEHOLDER, Layer, Status
 from ..schema import Schema, convert, did_you_mean, schema_of
-from .check import Check
+from .check import Check, SampleCounts
 from .errors import CheckError, ExpressionError
 from .expression import Expression, Scope, compile_condition, compile_value
 from .schema import ValueShape
@@ -226,11 +226,25 @@ class _Compiler:
             messages=self._compile_templates("message", definition.message, statuses),
             remedies=self._compile_templates("remedy", definition.remedy, statuses),
             escalates_when=self._compile_escalates_when(),
+            sample=self._compile_sample(),
             kept_fields=self._compile_kept_fields(),
             paths=frozenset(self.scope.paths),
             thresholds=self.scope.thresholds,
             place=self.place,
             definition=definition,
+        )
+
+    def _compile_sample(self) -> SampleCounts | None:
+        """Compile the counts under `sample`, or return None if the check has none."""
+        sample = self.definition.sample
+        if sample is None:
+            return None
+        if not self.definition.fails_when:
+            raise self._error("sample", "must be used with fails_when")
+        return SampleCounts(
+            lost=self._compile_value("sample.lost", sample.lost),
+            minimum=self._compile_value("sample.minimum", sample.minimum),
+            total=self._compile_value("sample.total", sample.total) if sample.total else None,
         )
 
     def _compile_kept_fields(self) -> tuple[Expression, ...]:

@@ -168,8 +168,8 @@ def _notes(infos: Sequence[Finding], inputs: DiagnosisInput) -> list[Note]:
     The notes cover changes during the run, hosts without an agent, fleet-wide findings, and the first few findings of each check that sets
     `note` or that midonet_checks selects.
     """
-    notes = _provisional_notes(infos)
-    infos = [info for info in infos if not info.is_provisional]
+    notes = _provisional_notes(infos) + _note_on_thin_samples(infos)
+    infos = [info for info in infos if not info.is_provisional and not info.is_thin]
     without_agent = {info.subject.host for info in infos if info.check == "meta.inventory.agent"}
     if without_agent:
         notes.append({"check": "meta.inventory.agent", "message": t("gap.no_agent", hosts=host_list(without_agent)), "remedy": ""})
@@ -179,6 +179,16 @@ def _notes(infos: Sequence[Finding], inputs: DiagnosisInput) -> list[Note]:
         host_infos = [info for info in infos if info.check == check and info.subject.kind != "fleet"]
         notes += map(_note, host_infos[:_NOTES_PER_CHECK])
     return notes
+
+
+def _note_on_thin_samples(infos: Sequence[Finding]) -> list[Note]:
+    """Return one note for all the small losses that further samples did not show."""
+    thin = [info for info in infos if info.is_thin]
+    if not thin:
+        return []
+    first = thin[0]
+    message = t("thin_sample.note", host=first.subject.host, message=first.message, more=len(thin) - 1)
+    return [{"check": first.check, "message": message, "remedy": ""}]
 
 
 def _note_on_stale_topology(inputs: DiagnosisInput) -> list[Note]:

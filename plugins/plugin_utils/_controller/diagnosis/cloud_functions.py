@@ -11,6 +11,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from ..model import FUNCTIONS, UNREPORTED, Finding, Function, Vm
 from ..texts import t
@@ -192,6 +193,8 @@ class Functions:
         """
         if self._inputs.run.options.checks:  # an unselected check might show it broken
             return None
+        if self._undecided_losses(function):
+            return None
         evidence_by_check = {
             check: means
             for check, means in self._checks_observing_traffic(function).items()
@@ -210,6 +213,11 @@ class Functions:
             pairs=pairs,
         )
         return _Assessment("seen_working", detail, seen_on)
+
+    def _undecided_losses(self, function: Function) -> list[Finding]:
+        """Return the warnings about thin samples that no further sample has decided, and that would break the function as faults."""
+        thin = (warning for warning in self._findings_by_status.get("warn", ()) if warning.is_thin)
+        return [warning for warning in thin if function in self._impact.functions_broken_by(replace(warning, status="fail"))]
 
     def _shows_every_gateway(self, checks: Collection[str]) -> bool:
         """Return whether these passed checks show that every serving gateway forwards traffic.
@@ -273,11 +281,11 @@ class Functions:
     def _assess_configured(self, function: Function) -> _Assessment:
         """Return "not_tested": the cloud function's prerequisites were checked, but no traffic showed it working.
 
-        If a check that looks for such traffic left an info finding, its message becomes the detail text.
+        The detail text is the message of an undecided loss, or else of an info finding of a check that looks for such traffic.
         """
         traffic_checks = self._checks_observing_traffic(function)
-        messages = (info.message for info in self._findings_by_status.get("info", ()) if info.check in traffic_checks)
-        measurement = next(messages, "")
+        infos = [info for info in self._findings_by_status.get("info", ()) if info.check in traffic_checks]
+        measurement = next((finding.message for finding in self._undecided_losses(function) + infos), "")
         return _Assessment("not_tested", measurement or t(f"function_idle.{function}"), fix=t(f"function_fix.{function}"))
 
     def _format_host_share(self, function: Function, names: Iterable[str]) -> str:

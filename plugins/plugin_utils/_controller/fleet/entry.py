@@ -83,6 +83,7 @@ class RoundTwo(TypedDict, total=False):
 
     tunnel_address: Annotated[str, "The host's own tunnel address."]
     tunnel_peers: Annotated[list[str], "Tunnel addresses to probe."]
+    tunnel_pings: Annotated[str, "Small echo requests to send to each of them, if not 20."]
     tunnel_payload: Annotated[str, "Bytes of a full-size echo request."]
     zookeeper_servers: Annotated[list[str], "Servers to connect to, address:port."]
     cassandra_servers: Annotated[list[str], "Servers to connect to, address:port."]

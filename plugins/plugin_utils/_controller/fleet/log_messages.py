@@ -42,6 +42,8 @@ class LogMessage(HostEntry, kw_only=True):
     message: Annotated[str, "The last occurrence."] = ""
     exception: Annotated[str | None, "Its innermost exception."] = None
     age_s: Annotated[float | None, "Age of the last occurrence, in seconds."] = None
+    count: Annotated[int, "Occurrences in the eleven minutes up to the last one (count)."] = 0
+    failed_requests: Annotated[int | None, "If only failed metadata requests make it an outage, their number on all hosts (count)."] = None
     weight: Annotated[
         Weight | None,
         "The severity of the message. While it recurs: lost (a function does not work) or unexplained. "
@@ -84,13 +86,16 @@ def build_log_messages(fleet: Fleet) -> Built[Iterable[LogMessage]]:
 def _escalate_metadata_service_failures(fleet: Fleet, entries: list[LogMessage]) -> None:
     """Rate recent metadata failures as an outage ("lost"), unless another host handled metadata requests without one.
 
-    VMs request metadata only occasionally, so these failures count even if they do not repeat. The entries are changed in place.
+    VMs request metadata only occasionally, so the failures of all hosts are added up, and need not recur on any one of them. The entries
+    are changed in place.
     """
     failures = [entry for entry in entries if _is_fresh_metadata_failure(fleet, entry)]
     failing_hosts = {failure.host for failure in failures}
     works_elsewhere = any(metadata.new_packets(host) for host in fleet.agents if host.name not in failing_hosts)
     if not works_elsewhere:
+        failed_requests = sum(failure.count for failure in failures)
         for failure in failures:
+            failure.failed_requests = None if failure.weight == "lost" else failed_requests
             failure.weight = "lost"
             failure.remedy = t("message.until_stale", fix=failure.remedy, seconds=_FRESH_S)
 
@@ -175,6 +180,7 @@ def _message_entry(fleet: Fleet, host: Host, service: str, group: MessageGroup) 
         message=group["message"].rstrip(".:"),
         exception=group["exception"],
         age_s=group["age_s"],
+        count=group["count"],
         weight=_weight(group, known_message),
         account=_summarise(host, service, group, known_message),
         remedy=None if is_refuted(fleet, host, known_message) else _remedy(group, known_message),

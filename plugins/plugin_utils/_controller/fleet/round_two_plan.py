@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator, Mapping
 from typing import Any, cast
 
@@ -38,8 +39,12 @@ def parameters_by_host(fleet: Fleet, endpoints: Mapping[str, Endpoint], sliced: 
     """
     peers = pings.plan_sliced_probes(fleet) if sliced else _peer_addresses(endpoints)
     round_two: dict[str, RoundTwo] = {}
+    zone_sizes = Counter(endpoint.zone for endpoint in endpoints.values())
     for host in fleet.hosts:
-        parameters = _tunnel_probes(endpoints.get(host.name), peers.get(host.name, []))
+        endpoint = endpoints.get(host.name)
+        parameters = _tunnel_probes(endpoint, peers.get(host.name, []))
+        if endpoint and parameters and (sliced or zone_sizes[endpoint.zone] > pings.FULL_MESH):
+            parameters["tunnel_pings"] = str(pings.ONE_WAY_PINGS)
         parameters.update(_server_probes(fleet, host))
         parameters = _drop_invalid(parameters)
         if parameters:

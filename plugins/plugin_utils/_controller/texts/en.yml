@@ -1079,6 +1079,14 @@ confirmation:
   transitional: ["In a transitional state (not a fault): {vms}; and {more} more", "In a transitional state (not a fault): {vms}"]
   changed: "The cloud changed during the run: {n:difference} between sources did not last"
 
+thin_sample:
+  went_on: "{message}; the loss went on, with {lost} packets in {lossy} of {samples} samples"
+  recurred: "{message}; {lossy} of {samples} samples lost {lost} packets in all, which are too few for a fault"
+  undecided: "{message}; this is too little for a fault, and no further sample could rule one out"
+  note:
+    - "A small loss on {host} did not go on when sampled again: {message}; and {more} more"
+    - "A small loss on {host} did not go on when sampled again: {message}"
+
 flows:
   drops: it drops {packet}
   sends: ["it sends {packet} to {place} as {nat}", "it sends {packet} to {place}"]

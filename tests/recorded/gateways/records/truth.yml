@@ -6,6 +6,12 @@ ha-healthy:
     healthy (troubleshoot). New connections that worked: all
   exit: 0
   functions: {tunnels: seen_working, connections: seen_working, outside: seen_working}
+ha-healthy-2:
+  truth: >-
+    healthy (troubleshoot; the tenant has deleted the rule that lets tcp/80 in to shop1). New connections that worked: all but shop1's.
+    gw1 drops the late packets of one old connection
+  exit: 0
+  functions: {tunnels: seen_working, connections: seen_working}
 ha-healthy-nodetool-slow:
   truth: >-
     healthy (troubleshoot; nodetool runs into its time limit). New connections that worked: all

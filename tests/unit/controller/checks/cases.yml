@@ -55,6 +55,8 @@
    regex: [" 18000 +0 ", " 18000 900 "]}
 - {check: underlay.link.errors, host: c1, item: underlay.ip_link, round: 2, expect: warn,
    regex: [" 18000 +0 ", " 18000 3 "]}
+- {check: underlay.link.errors, host: c1, item: underlay.ip_link, round: 2, expect: warn, note: a thin sample, regex: [" 18000 +0 ", " 18000 9 "],
+   and: [{host: c1, item: underlay.ip_link, round: 1, regex: [" 9000 ", " 17990 "]}]}
 - {check: underlay.link.errors, host: c1, item: underlay.ip_link, round: 1, expect: pass, note: history only, regex: [" 9000 +0 ", " 9000 900 "],
    and: [{host: c1, item: underlay.ip_link, round: 2, regex: [" 18000 +0 ", " 18000 900 "]}]}
 - {check: underlay.link.errors, host: c1, item: underlay.ip_link, round: 2, text: "", expect: skipped, says: second sample}
@@ -135,15 +137,17 @@
 - {check: underlay.ping.peer, host: c1, item: underlay.ping, expect: pass, note: one is lost, replace: ["20 packets transmitted, 20 received, 0% packet loss", "20 packets transmitted, 19 received, 5% packet loss"]}
 - {check: underlay.ping.peer, host: c1, item: underlay.ping, expect: unknown}
 
-- {check: underlay.ping.quality, host: c1, item: underlay.ping, expect: fail, says: 2 of 40, replace: ["20 packets transmitted, 20 received, 0% packet loss", "20 packets transmitted, 18 received, 10% packet loss"]}
+- {check: underlay.ping.quality, host: c1, item: underlay.ping, expect: fail, says: 4 of 40, replace: ["20 packets transmitted, 20 received, 0% packet loss", "20 packets transmitted, 16 received, 20% packet loss"]}
+- {check: underlay.ping.quality, host: c1, item: underlay.ping, expect: warn, note: a thin sample, says: 3 of 40, replace: ["20 packets transmitted, 20 received, 0% packet loss", "20 packets transmitted, 17 received, 15% packet loss"]}
 - {check: underlay.ping.quality, host: c1, item: underlay.ping, expect: pass, note: a single packet, replace: ["20 packets transmitted, 20 received, 0% packet loss", "20 packets transmitted, 19 received, 5% packet loss"]}
-- {check: underlay.ping.quality, host: c1, item: underlay.ping, expect: fail, note: one lost each way, replace: ["20 packets transmitted, 20 received, 0% packet loss", "20 packets transmitted, 19 received, 5% packet loss"],
+- {check: underlay.ping.quality, host: c1, item: underlay.ping, expect: warn, note: one lost each way, says: 2 of 40, replace: ["20 packets transmitted, 20 received, 0% packet loss", "20 packets transmitted, 19 received, 5% packet loss"],
    and: [{host: c2, item: underlay.ping, replace: ["20 packets transmitted, 20 received, 0% packet loss", "20 packets transmitted, 19 received, 5% packet loss"]}]}
 - {check: underlay.ping.quality, host: c1, item: underlay.ping, expect: warn, says: usual, regex: ['= [\d.]+/[\d.]+/[\d.]+', "= 3.201/4.305/6.412"]}
 - {check: underlay.ping.quality, host: c1, item: underlay.ping, expect: skipped, note: nothing passes, replace: ["20 packets transmitted, 20 received, 0% packet loss", "20 packets transmitted, 0 received, 100% packet loss"]}
 - {check: underlay.ping.quality, host: c1, item: underlay.ping, expect: unknown}
 
 - {check: underlay.ping.server, host: c1, item: underlay.ping_servers, name: 10.0.0.16, expect: fail, says: 6 of 20, replace: ["20 received, 0%", "14 received, 30%"]}
+- {check: underlay.ping.server, host: c1, item: underlay.ping_servers, expect: warn, note: a thin sample, says: 2 of 20, replace: ["20 received, 0%", "18 received, 10%"]}
 - {check: underlay.ping.server, host: c1, item: underlay.ping_servers, expect: pass, note: a single packet, replace: ["20 received, 0%", "19 received, 5%"]}
 - {check: underlay.ping.server, host: c1, item: underlay.ping_servers, expect: warn, says: take 60.305 ms, regex: ['= [\d.]+/[\d.]+/[\d.]+', "= 59.201/60.305/61.412"]}
 - {check: underlay.ping.server, host: c1, item: underlay.ping_servers, expect: skipped, note: nothing passes, replace: ["20 received, 0%", "0 received, 100%"]}
@@ -282,7 +286,7 @@
 - {check: overlay.datapath.bound_ports, host: g1, item: overlay.datapath, expect: unknown}
 
 - {check: overlay.tunnel.errors, host: c1, item: overlay.datapath, round: 2, expect: fail,
-   replace: ["'tnvxlan-overlay' VXLan Stats{rxPackets=2000, txPackets=4000, rxBytes=200000, txBytes=400000, rxErrors=0", "'tnvxlan-overlay' VXLan Stats{rxPackets=2000, txPackets=4000, rxBytes=200000, txBytes=400000, rxErrors=8"]}
+   replace: ["'tnvxlan-overlay' VXLan Stats{rxPackets=2000, txPackets=4000, rxBytes=200000, txBytes=400000, rxErrors=0", "'tnvxlan-overlay' VXLan Stats{rxPackets=2000, txPackets=4000, rxBytes=200000, txBytes=400000, rxErrors=80"]}
 - {check: overlay.tunnel.errors, host: c1, item: overlay.datapath, expect: pass, note: history only, replace: ["rxErrors=0", "rxErrors=8"]}
 - {check: overlay.tunnel.errors, host: c1, item: overlay.datapath, expect: unknown}
 
@@ -697,6 +701,8 @@
 
 - {check: bgp.neigh, host: g1, item: bgp.neighbours, expect: fail, replace: ["lladdr 02:cc:cc:00:00:01 REACHABLE", " FAILED"]}
 - {check: bgp.neigh, host: g1, item: bgp.neighbours, expect: pass, note: stale, replace: ["REACHABLE", "STALE"]}
+- {check: bgp.neigh, host: g1, item: bgp.neighbours, expect: skipped, note: no entry, regex: [".*REACHABLE", ""],
+   and: [{host: g1, item: bgp.summary, replace: ["01:55:33        2", "00:00:33   Active"]}]}
 - {check: bgp.neigh, host: g1, item: bgp.neighbours, expect: unknown}
 
 - {check: bgp.config, host: a1, item: topology.nsdb, at: g1, expect: fail, says: "64599", nodes: [{kind: Router, id: 5a7d6f1e-33c2-4d0e-90a2-17d1e0000001, set: {as_number: 64599}}]}
@@ -1461,6 +1467,7 @@
 - {check: connectivity.tunnel.delivery, and: *tested, host: c2, expect: fail, item: connectivity.stop, regex: [' flow.8.\d.0', ''], at: c1, says: only the first packet}
 - {check: connectivity.tunnel.delivery, and: *tested, host: c2, expect: fail, item: connectivity.stop, regex: [' flow.8.[25].\d', ''], at: c1, says: 2 of 8 test flows}
 - {check: connectivity.tunnel.delivery, and: *tested, host: c2, expect: fail, item: connectivity.stop, regex: [' flow.8.[1-4].1', ''], at: c1, says: 4 of 24}
+- {check: connectivity.tunnel.delivery, and: *tested, host: c2, expect: warn, item: connectivity.stop, regex: [' flow.8.[1-3].1', ''], at: c1, says: 3 of 24}
 - {check: connectivity.tunnel.delivery, and: *tested, host: c2, expect: unknown, item: connectivity.stop, regex: ['^listened\n', ''], at: c1, says: ended before}
 - {check: connectivity.tunnel.delivery, and: *tested, host: c2, expect: unknown, item: connectivity.stop, regex: [' flow.8.4.0[\s\S]*', ''], at: c1, note: cut off}
 - {check: connectivity.tunnel.protocols, and: *tested, host: c1, expect: pass}

@@ -5,5 +5,6 @@
 Such a finding is unconfirmed until a confirmation round collects again and shows it unchanged (docs/internals/confirmation.md).
 
 Start with rounds.py, which plans the rounds and applies their results. unconfirmed.py selects the findings that need confirmation,
-resampling.py handles traffic samples that were too small, and concurrent_changes.py is the fallback for records without any round.
+resampling.py handles samples of flows that were too small, and thin_samples.py losses of only a few packets. concurrent_changes.py is
+the fallback for records without any round.
 """

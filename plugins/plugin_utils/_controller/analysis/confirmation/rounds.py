@@ -40,6 +40,7 @@ from ..facts import Facts
 from ..host_facts import topology_of
 from .concurrent_changes import ConcurrentChanges
 from .resampling import Resampling
+from .thin_samples import ThinSamples, hosts_to_sample
 from .unconfirmed import (
     UnconfirmedProblem,
     compares_across_time,
@@ -69,6 +70,7 @@ class RoundPlan(Struct, frozen=True):
     collection_rounds: list[int]  # the collection rounds to repeat: [1] or [1, 2]
     reads_topology: bool
     watched_hosts: list[str]  # the hosts whose agent may be hung, and is sampled repeatedly
+    sampled_hosts: list[str]  # the hosts that had a thin sample, and repeat their probes
     addresses: dict[str, list[str]]  # by host, the addresses whose flows are sampled first
     waits_for_flow_expiry: bool  # whether flows that are older than the first snapshot must expire before the round starts
     partial_read_ids: list[str]  # the UUIDs of the ports and hosts to read, without querying Neutron; empty to read everything
@@ -93,7 +95,7 @@ class ConfirmationRound:
         has_partial_snapshot: Whether the round read only the part of the topology in RoundPlan.partial_read_ids.
         findings: The findings of the checks that the round repeated.
         requested_hosts: The hosts that the round tried to collect from.
-        passed: The keys of the findings that passed, only for the checks that had inconclusive findings.
+        passed: The keys of the findings that passed, only for the checks that had inconclusive findings or thin samples.
     """
 
     def __init__(
@@ -259,6 +261,8 @@ class Confirmation(Struct):
     unresponsive: set[str] = field(default_factory=set)  # hosts that did not respond to the first collection
     revised_findings: dict[FindingKey, Finding] = field(default_factory=dict)  # later results of checks that need no confirmation
     resampling: Resampling = field(default_factory=Resampling)
+    thin_samples: ThinSamples = field(default_factory=ThinSamples)
+    to_sample_again: list[Finding] = field(default_factory=list)  # the undecided thin samples that no definite failure explains
     latest_state: LatestState = field(default_factory=LatestState)
     rounds_done: int = 0
     rounds_with_changes: int = 0
@@ -276,13 +280,14 @@ class Confirmation(Struct):
         record = facts.record
         comparing_checks = [check for check in check_config.checks_of(*results) if compares_across_time(check, record)]
         claim_fields: dict[str, Sequence[str]] = {check.id: check.definition.rests_on or () for check in comparing_checks}
-        confirmation = cls(results, claim_fields, is_sliced(record))
+        thin_samples = ThinSamples.among(finding for role_results in results.values() for finding in role_results.reported())
+        confirmation = cls(results, claim_fields, is_sliced(record), thin_samples=thin_samples)
         unconfirmed = find_unconfirmed(record, check_config, results, confirmation._initial_comparison_findings())
         topology = topology_of(record)
         confirmation.port_states = _port_states(topology)
         confirmation.oldest_version = min(topology.write_times_s.values(), default=0)
         confirmation.plan_resampling(check_config)
-        if not unconfirmed and not confirmation.resampling.inconclusive:
+        if not (unconfirmed or confirmation.resampling.inconclusive or confirmation.to_sample_again):
             return confirmation
         confirmation.vms = {vm.port: vm for vm in facts.overview.vms}
         confirmation.host_ids = {host.name: host.host_id for host in facts.hosts if host.host_id and host.host_id in topology.hosts}
@@ -293,7 +298,7 @@ class Confirmation(Struct):
         return confirmation
 
     def plan_resampling(self, check_config: CheckConfig) -> None:
-        """Choose the inconclusive findings of packet loss for which the next round should sample more traffic.
+        """Choose the thin samples and the inconclusive findings of packet loss for which the next round should sample more traffic.
 
         A finding is skipped if a definite failure explains it. It is marked as refuted if a check that rules it out has passed for the same
         hosts.
@@ -305,6 +310,7 @@ class Confirmation(Struct):
             for finding in role_results.reported()
             if not self._is_subject_to_confirmation(finding)
         )
+        self.to_sample_again = without_symptoms(self.thin_samples.pending(), results, check_config)
         self.resampling.inconclusive = {}
         for finding in without_symptoms([finding for finding in findings if finding.is_inconclusive], results, check_config):
             refuting_checks = product(results.values(), check_config.edges.traits[finding.check].ruled_out_by)
@@ -330,16 +336,18 @@ class Confirmation(Struct):
         # In a busy cloud every round runs into new changes, so only the first problems that a change explains get an extra round.
         is_needed = is_first or any(problem.why_open != _EXPLAINED_BY_CHANGE or not self._is_cloud_busy for problem in chosen)
         addresses_by_host = self.resampling.addresses(set(available) - self.unresponsive)
-        if not (is_needed or addresses_by_host) or self.rounds_done == len(CONFIRMATION_ROUNDS):
+        sampled_hosts = hosts_to_sample(self.to_sample_again, set(available) - self.unresponsive)
+        if not (is_needed or addresses_by_host or sampled_hosts) or self.rounds_done == len(CONFIRMATION_ROUNDS):
             return None
         subject_keys = [finding.subject.key for problem in chosen for finding in problem.findings]
         if self.is_sliced_run:  # the servers' output comes from an earlier job, and may be hours old
             hosts |= server_hosts(record).intersection(available) - self.unresponsive
         return self._build_plan(
             chosen,
-            sorted(hosts.union(addresses_by_host)),
+            sorted(hosts.union(addresses_by_host, sampled_hosts)),
             self._vms_to_look_up(chosen, topology_of(record)),
             addresses_by_host,
+            sorted(sampled_hosts),
             self._ids_for_partial_read(record, subject_keys, hosts) if len(chosen) == len(self.open_problems) else [],
         )
 
@@ -362,6 +370,7 @@ class Confirmation(Struct):
         hosts: list[str],
         vm_ids: list[str | None],
         samples: Mapping[str, list[str]],
+        sampled_hosts: list[str],
         partial_read_ids: list[str],
     ) -> RoundPlan:
         """Assemble the plan of a confirmation round for the chosen problems.
@@ -371,20 +380,23 @@ class Confirmation(Struct):
 
         Args:
             samples: The addresses whose flows must be sampled again, by host.
+            sampled_hosts: The hosts that had a thin sample.
             partial_read_ids: The UUIDs of the ports and hosts for a partial read of NSDB; empty to read everything.
         """
         watched = [host for problem in chosen if problem.needs_watch for host in problem.hosts]
-        only_watches_agents = bool(watched) and not samples and len(watched) >= len(chosen)
-        needs_counters = self.is_sliced_run or watched or samples or any(problem.kind == "pair" for problem in chosen)
+        takes_samples = bool(samples or sampled_hosts)
+        only_watches_agents = bool(watched) and not takes_samples and len(watched) >= len(chosen)
+        needs_counters = self.is_sliced_run or watched or takes_samples or any(problem.kind == "pair" for problem in chosen)
         flows = [problem.findings[0] for problem in chosen if problem.kind == "flow"]
         return RoundPlan(
-            problem_count=len(chosen) + len(self.resampling.inconclusive),
+            problem_count=len(chosen) + len(self.resampling.inconclusive) + len(self.to_sample_again),
             hosts=hosts,
             suspected_hosts=sorted(set(hosts).union(*(problem.hosts for problem in self.open_problems.values()))),
             vm_ids=vm_ids,
             collection_rounds=[1, 2] if needs_counters else [1],
             reads_topology=not only_watches_agents,
             watched_hosts=watched,
+            sampled_hosts=sampled_hosts,
             addresses=_addresses_to_sample(samples, flows),
             waits_for_flow_expiry=bool(flows and self.rounds_done),
             partial_read_ids=partial_read_ids,
@@ -396,7 +408,8 @@ class Confirmation(Struct):
         Only the first round may, and only if all open problems are about single ports and no traffic must be sampled again. Sliced runs,
         locate and trace are excluded, and the API and the legacy NSDB layout do not support partial reads.
         """
-        if self.rounds_done or self.is_sliced_run or self.resampling.inconclusive or record.run.playbook.vm_options:
+        takes_samples = self.resampling.inconclusive or self.to_sample_again
+        if self.rounds_done or self.is_sliced_run or takes_samples or record.run.playbook.vm_options:
             return False
         topology = topology_of(record)
         if self.is_preliminary and not is_consistent_snapshot(topology):  # intent violations may then need all rounds in full
@@ -450,6 +463,7 @@ class Confirmation(Struct):
         self._open_new_problems(by_problem_key, this_round, had_gap)
         self._add_new_failures(this_round)
         self._clear_resampled(this_round)
+        self._add_thin_samples(this_round)
         self._update_vms(this_round)
         if any(problem.why_open == _EXPLAINED_BY_CHANGE for problem in self.open_problems.values()):
             self.rounds_with_changes += 1
@@ -496,6 +510,13 @@ class Confirmation(Struct):
         """Mark as refuted the inconclusive findings of packet loss that passed with this round's new traffic samples."""
         for finding in self.resampling.cleared_by(this_round.passed, this_round.facts.refreshed_hosts):
             self.revised_findings[finding_key(finding)] = _downgrade_to_info(finding, "refuted")
+
+    def _add_thin_samples(self, this_round: ConfirmationRound) -> None:
+        """Add this round's samples to those of the earlier collections. A thin one never replaces a failure of the same subject."""
+        so_far = (finding for results in self.results_so_far().values() for finding in results.reported())
+        failed = {finding_key(finding) for finding in so_far if _is_failure(finding) and not finding.is_thin}
+        findings = [finding for finding in this_round.findings if not (finding.is_thin and finding_key(finding) in failed)]
+        self.thin_samples.add_round(findings, this_round.passed, this_round.facts.refreshed_hosts)
 
     def _open_new_problems(self, by_problem_key: dict[str, list[Finding]], this_round: ConfirmationRound, had_gap: bool) -> None:
         """Open a problem for each group of findings that fails for the first time in this round.
@@ -545,7 +566,8 @@ class Confirmation(Struct):
     def _new_failures(self, this_round: ConfirmationRound) -> dict[FindingKey, Finding]:
         """Return this round's failures that the first collection did not show, from the checks that need no confirmation."""
         known = {finding_key(finding) for results in self.results.values() for finding in filter(_is_failure, results.reported())}
-        failures = (finding for finding in filter(_is_failure, this_round.findings) if not self._is_subject_to_confirmation(finding))
+        definite = (finding for finding in filter(_is_failure, this_round.findings) if not finding.is_thin)
+        failures = (finding for finding in definite if not self._is_subject_to_confirmation(finding))
         return {finding_key(failure): failure for failure in failures if finding_key(failure) not in known}
 
     def _add_new_failures(self, this_round: ConfirmationRound) -> None:
@@ -684,37 +706,43 @@ class Confirmation(Struct):
     def results_so_far(self) -> dict[str, CheckResults]:
         """Return each role's check results from the first collection, updated with what confirmation has found since.
 
-        The newer findings are the final ones of each settled problem, plus single findings of other checks that were refuted or failed
+        The newer findings are the final ones of each settled problem, plus single findings that were refuted, sampled again or failed
         later. They replace the corresponding first findings. A problem that is still open keeps its first findings.
         """
-        newer_findings = chain(self.revised_findings.values(), *self.settled_problems.values())
+        single_findings = dict(self.thin_samples.results()) | self.revised_findings
+        settled = (finding for finding in chain(*self.settled_problems.values()) if finding_key(finding) not in single_findings)
+        newer_findings = chain(single_findings.values(), settled)
         newer_by_check = group_by(newer_findings, lambda finding: finding.check)
         updated_results = {}
         for role, results in self.results.items():
             evaluated_checks = results.asserts.keys()
             findings_by_check = {}
             for check_id in evaluated_checks:
-                still_valid = [finding for finding in results.reported(check_id) if not self._is_superseded(finding)]
+                still_valid = [finding for finding in results.reported(check_id) if not self._is_superseded(finding, single_findings)]
                 findings_by_check[check_id] = [*still_valid, *newer_by_check.get(check_id, ())]
             tool_errors = [*results.tool_errors, *self.tool_errors]
             updated_results[role] = replace(results, findings=findings_by_check, latest=self.latest_state, tool_errors=tool_errors)
         return updated_results
 
-    def _is_superseded(self, finding: Finding) -> bool:
+    def _is_superseded(self, finding: Finding, single_findings: Collection[FindingKey]) -> bool:
         """Return whether confirmation has replaced a finding of the first collection.
 
         Findings that are subject to confirmation are replaced as a group, when their problem is settled. Others are replaced one by one.
         """
-        if self._is_subject_to_confirmation(finding):
-            return problem_key_of(finding) in self.settled_problems
-        return finding_key(finding) in self.revised_findings
+        is_settled = self._is_subject_to_confirmation(finding) and problem_key_of(finding) in self.settled_problems
+        return is_settled or finding_key(finding) in single_findings
 
     def _is_subject_to_confirmation(self, finding: Finding) -> bool:
-        """Return whether the finding's check compares data read at different times. Only such checks have claim fields."""
-        return finding.check in self.claim_fields_by_check
+        """Return whether the finding's check compares data read at different times. Only such checks have claim fields.
+
+        A thin sample has its own rule, even in a sliced run.
+        """
+        return finding.check in self.claim_fields_by_check and not finding.is_thin
 
     def is_unconfirmed(self, finding: Finding) -> bool:
-        """Return whether the finding belongs to a problem that is still waiting for confirmation."""
+        """Return whether the finding is a thin sample, or belongs to a problem that is still waiting for confirmation."""
+        if finding.is_thin:
+            return True
         return self._is_subject_to_confirmation(finding) and problem_key_of(finding) in self.open_problems
 
     def completed_by(self, full: Confirmation) -> Confirmation:
@@ -734,7 +762,7 @@ class Confirmation(Struct):
         findings: list[Finding] = []
         for results in self.results.values():
             for check in self.claim_fields_by_check:
-                findings += results.reported(check)
+                findings += filter(self._is_subject_to_confirmation, results.reported(check))
         return findings
 
     def _build_problem(self, findings: list[Finding], topology: Topology) -> UnconfirmedProblem:

@@ -39,6 +39,9 @@ class FlowStateDelivery(HostEntry, kw_only=True):
     at_uplink: Annotated[bool, "One of the dropped connections uses an uplink."]
     gets_no_state: Annotated[bool, "The peer's last metrics count no flow state from any host."]
     may_hide_drops: Annotated[bool, "Requests go unanswered, and the peer's sample is too small to show what became of the replies."]
+    is_isolated_drop: Annotated[
+        bool, "One connection is dropped and others are forwarded, and this is a second sample or nothing shows that the connection is new."
+    ]
     vm_ports: Annotated[list[str], "UUIDs of the ports on the host, and of those whose replies are dropped."]
     sample_hosts: Annotated[list[str], "The hosts whose flows can tell more."]
     sample_addresses: Annotated[list[str], "The addresses of those flows."]
@@ -104,11 +107,16 @@ def _delivery_entry(
     completed = sum(request.completed for request in requests) if is_sample_partial and dropped else 0
     is_unanswered = all(request.is_unanswered for request in requests)
     least_successful_first = sorted(requests, key=lambda request: request.completed)
+    accepted_count = max(completed, sum(map(_count_connections, accepted)))
+    dropped_count = sum(map(_count_connections, dropped))
+    # Without a handshake, the reply may belong to an old connection that the agent has rightly forgotten.
+    may_be_new_loss = not peer.is_collected_again and any(reply.handshakes for reply in dropped)
     return FlowStateDelivery(
         host=requests[0].host,
         peer=peer.name,
-        accepted=max(completed, sum(map(_count_connections, accepted))),
-        dropped=sum(map(_count_connections, dropped)),
+        accepted=accepted_count,
+        dropped=dropped_count,
+        is_isolated_drop=dropped_count == 1 and accepted_count > 0 and not may_be_new_loss,
         example=names.headers(dropped[0].flow.received) if dropped else "",
         at_uplink=any(fleet.topology.port(port_id).is_uplink for port_id in involved_ports),
         gets_no_state=gets_no_state,

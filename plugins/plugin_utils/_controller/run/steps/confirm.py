@@ -6,7 +6,8 @@ from __future__ import annotations
 
 import gc
 import time
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterator, Mapping
+from typing import Any
 
 from msgspec import structs
 
@@ -131,7 +132,7 @@ def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collectio
     snapshots.
     """
     record = run.record
-    round_2_params = plan_probes(run.analysis).params if record.run.slices else {}
+    round_2_params = _round_2_params(run, plan)
     partial_read_ids = plan.partial_read_ids if nsdb_partial_read.can_search(plan.partial_read_ids) else []
     topology_attempts = (
         topology_readers.confirmation_attempts(record, available, reads_part=bool(partial_read_ids)) if plan.reads_topology else []
@@ -160,6 +161,13 @@ def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collectio
         }
     yield Step(title, jobs, then=snapshot_jobs(topology_attempts), confirmation=number)
     number_secrets(Record.open(round_record.path))  # opened again, because a replay adds to the manifest
+
+
+def _round_2_params(run: RunState, plan: RoundPlan) -> Mapping[str, Mapping[str, Any]]:
+    """Return the parameters of the probes to repeat, by host: all of them in a sliced run, and otherwise those with a thin sample."""
+    if run.record.run.slices:
+        return plan_probes(run.analysis).params
+    return {host: run.round_2.get(host, {}) for host in plan.sampled_hosts}
 
 
 def _announce(plan: RoundPlan, note: Callable[[str], None]) -> None:

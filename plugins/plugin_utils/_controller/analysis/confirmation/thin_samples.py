@@ -1,0 +1,149 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Decide whether a loss goes on, if its sample has too few lost packets to be a fault by itself (docs/internals/rates.md)."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Sequence
+
+from msgspec import Struct, field
+from msgspec.structs import replace
+
+from ...diagnosis.entries import FindingKey, finding_key
+from ...model import THIN_SAMPLE, Finding
+from ...record.record import CONFIRMATION_ROUNDS
+from ...texts import t
+
+_ALL_SAMPLES = 1 + len(CONFIRMATION_ROUNDS)
+# One clean sample is not enough: 20 pings miss a loss of 10% once in eight times.
+_QUIET_ROUNDS = 2
+_MAX_HOSTS = 100
+
+
+class _Series(Struct):
+    """The samples of one subject. A sample is lossy if it meets the check's `fails_when`, and otherwise clean.
+
+    Attributes:
+        finding: The finding of the last lossy sample.
+        lost: The packets that the lossy samples have lost together.
+        quiet_rounds: The rounds that have collected from its hosts since the last lossy sample.
+        warning: The warning of the last clean sample, if it had one.
+    """
+
+    finding: Finding
+    lost: int
+    lossy: int = 1
+    clean: int = 0
+    quiet_rounds: int = 0
+    warning: Finding | None = None
+
+    @property
+    def is_fault(self) -> bool:
+        """Whether the losses add up to the check's minimum, or the first collection and all rounds show them."""
+        return not self.finding.is_thin or self.lost >= self.finding.values[THIN_SAMPLE]["minimum"] or self.lossy == _ALL_SAMPLES
+
+    @property
+    def is_open(self) -> bool:
+        """Whether another sample is needed."""
+        return not self.is_fault and self.quiet_rounds < _QUIET_ROUNDS
+
+    def add(self, finding: Finding | None, has_passed: bool) -> None:
+        """Add the result of a round that collected from the subject's hosts. A round without packets gives no sample."""
+        self.quiet_rounds += 1
+        if finding is None or not finding.is_thin:
+            self._add_conclusive(finding, has_passed)
+        elif not finding.values[THIN_SAMPLE]["is_running_count"]:
+            self.finding = finding
+            self.lost += finding.values[THIN_SAMPLE]["lost"]
+            self.lossy += 1
+            self.quiet_rounds = 0
+
+    def _add_conclusive(self, finding: Finding | None, has_passed: bool) -> None:
+        if finding and finding.status == "fail":
+            self.finding = finding
+        elif has_passed or (finding and finding.status in ("warn", "info")):
+            self.clean += 1
+            self.warning = finding if finding and finding.status == "warn" else None
+
+    def result(self) -> Finding:
+        """Return the finding that the samples so far justify. It keeps the mark THIN_SAMPLE as a note, or while no sample was clean."""
+        finding = self.finding
+        if not finding.is_thin:
+            return finding
+        unmarked = {name: value for name, value in finding.values.items() if name != THIN_SAMPLE}
+        counts = {"message": finding.message, "lost": self.lost, "lossy": self.lossy, "samples": self.lossy + self.clean}
+        if self.is_fault:
+            return replace(finding, status="fail", message=t("thin_sample.went_on", **counts), values=unmarked)
+        if not self.clean:
+            return finding if finding.status == "fail" else replace(finding, message=t("thin_sample.undecided", message=finding.message))
+        if self.lossy > 1:
+            return replace(finding, status="warn", message=t("thin_sample.recurred", **counts), values=unmarked)
+        return self.warning or replace(finding, status="info", remedy="")
+
+
+class ThinSamples(Struct):
+    """The subjects of a run that had a thin sample: one that meets a check's `fails_when`, but not the minimum of its `sample`."""
+
+    series: dict[FindingKey, _Series] = field(default_factory=dict)
+
+    @classmethod
+    def among(cls, findings: Iterable[Finding]) -> ThinSamples:
+        """Start a series for each thin sample of the first collection."""
+        return cls({finding_key(finding): _begin(finding, clean=0) for finding in findings if finding.is_thin})
+
+    @property
+    def checks(self) -> set[str]:
+        """The IDs of the checks that had a thin sample."""
+        return {series.finding.check for series in self.series.values()}
+
+    def pending(self) -> list[Finding]:
+        """Return the findings that need another sample, the largest loss first."""
+        largest_first = sorted(self.series.values(), key=lambda series: -series.lost)
+        return [series.finding for series in largest_first if series.is_open]
+
+    def add_round(self, findings: Sequence[Finding], passed: Collection[FindingKey], refreshed_hosts: set[str]) -> None:
+        """Add the samples of a confirmation round. The findings of other hosts only repeat their earlier output, and are ignored.
+
+        Args:
+            passed: The keys of the subjects that passed in this round, with at least one packet.
+        """
+        by_key = {finding_key(finding): finding for finding in findings}
+        thin = [finding for finding in findings if finding.is_thin]
+        sources = _Sources([*thin, *(series.finding for series in self.series.values())])
+        for key, series in self.series.items():
+            if not series.is_fault and sources.of(series.finding) <= refreshed_hosts:
+                series.add(by_key.get(key), has_passed=key in passed)
+        for finding in thin:
+            if sources.of(finding) <= refreshed_hosts:
+                self.series.setdefault(finding_key(finding), _begin(finding, clean=1))
+
+    def results(self) -> Iterator[tuple[FindingKey, Finding]]:
+        """Yield the finding that each subject's samples justify so far, with its key."""
+        return ((key, series.result()) for key, series in self.series.items())
+
+
+def hosts_to_sample(pending: Sequence[Finding], available: Collection[str]) -> set[str]:
+    """Return the hosts from which the next round must collect for these findings. No more are added once there are _MAX_HOSTS."""
+    sources = _Sources(pending)
+    hosts: set[str] = set()
+    for needed in map(sources.of, pending):
+        if len(hosts) < _MAX_HOSTS and needed.issubset(available):
+            hosts |= needed
+    return hosts
+
+
+def _begin(finding: Finding, clean: int) -> _Series:
+    return _Series(finding, finding.values[THIN_SAMPLE]["lost"], clean=clean)
+
+
+class _Sources:
+    """A lookup of the hosts on whose output a finding is based."""
+
+    def __init__(self, findings: Iterable[Finding]) -> None:
+        self._paths = {(finding.check, finding.subject.host, finding.subject.peer) for finding in findings}
+
+    def of(self, finding: Finding) -> set[str]:
+        """Return the finding's host, and also its peer if that reports the same loss, because their pings are added up."""
+        subject = finding.subject
+        is_mutual = (finding.check, subject.peer, subject.host) in self._paths
+        return {subject.host, subject.peer} if is_mutual else {subject.host}
