@@ -7,6 +7,7 @@ major_changes:
   - A disagreement between hosts, NSDB and Neutron counts only if a confirmation round shows it again. VMs that boot, stop or migrate are no fault
     until they are stuck.
   - The ports of VMs that Nova shows as deleted, stopped or failed long ago are one warning, and affect no VM.
+  - A loss of a few packets is sampled again, and is a fault only if it goes on.
   - Each run saves a redacted record. ``analyse`` and ``compare`` work on records, without access to the hosts.
   - The virtual topology is read from ZooKeeper, with paced requests and progress on the screen. The API stands in if no host can read it.
     A malformed object is a finding about that object.

@@ -154,12 +154,14 @@ argument_specs:
           much steal causes a warning. Must be a number.
       underlay_watch_bad_in_a_row:
         type: raw
-        default: 2
-        description: During a watch, a path fails if it loses this many pings in a row, one a second. Must be a number.
+        default: 3
+        description: During a watch, a path fails if it loses this many pings in a row, one a second. Two are a warning. Must
+          be a number.
       underlay_watch_loss_ratio:
         type: raw
         default: 0.02
-        description: It also fails if it loses at least three pings and this share of all. Must be a number.
+        description: It also fails if it loses pings at least underlay_ping_loss_least times, and this share of all. Must
+          be a number.
       underlay_log_recent_s:
         type: raw
         default: 300

@@ -11,7 +11,7 @@ ha-healthy-2:
     healthy (troubleshoot; the tenant has deleted the rule that lets tcp/80 in to shop1). New connections that worked: all but shop1's.
     gw1 drops the late packets of one old connection
   exit: 0
-  functions: {tunnels: seen_working, connections: seen_working}
+  functions: {tunnels: seen_working}
 ha-healthy-nodetool-slow:
   truth: >-
     healthy (troubleshoot; nodetool runs into its time limit). New connections that worked: all

@@ -1375,6 +1375,8 @@
 - {check: underlay.watch.host, host: c1, item: underlay.watch, round: 2, expect: unknown, text: ""}
 - {check: underlay.watch.path, host: c1, item: underlay.watch, round: 2, expect: fail, says: to the end of the watch,
    text: "start 1790000000.5\nping 172.16.0.12 0 500 5 up\nping 172.16.0.12 500 800 3 lost\n"}
+- {check: underlay.watch.path, host: c1, item: underlay.watch, round: 2, expect: warn, note: two in a row,
+   text: "start 1790000000.5\nping 172.16.0.12 0 500 5 up\nping 172.16.0.12 500 700 2 lost\n"}
 - {check: underlay.watch.path, host: c1, item: underlay.watch, round: 2, expect: pass,
    text: "start 1790000000.5\nping 172.16.0.12 0 500 5 up\nping 172.16.0.12 500 600 1 lost\n"}
 - {check: underlay.watch.path, host: c1, item: underlay.watch, round: 2, expect: unknown, text: ""}
