@@ -85,8 +85,11 @@ def test_a_waived_failure_is_named_beside_its_function(tmp_path):
     assert [function["name"] for function in diagnosis["functions"] if "1 failure waived" in function["detail"]] == ["outside"]
 
 
-def test_one_refusal_breaks_no_metadata_that_another_host_serves(tmp_path):
+def test_two_refusals_break_no_metadata_that_another_host_serves(tmp_path):
     record = edit(opened("metadata-secret-differs", tmp_path), "gw1/agent", "status of 403", "status of 404")
+    assert states(Analysis(record).save_diagnosis())["metadata"] == "not_tested"
+    edit(record, "compute1/agent", r"(?m)^(.*status of 403.*\n)", r"\1\1")
+    record = Analysis.open(record.path).record
     assert states(Analysis(record).save_diagnosis())["metadata"] == "broken"
     edit(record, "gw1/underlay", r"(?s)(underlay.ip_link round=2 .*? metadata: .*?RX:[^\n]*\n +\d+ +)", r"\g<1>9")
     assert states(Analysis.open(record.path).save_diagnosis())["metadata"] == "not_tested"

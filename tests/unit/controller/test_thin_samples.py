@@ -35,6 +35,11 @@ def full_size_pings(lost: int, host: str = "compute1", peer: str = "gw2") -> lis
     return pings(lost, host, peer, "underlay.ping_full_size", sent=2)
 
 
+def server_pings(*octets: int) -> list[Edit]:
+    summary = rf"(--- 192.0.2.(?:{'|'.join(map(str, octets))}) ping statistics ---\n20 packets transmitted), 20 received, 0%"
+    return [replaced("compute1", "underlay.ping_servers", summary, r"\1, 18 received, 10%")]
+
+
 def counters(second_sample: dict[str, str]) -> list[Edit]:
     """Return edits that set these counters of compute1's datapath, given as patterns, to 0 in the first sample."""
 
@@ -83,6 +88,9 @@ CASES = {
     "two pings in the last round": ([], [], [], pings(2), "note"),
     "two pings in a record without rounds": (pings(2), "warning"),
     "the old output of a silent host is no sample": (pings(2), *[[unresponsive("compute1")]] * 2, "warning"),
+    "two paths of a host in a record without rounds": (server_pings(31, 32), "warning"),
+    "three paths of a host in a record without rounds": (server_pings(31, 32, 33), "underlay.ping.server"),
+    "three paths of a host, once": (server_pings(31, 32, 33), [], [], "note"),
     "one full-size ping": (full_size_pings(1), "nothing"),
     "both full-size pings, once": (full_size_pings(2), [], [], "note"),
     "both full-size pings, twice": (full_size_pings(2), full_size_pings(2), "underlay.mtu.path"),

@@ -130,7 +130,7 @@ def test_a_host_that_loses_at_random_has_no_bad_path(cloud: Cloud) -> None:
         is_lucky = hashed_to_bad_path(*sorted((host.address, peer)), paths=3)
         if victim.address not in (host.address, peer) or is_lucky != (output.command_id == "underlay.ping_full_size"):
             return run[0]
-        lost = 1 if is_lucky else 2
+        lost = 1 if is_lucky else sent // 10
         return run[0].replace(f"{sent} received, 0%", f"{sent - lost} received, {100 * lost // sent}%")
 
     def edit(host: Host, output: Output) -> str:

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from msgspec import Struct, field
@@ -17,6 +18,7 @@ from ...texts import t
 _ALL_SAMPLES = 1 + len(CONFIRMATION_ROUNDS)
 # One clean sample is not enough: 20 pings miss a loss of 10% once in eight times.
 _QUIET_ROUNDS = 2
+_MANY_PATHS = 3
 _MAX_HOSTS = 100
 
 
@@ -119,7 +121,11 @@ class ThinSamples(Struct):
 
     def results(self) -> Iterator[tuple[FindingKey, Finding]]:
         """Yield the finding that each subject's samples justify so far, with its key."""
-        return ((key, series.result()) for key, series in self.series.items())
+        unrefuted = [series.finding for series in self.series.values() if not series.clean and series.lost > 1]
+        widespread = _on_many_paths_of_a_host(unrefuted)
+        for key, series in self.series.items():
+            is_undecided_fault = key in widespread and not series.is_fault
+            yield key, replace(series.finding, status="fail") if is_undecided_fault else series.result()
 
 
 def hosts_to_sample(pending: Sequence[Finding], available: Collection[str]) -> set[str]:
@@ -130,6 +136,21 @@ def hosts_to_sample(pending: Sequence[Finding], available: Collection[str]) -> s
         if len(hosts) < _MAX_HOSTS and needed.issubset(available):
             hosts |= needed
     return hosts
+
+
+def _on_many_paths_of_a_host(findings: Sequence[Finding]) -> set[FindingKey]:
+    """Return the keys of the findings about a host on which one check has found several lossy paths, which chance does not explain."""
+    peers = defaultdict(set)
+    for finding in findings:
+        subject = finding.subject
+        if subject.peer:
+            peers[finding.check, subject.host].add(subject.peer)
+            peers[finding.check, subject.peer].add(subject.host)
+    return {
+        finding_key(finding)
+        for finding in findings
+        if any(len(peers[finding.check, end]) >= _MANY_PATHS for end in (finding.subject.host, finding.subject.peer))
+    }
 
 
 def _begin(finding: Finding, clean: int) -> _Series:
