@@ -158,7 +158,9 @@ def _needs_another_sample(fleet_state: FleetState, path: Path) -> bool:
 
 
 def _has_thin_sample(diagnosis: dict[str, Any]) -> bool:
-    return any(THIN_SAMPLE in finding["values"] for warning in diagnosis["warnings"] for finding in warning["findings"])
+    """Return whether a check has a thin sample and no cause, so that confirmation rounds may change the diagnosis."""
+    thin = {finding["check"] for warning in diagnosis["warnings"] for finding in warning["findings"] if THIN_SAMPLE in finding["values"]}
+    return bool(thin - {finding["check"] for cause in diagnosis["causes"] for finding in cause["findings"]})
 
 
 def _diagnosed(fleet_state: FleetState, lose: float, twice: bool = False) -> tuple[dict[str, Any], float]:

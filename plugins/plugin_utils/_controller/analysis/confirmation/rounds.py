@@ -384,7 +384,7 @@ class Confirmation(Struct):
             partial_read_ids: The UUIDs of the ports and hosts for a partial read of NSDB; empty to read everything.
         """
         watched = [host for problem in chosen if problem.needs_watch for host in problem.hosts]
-        takes_samples = bool(samples or sampled_hosts)
+        takes_samples = any((samples, sampled_hosts))
         only_watches_agents = bool(watched) and not takes_samples and len(watched) >= len(chosen)
         needs_counters = self.is_sliced_run or watched or takes_samples or any(problem.kind == "pair" for problem in chosen)
         flows = [problem.findings[0] for problem in chosen if problem.kind == "flow"]

@@ -108,15 +108,12 @@ def _delivery_entry(
     is_unanswered = all(request.is_unanswered for request in requests)
     least_successful_first = sorted(requests, key=lambda request: request.completed)
     accepted_count = max(completed, sum(map(_count_connections, accepted)))
-    dropped_count = sum(map(_count_connections, dropped))
-    # Without a handshake, the reply may belong to an old connection that the agent has rightly forgotten.
-    may_be_new_loss = not peer.is_collected_again and any(reply.handshakes for reply in dropped)
     return FlowStateDelivery(
         host=requests[0].host,
         peer=peer.name,
         accepted=accepted_count,
-        dropped=dropped_count,
-        is_isolated_drop=dropped_count == 1 and accepted_count > 0 and not may_be_new_loss,
+        dropped=sum(map(_count_connections, dropped)),
+        is_isolated_drop=_is_isolated_drop(peer, dropped, accepted_count),
         example=names.headers(dropped[0].flow.received) if dropped else "",
         at_uplink=any(fleet.topology.port(port_id).is_uplink for port_id in involved_ports),
         gets_no_state=gets_no_state,
@@ -125,6 +122,16 @@ def _delivery_entry(
         sample_hosts=[requests[0].host, peer.name],
         sample_addresses=addresses_of(least_successful_first),
     )
+
+
+def _is_isolated_drop(peer: Host, dropped: Sequence[FlowReplay], accepted_count: int) -> bool:
+    """Return whether the peer drops the replies of only one connection, forwards others, and needs no further sample.
+
+    A reply without a handshake may belong to an old connection that the agent has rightly forgotten.
+    """
+    if sum(map(_count_connections, dropped)) != 1 or not accepted_count:
+        return False
+    return peer.is_collected_again or not dropped[0].handshakes
 
 
 def _stateful_replies(topology: Topology, peer: Host, requests: Iterable[Conversation]) -> tuple[list[FlowReplay], list[FlowReplay]]:
