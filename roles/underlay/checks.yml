@@ -2428,9 +2428,9 @@ checks:
     skip_when: not ever_good
     skip_reason: no ping was answered, which is a state that other checks report
     fails_when: >-
-      longest >= limit('underlay_watch_bad_in_a_row')
+      longest > limit('underlay_watch_bad_in_a_row')
       or (times >= limit('underlay_ping_loss_least') and bad_ratio >= limit('underlay_watch_loss_ratio'))
-    warns_when: longest > 1 or (times >= 3 and bad_ratio >= limit('underlay_watch_loss_ratio'))
+    warns_when: longest >= limit('underlay_watch_bad_in_a_row') or (times >= 3 and bad_ratio >= limit('underlay_watch_loss_ratio'))
     keeps: [name]
     message: "{label} are lost {pattern}{meanwhile}"
     remedy:

@@ -85,8 +85,8 @@ underlay_memory_swapped_mb: 256
 
 # Share of CPU time in I/O wait or steal that can explain a slow service. Ranges from 0 to 1; twice as much steal causes a warning.
 underlay_cpu_wait_ratio: 0.2
-# During a watch, a path fails if it loses this many pings in a row, one a second. Two are a warning.
-underlay_watch_bad_in_a_row: 3
+# During a watch, a path gets a warning if it loses this many pings in a row, one a second. With more, it fails.
+underlay_watch_bad_in_a_row: 2
 # It also fails if it loses pings at least underlay_ping_loss_least times, and this share of all.
 underlay_watch_loss_ratio: 0.02
 

@@ -154,9 +154,9 @@ argument_specs:
           much steal causes a warning. Must be a number.
       underlay_watch_bad_in_a_row:
         type: raw
-        default: 3
-        description: During a watch, a path fails if it loses this many pings in a row, one a second. Two are a warning. Must
-          be a number.
+        default: 2
+        description: During a watch, a path gets a warning if it loses this many pings in a row, one a second. With more,
+          it fails. Must be a number.
       underlay_watch_loss_ratio:
         type: raw
         default: 0.02
