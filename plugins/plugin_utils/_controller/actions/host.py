@@ -8,7 +8,8 @@ import dataclasses
 import multiprocessing
 import os
 import secrets
-from collections.abc import Iterable, Mapping, Sequence
+import time
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from operator import itemgetter
 from pathlib import Path
 from typing import Any
@@ -40,6 +41,8 @@ from .transport import NotReached, NoUsableOutput, Transport
 _RUN_KEY = secrets.token_bytes(32)
 
 _RETRY_DEADLINE_FACTOR = 3  # overloaded hosts have needed up to 100 s for the commands that get 30 s
+_MAX_CHANCE_TIMEOUTS = 2  # one stall of a host can hit a command in each of the collector's two lanes
+_MIN_RETRY_S = 1  # less is not enough to connect and run a command
 _COMMANDS_NAMED = 3  # how many unfinished commands a reason lists by ID
 
 
@@ -121,20 +124,30 @@ class TaskHost(Struct, frozen=True):
         return redact(self._call(commands, round_number, params or {}), commands, self.options)
 
     def run_with_retry(self, commands: list[Command], round_number: int = 1, params: Mapping[str, Any] | None = None) -> HostOutput:
-        """Run commands like run(), and retry any read-only commands that missed the deadline once, with a longer deadline.
+        """Run commands like run(), and retry the read-only commands that ran out of time once.
 
-        Nothing is retried in a replay, or after Ansible has been killed.
+        Commands that missed the host's deadline get a longer one. A command that reached its own timeout only gets what is left of the
+        deadline. Nothing is retried in a replay, or after Ansible has been killed.
         """
         if not commands or self.options.replay:
             return self.run(commands, round_number, params)
+        deadline_s = self.options.host_deadline
+        began = time.monotonic()
         collected = self._call(commands, round_number, params or {})
-        remaining = _commands_to_repeat(commands, collected)
-        if remaining and not _has_outlived_ansible():
-            deadline_s = self.options.host_deadline
+        left_s = deadline_s - (time.monotonic() - began)
+        if _has_outlived_ansible():
+            return redact(collected, commands, self.options)
+
+        if remaining := _commands_to_repeat(commands, collected, _missed_deadline):
             longer_s = _RETRY_DEADLINE_FACTOR * deadline_s
             self.action.say(t("progress.slow", host=self.name, deadline=round(deadline_s), seconds=round(longer_s), n=len(remaining)))
             retry = self.with_options(host_deadline=longer_s)._call(remaining, round_number, params or {})
             collected = _merge_retry(collected, retry, remaining)
+        elif left_s >= _MIN_RETRY_S and (timed_out := _timed_out_by_chance(commands, collected)):
+            retry = self.with_options(host_deadline=left_s)._call(timed_out, round_number, params or {})
+            # This attempt may have had less time than the first, so only a command that finished shows anything new.
+            if finished := tuple(output for output in retry.outputs if output.state in FINISHED):
+                collected = _merge_retry(collected, replace(retry, outputs=finished), repeated=[])
         return redact(collected, commands, self.options)
 
     def _call(self, commands: list[Command], round_number: int, params: Mapping[str, Any]) -> HostOutput:
@@ -188,13 +201,33 @@ def _missed_deadline(output: Output) -> bool:
     return output.reason.startswith(DEADLINE_PASSED)
 
 
-def _commands_to_repeat(commands: list[Command], collected: HostOutput) -> list[Command]:
-    """Return the read-only commands that missed the deadline, except any whose prerequisite (`after`) has failed."""
-    missed = {output.command_id for output in collected.outputs if _missed_deadline(output)}
+def _reached_own_timeout(output: Output) -> bool:
+    """Return whether a command was stopped at its own timeout. One that could not be stopped has the state "abandoned" instead."""
+    return output.state == "timeout" and not _missed_deadline(output)
+
+
+def _commands_to_repeat(commands: list[Command], collected: HostOutput, needs_retry: Callable[[Output], bool]) -> list[Command]:
+    """Return the read-only commands whose output needs a retry, except any whose prerequisite (`after`) has failed."""
+    missed = {output.command_id for output in collected.outputs if needs_retry(output)}
     failed = {output.command_id for output in collected.outputs if output.state != "ok"} - missed
-    # The collector leaves out a command whose prerequisite did not finish.
-    missed |= {command.id for command in commands if command.after in missed}
+    # The collector leaves out a command whose prerequisite did not finish. A prerequisite is listed before the commands that need it.
+    for command in commands:
+        if command.after in missed:
+            missed.add(command.id)
     return [command for command in commands if command.id in missed and command.effect == "reads" and command.after not in failed]
+
+
+def _timed_out_by_chance(commands: list[Command], collected: HostOutput) -> list[Command]:
+    """Return the commands to retry because they reached their own timeout; none if the host or one of its services seems to hang.
+
+    The readers of the topology are not retried, because they load servers that are already slow, and other hosts can take over.
+    """
+    unfinished = [output for output in collected.outputs if output.state not in FINISHED]
+    may_still_be_running = any(output.state in ("abandoned", "killed") for output in unfinished)
+    if may_still_be_running or sum(map(_reached_own_timeout, unfinished)) > _MAX_CHANCE_TIMEOUTS:
+        return []
+    readers = {command.id for command in commands if command.role == "topology"}
+    return _commands_to_repeat(commands, collected, lambda output: _reached_own_timeout(output) and output.command_id not in readers)
 
 
 def _merge_retry(first: HostOutput, retry: HostOutput, repeated: list[Command]) -> HostOutput:

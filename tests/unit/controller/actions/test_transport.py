@@ -12,9 +12,10 @@ from types import SimpleNamespace
 import pytest
 from ansible.errors import AnsibleAuthenticationFailure, AnsibleConnectionFailure, AnsibleError
 from ansible.plugins.connection import ssh
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Command
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import DEADLINE_PASSED, Command, Output
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import host as host_module
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import transport
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import TaskHost
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import HostOutput, TaskHost, describe_unfinished
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.transport import (
     HostFailed,
     NotReached,
@@ -252,6 +253,87 @@ def test_an_unresponsive_host_gets_no_more_time():
 
 def test_a_command_that_changes_the_host_is_not_repeated():
     assert host_with(overrun).run_with_retry([replace(command, effect="changes") for command in COMMANDS]).state == "partial"
+
+
+def test_a_command_that_timed_out_is_run_again(tmp_path):
+    hangs_once = f"[ -e {tmp_path}/tried ] || {{ : >{tmp_path}/tried; sleep 60; }}; echo again"
+    commands = [COMMANDS[0], Command("a.slow", "a", "x", {"any": hangs_once}, timeout_s=1)]
+    host = host_with(Action().shell, Action().shell)
+    collected = host.run_with_retry(commands)
+    assert (collected.state, [output.stdout for output in collected.outputs]) == ("complete", ["one\n", "again\n"])
+    assert b"echo one" not in host.action.calls[1][1]
+
+
+OK = ("ok", "")
+TIMED_OUT = ("timeout", "still running after 5 s")
+CUT_SHORT = ("timeout", f"{DEADLINE_PASSED} while it was running")
+READERS = [
+    *(Command(f"a.{name}", "a", "x", {}) for name in ("one", "two", "three")),
+    Command("a.change", "a", "x", {}, effect="changes"),
+    Command("topology.rest", "topology", "x", {}, after="a.one"),
+    Command("topology.rules", "topology", "x", {}, after="topology.rest"),
+]
+
+
+def retried(monkeypatch, first, second=None, first_s=10):
+    """Run READERS on a host with these (state, reason) by command ID, whose first call takes `first_s`.
+
+    Returns:
+        The result, and the (command IDs, deadline) of each further call.
+    """
+    calls = []
+
+    def call(host, commands, _round_number, _params):
+        calls.append(([command.id for command in commands], host.options.host_deadline))
+        states = first if len(calls) == 1 else second or {}
+        outputs = {}
+        for command in commands:
+            prerequisite = outputs.get(command.after)
+            if not command.after or (prerequisite and prerequisite.state == "ok"):
+                state, reason = states.get(command.id, OK)
+                outputs[command.id] = Output(command.id, state=state, reason=reason)
+        reason = describe_unfinished(outputs.values())
+        return HostOutput("partial" if reason else "complete", reason, tuple(outputs.values()))
+
+    monkeypatch.setattr(TaskHost, "_call", call)
+    monkeypatch.setattr(host_module, "time", SimpleNamespace(monotonic=lambda: first_s * len(calls)))
+    return host_with().run_with_retry(READERS), calls[1:]
+
+
+def test_a_retry_gets_the_rest_of_the_deadline(monkeypatch):
+    collected, calls = retried(monkeypatch, {"a.two": TIMED_OUT, "a.three": TIMED_OUT})
+    assert (collected.state, calls) == ("complete", [(["a.two", "a.three"], 20)])
+
+
+def test_a_retry_includes_the_commands_that_were_waiting_for_it(monkeypatch):
+    collected, calls = retried(monkeypatch, {"a.one": TIMED_OUT})
+    assert (collected.count_finished(), calls) == (len(READERS), [(["a.one", "topology.rest", "topology.rules"], 20)])
+
+
+@pytest.mark.parametrize("again", [TIMED_OUT, CUT_SHORT])
+def test_a_command_that_hangs_again_keeps_its_first_timeout(again, monkeypatch):
+    collected, calls = retried(monkeypatch, {"a.two": TIMED_OUT, "a.three": TIMED_OUT}, {"a.two": again})
+    assert [(output.state, output.reason) for output in collected.outputs[1:3]] == [TIMED_OUT, OK]
+    assert (len(calls), collected.state, access_problem(collected.state, collected.reason)) == (1, "partial", None)
+
+
+@pytest.mark.parametrize(
+    ("first", "first_s"),
+    [
+        pytest.param({"a.change": TIMED_OUT}, 10, id="it changes the host"),
+        pytest.param({"topology.rest": TIMED_OUT}, 10, id="it reads the topology"),
+        pytest.param({"a.two": TIMED_OUT}, 29.5, id="no time is left"),
+        pytest.param({"a.two": TIMED_OUT, "a.three": ("abandoned", "")}, 10, id="a command is still running"),
+        pytest.param(dict.fromkeys(("a.one", "a.two", "a.three"), TIMED_OUT), 15, id="the host hangs"),
+        pytest.param({"a.two": ("failed", "exit code 1")}, 10, id="it failed"),
+    ],
+)
+def test_no_retry(first, first_s, monkeypatch):
+    assert retried(monkeypatch, first, first_s=first_s)[1] == []
+
+
+def test_the_longer_deadline_is_not_spent_on_a_command_that_has_had_its_time(monkeypatch):
+    assert retried(monkeypatch, {"a.two": TIMED_OUT, "a.three": CUT_SHORT}, first_s=27)[1] == [(["a.three"], 90)]
 
 
 @pytest.mark.parametrize(
