@@ -55,6 +55,18 @@ class _CounterIncrease(Struct, frozen=True):
     seconds: float | None = None  # None means the time between the host's two samples
 
 
+class _TapCounts(Struct, frozen=True):
+    """The number of a host's taps that should pass packets, and of those that lose some or all of them."""
+
+    total: int
+    losing: int
+
+    @property
+    def is_host_at_fault(self) -> bool:
+        """Whether so many taps lose packets that the host, rather than each VM, must be at fault."""
+        return self.losing >= max(_MIN_LOSING_TAPS, self.total / 2)
+
+
 _EVIDENCE = ("underlay.activity", "underlay.ip_link")
 _IGNORED_COUNTERS = ("IpReasmFails", "TcpExtTCPDeferAcceptDrop")  # the first has its own check, and the second drops only empty segments
 # Broadcasts, port scans and multicast without a route raise these on healthy hosts.
@@ -63,8 +75,8 @@ _STRAY_COUNTERS = ("IpInAddrErrors", "IpInUnknownProtos", "IpOutNoRoutes", "UdpN
 _SOCKET_COUNTER_PREFIXES = ("IpOutDiscards", "TcpExt", "UdpRcvbuf", "UdpSndbuf", "UdpMem", "UdpInErrors")
 _PLACES: dict[str, Place] = {"UdpInCsumErrors": "checksum", "IpFragFails": "too_large"}
 _QDISCS_WITHOUT_LIMIT = ("pfifo_fast", "fq_codel", "fq", "mq")  # they limit nothing, and overflow only if the interface is slow
-_SLOW_VM_DROP_RATIO = 0.05
-_MIN_SLOW_VMS = 3
+_LOSING_TAP_DROP_RATIO = 0.05
+_MIN_LOSING_TAPS = 3
 _METRICS_WINDOW_S = 60
 _FRESH_METRICS_S = 300
 
@@ -90,10 +102,13 @@ def _host_counters(host: Host, link_uses: LinkUses, transitional_taps: Collectio
         link_uses: What each of the host's interfaces carries, such as tunnels.
         transitional_taps: The taps of VMs in a transitional state, whose drops are ignored.
     """
-    deltas = [*_stack_discards(host), *_queue_discards(host, link_uses), *_vm_interface_discards(host, link_uses), *_agent_discards(host)]
-    # The tap of a VM that is not running drops everything. The check of the VM's state reports that instead.
-    deltas = [delta for delta in deltas if vm_condition_of_tap(host, delta.link) in ("running", "unknown")]
-    deltas = [delta for delta in deltas if delta.link not in transitional_taps]
+    deltas = [
+        *_stack_discards(host),
+        *_queue_discards(host, link_uses),
+        *_vm_interface_discards(host, link_uses, transitional_taps),
+        *_agent_discards(host),
+    ]
+    deltas = [delta for delta in deltas if _should_pass_packets(host, delta.link, transitional_taps)]
     if deltas:
         return [_counter_entry(host, delta) for delta in deltas]
     if host.stack["discards"] is not None:
@@ -101,6 +116,14 @@ def _host_counters(host: Host, link_uses: LinkUses, transitional_taps: Collectio
     if host.collection_state("stack") == "known":
         return [DiscardCounter(host=host.name, counter="", sampled_twice=False)]
     return [DiscardCounter(host=host.name, counter="", reason=host.why_missing("stack"))]
+
+
+def _should_pass_packets(host: Host, link: str | None, transitional_taps: Collection[str]) -> bool:
+    """Return False for the tap of a VM that is not running or is in a transitional state.
+
+    Such a tap drops everything. The check of the VM's state reports that instead.
+    """
+    return vm_condition_of_tap(host, link) in ("running", "unknown") and link not in transitional_taps
 
 
 def _counter_entry(host: Host, delta: _CounterIncrease) -> DiscardCounter:
@@ -171,37 +194,44 @@ def _leads_to_vm(host: Host, link: Link, link_uses: LinkUses) -> bool:
     return is_container or name in host.taps
 
 
-def _starves_vms(host: Host) -> bool:
-    """Return whether so many VMs drop packets at their taps that the host, rather than each VM, must be at fault."""
-    deltas = [tap["delta"] for tap in host.taps.values() if tap["delta"]]
-    slow_vm_count = sum((delta["drop_ratio"] or 0) >= _SLOW_VM_DROP_RATIO for delta in deltas if delta["tx_packets"])
-    return slow_vm_count >= max(_MIN_SLOW_VMS, len(deltas) / 2)
+def _count_losing_taps(host: Host, transitional_taps: Collection[str]) -> _TapCounts:
+    """Count the taps whose VMs should take packets, and how many of them lose some or all."""
+    deltas = [
+        tap["delta"]
+        for name, tap in host.taps.items()
+        if tap["delta"] and tap["carrier"] is not False and _should_pass_packets(host, name, transitional_taps)
+    ]
+    return _TapCounts(total=len(deltas), losing=sum((delta["drop_ratio"] or 0) >= _LOSING_TAP_DROP_RATIO for delta in deltas))
 
 
-def _victims_at_vm(host: Host, link: Link, delta: Delta) -> Victims:
+def _victims_at_vm(host: Host, link: Link, delta: Delta, taps: _TapCounts) -> Victims:
     """Classify the packets dropped on a VM's or container's interface, given the increase of its counters.
 
     Returns:
-        "strays" if nobody is waiting for them. "maybe_vms" if the interface has no carrier, or the VM itself reads too slowly (a tap's tx
-        direction is towards the VM). Otherwise "vms", which means a real loss of VM traffic.
+        "strays" if nobody is waiting for them. "maybe_vms" if the interface has no carrier, or the VM itself reads too slowly or not at all
+        (a tap's tx direction is towards the VM). Otherwise "vms", which means a real loss of VM traffic.
     """
     is_passing = delta["rx_packets"] or delta["tx_packets"]
-    # QEMU is running but no packet passes: the guest OS has halted, or has its interface down.
-    if not is_passing and vm_condition_of_tap(host, link["name"]) == "running":
+    has_carrier = link["carrier"] is not False
+    # QEMU is running but no packet passes. If that is the only such tap, the guest OS has halted, or has its interface down.
+    is_stalled = not is_passing and vm_condition_of_tap(host, link["name"]) == "running"
+    if is_stalled and (taps.losing <= 1 or not has_carrier):
         return "strays"
-    is_vm_overloaded = is_passing and (delta["tx_dropped"] or 0) > (delta["rx_dropped"] or 0) and not _starves_vms(host)
-    return "maybe_vms" if is_vm_overloaded or link["carrier"] is False else "vms"
+    is_vm_overloaded = is_passing and (delta["tx_dropped"] or 0) > (delta["rx_dropped"] or 0)
+    may_be_guest = (is_stalled or is_vm_overloaded) and not taps.is_host_at_fault
+    return "maybe_vms" if may_be_guest or not has_carrier else "vms"
 
 
-def _vm_interface_discards(host: Host, link_uses: LinkUses) -> Iterator[_CounterIncrease]:
+def _vm_interface_discards(host: Host, link_uses: LinkUses, transitional_taps: Collection[str]) -> Iterator[_CounterIncrease]:
     """Yield the drops on the interfaces of VMs and containers. NICs and tunnel ports have checks of their own."""
+    taps = _count_losing_taps(host, transitional_taps)
     for name, link in sorted(host.all_links.items()):
         delta = link["delta"]
         if not delta or not delta["drop_ratio"] or not _leads_to_vm(host, link, link_uses):
             continue
         dropped = (delta["rx_dropped"] or 0) + (delta["tx_dropped"] or 0)
         passed = (delta["rx_packets"] or 0) + (delta["tx_packets"] or 0)
-        victims = _victims_at_vm(host, link, delta)
+        victims = _victims_at_vm(host, link, delta, taps)
         yield _CounterIncrease(
             counter=name, place="vm", victims=victims, dropped=dropped, passed=passed, link=name, seconds=delta["seconds"]
         )
