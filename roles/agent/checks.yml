@@ -54,6 +54,8 @@ checks:
       caption: agent not running properly
       stops_service: true
       needed_for: [tunnels, connections, outside, dhcp, metadata, changes]
+      # Flows are compared only if NSDB does not show the agent as dead.
+      covered_by: [agent.packets.processed, agent.flows.topology]
       proof: {run: 'pgrep -lf [M]idolman || echo stopped', output: agent.processes}
     causes:
       effect: true
@@ -320,7 +322,7 @@ checks:
       volatile: [confirmed, source, destination, actual, expected, path, changed, may_linger, sampled_at, outdated_at, traffic]
       proof:
         run: mm-dpctl datapath --dump midonet | grep -F -A 7 NetworkDst={destination},
-        run_legacy: mm-dpctl --dump-dp midonet | grep -F -A 12 dst={destination},
+        run_legacy: mm-dpctl --dump-dp midonet | grep -F -A 12 -e dst={destination}, -e tip={destination},
         look_for: where the flows from {source} lead; one without Output drops its packets
         output: overlay.flow_sample
         line: ' {source} .* {destination} '

@@ -55,7 +55,7 @@ checks:
     report:
       label: missing API files
       proof:
-        run: ls -l {name}
+        run: ls -lL /etc/midonet/midonet.conf /usr/share/midonet-api/WEB-INF/web.xml 2>&- | grep . || echo missing
         look_for: a missing or unreadable file
     explains:
       - checks: [api.process]

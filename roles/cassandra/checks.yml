@@ -67,7 +67,7 @@ checks:
     report:
       label: missing Cassandra files
       proof:
-        run: ls -l {name}
+        run: find -L /etc/cassandra -name {name} -ls 2>&- | grep . || echo missing
         look_for: a missing or unreadable file
     explains:
       - checks: [cassandra.process]

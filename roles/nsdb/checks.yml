@@ -86,6 +86,7 @@ checks:
       caption: NSDB session lost
       stops_service: true
       needed_for: [connections, changes]
+      covered_by: [overlay.host.alive]
       proof:
         run: ss -tn state established dport = :2181
         look_for: no connection

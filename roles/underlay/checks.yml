@@ -557,7 +557,9 @@ checks:
     subjects: fleet.tunnel_pairs
     subject: {kind: pair, name: to_address}
     none_reason: no host has a tunnel peer to probe
-    skip_when: received == 0 or (filtered != 'none' and not known(full_size.error))
+    # The small pings are needed only to interpret a loss of large ones.
+    skip_when: >-
+      (known(received) or full_size.loss_ratio > 0) and (received == 0 or (filtered != 'none' and not known(full_size.error)))
     skip_reason: small packets are lost too, or a firewall drops some pings
     # What gets through once has room; that the rest is lost has another reason.
     fails_when: full_size.received == 0 and not full_size_traced
@@ -694,7 +696,7 @@ checks:
       label: duplicate addresses
       caption: duplicate address
       breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
-      proof: {run: 'ip -o addr show to {name}', output: underlay.ip_addr, line: '{name}'}
+      proof: {run: '(ip -o addr show; ip -o link show) | grep -wF {name}', output: underlay.ip_addr, line: '{name}'}
     causes:
       other_hosts: others
       group_by: key
@@ -988,6 +990,7 @@ checks:
       label: pings lost
       rate: true
       needed_for: [tunnels]
+      covered_by: [underlay.mtu.path]
       proof:
         run: ping -n -c 20 -i 0.2 -I {from_address} {to_address}
         output: underlay.ping
@@ -1816,7 +1819,12 @@ checks:
       label: discarded packets
       breaks: [connections]
       rate: true
-      proof: {run: nstat -asz; tc -s qdisc show; ip -s link show}
+      proof:
+        run: nstat -asz; tc -s qdisc show; ip -s link show
+        run_for:
+          place:
+            ipsec: cat /proc/net/xfrm_stat
+            agent: grep -F {name} /var/log/midolman/midolman.metrics.log | cut -d, -f1-5 | tail
     causes:
       effect: true
       circumstantial: [counter, dropped, passed]

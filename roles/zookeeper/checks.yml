@@ -58,7 +58,7 @@ checks:
     report:
       label: missing ZooKeeper files
       proof:
-        run: ls -l {name}
+        run: find -L /etc/zookeeper /opt/zookeeper/conf -name {name} -ls 2>&- | grep . || echo missing
         look_for: a missing or unreadable file
         output: zookeeper.config
     explains:
@@ -569,7 +569,7 @@ checks:
     groups: [zookeeper]
     subjects: facts.zookeeper
     subject: {kind: server}
-    skip_when: not serving or not known(outstanding_again)
+    skip_when: not serving or (not known(outstanding_again) and outstanding < limit('zookeeper_outstanding_warn'))
     skip_reason: the server is not serving, or there is no second sample
     # For a moment many wait wherever agents start.
     fails_when: outstanding >= limit('zookeeper_outstanding_fail') and outstanding_again >= limit('zookeeper_outstanding_fail')

@@ -55,6 +55,18 @@ def replaced(host: str, command: str, pattern: str, new: str, rounds: tuple[int,
     return rewritten(host, command, lambda text: re.sub(pattern, new, text), rounds)
 
 
+def timed_out(host: str, command: str, rounds: tuple[int, ...] = (1, 2)) -> Edit:
+    def edit(record: Record) -> None:
+        outputs = [output for output in record.outputs(host).values() if output.command_id == command]
+        lost = {"state": "timeout", "exit_code": 143, "stdout": "", "reason": "still running after 5 s"}
+        edited = [replace(output, **lost) if output.round in rounds else output for output in outputs]
+        assert edited != outputs
+        record.forget_outputs(host, [command])
+        record.add_evidence(host, edited)
+
+    return edit
+
+
 def nodes(*changes: dict[str, Any]) -> Edit:
     return rewritten(READER, "topology.nsdb", lambda text: nsdb_edits.edited(text, changes))
 

@@ -149,6 +149,11 @@ class Finding(Struct):
         return self.status == "unknown" and self.message == self.reason
 
     @property
+    def lacks_evidence(self) -> bool:
+        """Whether the status is unknown only because data is missing, with nothing to suggest a fault."""
+        return self.status == "unknown" and not self.is_doubt and not self.is_unsettled
+
+    @property
     def is_inconclusive(self) -> bool:
         """Whether the observed traffic suggests packet loss, but the sample is too small to be sure."""
         requests_another_sample = SAMPLE_HOSTS in self.values

@@ -22,6 +22,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis impor
 from dumped_flows import sample_of
 from msgspec.structs import replace
 from nova_edits import Edit, nodes, record_with, replaced, unresponsive
+from real_records import real_records
 from run_states import state_of
 
 RECORDED = Path(__file__).parents[2] / "recorded"
@@ -131,8 +132,8 @@ def test_the_verdict_on_one_flow(name, tmp_path):
 
 # The edits for the first collection and for each confirmation round, then the outcome.
 CONFIRMATION_CASES = {
-    "it is gone within a minute of the change": ([DENIED], [sampled()], "healthy"),
-    "it expires": ([DENIED], [DENIED], [sampled()], "healthy"),
+    "it is gone within a minute of the change": ([DENIED], [sampled()], "incomplete"),
+    "it expires": ([DENIED], [DENIED], [sampled()], "incomplete"),
     "it outlives every flow": ([DENIED], [DENIED], [sampled(to_db("new", 50000))], "faults"),
     "its peers come and go": (*[[sampled(leaves_as("new", "203.0.113.22").replace("9.9", f"9.{last}"))] for last in "123"], "faults"),
     "another flow is wrong in the last round": ([DENIED], [sampled(tcp("new", HTTP, "drop"))], "incomplete"),
@@ -157,6 +158,22 @@ def test_a_disagreement_counts_only_if_it_stays(name, tmp_path):
     *snapshots, outcome = CONFIRMATION_CASES[name]
     diagnosis = Analysis(record_with(tmp_path, *snapshots, name=STALE)).diagnosis
     assert (diagnosis["verdict"]["outcome"], diagnosis["tool_errors"]) == (outcome, [])
+
+
+@pytest.mark.parametrize("first_idle_round", [1, 2])
+def test_a_stale_agent_is_not_healthy_once_its_client_gives_up(first_idle_round, tmp_path):
+    record = Record.open(real_records()["stale-rule-added"].unpack(tmp_path))
+    for later in record.confirmation_rounds()[first_idle_round - 1 :]:
+        replaced("compute1", COMMAND, r"\A15( of (?s:.*))in 7 .* drop\n", r"14\1")(later)
+    verdict = Analysis(record).diagnosis["verdict"]
+    assert verdict["outcome"] == "incomplete"
+    assert "its traffic has stopped" in verdict["not_checked"][0]["text"]
+
+
+@pytest.mark.parametrize(("age_s", "outcome"), [(-5, "healthy"), (2, "healthy"), (10, "incomplete")])
+def test_a_flow_that_is_gone_is_harmless_only_if_the_change_was_still_on_its_way(age_s, outcome, tmp_path, monkeypatch):
+    monkeypatch.setattr(flows, "_outdated_at", lambda _window, replay, _path: replay.host.collected_at - age_s)
+    assert Analysis(record_with(tmp_path, [DENIED], [sampled()], name=STALE)).diagnosis["verdict"]["outcome"] == outcome
 
 
 def sample_params(record: Record, host_count: int, addresses: dict[str, list[str]]) -> dict:

@@ -112,7 +112,8 @@ class CheckConfig(Struct, frozen=True, dict=True):
         )
         peer_probes = self.details.having("probes_peer")
         proofs_that_functions_work = self.details.having("shows")
-        return for_causes.union(checks_drawn(self.details), peer_probes, proofs_that_functions_work)
+        substitutes = self.details.having("covered_by").values()
+        return for_causes.union(checks_drawn(self.details), peer_probes, proofs_that_functions_work, *substitutes)
 
     def values_of_unreported_subjects(self, check: str) -> Collection[str]:
         """Return the names of the values that root causes and pictures need from a check's passed and skipped subjects."""

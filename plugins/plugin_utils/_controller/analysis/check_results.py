@@ -128,7 +128,9 @@ def apply_new_rounds(confirmation: Confirmation, facts: Facts, check_config: Che
             if round_record.failed_to_respond(host) or round_record.has_output(host, *SUBSYSTEMS["links"].commands)
         }
         resampled_checks = {check for check, _subject in confirmation.resampling.inconclusive}
-        passed = _passing_keys(resampled_checks | confirmation.thin_samples.checks, facts, check_config)
+        unchecked = {finding.check for finding in confirmation.unchecked_on(facts.refreshed_hosts)}
+        needed_checks = unchecked.intersection(check_config.details.having("needed_for"))
+        passed = _passing_keys(resampled_checks | confirmation.thin_samples.checks | needed_checks, facts, check_config)
         confirmation.apply_round(ConfirmationRound(facts, findings, collected, passed, confirmation.vms))
         confirmation.plan_resampling(check_config)
         confirmation.tool_errors += facts.errors

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from ..diagnosis.commands import format_run_options
+from ..diagnosis.entries import finding_key
 from ..diagnosis.impact import Impact
 from ..diagnosis.inputs import DiagnosisInput
 from ..diagnosis.verdict import times
@@ -35,6 +36,7 @@ def gather_input(findings: Findings, causes: Causes, record: Record, check_confi
     errors += causes.errors
 
     entries = list(map(record.host, record.hosts()))
+    covered = () if run.options.checks else results.covered_unknowns(check_config)  # a selected check needs a result of its own
     unneeded = unneeded_commands(record)
     login, options = format_run_options(command_line(record), collection_checks()[-1].thresholds)
     return DiagnosisInput(
@@ -62,6 +64,7 @@ def gather_input(findings: Findings, causes: Causes, record: Record, check_confi
         hosts_not_awaited=frozenset(host for host in unresponsive if run.is_interrupted and not record.failed_to_respond(host)),
         hosts_lacking_commands=[host.name for host in entries if host.name in responsive and not unneeded.issuperset(host.skipped)],
         passing_hosts_by_check={check: results.hosts_that_passed(check) for check in check_config.details.having("shows")},
+        covered_unknowns={finding_key(finding) for finding in covered if finding.subject.host in responsive},
         role_by_needed_check=_needed_checks(check_config, suppression.impact),
         role_by_check={check.id: role_of(check) for check in check_config.checks},
         scope=scope_of(run, commands_left_out(record, entries)),

@@ -101,6 +101,14 @@ class FindingIndex:
         passed = set(chain.from_iterable(role_results.passed_pairs(check) for role_results in self._results))
         return {host for host, peer in passed if not peer or (peer, host) in passed}
 
+    def covered_unknowns(self, check_config: CheckConfig) -> Iterator[Finding]:
+        """Yield the findings that lack evidence, but whose host or pair of hosts has passed a check in their `covered_by`."""
+        for check, substitutes in check_config.details.having("covered_by").items():
+            unchecked = [finding for results in self._results for finding in results.reported(check) if finding.lacks_evidence]
+            if unchecked:
+                passed = {pair for results in self._results for other in substitutes for pair in results.fully_passed_pairs(other)}
+                yield from (finding for finding in unchecked if (finding.subject.host, finding.subject.peer) in passed)
+
     def counts_by_layer(self, check_config: CheckConfig) -> dict[tuple[str, str], Mapping[str, int]]:
         """Return the finding counts as {(layer, check ID): {status: count}}, leaving out checks whose layer is unknown."""
         layer_of = {check.id: check.layer for check in check_config.checks}

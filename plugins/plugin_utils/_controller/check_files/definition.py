@@ -143,6 +143,7 @@ class Proof(Strict, frozen=True):
 
     run: str = ""  # a read-only command for the host of the finding
     run_legacy: str = ""  # replaces `run` for MidoNet up to 2015.06
+    run_for: dict[FieldName, dict[str, Text]] = {}  # replaces both for a finding with a certain value: {field: {value: command}}
     both_ends: bool = False  # run it on the finding's peer too
     look_for: str = ""  # what the output shows while the fault lasts
     module: _Module = "midonet_facts"  # the module that shows the data, with any arguments, where there is no command
@@ -167,6 +168,7 @@ class Reporting(Strict, frozen=True):
     proof: Proof = Proof()
     impact: Literal["host", "sender", "server", "gateway", "outside"] = "host"  # decides which VMs a failure affects
     needed_for: list[Function] = []  # the cloud functions whose state is unknown if the check has no result
+    covered_by: OneOrMore[CheckId] = []  # no function needs its result on a host, or a pair, on which one of these passes
     breaks: list[Function] | dict[Function, AllowedValues] | None = None  # the functions that a failure breaks; default: `needed_for`
     redundant: bool = False  # its subjects back each other up, so nothing breaks while one of them works
     stops_service: bool = False  # a failure means that a service is down, which matters even if no VM is affected

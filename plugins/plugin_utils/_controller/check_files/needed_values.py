@@ -133,8 +133,13 @@ def _needs_of_report(check: Definition) -> Iterator[Need]:
     """Yield the values that decide which functions a failure breaks, and those that fill the placeholders of its proof."""
     for allowed_values in check.report.broken_functions.values():
         yield from (Need(check.id, name, "required", "report.breaks") for name in allowed_values)
-    for key in ("run", "run_legacy", "module", "look_for", "section", "line"):
-        for placeholder in PLACEHOLDER.findall(getattr(check.report.proof, key)):
+    proof = check.report.proof
+    templates = [(key, getattr(proof, key)) for key in ("run", "run_legacy", "module", "look_for", "section", "line")]
+    for name, by_value in proof.run_for.items():
+        yield Need(check.id, name, "required", "report.proof.run_for")
+        templates += [("run_for", command) for command in by_value.values()]
+    for key, template in templates:
+        for placeholder in PLACEHOLDER.findall(template):
             if not _SUPPLIED_PLACEHOLDER.fullmatch(placeholder):
                 yield Need(check.id, _COMPUTED_PLACEHOLDERS.get(placeholder, placeholder), "required", f"report.proof.{key}")
 

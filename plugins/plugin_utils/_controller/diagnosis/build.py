@@ -751,6 +751,7 @@ def _gaps(index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[Func
     """
     needed = inputs.selected_checks.union(inputs.role_by_needed_check)
     unknown = _without_hosts(index.with_status("unknown"), _with_fleet_if_silent(unresponsive, inputs))
+    unknown = [finding for finding in unknown if finding_key(finding) not in inputs.covered_unknowns]
     gaps = verdict.gaps(unknown, needed, unresponsive, inputs.hosts, inputs.hosts_not_awaited)
     gaps += _selection_gaps(index, inputs)
     if inputs.hosts_lacking_commands:

@@ -17,6 +17,7 @@ from ..model import FUNCTIONS, UNREPORTED, Finding, Function, Vm
 from ..texts import t
 from ..texts.plain import hosts, listed, natural_order
 from . import verdict
+from .entries import finding_key
 from .impact import affected_ports, count_vms
 from .inputs import DiagnosisInput
 from .types import FunctionState, FunctionStatus, NotChecked, NumberedCause
@@ -175,8 +176,11 @@ class Functions:
     def _leaves_in_doubt(self, function: Function, undecided: Finding) -> bool:
         """Return whether an unknown or crashed finding leaves the cloud function's state in doubt.
 
-        It does if it is a suspected fault that would break the function, or if its check lists the function in `needed_for`.
+        It does if it is a suspected fault that would break the function, or if its check lists the function in `needed_for` and
+        no other check covers it.
         """
+        if finding_key(undecided) in self._inputs.covered_unknowns:
+            return False
         may_break = undecided.is_unsettled and function in self._details[undecided.check].broken_functions
         return may_break or (undecided.check in self._inputs.role_by_needed_check and function in self._details[undecided.check].needed_for)
 

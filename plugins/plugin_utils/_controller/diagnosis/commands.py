@@ -202,7 +202,8 @@ def _proof_command(
     first = findings[0]
     hosts = _target_hosts(proof, findings, host_by_group)
     targets = [summaries.get(name) or HostSummary(name) for name in hosts]
-    command = _fill_placeholders(_command_for_generation(proof, targets[0].labels.get("generation")), first)
+    template = _command_for_values(proof, first) or _command_for_generation(proof, targets[0].labels.get("generation"))
+    command = _fill_placeholders(template, first)
     if command:
         by_command = group_by(targets, lambda host: command_for(host, command))
         calls = [on_hosts(adapted, [host.name for host in same_command_hosts], login) for adapted, same_command_hosts in by_command.items()]
@@ -230,6 +231,12 @@ def _target_hosts(proof: Proof, findings: Sequence[FindingEntry], host_by_group:
         finding["subject"]["host"] for finding in findings[:_MAX_HOSTS_PER_COMMAND] if _fill_placeholders(proof.run, finding) == command
     ]
     return list(dict.fromkeys(filter(_SAFE_HOST_NAME.fullmatch, same_command_hosts))) or [subject["host"]]
+
+
+def _command_for_values(proof: Proof, finding: FindingEntry) -> str:
+    """Return the command that the proof has for one of the finding's values, or "" if the usual one applies."""
+    commands = (by_value.get(str(finding["values"].get(name))) for name, by_value in proof.run_for.items())
+    return next(filter(None, commands), "")
 
 
 def _command_for_generation(proof: Proof, generation: str | None) -> str:

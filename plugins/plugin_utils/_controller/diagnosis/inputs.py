@@ -14,6 +14,7 @@ from msgspec import Struct, field
 from ..model import EVALUATED, Cause, Finding, Message
 from ..record.manifest import Run
 from .check_details import CheckDetails
+from .entries import FindingKey
 from .impact import Impact
 from .types import EvidenceSource, NotChecked, OutOfServiceEntry, RecentChange, Scope, TimelineRow, Times
 
@@ -58,6 +59,7 @@ class DiagnosisInput(Struct, frozen=True):
         scope: The part of the cloud that the run was asked to check.
         topology_gap: The gap that arises if the checks need the virtual topology, and it was not read.
         passing_hosts_by_check: For each check that can show a function working, the hosts on which it passed; "" is the fleet.
+        covered_unknowns: The unknown findings that leave nothing in doubt, because a check in their `covered_by` has passed.
         connection_options: Ansible's connection options: inventory, user and privileges.
         playbook_options: The playbook options to repeat after a fix.
         selection_option: The option that repeats midonet_checks. Without it, `playbook_options` run all checks.
@@ -90,6 +92,7 @@ class DiagnosisInput(Struct, frozen=True):
     source: EvidenceSource = "live"
     topology_gap: NotChecked | None = None
     passing_hosts_by_check: Mapping[str, Collection[str]] = field(default_factory=dict)
+    covered_unknowns: Collection[FindingKey] = ()
     connection_options: str = "-i INVENTORY"
     playbook_options: str = ""
     selection_option: str = ""

@@ -98,6 +98,10 @@ class CheckResults(Struct):
             if unreported.status == "pass"
         ]
 
+    def fully_passed_pairs(self, check: str) -> set[tuple[str, str]]:
+        """Return the result of passed_pairs(), without the hosts and pairs that also have a reported finding of the check."""
+        return set(self.passed_pairs(check)) - {(finding.subject.host, finding.subject.peer) for finding in self.reported(check)}
+
     def __iter__(self) -> Iterator[Finding]:
         """Yield the reported findings, followed by those for the passed and skipped subjects that were kept."""
         yield from self.reported()

@@ -1065,6 +1065,7 @@ drop:
 confirmation:
   gone: "gone when checked again: {message}"
   refuted: "ruled out by further traffic: {message}"
+  passed: "passed when collected again; at first, {message}"
   overtaken: "changed after collection from its host: {message}"
   changing: "not confirmed, because it kept changing: {message}"
   unread: "not confirmed, because it could not be read again: {message}"

@@ -202,7 +202,7 @@ def test_a_proof_is_for_the_generation_of_its_host(generation: str | None, comma
 
 def test_a_duplicate_is_proved_on_both_of_its_hosts() -> None:
     found = entries(*(finding("underlay.addr.unique", host, name="192.0.2.1") for host in "ab"))
-    assert proofs(found, {}, {}) == ["ansible a,b -i x -m raw -a 'ip -o addr show to 192.0.2.1'"]
+    assert proofs(found, {}, {}) == ["ansible a,b -i x -m raw -a '(ip -o addr show; ip -o link show) | grep -wF 192.0.2.1'"]
 
 
 def test_lost_tunnel_packets_are_proved_at_both_ends() -> None:

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import shlex
+import shutil
 import subprocess
 from collections import defaultdict
 from collections.abc import Iterator
@@ -16,6 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ac
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files.definition import Proof
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis import commands
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.inputs import HostSummary
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.security_groups import create_command
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import GroupRule
 from printed_commands import LOGIN, flaws_of_fix, flaws_of_proof, nests_quotes
@@ -40,7 +42,7 @@ def test_every_proof_is_short_and_plain():
     flaws = []
     for check in CHECKS:
         proof = details[check].proof
-        for command in (proof.run, proof.run_legacy):
+        for command in (proof.run, proof.run_legacy, *texts_in(proof.run_for)):
             flaws += flaws_of_proof(commands.on_hosts(command.format_map(values), ["compute1"], LOGIN), check)
     assert not flaws, "\n".join(flaws)
 
@@ -85,6 +87,53 @@ def test_old_warnings_of_the_agent_do_not_hide_a_new_error_of_its_minions(tmp_pa
 def test_a_denial_by_selinux_is_shown(tmp_path):
     lines = ["type=AVC msg=audit(1.2:3): avc:  denied  { read } for  pid=1", "type=SYSCALL msg=audit(1.2:3): success=no"]
     assert output_of_proof("underlay.access.selinux", tmp_path, {"audit/audit.log": lines}) == lines[:1]
+
+
+def proof_for(check: str, name: str, generation: str = "v5", **values: str) -> str:
+    """Return the shell command that is printed as the proof of a finding."""
+    finding = {"check": check, "values": values, "subject": {"host": "gw1", "name": name, "key": name}}
+    summaries = {"gw1": HostSummary("gw1", labels={"generation": generation})}
+    [proof] = commands.prove({"findings": [finding]}, LOGIN, {}, summaries, CheckDetails())
+    return shlex.split(proof)[-1]
+
+
+@pytest.mark.skipif(not shutil.which("ip"), reason="needs iproute2")
+@pytest.mark.parametrize(("address", "is_shown"), [("127.0.0.1", True), ("00:00:00:00:00:00", True), ("27.0.0.1", False)])
+def test_ip_shows_a_duplicate_address_of_either_kind(address, is_shown):
+    done = subprocess.run(["sh", "-c", proof_for("underlay.addr.unique", address)], capture_output=True, text=True, check=False)
+    assert (done.stderr, done.stdout.startswith("1: lo")) == ("", is_shown)
+
+
+@pytest.mark.parametrize(
+    ("check", "name", "path"),
+    [
+        ("zookeeper.config.files", "zoo.cfg", "etc/zookeeper/conf/zoo.cfg"),
+        ("zookeeper.config.files", "zoo.cfg", "opt/zookeeper/conf/zoo.cfg"),
+        ("cassandra.config.files", "cassandra.yaml", "etc/cassandra/conf/cassandra.yaml"),
+        ("api.config.files", "web.xml or midonet.conf", "etc/midonet/midonet.conf"),
+        ("api.config.files", "web.xml or midonet.conf", "usr/share/midonet-api/WEB-INF/web.xml"),
+    ],
+)
+def test_a_missing_file_is_shown_only_while_it_is_missing(check, name, path, tmp_path):
+    command = proof_for(check, name).replace(" /", f" {tmp_path}/")
+    assert subprocess.getoutput(command) == "missing"
+    (tmp_path / path).parent.mkdir(parents=True)
+    (tmp_path / path).touch()
+    assert subprocess.getoutput(command).endswith(path)
+
+
+@pytest.mark.parametrize(
+    ("place", "counter", "source"),
+    [("stack", "IpInDiscards", "nstat"), ("ipsec", "XfrmInNoStates", "xfrm_stat"), ("agent", "htbDrops", "htbDrops /var/log/midolman")],
+)
+def test_discards_are_shown_where_they_are_counted(place, counter, source):
+    assert source in proof_for("underlay.packets.discarded", counter, place=place)
+
+
+def test_a_wrong_arp_flow_is_shown_on_an_old_agent():
+    dump = ROLES.parent / "tests/recorded/agent-2015.06/dpctl/dump.pings.txt"
+    command = proof_for("agent.flows.topology", "tap1", "legacy", destination="10.0.0.12")
+    assert "tip=10.0.0.12," in subprocess.getoutput(command.replace("mm-dpctl --dump-dp midonet", f"grep KeyARP {dump}"))
 
 
 def test_every_fix_is_plain():

@@ -56,6 +56,7 @@ from .unconfirmed import (
 )
 
 MAX_HOSTS = 100  # per confirmation round
+_PROPAGATION_S = 3  # a real agent took up to 2.2 s to act on a change
 _ANY = ""  # as a subject's host or key: no particular one
 _EXPLAINED_BY_CHANGE: Final = "overtaken"  # a change during the run explains the finding
 
@@ -95,7 +96,7 @@ class ConfirmationRound:
         has_partial_snapshot: Whether the round read only the part of the topology in RoundPlan.partial_read_ids.
         findings: The findings of the checks that the round repeated.
         requested_hosts: The hosts that the round tried to collect from.
-        passed: The keys of the findings that passed, only for the checks that had inconclusive findings or thin samples.
+        passed: The keys of the findings that passed, only for the checks that were inconclusive, had thin samples or lacked evidence.
     """
 
     def __init__(
@@ -141,11 +142,11 @@ class ConfirmationRound:
     def proves_flow_harmless(self, finding: Finding) -> bool:
         """Return whether there is evidence that a datapath flow which disagreed with the topology was harmless.
 
-        That is so if one of its ports has been deleted, it expired in time, or the same traffic now has a correct flow. The flow's absence
-        alone proves nothing, because its traffic may have paused.
+        That is so if one of its ports has been deleted, it was sampled before the change could reach the agent, or the same traffic now has
+        a correct flow. The flow's absence proves nothing, because a stale agent's flows also expire when their clients give up.
         """
         has_lost_port = any(map(self.topology.ports.lacks, finding.values.get(AFFECTED_PORTS, ())))
-        if has_lost_port or self._has_expired_in_time(finding):
+        if has_lost_port or _was_sampled_soon_after_change(finding, _PROPAGATION_S):
             return True
         entries = self.facts.fleet_facts["revalidated_flows"] or ()
         return any(entry.host == finding.subject.host and finding.values.get("traffic") in entry.agreeing for entry in entries)
@@ -163,29 +164,18 @@ class ConfirmationRound:
         """The results of simulating the previously sampled flows against this round's topology."""
         return build_replays(index_hosts(self.facts.hosts_before_refresh, self.topology))
 
-    def _has_expired_in_time(self, flow: Finding) -> bool:
-        """Return whether an outdated flow was still correct when sampled, or this round came within a minute of the topology change.
-
-        A healthy agent may leave an outdated flow to expire for that long. The result is False if any of the times is unknown.
-        """
-        outdated_at = flow.values.get("outdated_at")
-        sampled_at = flow.values.get("sampled_at")
-        now = next(host.collected_at for host in self.facts.hosts if host.name == flow.subject.host)
-        if not (outdated_at and sampled_at and now):
-            return False
-        return bool(sampled_at <= outdated_at or now <= outdated_at + FLOW_LIFETIME_S)
-
     def is_explained_by_change(self, problem: UnconfirmedProblem, earlier: Mapping[str, PortState]) -> bool:
         """Return whether a change in progress explains a problem that this round shows.
 
         For a VM's port, that means the VM is stopped or in a transitional state, or the port has just been created, moved, bound, activated
-        or deactivated. A wrong flow must be shown to be harmless. For other problems, any recent write to NSDB is enough.
+        or deactivated. A wrong flow must be harmless, or still have time to expire. For other problems, any recent write to NSDB is enough.
 
         Args:
             earlier: The state of the ports before this round, by port ID.
         """
         if problem.kind == "flow":
-            return self.proves_flow_harmless(problem.findings[0])
+            flow = problem.findings[0]
+            return self.proves_flow_harmless(flow) or _was_sampled_soon_after_change(flow, FLOW_LIFETIME_S)
         vm = self.vms.get(problem.findings[0].subject.key)
         port = self.topology.ports.get(vm.port) if vm and problem.kind == "port" else None
         if vm is None or port is None:
@@ -314,10 +304,31 @@ class Confirmation(Struct):
         self.resampling.inconclusive = {}
         for finding in without_symptoms([finding for finding in findings if finding.is_inconclusive], results, check_config):
             refuting_checks = product(results.values(), check_config.edges.traits[finding.check].ruled_out_by)
-            if any(_has_passed(role_results, check_id, finding) for role_results, check_id in refuting_checks):
+            host_pair = finding.subject.host, finding.subject.peer
+            if any(host_pair in role_results.fully_passed_pairs(check_id) for role_results, check_id in refuting_checks):
                 self.revised_findings[finding_key(finding)] = _downgrade_to_info(finding, "refuted")
             else:
                 self.resampling.inconclusive[finding_key(finding)] = finding
+
+    def unchecked_on(self, hosts: Collection[str]) -> list[Finding]:
+        """Return the first collection's findings on these hosts that still lack evidence, as after a timeout.
+
+        They get no round of their own, because the command was already retried. A round that collects their host anyway may decide them.
+        """
+        findings = (finding for results in self.results.values() for finding in results.reported() if finding.subject.host in hosts)
+        return [
+            finding
+            for finding in findings
+            if finding.lacks_evidence and not self._is_subject_to_confirmation(finding) and not self._is_superseded(finding)
+        ]
+
+    def _clear_unchecked(self, this_round: ConfirmationRound) -> None:
+        """Turn the findings that lacked evidence into notes, if their check has passed on the whole host or pair in this round."""
+        passed = {(check, subject.host, subject.peer) for check, subject in this_round.passed}
+        passed -= {(finding.check, finding.subject.host, finding.subject.peer) for finding in this_round.findings}
+        for finding in self.unchecked_on(this_round.facts.refreshed_hosts):
+            if (finding.check, finding.subject.host, finding.subject.peer) in passed:
+                self.revised_findings[finding_key(finding)] = _downgrade_to_info(finding, "passed")
 
     @property
     def _is_cloud_busy(self) -> bool:
@@ -464,6 +475,7 @@ class Confirmation(Struct):
         self._add_new_failures(this_round)
         self._clear_resampled(this_round)
         self._add_thin_samples(this_round)
+        self._clear_unchecked(this_round)
         self._update_vms(this_round)
         if any(problem.why_open == _EXPLAINED_BY_CHANGE for problem in self.open_problems.values()):
             self.rounds_with_changes += 1
@@ -799,6 +811,13 @@ class Confirmation(Struct):
         return [repr((finding.check, finding.status, finding.subject.host, *choice)) for choice in product(*choices)]
 
 
+def _was_sampled_soon_after_change(flow: Finding, within_s: float) -> bool:
+    """Return whether a wrong flow was sampled no later than `within_s` after the change that outdated it; False if a time is unknown."""
+    outdated_at = flow.values.get("outdated_at")
+    sampled_at = flow.values.get("sampled_at")
+    return bool(outdated_at and sampled_at and sampled_at <= outdated_at + within_s)
+
+
 def _was_unselected(problem: UnconfirmedProblem, record: Record) -> bool:
     """Return whether midonet_checks left one of a problem's checks out when the record was collected, so that it got no round."""
     patterns = record.original_run.options.checks or ["*"]
@@ -807,13 +826,6 @@ def _was_unselected(problem: UnconfirmedProblem, record: Record) -> bool:
 
 def _is_failure(finding: Finding) -> bool:
     return finding.status == "fail"
-
-
-def _has_passed(results: CheckResults, check_id: str, finding: Finding) -> bool:
-    """Return whether a check has passed on all paths of the finding's host or pair of hosts."""
-    host_pair = finding.subject.host, finding.subject.peer
-    pairs_not_passed = {(other.subject.host, other.subject.peer) for other in results.reported() if other.check == check_id}
-    return host_pair in results.passed_pairs(check_id) and host_pair not in pairs_not_passed
 
 
 def _addresses_to_sample(samples: Mapping[str, list[str]], flows: Sequence[Finding]) -> dict[str, list[str]]:
@@ -828,10 +840,11 @@ def _downgrade_to_info(finding: Finding, outcome: str) -> Finding:
     """Return a finding that no longer holds, with the status "info" and a message that says why.
 
     Args:
-        outcome: "gone" if it was not seen again, "refuted" if further traffic ruled it out, or _EXPLAINED_BY_CHANGE.
+        outcome: "gone" if it was not seen again, "refuted" if further traffic ruled it out, "passed" if missing evidence has
+            arrived, or _EXPLAINED_BY_CHANGE.
     """
     message = t(f"confirmation.{outcome}", message=finding.reason or finding.message)
-    if outcome == "refuted":  # nothing has changed, so there is no need to check again
+    if outcome in ("refuted", "passed"):  # nothing has changed, so there is no need to check again
         return replace(finding, status="info", message=message, reason="", remedy="", values={})
     return replace(finding, status="info", message=message, reason="", remedy=t("confirmation.again"), values={CONFIRMATION: outcome})
 

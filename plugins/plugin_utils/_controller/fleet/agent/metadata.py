@@ -142,6 +142,8 @@ def _add_services(proxy: MetadataProxy, host: Host) -> None:
     """Fill in whether the agent runs, whether its proxy listens, and whether it can connect to Nova's metadata API."""
     proxy.agent_running = host.agent["running"]
     proxy.listens = host.is_listening(PORT)
+    if proxy.agent_running is None and proxy.listens:  # the proxy is a part of the agent
+        proxy.agent_running = True
     if metadata := host.facts["metadata"]:
         proxy.address_was_set = metadata["address_was_set"]
         proxy.nova_result = metadata["nova_result"]

@@ -184,14 +184,15 @@ def _if_enough_packets(activity: Activity, packets: int, seconds: float) -> _Obs
 def current_metrics(host: Host) -> Throughput | None:
     """Return the agent's packet counts between its last two metrics reports.
 
-    Return None if the reports are missing or overdue, or if the earlier one may come from a previous agent process.
+    Return None if the reports are missing or overdue, or if the process list shows that the earlier one may come from a previous agent.
     """
     pipeline = host.agent["pipeline"]
     if not pipeline or not pipeline["throughput"] or pipeline["age_s"] is None:
         return None
     interval_s = pipeline["throughput"]["seconds"]
     is_overdue = pipeline["age_s"] > 2 * interval_s
-    began_before_process = pipeline["age_s"] + interval_s > (host.agent["uptime_s"] or 0)
+    has_process_list = host.agent["running"] is not None  # without one, the metrics must still be able to show a stalled agent
+    began_before_process = has_process_list and pipeline["age_s"] + interval_s > (host.agent["uptime_s"] or 0)
     return None if is_overdue or began_before_process else pipeline["throughput"]
 
 
