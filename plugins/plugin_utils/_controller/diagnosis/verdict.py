@@ -96,7 +96,8 @@ def gaps(
         each other reason, largest first.
     """
     uids = {host.name: host.uid for host in summaries if host.uid is not None}
-    problems = {host.name: "not_awaited" if host.name in not_awaited else access_problem(host.state, host.reason) for host in summaries}
+    problems: dict[str, str | None] = {host.name: access_problem(host.state, host.reason) for host in summaries}
+    problems |= dict.fromkeys(not_awaited, "not_awaited")
     inaccessible = set(unresponsive)
     unchecked = [finding for finding in unknown if finding.subject.host not in unresponsive]
     unprivileged = set()

@@ -126,7 +126,7 @@ def _suites(
     """
     root_titles, symptom_titles = _root_and_symptom_titles(diagnosis)
     caveats = _caveats(diagnosis)
-    unexplained = {entry_key(entry) for message in diagnosis["unexplained"] for entry in message["findings"]}
+    unexplained = _unexplained_findings(diagnosis)
     accepted = _accepted_failures(diagnosis)
     suites: dict[str, dict[tuple[str, str], _Case]] = {layer: defaultdict(_Case) for layer in (*LAYERS, "functions", "tool")}
     for counted in unreported:
@@ -150,6 +150,10 @@ def _suites(
     for error in diagnosis["tool_errors"]:
         suites["tool"]["internal_errors", "tool"].add("broke", error)
     return suites
+
+
+def _unexplained_findings(diagnosis: Diagnosis) -> set[FindingKey]:
+    return {entry_key(entry) for message in diagnosis["unexplained"] for entry in message["findings"]}
 
 
 def _accepted_failures(diagnosis: Diagnosis) -> set[FindingKey]:

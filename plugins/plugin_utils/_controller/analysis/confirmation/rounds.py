@@ -319,7 +319,9 @@ class Confirmation(Struct):
         return [
             finding
             for finding in findings
-            if finding.lacks_evidence and not self._is_subject_to_confirmation(finding) and not self._is_superseded(finding)
+            if finding.lacks_evidence
+            and not self._is_subject_to_confirmation(finding)
+            and finding_key(finding) not in self.revised_findings
         ]
 
     def _clear_unchecked(self, this_round: ConfirmationRound) -> None:
