@@ -198,8 +198,8 @@ DECOYS: dict[int, Callable[[FleetOutput], bool]] = {
     22: lambda one: (
         one.any("underlay.ip_link", r"eth1: .* mtu (1550|9000) ") and not one.any("underlay.ip_link", r"eth0: .* mtu (1550|9000) ")
     ),
-    # one ping in twenty is lost
-    23: lambda one: any("20 packets transmitted, 19 received" in text for text in one.texts("underlay.ping", 2)),
+    # a single ping is lost
+    23: lambda one: any("60 packets transmitted, 59 received" in text for text in one.texts("underlay.ping", 2)),
     # requests from booting VMs
     24: lambda one: any(
         re.search(r"(0\.0\.0\.0.*255\.255\.255\.255|NetworkSrc=0\.0\.0\.0, NetworkDst=255\.255\.255\.255)", text)
