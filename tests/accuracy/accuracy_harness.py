@@ -19,7 +19,6 @@ import yaml
 ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [path for path in (str(ROOT / ".build"), str(ROOT / "testbed")) if path not in sys.path]
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import THIN_SAMPLE  # noqa: E402
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import (  # noqa: E402
     CONFIRMATION_DIR,
     CONFIRMATION_ROUNDS,
@@ -157,12 +156,6 @@ def _needs_another_sample(fleet_state: FleetState, path: Path) -> bool:
     return has_connections and Analysis.open(path).diagnosis["verdict"]["outcome"] == "incomplete"
 
 
-def _has_thin_sample(diagnosis: dict[str, Any]) -> bool:
-    """Return whether a check has a thin sample and no cause, so that confirmation rounds may change the diagnosis."""
-    thin = {finding["check"] for warning in diagnosis["warnings"] for finding in warning["findings"] if THIN_SAMPLE in finding["values"]}
-    return bool(thin - {finding["check"] for cause in diagnosis["causes"] for finding in cause["findings"]})
-
-
 def _diagnosed(fleet_state: FleetState, lose: float, twice: bool = False) -> tuple[dict[str, Any], float]:
     with tempfile.TemporaryDirectory(prefix="accuracy-") as directory:
         path = Path(directory) / "record"
@@ -170,8 +163,9 @@ def _diagnosed(fleet_state: FleetState, lose: float, twice: bool = False) -> tup
         if _needs_another_sample(fleet_state, path):
             write(fleet_state, path / CONFIRMATION_DIR / "1", lose)
         before = sum(os.times()[:4])
-        diagnosis, seconds = Analysis.open(path).diagnosis, sum(os.times()[:4]) - before
-        if _has_thin_sample(diagnosis):
+        analysis = Analysis.open(path)
+        diagnosis, seconds = analysis.diagnosis, sum(os.times()[:4]) - before
+        if analysis.confirmation().to_sample_again:
             for look in range(len(Record.open(path).confirmation_rounds()) + 1, len(CONFIRMATION_ROUNDS) + 1):
                 write(fleet_state, path / CONFIRMATION_DIR / str(look), lose, look=look)
             diagnosis = Analysis.open(path).diagnosis

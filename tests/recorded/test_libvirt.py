@@ -233,10 +233,10 @@ def statuses_of(record, vm):
 
 
 def test_vms_as_libvirt_7_leaves_them_are_healthy_and_the_record_has_no_secret(fleet, tmp_path, monkeypatch):
-    """Every VM is stopped or paused, apart from those on one host, which have halted. All taps drop their packets."""
+    """Every VM is stopped or paused, apart from those on one host, where one has halted. The taps of all these drop their packets."""
     states = dict(zip((host.name for host in fleet.of("compute")), ("powered-off", "paused", "halted"), strict=True))
     for name, state in states.items():
-        for vm in fleet.hosts[name].vms:
+        for vm in fleet.hosts[name].vms[: 1 if state == "halted" else None]:
             put(vm, "", exists="does not exist" not in recorded(f"7.0/{state}.txt"), carrier="carrier:1" in recorded(f"7.0/{state}.txt"))
             vm.tx = Counters(more_dropped=500)
 
