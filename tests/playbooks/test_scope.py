@@ -145,6 +145,8 @@ def test_the_analysis_of_more_layers_than_were_collected_for_is_partial(in_proce
     ended = in_process.read_record("analyse", {"midonet_record": str(in_process.records()[-1])})
     assert (ended.code, in_process.result["verdict"]["outcome"]) == (0, "partial"), ended.output
     assert in_process.result["coverage"]["scope"] == WHOLE_CLOUD | {"skipped_commands": ["topology.neutron"]}
+    replayed = smoke(in_process, "-e", f"midonet_replay={in_process.records()[-1]}")
+    assert replayed.lines[-1].startswith("partial: "), replayed.output
 
 
 @pytest.mark.parametrize(

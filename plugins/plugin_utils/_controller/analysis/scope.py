@@ -38,9 +38,12 @@ def commands_left_out(record: Record, hosts: Iterable[HostEntry]) -> set[str]:
     Each host can have its own midonet_skip_evidence. And a later analysis can evaluate more layers than Neutron was listed for.
     """
     commands = {command for host in hosts for command in host.excluded}
-    if wants_neutron(record.run) and not wants_neutron(record.original_run):
-        commands.add(neutron.COMMAND)
-    return commands
+    return (commands | commands_not_needed(record.original_run)) - commands_not_needed(record.run)
+
+
+def commands_not_needed(run: Run) -> set[str]:
+    """Return the IDs of the commands that a run's layers do not need, and that no host's entry lists as skipped."""
+    return set() if wants_neutron(run) else {neutron.COMMAND}
 
 
 def evaluated_layers(criteria: Criteria, tests_connectivity: bool) -> list[str]:
