@@ -1498,6 +1498,7 @@ checks:
     report:
       label: UDP port conflicts
       caption: UDP port conflict
+      covered_by: [overlay.datapath.base_ports]
       breaks: [tunnels]
       proof: {run: ss -lunp, output: underlay.sockets}
     explains:

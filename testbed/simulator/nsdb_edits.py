@@ -42,7 +42,7 @@ def _apply(nodes: list[Node], change: Mapping[str, Any]) -> None:
     if "add" in change:
         nodes.append(dict(change["add"]))
         return
-    chosen = [node for node in nodes if node["at"][-1].startswith(change.get("id", ""))]
+    chosen = [node for node in nodes if str(node["at"][-1]).startswith(change.get("id", ""))]
     if not chosen:
         raise LookupError(f"no object fits {change}")
     for node in chosen:

@@ -9,7 +9,7 @@ Missing. If only a part is unavailable, it notes a gap: a short reason why the f
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any, Callable, Collection, Iterable, Literal, Mapping, Optional, Sequence, Tuple, TypeVar
 
@@ -107,6 +107,10 @@ class Evidence:
     def not_obtained(self) -> list[str]:
         """Return the sorted IDs of the commands that were skipped, could not start or did not finish, in any round."""
         return sorted({command_id for (command_id, _round), output in self._outputs.items() if _was_not_obtained(output)})
+
+    def lost_samples(self) -> list[str]:
+        """Return the sorted IDs of the commands that ran in both rounds, and finished in only one."""
+        return sorted(_lost_samples(self._outputs))
 
     def error_lines(self) -> list[tuple[str, str]]:
         """Return (command ID, line) for every line that a command printed to standard error, in any round."""
@@ -517,20 +521,39 @@ def epoch_seconds(iso_time: str | None) -> float | None:
 def generation(outputs: Outputs, host: Mapping[str, Any]) -> Generation | None:
     """Detect a host's MidoNet generation: "legacy" (up to 2015.06), "v5", or None if unknown.
 
-    The package version is tried first, then the format of mm-dpctl's output, then the collector's guess in the host's record entry.
+    The package version is tried first, then the installed files that the collector has found, then the format of mm-dpctl's output.
     """
     version = _PACKAGE_VERSION.search(_stdout(outputs.get(("agent.packages", 1))))
     if version:
         major = int(version[1][:6])
         # MidoNet was numbered by year (2014.11 … 2015.06) before it was numbered 5.
         return "v5" if 5 <= major < 2000 else "legacy"
-    datapath = _stdout(outputs.get(("overlay.datapath", 1))).lstrip()
-    if datapath.startswith("Datapath name"):
-        return "legacy"
-    if datapath.startswith("Name:"):
-        return "v5"
     collector_guess = host.get("generation")
-    return collector_guess if collector_guess in ("legacy", "v5") else None
+    if collector_guess in ("legacy", "v5"):
+        return collector_guess
+    # The format of 5.x proves nothing, because our own reader of the datapath prints it on every host.
+    is_legacy_format = _stdout(outputs.get(("overlay.datapath", 1))).lstrip().startswith("Datapath name")
+    return "legacy" if is_legacy_format else None
+
+
+def with_finished_samples_first(outputs: Outputs) -> Outputs:
+    """Return a host's outputs, in which a command's second sample stands in for a first one that did not finish."""
+    swapped = {}
+    for command_id in _lost_samples(outputs):
+        first, second = outputs[command_id, 1], outputs[command_id, 2]
+        if first.state not in FINISHED:
+            swapped[command_id, 1] = second
+            swapped[command_id, 2] = replace(first, stdout="")  # counters must not be subtracted in the wrong order
+    return {**outputs, **swapped} if swapped else outputs
+
+
+def _lost_samples(outputs: Outputs) -> list[str]:
+    sampled_twice = [command_id for command_id, round_number in outputs if round_number == 2 and (command_id, 1) in outputs]
+    return [
+        command_id
+        for command_id in sampled_twice
+        if (outputs[command_id, 1].state in FINISHED) != (outputs[command_id, 2].state in FINISHED)
+    ]
 
 
 def _stdout(output: Output | None) -> str:

@@ -28,7 +28,7 @@ from .bgp.routers import Bgp
 from .cassandra.facts import Cassandra
 from .collector.command import ALL_COMMANDS_EXCLUDED
 from .connectivity.results import Connectivity
-from .evidence import DECLARED_SUBSYSTEMS, Evidence, Missing, NotApplicable, Outputs, Subsystem
+from .evidence import DECLARED_SUBSYSTEMS, Evidence, Missing, NotApplicable, Outputs, Subsystem, with_finished_samples_first
 from .nsdb.connections import Nsdb
 from .overlay.datapath import Datapath, Upcalls
 from .overlay.flow_sample import FlowSample
@@ -153,7 +153,7 @@ def build_each(hosts: Sequence[tuple[Outputs, Mapping[str, Any]]]) -> list[HostF
     Args:
         hosts: For each host, its command results and its record entry, as build() takes them.
     """
-    hosts = [(outputs, _with_actual_groups(outputs, host)) for outputs, host in hosts]
+    hosts = [(with_finished_samples_first(outputs), _with_actual_groups(outputs, host)) for outputs, host in hosts]
     all_facts: list[dict[str, Any]] = [{"about": {}} for _host in hosts]
     for name in SUBSYSTEMS:
         for (outputs, host), facts in zip(hosts, all_facts):

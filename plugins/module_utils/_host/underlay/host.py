@@ -218,6 +218,7 @@ class Host(System):
     answer: Annotated[Literal["complete", "partial", "not_reached", "failed"] | None, "The collection status."]
     answer_reason: Annotated[str, "Why collection was incomplete; empty if it was complete."]
     missing: Annotated[list[str], "IDs of commands that were skipped, could not start or did not finish."]
+    lost_samples: Annotated[list[str], "IDs of commands that ran twice and finished only once, so that their counters show no rate."]
     broken: Annotated[BrokenObject | None, "A damaged namespace, file or file system that a service needs; null if none was found."]
 
 
@@ -247,6 +248,7 @@ def build(evidence: Evidence) -> Host:
         answer=evidence.host.get("state"),
         answer_reason=evidence.host.get("reason") or "",
         missing=missing_commands,
+        lost_samples=evidence.lost_samples(),
         broken=_find_broken_object(evidence),
         **read_system(evidence),
     )

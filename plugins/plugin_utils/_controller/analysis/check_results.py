@@ -120,7 +120,8 @@ def apply_new_rounds(confirmation: Confirmation, facts: Facts, check_config: Che
         facts.topology.directory.add(known_names.vms.values())
         # Nova is not asked again about a settled leftover, which would look like a new fault without the earlier answer.
         facts.topology.directory.states = _lastingly_down(nova_states) | round_record.run.lookup.states
-        findings = findings_of(confirmation.checks_to_repeat(check_config, facts.topology), facts, check_config)
+        checks = confirmation.checks_to_repeat(check_config, facts.topology)
+        findings = findings_of(checks, facts, check_config)
         # The hosts whose own state this round tried to collect. Output counts only if it includes the network links.
         collected = {
             host
@@ -128,10 +129,8 @@ def apply_new_rounds(confirmation: Confirmation, facts: Facts, check_config: Che
             if round_record.failed_to_respond(host) or round_record.has_output(host, *SUBSYSTEMS["links"].commands)
         }
         resampled_checks = {check for check, _subject in confirmation.resampling.inconclusive}
-        unchecked = {finding.check for finding in confirmation.unchecked_on(facts.refreshed_hosts)}
-        needed_checks = unchecked.intersection(check_config.details.having("needed_for"))
-        passed = _passing_keys(resampled_checks | confirmation.thin_samples.checks | needed_checks, facts, check_config)
-        confirmation.apply_round(ConfirmationRound(facts, findings, collected, passed, confirmation.vms))
+        passed = _passing_keys(resampled_checks | confirmation.thin_samples.checks, facts, check_config)
+        confirmation.apply_round(ConfirmationRound(facts, {check.id for check in checks}, findings, collected, passed, confirmation.vms))
         confirmation.plan_resampling(check_config)
         confirmation.tool_errors += facts.errors
 

@@ -81,6 +81,7 @@ class Facts:
 
     Attributes:
         errors: One line for each part that could not be built and was left out.
+        initial_record: The record of the first collection, even if `record` is that of a confirmation round.
         refreshed_hosts: After a confirmation round, the names of the hosts whose facts it refreshed.
         hosts_before_refresh: The facts of those hosts before that round.
         evaluations: The checks evaluated so far, by ID, so that a second pass evaluates only the remaining ones.
@@ -94,7 +95,7 @@ class Facts:
         self.evaluations: dict[str, Evaluation] = {}
         self.record = record
         self._is_confirmation = is_confirmation
-        self._initial_record = record
+        self.initial_record = record
 
     @cached_property
     def hosts(self) -> list[fleet.Host]:
@@ -111,7 +112,7 @@ class Facts:
         """The virtual topology. A confirmation round that has no change history inherits it from the initial collection."""
         topology = topology_of(self.record)
         if self._is_confirmation and topology.history is None:  # a ZooKeeper client cannot read the transaction log
-            topology.history = topology_of(self._initial_record).history
+            topology.history = topology_of(self.initial_record).history
         return topology
 
     def updated_by_round(self, round_record: Record) -> Facts:
@@ -121,7 +122,7 @@ class Facts:
         """
         later = Facts(round_record, is_confirmation=True)
         refreshed = {host.name: host for host in later._hosts_as_collected if host.lists_all("links")}
-        later._initial_record = self._initial_record
+        later.initial_record = self.initial_record
         later.hosts_before_refresh = [host for host in self.hosts if host.name in refreshed]
         later.refreshed_hosts = set(refreshed)
         later._hosts_as_collected = [probe_failures.keep_remote_probes(refreshed.get(host.name, host), host) for host in self.hosts]
@@ -144,8 +145,8 @@ class Facts:
     @cached_property
     def fleet_facts(self) -> fleet.FleetFacts:
         """The fleet facts, which combine the hosts' facts and the topology."""
-        verifier = partial(find_violations, self.record, self._initial_record)
-        is_limited = bool(self._initial_record.run.left_out)
+        verifier = partial(find_violations, self.record, self.initial_record)
+        is_limited = bool(self.initial_record.run.left_out)
         return fleet.FleetFacts(self.hosts, self.topology, self.errors, verifier=verifier, is_limited=is_limited)
 
     @cached_property

@@ -151,10 +151,13 @@ class Evaluator:
         self._thresholds = thresholds
         self._fleet_context = Context(fleet, variables={"fleet": fleet}, host={})
         self._host_contexts = []
+        self._lost_samples: dict[str, list[str]] = {}  # command IDs by host
         for facts in hosts:
             host = facts.get("host") or {}
             variables = {"fleet": fleet, "facts": facts, "host": host.get("name", "")}
             self._host_contexts.append(Context(facts, variables, host))
+            if host.get("lost_samples"):
+                self._lost_samples[host["name"]] = host["lost_samples"]
 
     def evaluate(self, check: Check) -> Evaluation:
         """Evaluate one check for all of its subjects, in host order.
@@ -165,6 +168,8 @@ class Evaluator:
         unreported = []
         for context in self._contexts(check):
             for verdict in self._verdicts(check, context):
+                if self._lost_samples:
+                    self._mark_lost_sample(verdict)
                 if verdict.status in UNREPORTED:
                     unreported.append(verdict)
                 else:
@@ -174,6 +179,14 @@ class Evaluator:
         if check.sample:
             _accept_shared_loss(findings)
         return Evaluation(findings, unreported)
+
+    def _mark_lost_sample(self, verdict: Verdict) -> None:
+        """Make a skipped rate unknown if its host has lost one of the two samples. Only a run that takes no second sample may skip it."""
+        if verdict.status != "skipped" or not verdict.check.definition.report.rate or verdict.host not in self._lost_samples:
+            return
+        lost = [source.command_id for source in _evidence(verdict) if source.command_id in self._lost_samples[verdict.host]]
+        if lost:
+            verdict.status, verdict.reason = "unknown", t("gap.lost_sample", command=lost[0])
 
     def _contexts(self, check: Check) -> list[Context]:
         """Return the facts to evaluate the check against: the fleet's, or those of each host in the check's groups."""

@@ -149,14 +149,16 @@ class Functions:
         return self._assess_unaccounted_vms() if function == "connections" else None
 
     def _undecided_findings(self, function: Function) -> list[Finding]:
-        """Return the unknown and crashed findings that leave the cloud function's state in doubt.
+        """Return the unknown and crashed findings that leave the cloud function's state in doubt."""
+        undecided = (*self._findings_by_status.get("unknown", ()), *self._findings_by_status.get("error", ()))
+        return self._relevant(function, (finding for finding in undecided if self._leaves_in_doubt(function, finding)))
+
+    def _relevant(self, function: Function, findings: Iterable[Finding]) -> list[Finding]:
+        """Select the findings on hosts that are relevant to the cloud function.
 
         Findings are ignored if they involve an unresponsive host that a cause already reports and that nothing depends on.
         """
-        undecided = (*self._findings_by_status.get("unknown", ()), *self._findings_by_status.get("error", ()))
-        relevant = (
-            finding for finding in undecided if self._leaves_in_doubt(function, finding) and self._is_on_relevant_host(function, finding)
-        )
+        relevant = (finding for finding in findings if self._is_on_relevant_host(function, finding))
         return [
             finding for finding in relevant if self._dispensable_unresponsive_hosts.isdisjoint((finding.subject.host, finding.subject.peer))
         ]
@@ -193,7 +195,8 @@ class Functions:
     def _assess_seen_working(self, function: Function) -> _Assessment | None:
         """Return "seen_working" if a check observed the cloud function working with real traffic, otherwise None.
 
-        One host is enough, except for external connectivity ("outside"), which must be seen on every serving gateway.
+        One host is enough, except for external connectivity ("outside"), which must be seen on every serving gateway. The state is only
+        "not_tested" if a check that could show the function broken lacks its evidence.
         """
         if self._inputs.run.options.checks:  # an unselected check might show it broken
             return None
@@ -209,6 +212,10 @@ class Functions:
         is_seen = self._shows_every_gateway(evidence_by_check) if function == "outside" else bool(seen_on)
         if not is_seen:
             return None
+        if unchecked := self._unchecked_ways_to_break(function):
+            gap = verdict.gaps(unchecked, {finding.check for finding in unchecked}, (), self._inputs.hosts)[0]
+            detail = t("function_detail.unchecked", where=self._format_host_share(function, seen_on), gap=gap["text"])
+            return _Assessment("not_tested", detail, gap["hosts"], gap["fix"] or t("function_fix.unknown"))
         pairs = self._inputs.tested_pairs if function == "tunnels" else 0
         detail = t(
             "function_detail.seen",
@@ -217,6 +224,23 @@ class Functions:
             pairs=pairs,
         )
         return _Assessment("seen_working", detail, seen_on)
+
+    def _unchecked_ways_to_break(self, function: Function) -> list[Finding]:
+        """Return the findings that lack evidence and would break the function as failures.
+
+        Traffic cannot stand in for them: a fault may spare the packets that were seen, such as small ones or those of other VMs.
+        """
+        unchecked = (finding for finding in self._findings_by_status.get("unknown", ()) if self._is_uncovered_gap(finding))
+        could_break = (finding for finding in unchecked if function in self._details[finding.check].broken_functions)
+        return self._relevant(function, could_break)
+
+    def _is_uncovered_gap(self, unknown: Finding) -> bool:
+        """Return whether a finding lacks evidence that the operator did not leave out, and that no other check stands in for."""
+        if not unknown.lacks_evidence or finding_key(unknown) in self._inputs.covered_unknowns:
+            return False
+        skipped = set(self._inputs.scope["skipped_commands"])
+        sources = {source.command_id for source in unknown.evidence} or skipped  # a finding cites nothing if none of its commands ran
+        return skipped.isdisjoint(sources)
 
     def _undecided_losses(self, function: Function) -> list[Finding]:
         """Return the warnings about thin samples that no further sample has decided, and that would break the function as faults."""

@@ -336,7 +336,8 @@ class FunctionStatus(TypedDict):
     name: Annotated[Function, "Tunnels, new connections, external connectivity, DHCP, metadata, or making changes."]
     state: Annotated[
         FunctionState,
-        "not_tested: all that it needs was checked, but no traffic showed it; left_out: by the run's layers, checks or hosts.",
+        "not_tested: all that it needs was checked, but no traffic showed it or another check lacks evidence; "
+        "left_out: by the run's layers, checks or hosts.",
     ]
     detail: Annotated[str, "The evidence that it works, the causes that break it, or why neither is known."]
     fix: Annotated[str, "How to find out whether it works; empty if that is known."]

@@ -89,6 +89,7 @@ class Host:
         self.info = _or_unknown(facts["host"], HostInfo)
         self.name = self.info["name"] or ""
         self.groups = tuple(self.info["groups"] or ())
+        self.lost_samples = self.info["lost_samples"] or []
         self.agent = _or_unknown(facts["agent"], Agent)
         self.agent_config = _or_unknown(self.agent["config"], AgentConfig)
         self.api = _or_unknown(facts["api"], Api)

@@ -336,6 +336,7 @@ function_detail:
   selection: this run has only some of the checks
   no_hosts: no host of this run provides it
   one_host: this run has only one agent
+  unchecked: "traffic showed it {where}, but {gap}"
   no_servers: this run has no host of the group {group}
 function_idle:
   tunnels: no tunnel traffic was observed in both directions
@@ -383,6 +384,7 @@ gap:
   one_not_checked: ["not checked: {what} ({hosts}): {reason}", "not checked: {what}: {reason}"]
   whether: whether {assertion}
   no_data: the necessary data was not collected
+  lost_sample: one of the two samples of {command} did not finish
   no_value: ["{command} did not give a necessary value", the collected data lacks a necessary value]
   silent: "{n:host} did not respond: {hosts}"
   silent_fix: check that the host is up, and that SSH reaches it at the address and port in the inventory

@@ -39,6 +39,7 @@ from ..check_config import CheckConfig
 from ..facts import Facts
 from ..host_facts import topology_of
 from .concurrent_changes import ConcurrentChanges
+from .lost_output import LostSamples, hosts_tried_again
 from .resampling import Resampling
 from .thin_samples import ThinSamples, hosts_to_sample
 from .unconfirmed import (
@@ -71,7 +72,7 @@ class RoundPlan(Struct, frozen=True):
     collection_rounds: list[int]  # the collection rounds to repeat: [1] or [1, 2]
     reads_topology: bool
     watched_hosts: list[str]  # the hosts whose agent may be hung, and is sampled repeatedly
-    sampled_hosts: list[str]  # the hosts that had a thin sample, and repeat their probes
+    sampled_hosts: list[str]  # the hosts that had a thin sample or lost one, and repeat their probes
     addresses: dict[str, list[str]]  # by host, the addresses whose flows are sampled first
     waits_for_flow_expiry: bool  # whether flows that are older than the first snapshot must expire before the round starts
     partial_read_ids: list[str]  # the UUIDs of the ports and hosts to read, without querying Neutron; empty to read everything
@@ -94,14 +95,16 @@ class ConfirmationRound:
     Attributes:
         facts: The run's facts, updated with this round's output.
         has_partial_snapshot: Whether the round read only the part of the topology in RoundPlan.partial_read_ids.
-        findings: The findings of the checks that the round repeated.
+        checks: The IDs of the checks that the round repeated.
+        findings: Their findings.
         requested_hosts: The hosts that the round tried to collect from.
-        passed: The keys of the findings that passed, only for the checks that were inconclusive, had thin samples or lacked evidence.
+        passed: The keys of the findings that passed, only for the checks that were inconclusive or had thin samples.
     """
 
     def __init__(
         self,
         facts: Facts,
+        checks: Collection[str],
         findings: Sequence[Finding],
         requested_hosts: set[str],
         passed: Collection[FindingKey],
@@ -111,6 +114,7 @@ class ConfirmationRound:
         self.fleet = facts.build_fleet_index()
         self.topology = facts.topology
         self.has_partial_snapshot = bool(self.topology.searched_hosts)
+        self.checks = checks
         self.findings = findings
         self.requested_hosts = requested_hosts
         self.passed = passed
@@ -253,6 +257,7 @@ class Confirmation(Struct):
     resampling: Resampling = field(default_factory=Resampling)
     thin_samples: ThinSamples = field(default_factory=ThinSamples)
     to_sample_again: list[Finding] = field(default_factory=list)  # the undecided thin samples that no definite failure explains
+    lost_samples: LostSamples = field(default_factory=LostSamples)
     latest_state: LatestState = field(default_factory=LatestState)
     rounds_done: int = 0
     rounds_with_changes: int = 0
@@ -271,13 +276,13 @@ class Confirmation(Struct):
         comparing_checks = [check for check in check_config.checks_of(*results) if compares_across_time(check, record)]
         claim_fields: dict[str, Sequence[str]] = {check.id: check.definition.rests_on or () for check in comparing_checks}
         thin_samples = ThinSamples.among(finding for role_results in results.values() for finding in role_results.reported())
-        confirmation = cls(results, claim_fields, is_sliced(record), thin_samples=thin_samples)
+        confirmation = cls(results, claim_fields, is_sliced(record), thin_samples=thin_samples, lost_samples=LostSamples.of(facts))
         unconfirmed = find_unconfirmed(record, check_config, results, confirmation._initial_comparison_findings())
         topology = topology_of(record)
         confirmation.port_states = _port_states(topology)
         confirmation.oldest_version = min(topology.write_times_s.values(), default=0)
         confirmation.plan_resampling(check_config)
-        if not (unconfirmed or confirmation.resampling.inconclusive or confirmation.to_sample_again):
+        if not (unconfirmed or confirmation.takes_samples):
             return confirmation
         confirmation.vms = {vm.port: vm for vm in facts.overview.vms}
         confirmation.host_ids = {host.name: host.host_id for host in facts.hosts if host.host_id and host.host_id in topology.hosts}
@@ -310,27 +315,31 @@ class Confirmation(Struct):
             else:
                 self.resampling.inconclusive[finding_key(finding)] = finding
 
-    def unchecked_on(self, hosts: Collection[str]) -> list[Finding]:
-        """Return the first collection's findings on these hosts that still lack evidence, as after a timeout.
-
-        They get no round of their own, because the command was already retried. A round that collects their host anyway may decide them.
-        """
-        findings = (finding for results in self.results.values() for finding in results.reported() if finding.subject.host in hosts)
-        return [
-            finding
-            for finding in findings
-            if finding.lacks_evidence
-            and not self._is_subject_to_confirmation(finding)
-            and finding_key(finding) not in self.revised_findings
-        ]
-
     def _clear_unchecked(self, this_round: ConfirmationRound) -> None:
-        """Turn the findings that lacked evidence into notes, if their check has passed on the whole host or pair in this round."""
-        passed = {(check, subject.host, subject.peer) for check, subject in this_round.passed}
-        passed -= {(finding.check, finding.subject.host, finding.subject.peer) for finding in this_round.findings}
-        for finding in self.unchecked_on(this_round.facts.refreshed_hosts):
-            if (finding.check, finding.subject.host, finding.subject.peer) in passed:
-                self.revised_findings[finding_key(finding)] = _downgrade_to_info(finding, "passed")
+        """Turn the first collection's findings that lacked evidence into notes, if this round has that evidence and finds nothing."""
+        if this_round.has_partial_snapshot:
+            return
+        first_findings = (finding for results in self.results.values() for finding in results.reported())
+        unchecked = [
+            finding for finding in first_findings if finding.lacks_evidence and finding.subject.host in this_round.facts.refreshed_hosts
+        ]
+        hosts = hosts_tried_again({finding.subject.host for finding in unchecked}, self.lost_samples, this_round.facts)
+        not_passed = (finding for finding in this_round.findings if finding.status != "info" or needs_watch(finding))
+        found = {(finding.check, finding.subject.host) for finding in not_passed}
+        for finding in unchecked:
+            host = finding.subject.host
+            if host in hosts and finding.check in this_round.checks and (finding.check, host) not in found:
+                self.revised_findings.setdefault(finding_key(finding), _downgrade_to_info(finding, "passed"))
+
+    @property
+    def takes_samples(self) -> bool:
+        """Whether the next round must sample counters or traffic again."""
+        return bool(self.resampling.inconclusive or self.to_sample_again or self._hosts_with_lost_samples)
+
+    @property
+    def _hosts_with_lost_samples(self) -> list[str]:
+        """The hosts whose lost samples the next round should make up for. Only the first round does."""
+        return [] if self.rounds_done else self.lost_samples.by_chance
 
     @property
     def _is_cloud_busy(self) -> bool:
@@ -348,8 +357,11 @@ class Confirmation(Struct):
         is_first = bool(self.open_problems) and not self.rounds_done
         # In a busy cloud every round runs into new changes, so only the first problems that a change explains get an extra round.
         is_needed = is_first or any(problem.why_open != _EXPLAINED_BY_CHANGE or not self._is_cloud_busy for problem in chosen)
-        addresses_by_host = self.resampling.addresses(set(available) - self.unresponsive)
-        sampled_hosts = hosts_to_sample(self.to_sample_again, set(available) - self.unresponsive)
+        responsive = set(available) - self.unresponsive
+        addresses_by_host = self.resampling.addresses(responsive)
+        sampled_hosts = hosts_to_sample(self.to_sample_again, responsive)
+        if self._hosts_with_lost_samples:
+            sampled_hosts |= self.lost_samples.hosts_to_sample(responsive)
         if not (is_needed or addresses_by_host or sampled_hosts) or self.rounds_done == len(CONFIRMATION_ROUNDS):
             return None
         subject_keys = [finding.subject.key for problem in chosen for finding in problem.findings]
@@ -393,7 +405,7 @@ class Confirmation(Struct):
 
         Args:
             samples: The addresses whose flows must be sampled again, by host.
-            sampled_hosts: The hosts that had a thin sample.
+            sampled_hosts: The hosts that had a thin sample or lost one.
             partial_read_ids: The UUIDs of the ports and hosts for a partial read of NSDB; empty to read everything.
         """
         watched = [host for problem in chosen if problem.needs_watch for host in problem.hosts]
@@ -402,7 +414,7 @@ class Confirmation(Struct):
         needs_counters = self.is_sliced_run or watched or takes_samples or any(problem.kind == "pair" for problem in chosen)
         flows = [problem.findings[0] for problem in chosen if problem.kind == "flow"]
         return RoundPlan(
-            problem_count=len(chosen) + len(self.resampling.inconclusive) + len(self.to_sample_again),
+            problem_count=len(chosen) + len(self.resampling.inconclusive) + len(self.to_sample_again) + len(self._hosts_with_lost_samples),
             hosts=hosts,
             suspected_hosts=sorted(set(hosts).union(*(problem.hosts for problem in self.open_problems.values()))),
             vm_ids=vm_ids,
@@ -421,8 +433,7 @@ class Confirmation(Struct):
         Only the first round may, and only if all open problems are about single ports and no traffic must be sampled again. Sliced runs,
         locate and trace are excluded, and the API and the legacy NSDB layout do not support partial reads.
         """
-        takes_samples = self.resampling.inconclusive or self.to_sample_again
-        if self.rounds_done or self.is_sliced_run or takes_samples or record.run.playbook.vm_options:
+        if self.rounds_done or self.is_sliced_run or self.takes_samples or record.run.playbook.vm_options:
             return False
         topology = topology_of(record)
         if self.is_preliminary and not is_consistent_snapshot(topology):  # intent violations may then need all rounds in full

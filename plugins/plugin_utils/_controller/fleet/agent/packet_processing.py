@@ -14,6 +14,7 @@ from msgspec import Struct
 
 from .....module_utils._host.agent.metrics_log import Throughput
 from .....module_utils._host.overlay.datapath import Delta
+from ...texts import t
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -44,6 +45,7 @@ class _Observation(Struct, frozen=True):
     seconds: float
 
 
+_DATAPATH = "overlay.datapath"
 _INCONCLUSIVE = _Observation("not_shown", 0, 0)
 _MIN_PACKETS = 10  # fewer may be keepalives, or may all have arrived just before the counters were read
 _MIN_PACKETS_TO_WATCH = 2  # this many packets without a visible result justify watching the agent for longer
@@ -56,7 +58,7 @@ _SAMPLING_ERROR = 0.1  # as a share of the misses: a datapath and its ports are 
 @fleet_fact("packet_processing")
 def build_packet_processing(fleet: Fleet) -> Built[Iterable[PacketProcessing]]:
     """List what each agent does with the first packets of connections."""
-    return map(_processing_entry, fleet.agents), about(evidence=["overlay.datapath", "agent.metrics"])
+    return map(_processing_entry, fleet.agents), about(evidence=[_DATAPATH, "agent.metrics"])
 
 
 def has_stopped(host: Host) -> bool:
@@ -72,13 +74,16 @@ def needs_watch(host: Host) -> bool:
 def _processing_entry(host: Host) -> PacketProcessing:
     """Build the entry that classifies the agent's packet processing.
 
-    The activity is None if the datapath was not read, or if a confirmation round got no counter deltas and the metrics show nothing.
+    The activity is None if the datapath was not read, or if the expected counter deltas are missing and the metrics show nothing.
     """
     if host.collection_state("datapath") == "unknown":
         return PacketProcessing(host=host.name, packets=0, seconds=0, reason=host.why_missing("datapath"))
     observation = _classify_activity(host)
-    if observation.activity == "not_shown" and host.is_collected_again and host.datapath["delta"] is None:
-        return PacketProcessing(host=host.name, packets=0, seconds=0, reason="its datapath could not be watched")
+    if observation.activity == "not_shown" and host.datapath["delta"] is None:
+        if _DATAPATH in host.lost_samples:
+            return PacketProcessing(host=host.name, packets=0, seconds=0, reason=t("gap.lost_sample", command=_DATAPATH))
+        if host.is_collected_again:
+            return PacketProcessing(host=host.name, packets=0, seconds=0, reason="its datapath could not be watched")
     is_undecided = observation.activity in ("just_frozen", "no_result")
     return PacketProcessing(
         host=host.name, activity=observation.activity, packets=observation.packets, seconds=observation.seconds, needs_watch=is_undecided

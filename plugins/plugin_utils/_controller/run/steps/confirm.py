@@ -164,7 +164,7 @@ def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collectio
 
 
 def _round_2_params(run: RunState, plan: RoundPlan) -> Mapping[str, Mapping[str, Any]]:
-    """Return the parameters of the probes to repeat, by host: all of them in a sliced run, and otherwise those with a thin sample."""
+    """Return the parameters of the probes to repeat, by host: all of them in a sliced run, and otherwise those of the sampled hosts."""
     if run.record.run.slices:
         return plan_probes(run.analysis).params
     return {host: run.round_2.get(host, {}) for host in plan.sampled_hosts}
