@@ -574,14 +574,15 @@ checks:
     none_reason: the run has no agent host
     skip_when: not present or (present and not known(port.delta))
     skip_reason: needs the port and a second sample of its counters
+    # The GRE port drops the host's own IPv6 router solicitations, which have no tunnel destination: up to two between real samples.
     fails_when: >-
-      (port.delta.rx_dropped > 0 or port.delta.tx_dropped > limit('overlay_tunnel_own_drops'))
+      (port.delta.rx_dropped > 0 or port.delta.tx_dropped > 2)
       and port.delta.drop_ratio >= limit('overlay_tunnel_drop_fail_ratio')
     sample:
       lost: port.delta.rx_dropped + port.delta.tx_dropped
       total: port.delta.rx_dropped + port.delta.tx_dropped + port.delta.rx_packets + port.delta.tx_packets
       minimum: limit('overlay_loss_least')
-    warns_when: port.delta.rx_dropped > 0 or port.delta.tx_dropped > limit('overlay_tunnel_own_drops')
+    warns_when: port.delta.rx_dropped > 0 or port.delta.tx_dropped > 2
     message: >-
       {name} dropped {port.delta.rx_dropped} incoming and {port.delta.tx_dropped} outgoing packets in {port.delta.seconds:.0f} s
       ({port.delta.rx_packets} packets in, {port.delta.tx_packets} out)

@@ -12,6 +12,7 @@ from itertools import groupby
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from accuracy_harness import fleet, smallest, write
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
@@ -38,6 +39,17 @@ class Source(NamedTuple):
 def real_outages() -> list[str]:
     """Return the names of the real records of whole runs in which a fault breaks a function."""
     return [name for name, real in real_records().items() if real.playbook == "analyse" and real.causes]
+
+
+def flaws_of_real(name: str, directory: Path) -> list[str]:
+    """Return the flaws() of a real record, working in an empty directory."""
+    return flaws(real_records()[name].unpack(directory), directory / "less")
+
+
+def flaws_of_generated(fault: str, generation: str, directory: Path) -> list[str]:
+    """Return the flaws() of the smallest fleet with this fault, working in an empty directory."""
+    fleet_state, _expected = fleet(smallest((fault,), generation), generation, 1, (fault,))
+    return flaws(write(fleet_state, directory / "whole").path, directory / "less")
 
 
 def flaws(record: Path, scratch: Path) -> list[str]:

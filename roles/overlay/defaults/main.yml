@@ -11,10 +11,6 @@ overlay_tunnel_drop_fail_ratio: 0.001
 # Lost upcalls, or drops or errors of a tunnel port, from which one sample is a fault. With fewer, the host is sampled again.
 overlay_loss_least: 10
 
-# Outgoing packets that a healthy tunnel port may drop between the two samples. The GRE port drops the host's own IPv6 router
-# solicitations and multicast reports, which have no tunnel destination.
-overlay_tunnel_own_drops: 5
-
 # Warn when this fraction of agent.datapath.max_flow_count is in use (0 to 1).
 overlay_datapath_flows_warn_ratio: 0.8
 

@@ -31,11 +31,6 @@ argument_specs:
         default: 10
         description: Lost upcalls, or drops or errors of a tunnel port, from which one sample is a fault. With fewer, the
           host is sampled again. Must be a number.
-      overlay_tunnel_own_drops:
-        type: raw
-        default: 5
-        description: Outgoing packets that a healthy tunnel port may drop between the two samples. The GRE port drops the
-          host's own IPv6 router solicitations and multicast reports, which have no tunnel destination. Must be a number.
       overlay_datapath_flows_warn_ratio:
         type: raw
         default: 0.8

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import less_evidence
 import pytest
 from accuracy_harness import Case, examine, fleet, grade, reported, smallest, write
 from accuracy_slices import gist, merged
@@ -46,6 +47,11 @@ def test_nothing_is_named_where_nothing_is_wrong(hosts: int) -> None:
 @pytest.mark.parametrize("name", healthy_variants.every())
 def test_no_cause_is_named_for_healthy_variants(name: str) -> None:
     assert examine(Case((), "v5", 14, variant=name)).problems() == []
+
+
+@pytest.mark.parametrize("name", ["2015.06-vm-mtu-1500", "cloud2-agent-stalled"])
+def test_a_real_outage_does_not_pass_with_less_evidence(name: str, tmp_path: Path) -> None:
+    assert less_evidence.flaws_of_real(name, tmp_path) == []
 
 
 @pytest.mark.slow

@@ -384,6 +384,7 @@ gap:
   one_not_checked: ["not checked: {what} ({hosts}): {reason}", "not checked: {what}: {reason}"]
   whether: whether {assertion}
   no_data: the necessary data was not collected
+  not_obtained: "{command} did not run to its end"
   lost_sample: one of the two samples of {command} did not finish
   no_value: ["{command} did not give a necessary value", the collected data lacks a necessary value]
   silent: "{n:host} did not respond: {hosts}"
@@ -1067,7 +1068,7 @@ drop:
 confirmation:
   gone: "gone when checked again: {message}"
   refuted: "ruled out by further traffic: {message}"
-  passed: "passed when collected again; at first, {message}"
+  passed: its evidence was lost at first, and showed nothing wrong when it was collected again
   overtaken: "changed after collection from its host: {message}"
   changing: "not confirmed, because it kept changing: {message}"
   unread: "not confirmed, because it could not be read again: {message}"

@@ -4,15 +4,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
+from functools import cache
 
 from msgspec import Struct, field
 
 from .....module_utils._host.evidence import FINISHED, with_finished_samples_first
 from .....module_utils._host.facts import build_subsystem
+from ...model import Finding, Subject
 from ...record.record import Record
 from ..facts import Facts
 
+_DATAPATH = "overlay.datapath"
 _MAX_HOSTS = 100
 _MAX_CHANCE_LOSSES = 2  # a host that has lost more samples may hang, and would only be waited for again
 
@@ -49,25 +52,32 @@ class LostSamples(Struct):
         return hosts
 
 
-def hosts_tried_again(hosts: Collection[str], lost_samples: LostSamples, later: Facts) -> set[str]:
-    """Return those of these refreshed hosts on which a confirmation round ran every command that did not finish in the first collection.
+def with_new_evidence(unchecked: Sequence[Finding], lost_samples: LostSamples, later: Facts) -> list[Finding]:
+    """Select the findings for which a confirmation round has run again every command that did not finish on their host or peer.
 
-    A check that has no finding on such a host in that round has had its evidence.
+    If their check has no finding there in that round, it has had its evidence.
 
     Args:
         later: The facts of that round.
     """
-    complete = {host.name for host in later.hosts if host.name in later.refreshed_hosts and not host.lost_samples}
 
-    def has_both_samples(host: str) -> bool:
-        return host in complete and 2 in later.record.host(host).rounds
-
+    @cache
     def was_tried_again(host: str) -> bool:
-        lost = _unfinished(later.initial_record, host)
+        lost = _unfinished(later.initial_record, host) if host in later.refreshed_hosts else set()
         has_run_all = bool(lost) and lost <= later.record.outputs(host).keys()
-        return has_run_all and all(map(has_both_samples, lost_samples.groups.get(host, ())))
+        return has_run_all and all(_has_both_samples(later, member) for member in lost_samples.groups.get(host, ()))
 
-    return set(filter(was_tried_again, hosts))
+    def is_peers_loss_made_up(subject: Subject) -> bool:
+        return subject.host in lost_samples.groups.get(subject.peer, ()) and was_tried_again(subject.peer)
+
+    return [finding for finding in unchecked if was_tried_again(finding.subject.host) or is_peers_loss_made_up(finding.subject)]
+
+
+def _has_both_samples(later: Facts, host: str) -> bool:
+    """Return whether a confirmation round has sampled a host twice, and has lost neither sample of its datapath."""
+    if host not in later.refreshed_hosts or 2 not in later.record.host(host).rounds:
+        return False
+    return all(command != _DATAPATH for command, _number in _unfinished(later.record, host))
 
 
 def _tunnel_peers(record: Record, host: str) -> list[str]:

@@ -39,7 +39,7 @@ from ..check_config import CheckConfig
 from ..facts import Facts
 from ..host_facts import topology_of
 from .concurrent_changes import ConcurrentChanges
-from .lost_output import LostSamples, hosts_tried_again
+from .lost_output import LostSamples, with_new_evidence
 from .resampling import Resampling
 from .thin_samples import ThinSamples, hosts_to_sample
 from .unconfirmed import (
@@ -316,20 +316,16 @@ class Confirmation(Struct):
                 self.resampling.inconclusive[finding_key(finding)] = finding
 
     def _clear_unchecked(self, this_round: ConfirmationRound) -> None:
-        """Turn the first collection's findings that lacked evidence into notes, if this round has that evidence and finds nothing."""
+        """Withdraw the first collection's findings that lacked evidence, if this round has that evidence and finds nothing."""
         if this_round.has_partial_snapshot:
             return
         first_findings = (finding for results in self.results.values() for finding in results.reported())
-        unchecked = [
-            finding for finding in first_findings if finding.lacks_evidence and finding.subject.host in this_round.facts.refreshed_hosts
-        ]
-        hosts = hosts_tried_again({finding.subject.host for finding in unchecked}, self.lost_samples, this_round.facts)
+        unchecked = [finding for finding in first_findings if finding.lacks_evidence and finding.check in this_round.checks]
         not_passed = (finding for finding in this_round.findings if finding.status != "info" or needs_watch(finding))
         found = {(finding.check, finding.subject.host) for finding in not_passed}
-        for finding in unchecked:
-            host = finding.subject.host
-            if host in hosts and finding.check in this_round.checks and (finding.check, host) not in found:
-                self.revised_findings.setdefault(finding_key(finding), _downgrade_to_info(finding, "passed"))
+        for finding in with_new_evidence(unchecked, self.lost_samples, this_round.facts):
+            if (finding.check, finding.subject.host) not in found:
+                self.revised_findings.setdefault(finding_key(finding), replace(finding, status="skipped", reason=t("confirmation.passed")))
 
     @property
     def takes_samples(self) -> bool:
@@ -853,11 +849,10 @@ def _downgrade_to_info(finding: Finding, outcome: str) -> Finding:
     """Return a finding that no longer holds, with the status "info" and a message that says why.
 
     Args:
-        outcome: "gone" if it was not seen again, "refuted" if further traffic ruled it out, "passed" if missing evidence has
-            arrived, or _EXPLAINED_BY_CHANGE.
+        outcome: "gone" if it was not seen again, "refuted" if further traffic ruled it out, or _EXPLAINED_BY_CHANGE.
     """
     message = t(f"confirmation.{outcome}", message=finding.reason or finding.message)
-    if outcome in ("refuted", "passed"):  # nothing has changed, so there is no need to check again
+    if outcome == "refuted":  # nothing has changed, so there is no need to check again
         return replace(finding, status="info", message=message, reason="", remedy="", values={})
     return replace(finding, status="info", message=message, reason="", remedy=t("confirmation.again"), values={CONFIRMATION: outcome})
 

@@ -46,6 +46,7 @@ class _Observation(Struct, frozen=True):
 
 
 _DATAPATH = "overlay.datapath"
+_METRICS = "agent.metrics"
 _INCONCLUSIVE = _Observation("not_shown", 0, 0)
 _MIN_PACKETS = 10  # fewer may be keepalives, or may all have arrived just before the counters were read
 _MIN_PACKETS_TO_WATCH = 2  # this many packets without a visible result justify watching the agent for longer
@@ -58,7 +59,7 @@ _SAMPLING_ERROR = 0.1  # as a share of the misses: a datapath and its ports are 
 @fleet_fact("packet_processing")
 def build_packet_processing(fleet: Fleet) -> Built[Iterable[PacketProcessing]]:
     """List what each agent does with the first packets of connections."""
-    return map(_processing_entry, fleet.agents), about(evidence=[_DATAPATH, "agent.metrics"])
+    return map(_processing_entry, fleet.agents), about(evidence=[_DATAPATH, _METRICS])
 
 
 def has_stopped(host: Host) -> bool:
@@ -74,20 +75,26 @@ def needs_watch(host: Host) -> bool:
 def _processing_entry(host: Host) -> PacketProcessing:
     """Build the entry that classifies the agent's packet processing.
 
-    The activity is None if the datapath was not read, or if the expected counter deltas are missing and the metrics show nothing.
+    The activity is None if the datapath was not read, or if the counters or the metrics were lost and the rest shows nothing.
     """
     if host.collection_state("datapath") == "unknown":
         return PacketProcessing(host=host.name, packets=0, seconds=0, reason=host.why_missing("datapath"))
     observation = _classify_activity(host)
-    if observation.activity == "not_shown" and host.datapath["delta"] is None:
-        if _DATAPATH in host.lost_samples:
-            return PacketProcessing(host=host.name, packets=0, seconds=0, reason=t("gap.lost_sample", command=_DATAPATH))
-        if host.is_collected_again:
-            return PacketProcessing(host=host.name, packets=0, seconds=0, reason="its datapath could not be watched")
+    if observation.activity == "not_shown" and (reason := _why_not_observable(host)):
+        return PacketProcessing(host=host.name, packets=0, seconds=0, reason=reason)
     is_undecided = observation.activity in ("just_frozen", "no_result")
     return PacketProcessing(
         host=host.name, activity=observation.activity, packets=observation.packets, seconds=observation.seconds, needs_watch=is_undecided
     )
+
+
+def _why_not_observable(host: Host) -> str:
+    """Return which lost evidence might have shown a hung agent, or "" if none was lost."""
+    if _DATAPATH in host.lost_samples:
+        return t("gap.lost_sample", command=_DATAPATH)
+    if host.is_collected_again and host.datapath["delta"] is None:
+        return "its datapath could not be watched"
+    return t("gap.not_obtained", command=_METRICS) if _METRICS in (host.info["missing"] or ()) else ""
 
 
 def _classify_activity(host: Host) -> _Observation:
