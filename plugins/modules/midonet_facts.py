@@ -112,6 +112,8 @@ ansible_facts:
             answer_reason: {description: Why collection was incomplete; empty if it was complete., type: str}
             missing: {description: 'IDs of commands that were skipped, could not start or did not finish.', type: list,
               elements: str}
+            lost_samples: {description: 'IDs of commands that ran twice and finished only once, so that their counters
+                show no rate.', type: list, elements: str}
             broken:
               description: A damaged namespace, file or file system that a service needs; null if none was found.
               type: dict
@@ -1128,6 +1130,7 @@ ansible_facts:
           answer: complete
           answer_reason: ''
           missing: []
+          lost_samples: []
           broken: null
           hostname: compute1
           kernel: 7.3.0-fc-v793

@@ -110,16 +110,16 @@ def _sources(record: Record, whole: Diagnosis) -> Iterator[Source]:
     for command, number in sorted(commands):
         role = command.partition(".")[0]
         hosts = everywhere if role == "topology" else faulty
-        yield Source(role, f"{command} in round {number}", _changing(hosts, command, _timed_out, [number]))
+        yield Source(role, f"{command} in round {number}", changing(hosts, command, _timed_out, [number]))
     for host in faulty:
         yield Source(host, f"an answer from {host}", lambda collection, host=host: _silence(collection, host))
     kinds = _kinds_in(record)
     for kind in kinds:
-        yield Source("kinds", f"the objects of kind {kind}", _changing(everywhere, _NSDB, _without_section(kind)))
+        yield Source("kinds", f"the objects of kind {kind}", changing(everywhere, _NSDB, _without_section(kind)))
     for kind in filter(kinds.__contains__, _LEARNED_KINDS):
-        yield Source("idle", f"learned entries of kind {kind}", _changing(everywhere, _NSDB, _without_entries(kind)))
+        yield Source("idle", f"learned entries of kind {kind}", changing(everywhere, _NSDB, without_entries(kind)))
     for command, text in _IDLE_OUTPUTS.items():
-        yield Source("idle", f"entries in {command}", _changing(faulty, command, lambda output, text=text: replace(output, stdout=text)))
+        yield Source("idle", f"entries in {command}", changing(faulty, command, lambda output, text=text: replace(output, stdout=text)))
 
 
 def _kinds_in(record: Record) -> list[str]:
@@ -128,7 +128,9 @@ def _kinds_in(record: Record) -> list[str]:
     return sorted({kind for output in outputs if output for kind in re.findall(r"^### ([A-Z]\w+)\n\[\{", output.stdout, re.MULTILINE)})
 
 
-def _changing(hosts: Collection[str], command: str, change: Change, rounds: Collection[int] = (1, 2, 3)) -> Callable[[Record], None]:
+def changing(hosts: Collection[str], command: str, change: Change, rounds: Collection[int] = (1, 2, 3)) -> Callable[[Record], None]:
+    """Return an edit that applies a change to these hosts' outputs of one command."""
+
     def edit(collection: Record) -> None:
         for host in set(hosts).intersection(collection.hosts()):
             outputs = [output for output in collection.outputs(host).values() if output.command_id == command]
@@ -148,7 +150,7 @@ def _without_section(kind: str) -> Change:
     return lambda output: replace(output, stdout=section.sub("", output.stdout))
 
 
-def _without_entries(kind: str) -> Change:
+def without_entries(kind: str) -> Change:
     """Return a change that lets all entries of a learned table expire."""
 
     def change(output: Output) -> Output:

@@ -10,7 +10,9 @@ import less_evidence
 import pytest
 from accuracy_harness import Case, examine, fleet, grade, reported, smallest, write
 from accuracy_slices import gist, merged
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
+from real_records import real_records
 from simulator import healthy_variants, inject
 
 
@@ -49,9 +51,18 @@ def test_no_cause_is_named_for_healthy_variants(name: str) -> None:
     assert examine(Case((), "v5", 14, variant=name)).problems() == []
 
 
-@pytest.mark.parametrize("name", ["2015.06-vm-mtu-1500", "cloud2-agent-stalled"])
+@pytest.mark.parametrize("name", ["2015.06-vm-mtu-1500", "cloud2-agent-stalled"])  # each has shown a flaw
 def test_a_real_outage_does_not_pass_with_less_evidence(name: str, tmp_path: Path) -> None:
     assert less_evidence.flaws_of_real(name, tmp_path) == []
+
+
+def test_a_stale_agent_is_not_seen_working_once_the_bridges_have_forgotten_its_vms(tmp_path: Path) -> None:
+    record = Record.open(real_records()["stale-rule-added"].unpack(tmp_path))
+    for collection in (record, *record.confirmation_rounds()):
+        less_evidence.changing(record.hosts(), "topology.nsdb", less_evidence.without_entries("MacEntry"))(collection)
+    [connections] = [function for function in Analysis(record).diagnosis["functions"] if function["name"] == "connections"]
+    assert connections["state"] == "not_tested"
+    assert "no MAC table says which port" in connections["detail"]
 
 
 @pytest.mark.slow

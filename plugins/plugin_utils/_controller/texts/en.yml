@@ -1092,6 +1092,7 @@ thin_sample:
     - "A small loss on {host} did not go on when sampled again: {message}"
 
 flows:
+  unknown_port: a flow drops packets for {address}, and no MAC table says which port has that address
   drops: it drops {packet}
   sends: ["it sends {packet} to {place} as {nat}", "it sends {packet} to {place}"]
   nowhere: a port that is gone

@@ -18,7 +18,7 @@ from msgspec import Struct, field
 
 from .....module_utils._host.overlay.flow_sample import COMMAND, Ends, Handshakes, SampledFlow
 from ...network.ip import MalformedAddress
-from ...network.packet import ARP, ARP_REQUEST, ICMP, IPV4, TCP, UDP, Packet
+from ...network.packet import ARP, ARP_REQUEST, ICMP, IPV4, TCP, UDP, Packet, is_multicast_mac
 from ...texts import t
 from ...topology.diff.history_window import HistoryWindow
 from ...topology.explain import drops, names
@@ -26,6 +26,7 @@ from ...topology.explain.events import Event
 from ...topology.model import NotSimulated, Topology, group_by
 from ...topology.model.history import Since
 from ...topology.simulation import Disposition, Outcome
+from ...topology.simulation.outcome import StepKind
 from ...topology.simulation.revalidation import InstalledFlow, Revalidator, Verdict, objects_on_path
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
@@ -108,6 +109,13 @@ class FlowReplay(Struct, frozen=True):
         If a later flow with the same key agrees with the topology, the agent has caught up.
         """
         return " ".join([self.flow.port_id, self.flow.received.destination, *self.decision])
+
+    @property
+    def drops_for_unknown_port(self) -> bool:
+        """Whether the flow drops a unicast packet that the topology floods to some VMs, one of which may be its receiver."""
+        floods = (step for step in self.outcome.steps if step.kind is StepKind.FLOOD)
+        is_flooded = any(not is_multicast_mac(step.packet.destination_mac) for step in floods)
+        return self.flow.sent is None and is_flooded and bool(self.outcome.deliveries)
 
     def matches_traffic_key(self, traffic: str) -> bool:
         """Return whether this flow has the ingress port, destination and service in another flow's `traffic` key.
@@ -221,12 +229,17 @@ def build_revalidated_flows(fleet: Fleet, replays: list[FlowReplay]) -> Built[It
 def _agreement_entry(host: Host, replays: Sequence[FlowReplay]) -> RevalidatedFlows:
     """Build the entry for a host on which no flow contradicts the topology.
 
-    `confirmed` counts the flows that forward IPv4 packets as simulated. It is None if the sample or the datapath was not read in full.
+    `confirmed` counts the flows that forward IPv4 packets as simulated. It is None if the sample or the datapath was not read in
+    full, or if a drop cannot be judged because a bridge has forgotten where the receiver is.
     """
     for subsystem in ("flow_sample", "datapath"):
         lacks_data = host.collection_state(subsystem) == "unknown" or not host.is_complete(subsystem)
         if lacks_data and host.collection_state("flow_sample") != "not_applicable":
             return RevalidatedFlows(host=host.name, confirmed=None, reason=host.why_missing(subsystem))
+    if unexplained := next((replay for replay in replays if replay.drops_for_unknown_port), None):
+        return RevalidatedFlows(
+            host=host.name, confirmed=None, reason=t("flows.unknown_port", address=unexplained.flow.received.destination)
+        )
     forwarding = (replay for replay in replays if replay.flow.sent and replay.flow.sent.ether_type == IPV4)
     return RevalidatedFlows(host=host.name, confirmed=sum(replay.verdict == "agrees" for replay in forwarding))
 
