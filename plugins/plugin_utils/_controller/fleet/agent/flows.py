@@ -236,10 +236,8 @@ def _agreement_entry(host: Host, replays: Sequence[FlowReplay]) -> RevalidatedFl
         lacks_data = host.collection_state(subsystem) == "unknown" or not host.is_complete(subsystem)
         if lacks_data and host.collection_state("flow_sample") != "not_applicable":
             return RevalidatedFlows(host=host.name, confirmed=None, reason=host.why_missing(subsystem))
-    if unexplained := next((replay for replay in replays if replay.drops_for_unknown_port), None):
-        return RevalidatedFlows(
-            host=host.name, confirmed=None, reason=t("flows.unknown_port", address=unexplained.flow.received.destination)
-        )
+    if dropping := next((replay.flow for replay in replays if replay.drops_for_unknown_port), None):
+        return RevalidatedFlows(host=host.name, confirmed=None, reason=t("flows.unknown_port", address=dropping.received.destination))
     forwarding = (replay for replay in replays if replay.flow.sent and replay.flow.sent.ether_type == IPV4)
     return RevalidatedFlows(host=host.name, confirmed=sum(replay.verdict == "agrees" for replay in forwarding))
 

@@ -11,6 +11,7 @@ from collections.abc import Iterable
 from typing import Annotated, Literal
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from .....module_utils._host.agent.metrics_log import Throughput
 from .....module_utils._host.overlay.datapath import Delta
@@ -82,6 +83,8 @@ def _processing_entry(host: Host) -> PacketProcessing:
     observation = _classify_activity(host)
     if observation.activity == "not_shown" and (reason := _why_not_observable(host)):
         return PacketProcessing(host=host.name, packets=0, seconds=0, reason=reason)
+    if observation.activity == "no_result" and _has_lost_metrics(host):  # only they could have told rules that drop from a hung agent
+        observation = replace(observation, activity="just_frozen")
     is_undecided = observation.activity in ("just_frozen", "no_result")
     return PacketProcessing(
         host=host.name, activity=observation.activity, packets=observation.packets, seconds=observation.seconds, needs_watch=is_undecided
@@ -94,7 +97,11 @@ def _why_not_observable(host: Host) -> str:
         return t("gap.lost_sample", command=_DATAPATH)
     if host.is_collected_again and host.datapath["delta"] is None:
         return "its datapath could not be watched"
-    return t("gap.not_obtained", command=_METRICS) if _METRICS in (host.info["missing"] or ()) else ""
+    return t("gap.not_obtained", command=_METRICS) if _has_lost_metrics(host) else ""
+
+
+def _has_lost_metrics(host: Host) -> bool:
+    return _METRICS in (host.info["missing"] or ())
 
 
 def _classify_activity(host: Host) -> _Observation:
