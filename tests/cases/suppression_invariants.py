@@ -46,7 +46,11 @@ def assert_nothing_hides(fault: str, generation: Any, directory: Path) -> None:
     record.write_json("diagnosis.json", plain)
     findings = [finding for results in analysis.confirmation().results.values() for finding in results.reported()]
     results = {name: under(replace(rules, **options)) for name, options in _suppressions(findings, record.hosts())}
-    results["an earlier record, and a confirmation"] = Analysis(_confirmed_copy(record, directory / "2027-01-02T00-00-00")).save_diagnosis()
+    confirmed = Analysis(_confirmed_copy(record, directory / "2027-01-02T00-00-00")).save_diagnosis()
+    if analysis.confirmation().to_sample_again:  # more samples may narrow a lossy pair of hosts down to one of them
+        assert confirmed["affected_vm_count"]
+    else:
+        results["an earlier record, and a confirmation"] = confirmed
     expected = affected_csv(plain["causes"], facts.overview.vms)
     for name, result in results.items():
         assert result["verdict"]["exceeded"] and not result["tool_errors"], name
