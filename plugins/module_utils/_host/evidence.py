@@ -528,7 +528,7 @@ def generation(outputs: Outputs, host: Mapping[str, Any]) -> Generation | None:
         major = int(version[1][:6])
         # MidoNet was numbered by year (2014.11 … 2015.06) before it was numbered 5.
         return "v5" if 5 <= major < 2000 else "legacy"
-    collector_guess = host.get("generation")
+    collector_guess: Generation | None = host.get("generation")
     if collector_guess in ("legacy", "v5"):
         return collector_guess
     # The format of 5.x proves nothing, because our own reader of the datapath prints it on every host.
