@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import argparse
 import sys
+from collections.abc import Callable
 from pathlib import Path
 
 _HERE = Path(__file__).resolve().parent
@@ -36,8 +37,12 @@ def fleet(
     ports: int = 0,
     nameless: bool = False,
     deleted: int = 0,
+    finish: Callable[[Fleet], object] | None = None,
 ) -> tuple[FleetState, inject.Expected]:
-    """Build a fleet with decoys and faults, and return its simulated state and the expected diagnosis."""
+    """Build a fleet with decoys and faults, and return its simulated state and the expected diagnosis.
+
+    `finish` changes the model after the faults, and before its behaviour is derived.
+    """
     built: Fleet = layout.build(hosts, generation, seed)
     if ports:
         tenants.populate(built, ports)
@@ -48,6 +53,8 @@ def fleet(
     if variant:
         healthy_variants.lay(built, variant)
     expected = inject.inject(built, [inject.load(one) if isinstance(one, str) else one for one in wanted])
+    if finish:
+        finish(built)
     return fleet_state(built), expected
 
 

@@ -291,11 +291,17 @@ class Vm:
     name: str | None = None
     project: str | None = None
     project_name: str | None = None
+    in_nova: dict[str, Any] | None = None  # its state, as a record stores it; None: Nova gives no answer
 
     @property
     def is_plugged(self) -> bool:
         """Whether the tap is a port of the datapath."""
         return self.bound and self.in_datapath and self.exists and self.admin_up
+
+    @property
+    def server(self) -> str:
+        """Nova's ID of the VM."""
+        return self.uuid or self.port[:8][::-1] + self.port[8:]
 
     @property
     def mac(self) -> str:
@@ -553,6 +559,23 @@ class Rack:
     uplink: bool = True
 
 
+class Loss(NamedTuple):
+    """The share of packets that a path loses, among those of at least `least_bytes`."""
+
+    share: float
+    least_bytes: int = 0
+    spares_pings: bool = False  # it lies in the tunnel's ports, which only the VMs' packets pass
+
+
+@dataclass(frozen=True)
+class Noise:
+    """Failures by chance, which are independent of each other and drawn again in each collection."""
+
+    seed: int = 0
+    ping_loss: float = 0.0  # the chance that a ping of any kind gets no reply
+    timeouts: float = 0.0  # the chance that an attempt to run a command times out
+
+
 @dataclass
 class Fleet:
     seed: int
@@ -584,9 +607,18 @@ class Fleet:
     dropped_tunnels: dict[tuple[str, str], int] = field(default_factory=dict)
     misled_tunnels: dict[tuple[str, str], str] = field(default_factory=dict)  # by (source, destination): the actual receiver
     loss_to: dict[str, float] = field(default_factory=dict)  # host: the share of packets that is lost on the way to it
+    path_loss: dict[tuple[str, str], Loss] = field(default_factory=dict)  # by (source host, destination host)
+    noise: Noise = Noise()
     traffic: Traffic | None = None  # replaces the drawn conversations
     routers_drop_pings: bool = False
     age_s: int = 600  # how long faults have been there
+
+    def loss(self, source: str, destination: str, size: int, of_vms: bool = False) -> float:
+        """Return the share of the packets of `size` bytes that are lost on the way from one host to another."""
+        loss = self.path_loss.get((source, destination))
+        if loss is None or size < loss.least_bytes or (loss.spares_pings and not of_vms):
+            return 0.0
+        return loss.share
 
     def of(self, group: str) -> list[Host]:
         """Return the hosts of a group, sorted by name."""

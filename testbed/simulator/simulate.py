@@ -60,7 +60,10 @@ class FleetState:
         key = (host.name, address, "")
         found = self._paths.get(key)
         if found is None:
-            found = self._paths[key] = self._find_path(host, address)
+            found = self._find_path(host, address)
+            if self.fleet.loss(host.name, found.to, size=0) == 1:
+                found = PacketPath("lost", found.link, found.next_hop)
+            self._paths[key] = found
         return found
 
     def _find_path(self, host: Host, address: str) -> PacketPath:
@@ -291,7 +294,10 @@ def _send_traffic(found: FleetState, host: Host, other: Host) -> None:
             and _accepts(found, host, to, size)
             and size + _HEADERS_OF_TUNNEL <= packet_path.mtu
         ):
-            to.conversations.append(Conversation(source, False, packets, more, size, dropped=to is not other))
+            loss = fleet.loss(host.name, to.name, size + _HEADERS_OF_TUNNEL, of_vms=True)
+            arrived, more_arrived = (count - math.ceil(loss * count) for count in (packets, more))
+            if arrived:
+                to.conversations.append(Conversation(source, False, arrived, more_arrived, size, dropped=to is not other))
 
 
 def _zone_address(members: list[tuple[str, str]], host: Host) -> str:

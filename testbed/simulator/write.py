@@ -7,10 +7,10 @@ from __future__ import annotations
 import math
 import random
 from collections import defaultdict
-from collections.abc import Iterator
-from dataclasses import replace
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass, replace
 from datetime import datetime, timezone
-from functools import cache
+from functools import cache, cached_property
 from itertools import zip_longest
 from pathlib import Path
 from typing import Any
@@ -23,7 +23,7 @@ from formats.rest import Api
 
 from simulator import devices, topology
 from simulator.healthy_variants import edited
-from simulator.model import BETWEEN_ROUNDS, STARTED, Agent, Datapath, Fleet, Host, Speaker, drawn, drawn_between
+from simulator.model import BETWEEN_ROUNDS, STARTED, Agent, Datapath, Fleet, Host, Noise, Speaker, drawn, drawn_between
 from simulator.printers import (
     bgp,
     ethtool,
@@ -54,6 +54,10 @@ CommandOutputs = list[tuple[str, CommandResult]]  # (command ID, (stdout, stderr
 _SMALL_PACKETS = 20
 _ONE_WAY_PACKETS = 60  # in a zone of more than 30 members
 _LOST_ON_LOSSY = 0.05
+_TRACE_PROBES = 3  # tracepath tries each hop three times
+
+_MAX_RETRIED = 2  # a host on which more commands time out is taken to hang
+_FLOWS_ADDED_IN_WATCH = 3
 
 _NSDB_READERS = 4
 _API_IN_FULL = {
@@ -67,27 +71,86 @@ _API_IN_FULL = {
 NOT_REACHED = "ssh: connect to host {address} port 22: Connection timed out"
 
 
-def write(fleet_state: FleetState, path: Path, lose: float = 0.0, heavy: bool = False, tries_nsdb: bool = True, look: int = 0) -> Record:
+@dataclass(frozen=True)
+class Look:
+    """One collection: by default the first, and otherwise a confirmation round.
+
+    Attributes:
+        hosts: The hosts to collect from; None for all. The readers of the topology are added.
+        watched: The hosts whose agent is watched until it shows that it works.
+        partial_read_ids: The objects to read from NSDB; empty for all.
+    """
+
+    number: int = 0
+    hosts: Collection[str] | None = None
+    watched: Collection[str] = ()
+    reads_topology: bool = True
+    partial_read_ids: tuple[str, ...] = ()
+
+
+FIRST_LOOK = Look()
+
+
+class StoredTopology:
+    """A fleet's topology as the API and NSDB have it. It is slow to render, so the collections from an unchanged fleet can share one."""
+
+    def __init__(self, fleet_state: FleetState) -> None:
+        self._fleet_state = fleet_state
+        self._snapshots: dict[tuple[str, str, tuple[str, ...]], CommandResult] = {}
+
+    @cached_property
+    def api(self) -> Api:
+        return topology.api(self._fleet_state)
+
+    @cached_property
+    def _tree(self) -> nsdb.Tree:
+        return nsdb.tree(self.api.objects, self._fleet_state.fleet.generation)
+
+    def snapshot(self, server: str, mode: str, names: tuple[str, ...]) -> CommandResult:
+        """Return the result of reading the named objects from a ZooKeeper server, or all objects if there are no names."""
+        key = server, mode, names
+        if key not in self._snapshots:
+            self._snapshots[key] = nsdb.snapshot(self._tree, server, mode, names=names)
+        return self._snapshots[key]
+
+
+def write(
+    fleet_state: FleetState,
+    path: Path,
+    lose: float = 0.0,
+    heavy: bool = False,
+    tries_nsdb: bool = True,
+    stored: StoredTopology | None = None,
+) -> Record:
     """Write the record into an empty or new directory.
 
     Args:
-        lose: The fraction of commands that time out, chosen by the seed.
+        lose: The fraction of commands that time out in every attempt, chosen by the seed.
         heavy: Whether to include the commands that only modules run, and a fleet run omits.
         tries_nsdb: See host_outputs().
-        look: The number of a confirmation round, in which other pings are lost.
     """
     fleet = fleet_state.fleet
     record = Record.create(path, manifest(fleet))
-    for name, (first, second) in host_outputs(fleet_state, lose, heavy, tries_nsdb, look):
-        host = fleet.hosts[name]
-        if not host.powered:
-            record.write_host_output(name, host.groups, 1, "not_reached", NOT_REACHED.format(address=host.management), [])
-            continue
-        clock = {"skew_s": host.clock.skew_s, "skew_error_s": host.clock.skew_error_s}
-        for number, outputs in ((1, first), (2, second)):
-            if outputs:
-                record.write_host_output(name, host.groups, number, "complete", "", outputs, clock if number == 1 else None)
+    for name, (first, second) in host_outputs(fleet_state, lose, heavy, tries_nsdb, stored=stored):
+        write_host(record, fleet, name, first, second)
     return record
+
+
+def write_host(record: Record, fleet: Fleet, name: str, first: list[Output], second: list[Output]) -> None:
+    """Write a host's outputs of both rounds, or that it was not reached."""
+    host = fleet.hosts[name]
+    if not host.powered:
+        record.write_host_output(name, host.groups, 1, "not_reached", NOT_REACHED.format(address=host.management), [])
+        return
+    clock = {"skew_s": host.clock.skew_s, "skew_error_s": host.clock.skew_error_s}
+    for number, outputs in ((1, first), (2, second)):
+        if not outputs:
+            continue
+        unfinished = [output.command_id for output in outputs if output.state == "timeout"] if fleet.noise.timeouts else []
+        reason = f"{len(unfinished)} of {len(outputs)} commands timed out or were not run: {', '.join(unfinished)}" if unfinished else ""
+        record.write_host_output(
+            name, host.groups, number, "partial" if reason else "complete", reason, outputs, clock if number == 1 else None
+        )
 
 
 def write_flows(fleet: Fleet, directory: Path) -> None:
@@ -118,33 +181,51 @@ def _instant(seconds: float, zone: str) -> str:
 
 
 def host_outputs(
-    fleet_state: FleetState, lose: float = 0.0, heavy: bool = False, tries_nsdb: bool = True, look: int = 0
+    fleet_state: FleetState,
+    lose: float = 0.0,
+    heavy: bool = False,
+    tries_nsdb: bool = True,
+    look: Look = FIRST_LOOK,
+    stored: StoredTopology | None = None,
 ) -> Iterator[tuple[str, tuple[list[Output], list[Output]]]]:
     """Yield each host's name with its outputs of both rounds.
 
     Without `tries_nsdb`, simulate a run with midonet_skip_evidence=topology.nsdb.
     """
     fleet = fleet_state.fleet
-    of_topology = _topology(fleet_state, lose, heavy, tries_nsdb)
+    of_topology = (
+        _topology(fleet_state, lose, heavy, tries_nsdb, look, stored or StoredTopology(fleet_state)) if look.reads_topology else {}
+    )
     peers, pinged = probe_peers(fleet_state), _pinged_servers(fleet)
     clients, extra_connections = _clients(fleet_state), _extra_connections(fleet)
     for name in sorted(fleet.hosts):
         host = fleet.hosts[name]
-        rng = random.Random(f"answers {fleet.seed} {name}{look or ''}")
+        rng = random.Random(f"answers {fleet.seed} {name}{look.number or ''}")
+        if look.hosts is not None and name not in look.hosts:
+            if name in of_topology:
+                yield name, (_outputs(_edited(of_topology[name], host, 1), 1, fleet, name, lose, look.number), [])
+            continue
         if not host.powered:
             yield name, ([], [])
             continue
         first = _round_one(fleet_state, host, clients.get(name, []), extra_connections.get(host.address, []), of_topology.get(name, []))
         first += _heavy(fleet_state, host) if heavy else []
-        second = _round_two(fleet_state, host, peers.get(name), pinged.get(name, []), rng)
+        later = _after_watch(host) if name in look.watched else host
+        second = _round_two(fleet_state, later, peers.get(name), pinged.get(name, []), rng, look=look.number)
         # ZooKeeper's request queue is sampled in both rounds.
         second += [one for one in _zookeeper(fleet_state, host, clients.get(name, []), 2) if one[0] == "zookeeper.srvr"]
         first, second = first + _examples(host, 1, heavy), second + _examples(host, 2, heavy)
-        first, second = (
-            [(command_id, edited(command_id, result, host.edits, round)) for command_id, result in one]
-            for round, one in enumerate((first, second), 1)
-        )
-        yield name, (_outputs(first, 1, fleet, name, lose), _outputs(second, 2, fleet, name, lose))
+        first, second = _edited(first, host, 1), _edited(second, host, 2)
+        yield name, (_outputs(first, 1, fleet, name, lose, look.number), _outputs(second, 2, fleet, name, lose, look.number))
+
+
+def _edited(results: CommandOutputs, host: Host, round: int) -> CommandOutputs:
+    return [(command_id, edited(command_id, result, host.edits, round)) for command_id, result in results]
+
+
+def _after_watch(host: Host) -> Host:
+    """Return the host as a watch leaves it. No generated agent hangs, so sooner or later the number of its flows changes."""
+    return replace(host, datapath=host.datapath and replace(host.datapath, more_flows=_FLOWS_ADDED_IN_WATCH))
 
 
 def state_of(fleet_state: FleetState, host: Host) -> dict[str, CommandResult]:
@@ -202,7 +283,7 @@ def _round_one(
 def pings(fleet_state: FleetState, name: str, source: str, peers: list[str], size: int) -> list[Output]:
     """Return the outputs of a host's tunnel pings to `peers`, with `size` in bytes on the wire."""
     rng = random.Random(f"answers {fleet_state.fleet.seed} {name}")
-    return _outputs(_pings(fleet_state, fleet_state.fleet.hosts[name], (source, peers, size), rng), 2, fleet_state.fleet, name, 0.0)
+    return _outputs(_pings(fleet_state, fleet_state.fleet.hosts[name], (source, peers, size), rng, 0), 2, fleet_state.fleet, name, 0.0, 0)
 
 
 @cache
@@ -239,13 +320,14 @@ def _heavy(fleet_state: FleetState, host: Host) -> CommandOutputs:
     return found
 
 
-def _outputs(result: CommandOutputs, round: int, fleet: Fleet, name: str, lose: float) -> list[Output]:
+def _outputs(result: CommandOutputs, round: int, fleet: Fleet, name: str, lose: float, look: int) -> list[Output]:
     """Convert command results to Output records, timing out the fraction `lose` of them.
 
     Each command is randomised independently, so that adding a command does not change the others.
     """
     outputs = []
     whose = (fleet.seed, name)
+    by_chance = timed_out_by_chance(fleet.noise, [command_id for command_id, _result in result], look, name, round)
     # A record holds the time by the host's clock.
     moment = int(system.local_time(fleet.hosts[name].clock).timestamp()) + (round - 1) * BETWEEN_ROUNDS
     for command_id, (text, stderr, code) in result:
@@ -260,10 +342,26 @@ def _outputs(result: CommandOutputs, round: int, fleet: Fleet, name: str, lose: 
             reason="" if not code else stderr.rstrip("\n").rpartition("\n")[2] or f"exit code {code}",
             started=_instant(moment, "Z"),
         )
-        if _is_lost(fleet, name, command_id, round, lose):
+        if command_id in by_chance or _is_lost(fleet, name, command_id, round, lose):
             output = replace(output, state="timeout", exit_code=None, stdout="", stderr="", reason="still running after 5 s")
         outputs.append(output)
     return outputs
+
+
+def timed_out_by_chance(noise: Noise, command_ids: list[str], *call: object) -> list[str]:
+    """Return the commands of one call to a host that are left without output after a run's retry.
+
+    A run retries a command once, unless it reads the topology or the host seems to hang. `call` tells the calls apart.
+    """
+
+    def times_out(command_id: str, attempt: int) -> bool:
+        return drawn("timeout", noise.seed, *call, command_id, attempt) < noise.timeouts
+
+    timed_out = [command_id for command_id in command_ids if times_out(command_id, 1)] if noise.timeouts else []
+    retried = [command_id for command_id in timed_out if not command_id.startswith("topology.")]
+    if len(retried) > _MAX_RETRIED:
+        return timed_out
+    return [command_id for command_id in timed_out if command_id not in retried or times_out(command_id, 2)]
 
 
 def _is_lost(fleet: Fleet, name: str, command_id: str, round: int, share: float) -> bool:
@@ -412,21 +510,25 @@ def _api_failure(fleet_state: FleetState, host: Host) -> CommandResult | None:
     return None if fleet_state.api_works(host) else rest.no_database()
 
 
-def _topology(fleet_state: FleetState, lose: float, heavy: bool, tries_nsdb: bool) -> dict[str, CommandOutputs]:
+def _topology(
+    fleet_state: FleetState, lose: float, heavy: bool, tries_nsdb: bool, look: Look, stored: StoredTopology
+) -> dict[str, CommandOutputs]:
     """Return the results of the topology commands by host.
 
     As in run/topology_readers.py, a few hosts try NSDB in turn. The whole topology is fetched from the API only if they all fail.
     """
     fleet = fleet_state.fleet
-    api = topology.api(fleet_state)
     found: dict[str, CommandOutputs] = defaultdict(list)
     is_read = False
     for host in _nsdb_readers(fleet) if tries_nsdb else ():
-        text, stderr, code = _nsdb(fleet_state, host, api)
+        text, stderr, code = _nsdb(fleet_state, host, stored, look.partial_read_ids)
         found[host.name].append(("topology.nsdb", (text, stderr, code)))
-        is_read = code == 0 and not _is_lost(fleet, host.name, "topology.nsdb", 1, lose)
+        by_chance = timed_out_by_chance(fleet.noise, ["topology.nsdb"], look.number, host.name, 1)
+        is_read = code == 0 and not by_chance and not _is_lost(fleet, host.name, "topology.nsdb", 1, lose)
         if is_read:
             break
+    if is_read and look.number:
+        return found
     for host in fleet.of("api"):
         printers = {"topology.rest": rest.brief_lists} if is_read else _API_IN_FULL
         if heavy:
@@ -436,7 +538,7 @@ def _topology(fleet_state: FleetState, lose: float, heavy: bool, tries_nsdb: boo
         if failure:
             found[host.name].append(("topology.rest", failure))
         else:
-            found[host.name] += [(command_id, _ok(printer(api))) for command_id, printer in printers.items()]
+            found[host.name] += [(command_id, _ok(printer(stored.api))) for command_id, printer in printers.items()]
             is_read = True
     return found
 
@@ -448,7 +550,7 @@ def _nsdb_readers(fleet: Fleet) -> list[Host]:
     return [fleet.hosts[name] for name in in_turn][:_NSDB_READERS]
 
 
-def _nsdb(fleet_state: FleetState, host: Host, api: Api) -> CommandResult:
+def _nsdb(fleet_state: FleetState, host: Host, stored: StoredTopology, names: tuple[str, ...]) -> CommandResult:
     fleet = fleet_state.fleet
     known = client_servers(fleet, host) if host.agent or host.api else [f"{host.address}:2181"]
     owners = {server: fleet_state.path_to(host, server.rpartition(":")[0]).to for server in known if fleet_state.serves(host, server)}
@@ -456,7 +558,7 @@ def _nsdb(fleet_state: FleetState, host: Host, api: Api) -> CommandResult:
         return nsdb.unreachable(known)
     server = min(owners, key=lambda server: owners[server] == fleet_state.leader)
     mode = _mode(fleet_state, fleet.hosts[owners[server]])
-    return nsdb.snapshot(nsdb.tree(api.objects, fleet.generation), server, mode)
+    return stored.snapshot(server, mode, names)
 
 
 def _bgp(fleet_state: FleetState, host: Host) -> CommandOutputs:
@@ -542,7 +644,13 @@ def _api(fleet_state: FleetState, host: Host) -> CommandOutputs:
 
 
 def _round_two(
-    fleet_state: FleetState, host: Host, probes: tuple[str, list[str], int] | None, servers_: list[str], rng: random.Random, sample: int = 2
+    fleet_state: FleetState,
+    host: Host,
+    probes: tuple[str, list[str], int] | None,
+    servers_: list[str],
+    rng: random.Random,
+    sample: int = 2,
+    look: int = 0,
 ) -> CommandOutputs:
     links = devices.links(host)
     found: CommandOutputs = [
@@ -553,9 +661,9 @@ def _round_two(
     if host.datapath:
         found.append(("overlay.datapath", _datapath(host, host.datapath, sample)))
     if probes and host.is_agent:
-        found += _pings(fleet_state, host, probes, rng)
+        found += _pings(fleet_state, host, probes, rng, look)
     if servers_:
-        found.append(("underlay.ping_servers", _ok("".join(_ping_server(fleet_state, host, address, rng) for address in servers_))))
+        found.append(("underlay.ping_servers", _ok("".join(_ping_server(fleet_state, host, address, rng, look) for address in servers_))))
     if host.zookeeper:
         voters = [
             f"{address}:3888" for number, address, observer in host.zookeeper.servers if number != host.zookeeper.my_id and not observer
@@ -575,11 +683,11 @@ def _round_two(
     return found
 
 
-def _pings(fleet_state: FleetState, host: Host, probes: tuple[str, list[str], int], rng: random.Random) -> CommandOutputs:
+def _pings(fleet_state: FleetState, host: Host, probes: tuple[str, list[str], int], rng: random.Random, look: int) -> CommandOutputs:
     source, peers, usual = probes
     return [
-        ("underlay.ping", _ok("".join(_ping_small(fleet_state, host, source, peer, rng) for peer in peers))),
-        ("underlay.ping_full_size", _ok(_ping_full_size(fleet_state, host, source, peers, usual, rng))),
+        ("underlay.ping", _ok("".join(_ping_small(fleet_state, host, source, peer, rng, look) for peer in peers))),
+        ("underlay.ping_full_size", _ok(_ping_full_size(fleet_state, host, source, peers, usual, rng, look))),
     ]
 
 
@@ -589,7 +697,21 @@ def _pinged_servers(fleet: Fleet) -> dict[str, list[str]]:
     return {host.name: [one.address for one in pinged if one is not host] for host in [*fleet.agents, *pinged][:8]}
 
 
-def _ping_server(fleet_state: FleetState, host: Host, address: str, rng: random.Random) -> str:
+def _replies(fleet: Fleet, host: Host, packet_path: PacketPath, size: int, sent: int, *series: object) -> int:
+    """Count the replies to `sent` pings of `size` bytes, after the path's loss in both directions and the noise.
+
+    `series` tells a host's series of pings apart. With the same one, more loss never gives more replies.
+    """
+    if packet_path.disposition != "arrives":
+        return 0
+    there, back = fleet.loss(host.name, packet_path.to, size), fleet.loss(packet_path.to, host.name, size)
+    share = 1 - (1 - there) * (1 - back) * (1 - fleet.noise.ping_loss)
+    if not share:
+        return sent
+    return sent - _lost_packet_count(drawn("ping", fleet.noise.seed, host.name, packet_path.to, size, *series), sent, share)
+
+
+def _ping_server(fleet_state: FleetState, host: Host, address: str, rng: random.Random, look: int) -> str:
     """Render full-size pings to a server, followed by small pings if none is answered."""
     size = min(1500, host.links[host.underlay].mtu)
     text = ""
@@ -597,7 +719,7 @@ def _ping_server(fleet_state: FleetState, host: Host, address: str, rng: random.
         packet_path = fleet_state.pings(host, host.address, address, bytes_)
         share = fleet_state.fleet.loss_to.get(packet_path.to, fleet_state.fleet.loss_to.get(host.name, 0.0))
         lost = sum(rng.random() < share for _ in range(_SMALL_PACKETS)) if share else 0
-        received = 0 if packet_path.disposition != "arrives" else _SMALL_PACKETS - lost
+        received = _replies(fleet_state.fleet, host, packet_path, bytes_, _SMALL_PACKETS - lost, "server", look)
         result = ping.ping(host.address, address, bytes_ - 28, _SMALL_PACKETS, received, packet_path, rng.uniform(0.1, 0.9))
         text += result.replace(f"### {address}", f"### {address} small", 1) if number else result
         if received:
@@ -605,29 +727,29 @@ def _ping_server(fleet_state: FleetState, host: Host, address: str, rng: random.
     return text
 
 
-def _ping_small(fleet_state: FleetState, host: Host, source: str, peer: str, rng: random.Random) -> str:
+def _ping_small(fleet_state: FleetState, host: Host, source: str, peer: str, rng: random.Random, look: int) -> str:
     packet_path = fleet_state.pings(host, source, peer, 84)
     # Draw a number for every pair, so that making one pair lossy does not change the others.
     dice = rng.random()
     is_one_way = any(len(zone.members) > 30 and source in dict(zone.members).values() for zone in fleet_state.fleet.zones)
     sent = _ONE_WAY_PACKETS if is_one_way else _SMALL_PACKETS
     lost = (
-        _lost_packet_count(dice, sent)
+        _lost_packet_count(dice, sent, _LOST_ON_LOSSY)
         if _is_lossy(fleet_state, host, packet_path)
         else int((host.name, peer) in fleet_state.fleet.lone_lost)
     )
-    received = 0 if packet_path.disposition != "arrives" else sent - lost
+    received = _replies(fleet_state.fleet, host, packet_path, 84, sent - lost, "peer", look)
     return ping.ping(source, peer, 56, sent, received, packet_path, rng.uniform(0.1, 0.9))
 
 
-def _lost_packet_count(dice: float, sent: int) -> int:
-    """Convert a random number in [0, 1) to the number of packets that a ping loses on a lossy interface.
+def _lost_packet_count(dice: float, sent: int, loss: float) -> int:
+    """Convert a random number in [0, 1) to the number of packets that a ping loses, if each is lost with the chance `loss`.
 
     Packets are lost independently, so the distribution is binomial.
     """
     number, left = 0, dice
     while number < sent:
-        share = math.comb(sent, number) * _LOST_ON_LOSSY**number * (1 - _LOST_ON_LOSSY) ** (sent - number)
+        share = math.comb(sent, number) * loss**number * (1 - loss) ** (sent - number)
         if left < share:
             break
         number, left = number + 1, left - share
@@ -638,18 +760,19 @@ def _is_lossy(fleet_state: FleetState, host: Host, packet_path: PacketPath) -> b
     return host.lossy or (packet_path.to in fleet_state.fleet.hosts and fleet_state.fleet.hosts[packet_path.to].lossy)
 
 
-def _ping_full_size(fleet_state: FleetState, host: Host, source: str, peers: list[str], usual: int, rng: random.Random) -> str:
+def _ping_full_size(fleet_state: FleetState, host: Host, source: str, peers: list[str], usual: int, rng: random.Random, look: int) -> str:
     """Render full-size pings to all peers, then a tracepath to each peer that did not reply."""
-    paths = {peer: fleet_state.pings(host, source, peer, usual) for peer in peers}
-    text = "".join(
-        ping.ping(
-            source, peer, usual - 28, 2, 2 if packet_path.disposition == "arrives" else 0, packet_path, rng.uniform(0.1, 0.9), quiet=False
-        )
-        for peer, packet_path in paths.items()
-    )
-    return text + "".join(
-        ping.tracepath(source, peer, usual, packet_path) for peer, packet_path in paths.items() if packet_path.disposition != "arrives"
-    )
+    fleet = fleet_state.fleet
+    text = traces = ""
+    for peer in dict.fromkeys(peers):
+        packet_path = fleet_state.pings(host, source, peer, usual)
+        received = _replies(fleet, host, packet_path, usual, 2, "peer", look)
+        text += ping.ping(source, peer, usual - 28, 2, received, packet_path, rng.uniform(0.1, 0.9), quiet=False)
+        if received:
+            continue
+        is_trace_lost = packet_path.disposition == "arrives" and not _replies(fleet, host, packet_path, usual, _TRACE_PROBES, "trace", look)
+        traces += ping.tracepath(source, peer, usual, replace(packet_path, disposition="lost") if is_trace_lost else packet_path)
+    return text + traces
 
 
 def _connect(fleet_state: FleetState, host: Host, server: str) -> str:

@@ -19,17 +19,12 @@ import yaml
 ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [path for path in (str(ROOT / ".build"), str(ROOT / "testbed")) if path not in sys.path]
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import (  # noqa: E402
-    CONFIRMATION_DIR,
-    CONFIRMATION_ROUNDS,
-    Record,
-)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis  # noqa: E402
+from simulated_runs import SimulatedRun  # noqa: E402
 from simulator import inject, layout  # noqa: E402
 from simulator.generate import fleet  # noqa: E402
 from simulator.model import Generation  # noqa: E402
 from simulator.simulate import FleetState  # noqa: E402
-from simulator.write import write  # noqa: E402
 
 # The prefix of the checks that report a run's own gaps, which are expected when evidence was removed on purpose.
 ABOUT_THE_RUN = "meta."
@@ -150,25 +145,14 @@ def smallest(faults: tuple[str, ...], generation: Generation, seed: int = 1) -> 
     raise AssertionError(f"no fleet is large enough for {faults}")
 
 
-def _needs_another_sample(fleet_state: FleetState, path: Path) -> bool:
-    """Return whether a live run would take another sample to confirm the findings about the simulated connections."""
-    has_connections = any(host.segments is not None for host in fleet_state.fleet.agents)
-    return has_connections and Analysis.open(path).diagnosis["verdict"]["outcome"] == "incomplete"
-
-
-def _diagnosed(fleet_state: FleetState, lose: float, twice: bool = False) -> tuple[dict[str, Any], float]:
+def diagnosed(fleet_state: FleetState, lose: float = 0.0, twice: bool = False) -> tuple[dict[str, Any], float]:
+    """Return the diagnosis of a run on the fleet, with its confirmation rounds, and the CPU time of the analysis in seconds."""
     with tempfile.TemporaryDirectory(prefix="accuracy-") as directory:
         path = Path(directory) / "record"
-        write(fleet_state, path, lose)
-        if _needs_another_sample(fleet_state, path):
-            write(fleet_state, path / CONFIRMATION_DIR / "1", lose)
+        run = SimulatedRun(fleet_state, path, lose)
         before = sum(os.times()[:4])
-        analysis = Analysis.open(path)
-        diagnosis, seconds = analysis.diagnosis, sum(os.times()[:4]) - before
-        if analysis.confirmation().to_sample_again:
-            for look in range(len(Record.open(path).confirmation_rounds()) + 1, len(CONFIRMATION_ROUNDS) + 1):
-                write(fleet_state, path / CONFIRMATION_DIR / str(look), lose, look=look)
-            diagnosis = Analysis.open(path).diagnosis
+        diagnosis = run.confirm().diagnosis
+        seconds = sum(os.times()[:4]) - before - run.seconds_in_rounds
         assert not printed_commands.flaws(diagnosis), printed_commands.flaws(diagnosis)
         if twice:
             assert Analysis.open(path, keeps_passes=True).diagnosis == diagnosis, (
@@ -183,7 +167,7 @@ def examine(case: Case, twice: bool = False) -> Verdict:
     With `twice`, also diagnose it with all passed and skipped subjects kept.
     """
     fleet_state, expected = fleet(case.hosts, case.generation, case.seed, case.faults, variant=case.variant)
-    diagnosis, seconds = _diagnosed(fleet_state, case.lose, twice)
+    diagnosis, seconds = diagnosed(fleet_state, case.lose, twice)
     named: dict[bool, set[str]] = {True: set(), False: set()}
     cards = 0
     for cause in diagnosis["causes"]:
@@ -232,7 +216,7 @@ def grade(case: Case) -> str:
     fleet_state, expected = fleet(case.hosts, case.generation, case.seed, (fault,))
     host = fleet_state.fleet.hosts[expected.hosts["A"]]
     host.machine.kernel_log = [one for one in host.machine.kernel_log if _kernel_filter().search(one[1])]
-    causes = _diagnosed(fleet_state, 0.0)[0]["causes"]
+    causes = diagnosed(fleet_state)[0]["causes"]
     if not causes or not all(host.name in (one["subject"]["host"], one["subject"]["peer"]) for one in causes[0]["findings"]):
         return "missed"
     lines = [causes[0]["description"], *(one["text"] for one in causes[0]["differences"])]

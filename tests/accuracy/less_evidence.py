@@ -12,13 +12,14 @@ from itertools import groupby
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from accuracy_harness import fleet, smallest, write
+from accuracy_harness import fleet, smallest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from real_records import real_records
 from simulator import nsdb_edits
+from simulator.write import write
 
 Diagnosis = Mapping[str, Any]
 Change = Callable[[Output], Output]

@@ -38,7 +38,7 @@ def _domain(vm: Vm) -> dict[str, object]:
     defined = "no" if vm.guest == "arriving" else "yes"
     interface = {"mac": vm.mac, "tap": vm.tap, "type": "ethernet", "managed": None, "link": link, "held": held if status else None}
     return {
-        "domain": f"instance-{vm.port[:8][::-1]}", "uuid": vm.uuid or vm.port[:8][::-1] + vm.port[8:], "defined": defined,
+        "domain": f"instance-{vm.port[:8][::-1]}", "uuid": vm.server, "defined": defined,
         "status": status, "reason": reason, "process": process, "ended": ended,
         "name": vm.name, "project_id": vm.project, "project": vm.project_name, "interfaces": [interface],
     }  # fmt: skip

@@ -9,14 +9,14 @@ from copy import deepcopy
 import nova_edits as edits
 import printed_commands
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import intent_verification
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.confirmation import rounds
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from nova_edits import CRASHED, INACTIVE, NO_CARRIER, NO_DOMAIN, READER, STOPPED, UNBOUND, in_nova, no_tap, record_with, replaced, written
-from simulator import generate, simulate, topology, write
-from simulator.printers import flows, nsdb
+from simulated_runs import SimulatedRun
+from simulator import generate, simulate, write
+from simulator.printers import flows
 
 from .test_confirmation import TAP_ON_GW1, TORN, WRONG_NAT, next_round_of
 
@@ -131,32 +131,16 @@ def test_packets_for_a_leftover_are_not_misdirected(is_for_leftover, causes, tmp
     fleet = generate.fleet(8, "v5", 1, laid=(), ports=50)[0].fleet
     receiver, sender, other = fleet.of("compute")[:3]
     vm = receiver.vms[-1]
-    vm.exists = False
+    vm.exists, vm.in_nova = False, {"status": "DELETED"}
     port = Analysis(write.write(simulate.fleet_state(deepcopy(fleet)), tmp_path / "before")).topology.ports[vm.port]
     if is_for_leftover:
         monkeypatch.setattr(flows, "FOREIGN_KEY", port.tunnel_key)
     for host in fleet.agents:
         host.conversations.clear()
     fleet.misled_tunnels[sender.name, other.name] = receiver.name
-    fleet_state = simulate.fleet_state(fleet)
-    record = write.write(fleet_state, tmp_path / "record")
-    run_rounds(record, fleet_state, {port.server: {"status": "DELETED"}})
-    assert causes_of(diagnosis_of(record)) == causes
-
-
-def run_rounds(record: Record, fleet_state: simulate.FleetState, in_nova: dict[str, dict]) -> int:
-    """Collect the confirmation rounds that a run would plan, and return their number."""
-    reader = record.hosts_in("api")[0]
-    while plan := next_round_of(record):
-        hosts = {host: record.planned(host) for host in (*plan.hosts, reader)}
-        lookup = {"states": {vm_id: in_nova[vm_id] for vm_id in plan.vm_ids}}
-        round_record = Record.create(record.path / "looks" / str(len(record.confirmation_rounds()) + 1), {"hosts": hosts, "lookup": lookup})
-        text = nsdb.snapshot(nsdb.tree(topology.api(fleet_state).objects), names=plan.partial_read_ids)[0]
-        round_record.write_host_output(reader, hosts[reader].groups, 1, "complete", "", [Output("topology.nsdb", exit_code=0, stdout=text)])
-        for host, outputs_by_round in write.host_outputs(fleet_state, tries_nsdb=False):
-            for number in plan.collection_rounds if host in plan.hosts else ():
-                round_record.write_host_output(host, hosts[host].groups, number, "complete", "", outputs_by_round[number - 1])
-    return len(record.confirmation_rounds())
+    run = SimulatedRun(simulate.fleet_state(fleet), tmp_path / "record")
+    run.confirm()
+    assert causes_of(diagnosis_of(run.record)) == causes
 
 
 @pytest.mark.slow
@@ -166,16 +150,14 @@ def test_leftovers_on_more_hosts_than_a_round_covers(max_hosts, lost_count, roun
     monkeypatch.setattr(intent_verification, "LARGE_CLOUD_PORTS", 0)
     fleet = generate.fleet(14, "v5", 1, laid=(), ports=80)[0].fleet
     gone = [host.vms[-1] for host in fleet.of("compute") if host.vms]
-    for vm in gone:
-        vm.exists = False
     lost = gone[len(gone) - lost_count :]
-    fleet_state = simulate.fleet_state(fleet)
-    record = write.write(fleet_state, tmp_path / "record")
-    owner = Analysis(record).topology.owner
-    in_nova = {owner(vm.port).server: {"status": "ACTIVE" if vm in lost else "DELETED"} for vm in gone}
+    for vm in gone:
+        vm.exists, vm.in_nova = False, {"status": "ACTIVE" if vm in lost else "DELETED"}
+    run = SimulatedRun(simulate.fleet_state(fleet), tmp_path / "record")
+    run.confirm()
 
-    assert run_rounds(record, fleet_state, in_nova) == round_count
-    diagnosis = diagnosis_of(record)
+    assert len(run.plans) == round_count
+    diagnosis = diagnosis_of(run.record)
     assert [vm["port"] for cause in diagnosis["causes"] for vm in cause["impact"]["vms"]] == [vm.port for vm in lost]
     assert diagnosis["verdict"]["exceeded"] == bool(lost)
     assert [warning["count"] for warning in leftover_warnings(diagnosis)] == [len(gone) - lost_count]

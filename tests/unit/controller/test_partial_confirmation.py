@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import nova_edits as edits
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import intent_verification
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_results import (
     apply_new_rounds,
@@ -15,8 +14,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.an
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from msgspec.structs import replace
+from simulated_runs import collect_round
 from simulator import generate, simulate, topology, write
-from simulator.printers import nsdb
 
 from .test_confirmation import OTHER_MAC, TORN, WRONG_NAT
 
@@ -45,14 +44,7 @@ def confirmation_of(record: Record) -> Confirmation:
 
 def run_round(record: Record, confirmation: Confirmation, fleet_state: simulate.FleetState, plan: RoundPlan) -> None:
     """Collect and evaluate one confirmation round from the hosts and NSDB."""
-    reader = record.hosts_in("api")[0]
-    hosts = {host: record.planned(host) for host in (*plan.hosts, reader)}
-    round_record = Record.create(record.path / "looks" / str(confirmation.rounds_done + 1), {"hosts": hosts})
-    text = nsdb.snapshot(nsdb.tree(topology.api(fleet_state).objects), names=plan.partial_read_ids)[0]
-    round_record.write_host_output(reader, hosts[reader].groups, 1, "complete", "", [Output("topology.nsdb", exit_code=0, stdout=text)])
-    for host, (outputs, _of_round_2) in write.host_outputs(fleet_state, tries_nsdb=False):
-        if host in plan.hosts:
-            round_record.write_host_output(host, hosts[host].groups, 1, "complete", "", outputs)
+    collect_round(record, plan, fleet_state)
     analysis = Analysis(record)
     apply_new_rounds(confirmation, analysis.facts, analysis.config)
 

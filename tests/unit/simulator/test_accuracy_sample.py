@@ -8,12 +8,13 @@ from pathlib import Path
 
 import less_evidence
 import pytest
-from accuracy_harness import Case, examine, fleet, grade, reported, smallest, write
+from accuracy_harness import Case, examine, fleet, grade, reported, smallest
 from accuracy_slices import gist, merged
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from real_records import real_records
 from simulator import healthy_variants, inject
+from simulator.write import write
 
 
 @pytest.mark.sweep
