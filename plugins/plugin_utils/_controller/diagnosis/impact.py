@@ -187,7 +187,8 @@ class Impact(Struct, frozen=True, dict=True):
             return None if is_about_one_gateway else self._running_vms
         ports = finding.values.get(AFFECTED_PORTS) or [subject.key]
         if named_vms := [self.by_port[port] for port in ports if port in self.by_port]:
-            return named_vms
+            # A stopped VM loses nothing, unless the finding is about that very VM, as after a crash.
+            return [vm for vm in named_vms if vm.attachment != "stopped" or vm.port == subject.key]
         if vm := self._vm_by_tap.get((subject.host, subject.name)):
             return [vm]
         is_port_without_vm = subject.kind == "port" and subject.key
