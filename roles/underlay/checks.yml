@@ -147,10 +147,10 @@ checks:
     skip_reason: needs a second sample of the counters
     fails_when: interface.delta.error_ratio >= limit('underlay_link_error_fail_ratio')
     sample:
-      lost: interface.delta.rx_errors + interface.delta.tx_errors
-      total: interface.delta.rx_errors + interface.delta.tx_errors + interface.delta.rx_packets + interface.delta.tx_packets
+      lost: errors
+      total: errors + interface.delta.rx_packets + interface.delta.tx_packets
       minimum: limit('underlay_link_error_least')
-    warns_when: interface.delta.rx_errors + interface.delta.tx_errors > 0
+    warns_when: errors > 0
     keeps: [used_for]
     unknown_reason: the interface's counters could not be compared
     message: >-
@@ -176,7 +176,9 @@ checks:
         join: centre
         from_warning: true
         because: The interface counts lost packets.
-        when: [{cause: status, in: [warn]}]
+        when:
+          - {cause: status, in: [warn]}
+          - {cause: errors, at_least: 4}    # fewer cannot account for the pings that make a path lossy
       - through: [isolation, timeouts]
         because: The interface loses many packets.
         when:

@@ -31,6 +31,7 @@ class UsedLink(HostEntry, kw_only=True):
 
     name: Annotated[str | None, "Name of the interface."] = None
     interface: Annotated[Link | None, "Its flags, settings and counters. Its delta leaves out what standby members discard."] = None
+    errors: Annotated[int | None, "Receive and transmit errors between the samples (count)."] = None
     oper_state: Annotated[str | None, "Operational state as ip prints it, in small letters."] = None
     is_stray_bridge: Annotated[bool | None, "It is a bridge without ports and without the default route, as docker0 may be."] = None
     used_for: Annotated[list[str] | None, "Why it matters: tunnel, default_route, zookeeper, cassandra, uplink."] = None
@@ -247,10 +248,18 @@ def _used_link(host: Host, link: Link, used_for: list[str]) -> UsedLink:
         host=host.name,
         name=link["name"],
         interface=_without_standby_drops(host, link),
+        errors=_new_errors(link),
         oper_state=lower(link["oper_state"]),
         is_stray_bridge=_is_stray_bridge(host, link, used_for),
         used_for=used_for,
     )
+
+
+def _new_errors(link: Link) -> int | None:
+    delta = link["delta"]
+    if not delta or delta["rx_errors"] is None or delta["tx_errors"] is None:
+        return None
+    return delta["rx_errors"] + delta["tx_errors"]
 
 
 def _without_standby_drops(host: Host, link: Link) -> Link:
