@@ -9,7 +9,7 @@ checks:
     subjects: fleet.zookeeper_clients
     subject: {kind: connection, name: server}
     none_reason: no client is configured with ZooKeeper servers
-    fails_when: result != 'open' and ((open == 0 and not probe_lost) or cut_off)
+    fails_when: result != 'open' and ((open == 0 and not probe_lost) or cut_off or path_lost)
     warns_when: result != 'open'
     unknown_reason: no connection to this server was tried, or the host has no tool to test it
     message: "cannot connect to {server}: {result} ({open} of {servers} servers accept connections)"
@@ -165,7 +165,7 @@ checks:
     subjects: fleet.cassandra_clients
     subject: {kind: connection, name: server}
     none_reason: no agent is configured for Cassandra
-    fails_when: result != 'open' and (open == 0 or cut_off)
+    fails_when: result != 'open' and (open == 0 or cut_off or path_lost)
     warns_when: result != 'open'
     unknown_reason: no connection to this server was tried, or the host has no tool to test it
     message: "cannot connect to {server}: {result} ({open} of {servers} servers accept connections)"

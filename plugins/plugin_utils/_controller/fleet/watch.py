@@ -34,7 +34,7 @@ class Watched(PairEntry, kw_only=True):
     label: Annotated[str | None, "What it is, in words."] = None
     start_s: Annotated[float | None, "When the watch of it began, in seconds since 1970."] = None
     watched_s: Annotated[int | None, "How long it was watched, in seconds."] = None
-    ever_good: Annotated[bool | None, "Whether any sample was good, or the connectivity test just before."] = None
+    ever_good: Annotated[bool | None, "Whether any sample was good, or the pings or the connectivity test just before."] = None
     episodes: Annotated[list[BadEpisode] | None, "When it was bad."] = None
     times: Annotated[int | None, "How often it was bad (count)."] = None
     longest: Annotated[int | None, "The most bad samples in a row (count)."] = None
@@ -52,7 +52,7 @@ class _Timeline(Struct):
     host: str
     peer: str
     series: Series
-    worked_before: bool = False  # it passed the connectivity test that preceded the watch
+    worked_before: bool = False  # it passed the pings or the connectivity test that preceded the watch
 
     @property
     def kind(self) -> str:
@@ -135,8 +135,16 @@ def _timeline(fleet: Fleet, host: Host, series: Series) -> _Timeline:
     """Wrap a host's series of samples, resolving the target address of a path or tunnel to the peer's inventory name."""
     if series["kind"] in _TUNNEL_KINDS:
         return _Timeline(host.name, fleet.test_hosts.get(series["name"], ""), series, worked_before=_passed_connectivity_test(host, series))
-    peer = fleet.name_by_address(series["name"]) if series["kind"] == "path" else ""
-    return _Timeline(host.name, peer, series)
+    if series["kind"] == "path":
+        return _Timeline(host.name, fleet.name_by_address(series["name"]), series, worked_before=_has_answered_pings(host, series["name"]))
+    return _Timeline(host.name, "", series)
+
+
+def _has_answered_pings(host: Host, address: str) -> bool:
+    """Return whether an address answered the host's pings in collection round 2, which shows that they are not filtered."""
+    to_peers = (ping["received"] for ping in host.probes["ping"] or () if ping["peer"] == address)
+    to_servers = (ping["received"] for ping in host.facts["server_pings"] or () if ping["peer"] == address)
+    return any(to_peers) or any(to_servers)
 
 
 def _remote_probes(host: Host) -> list[Probe]:

@@ -31,6 +31,7 @@ class ServerConnection(PairEntry, kw_only=True):
     accepts_others: Annotated[bool, "Another client reached the server."] = False
     probe_lost: Annotated[bool, "The client's only attempt timed out, but it holds a session with that server."]
     cut_off: Annotated[bool, "The server responds on its own host, but several remote clients try and none connects."] = False
+    path_lost: Annotated[bool, "The attempt timed out and all pings were lost, but the server answers another client's pings."] = False
     serves_itself: Annotated[bool, "The service responds on the server's own host."]
     listens_at: Annotated[str | None, "After a refusal, where the server listens instead; empty if there, null if unknown."] = None
     tls_only: Annotated[bool, "The server accepts only TLS."]
@@ -63,7 +64,17 @@ def _build_connections(fleet: Fleet, service: _Service) -> Built[list[ServerConn
     clients = [host for host in fleet.hosts if host.is_in(*_CLIENT_GROUPS[service])]
     connections = [connection for host in clients for connection in _client_connections(fleet, host, service)]
     _compare_clients(connections)
+    _mark_lost_paths(fleet, connections)
     return connections, about(evidence=evidence)
+
+
+def _mark_lost_paths(fleet: Fleet, connections: Iterable[ServerConnection]) -> None:
+    """Mark the connections whose path loses every packet. That is a fault even with other servers left, as a lossy path is."""
+    replies = {(host.name, ping["peer"]): ping["received"] for host in fleet.hosts for ping in host.facts["server_pings"] or ()}
+    answering = {address for (_client, address), received in replies.items() if received}
+    for connection in connections:
+        address = host_of(connection.key) if connection.result == "timeout" else None
+        connection.path_lost = address in answering and replies.get((connection.host, address)) == 0
 
 
 def _client_connections(fleet: Fleet, host: Host, service: _Service) -> list[ServerConnection]:
