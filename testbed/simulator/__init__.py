@@ -7,6 +7,7 @@ Start with generate.py, which combines these modules:
     layout       builds a healthy model.Fleet: hosts, racks and services
     decoys       adds harmless anomalies that look like faults
     inject       applies the faults of ../faults
+    clutter      optionally adds leftover ports and failures by chance
     simulate     derives reachability, quorum, sessions and agent restarts
     connections  optionally simulates TCP through the gateways, packet by packet
     devices      derives the datapath's ports, and the links that the agent and the kernel add

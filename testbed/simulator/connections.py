@@ -17,7 +17,7 @@ from typing import NamedTuple
 from formats.flow_masks import IPV4, TCP, Packet
 
 from simulator import devices, tenants
-from simulator.model import BETWEEN_ROUNDS, Counters, Fleet, Flow, Host, Segment, Traffic, Vm, drawn_between
+from simulator.model import BETWEEN_ROUNDS, Counters, Fleet, Flow, Host, Segment, Traffic, Vm, drawn, drawn_between
 
 _FIN, _SYN, _PSH, _ACK = 0x01, 0x02, 0x08, 0x10
 _HISTORY_S = 90
@@ -68,8 +68,8 @@ class _Leg(NamedTuple):
     received: tuple[_Socket, _Socket]
     sent: tuple[_Socket, _Socket]
     is_admitted: bool
-    reaches_cloud: bool = True
-    reaches_receiver: bool = True
+    loss_before_cloud: float = 0.0
+    loss_after_cloud: float = 0.0
 
 
 def simulate(fleet: Fleet, traffic: Traffic, delivers: Callable[[Host, Host, int], bool]) -> None:
@@ -87,7 +87,7 @@ def simulate(fleet: Fleet, traffic: Traffic, delivers: Callable[[Host, Host, int
             public_port = client_port if vm.has_floating_ip else rng.randrange(1024, 65536)
             outbound, inbound = cloud.route(vm, client_port, public_port, _Socket(peer, _OUTSIDE_PORT))
             if peer in dead_servers:
-                outbound = outbound._replace(reaches_receiver=False)
+                outbound = outbound._replace(loss_after_cloud=1.0)
             cloud.connect(outbound, inbound, start, end)
             if vm.has_floating_ip and traffic.clients:
                 port = rng.choice(_VM_PORTS)
@@ -137,9 +137,15 @@ def _packet(in_port: int, source_mac: str, destination_mac: str, source: _Socket
     return Packet(in_port, source_mac, destination_mac, IPV4, source.address, destination.address, TCP, (source.port, destination.port))
 
 
+def _is_lost(segment: Segment, share: float, place: str) -> bool:
+    """Decide whether a place that loses a share of its packets loses this one. With a larger share, it would lose it too."""
+    return share > 0 and drawn("segment", place, *segment) < share
+
+
 class _Cloud:
     def __init__(self, fleet: Fleet, traffic: Traffic, delivers: Callable[[Host, Host, int], bool]) -> None:
         self.uplinks = list(_uplinks(fleet))
+        self._fleet = fleet
         self._traffic = traffic
         self._delivers = delivers
         self._counted: dict[int, list[Segment]] = defaultdict(list)  # by the id() of a Counters
@@ -155,14 +161,15 @@ class _Cloud:
         enters_by = preferred[drawn_between(0, len(preferred) - 1, "upstream", *outside, *public)]
         outbound = _Leg(vm.tap, leaves_by, (private, outside), (public, outside), vm.admits("egress", outside.port))
         inbound = _Leg(enters_by, vm.tap, (outside, public), (outside, private), vm.admits("ingress", private_port))
+        share = self._traffic.dropped_share
         return (
-            outbound._replace(reaches_receiver=leaves_by.host.name != self._traffic.upstream_drops_from),
-            inbound._replace(reaches_cloud=enters_by.host.name != self._traffic.upstream_drops_to),
+            outbound._replace(loss_after_cloud=share if leaves_by.host.name == self._traffic.upstream_drops_from else 0.0),
+            inbound._replace(loss_before_cloud=share if enters_by.host.name == self._traffic.upstream_drops_to else 0.0),
         )
 
     def connect(self, request: _Leg, reply: _Leg, start: float, end: float) -> None:
         """Try the handshake, and use the connection if it completes."""
-        if request.reaches_cloud and request.is_admitted and reply.entry.host.name in self._share_flow_state(request, start):
+        if request.loss_before_cloud < 1 and request.is_admitted and reply.entry.host.name in self._share_flow_state(request, start):
             reply = reply._replace(is_admitted=True)
         for delay in _SYN_TIMES_S:
             syn = Segment(start + delay, _SYN, _SYN_BYTES)
@@ -184,16 +191,16 @@ class _Cloud:
         """Send a request's flow state to its exit and to all gateways. Return the hosts that have it."""
         sender = request.entry.host
         receivers = {port.host.name: port.host for port in (request.exit, *self.uplinks) if port.host is not sender}
-        is_dropped = self._traffic.flow_state_dropped_from in (sender.name, "all")
+        loss = self._traffic.dropped_share if self._traffic.flow_state_dropped_from in (sender.name, "all") else 0.0
         message = Segment(time, 0, _FLOW_STATE_BYTES)
-        return {sender.name} | {name for name, host in receivers.items() if self._tunnel(sender, host, message, is_dropped)}
+        return {sender.name} | {name for name, host in receivers.items() if self._tunnel(sender, host, message, loss)}
 
     def _send(self, leg: _Leg, segment: Segment) -> bool:
         """Forward one packet and return whether it arrives.
 
         The ingress host makes the whole forwarding decision.
         """
-        if not leg.reaches_cloud:
+        if _is_lost(segment, leg.loss_before_cloud, "inbound"):
             return False
         first, last = leg.entry.host, leg.exit.host
         received = _packet(leg.entry.number, leg.entry.far_mac, leg.entry.router_mac, *leg.received)
@@ -210,11 +217,12 @@ class _Cloud:
                 return False
             last.segments[Flow(None, None, leg.exit.number, peer=first.address)].append(segment)
         self._counted[id(leg.exit.tx)].append(segment)
-        return leg.reaches_receiver
+        return not _is_lost(segment, leg.loss_after_cloud, "outbound")
 
-    def _tunnel(self, sender: Host, receiver: Host, segment: Segment, is_dropped: bool = False) -> bool:
+    def _tunnel(self, sender: Host, receiver: Host, segment: Segment, loss: float = 0.0) -> bool:
         self._counted[id(sender.tunnel_tx)].append(segment)
-        if is_dropped or not self._delivers(sender, receiver, segment.size):
+        loss = max(loss, self._fleet.loss(sender.name, receiver.name, segment.size, of_vms=True))
+        if _is_lost(segment, loss, receiver.name) or not self._delivers(sender, receiver, segment.size):
             return False
         self._counted[id(receiver.tunnel_rx)].append(segment)
         return True

@@ -21,6 +21,8 @@ Generation = Literal["legacy", "v5"]
 SEED_LETTERS = {"legacy": "A", "v5": "B"}
 VERSION = {"legacy": "2015.06.1", "v5": "5.2.2"}
 GROUPS = ("compute", "gateway", "zookeeper", "cassandra", "api")
+# Small losses that a single sample can show: a few pings on one path, or one packet in a counter.
+MISHAPS = ("pings", "link_error", "link_drop", "upcall", "tunnel_error", "tunnel_drop")
 
 STARTED = 1795317247  # 2026-11-22T03:14:07Z: the wall clock of the controller when the run begins
 BETWEEN_ROUNDS = 10  # seconds from the first to the second sample of a counter
@@ -334,6 +336,7 @@ class Traffic:
     upstream_drops_from: str = ""
     upstream_drops_to: str = ""
     flow_state_dropped_from: str = ""  # or "all"
+    dropped_share: float = 1.0  # of the packets, in the three places above
 
 
 class Segment(NamedTuple):
@@ -574,6 +577,11 @@ class Noise:
     seed: int = 0
     ping_loss: float = 0.0  # the chance that a ping of any kind gets no reply
     timeouts: float = 0.0  # the chance that an attempt to run a command times out
+    mishaps: frozenset[tuple[str, str]] = frozenset()  # (host, one of MISHAPS), for the first collection only
+
+    def times_out(self, command_id: str, attempt: int, *call: object) -> bool:
+        """Return whether an attempt to run a command times out. `call` tells the calls to hosts apart."""
+        return self.timeouts > 0 and drawn("timeout", self.seed, *call, command_id, attempt) < self.timeouts
 
 
 @dataclass
@@ -599,7 +607,9 @@ class Fleet:
     group_admits: tuple[str, ...] = ("icmp", "tcp", "udp")
     source_nat: bool = False  # the tenant's router links its network to the edge router
     dhcp_mtu: int = 0  # of the tenant's subnet; 0: whatever the agents work out
-    lone_lost: set[tuple[str, str]] = field(default_factory=set)  # (host, address) for each ping that loses a single packet
+    lone_lost: set[tuple[str, str]] = field(
+        default_factory=set
+    )  # (host, address) for each ping that loses one packet in the first collection
     more_bindings: list[tuple[str, str, str]] = field(default_factory=list)  # extra bindings: (host ID, interface, virtual port)
     quiet_tunnels: bool = False  # idle tunnels: no traffic between VMs on different hosts
     more_talks: set[tuple[str, str]] = field(default_factory=set)  # extra pairs of hosts whose VMs exchange traffic

@@ -22,6 +22,7 @@ Outcome = Literal["open", "refused", "timeout", "unreachable"]
 _NEVER_CONNECTED = "Session 0x0 for server null, unexpected error, closing socket connection and attempting reconnect"
 _RESTART_EVERY = 32  # seconds from one start of an agent without ZooKeeper to the next
 _EXIT_WITHOUT_ZOOKEEPER = 29
+_LOSS_THAT_TCP_BEARS = 0.5  # with more, the three SYNs of a probe are usually all lost
 _SESSION_AFTER = 10  # seconds from the start of an agent to its session
 
 
@@ -149,6 +150,8 @@ class FleetState:
         far = self.fleet.hosts[there.to]
         back = self.path_to(far, host.address)
         if there.link != "lo" and (back.disposition != "arrives" or back.to != host.name):
+            return "timeout", ""
+        if max(self.fleet.loss(host.name, far.name, size=0), self.fleet.loss(far.name, host.name, size=0)) > _LOSS_THAT_TCP_BEARS:
             return "timeout", ""
         stopped = self.stopped(far, "tcp", port) if there.link != "lo" else ""
         if port in far.filtered_ports and there.link != "lo":

@@ -8,6 +8,7 @@ import math
 import random
 from collections import defaultdict
 from collections.abc import Collection, Iterator
+from copy import deepcopy
 from dataclasses import dataclass, replace
 from datetime import datetime, timezone
 from functools import cache, cached_property
@@ -54,6 +55,7 @@ CommandOutputs = list[tuple[str, CommandResult]]  # (command ID, (stdout, stderr
 _SMALL_PACKETS = 20
 _ONE_WAY_PACKETS = 60  # in a zone of more than 30 members
 _LOST_ON_LOSSY = 0.05
+_LOST_IN_MISHAP = 2
 _TRACE_PROBES = 3  # tracepath tries each hop three times
 
 _MAX_RETRIED = 2  # a host on which more commands time out is taken to hang
@@ -210,7 +212,7 @@ def host_outputs(
             continue
         first = _round_one(fleet_state, host, clients.get(name, []), extra_connections.get(host.address, []), of_topology.get(name, []))
         first += _heavy(fleet_state, host) if heavy else []
-        later = _after_watch(host) if name in look.watched else host
+        later = _after_watch(host) if name in look.watched else _after_mishaps(host, _mishaps(fleet, host, look.number))
         second = _round_two(fleet_state, later, peers.get(name), pinged.get(name, []), rng, look=look.number)
         # ZooKeeper's request queue is sampled in both rounds.
         second += [one for one in _zookeeper(fleet_state, host, clients.get(name, []), 2) if one[0] == "zookeeper.srvr"]
@@ -221,6 +223,23 @@ def host_outputs(
 
 def _edited(results: CommandOutputs, host: Host, round: int) -> CommandOutputs:
     return [(command_id, edited(command_id, result, host.edits, round)) for command_id, result in results]
+
+
+def _mishaps(fleet: Fleet, host: Host, look: int) -> set[str]:
+    return set() if look else {mishap for name, mishap in fleet.noise.mishaps if name == host.name}
+
+
+def _after_mishaps(host: Host, mishaps: set[str]) -> Host:
+    """Return the host with one more lost packet in each counter that has a mishap."""
+    if not mishaps:
+        return host
+    host = deepcopy(host)
+    for prefix, counters in (("link", host.links[host.underlay].rx), ("tunnel", host.tunnel_rx)):
+        counters.more_errors += f"{prefix}_error" in mishaps
+        counters.more_dropped += f"{prefix}_drop" in mishaps
+    if host.datapath:
+        host.datapath.more_lost += "upcall" in mishaps
+    return host
 
 
 def _after_watch(host: Host) -> Host:
@@ -353,15 +372,11 @@ def timed_out_by_chance(noise: Noise, command_ids: list[str], *call: object) -> 
 
     A run retries a command once, unless it reads the topology or the host seems to hang. `call` tells the calls apart.
     """
-
-    def times_out(command_id: str, attempt: int) -> bool:
-        return drawn("timeout", noise.seed, *call, command_id, attempt) < noise.timeouts
-
-    timed_out = [command_id for command_id in command_ids if times_out(command_id, 1)] if noise.timeouts else []
+    timed_out = [command_id for command_id in command_ids if noise.times_out(command_id, 1, *call)]
     retried = [command_id for command_id in timed_out if not command_id.startswith("topology.")]
     if len(retried) > _MAX_RETRIED:
         return timed_out
-    return [command_id for command_id in timed_out if command_id not in retried or times_out(command_id, 2)]
+    return [command_id for command_id in timed_out if command_id not in retried or noise.times_out(command_id, 2, *call)]
 
 
 def _is_lost(fleet: Fleet, name: str, command_id: str, round: int, share: float) -> bool:
@@ -685,8 +700,9 @@ def _round_two(
 
 def _pings(fleet_state: FleetState, host: Host, probes: tuple[str, list[str], int], rng: random.Random, look: int) -> CommandOutputs:
     source, peers, usual = probes
+    unlucky = peers[:1] if "pings" in _mishaps(fleet_state.fleet, host, look) else []
     return [
-        ("underlay.ping", _ok("".join(_ping_small(fleet_state, host, source, peer, rng, look) for peer in peers))),
+        ("underlay.ping", _ok("".join(_ping_small(fleet_state, host, source, peer, rng, look, peer in unlucky) for peer in peers))),
         ("underlay.ping_full_size", _ok(_ping_full_size(fleet_state, host, source, peers, usual, rng, look))),
     ]
 
@@ -705,7 +721,9 @@ def _replies(fleet: Fleet, host: Host, packet_path: PacketPath, size: int, sent:
     if packet_path.disposition != "arrives":
         return 0
     there, back = fleet.loss(host.name, packet_path.to, size), fleet.loss(packet_path.to, host.name, size)
-    share = 1 - (1 - there) * (1 - back) * (1 - fleet.noise.ping_loss)
+    # Noise on top of a mishap could make it recur, and a loss that recurs is a fault.
+    has_mishap = any((end, "pings") in fleet.noise.mishaps for end in (host.name, packet_path.to))
+    share = 1 - (1 - there) * (1 - back) * (1 if has_mishap else 1 - fleet.noise.ping_loss)
     if not share:
         return sent
     return sent - _lost_packet_count(drawn("ping", fleet.noise.seed, host.name, packet_path.to, size, *series), sent, share)
@@ -727,7 +745,7 @@ def _ping_server(fleet_state: FleetState, host: Host, address: str, rng: random.
     return text
 
 
-def _ping_small(fleet_state: FleetState, host: Host, source: str, peer: str, rng: random.Random, look: int) -> str:
+def _ping_small(fleet_state: FleetState, host: Host, source: str, peer: str, rng: random.Random, look: int, has_mishap: bool) -> str:
     packet_path = fleet_state.pings(host, source, peer, 84)
     # Draw a number for every pair, so that making one pair lossy does not change the others.
     dice = rng.random()
@@ -736,8 +754,9 @@ def _ping_small(fleet_state: FleetState, host: Host, source: str, peer: str, rng
     lost = (
         _lost_packet_count(dice, sent, _LOST_ON_LOSSY)
         if _is_lossy(fleet_state, host, packet_path)
-        else int((host.name, peer) in fleet_state.fleet.lone_lost)
+        else int(not look and (host.name, peer) in fleet_state.fleet.lone_lost)
     )
+    lost = max(lost, _LOST_IN_MISHAP * has_mishap)
     received = _replies(fleet_state.fleet, host, packet_path, 84, sent - lost, "peer", look)
     return ping.ping(source, peer, 56, sent, received, packet_path, rng.uniform(0.1, 0.9))
 

@@ -28,6 +28,8 @@ from simulator.simulate import FleetState  # noqa: E402
 
 # The prefix of the checks that report a run's own gaps, which are expected when evidence was removed on purpose.
 ABOUT_THE_RUN = "meta."
+# The outcomes of a run by severity. Those with exit code 0 differ only in their notes.
+SEVERITY = {"healthy": 0, "unexplained": 0, "partial": 0, "incomplete": 1, "faults": 2}
 GRADES = ("named", "listed", "host", "missed")
 
 
@@ -134,9 +136,9 @@ def _fits(found: str, wanted: set[str] | frozenset[str]) -> bool:
 
 
 @cache
-def smallest(faults: tuple[str, ...], generation: Generation, seed: int = 1) -> int:
+def smallest(faults: tuple[str, ...], generation: Generation, seed: int = 1, least: int = layout.MIN_HOSTS) -> int:
     """Return the size of the smallest fleet that fits all the faults and still has a majority of healthy hosts."""
-    for hosts in range(layout.MIN_HOSTS, 60):
+    for hosts in range(least, 60):
         try:
             fleet(hosts, generation, seed, faults)
         except inject.TooSmall:
@@ -159,6 +161,11 @@ def diagnosed(fleet_state: FleetState, lose: float = 0.0, twice: bool = False) -
                 "a cause needs an unreported subject that was only counted"
             )
         return diagnosis, seconds
+
+
+def affected_ports(diagnosis: dict[str, Any]) -> set[str]:
+    """Return the ports of the VMs that the causes affect."""
+    return {vm["port"] for cause in diagnosis["causes"] for vm in cause["impact"]["vms"]}
 
 
 def examine(case: Case, twice: bool = False) -> Verdict:

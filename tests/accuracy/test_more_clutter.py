@@ -1,0 +1,29 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Leftovers and background noise change neither the verdict of a generated fleet, nor its causes, nor the affected VMs."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import pytest
+from accuracy_cases import GENERATIONS
+from accuracy_clutter import results
+from accuracy_harness import faults_of
+from simulator.model import Generation
+
+HEALTHY_SEEDS = 5
+
+
+def _fleets() -> Iterator[object]:
+    for generation in GENERATIONS:
+        cases = [((fault,), seed) for seed, fault in enumerate(faults_of(generation), start=1)]
+        cases += [((), seed) for seed in range(1, HEALTHY_SEEDS + 1)]
+        for faults, seed in cases:
+            yield pytest.param(faults, generation, seed, id=f"{'+'.join(faults) or 'healthy'}-{generation}-{seed}")
+
+
+@pytest.mark.parametrize(("faults", "generation", "seed"), _fleets())
+def test_clutter_changes_nothing(faults: tuple[str, ...], generation: Generation, seed: int) -> None:
+    tidy, cluttered = results(faults, generation, seed, has_tenants=generation == "v5")
+    assert cluttered == tidy
