@@ -187,8 +187,7 @@ class Impact(Struct, frozen=True, dict=True):
             return None if is_about_one_gateway else self._running_vms
         ports = finding.values.get(AFFECTED_PORTS) or [subject.key]
         if named_vms := [self.by_port[port] for port in ports if port in self.by_port]:
-            # A stopped VM loses nothing, unless the finding is about that very VM, as after a crash.
-            return [vm for vm in named_vms if vm.attachment != "stopped" or vm.port == subject.key]
+            return _without_stopped(named_vms, own_port=subject.key)
         if vm := self._vm_by_tap.get((subject.host, subject.name)):
             return [vm]
         is_port_without_vm = subject.kind == "port" and subject.key
@@ -382,6 +381,11 @@ def _failing_hosts_by_function(losses: Iterable[FunctionLoss]) -> dict[str, list
     """Return the sorted hosts on which each lost cloud function fails. A cloud-wide loss has the host "", which is left out."""
     by_function = group_by(losses, lambda loss: loss.function)
     return {function: sorted({loss.host for loss in by_function[function]} - {""}) for function in FUNCTIONS if function in by_function}
+
+
+def _without_stopped(vms: Iterable[Vm], own_port: str) -> list[Vm]:
+    """Leave out the stopped VMs, which lose nothing, except the one on a finding's own port, which may have crashed."""
+    return [vm for vm in vms if vm.attachment != "stopped" or vm.port == own_port]
 
 
 def _is_pair(subject: Subject) -> bool:
