@@ -23,7 +23,7 @@ def _fleets() -> Iterator[object]:
             yield pytest.param(faults, generation, seed, id=f"{'+'.join(faults) or 'healthy'}-{generation}-{seed}")
 
 
-@pytest.mark.parametrize(("faults", "generation", "seed"), _fleets())
+@pytest.mark.parametrize(("faults", "generation", "seed"), list(_fleets()))
 def test_clutter_changes_nothing(faults: tuple[str, ...], generation: Generation, seed: int) -> None:
     tidy, cluttered = results(faults, generation, seed, has_tenants=generation == "v5")
     assert cluttered == tidy
