@@ -23,7 +23,12 @@ from msgspec import StructMeta
 sys.path.insert(0, str(ROOT / ".build"))
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.api_text import is_secret_field, normalise_key
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import ArpEntry, MacEntry, Topology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import (
+    ArpEntry,
+    MacEntry,
+    RouterArpEntry,
+    Topology,
+)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import (
     Dialect,
     InvertedBy,
@@ -35,7 +40,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 TARGET = ROOT / "plugins/module_utils/_host/topology/nsdb_fields.py"
 
 # These are decoded from the names of nodes, which have no fields.
-_TABLE_ROWS = (ArpEntry, MacEntry)
+_TABLE_ROWS = (ArpEntry, MacEntry, RouterArpEntry)
 _WIDTH = 130
 
 MODULE = '''# Copyright (c) the MidoNet diagnostics authors

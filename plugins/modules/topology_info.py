@@ -204,9 +204,16 @@ topology:
         out_filter: {description: UUID of the chain for packets to the port., type: str}
         tunnel_key: {description: Its tunnel key; from 5.2 used only while inactive., type: int}
         container_id: {description: UUID of its service container., type: str}
-        redirects: {description: 'Whether it has a service insertion, or puts frames into VXLAN for a peered router.',
-          type: bool}
-        is_mirrored: {description: Whether a mirror may copy its packets., type: bool}
+        redirects: {description: 'Whether it has or serves a service insertion, or puts frames into VXLAN for a peered
+            router.', type: bool}
+        tunnel_address: {description: Where it takes VXLAN from a peered site., type: str}
+        leads_to_segment: {description: 'Whether it is a bound router port that leads to a local segment, and not to the
+            internet.', type: bool}
+        qos_policy_id: {description: UUID of its QoS policy., type: str}
+        in_mirrors: {description: Number of mirrors before its inbound chain., type: int}
+        post_in_mirrors: {description: Number of mirrors after its inbound chain., type: int}
+        pre_out_mirrors: {description: Number of mirrors before its outbound chain., type: int}
+        out_mirrors: {description: Number of mirrors after its outbound chain., type: int}
         bgp_sessions:
           description: Sessions of its BGP daemon (5.x).
           type: list
@@ -225,7 +232,9 @@ topology:
         admin_up: {description: Whether it is enabled., type: bool}
         in_filter: {description: UUID of the inbound chain., type: str}
         out_filter: {description: UUID of the outbound chain., type: str}
-        is_mirrored: {description: Whether a mirror may copy its packets., type: bool}
+        in_mirrors: {description: Number of mirrors of the packets that enter it., type: int}
+        out_mirrors: {description: Number of mirrors of the packets that leave it., type: int}
+        qos_policy_id: {description: UUID of the QoS policy for its ports that have none., type: str}
         subnets:
           description: Its DHCP subnets.
           type: list
@@ -285,7 +294,8 @@ topology:
         admin_up: {description: Whether it is enabled., type: bool}
         in_filter: {description: UUID of the inbound chain., type: str}
         out_filter: {description: UUID of the outbound chain., type: str}
-        is_mirrored: {description: Whether a mirror may copy its packets., type: bool}
+        in_mirrors: {description: Number of mirrors of the packets that enter it., type: int}
+        out_mirrors: {description: Number of mirrors of the packets that leave it., type: int}
         asn: {description: 'AS number; null when it has none, and before 5.0.', type: int}
         redirect_filter: {description: UUID of the chain before the inbound one., type: str}
         forward_filter: {description: UUID of the chain before the outbound one., type: str}
@@ -303,6 +313,14 @@ topology:
             port_id: {description: UUID of the outgoing port., type: str}
             weight: {description: Weight; the lowest wins., type: int}
             learned: {description: Whether it came from BGP; null if not reported., type: bool}
+        arp_table:
+          description: Its ARP table; only NSDB has it.
+          type: list
+          elements: dict
+          contains:
+            address: {description: IP address., type: str}
+            mac: {description: MAC address., type: str}
+            is_trusted: {description: Whether it is so recent that the router uses it without asking again., type: bool}
         bgp_peers:
           description: Its BGP peers (5.x).
           type: list
@@ -620,7 +638,13 @@ topology:
         tunnel_key: null
         container_id: null
         redirects: false
-        is_mirrored: false
+        tunnel_address: null
+        leads_to_segment: false
+        qos_policy_id: null
+        in_mirrors: 0
+        post_in_mirrors: 0
+        pre_out_mirrors: 0
+        out_mirrors: 0
         bgp_sessions:
           - {address: 203.0.113.2, state: established}
     bridges:
@@ -630,7 +654,9 @@ topology:
         admin_up: true
         in_filter: null
         out_filter: null
-        is_mirrored: false
+        in_mirrors: 0
+        out_mirrors: 0
+        qos_policy_id: null
         subnets:
           - network: 10.0.0.0/16
             gateway: 10.0.0.1
@@ -654,7 +680,8 @@ topology:
         admin_up: true
         in_filter: null
         out_filter: null
-        is_mirrored: false
+        in_mirrors: 0
+        out_mirrors: 0
         asn: 64513
         redirect_filter: null
         forward_filter: null
@@ -662,6 +689,7 @@ topology:
         routes:
           - {type: local, destination: 203.0.113.32/32, source: 0.0.0.0/0, id: 59b26e76-0000-5c77-931b-addfbeb8e794, gateway: null,
             port_id: 59b26e76-6443-5c77-931b-addfbeb8e794, weight: 0, learned: false}
+        arp_table: null
         bgp_peers:
           - {id: fc115f92-9ab7-54e8-8358-ea835c7d5a65, address: 203.0.113.2, router_id: 2eeccce9-c77e-56ef-bb96-3414788c985f,
             port_id: null, local_as: null, remote_as: 64512, keepalive_s: 3, hold_time_s: 9, connect_retry_s: 10, password: false,

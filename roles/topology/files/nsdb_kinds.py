@@ -174,6 +174,14 @@ def table_entry(name, _kind):
     return {"entry": [key, value], "version": int(version)}
 
 
+def router_arp_entry(name, kind):
+    """Decode an entry of a router's ARP table, whose value is "MAC;EXPIRY;STALE;LAST REQUEST" with times in milliseconds."""
+    fields = table_entry(name, kind)
+    address, value = fields["entry"]
+    mac, _expiry, stale, _last_request = value.split(";")
+    return dict(fields, entry=[address, "00:00:00:00:00:00" if mac == "null" else mac], stale=int(stale))
+
+
 def learned_route(name, _kind):
     """Decode a route learned by BGP from its node's hexadecimal name (RouteUtil and Route.serialize in 5.x)."""
     destination, length, source, source_length, gateway, weight = struct.unpack_from(">4sB4sB4si", binascii.unhexlify(name))
@@ -196,7 +204,7 @@ def named_route(name, kind):
 
 
 # These decode a node's name, so its data is not requested.
-NAME_DECODERS = (table_entry, learned_route, presence, named_route)
+NAME_DECODERS = (table_entry, router_arp_entry, learned_route, presence, named_route)
 
 
 def kind_of(name, pattern, fields="", decode=versioned_json):
@@ -246,6 +254,8 @@ NEUTRON = (
 # The other fields of plain kinds: the references that a partial read follows, and what only the history shows.
 OTHER_V5_FIELDS = {"LoadBalancer": "pool_ids[]", "Pool": "status pool_member_ids[] vip_ids[]"}
 OTHER_LEGACY_FIELDS = {"Pool": "status", "Vip": "loadBalancerId"}
+MIRRORS = "inbound_mirror_ids[] outbound_mirror_ids[]"
+PORT_MIRRORS = MIRRORS + " post_in_filter_mirror_ids[] pre_out_filter_mirror_ids[]"
 
 # The kinds are read in this order, so if time runs out, the rules are the first to be missing.
 V5 = [
@@ -253,18 +263,19 @@ V5 = [
     kind_of("HostAlive", "state/*/Host/*/?alive", decode=presence),
     kind_of("HostState", "state/*/Host/*/?host", v5_fields("Interface", "interfaces[]"), protobuf),
     model("TunnelZone", v5_fields("Zone ZoneMember", "hosts[]")),
-    model("Port", v5_fields("Port", "vtep_id port_subnet[] route_ids[] insertion_ids[]")),
+    model("Port", v5_fields("Port", "vtep_id port_subnet[] route_ids[] insertion_ids[] srv_insertion_ids[] " + PORT_MIRRORS)),
     kind_of("PortActive", "state/*/Port/*/?active", decode=presence),
     kind_of("BgpStatus", "state/*/Port/*/?bgp", decode=bgp_status),
     kind_of("LearnedRoute", "state/*/Port/*/?routes/*", decode=learned_route),
-    model("Network", v5_fields("Bridge", "port_ids[] dhcp_ids[]")),
-    model("Router", v5_fields("Router", "route_ids[] port_ids[] bgp_peer_ids[] bgp_network_ids[]")),
+    model("Network", v5_fields("Bridge", "port_ids[] dhcp_ids[] " + MIRRORS)),
+    model("Router", v5_fields("Router", "route_ids[] port_ids[] bgp_peer_ids[] bgp_network_ids[] " + MIRRORS)),
     model("Route", v5_fields("Route")),
     model("BgpPeer", v5_fields("BgpPeer")),
     model("BgpNetwork", v5_fields("BgpNetwork", "router_id")),
     model("Dhcp", v5_fields("Subnet Lease", "network_id hosts[]")),
     kind_of("MacEntry", "tables/Network/*/mac_table/*/*", decode=table_entry),
     kind_of("ArpEntry", "tables/Network/*/ip4_mac_table/*", decode=table_entry),
+    kind_of("RouterArpEntry", "tables/Router/*/arp_table/*", decode=router_arp_entry),
     model("IPAddrGroup", "name ip_addr_ports[] ip_address port_ids[]"),
     model("PortGroup", v5_fields("PortGroup", "tenant_id port_ids[]")),
 ]
@@ -302,6 +313,7 @@ LEGACY = [
     kind_of("MacEntry", "bridges/*/mac_ports/*", decode=table_entry),
     kind_of("VlanMacEntry", "bridges/*/vlans/*/mac_ports/*", decode=table_entry),
     kind_of("ArpEntry", "bridges/*/ip4_mac_map/*", decode=table_entry),
+    kind_of("RouterArpEntry", "routers/*/arp_table/*", decode=router_arp_entry),
     kind_of("IPAddrGroup", "ip_addr_groups/*", "name"),
     kind_of("GroupAddress", "ip_addr_groups/*/addrs/*", decode=presence),
     kind_of("PortGroup", "port_groups/*", legacy_fields("PortGroup", "properties tenant_id")),
@@ -353,7 +365,7 @@ def place_of(kind, key):
     # After the first component, a component may be a VLAN, or a network such as 10.0.0.0_24.
     place = steps[:1] + [int(step) if step.isdigit() else step.replace("_", "/") for step in steps[1:]]
     # For these kinds the last component only repeats the node's decoded fields.
-    if kind.decode in (table_entry, learned_route, named_route, interface):
+    if kind.decode in (table_entry, router_arp_entry, learned_route, named_route, interface):
         place.pop()
     return place
 

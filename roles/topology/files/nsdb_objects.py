@@ -115,6 +115,8 @@ class Objects(object):
             return []
         if kind_name == "Network":
             self.print_tables(texts_in(new_nodes, "at"))
+        if kind_name == "Router":
+            self.print_listed("RouterArpEntry", [(router,) for router in texts_in(new_nodes, "at")])
         needed = referenced_batches(new_nodes, REQUIRED_REFERENCES.get(kind_name, {}), is_needed=True)
         optional = referenced_batches(new_nodes, OPTIONAL_REFERENCES.get(kind_name, {}), is_needed=False)
         return list(needed) + list(optional)

@@ -24,8 +24,8 @@ V5_FIELDS = {
     "BgpNetwork": "subnet",
     "BgpPeer": "address router_id localAS as_number keep_alive hold_time connect_retry",
     "Binding": "",
-    "Bridge": "name tenant_id admin_state_up inbound_filter_id outbound_filter_id inbound_mirror_ids outbound_mirror_ids "
-    "post_in_filter_mirror_ids pre_out_filter_mirror_ids",
+    "Bridge": "name tenant_id admin_state_up inbound_filter_id outbound_filter_id inbound_mirror_ids[] outbound_mirror_ids[] "
+    "qos_policy_id",
     "Chain": "name tenant_id",
     "Condition": "dl_type inv_dl_type dl_src inv_dl_src dl_dst inv_dl_dst vlan no_vlan nw_proto nw_proto_inv nw_tos nw_tos_inv "
     "fragment_policy nw_src_ip nw_src_inv nw_dst_ip nw_dst_inv tp_src tp_src_inv tp_dst tp_dst_inv ip_addr_group_id_src "
@@ -52,12 +52,12 @@ V5_FIELDS = {
     "Pool": "admin_state_up load_balancer_id",
     "PoolMember": "admin_state_up pool_id address protocol_port weight status",
     "Port": "network_id router_id peer_id host_id interface_name vif_id admin_state_up port_mac port_address vlan_id inbound_filter_id"
-    " outbound_filter_id tunnel_key service_container_id insertion_ids vni inbound_mirror_ids outbound_mirror_ids "
-    "post_in_filter_mirror_ids pre_out_filter_mirror_ids bgpStatus",
+    " outbound_filter_id tunnel_key service_container_id insertion_ids srv_insertion_ids vni tunnel_ip qos_policy_id "
+    "inbound_mirror_ids[] post_in_filter_mirror_ids[] pre_out_filter_mirror_ids[] outbound_mirror_ids[] bgpStatus",
     "PortGroup": "name stateful",
     "Route": "next_hop dst_subnet src_subnet next_hop_gateway next_hop_port_id weight learned",
-    "Router": "name tenant_id admin_state_up inbound_filter_id outbound_filter_id inbound_mirror_ids outbound_mirror_ids "
-    "post_in_filter_mirror_ids pre_out_filter_mirror_ids as_number local_redirect_chain_id forward_chain_id load_balancer_id",
+    "Router": "name tenant_id admin_state_up inbound_filter_id outbound_filter_id inbound_mirror_ids[] outbound_mirror_ids[] as_number"
+    " local_redirect_chain_id forward_chain_id load_balancer_id",
     "Rule": "jump_rule_data jump_chain_id nat_rule_data nat_targets[] nw_start nw_end tp_start tp_end",
     "SecurityGroup": "tenant_id project_id name",
     "Subnet": "subnet_address default_gateway server_address dns_server_address[] interface_mtu enabled opt121_routes[] dst_subnet "

@@ -295,8 +295,7 @@ class Drawings:
         neutron_port = self._topology.neutron.ports.get(port.id)
         if neutron_port:
             return neutron_port.addresses or []
-        leases = self._topology.bridges.resolve(port.device_id).leases_by_port.get(port.id, ())
-        return [lease.address for lease in leases if lease.address]
+        return [entry.address for entry in self._topology.addresses_by_port.get(port.id, ())]
 
     # Marks
 

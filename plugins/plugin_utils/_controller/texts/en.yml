@@ -1143,6 +1143,7 @@ locate:
   no_vm: '{vm} is port {port} of Neutron, which belongs to no VM ({owner})'
   role_address: an address of {device}
   role_routed: behind {gateway}, by an extra route of {device}
+  role_vip: the address of a load balancer's VIP
   role_translated: an address that {device} translates
   role_leading: an address that should lead to {port}
   role_any: whatever has this address, as seen from the source

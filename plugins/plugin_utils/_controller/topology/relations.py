@@ -23,6 +23,15 @@ class CloudSubnet(Struct, frozen=True):
     gateway: str | None
 
 
+def is_from_neutron(topology: Topology, device: str | None) -> bool:
+    """Return whether Neutron may have made a bridge or router, so that its commands apply. That is assumed if its copy was not read."""
+    neutron = topology.neutron
+    if not neutron.routers.is_whole or not neutron.networks.is_whole or device in neutron.networks or device in neutron.routers:
+        return True
+    # A load balancer's router is not among Neutron's routers, but it has a port on one of Neutron's networks.
+    return any(port.peer_id in neutron.ports for port in topology.device(device or "").ports.known)
+
+
 def subnets_of(topology: Topology) -> list[CloudSubnet]:
     """List the cloud's subnets from MidoNet's DHCP settings and from Neutron. A subnet may appear twice.
 

@@ -4,15 +4,13 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
-from functools import cached_property
-
 from msgspec import Struct
 
 from ..network.endpoint import Endpoint
 from ..network.ip import is_ipv4
 from .explain import names
-from .model import MacEntry, Port, Topology, group_by, is_neutron_service_port
+from .model import Port, Topology, is_neutron_service_port
+from .model.vm_addresses import macs_behind
 
 
 class RunningVm(Struct, frozen=True, order=True):
@@ -63,26 +61,11 @@ class RunningVms:
         return [RunningVm(port.id, name, mac, address) for address in filter(is_ipv4, addresses)]
 
     def _addresses_of(self, port: Port) -> tuple[str | None, list[str]]:
-        """Return a port's (MAC address, IP addresses) from Neutron, or else from the bridge's tables and DHCP entries."""
+        """Return a port's (MAC address, IP addresses) from Neutron, or else from MidoNet's tables and DHCP entries."""
         neutron_port = self._topology.neutron.ports.get(port.id)
         if neutron_port:
             return neutron_port.mac, neutron_port.addresses or []
-        entries = self._mac_entries_by_port.get(port.id, [])
-        if len(entries) != 1:  # a physical network has several entries, and a silent VM has none
+        entries = self._topology.addresses_by_port.get(port.id, [])
+        if len(macs_behind(self._topology, port)) > 1 or not entries:  # several MAC addresses mean a physical network
             return None, []
-        mac = entries[0].mac
-        return mac, sorted(self._addresses_by_mac[port.device_id, mac])
-
-    @cached_property
-    def _mac_entries_by_port(self) -> dict[str, list[MacEntry]]:
-        return group_by(self._topology.mac_entries.known, lambda entry: entry.port_id)
-
-    @cached_property
-    def _addresses_by_mac(self) -> dict[tuple[str, str], set[str]]:
-        """The IP addresses in ARP tables and DHCP entries, by (bridge UUID, MAC address)."""
-        addresses = defaultdict(set)
-        for entry in self._topology.arp_entries.known:
-            addresses[entry.bridge_id, entry.mac].add(entry.address)
-        for lease in self._topology.leases.known:
-            addresses[lease.bridge_id, lease.mac].add(str(lease.address))
-        return addresses
+        return entries[0].mac, [entry.address for entry in entries]

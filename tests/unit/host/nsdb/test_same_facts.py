@@ -70,6 +70,8 @@ def hide_like_the_recording_with_neutron(data: dict[str, Any]) -> None:
 @pytest.mark.parametrize("name", PAIRS)
 def test_field_by_field(name):
     from_nsdb, from_api = map(as_data, load_topologies(name))
+    for router in from_nsdb["routers"]:
+        router["arp_table"] = None  # the API's list is not requested
     if name.startswith("2015.06"):
         hide_like_2015_06(from_nsdb)
     else:
@@ -79,6 +81,14 @@ def test_field_by_field(name):
         hide_like_the_recording_with_neutron(from_nsdb)
     for field in sorted(from_api.keys() - OF_THE_SOURCE - NOT_READ_FROM_THE_API):
         assert in_any_order(from_nsdb[field]) == in_any_order(from_api[field]), field
+
+
+@pytest.mark.parametrize("name", ["2015.06-agents", "5.6.0-agents"])
+def test_the_arp_tables_of_real_routers_are_read(name):
+    from_nsdb, _from_api = load_topologies(name)
+    entries = {entry.address: entry.mac for router in from_nsdb.routers.values() for entry in router.arp_table.all()}
+    assert entries["10.0.0.11"] == "fa:16:3e:00:00:0b"
+    assert from_nsdb.all_broken() == []
 
 
 @pytest.mark.parametrize("name", PAIRS)

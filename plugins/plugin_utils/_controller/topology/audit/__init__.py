@@ -17,7 +17,7 @@ from msgspec.structs import replace
 from ...model import Function
 from ...network.ip import MalformedAddress
 from ..model import NotSimulated, Topology
-from . import groups, leftovers, networks, routers, tables
+from . import groups, hand_built, leftovers, networks, routers, tables
 from .cloud import Cloud, Kind, Problem
 
 __all__ = ["Kind", "Problem", "problems"]
@@ -68,6 +68,10 @@ def problems(topology: Topology) -> list[Problem]:
         (leftovers.enabled, (*topology.neutron.ports.values(), *(neutron.routers.values()), *(neutron.networks.values()))),
         (routers.dead_ends, topology.routers),
         (routers.empty_pools, topology.routers.values()),
+        (hand_built.missing_subnet_route, topology.router_ports),
+        (hand_built.unlinked_port, topology.router_ports),
+        (hand_built.dhcp_gateway, topology.subnets.known),
+        (routers.unserved_vip, topology.vips.values()),
     ]
     found: list[Problem] = []
     for inspect, subjects in inspections:

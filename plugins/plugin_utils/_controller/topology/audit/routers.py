@@ -15,7 +15,7 @@ from ..explain.changes import nodes_dating_loss
 from ..explain.names import NamedObject
 from ..explain.remedies import Command, add_route, associate_again, delete_route, midonet_cli, remedy
 from ..explain.wrong_routes import replace_route
-from ..model import FloatingAddress, NeutronPort, NeutronRouter, Port, Route, Router, Rule, Topology
+from ..model import FloatingAddress, NeutronPort, NeutronRouter, Port, Route, Router, Rule, Topology, Vip
 from ..relations import is_default_route, subnet_of
 from ..simulation import balancer
 from ..simulation.nat import is_static
@@ -519,4 +519,16 @@ def empty_pools(cloud: Cloud, router: Router) -> Iterator[Problem]:
         pool = str(vip.pool_id)
         has_members = any(member.pool_id == pool for member in topology.pool_members.all())
         if has_members and not balancer.members_up(topology, pool):
-            yield Problem.of(drops.empty_pool(pool, f"{vip.address}:{vip.port}"), cloud.vms_behind(router.id), Kind.DEAD_END)
+            yield Problem.of(drops.empty_pool(topology, pool, f"{vip.address}:{vip.port}"), cloud.vms_behind(router.id), Kind.DEAD_END)
+
+
+def unserved_vip(cloud: Cloud, vip: Vip) -> Iterator[Problem]:
+    """Yield a problem if a VIP with members or its load balancer is disabled, or on no router."""
+    topology = cloud.topology
+    explanation = drops.unserved_vip(topology, vip)
+    members = {member.address for member in topology.pool_members.values() if member.pool_id == vip.pool_id}
+    if explanation is None or not members:
+        return
+    router = topology.pool_routers.get(vip.pool_id)
+    serving = [port for port, entries in topology.addresses_by_port.items() if any(entry.address in members for entry in entries)]
+    yield Problem.of(explanation, cloud.vms_behind(router) if router else cloud.vms_among(serving), Kind.DEAD_END)

@@ -10,9 +10,9 @@ from msgspec import Struct
 
 from ...network.ip import is_in_network, parse_network
 from ...network.packet import ARP
-from ..model import NeutronPort, Port, Rule, Topology
-from ..relations import external_network, has_static_uplinks, sharing_ports
-from ..simulation import DropReason, Step, StepKind, Termination
+from ..model import NeutronPort, Port, Rule, Subnet, Topology, Vip
+from ..relations import external_network, has_static_uplinks, is_from_neutron, sharing_ports
+from ..simulation import DropReason, Step, StepKind, Termination, dhcp
 from ..simulation.conditions import set_fields
 from . import admin_state, names, security_groups
 from .api_repairs import resend
@@ -80,7 +80,7 @@ def explain(topology: Topology, termination: Termination, steps: Sequence[Step])
     if reason in (DropReason.BRIDGE_DOWN, DropReason.ROUTER_DOWN):
         return disabled_device(topology, termination.device)
     if reason is DropReason.NO_POOL_MEMBER:
-        return empty_pool(termination.detail, f"{termination.packet.destination}:{termination.packet.destination_port}")
+        return empty_pool(topology, termination.detail, f"{termination.packet.destination}:{termination.packet.destination_port}")
     if reason is DropReason.DHCP_BESIDE_IPV6:
         return dhcp_beside_ipv6(topology, termination.device)
     if reason is DropReason.FOR_ROUTER and device.kind == "load balancer":
@@ -104,6 +104,8 @@ def _explain_unbound_port(topology: Topology, termination: Termination) -> DropE
     if holders := sharing_ports(topology, port.id, address):
         return unclaimed_address(topology, port.id, address, holders)
     text = f"packets for {address} go to {port}, which is not bound to any host"
+    if not is_from_neutron(topology, termination.device):
+        return DropExplanation(port, text, "Bind it to its VM's interface, or link it to a router.")
     return DropExplanation(port, text, remedy("Check its VM and binding: `openstack port show {}`.", port.id))
 
 
@@ -154,6 +156,8 @@ def _missing_route_fix(topology: Topology, router: str) -> str:
         return "Check its uplinks and BGP sessions: the routes of a port that is not active do not count."
     if router in topology.neutron.edge_routers:
         return "It is the edge router of an external network, but has no uplink. Bind one of its ports to an interface of a gateway host."
+    if not is_from_neutron(topology, router):
+        return "Add a route through the port that leads there. A route counts only while its port is linked, or bound and active."
     command = Command.of("openstack", "router", "set", "--external-gateway", external_network(topology), router)
     return remedy("Attach the destination's subnet, or set a gateway: `{}`.", command)
 
@@ -214,7 +218,28 @@ def dhcp_beside_ipv6(topology: Topology, bridge: str) -> DropExplanation:
     return DropExplanation(network, text, fix, is_fault=True)
 
 
-def empty_pool(pool: str, vip: str) -> DropExplanation:
+def unanswered_dhcp(topology: Topology, bridge: str, mac: str) -> DropExplanation:
+    """Explain why MidoNet does not answer the DHCP requests from a MAC address.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+    """
+    network = names.device(topology, bridge)
+    for subnet in topology.bridges.resolve(bridge).subnets.all():
+        if mac in subnet.leases_by_mac and dhcp.lacks_gateway(topology, subnet):
+            return dhcp_without_gateway(topology, subnet)
+    return DropExplanation(network, f"{network} has no enabled DHCP entry for {mac}")
+
+
+def dhcp_without_gateway(topology: Topology, subnet: Subnet) -> DropExplanation:
+    """Explain that the agents of an old release do not serve a DHCP subnet."""
+    network = names.device(topology, subnet.bridge_id)
+    setting = "server address" if subnet.gateway else "gateway"
+    text = f"the DHCP subnet {subnet.network} of {network} has no {setting}, and this release serves no subnet without one"
+    return DropExplanation(network, text, f"Give the subnet a {setting}. On an isolated network, an unused address will do.")
+
+
+def empty_pool(topology: Topology, pool: str, vip: str) -> DropExplanation:
     """Explain a drop at a load balancer pool that is disabled or has no member that is up.
 
     Args:
@@ -222,9 +247,29 @@ def empty_pool(pool: str, vip: str) -> DropExplanation:
         vip: The VIP, as "address:port".
     """
     subject = NamedObject("pool", pool, pool)
-    return DropExplanation(
-        subject, f"{subject} behind {vip} is disabled or has no member that is up", remedy("See `neutron lbaas-member-list {}`.", pool)
-    )
+    fix = "Enable the pool, and bring a member up with a weight above 0."
+    if is_from_neutron(topology, topology.pool_routers.get(pool)):
+        fix = remedy("See `neutron lbaas-member-list {}`.", pool)
+    return DropExplanation(subject, f"{subject} behind {vip} is disabled or has no member that is up", fix)
+
+
+def unserved_vip(topology: Topology, vip: Vip) -> DropExplanation | None:
+    """Explain why no router balances the connections to a VIP, or return None if one does or its objects are unknown."""
+    pool = topology.pools.get(vip.pool_id or "")
+    balancer = topology.balancers.get(pool.balancer_id or "") if pool else None
+    if balancer is None:
+        return None
+    socket = f"{vip.address}:{vip.port}"
+    if not vip.admin_up:
+        text = f"the VIP {socket} is administratively down"
+        return DropExplanation(NamedObject("VIP", vip.id, socket), text, "Enable it, unless it was disabled on purpose.", nodes=[vip.id])
+    subject = NamedObject("load balancer", balancer.id, balancer.id)
+    if not balancer.admin_up:
+        text = f"the load balancer of the VIP {socket} is administratively down"
+        return DropExplanation(subject, text, "Enable it, unless it was disabled on purpose.", nodes=[balancer.id])
+    if vip.pool_id not in topology.pool_routers and topology.routers.is_whole:
+        return DropExplanation(subject, f"the load balancer of the VIP {socket} is on no router", "Attach it to its router.")
+    return None
 
 
 def is_disabled_firewall(topology: Topology, chain: str) -> bool:
@@ -253,6 +298,8 @@ def _explain_rule_drop(topology: Topology, termination: Termination, rule: Rule)
 
     The chain's name gives its role, in which OS_ means OpenStack. A port's OUTBOUND chain filters the VM's ingress.
     """
+    if rule.type == "jump":
+        return _explain_deep_jump(topology, rule)
     role, owner = topology.chain_owner(rule.chain_id)
     neutron_port = topology.neutron.ports.get(owner)
     if neutron_port and neutron_port.kind in ("network:router_interface", "network:router_gateway"):
@@ -270,6 +317,14 @@ def _explain_rule_drop(topology: Topology, termination: Termination, rule: Rule)
     text = f"rule {rule.position} of {chain} on {place} {rule.type}s {names.conditions(topology, rule)} (rule {rule.id})"
     fix = delete_rule(rule, "If it is not wanted, delete it")
     return DropExplanation(NamedObject("rule", rule.id, rule.id), text, fix, nodes=[rule.id])
+
+
+def _explain_deep_jump(topology: Topology, rule: Rule) -> DropExplanation:
+    """Explain that the agent gives a packet up because a filter has too many nested jumps."""
+    limit = topology.agents.max_nested_jumps
+    jump = f"rule {rule.position} of {names.chain(topology, rule.chain_id)}"
+    text = f"{jump} jumps deeper than the {limit} nested jumps that this release allows, which loses the packet (rule {rule.id})"
+    return DropExplanation(NamedObject("rule", rule.id, rule.id), text, "Move the rules of the deepest chains up.", nodes=[rule.id])
 
 
 def _explain_filtered_interface(topology: Topology, interface: NeutronPort) -> DropExplanation:

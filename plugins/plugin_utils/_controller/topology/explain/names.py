@@ -25,6 +25,7 @@ _NOUNS = {
     "FloatingIp": "floating IP",
     "LearnedRoute": "learned route",
     "ArpEntry": "ARP entry",
+    "RouterArpEntry": "ARP entry of a router",
     "MacEntry": "MAC entry",
     "Lease": "DHCP entry",
     "PortGroup": "port group",

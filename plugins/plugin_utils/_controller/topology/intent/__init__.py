@@ -11,6 +11,7 @@ implied_intents      the intents that follow from MidoNet's own objects
 paths                verifies both kinds of intent end to end
 exemptions           lost traffic that does not count as a violation
 deliberate_filters   distinguishes deliberate drop rules from faulty ones
+unknown_addresses    what can be said about VMs whose address is unknown
 what_if              finds the route or rule that causes a violation
 filters              verifies each VM's security groups and anti-spoofing
 dead_ends            checks pool members, failover addresses, service containers and BGP announcements
@@ -19,6 +20,8 @@ violations           the Violation record, and its merge with the audit's differ
 """
 
 from __future__ import annotations
+
+from msgspec.structs import replace
 
 from .. import audit
 from ..audit import Problem
@@ -32,6 +35,7 @@ from .allowed_traffic import SecurityGroupPolicy
 from .deleted_ports import DeletedPorts
 from .filters import Filters
 from .paths import Paths
+from .unknown_addresses import unverified_vms
 from .violations import Violation, merge_with_differences, not_computed
 
 __all__ = ["differences", "problems"]
@@ -43,6 +47,9 @@ def problems(topology: Topology) -> list[Problem]:
     This never raises. If the sets of connections cannot be computed, a problem of the kind NOT_COMPUTED replaces the violations.
     """
     vms = RunningVms(topology)
+    if any(port not in topology.neutron.ports for port in vms.unaddressed):
+        topology = replace(topology, uses_stand_ins=True)
+        vms = RunningVms(topology)
     explainer = DropExplainer(topology)
     deleted_ports = DeletedPorts(topology)
     try:
@@ -77,7 +84,7 @@ def _verify(topology: Topology, vms: RunningVms, explainer: DropExplainer, delet
         NotComputed: The sets of connections could not be computed.
     """
     if not vms.running:
-        return [], set()
+        return list(unverified_vms(topology, vms, doubtful=())), set()
     topology.rules.load()  # decoding the rules frees the snapshot's raw nodes, and the engine can reuse their memory
     with header_space(topology) as space:
         engine = Engine(topology, space, routed_upstream=True)  # dead_ends.py checks the announcements

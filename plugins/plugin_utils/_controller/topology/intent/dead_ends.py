@@ -20,9 +20,10 @@ from ..audit.cloud import Cloud
 from ..explain import drops, names
 from ..explain.remedies import remedy
 from ..model import NeutronPort, NotSimulated, Port, Router, Topology, Vip
-from ..relations import floating_ips, nearest_uplinks, sharing_ports
+from ..relations import floating_ips, is_from_neutron, nearest_uplinks, sharing_ports
 from ..running_vms import RunningVms
 from ..simulation import Disposition, DropReason, Outcome, StepKind, Termination, balancer, simulate
+from ..simulation.bridge import claimed_addresses
 from ..traceroute import DropExplainer
 
 # Service type -> (the container's purpose, the consequence if it stops).
@@ -43,7 +44,7 @@ def problems(cloud: Cloud, vms: RunningVms, explainer: DropExplainer) -> list[Pr
     inspections += [
         _unclaimed_failover_addresses(cloud, port) for port in topology.ports.values() if not port.is_bound and not port.peer_id
     ]
-    inspections += [_unannounced_networks(cloud, vms, explainer), _stopped_containers(cloud)]
+    inspections += [_unannounced_networks(cloud, vms, explainer), _stopped_containers(cloud), _wrong_arp_entries(cloud, explainer)]
     found: list[Problem] = []
     for inspection in inspections:
         with suppress(NotSimulated, MalformedAddress):
@@ -144,9 +145,22 @@ def _dead_member_problem(cloud: Cloud, router: Router, vip: Vip, address: str, r
     pool = str(vip.pool_id)
     member = next(candidate for candidate in balancer.members_up(cloud.topology, pool) if candidate.address == address)
     text = f"the connections to {vip.address}:{vip.port} that go to member {address} are lost: {reason}"
-    fix = remedy("Bring the member back, or take it out of the pool: see `neutron lbaas-member-list {}`.", pool)
+    fix = "Bring the member back, or take it out of the pool."
+    if is_from_neutron(cloud.topology, router.id):
+        fix = remedy("Bring the member back, or take it out of the pool: see `neutron lbaas-member-list {}`.", pool)
     subject = names.NamedObject("pool member", member.id, address)
     return Problem(Kind.DEAD_END, subject, text, fix, cloud.vms_behind(router.id), nodes=[member.id])
+
+
+def _wrong_arp_entries(cloud: Cloud, explainer: DropExplainer) -> Iterator[Problem]:
+    """Yield a problem for each entry of a router's ARP table that has the wrong MAC address for a running VM."""
+    topology = cloud.topology
+    resolution = explainer.address_resolution
+    for port in topology.router_ports:
+        for entry in resolution.wrong_entries(port).values():
+            on_bridge = map(topology.port, cloud.vms_on(topology.port(port.peer_id).device_id))
+            vms = [vm.id for vm in on_bridge if entry.address in dict(claimed_addresses(topology, vm))]
+            yield replace(Problem.of(resolution.explain_wrong_entry(port, entry), vms), kind=Kind.DEAD_END)
 
 
 def _stopped_containers(cloud: Cloud) -> Iterator[Problem]:

@@ -15,13 +15,13 @@ from msgspec.structs import replace
 
 from ...model import Function
 from ...network.endpoint import Endpoint, outside
-from ...network.ip import PRIVATE_NETWORKS, MalformedAddress
+from ...network.ip import PRIVATE_NETWORKS, MalformedAddress, is_in_network, is_ipv4
 from ..audit import Kind, Problem
 from ..audit.cloud import Cloud
 from ..model import NotSimulated, Topology
 from ..model.gaps import gaps
 from ..progress import tracked
-from ..relations import nearest_uplinks
+from ..relations import is_from_neutron, nearest_uplinks
 from ..running_vms import RunningVm, RunningVms
 from ..simulation import Assumptions
 from ..simulation.value_sets import Prefix
@@ -33,6 +33,7 @@ from .deliberate_filters import DeliberateFilters
 from .exemptions import BlockedRoundTrip
 from .implied_intents import ImpliedIntents
 from .neutron_intents import Intent, NeutronIntents, within_any
+from .unknown_addresses import has_stand_in, may_depend_on_address, unverified_vms
 from .violations import SimulatorMismatch, Violation, not_computed, not_simulated
 from .what_if import Experiments
 
@@ -61,6 +62,7 @@ class Paths:
         self._to_outside = engine.outside(space.server) - within_any(space, space.server, excluded_prefixes)
         self._from_outside = engine.outside(space.client) - within_any(space, space.client, excluded_prefixes)
         self._violation_by_rule: dict[tuple[str, Kind], Violation] = {}
+        self._doubtful_ports: set[str] = set()  # of VMs whose losses may be due to the address that stands in for theirs
         self._failure_counts: Counter[tuple[Endpoint, str]] = Counter()  # keyed by (destination, the culprit's UUID)
         # Connections that are assumed to fail for every sender, keyed by id(Intent.destinations).
         self._failing_for_all_senders: dict[int, Connections] = defaultdict(lambda: space.nothing)
@@ -70,7 +72,7 @@ class Paths:
         violations: list[Violation] = []
         for vm in tracked(self._vms.running, "checking the connections of VMs"):
             violations += self._verify_vm(vm)
-        return [*violations, *self._verify_outside()]
+        return [*violations, *self._verify_outside(), *unverified_vms(self._topology, self._vms, self._doubtful_ports)]
 
     def _verify_vm(self, vm: RunningVm) -> Iterator[Violation]:
         """Yield the violations of the intents that have this VM as their sender, computing its reachability once for all of them."""
@@ -152,6 +154,9 @@ class Paths:
         filtered = reach.connections(Disposition.FILTERED, failing)
         if unknown:
             yield from self._report_unknown(intent, reach, unknown)
+        if filtered and intent.source and has_stand_in(self._topology, intent.source.port_id):
+            # A VM's own filters may drop anything, but if they drop for the made-up address, its paths are not verified.
+            self._simulate_losses(*self._pick_example(intent, filtered))
         if filtered:
             yield from self._explain_filtered(intent, reach, filtered)
         # Count only what fails whichever port SNAT picks. A port forwarding rule on the SNAT address captures the replies to its own
@@ -203,7 +208,7 @@ class Paths:
         """
         for rule, kind, dropped in self._deliberate_filters.grade(intent, reach, filtered):
             question, assumptions = self._pick_example(intent, dropped)
-            if (rule.id, kind) not in self._violation_by_rule:
+            if (rule.id, kind) not in self._violation_by_rule or self._ports_with_stand_ins(question):
                 losses = self._simulate_losses(question, assumptions)
                 losses.sort(key=lambda loss: loss.termination.rule is not rule)  # this rule's drops first
                 if not losses or losses[0].is_exempt(intent, self._policy):
@@ -275,7 +280,7 @@ class Paths:
     def _simulate_losses(self, question: Question, assumptions: Assumptions) -> list[BlockedRoundTrip]:
         """Simulate a connection that the set computation found to fail, and return its blocked round trips.
 
-        The list is empty if no packet can be sent, for lack of a gateway or uplink.
+        The list is empty if no packet can be sent, for lack of a gateway or uplink, or if the loss may be due to a made-up address.
 
         Raises:
             SimulatorMismatch: The connection works in the simulator.
@@ -287,8 +292,16 @@ class Paths:
             raise SimulatorMismatch(question)
         if worst_trip.verdict is Reachability.UNKNOWN:
             raise NotSimulated(worst_trip.explanation.text)
-        blocked = (trip for trip in trips if trip.verdict is Reachability.BLOCKED and trip.request)
+        blocked = [trip for trip in trips if trip.verdict is Reachability.BLOCKED and trip.request]
+        outcomes = [outcome for trip in blocked for outcome in trip.outcomes]
+        for port in self._ports_with_stand_ins(question):
+            if may_depend_on_address(self._topology, port, outcomes):
+                self._doubtful_ports.add(port)
+                return []
         return [BlockedRoundTrip(self._topology, question, trip, trip.explanation) for trip in blocked if trip.explanation]
+
+    def _ports_with_stand_ins(self, question: Question) -> list[str]:
+        return [str(end.port) for end in (question.source, question.destination) if has_stand_in(self._topology, end.port)]
 
     def _violation(self, intent: Intent, loss: BlockedRoundTrip, assumptions: Assumptions, kind: Kind) -> Violation:
         """Build the violation for a blocked round trip, with its cause, its symptom, the affected VMs and a command that traces it."""
@@ -297,7 +310,7 @@ class Paths:
         function: Function = "outside" if intent.involves_outside else "connections"
         # The audit reports only one end of a disabled link, so its problem with the peer port also explains this violation.
         port = self._topology.ports.get(problem.subject.id)
-        example = trace_command(loss.question, assumptions.snat_port)
+        example = "" if self._ports_with_stand_ins(loss.question) else trace_command(loss.question, assumptions.snat_port)
         return Violation(
             replace(problem, kind=kind, text=text, function=function, example=example), suspects=[port.peer_id] if port else []
         )
@@ -328,11 +341,27 @@ def _kind_of(intent: Intent, loss: BlockedRoundTrip) -> Kind:
 
 
 def _not_beyond_uplinks(topology: Topology) -> Iterator[str | None]:
-    """Yield the prefixes that do not count as outside: the networks of router ports, and those of blackhole and reject routes.
+    """Yield the prefixes that do not count as outside.
 
+    These are the networks of router ports, those of blackhole and reject routes, and the addresses at which the cloud offers services.
     A /0 prefix is skipped, because it would exclude every address.
     """
     yield from (port.network for port in topology.router_ports if not str(port.network).endswith("/0"))
+    yield from _service_addresses(topology)
     for route in topology.routes.known:
         if route.type in ("blackhole", "reject"):
             yield from (prefix for prefix in (route.source, route.destination) if not prefix.endswith("/0"))
+
+
+def _service_addresses(topology: Topology) -> Iterator[str]:
+    """Yield the VIPs, and the single addresses that routers without Neutron forward into the cloud."""
+    yield from (str(vip.address) for vip in topology.vips.values() if is_ipv4(vip.address))
+    subnets = [port.network for port in topology.router_ports if not port.is_uplink]
+    for router in topology.routers.values():
+        if is_from_neutron(topology, router.id):
+            continue
+        for rule in topology.rules_reached(router.filters):
+            public = rule.condition.destination or ""
+            is_inward = any(is_in_network(subnet, target.first_address) for target in rule.nat_targets for subnet in subnets)
+            if rule.type == "dnat" and public.endswith("/32") and not rule.condition.inverted and is_inward:
+                yield public

@@ -12,6 +12,9 @@ services              load balancers, service containers and the other plain kin
 kinds                 what the declaration of a plain kind consists of
 neutron               Neutron's objects
 owners                the names of VMs and projects
+vm_addresses          the addresses of VMs that Neutron does not know
+uplinks               which bound router ports lead to the internet
+releases              what the agents of the two generations do differently
 origin                where the topology was read, and which objects were malformed
 history               the changes in ZooKeeper's transaction log
 gaps                  descriptions of the parts that were not read
@@ -22,7 +25,7 @@ fields                field declarations, and conversion to plain data
 from __future__ import annotations
 
 from .chains import Chain, Condition, Group, NatTarget, PortGroup, Rule
-from .devices import ArpEntry, BgpNetwork, BgpPeer, Bridge, Device, Lease, MacEntry, Port, Route, Router, Subnet
+from .devices import ArpEntry, BgpNetwork, BgpPeer, Bridge, Device, Lease, MacEntry, Port, Route, Router, RouterArpEntry, Subnet
 from .hosts import Binding, Host, Interface, Vtep, Zone, ZoneMember
 from .neutron import (
     FloatingAddress,
@@ -86,6 +89,7 @@ __all__ = [
     "PortGroup",
     "Route",
     "Router",
+    "RouterArpEntry",
     "Rule",
     "SecurityGroup",
     "SnapshotInfo",

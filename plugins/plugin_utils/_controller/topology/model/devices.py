@@ -14,7 +14,7 @@ from .....module_utils._host.bgp import vtysh_neighbors
 from ...network.ip import parse_network
 from ...schema import SET_LATER
 from .fields import ADMIN_STATE, NAME, PROJECT, Keys, ip_address, ip_prefix, lower, mac_address, named, positive
-from .partial_collections import PartialListing, group_by, unread
+from .partial_collections import PartialListing, unread
 
 _IN_FILTER = Keys("inbound_filter_id", "inboundFilter", "inboundFilterId")
 _OUT_FILTER = Keys("outbound_filter_id", "outboundFilter", "outboundFilterId")
@@ -33,11 +33,14 @@ def _true_if_set(value: object) -> bool | None:
     return True if value else None
 
 
-_MIRRORS = Keys(
-    v5="inbound_mirror_ids|outbound_mirror_ids|post_in_filter_mirror_ids|pre_out_filter_mirror_ids",
-    api="inboundMirrorIds|outboundMirrorIds|postInFilterMirrorIds|preOutFilterMirrorIds",
-    normalise=_true_if_set,
-)
+def _count(values: list[object] | str) -> int:
+    """Count the UUIDs in a list. Older records have only the last one, as a string."""
+    return 1 if isinstance(values, str) else len(values)
+
+
+_IN_MIRRORS = Keys("inbound_mirror_ids", "", "inboundMirrorIds", _count)
+_OUT_MIRRORS = Keys("outbound_mirror_ids", "", "outboundMirrorIds", _count)
+_QOS_POLICY = Keys("qos_policy_id", "", "qosPolicyId")
 
 
 def _route_type(type_name: str) -> str | None:
@@ -124,10 +127,20 @@ class Port(Struct, eq=False):
     container_id: Annotated[str | None, "UUID of its service container.", Keys("service_container_id", "", "serviceContainerId")] = None
     redirects: Annotated[
         bool,
-        "It has a service insertion, or puts frames into VXLAN for a peered router.",
-        Keys("insertion_ids|vni", "", "insertionIds|rtrPortVni", _true_if_set),
+        "It has or serves a service insertion, or puts frames into VXLAN for a peered router.",
+        Keys("insertion_ids|srv_insertion_ids|vni", "", "insertionIds|serviceInsertionIds|rtrPortVni", _true_if_set),
     ] = False
-    is_mirrored: Annotated[bool, "A mirror may copy its packets.", _MIRRORS] = False
+    tunnel_address: Annotated[str | None, "Where it takes VXLAN from a peered site.", Keys("tunnel_ip", normalise=ip_address)] = None
+    leads_to_segment: Annotated[bool, "It is a bound router port that leads to a local segment, and not to the internet."] = False
+    qos_policy_id: Annotated[str | None, "UUID of its QoS policy.", _QOS_POLICY] = None
+    in_mirrors: Annotated[int, "Mirrors before its inbound chain (count).", _IN_MIRRORS] = 0
+    post_in_mirrors: Annotated[
+        int, "Mirrors after its inbound chain (count).", Keys("post_in_filter_mirror_ids", "", "postInFilterMirrorIds", _count)
+    ] = 0
+    pre_out_mirrors: Annotated[
+        int, "Mirrors before its outbound chain (count).", Keys("pre_out_filter_mirror_ids", "", "preOutFilterMirrorIds", _count)
+    ] = 0
+    out_mirrors: Annotated[int, "Mirrors after its outbound chain (count).", _OUT_MIRRORS] = 0
     bgp_sessions: Annotated[list[BgpSession] | None, "Sessions of its BGP daemon (5.x).", named("bgpStatus", _bgp_sessions)] = None
 
     # Set by Topology.link(). peer is None if the peer port was not read, even when peer_id is set.
@@ -140,6 +153,21 @@ class Port(Struct, eq=False):
         return list(filter(None, (self.in_filter, self.out_filter)))
 
     @property
+    def mirrors_on_entry(self) -> int:
+        """The number of mirrors that see a packet on its way through this port and its device."""
+        return self.in_mirrors + self.post_in_mirrors + self.device.in_mirrors + self.device.out_mirrors
+
+    @property
+    def mirrors_on_exit(self) -> int:
+        """The number of mirrors that see a packet that leaves a device by this port."""
+        return self.pre_out_mirrors + self.out_mirrors
+
+    @property
+    def may_mark(self) -> bool:
+        """Whether a QoS policy may set the DSCP bits of packets that enter here. Only bridge ports apply one (MidoNet's BridgePort)."""
+        return isinstance(self.device, Bridge) and bool(self.qos_policy_id or self.device.qos_policy_id)
+
+    @property
     def is_bound(self) -> bool:
         """Whether packets leave the virtual topology here: the port is bound to a host interface, or is a VXLAN port."""
         return bool(self.host_id and self.interface) or self.kind == "vxlan"
@@ -150,9 +178,14 @@ class Port(Struct, eq=False):
         return self.is_bound and self.active is not False
 
     @property
-    def is_uplink(self) -> bool:
+    def leaves_cloud(self) -> bool:
         """Whether this is a bound router port that leads out of the cloud. A service container's port is also bound, but stays inside."""
         return self.kind == "router" and self.is_bound and not self.container_id
+
+    @property
+    def is_uplink(self) -> bool:
+        """Whether the port leads out of the cloud, and on to the internet."""
+        return self.leaves_cloud and not self.leads_to_segment
 
 
 class Device(Struct, eq=False):
@@ -164,7 +197,8 @@ class Device(Struct, eq=False):
     admin_up: Annotated[bool | None, "It is enabled.", ADMIN_STATE] = None
     in_filter: Annotated[str | None, "UUID of the inbound chain.", _IN_FILTER] = None
     out_filter: Annotated[str | None, "UUID of the outbound chain.", _OUT_FILTER] = None
-    is_mirrored: Annotated[bool, "A mirror may copy its packets.", _MIRRORS] = False
+    in_mirrors: Annotated[int, "Mirrors of the packets that enter it (count).", _IN_MIRRORS] = 0
+    out_mirrors: Annotated[int, "Mirrors of the packets that leave it (count).", _OUT_MIRRORS] = 0
     ports: PartialListing[Port] = unread("the list of ports")
 
     @property
@@ -191,6 +225,14 @@ class Route(Struct):
     learned: Annotated[bool | None, "It came from BGP; null if not reported.", named("learned")] = None
 
 
+class RouterArpEntry(Struct):
+    """A neighbour that a router has resolved by ARP."""
+
+    address: Annotated[str, "IP address.", Keys("key", "key", normalise=ip_address)]
+    mac: Annotated[str, "MAC address.", Keys("value", "value", normalise=mac_address)]
+    is_trusted: Annotated[bool, "It is so recent that the router uses it without asking again."] = False
+
+
 class Router(Device, eq=False):
     """A virtual router."""
 
@@ -203,6 +245,7 @@ class Router(Device, eq=False):
     )
     balancer_id: Annotated[str | None, "UUID of its load balancer.", Keys("load_balancer_id", "loadBalancer", "loadBalancerId")] = None
     routes: Annotated[PartialListing[Route], "Its routes, with those of its ports and those from BGP."] = unread("a router's routes")
+    arp_table: Annotated[PartialListing[RouterArpEntry], "Its ARP table; only NSDB has it."] = unread("a router's ARP table")
     bgp_peers: Annotated[PartialListing[BgpPeer], "Its BGP peers (5.x)."] = unread("a router's BGP peers")
     bgp_networks: Annotated[PartialListing[BgpNetwork], "What it announces (5.x)."] = unread("a router's BGP networks")
 
@@ -292,6 +335,7 @@ class ArpEntry(Struct):
 class Bridge(Device, eq=False, dict=True):
     """A virtual switch: a Neutron network."""
 
+    qos_policy_id: Annotated[str | None, "UUID of the QoS policy for its ports that have none.", _QOS_POLICY] = None
     subnets: Annotated[PartialListing[Subnet], "Its DHCP subnets."] = unread("a network's DHCP settings")
     mac_table: Annotated[PartialListing[MacEntry], "Its MAC table."] = unread("a network's MAC table")
     arp_table: Annotated[PartialListing[ArpEntry], "Its ARP table."] = unread("a network's ARP table")
@@ -336,12 +380,6 @@ class Bridge(Device, eq=False, dict=True):
             NotRead: The ports were not read in full.
         """
         return self._router_ports_by_address.get(address)
-
-    @cached_property
-    def leases_by_port(self) -> dict[str, list[Lease]]:
-        """The DHCP entries that were read, keyed by the UUID of their port in the MAC table, or by "" if that port is unknown."""
-        ports = {entry.mac: entry.port_id for entry in self.mac_table.known}
-        return group_by((lease for subnet in self.subnets.known for lease in subnet.leases.known), lambda lease: ports.get(lease.mac))
 
     @cached_property
     def _ports_by_mac(self) -> dict[str, str]:

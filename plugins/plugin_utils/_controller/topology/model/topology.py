@@ -22,7 +22,10 @@ from .neutron import NeutronObjects, NeutronPort, NeutronResponse, is_neutron_se
 from .origin import BrokenObject, Change, Origin
 from .owners import NameDirectory, Owner
 from .partial_collections import NotRead, NotSimulated, OwnerCatalog, PartialCatalog, PartialListing, catalog, concatenate, group_by, unread
+from .releases import SINCE_5, AgentBehaviour
 from .services import Services
+from .uplinks import find_segment_ports
+from .vm_addresses import VmAddress, find_addresses_by_port, find_macs_by_port
 
 # Neutron's translation names a chain after its object: OS_SG_<id>_INGRESS, OS_PRE_ROUTING_<id>.
 _CHAIN_NAME = re.compile(r"(?P<prefix>[A-Z0-9_]+)_(?P<owner>[0-9a-f-]{36})(?P<suffix>_[A-Z_]+)?")
@@ -63,6 +66,8 @@ class Topology(Services, eq=False, dict=True):
     history: History[Topology] | None = None  # only if the topology was read from ZooKeeper's files
     # If nothing could be read, the state in one ZooKeeper server's files. No quorum has confirmed it, so checks must not use it.
     last_known: Topology | None = None
+    agents: AgentBehaviour = SINCE_5
+    uses_stand_ins: bool = False  # VMs whose address is unknown get an unused one, so that their paths can be verified
     directory: NameDirectory = field(default_factory=NameDirectory)
 
     _missing_chains: dict[str, list[str]] = field(default_factory=dict)
@@ -149,6 +154,12 @@ class Topology(Services, eq=False, dict=True):
             port.project = neutron_project or port.device.project
             if neutron_port and not is_neutron_service_port(neutron_port):
                 port.server = neutron_port.device_id
+
+    def mark_segments(self) -> None:
+        """Tell the bound router ports that lead to local segments from the uplinks. Call this once everything else is loaded."""
+        for port in find_segment_ports(self):
+            port.leads_to_segment = True
+        vars(self).pop("uplinks", None)
 
     # Single objects
 
@@ -335,6 +346,20 @@ class Topology(Services, eq=False, dict=True):
     @cached_property
     def mac_entries(self) -> PartialListing[MacEntry]:
         return self.bridges.concatenate("the MAC tables", lambda bridge: bridge.mac_table)
+
+    @cached_property
+    def mac_entries_by_port(self) -> dict[str, list[MacEntry]]:
+        return group_by(self.mac_entries.known, lambda entry: entry.port_id)
+
+    @cached_property
+    def macs_by_port(self) -> dict[str, str]:
+        """The MAC address of the VM on each bridge port by the port's UUID, according to the MAC tables or else the VM's tap."""
+        return find_macs_by_port(self)
+
+    @cached_property
+    def addresses_by_port(self) -> dict[str, list[VmAddress]]:
+        """The addresses behind each bridge port that Neutron does not know, by the port's UUID."""
+        return find_addresses_by_port(self)
 
     @cached_property
     def arp_entries(self) -> PartialListing[ArpEntry]:

@@ -71,12 +71,11 @@ def fixed_addresses(topology: Topology, port_id: str | None) -> list[str]:
 def claimed_addresses(topology: Topology, port: Port) -> list[tuple[str, str]]:
     """Return the (IP address or prefix, MAC address) pairs for which the VM on a port is assumed to answer ARP.
 
-    These are the Neutron port's fixed addresses and allowed address pairs or, without a Neutron port, the port's DHCP entries.
+    These are the Neutron port's fixed addresses and allowed address pairs or, without a Neutron port, those in DHCP and ARP tables.
     """
     neutron_port = topology.neutron.ports.get(port.id)
     if neutron_port is None:
-        leases = topology.bridges.resolve(port.device_id).leases_by_port.get(port.id, [])
-        return [(lease.address, lease.mac) for lease in leases if lease.address]
+        return [(entry.address, entry.mac) for entry in topology.addresses_by_port.get(port.id, ())]
     prefixes = [*(neutron_port.addresses or ()), *(neutron_port.address_pairs or ())]
     return [(prefix, neutron_port.mac) for prefix in prefixes if neutron_port.mac]
 
@@ -209,4 +208,5 @@ def _flood(context: PacketContext, bridge: Bridge, in_port: Port) -> list[Port]:
     if not other_ports:
         context.drop(DropReason.NO_OTHER_PORT)
     context.add_step(StepKind.FLOOD)
-    return other_ports
+    followed = context.assumptions.followed_copy
+    return [followed] if followed is not None and followed in other_ports else other_ports

@@ -21,7 +21,7 @@ def run_filters(context: PacketContext, chains: Iterable[str | None]) -> Rule | 
     """Run a port's or device's filters in order, and return the rule that drops or rejects the packet, or None if it passes.
 
     An accept rule ends only its own filter, so later filters still run (MidoNet's InAndOutFilters.applyAllFilters). The same holds for a
-    return rule in a top-level chain (case chains-by-hand/3).
+    return rule in a top-level chain (case chains-by-hand/3). The rule that drops may be a jump that is nested too deeply.
 
     Args:
         chains: The UUIDs of the top-level chains. None entries are skipped.
@@ -32,7 +32,7 @@ def run_filters(context: PacketContext, chains: Iterable[str | None]) -> Rule | 
     """
     for chain in filter(None, chains):
         deciding_rule = _run_chain(context, chain, entered_chains=set(), depth=0)
-        if deciding_rule is not None and deciding_rule.type in ("drop", "reject"):
+        if deciding_rule is not None and deciding_rule.type in ("drop", "reject", "jump"):
             return deciding_rule
     return None
 
@@ -68,7 +68,15 @@ def _jump(context: PacketContext, rule: Rule, entered_chains: set[str], depth: i
     target = jump_target(rule, depth)
     if target in entered_chains:
         return None
+    if is_too_deep(context.topology, depth):
+        return rule
     return _run_chain(context, target, entered_chains, depth + 1)
+
+
+def is_too_deep(topology: Topology, depth: int) -> bool:
+    """Return whether the agent gives a packet up at a further jump from a chain to which `depth` nested jumps have led."""
+    limit = topology.agents.max_nested_jumps
+    return limit is not None and depth >= limit
 
 
 def _apply_rule(context: PacketContext, rule: Rule) -> str:

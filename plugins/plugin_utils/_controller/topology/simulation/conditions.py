@@ -17,10 +17,11 @@ from typing import Any
 from msgspec import Struct
 from msgspec.structs import replace
 
-from ..model import Condition, NotSimulated, Rule, Topology
+from ..model import Condition, NotSimulated, Port, Rule, Topology
 from .packet_context import PacketContext
 from .value_sets import MaskedMac, PathsThrough, Prefix, Values
 
+UNKNOWN_TOS = "a rule tests the TOS byte, which a QoS policy on the way may have changed, and QoS policies are not read"
 _HIGHEST_PORT = 65535
 # By fragment policy, the values of Packet.fragment that it admits.
 FRAGMENT_POLICIES = {
@@ -226,12 +227,26 @@ def _is_return(context: PacketContext) -> bool:
     return context.is_return
 
 
+def _visible_port(context: PacketContext, port: Port | None) -> str | None:
+    """Return the UUID of the packet's input or output port, if it has one and the current chain can see it."""
+    is_hidden = context.current_port_id is not None and not context.topology.agents.port_filters_see_ports
+    return None if port is None or is_hidden else port.id
+
+
+def _tos(context: PacketContext) -> int:
+    """Return the packet's TOS byte, or raise NotSimulated if a QoS policy may have changed it."""
+    if context.may_be_marked:
+        raise NotSimulated(UNKNOWN_TOS)
+    return context.packet.tos
+
+
 # Getters for the attributes that are not plain fields of Packet.
 _PATH_ATTRIBUTES: dict[str, Callable[[PacketContext], object]] = {
     "is_return": _is_return,
     "first_port": lambda context: context.first_port.id if context.first_port else None,
-    "in_port": lambda context: context.in_port.id if context.in_port else None,
-    "out_port": lambda context: context.out_port.id if context.out_port else None,
+    "in_port": lambda context: _visible_port(context, context.in_port),
+    "out_port": lambda context: _visible_port(context, context.out_port),
+    "tos": _tos,
     "passed": lambda context: context.traversed_ids,
     "quoted_source": lambda context: context.packet.quoted.source if context.packet.quoted else None,
     "quoted_destination": lambda context: context.packet.quoted.destination if context.packet.quoted else None,

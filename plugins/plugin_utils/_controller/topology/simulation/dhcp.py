@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from ...network.ip import parse_network
 from ...network.packet import ARP, BROADCAST_ADDRESS, IPV4, METADATA_ADDRESS, TCP, UDP, DhcpAnswer, Packet
-from ..model import Lease, Port, Subnet
+from ..model import Lease, Port, Subnet, Topology
 from .outcome import Disposition, DropReason
 from .packet_context import PacketContext, Stop
 
@@ -63,11 +63,16 @@ def answer_dhcp(context: PacketContext, port: Port) -> None:
         context.drop(DropReason.DHCP_BESIDE_IPV6)
     for subnet in context.topology.bridges.resolve(context.device).subnets.all():
         lease = subnet.leases_by_mac.get(request.source_mac)
-        if lease is None or not lease.address:
+        if lease is None or not lease.address or lacks_gateway(context.topology, subnet):
             continue
         if subnet.enabled is False:  # the first subnet with an entry decides (DhcpImpl.getHostAndAssignedSubnet)
             return
         context.answer_with(_build_reply(request, settings_for(subnet, lease)), port.id)
+
+
+def lacks_gateway(topology: Topology, subnet: Subnet) -> bool:
+    """Return whether the agents ignore a DHCP subnet because it has no gateway or no server address."""
+    return topology.agents.dhcp_needs_gateway and not (subnet.gateway and subnet.server)
 
 
 def settings_for(subnet: Subnet, lease: Lease) -> DhcpAnswer:

@@ -9,14 +9,16 @@ translate replies back. Source: MidoNet's StaticForwardNatRule and NatState.
 from __future__ import annotations
 
 from msgspec.structs import replace
+from netaddr import IPAddress
 
-from ...network.ip import contains
+from ...network.ip import contains, parse_network
 from ...network.packet import ECHO_REPLY, ECHO_REQUEST, Packet
-from ..model import NatTarget, NotSimulated, Rule
+from ..model import NatTarget, NotSimulated, Rule, Topology
 from .outcome import Binding, NatKey
 from .packet_context import PacketContext
 
 TYPES = ("dnat", "snat", "rev_dnat", "rev_snat")
+_MAX_ADDRESSES = 256  # in one target
 
 
 def is_static(rule: Rule) -> bool:
@@ -37,14 +39,14 @@ def apply(context: PacketContext, rule: Rule) -> bool:
         return reverse_snat(context)
     if rule.type == "rev_dnat":
         return reverse_dnat(context, context.device)
-    require_targets(rule)
+    require_targets(context.topology, rule)
     if is_static(rule):
         rewrite = _apply_static_dnat if rule.type == "dnat" else _apply_static_snat
         rewrite(context, rule, rule.nat_targets[0].first_address)
         return True
     if not _supports_dynamic_nat(context.packet):
         return False
-    address, ports = _choose_target(context, rule)
+    address, ports = context.choose(translations_of(rule), lambda translation: f"NAT picks {translation[0]}")
     if rule.type == "dnat":
         apply_dynamic_dnat(context, context.device, address, context.choose(ports, "DNAT picks port {}".format))
     else:
@@ -52,13 +54,19 @@ def apply(context: PacketContext, rule: Rule) -> bool:
     return True
 
 
-def require_targets(rule: Rule) -> None:
-    """Raise NotSimulated if a NAT rule has no target.
+def require_targets(topology: Topology, rule: Rule) -> None:
+    """Raise NotSimulated if a NAT rule has no target, or if the agent picks among targets that have no ports.
 
     The API of MidoNet 2015.06 omits the targets of all DNAT rules (RuleDataConverter.fromData).
     """
     if not rule.nat_targets:
         raise NotSimulated(f"the API shows no target for NAT rule {rule.id}")
+    if is_static(rule) and not topology.agents.portless_nat_is_static and rule.targets != [rule.nat_targets[0].first_address]:
+        raise NotSimulated(_without_ports(rule))
+
+
+def _without_ports(rule: Rule) -> str:
+    return f"NAT rule {rule.id} picks among addresses without ports, which is not modelled"
 
 
 def ports_of(target: NatTarget) -> range:
@@ -66,16 +74,25 @@ def ports_of(target: NatTarget) -> range:
     return range(target.first_port, max(target.first_port, target.last_port) + 1)
 
 
-def _choose_target(context: PacketContext, rule: Rule) -> tuple[str, range]:
-    """Choose one of a dynamic NAT rule's targets, and return (address, port range).
+def translations_of(rule: Rule) -> list[tuple[str, range]]:
+    """Return (address, port range) for each address that a dynamic NAT rule may pick.
 
-    Each target is simulated as a separate outcome. If a target is an address range, NAT is assumed to pick the first address.
+    DNAT picks at random, and so does SNAT for pings. For TCP and UDP, SNAT takes a further address when the ports of the earlier ones are
+    used up (MidoNet's NatState and NatLeaser).
+
+    Raises:
+        NotSimulated: The rule has a target without ports, or too many addresses.
+        MalformedAddress: An address cannot be parsed.
     """
-    target = context.choose(rule.nat_targets, lambda target: f"NAT picks {target.addresses}")
-    is_address_range = target.addresses != target.first_address
-    if is_address_range:
-        context.assume(f"NAT picks the first address of {target.addresses}")
-    return target.first_address, ports_of(target)
+    translations = []
+    for target in rule.nat_targets:
+        first, last = (parse_network(address).first for address in (target.first_address, target.last_address or target.first_address))
+        if not target.last_port and not target.first_port:
+            raise NotSimulated(_without_ports(rule))
+        if not 0 <= last - first < _MAX_ADDRESSES:
+            raise NotSimulated(f"NAT rule {rule.id} picks from {target.addresses}, but at most {_MAX_ADDRESSES} addresses are modelled")
+        translations += [(str(IPAddress(number)), ports_of(target)) for number in range(first, last + 1)]
+    return translations
 
 
 def _supports_dynamic_nat(packet: Packet) -> bool:

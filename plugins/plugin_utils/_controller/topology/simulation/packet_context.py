@@ -27,6 +27,7 @@ class Assumptions(Struct, frozen=True):
         agent_metadata: Whether the agent serves metadata itself (agent.openstack.metadata.enabled), or None if unknown.
         snat_port: The port that dynamic SNAT picks. A rule whose range excludes it uses its first port. None means any port.
         routed_upstream: Whether to assume that the upstream routers have a route to every address, whatever BGP announces.
+        followed_copy: The port whose copy of a flooded frame is the only one of interest.
         treated_as_deleted: For what-if simulations, a rule or route to treat as deleted.
         condition_overrides: For what-if simulations, replacement conditions by rule.
     """
@@ -35,6 +36,7 @@ class Assumptions(Struct, frozen=True):
     agent_metadata: bool | None = None
     snat_port: int | None = None
     routed_upstream: bool = False
+    followed_copy: Port | None = None
     treated_as_deleted: Rule | Route | None = None
     condition_overrides: Mapping[Rule, Condition] = field(default_factory=dict)
 
@@ -92,6 +94,7 @@ class PacketContext(Struct):
         first_port: The port at which the packet arrived from a host, or None if MidoNet generated it.
         device: The UUID of the current bridge or router.
         current_port_id: The UUID of the port that the packet is passing through, or None inside a device.
+        may_be_marked: Whether the packet has entered a port whose QoS policy may have changed its TOS byte.
         is_return: Whether the packet counts as a reply for connection tracking.
         direction_was_asked: Whether a rule has tested for forward or return flow, which makes the agent track the connection.
         packet_at_router_entry: The packet as it entered the current router, for quoting in ICMP errors.
@@ -113,6 +116,8 @@ class PacketContext(Struct):
     out_port: Port | None = None
     current_port_id: str | None = None
     devices_entered: int = 0
+    mirrors_passed: int = 0
+    may_be_marked: bool = False
     destination_rewritten: bool = False
     is_return: bool = False
     direction_was_asked: bool = False

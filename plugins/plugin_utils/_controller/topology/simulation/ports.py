@@ -53,6 +53,8 @@ def enter(context: PacketContext, port: Port) -> list[Termination]:
     """
     _move_to_port(context, port, StepKind.INTO_PORT)
     context.devices_entered += 1
+    context.mirrors_passed += port.mirrors_on_entry
+    context.may_be_marked |= port.may_mark
     context.in_port = port
     context.out_port = None
     context.destination_rewritten = False
@@ -66,11 +68,13 @@ def enter(context: PacketContext, port: Port) -> list[Termination]:
     out_ports = _forward(context, port)
     packet = context.packet
     direction_was_asked = context.direction_was_asked
+    mirrors_passed = context.mirrors_passed
     for out_port in out_ports:
         # Reset the headers and connection tracking for each flooded copy. Flooding stops once the receiver's MAC is learned,
         # so a connection must not depend on rules that only another copy passes.
         context.packet = packet
         context.direction_was_asked = direction_was_asked
+        context.mirrors_passed = mirrors_passed
         terminations += run_to_end(context, partial(leave, context, out_port))
     return terminations
 
@@ -89,6 +93,7 @@ def leave(context: PacketContext, port: Port) -> list[Termination]:
         NotSimulated: The result depends on something that was not read or is not modelled.
         MalformedAddress: An address cannot be parsed.
     """
+    context.mirrors_passed += port.mirrors_on_exit
     _move_to_port(context, port, StepKind.OUT_OF_PORT)
     # A frame that a router port sends to its own MAC address re-enters the router (Port; case floating-ip-without-dnat/1).
     is_for_own_port = port.kind == "router" and context.packet.source_mac == context.packet.destination_mac
@@ -113,11 +118,17 @@ def _move_to_port(context: PacketContext, port: Port, kind: StepKind) -> None:
     context.add_step(kind)
     if context.devices_entered >= MAX_DEVICES:
         context.drop(DropReason.TOO_MANY_DEVICES)
-    require_modelled(port)
+    require_modelled(port, context.devices_entered + context.mirrors_passed)
 
 
-def require_modelled(port: Port) -> None:
-    """Raise NotSimulated if a port uses a VLAN link, service insertion or router peering, which the simulation does not model."""
+def require_modelled(port: Port, steps: int) -> None:
+    """Raise NotSimulated if a port uses a VLAN link, service insertion or router peering, or if mirrors may use up the packet's steps.
+
+    Args:
+        steps: The devices and mirrors that the packet has passed. Each mirror counts like a device, whether it matches or not (Mirror).
+    """
+    if steps >= MAX_DEVICES:
+        raise NotSimulated(f"the mirrors on the path count towards the limit of {MAX_DEVICES} devices, which may lose the packet")
     if port.redirects or (port.vlan and port.peer_id):
         raise NotSimulated(f"port {port.id} has a VLAN, a service insertion or a peered router, which are not modelled")
 

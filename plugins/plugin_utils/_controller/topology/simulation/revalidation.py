@@ -157,7 +157,7 @@ class Revalidator(Struct, frozen=True):
             bridge = self.topology.bridges.get(step.device)
             destinations = {step.packet.destination, step.packet.destination_mac}
             has_conflict = bridge is not None and not bridge.conflicting_addresses.isdisjoint(destinations)
-            if port.is_mirrored or port.device.is_mirrored or has_conflict:
+            if port.mirrors_on_entry or port.mirrors_on_exit or has_conflict:
                 return True
         return False
 

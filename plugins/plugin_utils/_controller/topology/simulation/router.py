@@ -18,6 +18,7 @@ from ...network.packet import (
     PROHIBITED,
     TCP,
     TIME_EXCEEDED,
+    UDP,
 )
 from ..model import NotSimulated, Port, Route, Router, Rule, Topology
 from . import balancer, bridge
@@ -27,6 +28,8 @@ from .packet_context import PacketContext
 
 # A placeholder for the MAC address of a neighbour outside the cloud, which the topology does not store.
 UNKNOWN_MAC = "00:00:00:00:00:00"
+VXLAN_PORT = 4789
+PEERED_VXLAN = "the router unwraps VXLAN from a peered site, which is not modelled"
 _BGP_PORT = 179
 
 
@@ -42,6 +45,9 @@ def forward(context: PacketContext, router: Router, in_port: Port) -> Port:
     """
     context.packet_at_router_entry = context.packet
     _require_routable(context, router, in_port)
+    packet = context.packet
+    if (packet.protocol, packet.destination_port) == (UDP, VXLAN_PORT) and packet.destination in tunnel_addresses(router):
+        raise NotSimulated(PEERED_VXLAN)
     if not balancer.balance(context, router.balancer_id):
         _filter_inbound(context, router)
     route = _look_up_route(context, router)
@@ -74,6 +80,11 @@ def send(context: PacketContext, router: Router) -> Port:
     _rewrite_macs(context, route, context.out_port)
     _drop_if_denied(context, run_filters(context, router.out_filters))
     return context.out_port
+
+
+def tunnel_addresses(router: Router) -> list[str]:
+    """Return the addresses at which a router unwraps VXLAN from peered sites, before any of its chains (RouterBase.decapPacket)."""
+    return [port.tunnel_address for port in router.ports.known if port.tunnel_address]
 
 
 def own_addresses(topology: Topology, port: Port) -> list[str | None]:

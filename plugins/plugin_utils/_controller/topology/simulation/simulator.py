@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections import deque
+from functools import partial
 
 from ...network.packet import Packet
 from ..model import Port, Rule, Topology
@@ -50,6 +51,14 @@ def simulate(
         overflow = Termination(Disposition.NOT_SIMULATED, packet, device="", detail=f"there are more than {MAX_OUTCOMES} possible outcomes")
         outcomes.append(Outcome(steps=(), terminations=(overflow,), answer=None, conditions=(), state=state))
     return outcomes
+
+
+def simulate_arp_request(topology: Topology, port: Port, request: Packet, assumptions: Assumptions) -> Outcome:
+    """Return the first outcome of an ARP request that a router sends out of its port, or that a VM sends into its bridge port."""
+    context = PacketContext(topology, assumptions, Choices([]), State(), request, device=port.device_id)
+    if port.kind != "router":
+        return _simulate_from_host(context, port.id)
+    return _build_outcome(context, ports.run_to_end(context, partial(ports.leave, context, port)))
 
 
 def deciding_rule(topology: Topology, port: Port, packet: Packet, is_inbound: bool) -> Rule | None:

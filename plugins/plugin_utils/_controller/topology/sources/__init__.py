@@ -16,6 +16,7 @@ from .....module_utils._host.api import rest
 from .....module_utils._host.evidence import Evidence, Missing, subsystem
 from .....module_utils._host.services.daemons import no_response_reason
 from ..model import Topology
+from ..model.releases import SINCE_5, UP_TO_2015
 from . import api, neutron, nsdb
 
 SUBSYSTEM = "topology"
@@ -30,6 +31,7 @@ def build(evidence: Evidence) -> Topology:
     """
     topology = _from_nsdb(evidence) if _prefers_nsdb(evidence) else _from_api(evidence)
     topology.assign_owners()
+    topology.mark_segments()
     return topology
 
 
@@ -78,7 +80,7 @@ def _from_nsdb(evidence: Evidence) -> Topology:
 
 def _from_api(evidence: Evidence) -> Topology:
     """Build the topology from the host's MidoNet API and Neutron responses, or raise Missing if none is usable."""
-    topology = Topology()
+    topology = Topology(agents=UP_TO_2015 if evidence.generation == "legacy" else SINCE_5)
     source = api.ApiSource(evidence, topology)
     source.read_all()
     neutron.add_responses(evidence, topology)

@@ -13,7 +13,7 @@ from functools import partial
 from typing import Any, TypeVar
 
 from .....module_utils._host.topology.nsdb_nodes import Node, Tree
-from ..model import ArpEntry, BrokenObject, Chain, MacEntry, PartialCatalog, PartialListing, Rule, Topology, group_by
+from ..model import ArpEntry, BrokenObject, Chain, MacEntry, PartialCatalog, PartialListing, RouterArpEntry, Rule, Topology, group_by
 from ..model.fields import Dialect
 from ..model.kinds import KindCatalog
 from .decoding import Malformed, decode, is_test_object, list_in, require_type
@@ -23,6 +23,7 @@ from .rules import RuleDecoder
 T = TypeVar("T")
 
 PERSISTENT = 2**31 - 1  # the version of a table entry that was configured rather than learned
+_UNANSWERED = "00:00:00:00:00:00"  # what the reader prints for an ARP request that has had no reply
 _UNKNOWN_OWNER = ""  # the key that group_by() uses in place of None
 
 
@@ -225,6 +226,21 @@ class NodeSource:
             fill_well_formed(bridge.mac_table, list(self._current_entries(MacEntry, mac_nodes.get(bridge.id, ()))))
             fill_well_formed(bridge.arp_table, list(self._current_entries(ArpEntry, arp_nodes.get(bridge.id, ()))))
 
+    def fill_router_arp_tables(self) -> None:
+        """Fill in each router's ARP table, unless some of their nodes were cut off. Unanswered requests are left out."""
+        if not self.received_all("RouterArpEntry"):
+            return
+        nodes = group_by(self.nodes("RouterArpEntry"), uuid_of)
+        for router in self.topology.routers.values():
+            rows = filter(None, (self.try_decode("RouterArpEntry", node, _router_arp_row) for node in nodes.get(router.id, ())))
+            latest = {row["key"]: row for row in sorted(rows, key=lambda row: row["version"])}
+            answered = (row for row in latest.values() if row["value"] != _UNANSWERED)
+            fill_well_formed(router.arp_table, [self.try_decode("RouterArpEntry", row, self._decode_router_arp_entry) for row in answered])
+
+    def _decode_router_arp_entry(self, row: Node) -> RouterArpEntry:
+        is_trusted = self.tree.time_s is not None and row["stale"] > self.tree.time_s * 1000
+        return decode(RouterArpEntry, self.dialect, row, is_trusted=is_trusted)
+
     def _current_entries(self, entry_class: type[T], nodes: Sequence[Node]) -> Iterator[T | None]:
         """Yield the effective entries of one MAC or ARP table, and None for each malformed entry.
 
@@ -253,6 +269,11 @@ def _table_row(node: Node) -> Node:
     key, value = entry
     vlan = require_type(int, node["at"][1]) if len(node["at"]) > 1 else 0
     return {"at": node["at"], "key": key, "value": value, "vlan": vlan, "version": require_type(int, node.get("version"))}
+
+
+def _router_arp_row(node: Node) -> Node:
+    """Flatten a node of a router's ARP table like _table_row(), with the key "stale": when the router will ask again, in milliseconds."""
+    return {**_table_row(node), "stale": require_type(int, node.get("stale"))}
 
 
 def fill_well_formed(listing: PartialListing[T], entries: Collection[T | None]) -> None:

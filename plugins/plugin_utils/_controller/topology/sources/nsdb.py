@@ -14,6 +14,7 @@ from .....module_utils._host.parsing.json_text import get_int, get_str
 from .....module_utils._host.topology import nsdb_nodes
 from ..model import BrokenObject, Change, Origin, Rule, SnapshotInfo, Topology
 from ..model.history import History
+from ..model.releases import SINCE_5, UP_TO_2015
 from . import undo_log
 from .decoding import Malformed
 from .nodes import uuid_of
@@ -67,6 +68,7 @@ def last_known(text: str) -> Topology | None:
     if topology.history is None:
         return None
     topology.assign_owners()
+    topology.mark_segments()
     return topology
 
 
@@ -88,6 +90,7 @@ def _build_topology(tree: nsdb_nodes.Tree, text: str = "") -> Topology:
     topology.searched_names = tree.partial_scope.searched_names if tree.partial_scope else ()
     topology.broken += _undecodable(tree)
     topology.origin.is_legacy_nsdb = tree.generation == "legacy"
+    topology.agents = UP_TO_2015 if topology.origin.is_legacy_nsdb else SINCE_5
     source_class = _LOADERS_BY_LAYOUT[str(tree.generation)]
     source_class(tree, topology).read_all()
     topology.history = None if snapshot_info.unread else _build_history(tree, text, topology)
@@ -113,6 +116,7 @@ def _build_history(tree: nsdb_nodes.Tree, text: str, topology: Topology) -> Hist
         """Build the topology as it was just before the transaction with this zxid."""
         earlier = _build_topology(undo_log.rewound(current_tree(), transactions, zxid))
         earlier.assign_owners()
+        earlier.mark_segments()
         earlier.directory = topology.directory
         return earlier
 

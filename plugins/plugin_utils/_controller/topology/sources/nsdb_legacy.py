@@ -61,6 +61,7 @@ class LegacySource(NodeSource):
         self._fill_bgp()
         self._fill_dhcp()
         self.fill_mac_and_arp_tables(["MacEntry", "VlanMacEntry"])
+        self.fill_router_arp_tables()
         self._fill_chains()
         self._fill_groups()
         self.fill_plain_kinds()

@@ -98,6 +98,7 @@ class V5Source(NodeSource):
         self._fill_bgp()
         self._fill_dhcp()
         self.fill_mac_and_arp_tables(["MacEntry"])
+        self.fill_router_arp_tables()
         self.fill_catalog(topology.chains, "Chain", self.decode_chain)
         self.fill_catalog(topology.address_groups, "IPAddrGroup", _decode_address_group)
         self.fill_catalog(topology.port_groups, "PortGroup", _decode_port_group)

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ..model import NotSimulated, Rule
-from ..simulation.chains import PLAIN_TYPES, jump_target, nat_action
+from ..model import NotSimulated, Port, Rule
+from ..simulation.chains import PLAIN_TYPES, is_too_deep, jump_target, nat_action
 from ..simulation.conditions import compile_rule
 from ..simulation.ports import why_not_simulated
 from . import nat
@@ -44,6 +44,15 @@ class Filter:
         undecided = self._enter_chain(chain, flow, depth=0) if chain else [flow]
         self._undecided = list(filter(None, undecided))
         self.passed = merge(self._accepted + self._undecided)
+
+    @classmethod
+    def of_port(cls, context: Context, port: Port, chain: str | None, flow: Flow) -> Filter:
+        """Run `flow` through one of a port's filters, whose rules may not see the input and output port."""
+        if context.topology.agents.port_filters_see_ports:
+            return cls(context, port.device_id, chain, flow)
+        result = cls(context, port.device_id, chain, flow.rewrite(in_port=None, out_port=None))
+        result.passed = [part.rewrite(in_port=flow.state.in_port, out_port=flow.state.out_port) for part in result.passed]
+        return result
 
     def by_deciding_rule(self) -> dict[Rule | None, Connections]:
         """Return the connections grouped by the rule that accepts, drops or rejects them. Those that pass by default are under None."""
@@ -160,7 +169,7 @@ class Filter:
         if action == "continue":
             return flows
         if action == "jump":
-            return self._enter_chain(jump_target(compiled.rule, depth), flows[0], depth + 1)
+            return self._jump(compiled, flows[0], depth)
         if action == "return":
             return []
         for flow in flows:
@@ -170,6 +179,15 @@ class Filter:
             else:
                 self.dropped.append((compiled.rule, flow.connections))
         return []
+
+    def _jump(self, compiled: CompiledRule, flow: Flow, depth: int) -> list[Flow]:
+        """Run a flow through a jump rule's target, and return the flows that come back. A jump that is nested too deeply drops it."""
+        target = jump_target(compiled.rule, depth)
+        if not is_too_deep(self._context.topology, depth):
+            return self._enter_chain(target, flow, depth + 1)
+        entered_before = self._connections_by_entered_chain.get(target, self._nothing)
+        self._take_action(compiled, "drop", list(filter(None, [flow.without(entered_before)])), depth)
+        return [flow.only(entered_before)]
 
     def _mark_unknown(self, flow: Flow, connections: Connections, reason: str) -> Flow:
         """Record that the flow's packets in `connections` cannot be simulated, and return the rest of the flow."""

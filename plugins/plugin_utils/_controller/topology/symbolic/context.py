@@ -16,8 +16,9 @@ from ..explain import drops
 from ..flow_state import FlowState
 from ..model import Device, NotSimulated, Port, Router, Rule, Topology
 from ..simulation import balancer
-from ..simulation.router import own_addresses
+from ..simulation.router import own_addresses, tunnel_addresses
 from ..simulation.value_sets import MaskedMac, Prefix
+from ..traceroute.address_resolution import AddressResolution
 from .expressions import Address, PickedPort, Piecewise, TransportField, having
 from .flow import Flow, Socket, State
 from .matcher import Matcher
@@ -43,12 +44,14 @@ class Context:
         self._routed_upstream = routed_upstream
         self._announcements = Announcements(topology)
         self.flow_state = FlowState(topology)
+        self.address_resolution = AddressResolution(topology)
         self.matcher = cache(partial(Matcher, topology, space))
         self.chain = cache(partial(compile_chain, topology, space, self.matcher))
         self.routing_table = cache(partial(RoutingTable, topology, space))
         self.neighbour_table = cache(partial(NeighbourTable, topology, space))
         self.vips = cache(partial(balancer.enabled_vips, topology))
         self.members = cache(partial(balancer.members_up, topology))
+        self.tunnel_addresses = cache(tunnel_addresses)
         self.has_effect = cache(self._has_effect)
         self.cannot_be_loaded = cache(lambda device: bool(topology.missing_chains(device) or topology.missing_groups(device)))
         self.addressed_to_port = cache(self._addressed_to_port)

@@ -100,7 +100,7 @@ class Engine:
         else:
             state = build_request(remote, local, source_mac=REMOTE_MAC, destination_mac=mac, out_port=port.id)
         chain = port.in_filter if is_inbound else port.out_filter
-        return Filter(self._context, port.device_id, chain, Flow(space.everything, state))
+        return Filter.of_port(self._context, port, chain, Flow(space.everything, state))
 
     @cached_property
     def outside_addresses(self) -> Connections:
@@ -220,10 +220,15 @@ class _Requests(RequestLeg):
         """
         state = flow.state
         fans_out = isinstance(state.destination_mac, ResolvedMac) or device.id in self.topology.uplinks
-        if fans_out and not isinstance(state.source, Piecewise) and not self._sender_has_stale_mac_entry:
+        depends_on_sender = isinstance(state.source, Piecewise) or self._sender_has_stale_mac_entry
+        if fans_out and not depends_on_sender and not self._may_lose_arp_on(device):
             flow = self._cross_by_summary(device, flow)
         if flow:
             super().cross(device, flow)
+
+    def _may_lose_arp_on(self, device: Bridge | Router) -> bool:
+        """Return whether a rule on a bridge may drop the ARP of a receiver that asks for this sender."""
+        return isinstance(device, Bridge) and self.context.address_resolution.has_filters(device)
 
     @cached_property
     def _sender_has_stale_mac_entry(self) -> bool:

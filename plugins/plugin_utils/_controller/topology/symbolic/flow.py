@@ -61,6 +61,8 @@ class State(Struct, frozen=True):
         direction_was_asked: Whether a rule has tested for forward or return flow, which makes the agent track the connection.
         gateways_with_state: For a request, the gateways that get its flow state only through the sender's port.
         lacks_state: Whether this is a reply that entered at a gateway without the connection's flow state.
+        is_unresolved: Whether ARP has failed for a next hop. The packets go on, to find any rule that drops them, but never arrive.
+        tos: None if a QoS policy may have changed it.
         choices_used: How many variables of Space.choices the path has used so far.
     """
 
@@ -84,10 +86,12 @@ class State(Struct, frozen=True):
     bindings: tuple[Binding, ...] = ()
     gateways_with_state: frozenset[str | None] = frozenset()
     lacks_state: bool = False
+    is_unresolved: bool = False
     devices_entered: int = 0
     choices_used: int = 0
     vlan: None = None
-    tos: int = 0
+    mirrors_passed: int = 0
+    tos: int | None = 0
     quoted_source: None = None
     quoted_destination: None = None
 

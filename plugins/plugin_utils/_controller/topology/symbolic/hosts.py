@@ -7,7 +7,7 @@ This module works on sets of connections; traceroute/round_trip.py does the same
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections import defaultdict
 from functools import partial
 
 from ...network.endpoint import Endpoint
@@ -17,7 +17,8 @@ from ..model import Port, Topology
 from ..running_vms import RunningVm
 from ..simulation.value_sets import Prefix
 from ..traceroute.next_hop import ON_LINK, routes_of
-from .expressions import having
+from ..traceroute.next_hop import next_hop as next_hop_of
+from .expressions import Address, having
 from .flow import Flow, State, merge
 from .leg import Leg
 from .neighbours import NeighbourTable
@@ -71,7 +72,13 @@ def _send_after_arp(leg: Leg, gateway: str, port: Port, flow: Flow) -> None:
     for admitted in leg.admit(port, arp):
         requests += leg.run_filters(bridge.id, [bridge.in_filter], admitted)
     delivered = leg.space.union(request.connections - _with_dropped_arp(leg, table, request) for request in requests)
-    leg.attempt(leg.enter, port, leg.resolve_arp(table, next_hop, flow.only(delivered)))
+    _enter_after_arp(leg, next_hop, port, leg.resolve_arp(table, next_hop, flow.only(delivered)))
+
+
+def _enter_after_arp(leg: Leg, next_hop: Address, port: Port, flow: Flow) -> None:
+    """Send a flow into a VM's port, marking the part for which the VM's ARP exchange with its next hop fails."""
+    for part in leg.mark_unresolved(port, (flow.state.source, flow.state.source_mac), next_hop, flow):
+        leg.attempt(leg.enter, port, part)
 
 
 def _with_dropped_arp(leg: Leg, table: NeighbourTable, arp: Flow) -> Connections:
@@ -84,7 +91,7 @@ def _with_dropped_arp(leg: Leg, table: NeighbourTable, arp: Flow) -> Connections
         flooded = leg.run_filters(bridge.id, [bridge.out_filter], arp.only(connections))
         delivered: list[Flow] = []
         for part in flooded:
-            delivered += leg.run_filters(bridge.id, [answering_port.out_filter], part.rewrite(out_port=answering_port.id))
+            delivered += leg.run_port_filter(answering_port, answering_port.out_filter, part.rewrite(out_port=answering_port.id))
         dropped |= connections - leg.space.union(copy.connections for copy in delivered)
     return dropped
 
@@ -108,7 +115,7 @@ def receiver_at(topology: Topology, port: Port, state: State) -> str:
     # The bridge turns the destination into a string if a host on this network has that address.
     # Any other destination is therefore behind a physical router.
     is_behind_physical_router = is_physical_network and not isinstance(state.destination, str)
-    return OUTSIDE if port.is_uplink or is_behind_physical_router else port.id
+    return OUTSIDE if port.leaves_cloud or is_behind_physical_router else port.id
 
 
 def send_reply(leg: Leg, port: Port, request: Flow) -> None:
@@ -122,10 +129,23 @@ def send_reply(leg: Leg, port: Port, request: Flow) -> None:
         _reply_from_outside(leg, port, reply, request.state)
         return
     reply = reply.rewrite(first_port=port.id, source_mac=request.state.destination_mac, destination_mac=request.state.source_mac)
-    routed = merge(list(_replies_via_gateways(leg, port, reply)))
-    direct = reply.without(leg.space.union(flow.connections for flow in routed))
-    for flow in (*routed, direct):
-        leg.attempt(leg.enter, port, flow)
+    direct = reply
+    for gateway, flows in _replies_via_gateways(leg, port, reply).items():
+        for routed in merge(flows):
+            _enter_after_arp(leg, gateway, port, routed)
+            direct = direct.without(routed.connections)
+    if _is_neighbour(leg, port, direct):
+        _enter_after_arp(leg, direct.state.destination, port, direct)
+    else:
+        leg.attempt(leg.enter, port, direct)
+
+
+def _is_neighbour(leg: Leg, port: Port, reply: Flow) -> bool:
+    """Return whether the VM on `port` needs ARP that may fail, to send these replies straight to a known client."""
+    source, client = reply.state.source, reply.state.destination
+    if not (reply and leg.context.address_resolution.may_fail(port) and isinstance(source, str) and isinstance(client, str)):
+        return False
+    return next_hop_of(leg.topology, Endpoint("vm", label="", address=source, port=port.id), client) == client
 
 
 def _reply_from_outside(leg: Leg, egress: Port, reply: Flow, request: State) -> None:
@@ -146,14 +166,16 @@ def _reply_from_outside(leg: Leg, egress: Port, reply: Flow, request: State) -> 
     send_from_outside(leg, egress, reply)
 
 
-def _replies_via_gateways(leg: Leg, port: Port, reply: Flow) -> Iterator[Flow]:
-    """Yield the replies that the VM on `port` routes through a virtual router, addressed to that router's MAC address."""
+def _replies_via_gateways(leg: Leg, port: Port, reply: Flow) -> dict[str, list[Flow]]:
+    """Return the replies that the VM on `port` routes through virtual routers, by gateway, addressed to that router's MAC address."""
     bridge = leg.topology.bridges.resolve(port.device_id)
+    by_gateway = defaultdict(list)
     for address, part in _split_by_subnet(leg, port, reply):
         for gateway, routed in _split_by_gateway(leg, Endpoint("vm", label="", address=address, port=port.id), part).items():
             router_port = bridge.router_port_with(gateway)
             if router_port and routed:
-                yield Flow(routed, reply.state).rewrite(destination_mac=router_port.mac)
+                by_gateway[gateway].append(Flow(routed, reply.state).rewrite(destination_mac=router_port.mac))
+    return by_gateway
 
 
 def _split_by_subnet(leg: Leg, port: Port, reply: Flow) -> list[tuple[str, Flow]]:

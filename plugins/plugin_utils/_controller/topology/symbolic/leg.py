@@ -5,10 +5,10 @@
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from typing import TypeVar
 
-from ...network.ip import MalformedAddress
+from ...network.ip import MalformedAddress, parse_network
 from ..model import Bridge, NotSimulated, Port, Router
 from ..simulation.bridge import accepted_destinations
 from ..simulation.ports import MAX_DEVICES, listed_device, require_modelled, why_not_simulated
@@ -78,16 +78,20 @@ class Leg(ABC):
         if not _can_pass(port, flow) or is_for_other_mac or port.device.admin_up is False:
             return []
         flow = flow.rewrite(devices_entered=state.devices_entered + 1, in_port=port.id, out_port=None, destination_rewritten=False)
+        if port.mirrors_on_entry or port.may_mark:
+            flow = flow.rewrite(mirrors_passed=state.mirrors_passed + port.mirrors_on_entry, tos=None if port.may_mark else state.tos)
         if self.context.cannot_be_loaded(port.device_id):
             flow = flow.without(self.space.agent_restarted)
         return [self._mark_traversed(port.device_id, part) for part in self._filter_at(port, port.in_filter, flow)]
 
     def leave(self, port: Port, flow: Flow) -> None:
         """Send a flow through a port's outbound filter, then deliver it or pass it to the peer port. Raises NotSimulated."""
+        if port.mirrors_on_exit:
+            flow = flow.rewrite(mirrors_passed=flow.state.mirrors_passed + port.mirrors_on_exit)
         if not _can_pass(port, flow):
             return
         for accepted in self._filter_at(port, port.out_filter, flow):
-            if port.is_bound:
+            if port.is_bound and not accepted.state.is_unresolved:
                 self.attempt(self.deliver, port, self._accepted_by_receiver(port, accepted))
             elif port.peer_id:
                 self.attempt(self.enter, self.topology.port(port.peer_id), accepted)
@@ -95,7 +99,11 @@ class Leg(ABC):
     def _filter_at(self, port: Port, chain: str | None, flow: Flow) -> list[Flow]:
         """Mark the port as traversed, and return the parts of the flow that pass its filter `chain` (a UUID, or None)."""
         flow = self._mark_traversed(port.id, flow)
-        return self._run_filter(port.device_id, chain, flow) if chain else [flow]
+        return self.run_port_filter(port, chain, flow)
+
+    def run_port_filter(self, port: Port, chain: str | None, flow: Flow) -> list[Flow]:
+        """Return the parts of a flow that pass one of a port's filters, and record the FILTERED and UNKNOWN parts."""
+        return self._recorded(Filter.of_port(self.context, port, chain, flow), flow) if chain else [flow]
 
     def _accepted_by_receiver(self, port: Port, flow: Flow) -> Flow:
         """Return the part of a flow that the VM or host behind a bound port accepts. An inactive port accepts nothing."""
@@ -112,12 +120,12 @@ class Leg(ABC):
         """
         flows = [flow]
         for chain in filter(self.context.has_effect, filter(None, chains)):
-            flows = merge([accepted for part in flows for accepted in self._run_filter(device, chain, part)])
+            results = (self._recorded(Filter(self.context, device, chain, part), part) for part in flows)
+            flows = merge([accepted for passed in results for accepted in passed])
         return flows
 
-    def _run_filter(self, device: str, chain: str, flow: Flow) -> list[Flow]:
-        """Run a flow through one chain, record the FILTERED and UNKNOWN parts, and return the parts that pass."""
-        result = Filter(self.context, device, chain, flow)
+    def _recorded(self, result: Filter, flow: Flow) -> list[Flow]:
+        """Record the FILTERED and UNKNOWN parts of a flow that has been run through a filter, and return the parts that pass."""
         for reason, connections in result.unknown.items():
             self.record(Disposition.UNKNOWN, connections, reason)
         for rule, connections in result.dropped:
@@ -145,6 +153,35 @@ class Leg(ABC):
             self.record(Disposition.UNKNOWN, flow.connections - answered.connections, UNKNOWN_ARP_ANSWER)
         return answered
 
+    def mark_unresolved(self, port: Port, own: tuple[Address | None, object], next_hop: Address, flow: Flow) -> list[Flow]:
+        """Split a flow by whether the VM or router at `port` can resolve its next hop, and mark the part for which it cannot.
+
+        Args:
+            own: The requester's IP and MAC address. If they vary within the flow, the request is taken to succeed.
+
+        Raises:
+            NotSimulated: A required part of the topology was not read.
+            MalformedAddress: An address cannot be parsed.
+        """
+        address, mac = own
+        resolution = self.context.address_resolution
+        if not (flow and resolution.may_fail(port) and isinstance(address, str) and isinstance(mac, str)):
+            return [flow]
+        used = ((connections, hop) for connections, hop in self._next_hops(port, next_hop) if flow.only(connections))
+        failing = self.space.union(connections for connections, hop in used if resolution.failure(port, address, mac, hop))
+        return list(filter(None, (flow.without(failing), flow.only(failing).rewrite(is_unresolved=True))))
+
+    def _next_hops(self, port: Port, next_hop: Address) -> Iterator[tuple[Connections, str]]:
+        """Yield (connections, address) for each known value of a next hop. One address stands for all behind a bound router port."""
+        if isinstance(next_hop, str):
+            yield self.space.everything, next_hop
+        elif port.kind == "router" and port.peer is None:
+            subnet = parse_network(str(port.network))
+            yield self.space.everything, str(subnet[subnet.size // 2])
+        else:
+            table = self.context.neighbour_table(port.peer.device if port.kind == "router" and port.peer else port.device)
+            yield from ((connections, address) for connections, address, _ in table.neighbours(next_hop) if isinstance(address, str))
+
     def _mark_traversed(self, uuid: str, flow: Flow) -> Flow:
         """Add a port or device to the flow's history, but only if some rule tests whether packets have traversed it."""
         return flow.rewrite(passed=flow.state.passed | {uuid}) if uuid in self.context.tested_for_traversal else flow
@@ -157,5 +194,5 @@ def _can_pass(port: Port, flow: Flow) -> bool:
     """
     if flow.state.devices_entered >= MAX_DEVICES:
         return False
-    require_modelled(port)
+    require_modelled(port, flow.state.devices_entered + flow.state.mirrors_passed)
     return port.admin_up is not False

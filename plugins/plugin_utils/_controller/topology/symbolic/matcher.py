@@ -12,7 +12,7 @@ from msgspec import Struct
 from ...network.ip import MalformedAddress
 from ...network.packet import ARP
 from ..model import NotSimulated, Topology
-from ..simulation.conditions import Match
+from ..simulation.conditions import UNKNOWN_TOS, Match
 from ..simulation.ports import why_not_simulated
 from .flow import State
 from .sets import Connections, Expression
@@ -88,6 +88,8 @@ class Matcher:
         try:
             for test in match.tests:
                 field = getattr(state, test.attribute)
+                if field is None and test.attribute == "tos":
+                    return passing, UNKNOWN_TOS
                 values = test.values(self._topology)
                 if isinstance(field, Expression):
                     passing = passing - field.within(values) if test.is_inverted else passing & field.within(values)

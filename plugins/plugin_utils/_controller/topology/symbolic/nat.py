@@ -4,8 +4,8 @@
 
 from __future__ import annotations
 
-from ..model import NotSimulated, Rule
-from ..simulation.nat import is_static, ports_of, require_targets
+from ..model import Rule
+from ..simulation.nat import is_static, require_targets, translations_of
 from .context import Context
 from .flow import Binding, Flow, Socket
 from .tables import TRANSLATED_FIELD, CompiledRule
@@ -20,7 +20,7 @@ def apply(context: Context, device: str, compiled: CompiledRule, flow: Flow) -> 
     is_reverse_nat = rule.type not in TRANSLATED_FIELD
     if is_reverse_nat:
         return reverse(context, rule.type, device, flow)
-    require_targets(rule)
+    require_targets(context.topology, rule)
     if is_static(rule):
         return _apply_static(compiled, flow)
     flow = flow.only(context.space.translatable)
@@ -49,20 +49,17 @@ def _apply_static(compiled: CompiledRule, flow: Flow) -> list[Flow]:
 def _apply_dynamic(context: Context, device: str, rule: Rule, flow: Flow) -> list[Flow]:
     """Translate a flow by a dynamic NAT rule, and store the bindings that its replies need.
 
-    Every pick that the agent could make is explored: the result has one flow for each NAT target and, for DNAT, for each of the target's
+    Every pick that the agent could make is explored: the result has one flow for each address and, for DNAT, for each of its
     ports. Raises NotSimulated.
     """
     translated = []
-    for target, via_target in context.explore_options(flow, rule.nat_targets):
-        is_address_range = target.addresses != target.first_address
-        if is_address_range:
-            raise NotSimulated(f"NAT rule {rule.id} picks from a range of addresses, which is not modelled")
+    for (address, ports), via_address in context.explore_options(flow, translations_of(rule)):
         if rule.type == "snat":
-            source = Socket(target.first_address, context.picked_port(ports_of(target)))
-            translated.append(_add_binding(context.with_source(via_target, source), "rev_snat", device, flow.state.source_socket))
+            source = Socket(address, context.picked_port(ports))
+            translated.append(_add_binding(context.with_source(via_address, source), "rev_snat", device, flow.state.source_socket))
             continue
-        for port, to_port in context.explore_options(via_target, ports_of(target)):
-            translated.append(apply_dynamic_dnat(context, device, to_port, Socket(target.first_address, port)))
+        for port, to_port in context.explore_options(via_address, ports):
+            translated.append(apply_dynamic_dnat(context, device, to_port, Socket(address, port)))
     return translated
 
 

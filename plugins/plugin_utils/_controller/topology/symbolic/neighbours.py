@@ -125,7 +125,8 @@ class NeighbourTable:
         """Each port's allowed IPv4 address pairs, except those in the bridge's ARP table."""
         shared = defaultdict(list)
         for port in self.bound_ports_by_mac.values():
-            for pair in self._topology.neutron.ports[port.id].address_pairs or ():
+            neutron_port = self._topology.neutron.ports.get(port.id)
+            for pair in (neutron_port and neutron_port.address_pairs) or ():
                 if is_ipv4(pair) and not self.bridge.mac_of_address(pair.removesuffix("/32")):
                     shared[port].append(pair)
         return shared
@@ -164,9 +165,11 @@ class NeighbourTable:
 
     @cached_property
     def bound_ports_by_mac(self) -> dict[str | None, Port]:
-        """The bound ports by the MAC address that Neutron gave them."""
+        """The bound ports by the MAC address that Neutron gave them, or else by those that are known to be behind them."""
         neutron_ports = self._topology.neutron.ports
-        return {neutron_ports[port.id].mac: port for port in self.bridge.ports.all() if port.is_bound and port.id in neutron_ports}
+        bound = [port for port in self.bridge.ports.all() if port.is_bound]
+        by_mac: dict[str | None, Port] = {entry.mac: port for port in bound for entry in self._topology.addresses_by_port.get(port.id, ())}
+        return by_mac | {neutron_ports[port.id].mac: port for port in bound if port.id in neutron_ports}
 
 
 class ResolvedMac(Piecewise):

@@ -7,15 +7,16 @@ from __future__ import annotations
 from collections import defaultdict
 from functools import partial
 
-from ...network.packet import TCP
+from ...network.packet import TCP, UDP
 from ..model import NotSimulated, Port, Router
-from ..simulation.router import UNKNOWN_MAC
+from ..simulation.router import PEERED_VXLAN, UNKNOWN_MAC, VXLAN_PORT
 from ..simulation.value_sets import Prefix
 from . import nat
 from .expressions import having
 from .flow import Flow, Socket, merge
 from .leg import Leg
 from .neighbours import ResolvedMac
+from .reach import Disposition
 from .tables import NextHop
 
 
@@ -36,6 +37,11 @@ def _before_routing(leg: Leg, router: Router, flow: Flow) -> list[Flow]:
     """
     if flow.state.is_made_by_router:
         return [flow.rewrite(is_made_by_router=False)]
+    if addresses := leg.context.tunnel_addresses(router):
+        is_vxlan = leg.space.protocol.equal_to(UDP) & flow.state.destination_port.equal_to(VXLAN_PORT)
+        wrapped = flow.connections & is_vxlan & leg.context.within_any(flow.state.destination, addresses)
+        leg.record(Disposition.UNKNOWN, wrapped, PEERED_VXLAN)
+        flow = flow.without(wrapped)
     balanced, others = _balance(leg, router.balancer_id, flow) if router.balancer_id else ([], flow)
     return balanced + leg.run_filters(router.id, router.in_filters, others)
 
@@ -80,7 +86,8 @@ def _follow_route(leg: Leg, router: Router, next_hop: NextHop, flow: Flow) -> No
     Packets that a normal route would send to the outgoing port's own addresses are dropped.
     """
     if next_hop.type == "local":
-        leg.deliver_to_router(router, flow)
+        if not flow.state.is_unresolved:
+            leg.deliver_to_router(router, flow)
         return
     if next_hop.type in ("blackhole", "reject"):
         return
@@ -90,7 +97,8 @@ def _follow_route(leg: Leg, router: Router, next_hop: NextHop, flow: Flow) -> No
     flow = flow.without(leg.context.addressed_to_port(port, flow.state.destination))
     for accepted in _after_routing(leg, router, flow.rewrite(out_port=port.id)):
         addressed = _address_to_next_hop(leg, port, next_hop, accepted.rewrite(source_mac=port.mac))
-        _send(leg, port, addressed)
+        for part in leg.mark_unresolved(port, (port.address, port.mac), next_hop.gateway or accepted.state.destination, addressed):
+            _send(leg, port, part)
 
 
 def _after_routing(leg: Leg, router: Router, flow: Flow) -> list[Flow]:

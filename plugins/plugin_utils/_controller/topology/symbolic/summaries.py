@@ -127,7 +127,7 @@ class _Requests(RequestLeg):
 
     def replies_from(self, receiver: str, request: State) -> ReplyLeg:
         """Create the leg for a receiver's replies. Also update the length of the longest path, and free unused sets."""
-        self.depth = max(self.depth, request.devices_entered)
+        self.depth = max(self.depth, request.devices_entered + request.mirrors_passed)
         self.space.collect_garbage()
         return _Replies(self, receiver)
 

@@ -24,6 +24,7 @@ from ..flow_state import FlowState
 from ..model import GroupRule, Rule, Topology
 from ..relations import device_of, external_network, floating_ips, neighbours, subnet_of
 from ..simulation import DropReason, Outcome, Step, StepKind, Termination
+from .address_resolution import AddressResolution
 
 # Drop reasons that are often only a symptom of a missing route, NAT rule or table entry.
 _SYMPTOM_REASONS = (
@@ -51,6 +52,7 @@ class DropExplainer:
         self._topology = topology
         self._wrong_routes = wrong_routes.WrongRoutes(topology)
         self.flow_state = FlowState(topology)
+        self.address_resolution = AddressResolution(topology)
         self.explain_unshared_state = cache(partial(port_groups.unshared_state, topology))
 
     @cached_property

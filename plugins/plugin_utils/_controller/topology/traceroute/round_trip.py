@@ -10,21 +10,23 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from enum import Enum
 from functools import cached_property
+from itertools import starmap
 
 from msgspec import Struct
 from msgspec.structs import replace
 
 from ...network.endpoint import Endpoint
-from ...network.ip import MalformedAddress, contains
+from ...network.ip import MalformedAddress, contains, is_in_network
 from ...network.packet import ARP, ARP_REQUEST, BROADCAST_ADDRESS, BROADCAST_MAC, ICMP, REMOTE_MAC, TCP, UDP, Packet, first_packet
 from ...network.service import Service
 from ..audit.networks import advice_after_subnet_update, restore_leases
-from ..explain import changes, names
+from ..explain import changes, drops, names
 from ..explain.drops import DropExplanation
 from ..explain.names import NamedObject
 from ..explain.remedies import remedy
 from ..flow_state import ReturnPath
 from ..model import NotSimulated, Port, Topology
+from ..model.vm_addresses import is_one_known_vm
 from ..relations import device_of, nearest_uplinks, subnet_of
 from ..simulation import Assumptions, Disposition, DropReason, Outcome, State, StepKind, Termination, dhcp, simulate
 from ..simulation.bridge import accepts_frame, claimed_addresses, fixed_addresses
@@ -105,7 +107,8 @@ def round_trips(
     if question.service.snat_port:
         assumptions = replace(assumptions, snat_port=question.service.snat_port)
     try:
-        return tuple(_Conversation(topology, question, assumptions, explainer).round_trips())
+        conversation = _Conversation(topology, question, assumptions, explainer)
+        return tuple(map(conversation.block_if_unresolved, conversation.round_trips()))
     except NotSimulated as error:
         return (_unknown_round_trip(str(error)),)
     except MalformedAddress as error:
@@ -191,6 +194,33 @@ class _Conversation(Struct, frozen=True, dict=True):
         else:
             yield from self._send_from_vm(source.mac, source.address)
 
+    def block_if_unresolved(self, trip: RoundTrip) -> RoundTrip:
+        """Mark a successful round trip as blocked if one of its next hops cannot be resolved. Raises NotSimulated or MalformedAddress."""
+        if trip.verdict is not Reachability.REACHES or self.question.destination.kind == "dhcp":
+            return trip
+        for outcome in (outcome for outcome in trip.outcomes if outcome.steps):  # the metadata proxy answers before any step
+            failures = starmap(self.explainer.address_resolution.failure, self._arp_requests(outcome))
+            if explanation := next(filter(None, failures), None):
+                # The lost packet is the ARP request or its reply, so the explanation must not be taken for that of the connection's reply.
+                return RoundTrip(Reachability.BLOCKED, trip.request, explanation=explanation, conditions=trip.conditions)
+        return trip
+
+    def _arp_requests(self, outcome: Outcome) -> Iterator[tuple[Port, str, str, str]]:
+        """Yield (port, own address, own MAC address, next hop) for the VM that sent a packet, and for each router on its path."""
+        may_fail = self.explainer.address_resolution.may_fail
+        first, *later = outcome.steps
+        packet, sender = first.packet, self.topology.ports.get(first.port or "")
+        if sender and sender.kind == "bridge" and first.kind is StepKind.INTO_PORT and may_fail(sender):
+            neighbour = next_hop(self.topology, Endpoint("vm", "", packet.source, sender.id, packet.source_mac), packet.destination)
+            if neighbour:
+                yield sender, packet.source, packet.source_mac, neighbour
+        gateway = first.route.gateway if first.route else None
+        for step in later:
+            gateway = step.route.gateway if step.route else gateway
+            port = self.topology.port(step.port) if step.kind is StepKind.OUT_OF_PORT else None
+            if port and port.kind == "router":
+                yield port, str(port.address), str(port.mac), gateway or step.packet.destination
+
     def _request_packet(self, source_mac: str, destination_mac: str, source: str) -> Packet:
         """Build the connection's first packet from the IP address `source`. Raises NotSimulated if the destination has no address."""
         destination = destination_address(self.topology, self.question)
@@ -225,7 +255,9 @@ class _Conversation(Struct, frozen=True, dict=True):
 
     def _send_from_outside(self) -> Iterator[RoundTrip]:
         """Send the request into each active uplink nearest to the destination, and yield the resulting round trips."""
-        uplinks = nearest_uplinks(self.topology, device_of(self.topology, self.question.destination))
+        source = self.question.source.address
+        segments = [port for port in self.topology.router_ports if port.leads_to_segment and is_in_network(port.network, source)]
+        uplinks = segments or nearest_uplinks(self.topology, device_of(self.topology, self.question.destination))
         if not uplinks:
             raise NotSimulated("no virtual router has an uplink, so it is unknown where traffic from outside enters")
         active = list(filter(is_plugged, uplinks))
@@ -294,21 +326,35 @@ class _Conversation(Struct, frozen=True, dict=True):
         """Build the failed round trip for an unanswered ARP request for the IP address `neighbour`.
 
         A request that stopped before the flood, or at the destination's port, is explained like any other lost packet. Otherwise no VM has
-        the address. The verdict is UNKNOWN if the flood included a port whose addresses Neutron does not know.
+        the address. The verdict is UNKNOWN if the flood included a port whose addresses are not known.
         """
         goal = self.question.destination
         was_flooded = any(step.kind is StepKind.FLOOD for step in arp.steps) or arp.terminations[0].reason is DropReason.NO_OTHER_PORT
         final_ports = [termination.port for termination in arp.terminations]
         fails_at_goal = neighbour == goal.address and (self._flood_skips_unbound_port(arp, goal) or goal.port in final_ports)
         if not was_flooded or fails_at_goal:
-            return self._conclude_failure(arp, reply=None, conditions=arp.conditions)
-        if any(port and port not in self.topology.neutron.ports for port in final_ports):
+            failure = self._conclude_failure(arp, reply=None, conditions=arp.conditions)
+            return self._as_lost_arp(failure, arp.steps[0].packet)
+        is_gateway = neighbour != destination_address(self.topology, self.question)
+        if any(port and not self._knows_addresses_behind(port, is_gateway) for port in final_ports):
             return _unknown_round_trip(f"the topology does not tell who answers ARP for {neighbour}", arp)
         network = names.device(self.topology, arp.steps[0].device)
         unanswered = DropExplanation(network, f"no active port of {network} has the address {neighbour}")
         return RoundTrip(
             Reachability.BLOCKED, arp, explanation=self.explainer.find_problem_on_path([arp]) or unanswered, conditions=arp.conditions
         )
+
+    def _knows_addresses_behind(self, port_id: str, is_gateway: bool) -> bool:
+        """Return whether a port's addresses are known. Without Neutron a VM may have further ones, but hardly its network's gateway."""
+        return port_id in self.topology.neutron.ports or (is_gateway and is_one_known_vm(self.topology, self.topology.port(port_id)))
+
+    def _as_lost_arp(self, failure: RoundTrip, request: Packet) -> RoundTrip:
+        """Say that it is ARP which a rule drops, because the rule itself may not mention it."""
+        if failure.explanation is None or failure.explanation.subject.kind != "rule":
+            return failure
+        port = self.topology.port(self.question.source.port)
+        explanation = self.explainer.address_resolution.failure(port, request.source, request.source_mac, request.destination)
+        return replace(failure, explanation=explanation or failure.explanation)
 
     def _send_dhcp_discover(self, mac: str) -> Iterator[RoundTrip]:
         """Send a DHCP discover from the source VM, and yield the round trips. It is flooded if MidoNet has no entry for the VM."""
@@ -319,8 +365,7 @@ class _Conversation(Struct, frozen=True, dict=True):
             if request.disposition is Disposition.ANSWERED:
                 yield self._check_offer(request)
             elif was_flooded:
-                network = names.device(self.topology, request.steps[0].device)
-                unanswered = DropExplanation(network, f"{network} has no enabled DHCP entry for {mac}")
+                unanswered = drops.unanswered_dhcp(self.topology, request.steps[0].device, mac)
                 yield RoundTrip(Reachability.BLOCKED, request, explanation=self.explainer.find_problem_on_path([request]) or unanswered)
             else:
                 yield self._conclude_failure(request, reply=None, conditions=request.conditions)
@@ -368,7 +413,7 @@ class _Conversation(Struct, frozen=True, dict=True):
             elif is_for_router and request.answer:
                 yield self._check_reply(request, request.answer, arrival=None, conditions=conditions)
             elif arrival is None:
-                yield self._conclude_failure(request, reply=None, conditions=conditions)
+                yield self._conclude_lost_request(request, conditions)
             else:
                 yield from self._send_reply(request, arrival, conditions)
 
@@ -382,14 +427,18 @@ class _Conversation(Struct, frozen=True, dict=True):
     def _has_reached(self, port: Port, goal: Endpoint, packet: Packet) -> bool:
         """Return whether a packet that is delivered to this port has reached the endpoint `goal`.
 
-        A plain address may lie beyond an uplink, unless the connection comes from outside or the cloud itself owns that address.
+        A plain address may lie beyond an uplink, unless the connection comes from outside or the cloud itself owns that address. NAT may
+        also lead to a machine on the subnet of a bound router port.
         """
         if goal.kind == "vm":
             return port.id == goal.port and accepts_frame(self.topology, port, packet)
         if goal.kind == "outside":
             # A bridge port that is not Neutron's leads to a physical network.
-            return port.is_uplink or (port.kind == "bridge" and port.id not in self.topology.neutron.ports)
-        if port.is_uplink:
+            return port.leaves_cloud or (port.kind == "bridge" and port.id not in self.topology.neutron.ports)
+        if port.leaves_cloud:
+            is_translated_to_neighbour = packet.destination != goal.address and contains(str(port.network), packet.destination)
+            if is_translated_to_neighbour:
+                return True
             comes_from_outside = self.question.source.kind == "outside"
             return goal.kind == "address" and not comes_from_outside and not self._is_router_address(goal.address)
         return accepts_frame(self.topology, port, packet)
@@ -397,6 +446,8 @@ class _Conversation(Struct, frozen=True, dict=True):
     def _is_router_address(self, address: str | None) -> bool:
         """Return whether a router, load balancer or floating IP has this address, so that its packets should stay in the cloud."""
         if any(floating.address == address for floating in self.topology.neutron.floating_ips.values()):
+            return True
+        if any(vip.address == address for vip in self.topology.vips.values()):
             return True
         return any(address in own_addresses(self.topology, port) for port in self.topology.router_ports)
 
@@ -542,6 +593,22 @@ class _Conversation(Struct, frozen=True, dict=True):
         if port is None or port.is_bound:
             return False
         return any(step.kind is StepKind.FLOOD and step.device == port.device_id for step in outcome.steps)
+
+    def _conclude_lost_request(self, request: Outcome, conditions: tuple[str, ...]) -> RoundTrip:
+        """Build the round trip for a request that did not arrive. A VIP that is out of service explains wherever it went instead."""
+        failure = self._conclude_failure(request, reply=None, conditions=conditions)
+        unserved = self._explain_unserved_vip(request) if failure.verdict is Reachability.BLOCKED else None
+        return replace(failure, explanation=unserved or failure.explanation)
+
+    def _explain_unserved_vip(self, request: Outcome) -> DropExplanation | None:
+        """Return why the VIP that a request is for is out of service, or None. Addresses recur, so its router must be on the path."""
+        if any(step.kind is StepKind.BALANCE for step in request.steps):
+            return None
+        devices = {None, *(step.device for step in request.steps)}
+        sockets = {(step.packet.destination, step.packet.destination_port) for step in request.steps if step.packet.protocol == TCP}
+        vips = (vip for vip in self.topology.vips.values() if (vip.address, vip.port) in sockets)
+        on_path = (vip for vip in vips if self.topology.pool_routers.get(vip.pool_id) in devices)
+        return next(filter(None, (drops.unserved_vip(self.topology, vip) for vip in on_path)), None)
 
     def _conclude_failure(self, request: Outcome, reply: Outcome | None, conditions: tuple[str, ...]) -> RoundTrip:
         """Build and explain the round trip for a reply that did not arrive, or for a request if `reply` is None.

@@ -16,8 +16,7 @@ from ...network.ip import is_in_network, is_ipv4_address, parse_address, short_n
 from ...texts import t
 from ...topology.explain import names as object_names
 from ...topology.model import Host, Lease, NeutronObjects, NeutronPort, Port, Topology, group_by, is_neutron_service_port
-from ...topology.relations import sharing_ports, subnets_of
-from . import vm_macs
+from ...topology.relations import is_from_neutron, sharing_ports, subnets_of
 from .secondary_addresses import holder_of, likeliest_holder, may_share, translations
 
 _MAX_CANDIDATES = 10  # the most matches to list for an ambiguous name
@@ -148,7 +147,7 @@ def _resolve_address_at_vm(topology: Topology, vm: ResolvedEndpoint, address: st
     for candidate in chain(vms.find_by_name(address), vms.find_by_shared_address(address)):
         if candidate["port"] == vm["port"]:
             return {**candidate, "security_group_names": vm["security_group_names"]}
-    if may_share(topology, topology.ports[vm["port"]], address) and not _is_translated(topology, address):
+    if may_share(topology, topology.ports[vm["port"]], address) and not _describe_translated(topology, address):
         return _with_shared_address(vm, address, t("locate.role_assumed"))
     role = t("locate.role_leading", port=object_names.port(topology, vm["port"]))
     return {**_cloud_address(address, role), "port": vm["port"], "mac": vm["mac"]}
@@ -164,17 +163,12 @@ def _cloud_address(address: str, role: str) -> ResolvedEndpoint:
     return {**_endpoint_without_port(address, "address", [address]), "role": role}
 
 
-def _is_translated(topology: Topology, address: str) -> bool:
-    """Return whether an address is a load balancer's VIP, or a router has a DNAT rule for it."""
-    return any(vip.address == address for vip in topology.vips.values()) or bool(_describe_translated(topology, address))
-
-
 def _describe_translated(topology: Topology, address: str) -> str:
-    """Describe an address by the router that has a DNAT rule for it, or return "" if no router has one."""
+    """Describe an address by the router that has a DNAT rule for it, or as a VIP, enabled or not. Return "" for any other address."""
     for router in topology.routers.values():
         if any(translation.public == address for translation in translations(topology, router)):
             return t("locate.role_translated", device=object_names.device(topology, router.id))
-    return ""
+    return t("locate.role_vip") if any(vip.address == address for vip in topology.vips.values()) else ""
 
 
 def _resolve_name(topology: Topology, query: str) -> list[ResolvedEndpoint]:
@@ -348,15 +342,18 @@ def _parse_outside_address(topology: Topology, query: str, knows_vms: bool) -> s
     except ValueError:
         advice = t("locate.ask_for_uuid", gaps="; ".join(topology.directory.gaps)) if extract_vm_name(query) else ""
         raise EndpointNotFound(t("locate.no_port", vm=query) + _describe_unread_sources(topology) + advice) from None
-    cloud_subnet = next((subnet.network for subnet in subnets_of(topology) if is_in_network(subnet.network, address)), None)
+    subnets = [subnet.network for subnet in subnets_of(topology)]
+    subnets += [port.network for port in topology.router_ports if port.peer and not is_from_neutron(topology, port.peer.device_id)]
+    cloud_subnet = next((subnet for subnet in subnets if is_in_network(subnet, address)), None)
     if cloud_subnet or not knows_vms or not _vm_addresses_were_read(topology):
         raise EndpointNotFound(t("locate.no_address", vm=query, network=cloud_subnet) + _describe_unread_sources(topology))
     return address
 
 
 def _vm_addresses_were_read(topology: Topology) -> bool:
-    """Return whether the VMs' addresses were read, either from DHCP entries or from Neutron."""
-    return topology.leases.was_read or bool(_neutron_objects(topology).ports)
+    """Return whether the VMs' addresses were read, either from DHCP entries or from Neutron. A cloud may have no DHCP at all."""
+    has_no_dhcp = topology.subnets.is_whole and not topology.subnets.known
+    return topology.leases.was_read or has_no_dhcp or bool(_neutron_objects(topology).ports)
 
 
 def labels_by_id(topology: Topology) -> dict[str, str]:
@@ -488,7 +485,7 @@ class _VmIndex:
 
     def __init__(self, topology: Topology) -> None:
         self._topology = topology
-        self._macs = vm_macs.find_macs_by_port(topology)
+        self._macs = topology.macs_by_port
         self._leases = group_by(topology.leases.known, lambda lease: (lease.bridge_id, lease.mac))
         self._neutron_ports = _neutron_objects(topology).ports
         self._floating_by_port = _floating_addresses_by_port(topology)
@@ -543,8 +540,8 @@ class _VmIndex:
         if self._neutron_port(port) is not _NO_NEUTRON_PORT:
             return self._floating_by_port.get(port.vif or port.id, [])
         addresses = list(self._floating_by_port.get(port.vif or port.id, ()))
-        for lease, router_port in product(self._leases_of(port), self._topology.bridges.resolve(port.device_id).router_ports.known):
-            addresses += self._elastic_addresses_of(router_port.device_id).get(lease.address, ())
+        for fixed, router_port in product(self._fixed_addresses(port), self._topology.bridges.resolve(port.device_id).router_ports.known):
+            addresses += self._elastic_addresses_of(router_port.device_id).get(fixed, ())
         return _distinct_values(addresses)
 
     def _elastic_addresses_of(self, router_id: str) -> dict[str | None, list[str]]:
@@ -571,7 +568,9 @@ class _VmIndex:
         return object_names.port(self._topology, port.id).name if self._topology.owner(port.id).server_name else ""
 
     def _fixed_addresses(self, port: Port) -> list[str]:
-        return _distinct_values([*(self._neutron_port(port).addresses or ()), *(lease.address for lease in self._leases_of(port))])
+        leased = (lease.address for lease in self._leases_of(port))
+        learned = (entry.address for entry in self._topology.addresses_by_port.get(port.id, ()) if entry.mac == self._mac(port))
+        return _distinct_values([*(self._neutron_port(port).addresses or ()), *leased, *learned])
 
     def _names(self, port: Port) -> list[str]:
         return _distinct_values([self._neutron_port(port).name, *(lease.name for lease in self._leases_of(port))])

@@ -220,10 +220,10 @@ def test_an_icmp_error_through_dynamic_dnat_changes_its_source_only_if_that_was_
 
 
 def test_each_target_and_port_of_dynamic_dnat_is_an_outcome(cloud):
-    cloud.filter_in("r", rule("dnat", targets=[WEB, f"{DB}-10.0.2.19"], target_ports=[[81, 82], [83, 0]], action="accept"))
+    cloud.filter_in("r", rule("dnat", targets=[WEB, f"{DB}-{DB}"], target_ports=[[81, 82], [83, 0]], action="accept"))
     outcomes = cloud.outcomes("uplink", incoming(FLOATING))
     assert {destination_of(outcome.deliveries[0].packet): outcome.conditions for outcome in outcomes} == {
         (WEB, 81): (f"NAT picks {WEB}", "DNAT picks port 81"),
         (WEB, 82): (f"NAT picks {WEB}", "DNAT picks port 82"),
-        (DB, 83): (f"NAT picks {DB}-10.0.2.19", f"NAT picks the first address of {DB}-10.0.2.19"),
+        (DB, 83): (f"NAT picks {DB}",),
     }

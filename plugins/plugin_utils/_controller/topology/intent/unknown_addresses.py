@@ -1,0 +1,69 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Tell what verification can say about VMs whose address is unknown, and which get an unused address of their subnet instead."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+
+from ...network.ip import is_ipv4, is_within, overlap
+from ...texts import count
+from ..explain import names
+from ..model import Route, Rule, Topology, group_by
+from ..running_vms import RunningVms
+from ..simulation import Outcome
+from .violations import Violation, not_computed, not_simulated
+
+_MAKE_KNOWN = "Let these VMs send a packet through their router, or give them DHCP entries, and run again."
+
+
+def has_stand_in(topology: Topology, port_id: str | None) -> bool:
+    """Return whether the VM on a port is simulated with an address that is not its own."""
+    return topology.uses_stand_ins and any(entry.is_stand_in for entry in topology.addresses_by_port.get(port_id or "", ()))
+
+
+def may_depend_on_address(topology: Topology, port_id: str, outcomes: Sequence[Outcome]) -> bool:
+    """Return whether a rule or route on a simulated path can tell the VM's real addresses from those that stand in for them."""
+    bridge = topology.bridges.resolve(topology.port(port_id).device_id)
+    subnets = [str(port.network) for port in bridge.router_ports.known if is_ipv4(port.network)]
+
+    def splits_subnet(prefix: str | None) -> bool:
+        return is_ipv4(prefix) and any(overlap(str(prefix), subnet) and not is_within(subnet, [str(prefix)]) for subnet in subnets)
+
+    def tests_address(rule: Rule) -> bool:
+        condition = rule.condition
+        tests_identity = condition.source_mac or condition.destination_mac or condition.source_group or condition.destination_group
+        return bool(tests_identity) or splits_subnet(condition.source) or splits_subnet(condition.destination)
+
+    def singles_out(route: Route) -> bool:
+        return splits_subnet(route.source) or (bool(route.gateway) and splits_subnet(route.destination))
+
+    rules, routes = _rules_and_routes_along(topology, outcomes)
+    return any(map(tests_address, rules)) or any(map(singles_out, routes))
+
+
+def _rules_and_routes_along(topology: Topology, outcomes: Sequence[Outcome]) -> tuple[list[Rule], list[Route]]:
+    chains = {chain for outcome in outcomes for chain in outcome.chains}
+    routers = filter(None, map(topology.routers.get, {step.device for outcome in outcomes for step in outcome.steps}))
+    rules = [rule for chain in chains for rule in topology.rules_of(chain).known]
+    return rules, [route for router in routers for route in router.routes.known]
+
+
+def unverified_vms(topology: Topology, vms: RunningVms, doubtful: Collection[str]) -> Iterator[Violation]:
+    """Yield a note that counts the VMs whose paths were not verified, and a gap for each router of which no VM was verified.
+
+    Args:
+        doubtful: The UUIDs of the ports whose connections failed, perhaps only because of the addresses that stood in for theirs.
+    """
+    unverified = {*doubtful, *(port for port in vms.unaddressed if port not in topology.neutron.ports)}
+    behind_routers = [
+        (router_port.device_id, port)
+        for port in (vms.by_port if unverified else ())
+        for router_port in topology.bridges.resolve(topology.ports[port].device_id).router_ports.known
+    ]
+    if routed := sorted(unverified.intersection(port for _router, port in behind_routers)):
+        yield not_simulated(f"the addresses of {count(len(routed), 'VM')} are unknown", routed)
+    for router, pairs in group_by(behind_routers, lambda pair: pair[0]).items():
+        if unverified.issuperset(port for _router, port in pairs):
+            why = f"no path through {names.device(topology, router)} could be verified, because the addresses of its VMs are unknown"
+            yield not_computed(why, _MAKE_KNOWN)
