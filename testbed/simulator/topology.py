@@ -49,6 +49,8 @@ def api(fleet_state: FleetState) -> rest.Api:
     }  # fmt: skip
     objects |= _bgp_of_ports(fleet_state) if fleet.generation == "legacy" else _bgp_of_router(fleet)
     objects |= _port_group(fleet)
+    if vms or fleet.source_nat:
+        objects |= {kind: _merged(objects[kind], rows) for kind, rows in _router_interface(fleet).items()}
     if fleet.source_nat:
         objects |= {kind: _merged(objects[kind], rows) for kind, rows in _source_nat(fleet).items()}
     return rest.Api(fleet.generation, _with_tenants(fleet_state, objects) if fleet.neutron else objects)
@@ -191,10 +193,23 @@ def _port_group(fleet: Fleet) -> dict[str, list[Row]]:
     return {"port_groups": [group], "group_ports": members}
 
 
-def _source_nat(fleet: Fleet) -> dict[str, list[Row]]:
-    """Return the rows that link the tenant's router to its network and, through SNAT, to the edge router."""
+def _router_interface(fleet: Fleet) -> dict[str, list[Row]]:
+    """Return the rows that link the tenant's router to its network."""
     router, interface = fleet.tenant_router_id, fleet.tenant_port_id
-    on_bridge, gateway, on_edge, inbound, outbound, snat, reverse = (f"{router[:24]}{number:012x}" for number in range(7))
+    on_bridge = f"{router[:24]}{0:012x}"
+    return {
+        "ports": [
+            {"id": interface, "peerId": on_bridge},
+            {"id": on_bridge, "type": "Bridge", "deviceId": fleet.bridge_id, "peerId": interface},
+        ],
+        "routes": [_route(router, "10.9.0.0/16", interface) | {"type": "Normal", "weight": 100}],
+    }
+
+
+def _source_nat(fleet: Fleet) -> dict[str, list[Row]]:
+    """Return the rows that link the tenant's router through SNAT to the edge router."""
+    router = fleet.tenant_router_id
+    gateway, on_edge, inbound, outbound, snat, reverse = (f"{router[:24]}{number:012x}" for number in range(1, 7))
     public = "198.51.100.254"
     target = {"addressFrom": public, "addressTo": public, "portFrom": 1024, "portTo": 65535}
     static = {"type": "Normal", "weight": 100}
@@ -202,13 +217,10 @@ def _source_nat(fleet: Fleet) -> dict[str, list[Row]]:
     return {
         "routers": [{"id": router, "inboundFilterId": inbound, "outboundFilterId": outbound}],
         "ports": [
-            {"id": interface, "peerId": on_bridge},
-            {"id": on_bridge, "type": "Bridge", "deviceId": fleet.bridge_id, "peerId": interface},
             _router_port(gateway, router, "169.254.255.2/30", "ac:ca:ba:ff:00:02") | {"peerId": on_edge},
             _router_port(on_edge, fleet.router_id, "169.254.255.1/30", "ac:ca:ba:ff:00:03") | {"peerId": gateway},
         ],
         "routes": [
-            _route(router, "10.9.0.0/16", interface) | static,
             _route(router, "0.0.0.0/0", gateway) | static,
             _route(fleet.router_id, f"{public}/32", on_edge) | static,
         ],
