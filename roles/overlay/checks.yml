@@ -863,6 +863,7 @@ checks:
     remedy: Run `service midolman restart` on {host} to clear its flows. This briefly interrupts VM traffic.
     report:
       label: flows to missing ports
+      covered_by: [agent.flows.topology]    # a very large flow table is only sampled
       breaks: [connections]
 
   - id: overlay.flow.drops

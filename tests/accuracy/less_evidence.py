@@ -17,6 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
+from nova_edits import mark_partial
 from real_records import real_records
 from simulator import nsdb_edits
 from simulator.write import write
@@ -136,6 +137,8 @@ def changing(hosts: Collection[str], command: str, change: Change, rounds: Colle
         for host in set(hosts).intersection(collection.hosts()):
             outputs = [output for output in collection.outputs(host).values() if output.command_id == command]
             collection.forget_outputs(host, [command])
+            if change is _timed_out and any(output.round in rounds for output in outputs):
+                mark_partial(collection, host)
             collection.add_evidence(host, [change(output) if output.round in rounds else output for output in outputs])
 
     return edit

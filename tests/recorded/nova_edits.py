@@ -63,8 +63,15 @@ def timed_out(host: str, command: str, rounds: tuple[int, ...] = (1, 2)) -> Edit
         assert edited != outputs
         record.forget_outputs(host, [command])
         record.add_evidence(host, edited)
+        mark_partial(record, host)
 
     return edit
+
+
+def mark_partial(record: Record, host: str) -> None:
+    """Give a host the state that it has after a command did not finish."""
+    file = f"hosts/{record.directory(host)}/host.json"
+    record.write_json(file, record.read_json(file) | {"state": "partial", "reason": "a command timed out"})
 
 
 def nodes(*changes: dict[str, Any]) -> Edit:

@@ -142,6 +142,7 @@ def test_a_function_is_seen_working_only_after_a_clean_sample(rounds, state, det
 )
 def test_hosts_are_sampled_until_the_loss_is_decided(samples, hosts, tmp_path):
     record = record_with(tmp_path, *samples, name=RECORD)
+    record.forget_outputs("compute1", ["underlay.firewall"])  # one of its two samples timed out, which gets a round of its own
     plan = next(plan_rounds(state_of(record), record.hosts()), None)
     assert (plan and (plan.hosts, plan.collection_rounds)) == (hosts and (hosts, [1, 2]))
 

@@ -123,16 +123,22 @@ def test_traffic_does_not_stand_in_for_a_check_without_evidence(tmp_path):
     assert "traffic showed it on 2 of 2 hosts, but not checked: whether the kernel log" in tunnels["detail"]
 
 
-@pytest.mark.parametrize("command", ["underlay.kernel_log", "topology.neutron"])
-@pytest.mark.parametrize("is_excluded", [False, True])
-def test_evidence_that_the_operator_left_out_keeps_no_function_from_being_seen(command, is_excluded, tmp_path):
+@pytest.mark.parametrize(("excluded", "state"), [([], "not_tested"), (["underlay.kernel_log"], "seen_working")])
+def test_evidence_that_the_operator_left_out_keeps_no_function_from_being_seen(excluded, state, tmp_path):
     record = record_with(tmp_path, [], name=HEALTHY)
     for host in record.hosts():
-        record.forget_outputs(host, [command])
+        record.forget_outputs(host, ["underlay.kernel_log"])
         file = f"hosts/{record.directory(host)}/host.json"
-        record.write_json(file, record.read_json(file) | {"excluded": [command] if is_excluded else []})
-    states = states_in(Analysis(record))
-    assert (states["tunnels"] == states["connections"] == "seen_working") is is_excluded
+        record.write_json(file, record.read_json(file) | {"excluded": excluded})
+    assert states_in(Analysis(record))["tunnels"] == state
+
+
+@pytest.mark.parametrize(
+    ("host", "command", "function"), [("compute1", "underlay.ping_full_size", "tunnels"), ("controller", "topology.neutron", "connections")]
+)
+def test_lost_evidence_about_a_pair_or_the_fleet_counts_too(host, command, function, tmp_path):
+    record = record_with(tmp_path, [timed_out(host, command)], name=HEALTHY)
+    assert states_in(Analysis(record))[function] != "seen_working"
 
 
 def test_only_existing_checks_cover_others():

@@ -61,6 +61,7 @@ class Functions:
         cause_hosts = {root["subject"]["host"] for cause in causes for root in cause["findings"]}
         # Unresponsive hosts that a cause already reports and that nothing depends on. Their missing data does not matter.
         self._dispensable_unresponsive_hosts = set(filter(self._impact.is_spare, inputs.unresponsive & cause_hosts))
+        self._missing_commands = {host.name: host.missing for host in inputs.hosts}
         self._hosts_providing = {function: frozenset(providers or ()) for function, providers in self._impact.providers.items()}
 
     def statuses(self) -> list[FunctionStatus]:
@@ -235,12 +236,19 @@ class Functions:
         return self._relevant(function, could_break)
 
     def _is_uncovered_gap(self, unknown: Finding) -> bool:
-        """Return whether a finding lacks evidence that the operator did not leave out, and that no other check stands in for."""
+        """Return whether a finding lacks evidence that the operator did not leave out, and that no other check stands in for.
+
+        For a pair of hosts or the whole fleet, a command must have been lost. A large fleet always has pairs whose traffic was too little,
+        too much or badly timed, and many runs have no credentials for Neutron.
+        """
         if not unknown.lacks_evidence or finding_key(unknown) in self._inputs.covered_unknowns:
             return False
-        skipped = set(self._inputs.scope["skipped_commands"])
-        sources = {source.command_id for source in unknown.evidence} or skipped  # a finding cites nothing if none of its commands ran
-        return skipped.isdisjoint(sources)
+        subject = unknown.subject
+        commands = {source.command_id for source in unknown.evidence}
+        if subject.host and not subject.peer:
+            return commands.isdisjoint(self._inputs.scope["skipped_commands"])
+        involved = {subject.host, subject.peer, *(source.host for source in unknown.evidence)}
+        return any(not commands.isdisjoint(self._missing_commands.get(host, ())) for host in involved)
 
     def _undecided_losses(self, function: Function) -> list[Finding]:
         """Return the warnings about thin samples that no further sample has decided, and that would break the function as faults."""

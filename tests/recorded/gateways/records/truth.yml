@@ -130,5 +130,4 @@ ha2-flow-state-blocked:
 ha2-healthy-one-way:
   truth: healthy; the upstream router sends everything to gw1 (troubleshoot)
   exit: 0
-  functions: {connections: not_tested, outside: seen_working}
-  says: ["traffic showed it on 2 of 3 hosts, but not checked: whether Neutron and MidoNet agree"]
+  functions: {connections: seen_working, outside: seen_working}

@@ -1047,7 +1047,7 @@
 - {check: topology.disabled, host: a1, item: topology.rest, at: "", expect: unknown}
 
 - {check: topology.dead_ends, host: a1, item: topology.rules, at: "", expect: info, says: "has a blackhole route for 10.9.0.1/32", regex: ['("dstNetworkAddr":"10.9.0.1"[^}]*)"Local"', '\1"BlackHole"'], and: *linked}
-- {check: topology.dead_ends, host: a1, item: topology.rules, at: "", expect: warn, says: "via 10.9.0.99, through a port that is not connected", regex: ['0003"([^}]*"10.9.0.1"[^}]*"nextHopGateway":)null([^}]*)"Local"', '0009"\1"10.9.0.99"\2"Normal"'], and: *linked}
+- {check: topology.dead_ends, host: a1, item: topology.rules, at: "", expect: warn, says: "via 10.9.0.99, through a port that is not connected", regex: ['0003"(,"attributes"[^}]*"10.9.0.1"[^}]*"nextHopGateway":)null([^}]*)"Local"', '0009"\1"10.9.0.99"\2"Normal"'], and: *linked}
 - {check: topology.dead_ends, host: a1, item: topology.rest, at: "", expect: unknown}
 
 - {check: topology.pools, host: a1, item: topology.neutron_copy, at: "", name: tenant, expect: warn, says: a new VM, text: "### /neutron/ports\nHTTP/1.1 200 OK\n\n[{\"id\":\"8\",\"network_id\":\"7\",\"device_owner\":\"compute:nova\",\"fixed_ips\":[{\"ip_address\":\"10.9.0.2\"}]}]\n### /neutron/subnets\nHTTP/1.1 200 OK\n\n[{\"id\":\"9\",\"network_id\":\"7\",\"cidr\":\"10.9.0.0/24\",\"allocation_pools\":[{\"start\":\"10.9.0.2\",\"end\":\"10.9.0.2\"}]}]\n"}
