@@ -267,7 +267,7 @@ def unserved_vip(topology: Topology, vip: Vip) -> DropExplanation | None:
     if not balancer.admin_up:
         text = f"the load balancer of the VIP {socket} is administratively down"
         return DropExplanation(subject, text, "Enable it, unless it was disabled on purpose.", nodes=[balancer.id])
-    if vip.pool_id not in topology.pool_routers and topology.routers.is_whole:
+    if vip.pool_id not in topology.pool_routers and topology.routers.is_intact:
         return DropExplanation(subject, f"the load balancer of the VIP {socket} is on no router", "Attach it to its router.")
     return None
 
