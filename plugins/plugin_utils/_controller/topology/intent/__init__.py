@@ -35,7 +35,7 @@ from .allowed_traffic import SecurityGroupPolicy
 from .deleted_ports import DeletedPorts
 from .filters import Filters
 from .paths import Paths
-from .unknown_addresses import unverified_vms
+from .unknown_addresses import unverified_vms, with_unknown_address
 from .violations import Violation, merge_with_differences, not_computed
 
 __all__ = ["differences", "problems"]
@@ -47,7 +47,7 @@ def problems(topology: Topology) -> list[Problem]:
     This never raises. If the sets of connections cannot be computed, a problem of the kind NOT_COMPUTED replaces the violations.
     """
     vms = RunningVms(topology)
-    if any(port not in topology.neutron.ports for port in vms.unaddressed):
+    if with_unknown_address(topology, vms):
         topology = replace(topology, uses_stand_ins=True)
         vms = RunningVms(topology)
     explainer = DropExplainer(topology)

@@ -10,11 +10,17 @@ from ...network.ip import is_ipv4, is_within, overlap
 from ...texts import count
 from ..explain import names
 from ..model import Route, Rule, Topology, group_by
+from ..model.vm_addresses import may_be_vm_without_neutron
 from ..running_vms import RunningVms
 from ..simulation import Outcome
 from .violations import Violation, not_computed, not_simulated
 
 _MAKE_KNOWN = "Let these VMs send a packet through their router, or give them DHCP entries, and run again."
+
+
+def with_unknown_address(topology: Topology, vms: RunningVms) -> list[str]:
+    """Return the UUIDs of the ports whose running VM is known neither to Neutron nor to any table."""
+    return [port for port in vms.unaddressed if may_be_vm_without_neutron(topology, topology.port(port))]
 
 
 def has_stand_in(topology: Topology, port_id: str | None) -> bool:
@@ -55,10 +61,12 @@ def unverified_vms(topology: Topology, vms: RunningVms, doubtful: Collection[str
     Args:
         doubtful: The UUIDs of the ports whose connections failed, perhaps only because of the addresses that stood in for theirs.
     """
-    unverified = {*doubtful, *(port for port in vms.unaddressed if port not in topology.neutron.ports)}
+    unverified = {*doubtful, *with_unknown_address(topology, vms)}
+    if not unverified:
+        return
     behind_routers = [
         (router_port.device_id, port)
-        for port in (vms.by_port if unverified else ())
+        for port in sorted(unverified.union(vm.port_id for vm in vms.running))
         for router_port in topology.bridges.resolve(topology.ports[port].device_id).router_ports.known
     ]
     if routed := sorted(unverified.intersection(port for _router, port in behind_routers)):

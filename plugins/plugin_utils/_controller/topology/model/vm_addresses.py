@@ -49,7 +49,7 @@ def find_addresses_by_port(topology: Topology) -> dict[str, list[VmAddress]]:
         for port in on_bridge:
             addresses_by_port[port.id] = sorted(entry for mac in macs_behind(topology, port) for entry in by_mac.get(mac, ()))
         if topology.uses_stand_ins:
-            unaddressed = [port for port in on_bridge if port.is_active and not addresses_by_port[port.id]]
+            unaddressed = [port for port in on_bridge if not addresses_by_port[port.id] and may_be_vm_without_neutron(topology, port)]
             addresses_by_port.update(_stand_ins(topology, bridge, unaddressed))
     return {port_id: addresses for port_id, addresses in addresses_by_port.items() if addresses}
 
@@ -58,6 +58,17 @@ def macs_behind(topology: Topology, port: Port) -> list[str]:
     """Return the MAC addresses that are known to be behind a port. A physical network has several."""
     learned = [entry.mac for entry in topology.mac_entries_by_port.get(port.id, ())]
     return learned or list(filter(None, [topology.macs_by_port.get(port.id)]))
+
+
+def may_be_vm_without_neutron(topology: Topology, port: Port) -> bool:
+    """Return whether a bridge port may lead to one running VM, on a network that Neutron is known not to have.
+
+    A network card, or several MAC addresses, mean a physical network instead.
+    """
+    if not port.is_active or not topology.neutron.networks.lacks(port.device_id) or len(macs_behind(topology, port)) > 1:
+        return False
+    interfaces = topology.hosts.resolve(port.host_id or "").interfaces.known
+    return not any(interface.name == port.interface and interface.type == "Physical" for interface in interfaces)
 
 
 def is_one_known_vm(topology: Topology, port: Port) -> bool:
@@ -85,7 +96,7 @@ def _addresses_on(topology: Topology, bridge: Bridge) -> set[VmAddress]:
 
 
 def _stand_ins(topology: Topology, bridge: Bridge, ports: list[Port]) -> Iterator[tuple[str, list[VmAddress]]]:
-    """Yield an unused address for each of these ports that has one VM at most, if the bridge's routers have just one subnet on it."""
+    """Yield an unused address for each of these ports, if the bridge's routers have just one subnet on it."""
     subnets = {port.network for port in bridge.router_ports.known if ip.is_ipv4(port.network)}
     if len(subnets) != 1:
         return
@@ -94,7 +105,7 @@ def _stand_ins(topology: Topology, bridge: Bridge, ports: list[Port]) -> Iterato
     subnet = ip.parse_network(str(subnets.pop()))
     from_the_top = (subnet[-offset] for offset in range(2, min(subnet.size, _MAX_TRIES)))
     unused = (address for address in from_the_top if str(address) not in used)
-    for port, address in zip((port for port in ports if len(macs_behind(topology, port)) < 2), unused, strict=False):
+    for port, address in zip(ports, unused, strict=False):
         made_up_mac = "02:00:" + address.packed.hex(":")
         [mac] = macs_behind(topology, port) or [made_up_mac]
         yield port.id, [VmAddress(str(address), mac, is_stand_in=True)]

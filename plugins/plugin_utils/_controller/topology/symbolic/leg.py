@@ -180,7 +180,9 @@ class Leg(ABC):
             yield self.space.everything, str(subnet[subnet.size // 2])
         else:
             table = self.context.neighbour_table(port.peer.device if port.kind == "router" and port.peer else port.device)
-            yield from ((connections, address) for connections, address, _ in table.neighbours(next_hop) if isinstance(address, str))
+            for connections, address, _neighbour in table.neighbours(next_hop):
+                if isinstance(address, str):
+                    yield connections, address
 
     def _mark_traversed(self, uuid: str, flow: Flow) -> Flow:
         """Add a port or device to the flow's history, but only if some rule tests whether packets have traversed it."""
