@@ -19,6 +19,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import build_matrix
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from formats import hand_built
+from nova_edits import record_with, replaced
 
 CASES = Path(__file__).with_name("hand-built")
 _WRITTEN_MS = hand_built.NOW_MS - 86_400_000  # the snapshot is taken a day after the last write
@@ -96,3 +97,21 @@ def test_case(file: Path, tmp_path: Path) -> None:
     wrong = [mistake for question in case.get("questions", ()) for mistake in wrong_answers(analysis, question)]
     wrong += wrong_findings(analysis, case["diagnosis"]) if "diagnosis" in case else []
     assert not wrong, "\n".join(wrong)
+
+
+def emptied(command: str, path: str):
+    """Return an edit that empties the lists that the API returned for these paths."""
+    return replaced("nsdb1", command, rf"(### \S*{path}\n[^\[]*)\[.*", r"\1[]")
+
+
+IDLE = [emptied("topology.rules", "/mac_table")]
+STATIC = [*IDLE, emptied("topology.subnets", "/hosts"), emptied("topology.rules", "/arp_table")]
+
+
+@pytest.mark.parametrize("forgotten", [IDLE, STATIC], ids=["idle", "idle with static addresses"])
+@pytest.mark.parametrize("has_reverse_snat", [True, False])
+def test_a_real_cloud_is_verified_when_its_tables_are_empty(forgotten, has_reverse_snat, tmp_path):
+    deletion = [] if has_reverse_snat else [emptied("topology.rules", "/chains/a4994b27-dc54-4154-880d-2ce69049d940/rules")]
+    diagnosis = Analysis(record_with(tmp_path, [*forgotten, *deletion], name="2015.06-healthy")).diagnosis
+    checks = [cause["findings"][0]["check"] for cause in diagnosis["causes"]]
+    assert (diagnosis["verdict"]["outcome"], checks) == (("healthy", []) if has_reverse_snat else ("faults", ["topology.promises"]))
