@@ -49,8 +49,7 @@ def api(fleet_state: FleetState) -> rest.Api:
     }  # fmt: skip
     objects |= _bgp_of_ports(fleet_state) if fleet.generation == "legacy" else _bgp_of_router(fleet)
     objects |= _port_group(fleet)
-    if vms or fleet.source_nat:
-        objects |= {kind: _merged(objects[kind], rows) for kind, rows in _router_interface(fleet).items()}
+    objects |= {kind: _merged(objects[kind], rows) for kind, rows in _router_interface(fleet).items()}
     if fleet.source_nat:
         objects |= {kind: _merged(objects[kind], rows) for kind, rows in _source_nat(fleet).items()}
     return rest.Api(fleet.generation, _with_tenants(fleet_state, objects) if fleet.neutron else objects)

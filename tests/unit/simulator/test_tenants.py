@@ -45,5 +45,5 @@ def test_a_large_cloud_has_the_assumed_shape() -> None:
 def test_the_cloud_is_healthy(tmp_path: Path) -> None:
     record = write(generate.fleet(12, "v5", 1, ports=120)[0], tmp_path / "record")
     analysis = Analysis(record)
-    assert analysis.diagnosis["causes"] == []
+    assert analysis.diagnosis["causes"] == analysis.diagnosis["warnings"] == []
     assert analysis.write_reports() == []
