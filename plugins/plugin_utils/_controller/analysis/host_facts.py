@@ -8,24 +8,28 @@ modify them.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import partial
 from typing import Any, cast
 
-from msgspec.structs import asdict
+from msgspec.structs import asdict, replace
 
 from ....module_utils._host import facts
 from ....module_utils._host.evidence import NOT_COLLECTED, Evidence
+from ....module_utils._host.overlay import flow_sample
 from ....module_utils._host.services.daemons import no_response_reason
 from ..model import crash_text
 from ..record.record import Record, RecordError, evidence_file_of
 from ..topology import loading
 from ..topology.model import Topology
+from ..topology.model.vm_addresses import VmAddress
 from .gc_tuning import without_garbage_collection
 from .vm_names import directory_of
 
 _HOSTS_AT_ONCE = 20  # hosts whose evidence is in memory at the same time
 _SNAPSHOT_COMMAND = "topology.nsdb"  # its evidence file also holds the output of the other topology sources
+_NO_ADDRESS_YET = "0.0.0.0"  # the source of a request for DHCP
 _API_PROBE = "api.http"  # explains why the API returned no topology
 
 
@@ -50,10 +54,42 @@ def topology_of(record: Record) -> Topology:
     """Return the cloud's virtual topology, with the record's names of VMs and projects attached."""
     readers = _topology_key(record)
     topology = record.memo("topology", readers, lambda: loading.load(_read_host_output(record, host) for host in readers))
+    if topology.unaddressed_vm_ports:
+        topology = _with_sampled_sources(record, topology)
     topology.directory = directory_of(record)
     if topology.last_known:
         topology.last_known.directory = topology.directory
     return topology
+
+
+def _with_sampled_sources(record: Record, topology: Topology) -> Topology:
+    """Return a copy of the topology that knows which addresses its unaddressed VMs were seen to send from."""
+
+    def build() -> Topology:
+        port_ids = {(port.host_id, port.interface): port.id for port in topology.unaddressed_vm_ports}
+        sources = defaultdict(set)
+        for host in samples:
+            for host_id, interface, source in _sampled_sources(record, host):
+                if port_id := port_ids.get((host_id, interface)):
+                    sources[port_id].add(source)
+        return replace(topology, sampled_sources=dict(sources))
+
+    with record.files.keep_open("hosts"):
+        samples = {host: key for host in record.hosts() if (key := record.evidence_cache_key(host, flow_sample.COMMAND))}
+    return record.memo("topology with sampled sources", (_topology_key(record), samples), build)
+
+
+def _sampled_sources(record: Record, host: str) -> Iterator[tuple[str | None, str | None, VmAddress]]:
+    """Yield (the agent's UUID, interface, source) for each flow in a host's sample."""
+    host_facts = facts_of(record, host, skip=facts.SUBSYSTEMS.keys() - {"agent", "datapath", "flow_sample"})
+    agent, datapath, sample = host_facts["agent"], host_facts["datapath"], host_facts["flow_sample"]
+    if not (agent and datapath and sample):
+        return
+    interfaces = {port["number"]: port["name"] for port in datapath["ports"] or ()}
+    for flow in sample["flows"]:
+        packet = flow["received"]
+        if packet["source"] != _NO_ADDRESS_YET:
+            yield agent["host_id"], interfaces.get(flow["in_port"]), VmAddress(packet["source"], packet["source_mac"])
 
 
 def _topology_key(record: Record) -> dict[str, object]:

@@ -25,7 +25,7 @@ from .partial_collections import NotRead, NotSimulated, OwnerCatalog, PartialCat
 from .releases import SINCE_5, AgentBehaviour
 from .services import Services
 from .uplinks import find_segment_ports
-from .vm_addresses import VmAddress, find_addresses_by_port, find_macs_by_port
+from .vm_addresses import VmAddress, find_addresses_by_port, find_macs_by_port, may_be_vm_without_neutron
 
 # Neutron's translation names a chain after its object: OS_SG_<id>_INGRESS, OS_PRE_ROUTING_<id>.
 _CHAIN_NAME = re.compile(r"(?P<prefix>[A-Z0-9_]+)_(?P<owner>[0-9a-f-]{36})(?P<suffix>_[A-Z_]+)?")
@@ -68,6 +68,8 @@ class Topology(Services, eq=False, dict=True):
     last_known: Topology | None = None
     agents: AgentBehaviour = SINCE_5
     uses_stand_ins: bool = False  # VMs whose address is unknown get an unused one, so that their paths can be verified
+    # By port UUID, the source addresses in the hosts' samples of flows. Only for VMs whose address no table has.
+    sampled_sources: dict[str, set[VmAddress]] = field(default_factory=dict)
     directory: NameDirectory = field(default_factory=NameDirectory)
 
     _missing_chains: dict[str, list[str]] = field(default_factory=dict)
@@ -360,6 +362,12 @@ class Topology(Services, eq=False, dict=True):
     def addresses_by_port(self) -> dict[str, list[VmAddress]]:
         """The addresses behind each bridge port that Neutron does not know, by the port's UUID."""
         return find_addresses_by_port(self)
+
+    @cached_property
+    def unaddressed_vm_ports(self) -> list[Port]:
+        """The ports that may lead to a running VM whose address is known neither to Neutron nor to any table."""
+        ports = (port for port in self.ports.values() if port.kind == "bridge" and may_be_vm_without_neutron(self, port))
+        return [port for port in ports if port.id not in self.addresses_by_port]
 
     @cached_property
     def arp_entries(self) -> PartialListing[ArpEntry]:

@@ -57,7 +57,8 @@ def find_addresses_by_port(topology: Topology) -> dict[str, list[VmAddress]]:
 def macs_behind(topology: Topology, port: Port) -> list[str]:
     """Return the MAC addresses that are known to be behind a port. A physical network has several."""
     learned = [entry.mac for entry in topology.mac_entries_by_port.get(port.id, ())]
-    return learned or list(filter(None, [topology.macs_by_port.get(port.id)]))
+    sampled = sorted({source.mac for source in topology.sampled_sources.get(port.id, ())})
+    return learned or sampled or list(filter(None, [topology.macs_by_port.get(port.id)]))
 
 
 def may_be_vm_without_neutron(topology: Topology, port: Port) -> bool:
@@ -78,6 +79,25 @@ def is_one_known_vm(topology: Topology, port: Port) -> bool:
 
 
 def _addresses_on(topology: Topology, bridge: Bridge) -> set[VmAddress]:
+    """Return the addresses of the machines on a bridge: those in the tables, and the others that its ports were seen to send from.
+
+    A VM that routes also sends from other machines' addresses, so only those in a subnet of the bridge count.
+    """
+    in_tables = _addresses_in_tables(topology, bridge)
+    if not topology.sampled_sources:
+        return in_tables
+    taken = {entry.address for entry in in_tables} | {port.address for port in bridge.router_ports.known}
+    sources = (source for port in bridge.ports.known for source in topology.sampled_sources.get(port.id, ()))
+    return in_tables | {source for source in sources if source.address not in taken and fits_on(bridge, source.address)}
+
+
+def fits_on(bridge: Bridge, address: str) -> bool:
+    """Return whether an address is in one of a bridge's subnets. Any address fits if no router or DHCP setting tells the subnets."""
+    subnets = [port.network for port in bridge.router_ports.known] + [subnet.network for subnet in bridge.subnets.known]
+    return not subnets or any(ip.is_in_network(subnet, address) for subnet in subnets)
+
+
+def _addresses_in_tables(topology: Topology, bridge: Bridge) -> set[VmAddress]:
     """Return the addresses in a bridge's DHCP entries and ARP table, and in the ARP tables of its routers.
 
     A router's entry can be outdated, so it counts only if the bridge knows neither its IP address nor its MAC address.

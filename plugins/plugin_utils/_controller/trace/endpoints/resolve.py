@@ -16,6 +16,7 @@ from ...network.ip import is_in_network, is_ipv4_address, parse_address, short_n
 from ...texts import t
 from ...topology.explain import names as object_names
 from ...topology.model import Host, Lease, NeutronObjects, NeutronPort, Port, Topology, group_by, is_neutron_service_port
+from ...topology.model.vm_addresses import fits_on
 from ...topology.relations import is_from_neutron, sharing_ports, subnets_of
 from .secondary_addresses import holder_of, likeliest_holder, may_share, translations
 
@@ -147,7 +148,9 @@ def _resolve_address_at_vm(topology: Topology, vm: ResolvedEndpoint, address: st
     for candidate in chain(vms.find_by_name(address), vms.find_by_shared_address(address)):
         if candidate["port"] == vm["port"]:
             return {**candidate, "security_group_names": vm["security_group_names"]}
-    if may_share(topology, topology.ports[vm["port"]], address) and not _describe_translated(topology, address):
+    port = topology.ports[vm["port"]]
+    may_be_its_own = port in topology.unaddressed_vm_ports and fits_on(topology.bridges.resolve(port.device_id), address)
+    if (may_be_its_own or may_share(topology, port, address)) and not _describe_translated(topology, address):
         return _with_shared_address(vm, address, t("locate.role_assumed"))
     role = t("locate.role_leading", port=object_names.port(topology, vm["port"]))
     return {**_cloud_address(address, role), "port": vm["port"], "mac": vm["mac"]}
