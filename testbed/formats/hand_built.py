@@ -251,12 +251,11 @@ class Version5(Cloud):
             taps = [
                 {
                     "name": name,
-                    "type": Word("VIRTUAL"),
+                    "type": Word("PHYSICAL"),  # as real agents report any Ethernet interface
                     "mac": mac,
                     "up": True,
                     "has_link": True,
                     "mtu": 1450,
-                    "endpoint": Word("TUNTAP_EP"),
                 }
                 for name, mac in self.taps(host).items()
             ]

@@ -44,7 +44,7 @@ def is_among(address: str, networks: dict[str, list[str]]) -> bool:
 
 def covers(labels: list[str], service: str) -> bool:
     protocol, _slash, port = service.partition("/")
-    ranges = filter(None, (re.fullmatch(rf"{protocol}/(\d+)(?:-(\d+))?", label) for label in labels))
+    ranges = filter(None, (re.fullmatch(rf"{protocol}/(\d+)(?:-(\d+))?(?: from port .*-65535)?", label) for label in labels))
     return "all" in labels or protocol in labels or any(int(found[1]) <= int(port or -1) <= int(found[2] or found[1]) for found in ranges)
 
 
@@ -96,6 +96,7 @@ def test_case(file: Path, tmp_path: Path) -> None:
     analysis = analysis_of(case, tmp_path / "record")
     wrong = [mistake for question in case.get("questions", ()) for mistake in wrong_answers(analysis, question)]
     wrong += wrong_findings(analysis, case["diagnosis"]) if "diagnosis" in case else []
+    assert analysis.diagnosis["tool_errors"] == []
     assert not wrong, "\n".join(wrong)
 
 

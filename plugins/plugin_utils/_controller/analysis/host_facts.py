@@ -72,7 +72,7 @@ def _with_sampled_sources(record: Record, topology: Topology) -> Topology:
             for host_id, interface, source in _sampled_sources(record, host):
                 if port_id := port_ids.get((host_id, interface)):
                     sources[port_id].add(source)
-        return replace(topology, sampled_sources=dict(sources))
+        return replace(topology, reported_addresses=dict(sources))
 
     with record.files.keep_open("hosts"):
         samples = {host: key for host in record.hosts() if (key := record.evidence_cache_key(host, flow_sample.COMMAND))}

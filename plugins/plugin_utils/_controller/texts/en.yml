@@ -1028,6 +1028,7 @@ unseen:
   silent: '{host} did not respond'
   inventory: '{host} is not among the hosts of this run'
   flows: 'the flows of {host} ({n}) were not read: too many, skipped, or not a trace record'
+  no_address: no table has the VM's address, so give it as ADDRESS@VM
   other: '{host} did not report this'
 
 hop:

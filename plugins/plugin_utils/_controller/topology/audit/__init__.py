@@ -71,6 +71,7 @@ def problems(topology: Topology) -> list[Problem]:
         (hand_built.missing_subnet_route, topology.router_ports),
         (hand_built.unlinked_port, topology.router_ports),
         (hand_built.dhcp_gateway, topology.subnets.known),
+        (hand_built.dnat_to_nobody, topology.routers.values()),
         (routers.unserved_vip, topology.vips.values()),
     ]
     found: list[Problem] = []

@@ -15,7 +15,7 @@ from ...network.ip import contains
 from ..explain.drops import DropExplanation
 from ..explain.names import NamedObject
 from ..model import NeutronPort, Port, Topology, group_by
-from ..relations import subnet_of
+from ..relations import is_from_neutron, subnet_of
 from ..running_vms import has_running_vm
 
 
@@ -135,17 +135,26 @@ class Cloud:
         """
         downstream = []
         # Also match the gateway by its network: while Neutron replaces a gateway, MidoNet may still have the old port.
-        gateway = self.topology.neutron.ports.get(self.gateway_ports.get(device) or "")
+        upstream_port = self._upstream_port(device)
+        gateway = self.topology.neutron.ports.get(upstream_port or "")
         for port in self.topology.device(device).ports.all():
             peer = port.peer
             if peer is None:
                 continue
-            is_gateway_of_peer = port.id == self.gateway_ports.get(peer.device_id)
-            is_internal_network = peer.kind == "bridge" and peer.id != self.gateway_ports.get(device)
+            is_gateway_of_peer = port.id == self._upstream_port(peer.device_id)
+            is_internal_network = peer.kind == "bridge" and peer.id != upstream_port
             is_internal_network = is_internal_network and not (gateway and gateway.network_id == peer.device_id)
             if is_gateway_of_peer or is_internal_network:
                 downstream.append(peer.device_id)
         return downstream
+
+    def _upstream_port(self, device: str) -> str | None:
+        """Return the UUID of the port that a router's gateway is linked to. Without Neutron, the default route tells the gateway."""
+        if is_from_neutron(self.topology, device) or device not in self.topology.routers:
+            return self.gateway_ports.get(device)
+        routes = self.topology.routers[device].routes.known
+        gateways = (self.topology.ports.get(route.port_id or "") for route in routes if route.destination == "0.0.0.0/0")
+        return next((port.peer_id for port in gateways if port), None)
 
     def upstream_address(self, gateway: Port) -> str | None:
         """Return the correct next hop for a router's default route: the external subnet's gateway address, or None if unknown.

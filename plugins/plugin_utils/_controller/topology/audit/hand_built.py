@@ -12,10 +12,10 @@ from collections.abc import Iterator
 from ...network.ip import contains, is_ipv4, overlap
 from ..explain import drops, names
 from ..explain.remedies import add_route
-from ..model import Bridge, Port, Subnet
-from ..model.vm_addresses import is_one_known_vm
+from ..model import Bridge, Port, Router, Subnet
+from ..model.vm_addresses import fits_on, is_one_known_vm
 from ..relations import is_from_neutron
-from ..simulation import dhcp
+from ..simulation import dhcp, nat
 from .cloud import Cloud, Kind, Problem
 
 
@@ -63,6 +63,25 @@ def dhcp_gateway(cloud: Cloud, subnet: Subnet) -> Iterator[Problem]:
         routers = names.listing(str(port.address) for port in bridge.router_ports.all())
         text = f"DHCP gives the VMs of {network} the gateway {subnet.gateway}, which nobody there has"
         yield Problem(Kind.DEAD_END, network, text, f"Set the subnet's gateway to its router's address: {routers}.", vms)
+
+
+def dnat_to_nobody(cloud: Cloud, router: Router) -> Iterator[Problem]:
+    """Yield a problem for each DNAT rule that spreads connections over several addresses, of which only some are in use."""
+    topology = cloud.topology
+    if is_from_neutron(topology, router.id):
+        return
+    for rule in (rule for rule in topology.rules_reached(router.filters) if rule.type == "dnat" and not nat.is_static(rule)):
+        addresses = [address for address, _ports in nat.translations_of(rule)]
+        serving = [port for port, entries in topology.addresses_by_port.items() if any(entry.address in addresses for entry in entries)]
+        bridges = {topology.bridges.resolve(topology.ports[port].device_id) for port in serving}
+        on_bridges = [address for address in addresses if any(fits_on(bridge, address) for bridge in bridges)]
+        unused = [address for address in on_bridges if not any(_may_be_on(cloud, bridge, address) for bridge in bridges)]
+        if unused:
+            subject = names.NamedObject("rule", rule.id, rule.id)
+            owner = names.device(topology, router.id)
+            text = f"a DNAT rule of {owner} sends some connections to {names.listing(unused)}, which no running VM is known to have"
+            fix = "Leave only the addresses of running VMs in its targets."
+            yield Problem(Kind.DEAD_END, subject, text, fix, cloud.vms_among(serving), nodes=[rule.id])
 
 
 def _may_be_on(cloud: Cloud, bridge: Bridge, address: str) -> bool:

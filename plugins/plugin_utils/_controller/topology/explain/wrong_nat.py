@@ -7,12 +7,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from ...network.endpoint import Endpoint
 from ...network.ip import contains, is_private
 from ...network.packet import ARP, TCP, UDP, Packet
 from ..model import Rule, Topology
-from ..relations import device_of, nat_rules, neighbours, shared_filters, translated_prefixes
+from ..relations import device_of, is_from_neutron, nat_rules, neighbours, shared_filters, translated_prefixes
 from ..simulation import Outcome, Step, StepKind, nat
 from . import names
 from .drops import DropExplanation, guards_snat
@@ -256,7 +257,22 @@ class _RouterNat:
         if inverse:
             return self._fault(f"{forward}, but translates the reply to {names.listing(inverse.targets)}", rule, inverse)
         missing_type = static_inverse if nat.is_static(rule) else dynamic_inverse
-        return self._fault(f"{forward}, but no {missing_type} rule translates the reply back", rule)
+        fault = self._fault(f"{forward}, but no {missing_type} rule translates the reply back", rule)
+        if reply is None or nat.is_static(rule):
+            return fault
+        return replace(fault, fix=self._advise_reverse_rule(dynamic_inverse) or fault.fix)
+
+    def _advise_reverse_rule(self, rule_type: str) -> str:
+        """Return the advice to add a rev_snat or rev_dnat rule to a hand-built router, or "" if Neutron made it or it has no chain for it.
+
+        The rule needs no addresses, because it acts only on the replies to translated connections.
+        """
+        router = self._topology.routers[self._router_id]
+        chain = router.in_filter if rule_type == "rev_snat" else router.out_filter
+        if not chain or is_from_neutron(self._topology, router.id):
+            return ""
+        words = f"add rule pos 1 fragment-policy unfragmented type {rule_type} action accept".split()
+        return remedy("Add the rule: `{}` on an API host.", midonet_cli(("chain", chain, *words)))
 
     def _describe_rule(self, rule: Rule) -> str:
         return f"rule {rule.position} of {names.chain(self._topology, rule.chain_id)}"

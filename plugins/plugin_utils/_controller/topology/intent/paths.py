@@ -33,7 +33,7 @@ from .deliberate_filters import DeliberateFilters
 from .exemptions import BlockedRoundTrip
 from .implied_intents import ImpliedIntents
 from .neutron_intents import Intent, NeutronIntents, within_any
-from .unknown_addresses import has_stand_in, may_depend_on_address, unverified_vms
+from .unknown_addresses import guards_against_spoofing, has_stand_in, may_depend_on_address, unverified_vms, without_stand_in
 from .violations import SimulatorMismatch, Violation, not_computed, not_simulated
 from .what_if import Experiments
 
@@ -156,7 +156,10 @@ class Paths:
             yield from self._report_unknown(intent, reach, unknown)
         if filtered and intent.source and has_stand_in(self._topology, intent.source.port_id):
             # A VM's own filters may drop anything, but if they drop for the made-up address, its paths are not verified.
-            self._simulate_losses(*self._pick_example(intent, filtered))
+            is_lost_with_any_address = bool(self._simulate_losses(*self._pick_example(intent, filtered)))
+            if is_lost_with_any_address and guards_against_spoofing(self._topology, intent.source.port_id):
+                yield from self._explain_lost(intent, filtered)  # the filter is meant to let the real address pass, but drops ARP
+                return
         if filtered:
             yield from self._explain_filtered(intent, reach, filtered)
         # Count only what fails whichever port SNAT picks. A port forwarding rule on the SNAT address captures the replies to its own
@@ -293,7 +296,7 @@ class Paths:
         if worst_trip.verdict is Reachability.UNKNOWN:
             raise NotSimulated(worst_trip.explanation.text)
         blocked = [trip for trip in trips if trip.verdict is Reachability.BLOCKED and trip.request]
-        outcomes = [outcome for trip in blocked for outcome in trip.outcomes]
+        outcomes = [outcome for trip in blocked for outcome in ([trip.lost_arp] if trip.lost_arp else trip.outcomes)]
         for port in self._ports_with_stand_ins(question):
             if may_depend_on_address(self._topology, port, outcomes):
                 self._doubtful_ports.add(port)
@@ -307,6 +310,8 @@ class Paths:
         """Build the violation for a blocked round trip, with its cause, its symptom, the affected VMs and a command that traces it."""
         problem = Problem.of(loss.explanation, self._affected_vms(intent, loss.question.destination))
         text = f"{problem.text}, so {loss.symptom}"
+        for port_id in self._ports_with_stand_ins(loss.question):
+            text = without_stand_in(self._topology, port_id, text)
         function: Function = "outside" if intent.involves_outside else "connections"
         # The audit reports only one end of a disabled link, so its problem with the peer port also explains this violation.
         port = self._topology.ports.get(problem.subject.id)

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterator, Sequence
 
 from ...network.ip import is_ipv4, is_within, overlap
@@ -28,31 +29,48 @@ def has_stand_in(topology: Topology, port_id: str | None) -> bool:
     return topology.uses_stand_ins and any(entry.is_stand_in for entry in topology.addresses_by_port.get(port_id or "", ()))
 
 
+def without_stand_in(topology: Topology, port_id: str, text: str) -> str:
+    """Replace the made-up address of a VM in a message, so that nobody goes looking for it."""
+    [stand_in] = topology.addresses_by_port[port_id]
+    return re.sub(rf"(?<![\d.]){re.escape(stand_in.address)}(?![\d/])", "a VM's address", text)
+
+
 def may_depend_on_address(topology: Topology, port_id: str, outcomes: Sequence[Outcome]) -> bool:
     """Return whether a rule or route on a simulated path can tell the VM's real addresses from those that stand in for them."""
-    bridge = topology.bridges.resolve(topology.port(port_id).device_id)
-    subnets = [str(port.network) for port in bridge.router_ports.known if is_ipv4(port.network)]
-
-    def splits_subnet(prefix: str | None) -> bool:
-        return is_ipv4(prefix) and any(overlap(str(prefix), subnet) and not is_within(subnet, [str(prefix)]) for subnet in subnets)
-
-    def tests_address(rule: Rule) -> bool:
-        condition = rule.condition
-        tests_identity = condition.source_mac or condition.destination_mac or condition.source_group or condition.destination_group
-        return bool(tests_identity) or splits_subnet(condition.source) or splits_subnet(condition.destination)
 
     def singles_out(route: Route) -> bool:
-        return splits_subnet(route.source) or (bool(route.gateway) and splits_subnet(route.destination))
+        tests_destination = bool(route.gateway) and _splits_subnet(topology, port_id, route.destination)
+        return tests_destination or _splits_subnet(topology, port_id, route.source)
 
-    rules, routes = _rules_and_routes_along(topology, outcomes)
-    return any(map(tests_address, rules)) or any(map(singles_out, routes))
-
-
-def _rules_and_routes_along(topology: Topology, outcomes: Sequence[Outcome]) -> tuple[list[Rule], list[Route]]:
-    chains = {chain for outcome in outcomes for chain in outcome.chains}
     routers = filter(None, map(topology.routers.get, {step.device for outcome in outcomes for step in outcome.steps}))
-    rules = [rule for chain in chains for rule in topology.rules_of(chain).known]
-    return rules, [route for router in routers for route in router.routes.known]
+    routes = (route for router in routers for route in router.routes.known)
+    rules = (rule for outcome in outcomes for rule in _rules_along(topology, outcome))
+    return any(_tests_address(topology, port_id, rule) for rule in rules) or any(map(singles_out, routes))
+
+
+def guards_against_spoofing(topology: Topology, port_id: str) -> bool:
+    """Return whether the filter for the packets from a VM can tell its real addresses from those that stand in for them."""
+    return any(_tests_address(topology, port_id, rule) for rule in topology.rules_reached([topology.port(port_id).in_filter]))
+
+
+def _rules_along(topology: Topology, outcome: Outcome) -> Iterator[Rule]:
+    """Yield the rules in the chains that a packet passed, except those for another EtherType."""
+    ether_type = outcome.terminations[0].packet.ether_type
+    rules = (rule for chain in outcome.chains for rule in topology.rules_of(chain).known)
+    return (rule for rule in rules if rule.condition.inverted or rule.condition.ether_type in (None, ether_type))
+
+
+def _tests_address(topology: Topology, port_id: str, rule: Rule) -> bool:
+    condition = rule.condition
+    tests_identity = condition.source_mac or condition.destination_mac or condition.source_group or condition.destination_group
+    return bool(tests_identity) or any(_splits_subnet(topology, port_id, prefix) for prefix in (condition.source, condition.destination))
+
+
+def _splits_subnet(topology: Topology, port_id: str, prefix: str | None) -> bool:
+    """Return whether a prefix covers some, but not all, of a subnet that the VM on this port may be in."""
+    bridge = topology.bridges.resolve(topology.port(port_id).device_id)
+    subnets = (str(port.network) for port in bridge.router_ports.known if is_ipv4(port.network))
+    return is_ipv4(prefix) and any(overlap(str(prefix), subnet) and not is_within(subnet, [str(prefix)]) for subnet in subnets)
 
 
 def unverified_vms(topology: Topology, vms: RunningVms, doubtful: Collection[str]) -> Iterator[Violation]:

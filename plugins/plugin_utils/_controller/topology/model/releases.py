@@ -17,6 +17,7 @@ class AgentBehaviour(Struct, frozen=True):
         max_nested_jumps: The most jumps that can lead to a chain; a further one loses the packet (Chain.apply). None means any number.
         portless_nat_is_static: Whether NAT to a range without ports always takes the first address (NatRule.NatRuleFactory).
         routers_read_bridge_tables: Whether a router needs no ARP for an address in a bridge's ARP table (Router.getPeerMac).
+        bridges_answer_for_routers: Whether a bridge answers ARP for a linked router, rather than passing it on (Bridge.handleArpRequest).
     """
 
     port_filters_see_ports: bool
@@ -24,6 +25,7 @@ class AgentBehaviour(Struct, frozen=True):
     max_nested_jumps: int | None
     portless_nat_is_static: bool
     routers_read_bridge_tables: bool
+    bridges_answer_for_routers: bool
 
 
 UP_TO_2015 = AgentBehaviour(
@@ -32,6 +34,7 @@ UP_TO_2015 = AgentBehaviour(
     max_nested_jumps=10,
     portless_nat_is_static=False,
     routers_read_bridge_tables=False,
+    bridges_answer_for_routers=False,
 )
 SINCE_5 = AgentBehaviour(
     port_filters_see_ports=True,
@@ -39,4 +42,5 @@ SINCE_5 = AgentBehaviour(
     max_nested_jumps=None,
     portless_nat_is_static=True,
     routers_read_bridge_tables=True,
+    bridges_answer_for_routers=True,
 )

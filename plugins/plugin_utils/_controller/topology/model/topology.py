@@ -68,8 +68,8 @@ class Topology(Services, eq=False, dict=True):
     last_known: Topology | None = None
     agents: AgentBehaviour = SINCE_5
     uses_stand_ins: bool = False  # VMs whose address is unknown get an unused one, so that their paths can be verified
-    # By port UUID, the source addresses in the hosts' samples of flows. Only for VMs whose address no table has.
-    sampled_sources: dict[str, set[VmAddress]] = field(default_factory=dict)
+    # By port UUID, the addresses that sampled flows or the user's question tell. Only for VMs whose address no table has.
+    reported_addresses: dict[str, set[VmAddress]] = field(default_factory=dict)
     directory: NameDirectory = field(default_factory=NameDirectory)
 
     _missing_chains: dict[str, list[str]] = field(default_factory=dict)

@@ -23,6 +23,7 @@ if TYPE_CHECKING:
     from .topology import Topology
 
 _TAP_NAME_LENGTH = 11  # characters of a port's UUID in the name that Nova gives its tap
+_NO_MAC = "00:00:00:00:00:00"
 _MAX_TRIES = 1024  # addresses, in the search for an unused one
 
 
@@ -57,19 +58,25 @@ def find_addresses_by_port(topology: Topology) -> dict[str, list[VmAddress]]:
 def macs_behind(topology: Topology, port: Port) -> list[str]:
     """Return the MAC addresses that are known to be behind a port. A physical network has several."""
     learned = [entry.mac for entry in topology.mac_entries_by_port.get(port.id, ())]
-    sampled = sorted({source.mac for source in topology.sampled_sources.get(port.id, ())})
-    return learned or sampled or list(filter(None, [topology.macs_by_port.get(port.id)]))
+    reported = sorted({source.mac for source in topology.reported_addresses.get(port.id, ())})
+    return learned or reported or list(filter(None, [topology.macs_by_port.get(port.id)]))
 
 
 def may_be_vm_without_neutron(topology: Topology, port: Port) -> bool:
     """Return whether a bridge port may lead to one running VM, on a network that Neutron is known not to have.
 
-    A network card, or several MAC addresses, mean a physical network instead.
+    A network card, or several MAC addresses, mean a physical network instead. Agents report taps as "Physical" too, so a card is told by
+    its vendor's MAC address.
     """
     if not port.is_active or not topology.neutron.networks.lacks(port.device_id) or len(macs_behind(topology, port)) > 1:
         return False
     interfaces = topology.hosts.resolve(port.host_id or "").interfaces.known
-    return not any(interface.name == port.interface and interface.type == "Physical" for interface in interfaces)
+    return not any(interface.name == port.interface and _is_from_vendor(interface.mac or "") for interface in interfaces)
+
+
+def _is_from_vendor(mac: str) -> bool:
+    """Return whether a MAC address is universally administered, which the second digit shows."""
+    return mac[1:2] in ("0", "4", "8", "c") and mac != _NO_MAC
 
 
 def is_one_known_vm(topology: Topology, port: Port) -> bool:
@@ -79,15 +86,15 @@ def is_one_known_vm(topology: Topology, port: Port) -> bool:
 
 
 def _addresses_on(topology: Topology, bridge: Bridge) -> set[VmAddress]:
-    """Return the addresses of the machines on a bridge: those in the tables, and the others that its ports were seen to send from.
+    """Return the addresses of the machines on a bridge: those in the tables, and the others that were reported for its ports.
 
     A VM that routes also sends from other machines' addresses, so only those in a subnet of the bridge count.
     """
     in_tables = _addresses_in_tables(topology, bridge)
-    if not topology.sampled_sources:
+    if not topology.reported_addresses:
         return in_tables
     taken = {entry.address for entry in in_tables} | {port.address for port in bridge.router_ports.known}
-    sources = (source for port in bridge.ports.known for source in topology.sampled_sources.get(port.id, ()))
+    sources = (source for port in bridge.ports.known for source in topology.reported_addresses.get(port.id, ()))
     return in_tables | {source for source in sources if source.address not in taken and fits_on(bridge, source.address)}
 
 
@@ -126,9 +133,14 @@ def _stand_ins(topology: Topology, bridge: Bridge, ports: list[Port]) -> Iterato
     from_the_top = (subnet[-offset] for offset in range(2, min(subnet.size, _MAX_TRIES)))
     unused = (address for address in from_the_top if str(address) not in used)
     for port, address in zip(ports, unused, strict=False):
-        made_up_mac = "02:00:" + address.packed.hex(":")
-        [mac] = macs_behind(topology, port) or [made_up_mac]
+        [mac] = macs_behind(topology, port) or [made_up_mac(str(address))]
         yield port.id, [VmAddress(str(address), mac, is_stand_in=True)]
+
+
+def made_up_mac(address: str) -> str:
+    """Return a MAC address to simulate a VM with, if only its IPv4 address is known."""
+    packed: bytes = ip.parse_address(address).packed
+    return "02:00:" + packed.hex(":")
 
 
 def find_macs_by_port(topology: Topology) -> dict[str, str]:

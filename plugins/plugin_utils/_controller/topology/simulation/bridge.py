@@ -175,19 +175,20 @@ def _look_up_mac_table(context: PacketContext, bridge: Bridge, mac: str) -> str 
 def _handle_arp(context: PacketContext, bridge: Bridge, in_port: Port) -> Port | None:
     """Answer a broadcast ARP packet from the bridge's table, or else return its output port (None means flood).
 
-    The bridge answers for every address that it knows, even that of a disabled router (case router-down/2). A gratuitous request for a
-    known address therefore changes nothing, whereas a gratuitous reply replaces the entry (MidoNet's Bridge.handleArpRequest and
+    Since 5.0 the bridge answers for every address that it knows, even that of a disabled router (case router-down/2). A gratuitous request
+    for a known address therefore changes nothing, whereas a gratuitous reply replaces the entry (MidoNet's Bridge.handleArpRequest and
     handleArpGeneric).
 
     Raises:
         Stop: The bridge has answered the request.
     """
     packet = context.packet
-    if packet.protocol == ARP_REQUEST:
+    router_port = bridge.router_port_with(packet.destination)
+    may_answer = router_port is None or context.topology.agents.bridges_answer_for_routers
+    if packet.protocol == ARP_REQUEST and may_answer:
         mac = known_mac(context, bridge, packet.destination)
         if mac:
             context.answer_with(packet.arp_reply(mac), in_port.id)
-    router_port = bridge.router_port_with(packet.destination)
     if router_port:
         return router_port.peer
     is_gratuitous = packet.source == packet.destination

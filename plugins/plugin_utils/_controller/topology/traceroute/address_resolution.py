@@ -30,12 +30,14 @@ class AddressResolution:
         may_fail: A cached test of whether any of a port's requests can fail. It is false for the ports of a sound Neutron cloud.
         failure: A cached function of (port, own address, own MAC address, next hop) that explains why the request fails, or returns None.
             The port is a VM's bridge port or a router's port.
+        lost_packet: A cached function of the same arguments that returns the request or reply that a rule drops, or None.
     """
 
     def __init__(self, topology: Topology) -> None:
         self._topology = topology
         self.may_fail = cache(self._may_fail)
         self.failure = cache(self._failure)
+        self.lost_packet = cache(self._lost_packet)
         self.has_filters = cache(self._has_filters)
         self.wrong_entries = cache(self._wrong_entries)
         self._claims = cache(self._list_claims)
@@ -68,10 +70,7 @@ class AddressResolution:
             return None
         if next_hop in self.wrong_entries(port):
             return self.explain_wrong_entry(port, self.wrong_entries(port)[next_hop])
-        bridge = _bridge_of(port)
-        if bridge is not None and not self.has_filters(bridge):
-            return None
-        lost = self._lost_packet(port, Packet(mac, BROADCAST_MAC, address, next_hop, ARP_REQUEST, ether_type=ARP))
+        lost = self.lost_packet(port, address, mac, next_hop)
         return self._explain(port, next_hop, lost) if lost else None
 
     def _needs_no_request(self, port: Port, next_hop: str) -> bool:
@@ -81,16 +80,19 @@ class AddressResolution:
             return False
         return bool(bridge.router_port_with(next_hop) or bridge.mac_of_address(next_hop))
 
-    def _lost_packet(self, port: Port, request: Packet) -> Outcome | None:
+    def _lost_packet(self, port: Port, address: str, mac: str, next_hop: str) -> Outcome | None:
         """Simulate a request and its reply, and return the one that a rule drops. Whatever else loses them also loses IP packets."""
         bridge = _bridge_of(port)
-        owner, mac = self._owner_of(bridge, request.destination, port) if bridge else (port, REMOTE_MAC)
+        if bridge is not None and not self.has_filters(bridge):
+            return None
+        request = Packet(mac, BROADCAST_MAC, address, next_hop, ARP_REQUEST, ether_type=ARP)
+        owner, owner_mac = self._owner_of(bridge, next_hop, port) if bridge else (port, REMOTE_MAC)
         asked = simulate_arp_request(self._topology, port, request, Assumptions(agent_metadata=False, followed_copy=owner))
         if asked.disposition is Disposition.ANSWERED:
             return _if_filtered(asked.answer)
         if owner is None or asked.disposition is not Disposition.DELIVERED:
             return _if_filtered(asked)
-        return _if_filtered(simulate(self._topology, owner.id, request.arp_reply(mac), asked.state, _NO_METADATA)[0])
+        return _if_filtered(simulate(self._topology, owner.id, request.arp_reply(owner_mac), asked.state, _NO_METADATA)[0])
 
     def _owner_of(self, bridge: Bridge, address: str, requester: Port) -> tuple[Port | None, str]:
         """Return the port and MAC address of the VM that answers for an address, preferring one that has it as a fixed IP."""
@@ -111,16 +113,18 @@ class AddressResolution:
         return DropExplanation(drop.subject, text, fix, drop.is_fault, drop.nodes)
 
     def _wrong_entries(self, port: Port) -> dict[str, RouterArpEntry]:
-        """Return the entries that a router relies on for VMs behind its port, but that have another MAC address than the VM, by address."""
+        """Return the entries that a router relies on behind its port, but that have another MAC address than the owner, by address."""
         bridge = _bridge_of(port)
         if port.kind != "router" or bridge is None:
             return {}
         table = self._topology.routers.resolve(port.device_id).arp_table.known
         trusted = (entry for entry in table if entry.is_trusted and is_in_network(port.network, entry.address))
         used = (entry for entry in trusted if not self._needs_no_request(port, entry.address))
-        return {entry.address: entry for entry in used if self._contradicts_vm(bridge, entry)}
+        return {entry.address: entry for entry in used if self._contradicts_owner(bridge, entry)}
 
-    def _contradicts_vm(self, bridge: Bridge, entry: RouterArpEntry) -> bool:
+    def _contradicts_owner(self, bridge: Bridge, entry: RouterArpEntry) -> bool:
+        if router_port := bridge.router_port_with(entry.address):
+            return router_port.mac != entry.mac
         claimants = [(claimant, mac) for claimant, prefix, mac in self._claims(bridge) if contains(prefix, entry.address)]
         # A VM may hold the address under a further MAC address, as with VRRP. The bridge has then learned that on its port.
         is_right = any(mac == entry.mac or bridge.port_of_mac(entry.mac) == claimant.id for claimant, mac in claimants)
@@ -129,8 +133,13 @@ class AddressResolution:
     def explain_wrong_entry(self, port: Port, entry: RouterArpEntry) -> DropExplanation:
         """Explain that a router sends to an outdated MAC address."""
         router = names.device(self._topology, port.device_id)
-        text = f"the ARP table of {router} has {entry.address} at {entry.mac}, which is not the MAC address of the VM with that address"
+        bridge = _bridge_of(port)
+        other_port = bridge.router_port_with(entry.address) if bridge else None
+        owner = names.device(self._topology, other_port.device_id) if other_port else "the VM with that address"
+        text = f"the ARP table of {router} has {entry.address} at {entry.mac}, which is not the MAC address of {owner}"
         fix = f"Have the VM with {entry.address} send a gratuitous ARP reply, or wait until the router asks again."
+        if other_port:
+            fix = "Wait until the router asks again: the agents' setting arptable.arp_stale says when."
         return DropExplanation(NamedObject("ARP entry", f"{router.id} {entry.address}", entry.address), text, fix, is_fault=True)
 
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from enum import Enum
 from functools import cached_property
-from itertools import starmap
+from itertools import chain
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -32,6 +32,7 @@ from ..simulation import Assumptions, Disposition, DropReason, Outcome, State, S
 from ..simulation.bridge import accepts_frame, claimed_addresses, fixed_addresses
 from ..simulation.router import UNKNOWN_MAC, is_plugged, own_addresses
 from .drop_explainer import DropExplainer, NullExplainer
+from .given_addresses import has_given_address, with_given_addresses
 from .next_hop import next_hop
 from .question import Question, destination_address
 
@@ -55,6 +56,7 @@ class RoundTrip(Struct, frozen=True):
         explanation: Why the round trip is blocked or unknown.
         conditions: What must be true for this outcome, as clauses such as "10.0.0.9 answers ARP".
         lacks_state: Whether it is blocked only because the reply enters at a gateway without the connection's flow state.
+        lost_arp: The ARP request or reply of a later hop that a rule drops, if only that blocks it.
     """
 
     verdict: Reachability
@@ -64,6 +66,7 @@ class RoundTrip(Struct, frozen=True):
     explanation: DropExplanation | None = None
     conditions: tuple[str, ...] = ()
     lacks_state: bool = False
+    lost_arp: Outcome | None = None
 
     @property
     def outcomes(self) -> list[Outcome]:
@@ -107,6 +110,9 @@ def round_trips(
     if question.service.snat_port:
         assumptions = replace(assumptions, snat_port=question.service.snat_port)
     try:
+        if has_given_address(topology, question.source) or has_given_address(topology, question.destination):
+            topology, question = with_given_addresses(topology, question)
+            explainer = type(explainer)(topology)
         conversation = _Conversation(topology, question, assumptions, explainer)
         return tuple(map(conversation.block_if_unresolved, conversation.round_trips()))
     except NotSimulated as error:
@@ -198,11 +204,13 @@ class _Conversation(Struct, frozen=True, dict=True):
         """Mark a successful round trip as blocked if one of its next hops cannot be resolved. Raises NotSimulated or MalformedAddress."""
         if trip.verdict is not Reachability.REACHES or self.question.destination.kind == "dhcp":
             return trip
-        for outcome in (outcome for outcome in trip.outcomes if outcome.steps):  # the metadata proxy answers before any step
-            failures = starmap(self.explainer.address_resolution.failure, self._arp_requests(outcome))
-            if explanation := next(filter(None, failures), None):
+        resolution = self.explainer.address_resolution
+        outcomes = (outcome for outcome in trip.outcomes if outcome.steps)  # the metadata proxy answers before any step
+        for request in chain.from_iterable(map(self._arp_requests, outcomes)):
+            if explanation := resolution.failure(*request):
                 # The lost packet is the ARP request or its reply, so the explanation must not be taken for that of the connection's reply.
-                return RoundTrip(Reachability.BLOCKED, trip.request, explanation=explanation, conditions=trip.conditions)
+                lost = resolution.lost_packet(*request)
+                return RoundTrip(Reachability.BLOCKED, trip.request, explanation=explanation, conditions=trip.conditions, lost_arp=lost)
         return trip
 
     def _arp_requests(self, outcome: Outcome) -> Iterator[tuple[Port, str, str, str]]:

@@ -373,6 +373,8 @@ class Attachment(Struct, frozen=True, eq=False, dict=True):
             return self.why_unknown("datapath")
         if read_error := self.flow_sample["unread"]:
             return f"{self.host_label}: {with_labels(read_error)}"
+        if not (self.endpoint["addresses"] or self.endpoint["mac"]):
+            return phrase("unseen.no_address")
         collection_status = self.facts["about"].get("path_flows")
         was_skipped = collection_status is not None and collection_status["state"] == "not_applicable"
         was_sampled_without_flows = self.flow_sample is not _UNSAMPLED
