@@ -1151,6 +1151,7 @@ locate:
   role_failover: the holder of the failover address that {port} reserves
   role_announced: the holder of this address, by its network's ARP table
   role_assumed: allowed to use this address, and assumed to hold it
+  role_given: assumed to have this address, which no table shows
   role_reserved: a reserved address, such as one for failover
   not_held: No VM that may use {address} has announced it. Its holder must send a gratuitous ARP reply, because MidoNet ignores such requests
   no_place: '{place} is not a VM; write ADDRESS@VM, ADDRESS@external or ADDRESS@any'

@@ -151,7 +151,7 @@ def _resolve_address_at_vm(topology: Topology, vm: ResolvedEndpoint, address: st
     port = topology.ports[vm["port"]]
     may_be_its_own = port in topology.unaddressed_vm_ports and fits_on(topology.bridges.resolve(port.device_id), address)
     if (may_be_its_own or may_share(topology, port, address)) and not _describe_translated(topology, address):
-        return _with_shared_address(vm, address, t("locate.role_assumed"))
+        return _with_shared_address(vm, address, t("locate.role_given" if may_be_its_own else "locate.role_assumed"))
     role = t("locate.role_leading", port=object_names.port(topology, vm["port"]))
     return {**_cloud_address(address, role), "port": vm["port"], "mac": vm["mac"]}
 
