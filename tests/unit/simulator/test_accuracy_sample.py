@@ -57,6 +57,12 @@ def test_a_real_outage_does_not_pass_with_less_evidence(name: str, tmp_path: Pat
     assert less_evidence.flaws_of_real(name, tmp_path) == []
 
 
+def test_a_cause_outlasts_a_confirmation_round_that_cannot_check_it() -> None:
+    verdict = examine(Case(("S29",), "v5", 30, lose=0.1))  # the datapath's listing is lost in that round
+    assert verdict.problems() == []
+    assert not verdict.missed
+
+
 def test_a_stale_agent_is_not_seen_working_once_the_bridges_have_forgotten_its_vms(tmp_path: Path) -> None:
     record = Record.open(real_records()["stale-rule-added"].unpack(tmp_path))
     for collection in (record, *record.confirmation_rounds()):

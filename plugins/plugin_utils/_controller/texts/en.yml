@@ -1151,6 +1151,7 @@ locate:
   role_failover: the holder of the failover address that {port} reserves
   role_announced: the holder of this address, by its network's ARP table
   role_assumed: allowed to use this address, and assumed to hold it
+  unknown_holder: 'no table shows which VM has {address}; it may be the one on {taps}, so name it as {address}@TAP'
   role_given: assumed to have this address, which no table shows
   role_reserved: a reserved address, such as one for failover
   not_held: No VM that may use {address} has announced it. Its holder must send a gratuitous ARP reply, because MidoNet ignores such requests

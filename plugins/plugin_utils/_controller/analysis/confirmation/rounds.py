@@ -221,15 +221,18 @@ class ConfirmationRound:
 
     def could_miss(self, problem: UnconfirmedProblem) -> bool:
         """Return whether this round could have overlooked the problem, because a check gave no result or the snapshot is incomplete."""
-        for finding in filter(is_problem, problem.findings):
-            result_keys = product([finding.check], (finding.subject.host, _ANY), (finding.subject.key, _ANY))
-            if not self._blind_spots.isdisjoint(result_keys):
-                return True
+        if any(map(self.could_not_check, problem.findings)):
+            return True
         if self.topology.is_partial_read:
             return not self.topology.is_finished_partial_read
         if problem.kind == "object":
             return not self._has_every_object
         return not self.topology.ports.is_intact
+
+    def could_not_check(self, finding: Finding) -> bool:
+        """Return whether an earlier finding is a problem for which its check gave no result in this round."""
+        result_keys = product([finding.check], (finding.subject.host, _ANY), (finding.subject.key, _ANY))
+        return is_problem(finding) and not self._blind_spots.isdisjoint(result_keys)
 
     @cached_property
     def _has_every_object(self) -> bool:
@@ -642,7 +645,10 @@ class Confirmation(Struct):
         can_confirm = now.hosts.issubset(this_round.requested_hosts) and not was_due_to_change
         confirmed = self._confirmed_findings(before, now) if can_confirm else []
         if confirmed:
-            self._settle(problem_key, confirmed)
+            # Without the findings that this round could not check, a symptom of theirs would pass for the cause.
+            checks = {finding.check for finding in confirmed}
+            unchecked = [finding for finding in before.findings if finding.check not in checks and this_round.could_not_check(finding)]
+            self._settle(problem_key, [*confirmed, *unchecked])
         elif still_exists:
             is_due_to_change = (
                 was_due_to_change and now.claims != before.claims and this_round.is_explained_by_change(now, self.port_states)

@@ -15,6 +15,7 @@ from ...network.packet import ARP, ARP_REQUEST, BROADCAST_MAC, IPV4, REMOTE_MAC,
 from ..explain import drops, names
 from ..explain.drops import DropExplanation
 from ..explain.names import NamedObject
+from ..explain.remedies import midonet_cli, remedy
 from ..model import Bridge, Port, RouterArpEntry, Rule, Topology
 from ..simulation import Assumptions, Disposition, Outcome, simulate
 from ..simulation.bridge import arp_listeners, claimed_addresses, fixed_addresses
@@ -109,7 +110,7 @@ class AddressResolution:
         packet = "request" if termination.packet.protocol == ARP_REQUEST else "reply"
         text = f"{requester} cannot resolve {next_hop}, because the ARP {packet} is lost: {drop.text}"
         is_own_rule = drop.subject.kind == "rule"
-        fix = "Put a rule that accepts ARP (EtherType 0x0806) in front of that rule. ARP is never return flow." if is_own_rule else drop.fix
+        fix = _advise_accepting_arp(termination.rule) if is_own_rule and termination.rule else drop.fix
         return DropExplanation(drop.subject, text, fix, drop.is_fault, drop.nodes)
 
     def _wrong_entries(self, port: Port) -> dict[str, RouterArpEntry]:
@@ -141,6 +142,12 @@ class AddressResolution:
         if other_port:
             fix = "Wait until the router asks again: the agents' setting arptable.arp_stale says when."
         return DropExplanation(NamedObject("ARP entry", f"{router.id} {entry.address}", entry.address), text, fix, is_fault=True)
+
+
+def _advise_accepting_arp(dropping: Rule) -> str:
+    words = f"add rule pos {dropping.position} ethertype {ARP} type accept".split()
+    command = midonet_cli(("chain", dropping.chain_id, *words))
+    return remedy("ARP is never return flow, so accept it in front of that rule: `{}` on an API host.", command)
 
 
 def _bridge_of(port: Port) -> Bridge | None:
