@@ -20,6 +20,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from formats import hand_built
 from nova_edits import record_with, replaced
+from real_records import real_records
 
 CASES = Path(__file__).with_name("hand-built")
 _WRITTEN_MS = hand_built.NOW_MS - 86_400_000  # the snapshot is taken a day after the last write
@@ -116,3 +117,21 @@ def test_a_real_cloud_is_verified_when_its_tables_are_empty(forgotten, has_rever
     diagnosis = Analysis(record_with(tmp_path, [*forgotten, *deletion], name="2015.06-healthy")).diagnosis
     checks = [cause["findings"][0]["check"] for cause in diagnosis["causes"]]
     assert (diagnosis["verdict"]["outcome"], checks) == (("healthy", []) if has_reverse_snat else ("faults", ["topology.promises"]))
+
+
+def test_flows_tell_the_addresses_that_no_table_has(tmp_path):
+    topology = Analysis.open(real_records()["static-healthy-pings"].unpack(tmp_path)).topology
+    known = {topology.ports[port].interface: entries[0].address for port, entries in topology.addresses_by_port.items()}
+    assert known == {"tap-web1": "10.40.1.11", "tap-web2": "10.40.1.12"}
+
+
+def test_an_address_that_no_table_has_can_be_given(tmp_path):
+    topology = Analysis.open(real_records()["static-healthy-idle"].unpack(tmp_path)).topology
+
+    def verdict(source: str) -> str:
+        [asked] = reachability_info._build_questions(topology, {"from": source, "to": "10.40.2.11@tap-db1", "service": "tcp/22"})
+        return traceroute.ask(topology, asked).verdict.value
+
+    assert (verdict("10.40.1.11@tap-web1"), verdict("tap-web1")) == ("reaches", "unknown")
+    with pytest.raises(reachability_info.UserError, match=r"it may be the one on tap-web1 and tap-web2"):
+        verdict("10.40.1.11")

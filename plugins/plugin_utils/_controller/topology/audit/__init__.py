@@ -72,6 +72,7 @@ def problems(topology: Topology) -> list[Problem]:
         (hand_built.unlinked_port, topology.router_ports),
         (hand_built.dhcp_gateway, topology.subnets.known),
         (hand_built.dnat_to_nobody, topology.routers.values()),
+        (hand_built.dnat_to_port_zero, topology.routers.values()),
         (routers.unserved_vip, topology.vips.values()),
     ]
     found: list[Problem] = []

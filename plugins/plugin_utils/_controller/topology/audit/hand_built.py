@@ -84,6 +84,21 @@ def dnat_to_nobody(cloud: Cloud, router: Router) -> Iterator[Problem]:
             yield Problem(Kind.DEAD_END, subject, text, fix, cloud.vms_among(serving), nodes=[rule.id])
 
 
+def dnat_to_port_zero(cloud: Cloud, router: Router) -> Iterator[Problem]:
+    """Yield a problem for each DNAT rule with several addresses and no ports, on a release that then sets the port to 0."""
+    topology = cloud.topology
+    if topology.agents.portless_nat_is_static:
+        return
+    for rule in topology.rules_reached(router.filters):
+        if rule.type == "dnat" and nat.picks_without_ports(rule):
+            owner = names.device(topology, router.id)
+            text = f"a DNAT rule of {owner} has several addresses and no ports, so this release sends TCP and UDP to port 0"
+            fix = "Give its targets a port, or leave it one address."
+            yield Problem(
+                Kind.DEAD_END, names.NamedObject("rule", rule.id, rule.id), text, fix, cloud.vms_behind(router.id), nodes=[rule.id]
+            )
+
+
 def _may_be_on(cloud: Cloud, bridge: Bridge, address: str) -> bool:
     """Return whether a router or VM on a bridge has an address, or might: a port may lead to an unknown VM or to a physical network."""
     topology = cloud.topology

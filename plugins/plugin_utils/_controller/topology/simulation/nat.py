@@ -26,6 +26,11 @@ def is_static(rule: Rule) -> bool:
     return rule.type in ("dnat", "snat") and not any(target.first_port or target.last_port for target in rule.nat_targets)
 
 
+def picks_without_ports(rule: Rule) -> bool:
+    """Return whether a NAT rule has several addresses to pick from, and no ports."""
+    return is_static(rule) and bool(rule.nat_targets) and rule.targets != [rule.nat_targets[0].first_address]
+
+
 def apply(context: PacketContext, rule: Rule) -> bool:
     """Translate the packet according to a NAT rule that has matched, and return whether the rule could be applied.
 
@@ -61,7 +66,7 @@ def require_targets(topology: Topology, rule: Rule) -> None:
     """
     if not rule.nat_targets:
         raise NotSimulated(f"the API shows no target for NAT rule {rule.id}")
-    if is_static(rule) and not topology.agents.portless_nat_is_static and rule.targets != [rule.nat_targets[0].first_address]:
+    if picks_without_ports(rule) and not topology.agents.portless_nat_is_static:
         raise NotSimulated(_without_ports(rule))
 
 

@@ -350,7 +350,7 @@ def _parse_outside_address(topology: Topology, query: str, knows_vms: bool) -> s
     cloud_subnet = next((subnet for subnet in subnets if is_in_network(subnet, address)), None)
     taps = [port.interface for port in topology.unaddressed_vm_ports if fits_on(topology.bridges.resolve(port.device_id), address)]
     if cloud_subnet and taps:
-        raise EndpointNotFound(t("locate.unknown_holder", address=address, taps=object_names.listing(taps)))
+        raise EndpointNotFound(t("locate.unknown_holder", address=address, taps=object_names.listing(sorted(map(str, taps)))))
     if cloud_subnet or not knows_vms or not _vm_addresses_were_read(topology):
         raise EndpointNotFound(t("locate.no_address", vm=query, network=cloud_subnet) + _describe_unread_sources(topology))
     return address
