@@ -12,7 +12,7 @@ from msgspec import Struct
 
 from ..network.endpoint import Endpoint
 from ..network.ip import MalformedAddress, contains, parse_network
-from .model import FloatingAddress, NeutronRoute, NeutronSubnet, Port, Route, Rule, Topology
+from .model import FloatingAddress, NeutronRoute, NeutronSubnet, Port, Route, Router, Rule, Topology
 
 
 class CloudSubnet(Struct, frozen=True):
@@ -24,12 +24,24 @@ class CloudSubnet(Struct, frozen=True):
 
 
 def is_from_neutron(topology: Topology, device: str | None) -> bool:
-    """Return whether Neutron may have made a bridge or router, so that its commands apply. That is assumed if its copy was not read."""
+    """Return whether Neutron may have made a bridge or router, so that its commands apply.
+
+    If Neutron's copy was not read in full, that is assumed, except for a router without Neutron's inbound chain.
+    """
     neutron = topology.neutron
-    if not neutron.routers.is_whole or not neutron.networks.is_whole or device in neutron.networks or device in neutron.routers:
+    if device in neutron.networks or device in neutron.routers:
         return True
+    if not neutron.routers.is_whole or not neutron.networks.is_whole:
+        return device not in topology.routers or _may_have_neutron_chain(topology, topology.routers[str(device)])
     # A load balancer's router is not among Neutron's routers, but it has a port on one of Neutron's networks.
     return any(port.peer_id in neutron.ports for port in topology.device(device or "").ports.known)
+
+
+def _may_have_neutron_chain(topology: Topology, router: Router) -> bool:
+    if router.in_filter not in topology.chains:
+        return router.in_filter is not None
+    role, _owner = topology.chain_owner(router.in_filter)
+    return role.startswith("OS_")
 
 
 def subnets_of(topology: Topology) -> list[CloudSubnet]:

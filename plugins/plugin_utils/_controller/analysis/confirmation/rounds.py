@@ -221,7 +221,7 @@ class ConfirmationRound:
 
     def could_miss(self, problem: UnconfirmedProblem) -> bool:
         """Return whether this round could have overlooked the problem, because a check gave no result or the snapshot is incomplete."""
-        if any(map(self.could_not_check, problem.findings)):
+        if any(map(self._could_not_check, problem.findings)):
             return True
         if self.topology.is_partial_read:
             return not self.topology.is_finished_partial_read
@@ -229,7 +229,12 @@ class ConfirmationRound:
             return not self._has_every_object
         return not self.topology.ports.is_intact
 
-    def could_not_check(self, finding: Finding) -> bool:
+    def with_unchecked(self, confirmed: list[Finding], before: UnconfirmedProblem) -> list[Finding]:
+        """Add a problem's earlier findings that this round could not check, because a symptom would otherwise pass for the cause."""
+        checks = {finding.check for finding in confirmed}
+        return [*confirmed, *(finding for finding in before.findings if finding.check not in checks and self._could_not_check(finding))]
+
+    def _could_not_check(self, finding: Finding) -> bool:
         """Return whether an earlier finding is a problem for which its check gave no result in this round."""
         result_keys = product([finding.check], (finding.subject.host, _ANY), (finding.subject.key, _ANY))
         return is_problem(finding) and not self._blind_spots.isdisjoint(result_keys)
@@ -645,10 +650,7 @@ class Confirmation(Struct):
         can_confirm = now.hosts.issubset(this_round.requested_hosts) and not was_due_to_change
         confirmed = self._confirmed_findings(before, now) if can_confirm else []
         if confirmed:
-            # Without the findings that this round could not check, a symptom of theirs would pass for the cause.
-            checks = {finding.check for finding in confirmed}
-            unchecked = [finding for finding in before.findings if finding.check not in checks and this_round.could_not_check(finding)]
-            self._settle(problem_key, [*confirmed, *unchecked])
+            self._settle(problem_key, this_round.with_unchecked(confirmed, before))
         elif still_exists:
             is_due_to_change = (
                 was_due_to_change and now.claims != before.claims and this_round.is_explained_by_change(now, self.port_states)

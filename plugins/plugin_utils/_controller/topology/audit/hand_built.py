@@ -13,7 +13,7 @@ from ...network.ip import contains, is_ipv4, overlap
 from ..explain import drops, names
 from ..explain.remedies import add_route
 from ..model import Bridge, Port, Router, Subnet
-from ..model.vm_addresses import fits_on, is_one_known_vm
+from ..model.vm_addresses import fits_on, is_one_known_vm, ports_with_any_of
 from ..relations import is_from_neutron
 from ..simulation import dhcp, nat
 from .cloud import Cloud, Kind, Problem
@@ -72,16 +72,21 @@ def dnat_to_nobody(cloud: Cloud, router: Router) -> Iterator[Problem]:
         return
     for rule in (rule for rule in topology.rules_reached(router.filters) if rule.type == "dnat" and not nat.is_static(rule)):
         addresses = [address for address, _ports in nat.translations_of(rule)]
-        serving = [port for port, entries in topology.addresses_by_port.items() if any(entry.address in addresses for entry in entries)]
-        bridges = {topology.bridges.resolve(topology.ports[port].device_id) for port in serving}
-        on_bridges = [address for address in addresses if any(fits_on(bridge, address) for bridge in bridges)]
-        unused = [address for address in on_bridges if not any(_may_be_on(cloud, bridge, address) for bridge in bridges)]
+        serving = ports_with_any_of(topology, addresses)
+        unused = _unused_beside(cloud, serving, addresses)
         if unused:
             subject = names.NamedObject("rule", rule.id, rule.id)
             owner = names.device(topology, router.id)
             text = f"a DNAT rule of {owner} sends some connections to {names.listing(unused)}, which no running VM is known to have"
             fix = "Leave only the addresses of running VMs in its targets."
             yield Problem(Kind.DEAD_END, subject, text, fix, cloud.vms_among(serving), nodes=[rule.id])
+
+
+def _unused_beside(cloud: Cloud, port_ids: list[str], addresses: list[str]) -> list[str]:
+    """Return the addresses that belong on the bridges of these ports, but that nobody there can have."""
+    bridges = {cloud.topology.bridges.resolve(cloud.topology.ports[port].device_id) for port in port_ids}
+    on_bridges = [address for address in addresses if any(fits_on(bridge, address) for bridge in bridges)]
+    return [address for address in on_bridges if not any(_may_be_on(cloud, bridge, address) for bridge in bridges)]
 
 
 def dnat_to_port_zero(cloud: Cloud, router: Router) -> Iterator[Problem]:

@@ -16,6 +16,7 @@ from ..explain.names import NamedObject
 from ..explain.remedies import Command, add_route, associate_again, delete_route, midonet_cli, remedy
 from ..explain.wrong_routes import replace_route
 from ..model import FloatingAddress, NeutronPort, NeutronRouter, Port, Route, Router, Rule, Topology, Vip
+from ..model.vm_addresses import ports_with_any_of
 from ..relations import is_default_route, subnet_of
 from ..simulation import balancer
 from ..simulation.nat import is_static
@@ -530,5 +531,5 @@ def unserved_vip(cloud: Cloud, vip: Vip) -> Iterator[Problem]:
     if explanation is None or not members:
         return
     router = topology.pool_routers.get(vip.pool_id)
-    serving = [port for port, entries in topology.addresses_by_port.items() if any(entry.address in members for entry in entries)]
+    serving = ports_with_any_of(topology, members)
     yield Problem.of(explanation, cloud.vms_behind(router) if router else cloud.vms_among(serving), Kind.DEAD_END)

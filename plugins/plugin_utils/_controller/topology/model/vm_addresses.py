@@ -10,7 +10,7 @@ five shared bytes are called the suffix here.
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from typing import TYPE_CHECKING
 
 from msgspec import Struct
@@ -77,6 +77,11 @@ def may_be_vm_without_neutron(topology: Topology, port: Port) -> bool:
 def _is_from_vendor(mac: str) -> bool:
     """Return whether a MAC address is universally administered, which the second digit shows."""
     return mac[1:2] in ("0", "4", "8", "c") and mac != _NO_MAC
+
+
+def ports_with_any_of(topology: Topology, addresses: Collection[str | None]) -> list[str]:
+    """Return the UUIDs of the ports, unknown to Neutron, that have one of these IP addresses behind them."""
+    return [port for port, entries in topology.addresses_by_port.items() if any(entry.address in addresses for entry in entries)]
 
 
 def is_one_known_vm(topology: Topology, port: Port) -> bool:

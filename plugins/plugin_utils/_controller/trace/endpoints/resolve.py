@@ -348,12 +348,17 @@ def _parse_outside_address(topology: Topology, query: str, knows_vms: bool) -> s
     subnets = [subnet.network for subnet in subnets_of(topology)]
     subnets += [port.network for port in topology.router_ports if port.peer and not is_from_neutron(topology, port.peer.device_id)]
     cloud_subnet = next((subnet for subnet in subnets if is_in_network(subnet, address)), None)
-    taps = [port.interface for port in topology.unaddressed_vm_ports if fits_on(topology.bridges.resolve(port.device_id), address)]
-    if cloud_subnet and taps:
-        raise EndpointNotFound(t("locate.unknown_holder", address=address, taps=object_names.listing(sorted(map(str, taps)))))
+    if cloud_subnet and (taps := _taps_that_may_have(topology, address)):
+        raise EndpointNotFound(t("locate.unknown_holder", address=address, taps=object_names.listing(taps)))
     if cloud_subnet or not knows_vms or not _vm_addresses_were_read(topology):
         raise EndpointNotFound(t("locate.no_address", vm=query, network=cloud_subnet) + _describe_unread_sources(topology))
     return address
+
+
+def _taps_that_may_have(topology: Topology, address: str) -> list[str]:
+    """Return the taps of the VMs whose address is unknown, and could be this one."""
+    ports = (port for port in topology.unaddressed_vm_ports if fits_on(topology.bridges.resolve(port.device_id), address))
+    return sorted(str(port.interface) for port in ports)
 
 
 def _vm_addresses_were_read(topology: Topology) -> bool:
