@@ -67,9 +67,11 @@ def _with_sampled_sources(record: Record, topology: Topology) -> Topology:
 
     def build() -> Topology:
         port_ids = {(port.host_id, port.interface): port.id for port in topology.unaddressed_vm_ports}
+        host_ids = {host_id for host_id, _interface in port_ids}
         sources = defaultdict(set)
         for host in samples:
-            for host_id, interface, source in _sampled_sources(record, host):
+            host_id = (subsystem_of(record, host, "agent") or {}).get("host_id")
+            for interface, source in _sampled_sources(record, host) if host_id in host_ids else ():
                 if port_id := port_ids.get((host_id, interface)):
                     sources[port_id].add(source)
         return replace(topology, reported_addresses=dict(sources))
@@ -79,17 +81,16 @@ def _with_sampled_sources(record: Record, topology: Topology) -> Topology:
     return record.memo("topology with sampled sources", (_topology_key(record), samples), build)
 
 
-def _sampled_sources(record: Record, host: str) -> Iterator[tuple[str | None, str | None, VmAddress]]:
-    """Yield (the agent's UUID, interface, source) for each flow in a host's sample."""
-    host_facts = facts_of(record, host, skip=facts.SUBSYSTEMS.keys() - {"agent", "datapath", "flow_sample"})
-    agent, datapath, sample = host_facts["agent"], host_facts["datapath"], host_facts["flow_sample"]
-    if not (agent and datapath and sample):
+def _sampled_sources(record: Record, host: str) -> Iterator[tuple[str | None, VmAddress]]:
+    """Yield (interface, source) for each flow in a host's sample."""
+    datapath, sample = (subsystem_of(record, host, name) for name in ("datapath", "flow_sample"))
+    if not (datapath and sample):
         return
     interfaces = {port["number"]: port["name"] for port in datapath["ports"] or ()}
     for flow in sample["flows"]:
         packet = flow["received"]
         if packet["source"] != _NO_ADDRESS_YET:
-            yield agent["host_id"], interfaces.get(flow["in_port"]), VmAddress(packet["source"], packet["source_mac"])
+            yield interfaces.get(flow["in_port"]), VmAddress(packet["source"], packet["source_mac"])
 
 
 def _topology_key(record: Record) -> dict[str, object]:
