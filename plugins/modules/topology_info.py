@@ -65,7 +65,7 @@ topology:
       description: Load balancers.
       type: list
       elements: dict
-      contains:
+      contains: &id001
         id: {description: UUID., type: str}
         admin_up: {description: Whether it is enabled., type: bool}
     pools:
@@ -76,6 +76,8 @@ topology:
         id: {description: UUID., type: str}
         admin_up: {description: Whether it is enabled., type: bool}
         balancer_id: {description: UUID of its load balancer., type: str}
+        monitor_id: {description: UUID of its health monitor., type: str}
+        mapping_status: {description: active while its version 1 monitor runs., type: str}
     vips:
       description: The virtual addresses of load balancers.
       type: list
@@ -98,6 +100,13 @@ topology:
         port: {description: Its TCP port., type: int}
         weight: {description: Its share of the connections., type: int}
         status: {description: 'Its status in lower case: inactive if its health monitor fails.', type: str}
+        status_by_host: {description: 'With a version 2 monitor, the reports by host UUID. An agent reads only those of
+            its own host.', type: dict}
+    health_monitors:
+      description: The health monitors of pools; not read from the API.
+      type: list
+      elements: dict
+      contains: *id001
     containers:
       description: Service containers (5.x).
       type: list
@@ -110,6 +119,16 @@ topology:
         status: {description: 'running, starting, stopping, error, or stopped (also if no host reports on it); null without
             a port.', type: str}
         message: {description: The start of its status message., type: str}
+        tunnels:
+          description: The tunnels of a VPN.
+          type: list
+          elements: dict
+          contains:
+            local: {description: The subnet on this side., type: str}
+            address: {description: The public address of this side., type: str}
+            peer: {description: The public address of the other side., type: str}
+            remote: {description: The subnet on the other side., type: str}
+            is_up: {description: Whether it has a security association., type: bool}
     traces:
       description: Trace requests.
       type: list
@@ -207,8 +226,8 @@ topology:
         redirects: {description: 'Whether it has or serves a service insertion, or puts frames into VXLAN for a peered
             router.', type: bool}
         tunnel_address: {description: Where it takes VXLAN from a peered site., type: str}
-        leads_to_segment: {description: 'Whether it is a bound router port that leads to a local segment, and not to the
-            internet.', type: bool}
+        role: {description: 'What it is for, whether it is bound or not. A segment is a physical network other than the
+            internet. One of V(vm), V(link), V(uplink), V(trunk), V(dhcp), V(monitor), V(container), V(segment).', type: str}
         qos_policy_id: {description: UUID of its QoS policy., type: str}
         in_mirrors: {description: Number of mirrors before its inbound chain., type: int}
         post_in_mirrors: {description: Number of mirrors after its inbound chain., type: int}
@@ -250,7 +269,7 @@ topology:
               description: Option 121.
               type: list
               elements: dict
-              contains: &id003
+              contains: &id004
                 destination: {description: Destination network., type: str}
                 gateway: {description: Next hop., type: str}
             leases:
@@ -325,7 +344,7 @@ topology:
           description: Its BGP peers (5.x).
           type: list
           elements: dict
-          contains: &id002
+          contains: &id003
             id: {description: UUID., type: str}
             address: {description: The peer's address., type: str}
             router_id: {description: UUID of its router (5.x)., type: str}
@@ -341,19 +360,19 @@ topology:
               description: What is announced to it (2015.06).
               type: list
               elements: dict
-              contains: &id001
+              contains: &id002
                 id: {description: UUID., type: str}
                 network: {description: The network in CIDR notation., type: str}
         bgp_networks:
           description: What it announces (5.x).
           type: list
           elements: dict
-          contains: *id001
+          contains: *id002
     chains:
       description: Chains of rules.
       type: list
       elements: dict
-      contains: &id005
+      contains: &id006
         id: {description: UUID., type: str}
         name: {description: Name., type: str}
         project: {description: 'Its project, if MidoNet stores one.', type: str}
@@ -430,7 +449,7 @@ topology:
       description: The BGP peers of router ports (2015.06).
       type: list
       elements: dict
-      contains: *id002
+      contains: *id003
     vteps:
       description: Hardware VTEPs; only the API knows their state.
       type: list
@@ -442,7 +461,7 @@ topology:
     neutron:
       description: MidoNet's copy of what Neutron sent.
       type: dict
-      contains: &id004
+      contains: &id005
         networks:
           description: Networks.
           type: list
@@ -471,7 +490,7 @@ topology:
               description: Its host routes.
               type: list
               elements: dict
-              contains: *id003
+              contains: *id004
             dns_servers: {description: The name servers that DHCP gives., type: list, elements: str}
             pools: {description: Its allocation pools as FIRST-LAST; null if unknown., type: list, elements: str}
         routers:
@@ -490,7 +509,7 @@ topology:
               description: Its extra routes; null if not reported.
               type: list
               elements: dict
-              contains: *id003
+              contains: *id004
         ports:
           description: Ports.
           type: list
@@ -554,7 +573,7 @@ topology:
         objects:
           description: Neutron's own lists.
           type: dict
-          contains: *id004
+          contains: *id005
         error: {description: 'Why lists are missing: no openstacksdk, no credentials, or an error.', type: str}
         is_outage: {description: 'Whether the error is that Neutron did not respond, or returned a server error.', type: bool}
         agents:
@@ -593,12 +612,13 @@ topology:
       description: One chain per connectivity test. Other lists omit test objects.
       type: list
       elements: dict
-      contains: *id005
+      contains: *id006
   sample:
     balancers: []
     pools: []
     vips: []
     pool_members: []
+    health_monitors: null
     containers: []
     traces: []
     origin:
@@ -639,7 +659,7 @@ topology:
         container_id: null
         redirects: false
         tunnel_address: null
-        leads_to_segment: false
+        role: uplink
         qos_policy_id: null
         in_mirrors: 0
         post_in_mirrors: 0

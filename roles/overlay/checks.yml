@@ -464,7 +464,7 @@ checks:
     subject: {kind: port, name: interface, key: key}
     rests_on: [key, carrier]
     none_reason: no virtual port is bound to a host of the run
-    skip_when: not link_exists or not admin_up or guest_explains or (purpose == 'uplink' and not carrier)
+    skip_when: not link_exists or not admin_up or guest_explains or (purpose in ['uplink', 'trunk'] and not carrier)
     skip_reason: the interface is missing, down or unused
     fails_when: not in_datapath
     message: "{interface} is bound to virtual port {key}, but is not in the datapath on {host}"

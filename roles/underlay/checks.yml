@@ -23,7 +23,7 @@ checks:
       - Check the cable, transceiver and switch port of {name} on {host}.
     report:
       label: no carrier
-      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
+      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}, connections: {used_for: [trunk]}}
       proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
     causes:
       conclusive: true
@@ -50,7 +50,7 @@ checks:
     report:
       label: disabled links
       caption: disabled
-      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
+      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}, connections: {used_for: [trunk]}}
       proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
     causes:
       conclusive: true
@@ -80,7 +80,7 @@ checks:
       label: links down
       caption: link down
       needed_for: [tunnels]
-      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
+      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}, connections: {used_for: [trunk]}}
       proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
     explains:
       # Seen in the lab.
@@ -159,7 +159,7 @@ checks:
     remedy: Replace the cable or transceiver of {name} on {host}, then try another switch port. `ethtool -S {name}` shows the type of error.
     report:
       label: link errors
-      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
+      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}, connections: {used_for: [trunk]}}
       rate: true
       proof: {run: 'ip -s -s link show {name}', output: underlay.ip_link}
     causes:
@@ -212,7 +212,7 @@ checks:
       NIC's interrupts across CPUs.
     report:
       label: interface drops
-      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
+      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}, connections: {used_for: [trunk]}}
       rate: true
       proof: {run: 'ip -s -s link show {name}', output: underlay.ip_link}
     causes:
@@ -305,7 +305,7 @@ checks:
     report:
       label: flapping links
       caption: flapping
-      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
+      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}, connections: {used_for: [trunk]}}
       rate: true
       proof: {run: 'ip -s -s link show {name}', output: underlay.ip_link}
     explains:
@@ -381,7 +381,7 @@ checks:
     report:
       label: bonds that do not fail over
       caption: bond does not fail over
-      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
+      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}, connections: {used_for: [trunk]}}
       proof: {run: 'ip link show master {name}; cat /proc/net/bonding/{name}'}
     causes:
       circumstantial: true
@@ -697,7 +697,7 @@ checks:
     report:
       label: duplicate addresses
       caption: duplicate address
-      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
+      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}, connections: {used_for: [trunk]}}
       proof: {run: '(ip -o addr show; ip -o link show) | grep -wF {name}', output: underlay.ip_addr, line: '{name}'}
     causes:
       other_hosts: others

@@ -181,7 +181,7 @@ checks:
     subjects: fleet.bindings
     subject: {kind: port, name: interface, key: key}
     rests_on: [key, admin_up, carrier]
-    where: purpose != 'uplink'
+    where: purpose in ['vm', 'container']
     none_reason: no tap is bound to a virtual port
     skip_when: not link_exists or (known(guest_explains) and guest_explains)
     skip_reason: the tap does not exist, or its VM does not use it
@@ -226,7 +226,7 @@ checks:
     subjects: fleet.bindings
     subject: {kind: port, name: interface, key: key}
     rests_on: [key, carrier]
-    where: purpose != 'uplink'
+    where: purpose in ['vm', 'container']
     none_reason: no tap is bound to a virtual port
     skip_when: not link_exists or not admin_up or guest_explains
     skip_reason: the tap is missing, down or unused

@@ -63,8 +63,8 @@ Layer = Literal["underlay", "overlay", "simulation", "topology"]
 # Lowest first, as in MidoNet's troubleshooting guide.
 LAYERS: tuple[Layer, ...] = ("underlay", "overlay", "simulation", "topology")
 
-# What users need from the network: tunnels, new connections, external connectivity, DHCP, metadata, and making changes.
-Function = Literal["tunnels", "connections", "outside", "dhcp", "metadata", "changes"]
+# What users need from the network: tunnels, new connections, external connectivity, DHCP, metadata, making changes, and services.
+Function = Literal["tunnels", "connections", "outside", "dhcp", "metadata", "changes", "balancers", "vpns"]
 FUNCTIONS: tuple[Function, ...] = get_args(Function)
 
 _TIME_UNITS = {"days": 86400, "h": 3600, "min": 60}
@@ -233,6 +233,14 @@ AFFECTED_PORTS = "vm_ports"
 Attachment = Literal["plugged", "unproven", "stopped", "in_transition", "left_out"]
 
 
+class Trunk(Struct, frozen=True, array_like=True):
+    """A port that carries VLANs to a physical network, with the inventory name of its host."""
+
+    port: str
+    host: str
+    interface: str
+
+
 class Vm(Struct, frozen=True, array_like=True):
     """One port of a VM.
 
@@ -257,6 +265,7 @@ class Vm(Struct, frozen=True, array_like=True):
     project: str | None = None
     project_name: str | None = None
     attachment: Attachment = "plugged"
+    trunks: Sequence[Trunk] = ()  # those that link its network to physical machines
 
 
 class RedundancyGroup(Struct, frozen=True, array_like=True):

@@ -12,6 +12,7 @@ PLAIN_KINDS = (
     ("Pool", "pools", "Pool"),
     ("Vip", "vips", "Vip"),
     ("PoolMember", "pool_members", "PoolMember"),
+    ("HealthMonitor", "health_monitors", "HealthMonitor"),
     ("ServiceContainer", "", "Container"),
     ("TraceRequest", "traces", "TraceRequest"),
 )
@@ -37,6 +38,7 @@ V5_FIELDS = {
     "FloatingAddress": "tenant_id project_id floating_ip_address fixed_ip_address port_id router_id status",
     "Group": "",
     "GroupRule": "tenant_id project_id security_group_id direction ethertype protocol port_range remote_ip_prefix remote_group_id",
+    "HealthMonitor": "admin_state_up",
     "Host": "name addresses[]",
     "Interface": "name mac mtu up has_link type endpoint addresses[]",
     "Lease": "mac ip_address name extra_dhcp_opts[] value",
@@ -49,7 +51,7 @@ V5_FIELDS = {
     "destination nexthop",
     "NeutronSubnet": "tenant_id project_id network_id cidr name gateway_ip enable_dhcp host_routes[] destination nexthop "
     "dns_nameservers[] allocation_pools[]",
-    "Pool": "admin_state_up load_balancer_id",
+    "Pool": "admin_state_up load_balancer_id health_monitor_id mapping_status",
     "PoolMember": "admin_state_up pool_id address protocol_port weight status",
     "Port": "network_id router_id peer_id host_id interface_name vif_id admin_state_up port_mac port_address vlan_id inbound_filter_id"
     " outbound_filter_id tunnel_key service_container_id insertion_ids srv_insertion_ids vni tunnel_ip qos_policy_id "
@@ -82,6 +84,7 @@ LEGACY_FIELDS = {
     "FloatingAddress": "tenant_id project_id floating_ip_address fixed_ip_address port_id router_id status",
     "Group": "",
     "GroupRule": "tenant_id project_id security_group_id direction ethertype protocol port_range remote_ip_prefix remote_group_id",
+    "HealthMonitor": "adminStateUp",
     "Host": "name addresses",
     "Interface": "name mac mtu status type endpoint addresses",
     "Lease": "mac ip name extraDhcpOpts optName optValue",
@@ -94,7 +97,7 @@ LEGACY_FIELDS = {
     "nexthop",
     "NeutronSubnet": "tenant_id project_id network_id cidr name gateway_ip enable_dhcp host_routes destination nexthop dns_nameservers"
     " allocation_pools",
-    "Pool": "adminStateUp loadBalancerId",
+    "Pool": "adminStateUp loadBalancerId healthMonitorId mappingStatus",
     "PoolMember": "adminStateUp poolId address protocolPort weight status",
     "Port": "type device_id peerId hostId interfaceName properties vif_id adminStateUp hwAddr portAddr nwAddr nwLength vlanId "
     "inboundFilter outboundFilter tunnelKey bgpStatus",
@@ -118,6 +121,6 @@ SECRET_FIELDS = (
 # Redaction keeps the text of these fields. They are in lower case and without separators.
 TEXT_FIELDS = (
     "@type", "agenttype", "bindinghostid", "connectionstate", "deviceowner", "devicetype", "direction", "endpoint", "ethertype",
-    "fragmentpolicy", "host", "hostid", "interfacename", "localdevicename", "name", "networktype", "nexthop", "optname", "protocol",
-    "providernetworktype", "servicetype", "status", "statuscode", "tenantid", "type",
+    "fragmentpolicy", "host", "hostid", "interfacename", "localdevicename", "mappingstatus", "name", "networktype", "nexthop",
+    "optname", "protocol", "providernetworktype", "servicetype", "status", "statuscode", "tenantid", "type",
 )

@@ -18,6 +18,7 @@ from ..inventory.nova_vms import NovaState
 from ..model import Finding, Status, UnreportedCount
 from ..record.findings import CheckResults, UnreportedSubject
 from .check_config import HOST_RESPONDED, CheckConfig, roles_of
+from .confirmation.recovery import shows_recovery
 from .confirmation.rounds import Confirmation, ConfirmationRound
 from .facts import Facts
 from .findings import checks_needing_unreported_subjects
@@ -129,7 +130,9 @@ def apply_new_rounds(confirmation: Confirmation, facts: Facts, check_config: Che
             if round_record.failed_to_respond(host) or round_record.has_output(host, *SUBSYSTEMS["links"].commands)
         }
         resampled_checks = {check for check, _subject in confirmation.resampling.inconclusive}
-        passed = _passing_keys(resampled_checks | confirmation.thin_samples.checks, facts, check_config)
+        failed_checks = {failure.check for failure in confirmation.host_failures()}
+        recoverable = {check.id for check in checks if check.id in failed_checks and shows_recovery(check)}
+        passed = _passing_keys(resampled_checks | confirmation.thin_samples.checks | recoverable, facts, check_config)
         confirmation.apply_round(ConfirmationRound(facts, {check.id for check in checks}, findings, collected, passed, confirmation.vms))
         confirmation.plan_resampling(check_config)
         confirmation.tool_errors += facts.errors

@@ -205,7 +205,7 @@ def _external_port(fleet: Fleet, usable: list[Host], address: str) -> ExternalPo
 def _uplinks_by_host(ports: list[Port], router: str) -> dict[str, list[str]]:
     """Return the interface names of a router's uplinks by host ID, skipping names that are unsafe as command parameters."""
     uplinks: dict[str, list[str]] = {}
-    for port in filter(_is_uplink, ports):
+    for port in (port for port in ports if port.is_uplink):
         if port.device_id == router and port.interface and is_word(port.interface):
             uplinks.setdefault(str(port.host_id), []).append(port.interface)
     return uplinks
@@ -219,16 +219,11 @@ def _external_gateway(ports: list[Port], bridge_ports: Container[str], address: 
     Raises:
         CannotTest: There is no such port.
     """
-    edge_routers = {port.device_id for port in filter(_is_uplink, ports)}
+    edge_routers = {port.device_id for port in ports if port.is_uplink}
     for port in ports:
         if port.device_id in edge_routers and port.peer_id in bridge_ports and _is_gateway_of(port, address):
             return port
     raise CannotTest(t("connectivity.no_external_network", address=address))
-
-
-def _is_uplink(port: Port) -> bool:
-    """Return whether the port is a router port that is bound to a host and does not belong to a service container."""
-    return port.kind == "router" and bool(port.host_id) and not port.container_id
 
 
 def _is_gateway_of(port: Port, address: str) -> bool:

@@ -27,6 +27,8 @@ _SERVER_GROUPS: Mapping[Function, Sequence[str]] = {"changes": ("api", "zookeepe
 # The connectivity test only adds evidence, so a run without this role still counts as complete.
 _OPTIONAL_ROLE = "connectivity"
 _MAX_CAUSES = 4
+# The functions that consist of tenants' services, with the check that has one subject for each service.
+_SERVICE_CHECKS: Mapping[Function, str] = {"balancers": "topology.load_balancers", "vpns": "topology.vpns"}
 
 
 class _Assessment(Struct, frozen=True):
@@ -66,16 +68,27 @@ class Functions:
 
     def statuses(self) -> list[FunctionStatus]:
         """Return the status of each cloud function (tunnels, DHCP and so on) in display order."""
-        return [self._status(function) for function in FUNCTIONS if function in self._hosts_providing]
+        return [self._status(function) for function in FUNCTIONS if self._is_listed(function)]
+
+    def _is_listed(self, function: Function) -> bool:
+        """Return whether a function gets a line. Load balancers and VPNs do only if this run has assessed some."""
+        if function not in _SERVICE_CHECKS:
+            return function in self._hosts_providing
+        return function in self._hosts_providing and bool(self._count_services(function))
 
     def _status(self, function: Function) -> FunctionStatus:
         """Build a cloud function's status from the first assessment that applies, trying the worst first.
 
         A working function may still fail on hosts where no VM depends on it. The detail text names those hosts and counts waived failures.
         """
-        problem = self._assess_broken(function) or self._assess_unconfirmed(function) or self._assess_unknown(function)
         assessment = (
-            problem or self._assess_seen_working(function) or self._assess_not_covered(function) or self._assess_configured(function)
+            self._assess_broken(function)
+            or self._assess_unconfirmed(function)
+            or self._assess_services(function)
+            or self._assess_unknown(function)
+            or self._assess_seen_working(function)
+            or self._assess_not_covered(function)
+            or self._assess_configured(function)
         )
         seems_to_work = assessment.state in ("seen_working", "not_tested")
         idle_failing_hosts = self._impact.failing_hosts[function] if seems_to_work else set()
@@ -109,6 +122,29 @@ class Functions:
         where = t("function_detail.vms", n=count_vms(vms)) or self._format_host_share(function, failing & self._hosts_providing[function])
         detail = t("function_detail.causes" if len(numbers) > 1 else "function_detail.cause", where=where, numbers=numbers_text)
         return _Assessment("broken", detail, failing, causes=numbers)
+
+    # Load balancers and VPNs
+
+    def _count_services(self, function: Function) -> int:
+        counts = self._impact.counts.get(_SERVICE_CHECKS[function], {})
+        return sum(number for status, number in counts.items() if status != "skipped")
+
+    def _assess_services(self, function: Function) -> _Assessment | None:
+        """Assess load balancers or VPNs by their own state. Return None for any other function."""
+        if function not in _SERVICE_CHECKS:
+            return None
+        total = self._count_services(function)
+        by_status = {
+            status: [finding for finding in findings if finding.check == _SERVICE_CHECKS[function]]
+            for status, findings in self._findings_by_status.items()
+        }
+        if warnings := by_status.get("warn"):
+            conditions = Counter(str(warning.values.get("condition")) for warning in warnings)
+            parts = [t(f"function_detail.{condition}", n=number, total=total) for condition, number in sorted(conditions.items())]
+            return _Assessment("degraded", ", ".join(parts))
+        if undecided := by_status.get("unknown") or by_status.get("error"):
+            return _Assessment("unknown", undecided[0].reason or undecided[0].message, fix=t("function_fix.unknown"))
+        return _Assessment("not_tested", t("function_detail.up", n=total), fix=t("function_fix.services"))
 
     # Unknown
 

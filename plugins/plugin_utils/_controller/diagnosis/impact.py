@@ -84,6 +84,20 @@ class Impact(Struct, frozen=True, dict=True):
         """The VMs by (host, tap interface)."""
         return {(vm.host, vm.interface): vm for vm in self.vms if vm.host and vm.interface}
 
+    def _vms_behind_trunk(self, subject: Subject) -> list[Vm]:
+        """Return the running VMs whose network reaches physical machines through this port or interface."""
+        return self._vms_by_trunk.get(subject.key) or self._vms_by_trunk.get((subject.host, subject.name), [])
+
+    @cached_property
+    def _vms_by_trunk(self) -> dict[str | tuple[str, str], list[Vm]]:
+        """The running VMs by the port UUID of each of their trunks, and by its (host, interface)."""
+        vms: dict[str | tuple[str, str], list[Vm]] = defaultdict(list)
+        for vm in self._running_vms:
+            for trunk in vm.trunks:
+                vms[trunk.port].append(vm)
+                vms[trunk.host, trunk.interface].append(vm)
+        return dict(vms)
+
     # Hosts and groups
 
     def vms_on_host(self, host: str) -> list[Vm]:
@@ -169,7 +183,13 @@ class Impact(Struct, frozen=True, dict=True):
         Only a failure breaks anything. A check can make a function depend on the finding's values.
         """
         breaks = self.details[finding.check].broken_functions if finding.status == "fail" else {}
-        return [function for function, allowed in breaks.items() if _has_values(finding, allowed)]
+        functions = [function for function, allowed in breaks.items() if _has_values(finding, allowed)]
+        return ["connections"] if functions and self._is_about_trunk(finding) else functions
+
+    def _is_about_trunk(self, finding: Finding) -> bool:
+        """Return whether a finding is about a trunk's port, or an interface that is only a trunk. Its VMs keep all other functions."""
+        has_other_use = any(use != "trunk" for use in finding.values.get("used_for") or ())
+        return bool(self._vms_behind_trunk(finding.subject)) and not has_other_use
 
     def vms_named_by(self, finding: Finding) -> list[Vm] | None:
         """Return the VMs that a finding points to directly, rather than through their host.
@@ -190,6 +210,8 @@ class Impact(Struct, frozen=True, dict=True):
             return _without_stopped(named_vms, own_port=subject.key)
         if vm := self._vm_by_tap.get((subject.host, subject.name)):
             return [vm]
+        if self._is_about_trunk(finding):
+            return self._vms_behind_trunk(subject)
         is_port_without_vm = subject.kind == "port" and subject.key
         return [] if is_port_without_vm or not subject.host else None
 

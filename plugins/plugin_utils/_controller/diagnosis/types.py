@@ -15,7 +15,7 @@ Outcome = Literal["faults", "incomplete", "partial", "unexplained", "healthy"]
 EvidenceSource = Literal["live", "replay"]
 FixOutcome = Literal["unchecked", "replaced", "improved", "unseen", "fixed"]
 VmState = Literal["fine", "transitional", "not_running", "affected", "waived", "unknown"]
-FunctionState = Literal["seen_working", "not_tested", "broken", "unknown", "not_offered", "left_out"]
+FunctionState = Literal["seen_working", "not_tested", "degraded", "broken", "unknown", "not_offered", "left_out"]
 
 
 class Source(TypedDict):
@@ -333,10 +333,11 @@ class NotChecked(TypedDict):
 class FunctionStatus(TypedDict):
     """The state of one cloud function, such as DHCP or external connectivity."""
 
-    name: Annotated[Function, "Tunnels, new connections, external connectivity, DHCP, metadata, or making changes."]
+    name: Annotated[Function, "Tunnels, new connections, external connectivity, DHCP, metadata, making changes, balancers or VPNs."]
     state: Annotated[
         FunctionState,
         "not_tested: all that it needs was checked, but no traffic showed it or another check lacks evidence; "
+        "degraded: some load balancers or VPNs lose connections, which their tenants may have caused; "
         "left_out: by the run's layers, checks or hosts.",
     ]
     detail: Annotated[str, "The evidence that it works, the causes that break it, or why neither is known."]

@@ -237,7 +237,9 @@ def summarise_functions(diagnosis: Diagnosis) -> str:
             parts.append(
                 t("verdict.further_functions" if parts else "verdict.first_functions", n=number, state=t(f"function_state.{state}"))
             )
-    return "; ".join(filter(None, (", ".join(parts), diagnosis["verdict"]["scope"])))
+    degraded = (function for function in diagnosis["functions"] if function["state"] == "degraded")
+    services = [f"{t('function.' + function['name'])}: {function['detail']}" for function in degraded]
+    return "; ".join(filter(None, (*services, ", ".join(parts), diagnosis["verdict"]["scope"])))
 
 
 def last_line(diagnosis: Diagnosis) -> str:

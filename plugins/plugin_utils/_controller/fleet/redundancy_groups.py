@@ -15,6 +15,7 @@ from .bgp.daemons import are_sessions_known, count_working_sessions, daemons_of,
 from .cassandra.ring import build_ring
 from .hosts import Host
 from .index import Fleet
+from .topology.services import has_balancers, has_vpns
 from .zookeeper.ensemble import build_ensemble, build_ensemble_states
 
 
@@ -22,12 +23,14 @@ def providers(fleet: Fleet) -> dict[Function, list[str] | None]:
     """Map each cloud function, such as "dhcp", to the hosts of this run that provide it or may provide it.
 
     The value is None if the topology or the settings show that the cloud does not have the function, like tunnels on a single host.
+    Load balancers and VPNs are listed only in a cloud that has some.
     """
     agents = [host.name for host in fleet.agents]
     is_single_host = len(agents) == 1 and len(fleet.topology.hosts) == 1
     computes = fleet.in_group("compute")
     responsive = [host for host in computes if host.info["answer"] in ("complete", "partial")]
     lacks_metadata = set(metadata.enabled_states(responsive)) == {False}
+    services: dict[Function, bool] = {"balancers": has_balancers(fleet.topology), "vpns": has_vpns(fleet.topology)}
     return {
         "tunnels": None if is_single_host else agents,
         "connections": agents,
@@ -35,6 +38,7 @@ def providers(fleet: Fleet) -> dict[Function, list[str] | None]:
         "dhcp": None if _lacks_dhcp(fleet) else agents,
         "metadata": None if lacks_metadata else [host.name for host in computes],
         "changes": agents,
+        **{function: agents for function, is_used in services.items() if is_used},
     }
 
 

@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any, TypedDict
 
 from ..network import ip
+from ..network.service_ports import service_role
 from .client import ApiError, Client
 
 # Resolves a host name to its addresses, or to an empty list.
@@ -79,8 +80,9 @@ def _agent_hosts(agents: Iterable[Mapping[str, Any]], ports: list[dict[str, Any]
 
 
 def _is_uplink(port: Mapping[str, Any]) -> bool:
-    """Return whether a port from the API is a router port that is bound to a host and does not belong to a service container."""
-    return "Router" in str(port.get("type")) and bool(port.get("hostId")) and not port.get("serviceContainerId")
+    """Return whether a port from the API is a router port that is bound to a host, and that none of MidoNet's services uses."""
+    is_bound_router_port = "Router" in str(port.get("type")) and bool(port.get("hostId"))
+    return is_bound_router_port and not service_role(str(port.get("id")), port.get("interfaceName"), port.get("serviceContainerId"))
 
 
 def _usable_addresses(addresses: object) -> list[str]:

@@ -172,7 +172,7 @@ def _function_outcome(function: FunctionStatus) -> str:
         return "noted"
     if function["required"] or function["state"] == "broken":
         return "failed"
-    return {"not_tested": "noted", "not_offered": "not applicable"}.get(function["state"], "not checked")
+    return {"not_tested": "noted", "degraded": "noted", "not_offered": "not applicable"}.get(function["state"], "not checked")
 
 
 def _root_and_symptom_titles(diagnosis: Diagnosis) -> tuple[dict[FindingKey, str], dict[FindingKey, str]]:

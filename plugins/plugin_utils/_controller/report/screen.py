@@ -68,6 +68,7 @@ _MAX_RECENT_CHANGES = 10  # on the verbose screen
 _FUNCTION_STYLES = {
     "broken": "red",
     "unknown": "yellow",
+    "degraded": "yellow",
     "seen_working": "green",
     "not_tested": "",
     "left_out": "dim",

@@ -322,8 +322,22 @@ evidence:
 
 # What users need from the network.
 function:
-  {tunnels: tunnels, connections: new connections, outside: external connectivity, dhcp: DHCP, metadata: metadata, changes: making changes}
-function_state: {seen_working: seen working, not_tested: not tested, broken: broken, unknown: unknown, not_offered: not offered, left_out: left out}
+  tunnels: tunnels
+  connections: new connections
+  outside: external connectivity
+  dhcp: DHCP
+  metadata: metadata
+  changes: making changes
+  balancers: load balancers
+  vpns: VPNs
+function_state:
+  seen_working: seen working
+  not_tested: not tested
+  degraded: degraded
+  broken: broken
+  unknown: unknown
+  not_offered: not offered
+  left_out: left out
 function_detail:
   vms: ["for {n:VM}", ""]
   share: on {n} of {total:host}
@@ -338,6 +352,10 @@ function_detail:
   one_host: this run has only one agent
   unchecked: "traffic showed it {where}, but {gap}"
   no_servers: this run has no host of the group {group}
+  up: "{n} of {n} up by their own state"
+  down: "{n} of {total} down"
+  degraded: "{n} of {total} partly down"
+  silent: "{n} of {total} without a status"
 function_idle:
   tunnels: no tunnel traffic was observed in both directions
   connections: no TCP handshake was observed
@@ -345,6 +363,8 @@ function_idle:
   dhcp: no request was sent
   metadata: no request was sent
   changes: no test port was created
+  balancers: no connection was made
+  vpns: no connection was made
 function_absent:
   tunnels: the cloud has a single agent
   outside: no virtual router has an uplink
@@ -357,6 +377,7 @@ function_fix:
   dhcp: *test
   metadata: request http://169.254.169.254/latest/meta-data/ from a VM; no run does that
   changes: *test
+  services: open a connection through one of them; no run does that
   selection: run again without midonet_checks
   no_servers: add the hosts of the group {group} to the inventory and the run
   unknown: look up the failed command under "Not checked" in the report, correct it and run again
@@ -1068,6 +1089,8 @@ drop:
 
 confirmation:
   gone: "gone when checked again: {message}"
+  over: "over by the end of the run: {message}"
+  over_fix: Nothing needs mending now. If nobody was restarting its services, search the logs of {host} for the reason.
   refuted: "ruled out by further traffic: {message}"
   passed: its evidence was lost at first, and showed nothing wrong when it was collected again
   overtaken: "changed after collection from its host: {message}"
@@ -1152,6 +1175,7 @@ locate:
   role_announced: the holder of this address, by its network's ARP table
   role_assumed: allowed to use this address, and assumed to hold it
   unknown_holder: 'no table shows which VM has {address}; it may be the one on {taps}, so name it as {address}@TAP'
+  role_vlan: taken for a physical machine in VLAN {vlan}
   role_given: assumed to have this address, which no table shows
   role_reserved: a reserved address, such as one for failover
   not_held: No VM that may use {address} has announced it. Its holder must send a gratuitous ARP reply, because MidoNet ignores such requests
@@ -1742,6 +1766,7 @@ terms:
   agent: the agent's data
   cassandra: Cassandra
   default_route: the default route
+  trunk: a VLAN trunk
   gateway: the gateway
   log: logs
   system: the system

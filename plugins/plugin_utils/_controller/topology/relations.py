@@ -12,7 +12,7 @@ from msgspec import Struct
 
 from ..network.endpoint import Endpoint
 from ..network.ip import MalformedAddress, contains, parse_network
-from .model import FloatingAddress, NeutronRoute, NeutronSubnet, Port, Route, Router, Rule, Topology
+from .model import Device, FloatingAddress, NeutronRoute, NeutronSubnet, Port, Route, Router, Rule, Topology
 
 
 class CloudSubnet(Struct, frozen=True):
@@ -42,6 +42,16 @@ def _may_have_neutron_chain(topology: Topology, router: Router) -> bool:
         return router.in_filter is not None
     role, _owner = topology.chain_owner(router.in_filter)
     return role.startswith("OS_")
+
+
+def vlan_networks(bridge: Device) -> dict[int, str]:
+    """Map each VLAN of a VLAN-aware bridge to the UUID of the network that it is linked to."""
+    return {port.vlan: port.peer.device_id for port in bridge.ports.known if port.vlan and port.peer}
+
+
+def vlan_link(network: Device) -> Port | None:
+    """Return the port of a VLAN-aware bridge that a network is linked to, or None."""
+    return next((port.peer for port in network.ports.known if port.peer and port.peer.vlan), None)
 
 
 def subnets_of(topology: Topology) -> list[CloudSubnet]:

@@ -9,7 +9,7 @@ from msgspec import Struct
 from ..network.endpoint import Endpoint
 from ..network.ip import is_ipv4
 from .explain import names
-from .model import Port, Topology, is_neutron_service_port
+from .model import Port, Topology
 from .model.vm_addresses import macs_behind
 
 
@@ -30,9 +30,9 @@ class RunningVm(Struct, frozen=True, order=True):
         return Endpoint("vm", self.name, self.address, self.port_id, self.mac, target_address or self.address)
 
 
-def has_running_vm(topology: Topology, port: Port) -> bool:
-    """Return whether a VM runs on a port: it is an active bridge port, and not one of Neutron's service ports."""
-    return port.kind == "bridge" and port.is_active and not is_neutron_service_port(topology.neutron.ports.get(port.id))
+def has_running_vm(port: Port) -> bool:
+    """Return whether a VM runs on a port: it is active, and meant for a VM."""
+    return port.role == "vm" and port.is_active
 
 
 class RunningVms:
@@ -46,7 +46,7 @@ class RunningVms:
 
     def __init__(self, topology: Topology) -> None:
         self._topology = topology
-        ports = [port for port in topology.ports.values() if has_running_vm(topology, port)]
+        ports = [port for port in topology.ports.values() if has_running_vm(port)]
         ports.sort(key=lambda port: port.device_id)
         self.by_port = {port.id: self._vms_on(port) for port in ports}
         self.running = [vm for vms in self.by_port.values() for vm in vms]

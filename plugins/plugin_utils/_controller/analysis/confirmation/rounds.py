@@ -40,6 +40,7 @@ from ..facts import Facts
 from ..host_facts import topology_of
 from .concurrent_changes import ConcurrentChanges
 from .lost_output import LostSamples, with_new_evidence
+from .recovery import Recovery
 from .resampling import Resampling
 from .thin_samples import ThinSamples, hosts_to_sample
 from .unconfirmed import (
@@ -98,7 +99,7 @@ class ConfirmationRound:
         checks: The IDs of the checks that the round repeated.
         findings: Their findings.
         requested_hosts: The hosts that the round tried to collect from.
-        passed: The keys of the findings that passed, only for the checks that were inconclusive or had thin samples.
+        passed: The keys of the findings that passed, only for the checks that were inconclusive, had thin samples or failed.
     """
 
     def __init__(
@@ -266,6 +267,7 @@ class Confirmation(Struct):
     thin_samples: ThinSamples = field(default_factory=ThinSamples)
     to_sample_again: list[Finding] = field(default_factory=list)  # the undecided thin samples that no definite failure explains
     lost_samples: LostSamples = field(default_factory=LostSamples)
+    recovery: Recovery = field(default_factory=Recovery)
     latest_state: LatestState = field(default_factory=LatestState)
     rounds_done: int = 0
     rounds_with_changes: int = 0
@@ -485,6 +487,7 @@ class Confirmation(Struct):
     def apply_round(self, this_round: ConfirmationRound) -> None:
         """Settle the open problems that a round confirms or rules out, and add the problems and failures that are new in it."""
         self.rounds_done += 1
+        self._note_recoveries(this_round)
         had_gap = any(problem.is_topology_gap for problem in self.open_problems.values())
         by_problem_key = group_by((finding for finding in this_round.findings if self._is_subject_to_confirmation(finding)), problem_key_of)
         self._update_open_problems(by_problem_key, this_round)
@@ -497,6 +500,20 @@ class Confirmation(Struct):
         if any(problem.why_open == _EXPLAINED_BY_CHANGE for problem in self.open_problems.values()):
             self.rounds_with_changes += 1
         self.port_states |= _port_states(this_round.topology)
+
+    def host_failures(self) -> list[Finding]:
+        """Return the failures of hosts that need no further confirmation, including those that seem to be over."""
+        so_far = (finding for results in self._latest_results().values() for finding in results.reported())
+        return [finding for finding in so_far if _is_failure(finding) and finding.subject.host and not self.is_unconfirmed(finding)]
+
+    def _note_recoveries(self, this_round: ConfirmationRound) -> None:
+        refreshed = this_round.facts.refreshed_hosts
+        failures = self.host_failures()
+        resampled = self.thin_samples.checks | {check for check, _subject in self.resampling.inconclusive}  # rates, which never recover
+        candidates = (failure for failure in failures if failure.subject.host in refreshed and failure.check not in resampled)
+        passed = set(map(finding_key, candidates)).intersection(this_round.passed)
+        failing = {finding_key(finding) for finding in this_round.findings if _is_failure(finding) and finding.subject.host in refreshed}
+        self.recovery.add_round(failures, failing, passed)
 
     def _update_open_problems(self, by_problem_key: dict[str, list[Finding]], this_round: ConfirmationRound) -> None:
         """Compare each open problem with this round's findings, and settle it if possible.
@@ -733,6 +750,16 @@ class Confirmation(Struct):
         return replace(self, open_problems={}, settled_problems=settled)
 
     def results_so_far(self) -> dict[str, CheckResults]:
+        """Return each role's check results as confirmation has left them so far. A failure that is over has become a warning."""
+        results = self._latest_results()
+        if not self.recovery.over:
+            return results
+        return {
+            role: replace(latest, findings={check: list(map(self.recovery.as_past, latest.reported(check))) for check in latest.asserts})
+            for role, latest in results.items()
+        }
+
+    def _latest_results(self) -> dict[str, CheckResults]:
         """Return each role's check results from the first collection, updated with what confirmation has found since.
 
         The newer findings are the final ones of each settled problem, plus single findings that were refuted, sampled again or failed

@@ -13,9 +13,10 @@ from msgspec.structs import replace
 
 from .....module_utils._host.underlay.links import Link
 from ...model import UUID
+from ...network.service_ports import service_role
 from ...three_valued import all_of, certain
+from ...topology.model.devices import PortRole
 from ...topology.vm_state import VmState
-from ..bgp.daemons import as_numbers_by_router
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, InNova
 from ..hosts import Host
@@ -23,7 +24,7 @@ from ..index import Fleet, NsdbBinding
 from ..overlay.tunnels import is_in_datapath
 from .vms import VmLookup, shows_all_vms
 
-Purpose = Literal["vm", "container", "uplink"]
+Purpose = Literal["vm", "container", "uplink", "trunk"]
 Purposes = Mapping[NsdbBinding, Purpose]
 
 
@@ -32,7 +33,7 @@ class Binding(HostEntry, kw_only=True):
 
     interface: Annotated[str, "Name of the interface."]
     key: Annotated[str, "Id of the virtual port."]
-    purpose: Annotated[Purpose, "What the interface is for: vm (also a pod), container (of a VPN or health monitor) or uplink."]
+    purpose: Annotated[Purpose, "What the interface is for: vm (also a pod), container (of a VPN or health monitor), uplink or trunk."]
     expected_tap: Annotated[str, "The tap's name by convention: tap and the first eleven characters of the port's id."]
     link_exists: Annotated[bool | None, "Whether the host has the interface."] = None
     meant_tap: Annotated[str | None, "If the interface is missing: an unbound tap with the conventional or a very similar name."] = None
@@ -353,37 +354,26 @@ def _is_up(host: Host, interface: str) -> bool | None:
 
 
 # MidoNet links a service container (VPN, health monitor) to its router with a network from this range.
-_LINK_LOCAL = "169.254."
+_PURPOSE_BY_ROLE: dict[PortRole, Purpose] = {"container": "container", "monitor": "container", "trunk": "trunk"}
 _TRUNK_KINDS = ("bond", "team", "vlan")
 
 
 @intermediate("purposes")
 def classify_bindings(fleet: Fleet) -> Purposes:
-    """Map each binding on an inventory host to its purpose: "vm", "container" or "uplink".
-
-    The virtual port is considered as well as the interface's name, because only Nova names a VM's interface "tap...".
-    """
-    bgp_ports = {peer.port_id for peer in fleet.topology.bgp_peers.known}
-    bgp_routers = as_numbers_by_router(fleet)
-    bgp_ports.update(port.id for port in fleet.topology.router_ports if port.device_id in bgp_routers)
-    return {binding: _purpose(fleet, binding, bgp_ports) for binding in fleet.bindings if binding.host}
+    """Map each binding on an inventory host to its purpose."""
+    return {binding: _purpose(fleet, binding) for binding in fleet.bindings if binding.host}
 
 
-def _purpose(fleet: Fleet, binding: NsdbBinding, bgp_ports: Container[str | None]) -> Purpose:
-    """Classify a binding as leading to a VM (or pod), a MidoNet service container, or an uplink.
-
-    Args:
-        bgp_ports: The IDs of the router ports that may run BGP. A link-local address on one of them does not indicate a container.
-    """
+def _purpose(fleet: Fleet, binding: NsdbBinding) -> Purpose:
+    """Classify a binding by its port's role. The host decides where NSDB cannot tell a VM from a physical network, or lacks the port."""
     if binding.interface.startswith("tap"):
         return "vm"
-    # The cluster names a container's interface after its port.
-    if binding.interface.endswith(f"-{binding.port[:8]}"):
-        return "container"
     port = fleet.topology.ports.get(binding.port)
+    role = port.role if port else service_role(binding.port, binding.interface, container_id=None)
+    if role in _PURPOSE_BY_ROLE:
+        return _PURPOSE_BY_ROLE[role]
     if port is not None and port.kind == "router":
-        leads_to_container = (port.address or "").startswith(_LINK_LOCAL) and port.id not in bgp_ports
-        return "container" if leads_to_container else "uplink"
+        return "uplink"
     return "uplink" if leads_off_host(fleet.by_name[binding.host], binding.interface) else "vm"
 
 

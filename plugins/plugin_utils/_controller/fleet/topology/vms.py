@@ -9,10 +9,10 @@ from collections.abc import Collection, Iterator
 from msgspec.structs import asdict, replace
 
 from ...inventory.nova_vms import STOPPED_STATUSES
-from ...model import Attachment, Vm
+from ...model import Attachment, Trunk, Vm
 from ...topology.explain import names
-from ...topology.model import NotSimulated, Port, Topology, is_neutron_service_port
-from ...topology.relations import distances_from, floating_ips
+from ...topology.model import NotSimulated, Port, Topology
+from ...topology.relations import distances_from, floating_ips, vlan_networks
 from ...topology.vm_state import has_ended, uncollected_hosts
 from ..agent.bindings import tap_name
 from ..agent.leftovers import find_leftovers
@@ -171,10 +171,11 @@ def _vms_in_use(fleet: Fleet, running_ports: Collection[str]) -> list[Vm]:
     """
     topology = fleet.topology
     externally_linked = _linked_to_outside(topology)
+    trunks = _trunks_by_network(fleet)
     vms = []
     for port in topology.ports.values():
         is_in_use = port.host_id or port.id in running_ports
-        if port.kind != "bridge" or not is_in_use or is_neutron_service_port(topology.neutron.ports.get(port.id)):
+        if port.role != "vm" or not is_in_use:
             continue
         addresses = [floating_ip.address for floating_ip in floating_ips(topology, port.id)]
         is_public = bool(addresses) or port.device_id in topology.neutron.external_networks
@@ -187,10 +188,20 @@ def _vms_in_use(fleet: Fleet, running_ports: Collection[str]) -> list[Vm]:
             network=port.device.name or port.device_id,
             floating_ips=addresses,
             has_external_connectivity=is_public or (port.device_id in externally_linked and _may_send_out(topology, port)),
+            trunks=trunks.get(port.device_id, ()),
             **asdict(topology.owner(port.id)),
         )
         vms.append(vm)
     return vms
+
+
+def _trunks_by_network(fleet: Fleet) -> dict[str, list[Trunk]]:
+    """Map the UUID of each network that a VLAN extends to its bound trunks."""
+    trunks: dict[str, list[Trunk]] = {}
+    for port in (port for port in fleet.topology.ports.values() if port.role == "trunk" and port.is_bound):
+        for network in vlan_networks(port.device).values():
+            trunks.setdefault(network, []).append(Trunk(port.id, fleet.name_by_host_id(str(port.host_id)), str(port.interface)))
+    return trunks
 
 
 def _linked_to_outside(topology: Topology) -> Collection[str]:

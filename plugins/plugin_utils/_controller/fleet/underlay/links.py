@@ -34,7 +34,7 @@ class UsedLink(HostEntry, kw_only=True):
     errors: Annotated[int | None, "Receive and transmit errors between the samples (count)."] = None
     oper_state: Annotated[str | None, "Operational state as ip prints it, in small letters."] = None
     is_stray_bridge: Annotated[bool | None, "It is a bridge without ports and without the default route, as docker0 may be."] = None
-    used_for: Annotated[list[str] | None, "Why it matters: tunnel, default_route, zookeeper, cassandra, uplink."] = None
+    used_for: Annotated[list[str] | None, "Why it matters: tunnel, default_route, zookeeper, cassandra, uplink, trunk."] = None
 
 
 _STACKED_KINDS = ("vlan", "macvlan", "ipvlan")
@@ -80,7 +80,7 @@ def look_up_routes(
     endpoint_by_host: Mapping[str, Endpoint],
     probed_peers: Mapping[str, list[str]],
     traffic: Traffic,
-    uplink_names: Mapping[str, list[str]],
+    bound_links: Mapping[str, Mapping[str, str]],
 ) -> RouteLookups:
     """Look up each host's routes to its tunnel peers and NSDB servers, with the next hops and interfaces that they use.
 
@@ -88,7 +88,7 @@ def look_up_routes(
         endpoint_by_host: The tunnel endpoint of each tunnel zone member.
         probed_peers: The names of the peers that each host pings, by host name.
         traffic: The measured traffic, which may show that an address is reachable despite a bad route.
-        uplink_names: The uplink interfaces, by host name.
+        bound_links: The uplinks and trunks of each host.
     """
     used_links: list[UsedLink] = []
     routes_to = []
@@ -113,7 +113,7 @@ def look_up_routes(
                 route.usual_destination, route.usual_gateway = usual_routes.suggest_route(host, str(route.address))
         routes_to.extend(routes + [route for route in other_routes if not is_unremarkable(route)])
         neighbours.extend(next_hops(host, routes, get_actual_macs))
-        used_links.extend(_used_links(host, routes + other_routes, endpoint, uplink_names.get(host.name, ())))
+        used_links.extend(_used_links(host, routes + other_routes, endpoint, bound_links.get(host.name, {})))
     return RouteLookups(used_links, routes_to, neighbours)
 
 
@@ -170,7 +170,7 @@ def _exclude_targets(targets: Iterable[Target], excluded: Iterable[Target]) -> l
 # --- the interfaces in use
 
 
-def _used_links(host: Host, routes: list[RouteTo], endpoint: Endpoint | None, uplinks: Iterable[str]) -> Iterator[UsedLink]:
+def _used_links(host: Host, routes: list[RouteTo], endpoint: Endpoint | None, bound: Mapping[str, str]) -> Iterator[UsedLink]:
     """Yield an entry for each interface that the host uses for the cloud, except lo.
 
     If the host's interfaces are unknown, the only entry gives the reason.
@@ -178,13 +178,13 @@ def _used_links(host: Host, routes: list[RouteTo], endpoint: Endpoint | None, up
     Args:
         routes: The host's routes to its peers and servers.
         endpoint: The host's tunnel endpoint, if it has one.
-        uplinks: The names of the host's uplink interfaces.
+        bound: "uplink" or "trunk", by the name of each such interface of the host.
     """
     if host.links is None:
         yield UsedLink(host=host.name, reason=host.why_missing("links"))
         return
     uses: dict[str, set[str]] = {}
-    for name, purpose in _direct_uses(host, routes, endpoint, uplinks):
+    for name, purpose in _direct_uses(host, routes, endpoint, bound):
         if name:
             uses.setdefault(name, set()).add(purpose)
     _add_lower_links(host, uses)
@@ -194,7 +194,9 @@ def _used_links(host: Host, routes: list[RouteTo], endpoint: Endpoint | None, up
             yield _used_link(host, link, sorted(uses[name]))
 
 
-def _direct_uses(host: Host, routes: list[RouteTo], endpoint: Endpoint | None, uplinks: Iterable[str]) -> Iterator[tuple[str | None, str]]:
+def _direct_uses(
+    host: Host, routes: list[RouteTo], endpoint: Endpoint | None, bound: Mapping[str, str]
+) -> Iterator[tuple[str | None, str]]:
     """Yield (interface name, purpose) for each peer route, default route, tunnel endpoint, uplink and server address.
 
     The name is None if the interface is unknown, or if a route has none.
@@ -205,8 +207,7 @@ def _direct_uses(host: Host, routes: list[RouteTo], endpoint: Endpoint | None, u
         yield route["link"], "default_route"
     if endpoint:
         yield endpoint.link, "tunnel"
-    for name in uplinks:
-        yield name, "uplink"
+    yield from bound.items()
     for service, address in _server_addresses(host):
         for assigned in host.addresses:
             if assigned["address"] == address:

@@ -34,7 +34,7 @@ class Nic(HostEntry, kw_only=True):
 
 _JUST_NOW_S = 120
 # A card's main use is the first in this list that applies. Speeds are compared among cards with the same main use.
-_USES = ("uplink", "tunnel", "zookeeper", "cassandra", "default_route")
+_USES = ("uplink", "tunnel", "zookeeper", "cassandra", "default_route", "trunk")
 
 
 @fleet_fact("cards")

@@ -48,6 +48,16 @@ def names_by_host(fleet: Fleet, purposes: Purposes) -> dict[str, list[str]]:
     return names
 
 
+@intermediate("bound_links")
+def build_bound_links(uplink_names: Mapping[str, list[str]], purposes: Purposes) -> dict[str, dict[str, str]]:
+    """Return {host: {interface: "uplink" or "trunk"}} for the interfaces by which the virtual topology meets a physical network."""
+    links = {host: dict.fromkeys(names, "uplink") for host, names in uplink_names.items()}
+    for binding, purpose in purposes.items():
+        if purpose == "trunk":
+            links.setdefault(binding.host, {})[binding.interface] = purpose
+    return links
+
+
 def _datapath_uplinks(host: Host) -> list[str]:
     """Infer a host's uplinks without NSDB: the datapath ports that lead off the host and are neither taps nor MidoNet's own."""
     candidates = [name for name in host.datapath_port_names or () if not name.startswith(_NON_UPLINK_PREFIXES)]

@@ -67,7 +67,6 @@ def problems(topology: Topology) -> list[Problem]:
         (leftovers.ports, topology.ports.values()),
         (leftovers.enabled, (*topology.neutron.ports.values(), *(neutron.routers.values()), *(neutron.networks.values()))),
         (routers.dead_ends, topology.routers),
-        (routers.empty_pools, topology.routers.values()),
         (hand_built.missing_subnet_route, topology.router_ports),
         (hand_built.unlinked_port, topology.router_ports),
         (hand_built.dhcp_gateway, topology.subnets.known),

@@ -97,7 +97,7 @@ class Cloud:
 
     def __init__(self, topology: Topology) -> None:
         self.topology = topology
-        self.running = [port for port in topology.ports.values() if has_running_vm(topology, port)]
+        self.running = [port for port in topology.ports.values() if has_running_vm(port)]
         self._running_ids = {port.id for port in self.running}
         self._on_bridge = group_by(self.running, lambda port: port.device_id)
         self.gateway_ports = {router.id: router.gateway_port_id for router in topology.neutron.routers.values()}

@@ -36,7 +36,7 @@ def missing_subnet_route(cloud: Cloud, port: Port) -> Iterator[Problem]:
 def unlinked_port(cloud: Cloud, port: Port) -> Iterator[Problem]:
     """Yield a problem if a router's port is neither linked nor bound, although running VMs without a router are in its subnet."""
     topology = cloud.topology
-    if port.peer_id or port.is_bound or port.container_id or not is_ipv4(port.network) or is_from_neutron(topology, port.device_id):
+    if port.role != "uplink" or port.is_bound or not is_ipv4(port.network) or is_from_neutron(topology, port.device_id):
         return
     for bridge in topology.bridges.values():
         vms = cloud.vms_on(bridge.id)

@@ -18,7 +18,6 @@ from ..explain.wrong_routes import replace_route
 from ..model import FloatingAddress, NeutronPort, NeutronRouter, Port, Route, Router, Rule, Topology, Vip
 from ..model.vm_addresses import ports_with_any_of
 from ..relations import is_default_route, subnet_of
-from ..simulation import balancer
 from ..simulation.nat import is_static
 from ..simulation.router import is_plugged
 from .cloud import Cloud, Kind, Problem
@@ -501,26 +500,12 @@ def _why_dead(cloud: Cloud, route: Route) -> str:
     if route.type != "normal" or not route.gateway or route.destination == f"{METADATA_ADDRESS}/32":
         return ""
     port = cloud.topology.port(route.port_id)
+    if port.role == "container":  # the service's own state tells
+        return ""
     if not is_plugged(port):
         return "through a port that is not connected"
     peer = port.peer
     return cloud.why_nobody_answers(peer.device_id, route.gateway) if peer and peer.kind == "bridge" else ""
-
-
-def empty_pools(cloud: Cloud, router: Router) -> Iterator[Problem]:
-    """Yield a problem for each enabled VIP of a router's load balancer whose pool has members, but none that is up.
-
-    Raises:
-        NotSimulated: A required part of the topology was not read.
-    """
-    topology = cloud.topology
-    if not router.balancer_id:
-        return
-    for vip in balancer.enabled_vips(topology, router.balancer_id):
-        pool = str(vip.pool_id)
-        has_members = any(member.pool_id == pool for member in topology.pool_members.all())
-        if has_members and not balancer.members_up(topology, pool):
-            yield Problem.of(drops.empty_pool(topology, pool, f"{vip.address}:{vip.port}"), cloud.vms_behind(router.id), Kind.DEAD_END)
 
 
 def unserved_vip(cloud: Cloud, vip: Vip) -> Iterator[Problem]:

@@ -103,8 +103,13 @@ def _port_without_vm(topology: Topology, port_id: str) -> NamedObject:
     virtual_port = topology.ports.get(port_id)
     if virtual_port is None:
         return NamedObject("port", port_id, port_id)
-    if virtual_port.kind == "router" and virtual_port.host_id and not virtual_port.container_id:
-        return NamedObject("uplink", port_id, f"{virtual_port.interface} on {host(topology, virtual_port.host_id)}")
+    if virtual_port.role in ("container", "monitor"):  # these all have the same address
+        return NamedObject(
+            "port", port_id, f"{virtual_port.interface or virtual_port.address} of {device(topology, virtual_port.device_id)}"
+        )
+    if virtual_port.host_id and (virtual_port.kind == "router" or virtual_port.role == "trunk"):
+        noun = "trunk" if virtual_port.role == "trunk" else "uplink"
+        return NamedObject(noun, port_id, f"{virtual_port.interface} on {host(topology, virtual_port.host_id)}")
     return NamedObject("port", port_id, virtual_port.address or virtual_port.interface or port_id)
 
 

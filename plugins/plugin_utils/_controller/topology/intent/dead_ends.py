@@ -18,24 +18,18 @@ from ...network.service import Service
 from ..audit import Kind, Problem
 from ..audit.cloud import Cloud
 from ..explain import drops, names
-from ..explain.remedies import remedy
-from ..model import NeutronPort, NotSimulated, Port, Router, Topology, Vip
-from ..relations import floating_ips, is_from_neutron, nearest_uplinks, sharing_ports
+from ..explain.remedies import midonet_cli, remedy
+from ..model import NeutronPort, NotSimulated, Port, Router, Topology, Vip, group_by
+from ..relations import floating_ips, is_from_neutron, nearest_uplinks, sharing_ports, vlan_networks
 from ..running_vms import RunningVms
+from ..service_health import container_trouble
 from ..simulation import Disposition, DropReason, Outcome, StepKind, Termination, balancer, simulate
 from ..simulation.bridge import claimed_addresses
 from ..traceroute import DropExplainer
 
-# Service type -> (the container's purpose, the consequence if it stops).
-_CONTAINERS = {
-    "haproxy": ("the health monitors", "the states of the members are frozen"),
-    "ipsec": ("the VPN", "its tunnels are down"),
-    "quagga": ("the BGP speaker", "nothing is announced"),
-}
-
 
 def problems(cloud: Cloud, vms: RunningVms, explainer: DropExplainer) -> list[Problem]:
-    """Return a problem for each unreachable pool member, unclaimed failover address, unannounced network and stopped container.
+    """Return a problem for each unreachable pool member, unclaimed failover address, unannounced network and unbound trunk.
 
     This never raises. Each inspection is a generator that stops at the first thing that cannot be simulated, keeping its earlier results.
     """
@@ -44,7 +38,12 @@ def problems(cloud: Cloud, vms: RunningVms, explainer: DropExplainer) -> list[Pr
     inspections += [
         _unclaimed_failover_addresses(cloud, port) for port in topology.ports.values() if not port.is_bound and not port.peer_id
     ]
-    inspections += [_unannounced_networks(cloud, vms, explainer), _stopped_containers(cloud), _wrong_arp_entries(cloud, explainer)]
+    inspections += [
+        _unannounced_networks(cloud, vms, explainer),
+        _stopped_speakers(cloud),
+        _unbound_trunks(cloud),
+        _wrong_arp_entries(cloud, explainer),
+    ]
     found: list[Problem] = []
     for inspection in inspections:
         with suppress(NotSimulated, MalformedAddress):
@@ -163,23 +162,30 @@ def _wrong_arp_entries(cloud: Cloud, explainer: DropExplainer) -> Iterator[Probl
             yield replace(Problem.of(resolution.explain_wrong_entry(port, entry), vms), kind=Kind.DEAD_END)
 
 
-def _stopped_containers(cloud: Cloud) -> Iterator[Problem]:
-    """Yield a problem for each service container, such as HAProxy, IPsec or Quagga, that has a port and is stopped or has failed."""
+def _stopped_speakers(cloud: Cloud) -> Iterator[Problem]:
+    """Yield a problem for each container of a tenant's BGP speaker that has a port and is stopped or has failed."""
     topology = cloud.topology
-    for container in topology.containers.values():
+    for container in (container for container in topology.containers.values() if container.kind == "quagga"):
         port = topology.ports.get(container.port_id or "")
-        if port is None or container.status not in ("stopped", "error"):
+        if port and (trouble := container_trouble(topology, container, "announces nothing")):
+            text = f"the BGP speaker of {names.device(topology, port.device_id)} {trouble.text}"
+            subject = names.NamedObject("container", container.id, container.id)
+            yield Problem(Kind.DEAD_END, subject, text, trouble.fix, cloud.vms_behind(port.device_id))
+
+
+def _unbound_trunks(cloud: Cloud) -> Iterator[Problem]:
+    """Yield a problem for each VLAN-aware bridge that has a port for a trunk, but none that is bound."""
+    topology = cloud.topology
+    trunks = group_by((port for port in topology.ports.values() if port.role == "trunk"), lambda port: port.device_id)
+    for bridge, ports in trunks.items():
+        if any(port.is_bound for port in ports):
             continue
-        purpose, effect = _CONTAINERS.get(str(container.kind), (str(container.kind), "its service is down"))
-        device = names.device(topology, port.device_id)
-        host = names.host(topology, container.host_id) if container.host_id else None
-        state = f"is in state {str(container.status).upper()} on {host}" if host else "runs on no host"
-        detail = f"; it reports: {container.message.splitlines()[0]}" if container.message and container.message.strip() else ""
-        text = f"the container for {purpose} of {device} {state}, so {effect}{detail}"
-        fix = f"Search the agent's log on {host} for it." if host else "Check that a host with a container weight above 0 is alive."
-        subject = names.NamedObject("container", container.id, container.id)
-        with suppress(NotSimulated):
-            yield Problem(Kind.DEAD_END, subject, text, fix, cloud.vms_behind(port.device_id))
+        networks = vlan_networks(ports[0].device)
+        subject = names.device(topology, bridge)
+        text = f"the trunk of {subject} is not bound, so VLAN {names.listing(sorted(networks))} reaches no physical machine"
+        command = midonet_cli(("host", "HOST", "add", "binding", "port", "bridge", bridge, "port", ports[0].id, "interface", "INTERFACE"))
+        vms = [vm for network in networks.values() for vm in cloud.vms_on(network)]
+        yield Problem(Kind.DEAD_END, subject, text, remedy("Bind it: `{}` on an API host.", command), vms, nodes=[ports[0].id])
 
 
 def _unannounced_networks(cloud: Cloud, vms: RunningVms, explainer: DropExplainer) -> Iterator[Problem]:

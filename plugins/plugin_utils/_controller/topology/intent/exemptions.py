@@ -65,7 +65,7 @@ class BlockedRoundTrip:
         if self.round_trip.lacks_state:
             return False
         is_reported_elsewhere = self._is_disabled_on_a_host() or self._edge_has_no_egress() or self._is_pool_member_failure()
-        if is_reported_elsewhere:
+        if is_reported_elsewhere or self.explanation.subject.kind == "VPN":  # service_health.py reports a VPN
             return True
         if self._takes_tenants_route() or self._is_denied_by_unknown_groups(policy):
             return True
@@ -103,7 +103,7 @@ class BlockedRoundTrip:
     def _is_pool_member_failure(self) -> bool:
         """Return whether a load balancer has no member up, or the request is lost at the chosen member.
 
-        The audit reports the first case, and dead_ends.py the second.
+        service_health.py reports the first case, and dead_ends.py the second.
         """
         if self.termination.reason is DropReason.NO_POOL_MEMBER:
             return True

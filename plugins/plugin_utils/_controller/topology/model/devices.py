@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections import Counter
 from functools import cached_property
-from typing import Annotated
+from typing import Annotated, Literal
 
 from msgspec import Struct, field
 
@@ -99,6 +99,9 @@ class BgpPeer(Struct, eq=False):
     bgp_networks: Annotated[PartialListing[BgpNetwork], "What is announced to it (2015.06)."] = unread("the networks of a BGP peer")
 
 
+PortRole = Literal["vm", "link", "uplink", "trunk", "dhcp", "monitor", "container", "segment"]
+
+
 class Port(Struct, eq=False):
     """A port of a bridge or router."""
 
@@ -131,7 +134,7 @@ class Port(Struct, eq=False):
         Keys("insertion_ids|srv_insertion_ids|vni", "", "insertionIds|serviceInsertionIds|rtrPortVni", _true_if_set),
     ] = False
     tunnel_address: Annotated[str | None, "Where it takes VXLAN from a peered site.", Keys("tunnel_ip", normalise=ip_address)] = None
-    leads_to_segment: Annotated[bool, "It is a bound router port that leads to a local segment, and not to the internet."] = False
+    role: Annotated[PortRole, "What it is for, whether it is bound or not. A segment is a physical network other than the internet."] = "vm"
     qos_policy_id: Annotated[str | None, "UUID of its QoS policy.", _QOS_POLICY] = None
     in_mirrors: Annotated[int, "Mirrors before its inbound chain (count).", _IN_MIRRORS] = 0
     post_in_mirrors: Annotated[
@@ -179,13 +182,13 @@ class Port(Struct, eq=False):
 
     @property
     def leaves_cloud(self) -> bool:
-        """Whether this is a bound router port that leads out of the cloud. A service container's port is also bound, but stays inside."""
-        return self.kind == "router" and self.is_bound and not self.container_id
+        """Whether this is a bound router port that leads out of the cloud. The ports of MidoNet's own services stay inside."""
+        return self.kind == "router" and self.is_bound and self.role in ("uplink", "segment")
 
     @property
     def is_uplink(self) -> bool:
         """Whether the port leads out of the cloud, and on to the internet."""
-        return self.leaves_cloud and not self.leads_to_segment
+        return self.is_bound and self.role == "uplink"
 
 
 class Device(Struct, eq=False):

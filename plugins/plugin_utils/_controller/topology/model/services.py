@@ -4,9 +4,10 @@
 
 from __future__ import annotations
 
+import re
 from typing import Annotated, Any
 
-from msgspec import Struct
+from msgspec import Struct, field
 
 from .fields import ADMIN_STATE, NAME, Keys, lower, named
 from .kinds import Kind, KindCatalog, catalog_of
@@ -14,11 +15,34 @@ from .kinds import Kind, KindCatalog, catalog_of
 _MAX_MESSAGE_LENGTH = 500  # characters; a VPN container's status message is the whole output of `ipsec whack --status`
 _NO_LIMIT = 2**63 - 1
 _BALANCER_LISTS = "the lists of load balancers"
+_ADDRESS = r"[0-9]{1,3}(?:\.[0-9]{1,3}){3}"
+_PREFIX = rf"{_ADDRESS}/[0-9]{{1,2}}"
+# LOCAL===ADDRESS---NEXT HOP...PEER===REMOTE; ... eroute owner: #N. The owner is the security association in use, and 0 without one.
+_TUNNEL = re.compile(
+    rf" (?P<local>{_PREFIX})===(?P<address>{_ADDRESS})\S*?\.\.\.(?P<peer>{_ADDRESS})\S*?===(?P<remote>{_PREFIX});"
+    r".* owner: #(?P<owner>[0-9]+)"
+)
+
+
+class VpnTunnel(Struct, frozen=True):
+    """An IPsec tunnel between two subnets, as its container reports it."""
+
+    local: Annotated[str, "The subnet on this side."]
+    address: Annotated[str, "The public address of this side."]
+    peer: Annotated[str, "The public address of the other side."]
+    remote: Annotated[str, "The subnet on the other side."]
+    is_up: Annotated[bool, "It has a security association."]
 
 
 def _truncate_message(message: str) -> str | None:
     """Truncate a container's status message, or return None if it is empty."""
     return message[:_MAX_MESSAGE_LENGTH] or None
+
+
+def _tunnels(message: str) -> list[VpnTunnel]:
+    """Extract the tunnels from a VPN container's status message, which is the output of libreswan's `ipsec whack --status`."""
+    matches = filter(None, (_TUNNEL.search(line[:_MAX_MESSAGE_LENGTH]) for line in message.splitlines()))
+    return [VpnTunnel(match["local"], match["address"], match["peer"], match["remote"], is_up=match["owner"] != "0") for match in matches]
 
 
 def _packet_limit(packets: int) -> int | None:
@@ -43,6 +67,17 @@ class Pool(Struct):
     id: Annotated[str, "UUID.", named("id")]
     admin_up: Annotated[bool, "It is enabled.", ADMIN_STATE] = False
     balancer_id: Annotated[str | None, "UUID of its load balancer.", Keys("load_balancer_id", "loadBalancerId", "loadBalancerId")] = None
+    monitor_id: Annotated[str | None, "UUID of its health monitor.", Keys("health_monitor_id", "healthMonitorId", "healthMonitorId")] = None
+    mapping_status: Annotated[
+        str | None, "active while its version 1 monitor runs.", Keys("mapping_status", "mappingStatus", "", lower, is_text=True)
+    ] = None
+
+
+class HealthMonitor(Struct):
+    """The settings for checking the members of pools."""
+
+    id: Annotated[str, "UUID.", named("id")]
+    admin_up: Annotated[bool, "It is enabled.", ADMIN_STATE] = False
 
 
 class _PoolEndpoint(Struct):
@@ -66,6 +101,9 @@ class PoolMember(_PoolEndpoint):
     status: Annotated[str, "Its status in lower case: inactive if its health monitor fails.", named("status", lower, is_text=True)] = (
         "active"
     )
+    status_by_host: Annotated[
+        dict[str, str] | None, "With a version 2 monitor, the reports by host UUID. An agent reads only those of its own host."
+    ] = None
 
 
 class Container(Struct):
@@ -84,6 +122,9 @@ class Container(Struct):
     ] = None
     message: Annotated[str | None, "The start of its status message.", Keys("status_message", "", "statusMessage", _truncate_message)] = (
         None
+    )
+    tunnels: Annotated[list[VpnTunnel], "The tunnels of a VPN.", Keys("status_message", "", "statusMessage", _tunnels)] = field(
+        default_factory=list
     )
 
 
@@ -119,6 +160,9 @@ class Services(Struct, eq=False, kw_only=True):
     pool_members: Annotated[KindCatalog[PoolMember], "The members of the pools."] = catalog_of(
         Kind(PoolMember, node="PoolMember", noun="pool member", legacy_folder="pool_members", api_path="/pool_members"),
         label=_BALANCER_LISTS,
+    )
+    health_monitors: Annotated[KindCatalog[HealthMonitor], "The health monitors of pools; not read from the API."] = catalog_of(
+        Kind(HealthMonitor, node="HealthMonitor", noun="health monitor", legacy_folder="health_monitors")
     )
     containers: Annotated[KindCatalog[Container], "Service containers (5.x)."] = catalog_of(
         Kind(Container, node="ServiceContainer", noun="service container", api_path="/service_containers")

@@ -24,7 +24,6 @@ from .owners import NameDirectory, Owner
 from .partial_collections import NotRead, NotSimulated, OwnerCatalog, PartialCatalog, PartialListing, catalog, concatenate, group_by, unread
 from .releases import SINCE_5, AgentBehaviour
 from .services import Services
-from .uplinks import find_segment_ports
 from .vm_addresses import VmAddress, find_addresses_by_port, find_macs_by_port, may_be_vm_without_neutron
 
 # Neutron's translation names a chain after its object: OS_SG_<id>_INGRESS, OS_PRE_ROUTING_<id>.
@@ -156,12 +155,6 @@ class Topology(Services, eq=False, dict=True):
             port.project = neutron_project or port.device.project
             if neutron_port and not is_neutron_service_port(neutron_port):
                 port.server = neutron_port.device_id
-
-    def mark_segments(self) -> None:
-        """Tell the bound router ports that lead to local segments from the uplinks. Call this once everything else is loaded."""
-        for port in find_segment_ports(self):
-            port.leads_to_segment = True
-        vars(self).pop("uplinks", None)
 
     # Single objects
 
@@ -366,7 +359,7 @@ class Topology(Services, eq=False, dict=True):
     @cached_property
     def unaddressed_vm_ports(self) -> list[Port]:
         """The ports that may lead to a running VM whose address is known neither to Neutron nor to any table."""
-        ports = (port for port in self.ports.values() if port.kind == "bridge" and may_be_vm_without_neutron(self, port))
+        ports = (port for port in self.ports.values() if may_be_vm_without_neutron(self, port))
         return [port for port in ports if port.id not in self.addresses_by_port]
 
     @cached_property

@@ -68,7 +68,8 @@ def may_be_vm_without_neutron(topology: Topology, port: Port) -> bool:
     A network card, or several MAC addresses, mean a physical network instead. Agents report taps as "Physical" too, so a card is told by
     its vendor's MAC address.
     """
-    if not port.is_active or not topology.neutron.networks.lacks(port.device_id) or len(macs_behind(topology, port)) > 1:
+    is_candidate = port.role == "vm" and port.is_active and topology.neutron.networks.lacks(port.device_id)
+    if not is_candidate or len(macs_behind(topology, port)) > 1:
         return False
     interfaces = topology.hosts.resolve(port.host_id or "").interfaces.known
     return not any(interface.name == port.interface and _is_from_vendor(interface.mac or "") for interface in interfaces)

@@ -33,7 +33,7 @@ def balance(context: PacketContext, balancer_id: str | None) -> bool:
     if not vips:
         return False
     pool = str(vips[0].pool_id)
-    members = members_up(context.topology, pool)
+    members = members_used(context.topology, pool, context.first_port.host_id if context.first_port else None)
     if not members:
         context.drop(DropReason.NO_POOL_MEMBER, detail=pool)
     member = context.choose(members, lambda member: f"the load balancer picks {member.address}")
@@ -66,16 +66,31 @@ def enabled_vips(topology: Topology, balancer_id: str) -> list[Vip]:
 
 
 def members_up(topology: Topology, pool: str) -> list[PoolMember]:
-    """Return the members that get new connections in the pool with this UUID, or an empty list if the pool is disabled.
+    """Return the members of the pool with this UUID that are enabled, and not found down by its monitor. A disabled pool has none.
 
     Raises:
         NotSimulated: The pools or members were not read in full.
     """
+    return [member for member in _enabled_members(topology, pool) if member.status != "inactive"]
+
+
+def members_used(topology: Topology, pool: str, host_id: str | None) -> list[PoolMember]:
+    """Return the members to which the agent on this host sends new connections. Without a host, the monitor's view is taken.
+
+    An agent reads only its own host's reports of a version 2 monitor, and uses a member that has none there (MidoNet's PoolMapper).
+
+    Raises:
+        NotSimulated: The pools or members were not read in full.
+    """
+
+    def status(member: PoolMember) -> str | None:
+        return member.status if member.status_by_host is None or host_id is None else member.status_by_host.get(host_id)
+
+    return [member for member in _enabled_members(topology, pool) if status(member) != "inactive"]
+
+
+def _enabled_members(topology: Topology, pool: str) -> list[PoolMember]:
+    """Return the enabled members of an enabled pool, except those with weight 0, which get no connections (MidoNet's PoolMember.isUp)."""
     if not any(candidate.id == pool and candidate.admin_up for candidate in topology.pools.all()):
         return []
-    return [member for member in topology.pool_members.all() if member.pool_id == pool and _is_up(member)]
-
-
-def _is_up(member: PoolMember) -> bool:
-    """Return whether a pool member gets new connections. A member with weight 0 gets none (MidoNet's PoolMember.isUp)."""
-    return member.admin_up and member.weight > 0 and member.status != "inactive"
+    return [member for member in topology.pool_members.all() if member.pool_id == pool and member.admin_up and member.weight > 0]

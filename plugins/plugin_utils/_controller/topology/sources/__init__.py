@@ -16,6 +16,7 @@ from .....module_utils._host.api import rest
 from .....module_utils._host.evidence import Evidence, Missing, subsystem
 from .....module_utils._host.services.daemons import no_response_reason
 from ..model import Topology
+from ..model.port_roles import assign_roles
 from ..model.releases import SINCE_5, UP_TO_2015
 from . import api, neutron, nsdb
 
@@ -31,7 +32,7 @@ def build(evidence: Evidence) -> Topology:
     """
     topology = _from_nsdb(evidence) if _prefers_nsdb(evidence) else _from_api(evidence)
     topology.assign_owners()
-    topology.mark_segments()
+    assign_roles(topology)
     return topology
 
 

@@ -14,6 +14,7 @@ from .....module_utils._host.parsing.json_text import get_int, get_str
 from .....module_utils._host.topology import nsdb_nodes
 from ..model import BrokenObject, Change, Origin, Rule, SnapshotInfo, Topology
 from ..model.history import History
+from ..model.port_roles import assign_roles
 from ..model.releases import SINCE_5, UP_TO_2015
 from . import undo_log
 from .decoding import Malformed
@@ -68,7 +69,7 @@ def last_known(text: str) -> Topology | None:
     if topology.history is None:
         return None
     topology.assign_owners()
-    topology.mark_segments()
+    assign_roles(topology)
     return topology
 
 
@@ -116,7 +117,7 @@ def _build_history(tree: nsdb_nodes.Tree, text: str, topology: Topology) -> Hist
         """Build the topology as it was just before the transaction with this zxid."""
         earlier = _build_topology(undo_log.rewound(current_tree(), transactions, zxid))
         earlier.assign_owners()
-        earlier.mark_segments()
+        assign_roles(earlier)
         earlier.directory = topology.directory
         return earlier
 

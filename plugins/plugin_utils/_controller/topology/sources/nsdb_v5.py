@@ -9,7 +9,7 @@ runtime state is in a separate node that a host writes, whose path holds [host U
 from __future__ import annotations
 
 from collections.abc import Callable
-from functools import partial
+from functools import cached_property, partial
 from typing import Any, TypeVar
 
 from .....module_utils._host.parsing.json_text import get_str, get_strings
@@ -284,24 +284,36 @@ class V5Source(NodeSource):
     def _fill_pool_members(self) -> None:
         """Fill in the members of pools. A member counts as malformed if its health monitor's node has no readable status."""
         members = self.topology.pool_members
-        monitor_statuses = {_described_object_id(node): get_str(node, "status") for node in self.nodes("MemberStatus")}
-        self.fill_catalog(members, "PoolMember", partial(self._decode_pool_member, monitor_statuses), also_needs=["MemberStatus"])
-        members.malformed.update(member for member, status in monitor_statuses.items() if status is None)
+        reports: dict[str, dict[str, str | None]] = {}
+        for node in self.nodes("MemberStatus"):
+            reports.setdefault(_described_object_id(node), {})[str(node["at"][0])] = get_str(node, "status")
+        self.fill_catalog(members, "PoolMember", partial(self._decode_pool_member, reports), also_needs=["MemberStatus"])
+        members.malformed.update(member for member, by_host in reports.items() if None in by_host.values())
 
-    def _decode_pool_member(self, monitor_statuses: dict[str, str | None], node: Node) -> PoolMember:
+    def _decode_pool_member(self, reports: dict[str, dict[str, str | None]], node: Node) -> PoolMember:
         """Decode a pool member, replacing the status "monitored" with the status that its health monitor reports.
 
-        Without a report the status is "no_monitor", and agents still use the member (MidoNet's PoolMapper.monitoredStatus).
-        A monitored member that is disabled is "inactive", whatever the report says.
+        Without a report the status is "no_monitor", and agents still use the member (MidoNet's PoolMapper.monitoredStatus). A host keeps
+        its reports after the monitor has moved away, so those of the monitor's present host decide. A monitored member that is disabled
+        is "inactive", whatever the reports say.
 
         Args:
-            monitor_statuses: The reported statuses, by member UUID.
+            reports: The reported statuses, by member UUID and then by host UUID.
         """
         member = self.decode_node(PoolMember, node)
         if member.status == "monitored":
-            reported = monitor_statuses.get(member.id) or "no_monitor"
-            member.status = reported.lower() if member.admin_up else "inactive"
+            member.status_by_host = {host: str(status).lower() for host, status in reports.get(member.id, {}).items()}
+            reported = member.status_by_host.get(self._monitor_hosts.get(member.pool_id, ""), "no_monitor")
+            member.status = reported if member.admin_up else "inactive"
         return member
+
+    @cached_property
+    def _monitor_hosts(self) -> dict[str | None, str]:
+        """The UUID of the host that runs each pool's version 2 monitor, by the pool's UUID."""
+        topology = self.topology
+        ports = (port for port in topology.ports.values() if port.container_id and port.host_id)
+        host_by_balancer = {topology.routers.resolve(port.device_id).balancer_id: str(port.host_id) for port in ports}
+        return {pool.id: host_by_balancer.get(pool.balancer_id, "") for pool in topology.pools.values()}
 
     def _decode_container(self, node: Node) -> Container:
         """Decode a service container, with the status reported by the host to which its port is bound.

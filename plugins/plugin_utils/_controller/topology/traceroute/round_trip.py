@@ -27,10 +27,11 @@ from ..explain.remedies import remedy
 from ..flow_state import ReturnPath
 from ..model import NotSimulated, Port, Topology
 from ..model.vm_addresses import is_one_known_vm
-from ..relations import device_of, nearest_uplinks, subnet_of
+from ..relations import device_of, nearest_uplinks, subnet_of, vlan_link
 from ..simulation import Assumptions, Disposition, DropReason, Outcome, State, StepKind, Termination, dhcp, simulate
 from ..simulation.bridge import accepts_frame, claimed_addresses, fixed_addresses
 from ..simulation.router import UNKNOWN_MAC, is_plugged, own_addresses
+from . import services
 from .drop_explainer import DropExplainer, NullExplainer
 from .given_addresses import has_given_address, with_given_addresses
 from .next_hop import next_hop
@@ -241,7 +242,8 @@ class _Conversation(Struct, frozen=True, dict=True):
 
     def _simulate(self, port_id: str | None, packet: Packet, state: State | None = None) -> list[Outcome]:
         """Send a packet into a port and return its possible outcomes. `state` carries over what earlier packets have set up."""
-        return simulate(self.topology, str(port_id), packet, state or State(learned_arp=self._assumed_arp_entries), self.assumptions)
+        outcomes = simulate(self.topology, str(port_id), packet, state or State(learned_arp=self._assumed_arp_entries), self.assumptions)
+        return [whole for outcome in outcomes for whole in services.through_vpn(self.topology, outcome, self.assumptions)]
 
     @cached_property
     def _assumed_arp_entries(self) -> dict[tuple[str, str], str]:
@@ -264,7 +266,7 @@ class _Conversation(Struct, frozen=True, dict=True):
     def _send_from_outside(self) -> Iterator[RoundTrip]:
         """Send the request into each active uplink nearest to the destination, and yield the resulting round trips."""
         source = self.question.source.address
-        segments = [port for port in self.topology.router_ports if port.leads_to_segment and is_in_network(port.network, source)]
+        segments = [port for port in self.topology.router_ports if port.role == "segment" and is_in_network(port.network, source)]
         uplinks = segments or nearest_uplinks(self.topology, device_of(self.topology, self.question.destination))
         if not uplinks:
             raise NotSimulated("no virtual router has an uplink, so it is unknown where traffic from outside enters")
@@ -298,7 +300,7 @@ class _Conversation(Struct, frozen=True, dict=True):
         for arp in self._simulate(source.port, Packet(mac, BROADCAST_MAC, address, neighbour, ARP_REQUEST, ether_type=ARP)):
             neighbour_mac, answering_port = self._arp_answer(arp, neighbour)
             if neighbour_mac is None:
-                yield self._conclude_unanswered_arp(arp, neighbour)
+                yield self._conclude_at_trunk(arp) or self._conclude_unanswered_arp(arp, neighbour)
                 continue
             learned = {(answering_port.device_id, neighbour_mac): answering_port.id} if answering_port else {}
             state = State(learned_macs=learned, learned_arp=self._assumed_arp_entries)
@@ -329,6 +331,14 @@ class _Conversation(Struct, frozen=True, dict=True):
                 if contains(prefix, neighbour):
                     return mac, port
         return None, None
+
+    def _conclude_at_trunk(self, arp: Outcome) -> RoundTrip | None:
+        """Build the round trip for an ARP request that is flooded into a VLAN, or return None for any other."""
+        link = vlan_link(self.topology.port(self.question.source.port).device)
+        if link is None or arp.disposition is not Disposition.NOT_SIMULATED or self.question.destination.kind == "vm":
+            return None
+        is_active, explanation = services.describe_trunk(self.topology, link)
+        return RoundTrip(Reachability.UNKNOWN if is_active else Reachability.BLOCKED, arp, explanation=explanation)
 
     def _conclude_unanswered_arp(self, arp: Outcome, neighbour: str) -> RoundTrip:
         """Build the failed round trip for an unanswered ARP request for the IP address `neighbour`.
@@ -414,7 +424,9 @@ class _Conversation(Struct, frozen=True, dict=True):
                 continue
             arrival = self._find_arrival(request, self.question.destination)
             is_for_router = request.disposition is Disposition.ANSWERED and self.question.destination.kind != "vm"
-            if request.disposition is Disposition.ANSWERED and request.answer is None:  # the agent's own metadata proxy
+            if at_service := self._conclude_at_service(request, conditions):
+                yield at_service
+            elif request.disposition is Disposition.ANSWERED and request.answer is None:  # the agent's own metadata proxy
                 yield RoundTrip(Reachability.REACHES, request, conditions=conditions)
             elif self.question.service.is_one_way and (arrival or is_for_router):
                 yield self._check_delivery(request, arrival, conditions)
@@ -424,6 +436,19 @@ class _Conversation(Struct, frozen=True, dict=True):
                 yield self._conclude_lost_request(request, conditions)
             else:
                 yield from self._send_reply(request, arrival, conditions)
+
+    def _conclude_at_service(self, request: Outcome, conditions: tuple[str, ...]) -> RoundTrip | None:
+        """Build the round trip for a request that ends at a dead pool member, or in a VPN. Return None for any other request."""
+        if request.deliveries and (dead_member := services.explain_dead_member(self.topology, request)):
+            return RoundTrip(Reachability.BLOCKED, request, explanation=dead_member, conditions=conditions)
+        vpn = services.vpn_for(self.topology, request)
+        if vpn is None:
+            return None
+        if failure := services.explain_vpn_failure(self.topology, vpn):
+            return RoundTrip(Reachability.BLOCKED, request, explanation=failure, conditions=conditions)
+        peers = names.listing(tunnel.peer for tunnel in vpn.tunnels)
+        state = f"whose tunnel to {peers} is up, and the other side is outside this cloud" if peers else "which reports no tunnel for it"
+        return replace(_unknown_round_trip(f"it enters {vpn.name(self.topology)}, {state}", request), conditions=conditions)
 
     def _find_arrival(self, outcome: Outcome, goal: Endpoint) -> Termination | None:
         """Return the delivery of a simulated packet to the endpoint `goal`, or None if it does not get there."""

@@ -17,7 +17,7 @@ from ...texts import t
 from ...topology.explain import names as object_names
 from ...topology.model import Host, Lease, NeutronObjects, NeutronPort, Port, Topology, group_by, is_neutron_service_port
 from ...topology.model.vm_addresses import fits_on
-from ...topology.relations import is_from_neutron, sharing_ports, subnets_of
+from ...topology.relations import is_from_neutron, sharing_ports, subnets_of, vlan_link
 from .secondary_addresses import holder_of, likeliest_holder, may_share, translations
 
 _MAX_CANDIDATES = 10  # the most matches to list for an ambiguous name
@@ -186,6 +186,8 @@ def _resolve_name(topology: Topology, query: str) -> list[ResolvedEndpoint]:
     vms = _VmIndex(topology)
     role = _describe_cloud_address(topology, text)
     found = vms.find_by_name(text)
+    if _is_reserved_for_vip(topology, found, text):
+        return [_cloud_address(text, t("locate.role_vip"))]
     if not found and not role and is_ipv4_address(text):
         found = list(vms.find_by_shared_address(text))
     candidates = _describe_candidates(topology, found, _NameMatcher(topology, text).vm_ids)
@@ -201,10 +203,23 @@ def _resolve_name(topology: Topology, query: str) -> list[ResolvedEndpoint]:
         raise EndpointNotFound(reason)
     if vm_ids := _NameMatcher(topology, text).vm_ids:
         raise PortlessVm(topology, query, vm_ids[0])
-    if is_ipv4_address(text) and (role := _describe_translated(topology, text)):
+    if is_ipv4_address(text) and (role := _describe_translated(topology, text) or _describe_behind_trunk(topology, text)):
         return [_cloud_address(text, role)]
     address = _parse_outside_address(topology, query, knows_vms=bool(vms.ports))
     return [_endpoint_without_port(query, "outside", [address])]
+
+
+def _is_reserved_for_vip(topology: Topology, found: list[ResolvedEndpoint], address: str) -> bool:
+    """Return whether the ports with this address only reserve it for a VIP, as the unbound port of a version 1 VIP does."""
+    are_reservations = bool(found) and all(vm["kind"] == "vm" and not (vm["host_id"] or vm["server"]) for vm in found)
+    return are_reservations and any(vip.address == address for vip in topology.vips.values())
+
+
+def _describe_behind_trunk(topology: Topology, address: str) -> str:
+    """Describe an address in a network that a VLAN extends to physical machines. Return "" for any other address."""
+    networks = (str(subnet.bridge) for subnet in subnets_of(topology) if is_in_network(subnet.network, address))
+    link = next(filter(None, (vlan_link(topology.bridges.resolve(network)) for network in networks)), None)
+    return t("locate.role_vlan", vlan=link.vlan) if link else ""
 
 
 def may_name_unread_port(part: Topology, query: str) -> bool:
@@ -248,7 +263,7 @@ def has_attachment(endpoint: ResolvedEndpoint) -> bool:
 def _describe_cloud_address(topology: Topology, address: str) -> str:
     """Describe an address that belongs to a router or lies behind one of its extra routes. Return "" for any other address."""
     for port in topology.ports.values():
-        if port.address == address and not port.container_id:
+        if port.address == address and port.role not in ("container", "monitor"):
             return t("locate.role_address", device=object_names.device(topology, port.device_id))
     for router in topology.neutron.routers.values():
         for route in router.routes or ():

@@ -60,7 +60,7 @@ def _is_infrastructure(topology: Topology, subject: NamedObject) -> bool:
     unbound.
     """
     router = topology.routers.get(subject.id)
-    is_edge = router is not None and any(not port.peer_id and not port.container_id for port in router.ports.known)
+    is_edge = router is not None and any(port.role in ("uplink", "segment") for port in router.ports.known)
     return is_edge or subject.kind == "uplink" or subject.id in topology.neutron.external_networks
 
 

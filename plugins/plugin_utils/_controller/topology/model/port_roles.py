@@ -1,20 +1,50 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Tell uplinks from the other router ports that are bound to hosts, which lead to a storage network or to a single machine."""
+"""Decide what each port is for: a VM, a link, an uplink, a VLAN trunk, one of MidoNet's or Neutron's services, or another segment."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
 from ...network.ip import PRIVATE_NETWORKS, is_in_network, is_ipv4, is_within, parse_network
+from ...network.service_ports import service_role
 from .chains import Rule
-from .devices import Port
+from .devices import Port, PortRole
+from .neutron import is_neutron_service_port
 
 if TYPE_CHECKING:
     from .topology import Topology
 
 
-def find_segment_ports(topology: Topology) -> list[Port]:
+_LINK_LOCAL = "169.254.0.0/16"
+
+
+def assign_roles(topology: Topology) -> None:
+    """Set the role of every port. Call this once everything else is loaded."""
+    vlan_bridges = {port.device_id for port in topology.ports.values() if port.vlan and port.peer_id}
+    for port in topology.ports.values():
+        if port.peer_id:
+            port.role = "link"
+        elif port.kind == "router":
+            port.role = service_role(port.id, port.interface, port.container_id) or "uplink"
+        else:
+            port.role = "trunk" if port.device_id in vlan_bridges and not port.vlan else _role_on_network(topology, port)
+    for port in _segment_ports(topology):
+        # MidoNet gives link-local addresses only to its own services.
+        port.role = "container" if is_in_network(_LINK_LOCAL, port.address) else "segment"
+    vars(topology).pop("uplinks", None)
+
+
+def _role_on_network(topology: Topology, port: Port) -> PortRole:
+    neutron = topology.neutron
+    neutron_port = neutron.ports.get(port.id)
+    if neutron_port and neutron_port.kind == "network:dhcp":
+        return "dhcp"
+    is_physical = port.device_id in neutron.external_networks and neutron.ports.lacks(port.id)
+    return "segment" if port.kind == "vxlan" or is_physical or is_neutron_service_port(neutron_port) else "vm"
+
+
+def _segment_ports(topology: Topology) -> list[Port]:
     """Return the bound router ports that nothing shows to lead to the internet. A port is an uplink if anything about it is unknown."""
     bound = [port for port in topology.router_ports if port.leaves_cloud]
     candidates = [port for port in bound if not _has_signs_of_uplink(topology, port)]

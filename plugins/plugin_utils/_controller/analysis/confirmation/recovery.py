@@ -1,0 +1,55 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Recognise the failures that are over by the end of a run, such as those of an agent that was restarting."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+
+from msgspec import Struct, field
+from msgspec.structs import replace
+
+from ...checks import Check
+from ...diagnosis.entries import FindingKey, finding_key
+from ...model import Finding
+from ...texts import t
+
+# These show only while there is traffic, so a pass may merely mean that it has paused.
+_SEEN_IN_TRAFFIC = ("flow", "pair", "neighbour")
+
+
+def shows_recovery(check: Check) -> bool:
+    """Return whether a pass of a check shows that its earlier failure is over. One good sample of a rate does not."""
+    definition = check.definition
+    return not definition.report.rate and definition.sample is None and definition.subject.kind not in _SEEN_IN_TRAFFIC
+
+
+class Recovery(Struct):
+    """The failures of hosts that have passed in every confirmation round since they last failed.
+
+    Attributes:
+        over: Those failures.
+        unproven: The keys of the failures about which a later round had no evidence. They stand.
+    """
+
+    over: dict[FindingKey, Finding] = field(default_factory=dict)
+    unproven: set[FindingKey] = field(default_factory=set)
+
+    def add_round(self, failures: Iterable[Finding], failing: Collection[FindingKey], passed: Collection[FindingKey]) -> None:
+        """Compare the failures from before a round with the keys of the findings that fail in it, and that pass on new evidence."""
+        for failure in failures:
+            key = finding_key(failure)
+            self.over.pop(key, None)
+            if key in failing:
+                self.unproven.discard(key)
+            elif key not in passed:
+                self.unproven.add(key)
+            elif key not in self.unproven:
+                self.over[key] = failure
+
+    def as_past(self, finding: Finding) -> Finding:
+        """Return a failure that is over as a warning, and any other finding unchanged."""
+        if not self.over or finding.status != "fail" or finding_key(finding) not in self.over:
+            return finding
+        remedy = t("confirmation.over_fix", host=finding.subject.host)
+        return replace(finding, status="warn", message=t("confirmation.over", message=finding.message), remedy=remedy)
