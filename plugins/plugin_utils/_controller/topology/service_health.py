@@ -104,10 +104,11 @@ def vpn_trouble(topology: Topology, container: Container, tunnels: Sequence[VpnT
         return Trouble("silent", "reports no tunnel", f"Run again in a minute. If it stays so, search the agent's log for {container.id}.")
     if not down:
         return _UP
-    condition: Condition = "down" if len(down) == len(tunnels) else "degraded"
-    text = f"is {'down' if condition == 'down' else 'partly down'}: it has no tunnel to its peer {names.listing(sorted({tunnel.peer for tunnel in down}))}"
+    is_wholly_down = len(down) == len(tunnels)
+    peers = names.listing(sorted({tunnel.peer for tunnel in down}))
+    text = f"is {'down' if is_wholly_down else 'partly down'}: it has no tunnel to its peer {peers}"
     fix = "Its owner must compare the key, the peer's address, the subnets and the policies with the other side, and check that it runs."
-    return Trouble(condition, text, fix)
+    return Trouble("down" if is_wholly_down else "degraded", text, fix)
 
 
 def explain_ignored_report(topology: Topology, member: PoolMember, host_id: str | None) -> DropExplanation:
