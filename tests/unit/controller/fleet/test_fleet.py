@@ -452,3 +452,14 @@ def test_without_an_api_the_datapath_tells_the_protocol_of_tunnels(
 )
 def test_most_common(samples: list[Any], common: Any) -> None:
     assert majority.most_common(samples) == common
+
+
+@pytest.mark.parametrize(
+    ("tcp_only", "answered", "is_filter"),
+    [("ab", "a", True), ("ab", "bc", False), ("mn", "a", False)],
+    ids=["no ping crosses a router", "some racks answer", "only the management network is known to filter"],
+)
+def test_routers_that_drop_all_pings_excuse_racks_without_a_server(tcp_only: str, answered: str, is_filter: bool) -> None:
+    """Each letter is a subnet. The tunnels run between a, b and c."""
+    routed = {frozenset(pair) for pair in ("ab", "ac", "bc")}
+    assert server_pings._routers_drop_all_pings({frozenset(tcp_only)}, routed, {frozenset(answered)}) is is_filter

@@ -198,7 +198,8 @@ def _build_ping_filter_test(
     """Return a function that tests whether the network between the two hosts of a tunnel pair filters pings.
 
     Pings count as filtered between two subnets if no ping between them was answered, although a server responds to TCP connections across
-    them. If servers respond to TCP but no ping at all was answered, pings count as filtered for every pair.
+    them. Few subnets have a server, so if no ping crossed any router, and TCP crossed one between subnets of the tunnels, that counts for
+    all of them. If servers respond to TCP but no ping at all was answered, pings count as filtered for every pair.
     """
     networks = ip.Networks({ip.subnet(source.address, source.prefix_length) for host in fleet.hosts for source in host.source_addresses})
 
@@ -218,7 +219,16 @@ def _build_ping_filter_test(
     if not answered:
         return lambda _pair: True
     filtered = {network_pair for network_pair in tcp_only - answered if len(network_pair) == 2}
+    routed = {subnets for subnets in map(subnets_of, pairs) if len(subnets) == 2}
+    if _routers_drop_all_pings(filtered, routed, answered):
+        filtered |= routed
     return lambda pair: subnets_of(pair) in filtered
+
+
+def _routers_drop_all_pings(tcp_only: set[frozenset[str]], routed: set[frozenset[str]], answered: set[frozenset[str]]) -> bool:
+    """Return whether the routers that carry the tunnels forward TCP, but no ping. Each argument is a set of pairs of subnets."""
+    tunnel_subnets = frozenset().union(*routed)
+    return routed.isdisjoint(answered) and any(subnets <= tunnel_subnets for subnets in tcp_only)
 
 
 def _answers_only_tcp(path: ServerPath, traffic: Traffic) -> bool:
