@@ -218,11 +218,16 @@ def _build_ping_filter_test(
     answered |= {subnets_of(pair) for pair in pairs if pair.received}
     if not answered:
         return lambda _pair: True
-    filtered = {network_pair for network_pair in tcp_only - answered if len(network_pair) == 2}
-    routed = {subnets for subnets in map(subnets_of, pairs) if len(subnets) == 2}
+    filtered = _across_routers(tcp_only - answered)
+    routed = _across_routers(map(subnets_of, pairs))
     if _routers_drop_all_pings(filtered, routed, answered):
         filtered |= routed
     return lambda pair: subnets_of(pair) in filtered
+
+
+def _across_routers(paths: Iterable[frozenset[str]]) -> set[frozenset[str]]:
+    """Return the paths, each given by the subnets of its ends, that lead from one subnet to another."""
+    return {subnets for subnets in paths if len(subnets) == 2}
 
 
 def _routers_drop_all_pings(tcp_only: set[frozenset[str]], routed: set[frozenset[str]], answered: set[frozenset[str]]) -> bool:
