@@ -651,17 +651,21 @@ checks:
     keeps: [sample_hosts, sample_addresses]
     none_reason: no tunnel carried a packet between the two samples
     where: peer != ''
-    skip_when: sent_possibly < limit('overlay_tunnel_delivery_least') and not (known(arrived) and arrived) and not loses_requests
+    skip_when: sent_possibly < limit('overlay_tunnel_delivery_least') and not known(arrived) and not loses_requests
     skip_reason: too few packets were sent to tell
     # The two ends count at slightly different times, so a burst can look like loss. It is certain if the far end counted all the while, or
     # if all tunnels of one end show it.
     fails_when: >-
-      not arrived or (known(delivered_ratio) and delivered_ratio < limit('overlay_tunnel_delivered_ratio')
+      (not arrived and (loses_requests or sent_possibly >= limit('overlay_tunnel_delivery_least')))
+      or (known(delivered_ratio) and delivered_ratio < limit('overlay_tunnel_delivered_ratio')
       and ((known(proven_ratio) and proven_ratio < limit('overlay_tunnel_delivered_ratio'))
       or (known(best_ratio) and best_ratio < limit('overlay_tunnel_delivered_ratio'))))
     warns_when: known(delivered_ratio) and delivered_ratio < limit('overlay_tunnel_delivered_ratio')
+    info_when: not arrived
     unknown_when: loses_requests
     message:
+      - when: not arrived and not loses_requests and sent_possibly < limit('overlay_tunnel_delivery_least')
+        text: "{peer} received none of the few tunnel packets that {host} sent, which are too few to show a fault"
       - when: loses_requests and not known(arrived)
         text: "the tunnel from {host} to {peer} may be broken: connections through it get no reply, and the few packets sent are missing"
       - when: not arrived and to_gateway
@@ -682,6 +686,7 @@ checks:
         - >-
           Look for a rate limit on UDP or GRE, an overloaded link, or one bad member of a port channel or ECMP group between {host} and {peer}.
       warn: Run again, because a burst of traffic can look like this. If it stays, look for a rate limit or a bad link between {host} and {peer}.
+      info: Run `ansible-playbook midonet.diagnostics.connectivity`, which decides this with test packets.
       unknown: &test_tunnels run `ansible-playbook midonet.diagnostics.connectivity`, which decides this with test packets
     report:
       label: broken tunnels

@@ -43,19 +43,24 @@ def real_outages() -> list[str]:
     return [name for name, real in real_records().items() if real.playbook == "analyse" and real.causes]
 
 
-def flaws_of_real(name: str, directory: Path) -> list[str]:
+def flaws_of_real(name: str, directory: Path, only: str = "") -> list[str]:
     """Return the flaws() of a real record, working in an empty directory."""
-    return flaws(real_records()[name].unpack(directory), directory / "less")
+    return flaws(real_records()[name].unpack(directory), directory / "less", only)
 
 
-def flaws_of_generated(fault: str, generation: str, directory: Path) -> list[str]:
+def flaws_of_generated(fault: str, generation: str, directory: Path, only: str = "") -> list[str]:
     """Return the flaws() of the smallest fleet with this fault, working in an empty directory."""
     fleet_state, _expected = fleet(smallest((fault,), generation), generation, 1, (fault,))
-    return flaws(write(fleet_state, directory / "whole").path, directory / "less")
+    return flaws(write(fleet_state, directory / "whole").path, directory / "less", only)
 
 
-def flaws(record: Path, scratch: Path) -> list[str]:
-    """Describe each source without which the record's outage passes wrongly. `scratch` is a directory that does not exist yet."""
+def flaws(record: Path, scratch: Path, only: str = "") -> list[str]:
+    """Describe each source without which the record's outage passes wrongly.
+
+    Args:
+        scratch: A directory that does not exist yet.
+        only: The name of the one source to try, or "" for all.
+    """
     whole = Analysis.open(record).diagnosis
     lost = {function["name"] for function in whole["functions"] if function["state"] == "broken"}
     if not lost:
@@ -70,7 +75,9 @@ def flaws(record: Path, scratch: Path) -> list[str]:
         return Analysis.open(scratch).diagnosis
 
     found = []
-    for _group, members in groupby(_sources(Record.open(record), whole), key=lambda source: source.group):
+    chosen = [source for source in _sources(Record.open(record), whole) if only in ("", source.name)]
+    assert chosen
+    for _group, members in groupby(chosen, key=lambda source: source.group):
         sources = list(members)
         # A cause that needs none of a group's sources needs no single one either. That saves two diagnoses in three.
         if len(sources) > 2 and _roots(without(sources)) & _roots(whole):
@@ -95,7 +102,9 @@ def _flaws_of(diagnosis: Diagnosis, whole: Diagnosis, lost: set[str], source: So
     # An idle cloud lacks no evidence. Its functions say that they were not tested.
     details = CheckDetails.of(diagnosis)
     newly_unchecked = _unchecked(diagnosis) - _unchecked(whole)
-    if source.group != "idle" and not any(lost.intersection(details[check].broken_functions) for check in newly_unchecked):
+    concerns_all_functions = source.name.startswith("overlay.flow_sample")
+    is_said = any(concerns_all_functions or lost.intersection(details[check].broken_functions) for check in newly_unchecked)
+    if source.group != "idle" and not is_said:
         yield "nothing says what could not be checked"
 
 

@@ -57,6 +57,18 @@ def test_a_real_outage_does_not_pass_with_less_evidence(name: str, tmp_path: Pat
     assert less_evidence.flaws_of_real(name, tmp_path) == []
 
 
+@pytest.mark.parametrize(
+    ("name", "source"),
+    [("stale-route-added", "learned entries of kind MacEntry"), ("ha-tunnel-between-gateways", "overlay.flow_sample in round 1")],
+)
+def test_a_real_outage_does_not_pass_without_the_source_that_shows_it(name: str, source: str, tmp_path: Path) -> None:
+    assert less_evidence.flaws_of_real(name, tmp_path, only=source) == []
+
+
+def test_a_tunnel_that_loses_its_few_packets_is_not_seen_working(tmp_path: Path) -> None:
+    assert less_evidence.flaws_of_generated("G14", "v5", tmp_path, only="entries in overlay.flow_sample") == []
+
+
 def test_a_cause_outlasts_a_confirmation_round_that_cannot_check_it() -> None:
     verdict = examine(Case(("S29",), "v5", 30, lose=0.1))  # the datapath's listing is lost in that round
     assert verdict.problems() == []

@@ -13,6 +13,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from msgspec import Struct
 from msgspec.structs import replace
 
+from ....module_utils._host.overlay import flow_sample
 from ..model import FUNCTIONS, UNREPORTED, Finding, Function, Vm
 from ..texts import t
 from ..texts.plain import hosts, listed, natural_order
@@ -266,10 +267,15 @@ class Functions:
         """Return the findings that lack evidence and would break the function as failures.
 
         Traffic cannot stand in for them: a fault may spare the packets that were seen, such as small ones or those of other VMs.
+        A lost sample of flows counts for every function, because it alone shows the connections that get no reply.
         """
-        unchecked = (finding for finding in self._findings_by_status.get("unknown", ()) if self._is_uncovered_gap(finding))
+        unchecked = [finding for finding in self._findings_by_status.get("unknown", ()) if self._is_uncovered_gap(finding)]
         could_break = (finding for finding in unchecked if function in self._details[finding.check].broken_functions)
-        return self._relevant(function, could_break)
+        return self._relevant(function, could_break) or list(filter(self._lacks_flow_sample, unchecked))
+
+    def _lacks_flow_sample(self, unknown: Finding) -> bool:
+        is_lost = flow_sample.COMMAND in self._missing_commands.get(unknown.subject.host, ())
+        return is_lost and any(source.command_id == flow_sample.COMMAND for source in unknown.evidence)
 
     def _is_uncovered_gap(self, unknown: Finding) -> bool:
         """Return whether a finding lacks evidence that the operator did not leave out, and that no other check stands in for.
@@ -287,9 +293,18 @@ class Functions:
         return any(not commands.isdisjoint(self._missing_commands.get(host, ())) for host in involved)
 
     def _undecided_losses(self, function: Function) -> list[Finding]:
-        """Return the warnings about thin samples that no further sample has decided, and that would break the function as faults."""
-        thin = (warning for warning in self._findings_by_status.get("warn", ()) if warning.is_thin)
-        return [warning for warning in thin if function in self._impact.functions_broken_by(replace(warning, status="fail"))]
+        """Return the losses that were too small to decide, and that would break the function as faults.
+
+        These are the thin samples that no further sample has decided, and the tunnels that lost the few packets that they carried.
+        """
+        thin = [warning for warning in self._findings_by_status.get("warn", ()) if warning.is_thin]
+        silent = [info for info in self._findings_by_status.get("info", ()) if info.values.get("arrived") is False and info.subject.peer]
+        return [finding for finding in thin + silent if self._would_break(function, replace(finding, status="fail"))]
+
+    def _would_break(self, function: Function, failure: Finding) -> bool:
+        """Return whether a failure breaks the function, directly or as a tunnel to a gateway breaks external connectivity."""
+        is_direct = function in self._impact.functions_broken_by(failure)
+        return is_direct or any(loss.function == function for loss in self._impact.losses([failure]))
 
     def _shows_every_gateway(self, checks: Collection[str]) -> bool:
         """Return whether these passed checks show that every serving gateway forwards traffic.

@@ -111,11 +111,13 @@ class FlowReplay(Struct, frozen=True):
         return " ".join([self.flow.port_id, self.flow.received.destination, *self.decision])
 
     @property
-    def drops_for_unknown_port(self) -> bool:
-        """Whether the flow drops a unicast packet that the topology floods to some VMs, one of which may be its receiver."""
+    def may_miss_unknown_port(self) -> bool:
+        """Whether the flow drops or readdresses a unicast packet that the topology floods to some VMs, one of which may be its receiver."""
         floods = (step for step in self.outcome.steps if step.kind is StepKind.FLOOD)
         is_flooded = any(not is_multicast_mac(step.packet.destination_mac) for step in floods)
-        return self.flow.sent is None and is_flooded and bool(self.outcome.deliveries)
+        sent = self.flow.sent
+        addresses = {(delivery.packet.source, delivery.packet.destination) for delivery in self.outcome.deliveries}
+        return is_flooded and bool(addresses) and (sent is None or (sent.source, sent.destination) not in addresses)
 
     def matches_traffic_key(self, traffic: str) -> bool:
         """Return whether this flow has the ingress port, destination and service in another flow's `traffic` key.
@@ -230,14 +232,14 @@ def _agreement_entry(host: Host, replays: Sequence[FlowReplay]) -> RevalidatedFl
     """Build the entry for a host on which no flow contradicts the topology.
 
     `confirmed` counts the flows that forward IPv4 packets as simulated. It is None if the sample or the datapath was not read in
-    full, or if a drop cannot be judged because a bridge has forgotten where the receiver is.
+    full, or if a flow cannot be judged because a bridge has forgotten where the receiver is.
     """
     for subsystem in ("flow_sample", "datapath"):
         lacks_data = host.collection_state(subsystem) == "unknown" or not host.is_complete(subsystem)
         if lacks_data and host.collection_state("flow_sample") != "not_applicable":
             return RevalidatedFlows(host=host.name, confirmed=None, reason=host.why_missing(subsystem))
-    if dropping := next((replay.flow for replay in replays if replay.drops_for_unknown_port), None):
-        return RevalidatedFlows(host=host.name, confirmed=None, reason=t("flows.unknown_port", address=dropping.received.destination))
+    if doubtful := next((replay.flow for replay in replays if replay.may_miss_unknown_port), None):
+        return RevalidatedFlows(host=host.name, confirmed=None, reason=t("flows.unknown_port", address=doubtful.received.destination))
     forwarding = (replay for replay in replays if replay.flow.sent and replay.flow.sent.ether_type == IPV4)
     return RevalidatedFlows(host=host.name, confirmed=sum(replay.verdict == "agrees" for replay in forwarding))
 
