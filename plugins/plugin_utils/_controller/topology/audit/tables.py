@@ -82,10 +82,11 @@ def against_anti_spoofing(cloud: Cloud, port: Port) -> Iterator[Problem]:
         yield Problem(Kind.BROKEN, subject, text, fix, [port.id], place=bridge.id, prefixes=prefixes)
     for subnet in bridge.subnets.all():
         lease = subnet.leases_by_mac.get(mac)
-        if subnet.enabled and lease and not all(contains(prefix, str(lease.address)) for prefix in prefixes):
-            text = f"DHCP of {network} gives {subject} the address {lease.address}, but its filter allows only {names.listing(prefixes)}"
+        excluding = [prefix for prefix in prefixes if lease and not contains(prefix, str(lease.address))]
+        if subnet.enabled and lease and excluding:
+            text = f"DHCP of {network} gives {subject} the address {lease.address}, but its filter allows only {names.listing(excluding)}"
             fix = f"Correct the DHCP entry of {mac}, or the rule in {names.chain(topology, port.in_filter)}."
-            yield Problem(Kind.BROKEN, subject, text, fix, [port.id], place=bridge.id, prefixes=[lease.address])
+            yield Problem(Kind.BROKEN, subject, text, fix, [port.id], place=bridge.id, prefixes=[lease.address], nodes=[port.in_filter])
 
 
 def _anti_spoofing_values(topology: Topology, port: Port, field: str) -> list[str]:

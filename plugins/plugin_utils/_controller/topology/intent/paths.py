@@ -16,6 +16,7 @@ from msgspec.structs import replace
 from ...model import Function
 from ...network.endpoint import Endpoint, outside
 from ...network.ip import PRIVATE_NETWORKS, MalformedAddress, is_in_network, is_ipv4
+from ...network.packet import ARP
 from ..audit import Kind, Problem
 from ..audit.cloud import Cloud
 from ..model import NotSimulated, Topology
@@ -316,9 +317,11 @@ class Paths:
         # The audit reports only one end of a disabled link, so its problem with the peer port also explains this violation.
         port = self._topology.ports.get(problem.subject.id)
         example = "" if self._ports_with_stand_ins(loss.question) else trace_command(loss.question, assumptions.snat_port)
-        return Violation(
-            replace(problem, kind=kind, text=text, function=function, example=example), suspects=[port.peer_id] if port else []
-        )
+        suspects = [port.peer_id] if port else []
+        drop = loss.round_trip.lost_arp.terminations[0] if loss.round_trip.lost_arp else loss.termination
+        if drop.packet.ether_type == ARP:  # the audit compares a port's anti-spoofing rules with its DHCP entry
+            suspects.append(drop.port)
+        return Violation(replace(problem, kind=kind, text=text, function=function, example=example), suspects)
 
     def _affected_vms(self, intent: Intent, destination: Endpoint | None = None) -> list[str]:
         """Return the port UUIDs of the VMs that a violation affects: the receiver, or else the sender, or else a load balancer's VMs.
