@@ -515,7 +515,7 @@ ansible_facts:
             link: {description: The interface., type: str}
             kind: {description: 'The queueing discipline, such as fq_codel, netem or ingress.', type: str}
             dropped: {description: Number of packets that it dropped between the samples., type: int}
-            passed: {description: Number of packets that it sent in that time., type: int}
+            passed: {description: Number of packets that it let through in that time., type: int}
         security:
           description: SELinux and AppArmor.
           type: dict

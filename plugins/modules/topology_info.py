@@ -129,6 +129,21 @@ topology:
             peer: {description: The public address of the other side., type: str}
             remote: {description: The subnet on the other side., type: str}
             is_up: {description: Whether it has a security association., type: bool}
+    qos_policies:
+      description: QoS policies; not read from the API.
+      type: list
+      elements: dict
+      contains:
+        id: {description: UUID., type: str}
+        name: {description: Name., type: str}
+    bandwidth_limits:
+      description: The bandwidth limits of QoS policies; not read from the API.
+      type: list
+      elements: dict
+      contains:
+        id: {description: UUID., type: str}
+        policy_id: {description: UUID of its policy., type: str}
+        max_kbps: {description: 'The rate, in kbit/s.', type: int}
     traces:
       description: Trace requests.
       type: list
@@ -620,6 +635,8 @@ topology:
     pool_members: []
     health_monitors: null
     containers: []
+    qos_policies: null
+    bandwidth_limits: null
     traces: []
     origin:
       source: nsdb

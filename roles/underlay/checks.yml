@@ -1783,8 +1783,16 @@ checks:
     fails_when: dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_link_drop_fail_ratio') and victims == 'vms'
     warns_when: dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_discard_warn_ratio') and victims in ['vms', 'maybe_vms']
     info_when: dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_discard_warn_ratio')
-    keeps: [link]
+    keeps: [link, vm_ports]
     message:
+      - when: known(policy) and known(limit_kbps)
+        text: >-
+          {vm} sends more than the {limit_kbps} kbit/s of QoS policy {policy}, which dropped {dropped} of its {dropped + passed} packets in
+          {seconds:.0f} s
+      - when: known(policy)
+        text: "{vm} sends more than QoS policy {policy} allows, which dropped {dropped} of its {dropped + passed} packets in {seconds:.0f} s"
+      - when: known(vm)
+        text: "the queueing discipline {counter} dropped {dropped} of the {dropped + passed} packets of {vm} in {seconds:.0f} s"
       - when: place == 'checksum'
         text: >-
           {dropped} of {dropped + passed} UDP packets were discarded for a wrong checksum in {seconds:.0f} s; VXLAN tunnels use UDP,
@@ -1810,6 +1818,8 @@ checks:
         text: Compare `ip xfrm policy` on {host} and its peers, and check that their IPsec services are running and have established their connections.
       - when: place == 'too_large'
         text: Compare the MTU of the VMs with that of the interfaces and routes on {host} (`ip link; ip route`).
+      - when: known(policy_id)
+        text: If the limit is too low, raise it in QoS policy {policy_id}, or give the port another policy. The agent sets the tap's limit from it.
       - when: place == 'queue'
         text: Look at `tc -s qdisc show dev {link}` on {host}. Remove a limit that is not intended, or find what fills the link.
       - when: place == 'vm'

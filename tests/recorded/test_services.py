@@ -8,19 +8,32 @@ import re
 from pathlib import Path
 
 import pytest
+import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import reachability_info
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.confirmation.recovery import Recovery
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.entries import finding_key
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.hosts import _is_uplink
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding, Subject
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent, service_health, traceroute
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.diff.comparison import changes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix.builder import build_matrix
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_status.verdict import (
+    PortEvidence,
+    evaluate_vm_status,
+)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from nova_edits import record_with, replaced
+from nova_edits import record_with, replaced, rewritten
 from real_records import real_records
 
 PACKETS = Path(__file__).with_name("services") / "packets"
 CONNECTION = re.compile(r"(?P<source>\w+):(?P<address>[\d.]+):(?P<port>\d+) +(?P<worked>\d+) of (?P<tried>\d+)")
+WEB2_PORT = "bbddbd57-5d47-45d8-a629-979213e34add"
+POLICY = "c514e03e-4dbd-4582-81c2-afcb4044fadd"
+LIMIT = "ff33f1b1-2213-4021-82c4-a888141953ba"
 V1_POOL = "ec6ef230-f182-4039-ae79-4566b9c58adc"
 
 
@@ -28,8 +41,8 @@ def topology_of(name: str, directory: Path) -> Topology:
     return Analysis.open(real_records()[f"services-{name}"].unpack(directory)).topology
 
 
-def ask(topology: Topology, source: str, destination: str, port: str = "80") -> traceroute.Answer:
-    [question] = reachability_info._build_questions(topology, {"from": source, "to": destination, "service": f"tcp/{port}"})
+def ask(topology: Topology, source: str, destination: str, service: str = "tcp/80") -> traceroute.Answer:
+    [question] = reachability_info._build_questions(topology, {"from": source, "to": destination, "service": service})
     return traceroute.ask(topology, question)
 
 
@@ -41,7 +54,8 @@ def test_the_simulation_agrees_with_real_connections(file: Path, tmp_path: Path)
         if tried["source"] == "metal1":  # a physical machine cannot be the source of a trace
             continue
         real[tried[0]] = {tried["tried"]: "reaches", "0": "blocked"}.get(tried["worked"], "depends")
-        simulated[tried[0]] = ask(topology, tried["source"].replace("outside", "100.64.9.9"), tried["address"], tried["port"]).verdict.value
+        source = tried["source"].replace("outside", "100.64.9.9")
+        simulated[tried[0]] = ask(topology, source, tried["address"], f"tcp/{tried['port']}").verdict.value
     assert len(real) > 10
     assert simulated == real
 
@@ -120,3 +134,117 @@ def test_a_failure_is_over_only_if_every_later_round_shows_it(rounds: str, is_ov
         keys = {result: [finding_key(failure)]}
         recovery.add_round([failure], failing=keys.get("fail", ()), passed=keys.get("pass", ()))
     assert recovery.as_past(failure).status == ("warn" if is_over else "fail")
+
+
+def test_what_rests_on_a_restarting_agents_ports_is_over_too(tmp_path: Path) -> None:
+    diagnosis = Analysis.open(real_records()["services-agent-restarts-during-run"].unpack(tmp_path)).diagnosis
+    [dead_end] = (finding for group in diagnosis["warnings"] for finding in group["findings"] if finding["check"] == "topology.dead_ends")
+    assert dead_end["message"].startswith("over by the end of the run")
+
+
+def reasons_of_locate(analysis: Analysis, name: str) -> list[tuple[str, str | None, str]]:
+    """Return the status, owner and text of each stage of a VM or VIP that is about a service or a bandwidth limit, and does not work."""
+    endpoint = resolve_endpoint(analysis.topology, name)
+    evidence = PortEvidence(endpoint, endpoint["host"], [], None, None, [])
+    [stages] = evaluate_vm_status(analysis.topology, analysis.diagnosis, [evidence], ANY).stages
+    relevant = (stage for stage in stages if stage.name == "services" or "QoS" in stage.text)
+    return [(stage.status.value, stage.owner, stage.text) for stage in relevant if stage.status.value != "works"]
+
+
+@pytest.mark.parametrize(
+    ("record", "name", "reason"),
+    [
+        ("healthy", "web1", None),
+        ("healthy", "app1", None),
+        ("healthy", "203.0.113.30", None),
+        ("vpn-wrong-key", "app1", ("limited", "tenant", "no tunnel to its peer 203.0.113.11")),
+        ("vpn-wrong-key", "web1", None),
+        ("containers-no-host-later", "shop1", ("broken", "operator", "no host runs its container")),
+        ("all-members-down", "203.0.113.30", ("limited", "tenant", "has no member that is up")),
+        ("one-member-down", "web2", ("limited", "tenant", "member 10.0.1.12:80 is down")),
+        ("one-member-down", "app1", None),
+    ],
+)
+def test_locate_gives_a_service_as_the_reason(record: str, name: str, reason: tuple[str, str, str] | None, tmp_path: Path) -> None:
+    found = reasons_of_locate(Analysis.open(real_records()[f"services-{record}"].unpack(tmp_path)), name)
+    assert [(status, owner) for status, owner, _text in found] == ([reason[:2]] if reason else [])
+    assert reason is None or reason[2] in found[0][2]
+
+
+def with_qos_policy(directory: Path) -> Record:
+    """Return the throttled record with what today's reader prints for the policy and its limit, which it did not read then."""
+    tree = recorded_nsdb.recording("5.6.0-neutron-tree")
+    policy = f'id {recorded_nsdb.in_protobuf(POLICY)}name: "bronze"\nshared: false\n'
+    limit = f"id {recorded_nsdb.in_protobuf(LIMIT)}max_kbps: 64\nmax_burst_kb: 32\npolicy_id {recorded_nsdb.in_protobuf(POLICY)}"
+    template = next(node for path, node in tree.items() if path.startswith(f"{recorded_nsdb.MODELS}/Chain/"))
+    for kind, uuid, text in (("QosPolicy", POLICY, policy), ("QosRuleBandwidthLimit", LIMIT, limit)):
+        tree.setdefault(f"{recorded_nsdb.MODELS}/{kind}", {**template, "text": ""})
+        tree[f"{recorded_nsdb.MODELS}/{kind}/{uuid}"] = {**template, "text": text}
+    [output] = recorded_nsdb.redacted(recorded_nsdb.output_of(tree))
+    sections = "".join(re.findall(r"^### Qos\w+\n\[.*\n", output.stdout, re.MULTILINE))
+
+    def add_policy(text: str) -> str:
+        text = text.replace('"listed": {', '"listed": {"QosPolicy": 1, "QosRuleBandwidthLimit": 1, ')
+        text = text.replace('"interface_name":"tapbbddbd57-5d"', f'"interface_name":"tapbbddbd57-5d","qos_policy_id":"{POLICY}"')
+        return text.replace("### TraceRequest\n", f"{sections}### TraceRequest\n")
+
+    return record_with(directory, [rewritten("controller", "topology.nsdb", add_policy)], name="services-qos-throttled")
+
+
+def test_drops_by_a_bandwidth_limit_name_the_vm_the_policy_and_the_rate(tmp_path: Path) -> None:
+    analysis = Analysis(with_qos_policy(tmp_path))
+    message = "web2 sends more than the 64 kbit/s of QoS policy bronze, which dropped 117 of its 209 packets in 10 s"
+    [finding] = (one for group in analysis.diagnosis["warnings"] for one in group["findings"] if "QoS" in one["message"])
+    assert (finding["message"], finding["values"]["vm_ports"]) == (message, [WEB2_PORT])
+    assert reasons_of_locate(analysis, "web2") == [("limited", "operator", message)]
+
+
+def test_a_tap_whose_filter_drops_everything_is_a_cause(tmp_path: Path) -> None:
+    """An ingress discipline counts the packets that it drops as sent too, so total loss looked like the loss of one half."""
+
+    def drop_all(text: str) -> str:
+        return re.sub(r"(ingress ffff: dev tapbbddbd57-5d .*\n Sent \d+ bytes (\d+) pkt \(dropped )\d+", r"\g<1>\2", text)
+
+    record = record_with(tmp_path, [rewritten("gw1", "underlay.queues", drop_all)], name="services-qos-throttled")
+    [cause] = Analysis(record).diagnosis["causes"]
+    assert "dropped 209 of the 209 packets of web2" in cause["description"]
+    assert cause["impact"]["vm_count"] == 1
+
+
+def senders_to(topology: Topology, name: str, address: str) -> set[str]:
+    destinations = (one for one in build_matrix(topology)["destinations"] if (one["name"], one["addresses"]) == (name, [address]))
+    return {vm for destination in destinations for entry in destination["from_vms"] for vm in entry["vms"]}
+
+
+def test_the_matrix_follows_a_vpn(tmp_path: Path) -> None:
+    topology = topology_of("healthy", tmp_path)
+    assert senders_to(topology, "shop1", "10.0.3.11") == {"app1", "ids1"}
+    assert "shop1" in senders_to(topology, "app1", "10.0.2.11")
+
+
+def test_the_matrix_says_that_it_takes_a_vpn_to_be_up(tmp_path: Path) -> None:
+    topology = topology_of("vpn-wrong-key", tmp_path)
+    assert any(outage.startswith("VPNs (") for outage in build_matrix(topology)["assumed_up"])
+    assert ask(topology, "app1", "10.0.3.11").verdict.value == "blocked"
+
+
+def test_compare_names_the_vpn_that_went_down(tmp_path: Path) -> None:
+    found = changes(topology_of("healthy", tmp_path), topology_of("vpn-wrong-key", tmp_path))
+    lost = [change.cause.edit.text for change in found.changes if change.kind == "lost" and change.cause.example.endswith("to 10.0.3.11")]
+    assert found.contradicted == []
+    assert lost
+    assert all("the VPN of router r-alpha is down" in text for text in lost)
+
+
+def test_a_router_answers_pings_through_its_vpn(tmp_path: Path) -> None:
+    assert ask(topology_of("healthy", tmp_path), "shop1", "10.0.2.1@any", "icmp").verdict.value == "reaches"
+
+
+@pytest.mark.parametrize("later", ["containers-no-host", "all-members-down"])
+def test_both_engines_agree_on_a_vpn_that_is_stopped_or_gone(later: str, tmp_path: Path) -> None:
+    found = changes(topology_of("healthy", tmp_path), topology_of(later, tmp_path))
+    texts = " ".join(change.cause.edit.text for change in found.changes)
+    assert found.contradicted == []
+    assert "port vpn-d2378eac of router r-alpha " in texts
+    assert "LOCAL_REDIRECT" not in texts
+    assert "r-alpha of router" not in texts

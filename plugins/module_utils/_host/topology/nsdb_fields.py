@@ -14,14 +14,17 @@ PLAIN_KINDS = (
     ("PoolMember", "pool_members", "PoolMember"),
     ("HealthMonitor", "health_monitors", "HealthMonitor"),
     ("ServiceContainer", "", "Container"),
+    ("QosPolicy", "", "QosPolicy"),
+    ("QosRuleBandwidthLimit", "", "BandwidthLimit"),
     ("TraceRequest", "traces", "TraceRequest"),
 )
 KINDS_IN_EVERY_PART = (
-    "TraceRequest",
+    "QosPolicy", "QosRuleBandwidthLimit", "TraceRequest",
 )
 
 # The fields that may leave a host, by class of the model. "NAME[]" is a repeated field.
 V5_FIELDS = {
+    "BandwidthLimit": "policy_id max_kbps",
     "BgpNetwork": "subnet",
     "BgpPeer": "address router_id localAS as_number keep_alive hold_time connect_retry",
     "Binding": "",
@@ -57,6 +60,7 @@ V5_FIELDS = {
     " outbound_filter_id tunnel_key service_container_id insertion_ids srv_insertion_ids vni tunnel_ip qos_policy_id "
     "inbound_mirror_ids[] post_in_filter_mirror_ids[] pre_out_filter_mirror_ids[] outbound_mirror_ids[] bgpStatus",
     "PortGroup": "name stateful",
+    "QosPolicy": "name",
     "Route": "next_hop dst_subnet src_subnet next_hop_gateway next_hop_port_id weight learned",
     "Router": "name tenant_id admin_state_up inbound_filter_id outbound_filter_id inbound_mirror_ids[] outbound_mirror_ids[] as_number"
     " local_redirect_chain_id forward_chain_id load_balancer_id",
@@ -71,6 +75,7 @@ V5_FIELDS = {
     "ZoneMember": "host_id ip",
 }
 LEGACY_FIELDS = {
+    "BandwidthLimit": "",
     "BgpNetwork": "nwPrefix prefixLength",
     "BgpPeer": "peerAddr portId localAS peerAS bgpStatus",
     "Binding": "localDeviceName",
@@ -102,6 +107,7 @@ LEGACY_FIELDS = {
     "Port": "type device_id peerId hostId interfaceName properties vif_id adminStateUp hwAddr portAddr nwAddr nwLength vlanId "
     "inboundFilter outboundFilter tunnelKey bgpStatus",
     "PortGroup": "name stateful",
+    "QosPolicy": "name",
     "Route": "nextHop dstNetworkAddr dstNetworkLength srcNetworkAddr srcNetworkLength nextHopGateway nextHopPort weight learned",
     "Router": "name properties tenant_id adminStateUp inboundFilter outboundFilter loadBalancer",
     "Rule": "jumpToChainID natTargets nwStart nwEnd tpStart tpEnd",

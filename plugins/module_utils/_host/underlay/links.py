@@ -168,7 +168,7 @@ class DroppingQueue(TypedDict):
     link: Annotated[str, "The interface."]
     kind: Annotated[str, "The queueing discipline, such as fq_codel, netem or ingress."]
     dropped: Annotated[int, "Packets that it dropped between the samples (count)."]
-    passed: Annotated[int, "Packets that it sent in that time (count)."]
+    passed: Annotated[int, "Packets that it let through in that time (count)."]
 
 
 _QUEUES_COMMAND = "underlay.queues"
@@ -194,5 +194,11 @@ def build_queues(evidence: Evidence) -> list[DroppingQueue]:
             continue
         deltas = counter_deltas(before, qdisc, ("sent", "dropped"))
         if deltas and deltas["dropped"]:
-            dropping.append(DroppingQueue(link=qdisc["link"], kind=qdisc["kind"], dropped=deltas["dropped"], passed=deltas["sent"] or 0))
+            passed = _packets_passed(qdisc["kind"], deltas["sent"] or 0, deltas["dropped"])
+            dropping.append(DroppingQueue(link=qdisc["link"], kind=qdisc["kind"], dropped=deltas["dropped"], passed=passed))
     return dropping
+
+
+def _packets_passed(kind: str, sent: int, dropped: int) -> int:
+    """Return how many packets got through a queueing discipline. One that only holds filters counts its drops as sent too."""
+    return max(0, sent - dropped) if kind in ("ingress", "clsact") else sent

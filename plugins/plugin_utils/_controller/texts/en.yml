@@ -1091,6 +1091,8 @@ confirmation:
   gone: "gone when checked again: {message}"
   over: "over by the end of the run: {message}"
   over_fix: Nothing needs mending now. If nobody was restarting its services, search the logs of {host} for the reason.
+  over_restart_fix: >-
+    The agent on {host} was restarted, and nothing needs mending now. If nobody meant to restart it, read /var/log/midolman/midolman.log there.
   refuted: "ruled out by further traffic: {message}"
   passed: its evidence was lost at first, and showed nothing wrong when it was collected again
   overtaken: "changed after collection from its host: {message}"
@@ -1116,7 +1118,7 @@ thin_sample:
     - "A small loss on {host} did not go on when sampled again: {message}"
 
 flows:
-  unknown_port: a flow drops packets for {address}, and no MAC table says which port has that address
+  unknown_port: a flow drops or translates packets for {address}, and no MAC table says which port has that address
   drops: it drops {packet}
   sends: ["it sends {packet} to {place} as {nat}", "it sends {packet} to {place}"]
   nowhere: a port that is gone
@@ -1212,6 +1214,7 @@ stage_name:
   ingress: floating IP
   groups: groups
   metadata: metadata
+  services: services
   replies: replies
   topology: topology
   host: host
@@ -1243,6 +1246,7 @@ action:
   summary: ['{action}. Reason: {reason}', '{action}']
 
 stage_text:
+  service_up: '{service} is up'
   nova: ['Nova shows the VM as {status}: {detail}', 'Nova shows the VM as {status}']
   stuck: '{state}, without progress for {time}'
   shelved: the port is not bound and no host has the VM, so it is probably shelved
@@ -1665,6 +1669,7 @@ matrix:
   uplinks_down: uplinks ({names})
   agents_down: agents ({names})
   sessions_down: BGP sessions ({names})
+  vpns_down: VPNs ({names})
   ports_down: inactive ports ({names})
   no_uplink: no router has a bound uplink, so traffic from the internet was not simulated
   unbound: "not bound to a host, and so left out: {names}"

@@ -12,7 +12,8 @@ from msgspec import Struct
 
 from ..network.endpoint import Endpoint
 from ..network.ip import MalformedAddress, contains, parse_network
-from .model import Device, FloatingAddress, NeutronRoute, NeutronSubnet, Port, Route, Router, Rule, Topology
+from .model import Bridge, Device, FloatingAddress, NeutronRoute, NeutronSubnet, Port, Route, Router, Rule, Topology
+from .model.services import VpnTunnel
 
 
 class CloudSubnet(Struct, frozen=True):
@@ -200,3 +201,22 @@ def sharing_ports(topology: Topology, reserving_id: str, address: str) -> list[s
     if with_exact_pair or reserving is None or reserving.device_id or reserving.host:
         return with_exact_pair
     return [port.id for port in bound_ports if port.may_share(address)]
+
+
+def vpn_far_end(topology: Topology, tunnel: VpnTunnel) -> Port | None:
+    """Return the port of the container that has the other end of a tunnel up, or None if no container in this cloud has."""
+    mirrored = VpnTunnel(tunnel.remote, tunnel.peer, tunnel.address, tunnel.local, is_up=True)
+    peers = (container for container in topology.containers.values() if mirrored in container.tunnels)
+    return next((topology.ports.get(container.port_id or "") for container in peers), None)
+
+
+def bandwidth_limit(topology: Topology, port: Port) -> tuple[str, int | None] | None:
+    """Return the UUID of a port's QoS policy, and its limit in kbit/s if that was read. Return None if no policy limits the port.
+
+    A port's own policy replaces its network's (MidoNet's PortMapper).
+    """
+    policy_id = port.qos_policy_id or (port.device.qos_policy_id if isinstance(port.device, Bridge) else None)
+    limits = [limit.max_kbps for limit in topology.bandwidth_limits.values() if limit.policy_id == policy_id]
+    if policy_id is None or (topology.bandwidth_limits.is_intact and not limits):
+        return None
+    return policy_id, limits[0] if len(limits) == 1 else None

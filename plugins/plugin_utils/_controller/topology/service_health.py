@@ -8,7 +8,7 @@ large cloud always has some. An uneven load balancer loses nothing, but leaves a
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import Literal
 
 from msgspec import Struct
@@ -18,7 +18,7 @@ from .explain import drops, names
 from .explain.drops import DropExplanation
 from .explain.names import NamedObject
 from .explain.remedies import midonet_cli, remedy
-from .model import Container, Pool, PoolMember, Port, Route, Router, Topology, Vip
+from .model import Container, Device, Pool, PoolMember, Port, Route, Router, Topology, Vip
 from .model.services import VpnTunnel
 from .relations import is_from_neutron
 from .running_vms import RunningVms
@@ -41,12 +41,14 @@ class ServiceHealth(Struct, frozen=True):
     Attributes:
         description: The service with its project and addresses.
         vm_ports: The UUIDs of the ports of the running VMs that use a VPN.
+        addresses: A load balancer's VIPs, and their floating IPs.
     """
 
     subject: NamedObject
     description: str
     trouble: Trouble
     vm_ports: Sequence[str] = ()
+    addresses: Sequence[str] = ()
 
 
 _UP = Trouble("up")
@@ -59,13 +61,23 @@ def balancers(topology: Topology) -> Iterator[ServiceHealth]:
     Raises:
         NotSimulated: The load balancers, or their routers' ports, were not read in full.
     """
+    for router in topology.routers.values():
+        yield from _balancer_of(topology, router)
+
+
+def _balancer_of(topology: Topology, router: Router) -> Iterator[ServiceHealth]:
+    """Yield the state of a router's load balancer, if it has an enabled VIP with members."""
+    if not router.balancer_id:
+        return
     pools_with_members = {member.pool_id for member in topology.pool_members.all()}
-    for router in (router for router in topology.routers.values() if router.balancer_id):
-        vips = [vip for vip in balancer.enabled_vips(topology, str(router.balancer_id)) if vip.pool_id in pools_with_members]
-        if vips:
-            subject = NamedObject("load balancer", str(router.balancer_id), names.listing(sorted({str(vip.address) for vip in vips})))
-            description = _with_project(topology, router, f"{subject}{_floating_addresses(topology, router, vips)}")
-            yield ServiceHealth(subject, description, next(_balancer_troubles(topology, router, vips), _UP))
+    vips = [vip for vip in balancer.enabled_vips(topology, router.balancer_id) if vip.pool_id in pools_with_members]
+    if not vips:
+        return
+    fixed = sorted({str(vip.address) for vip in vips})
+    floating = _floating_addresses(topology, router, vips)
+    subject = NamedObject("load balancer", router.balancer_id, names.listing(fixed))
+    description = _with_project(topology, router, f"{subject} at {names.listing(floating)}" if floating else str(subject))
+    yield ServiceHealth(subject, description, next(_balancer_troubles(topology, router, vips), _UP), addresses=[*fixed, *floating])
 
 
 def vpns(topology: Topology) -> Iterator[ServiceHealth]:
@@ -74,7 +86,11 @@ def vpns(topology: Topology) -> Iterator[ServiceHealth]:
     Raises:
         NotSimulated: The containers or their routers' routes were not read in full.
     """
-    containers = [container for container in topology.containers.all() if container.kind == "ipsec" and container.port_id in topology.ports]
+    return _vpns_among(topology, topology.containers.all())
+
+
+def _vpns_among(topology: Topology, candidates: Iterable[Container]) -> Iterator[ServiceHealth]:
+    containers = [container for container in candidates if container.kind == "ipsec" and container.port_id in topology.ports]
     vms = RunningVms(topology).running if containers else []
     for container in containers:
         port = topology.port(container.port_id)
@@ -90,9 +106,45 @@ def vpns(topology: Topology) -> Iterator[ServiceHealth]:
         yield ServiceHealth(subject, description, vpn_trouble(topology, container, container.tunnels), users)
 
 
+def services_of(topology: Topology, port: Port, addresses: Collection[str]) -> Iterator[ServiceHealth]:
+    """Yield the state of the VPNs that a VM uses, and of the load balancers that it is a member of. A part of the topology will do.
+
+    Args:
+        addresses: The fixed IP addresses of the VM's port.
+
+    Raises:
+        NotSimulated: The routes or the load balancers of the VM's routers were not read in full.
+    """
+    routers = _linked_devices(port.device)
+    router_ports = (router_port for router in routers for router_port in router.ports.known)
+    containers = filter(None, (topology.containers.get(router_port.container_id or "") for router_port in router_ports))
+    yield from (vpn for vpn in _vpns_among(topology, containers) if port.id in vpn.vm_ports)
+    pools = (member.pool_id for member in topology.pool_members.values() if member.address in addresses)
+    for router_id in sorted(_near(topology, routers).intersection(map(topology.pool_routers.get, pools))):
+        yield from _balancer_of(topology, topology.routers[router_id])
+
+
+def _near(topology: Topology, routers: list[Device]) -> set[str]:
+    """Return the UUIDs of these routers and of those on their private networks. Farther away, other tenants reuse their addresses."""
+    networks = (network for router in routers for network in _linked_devices(router) if network.id in topology.bridges)
+    private = (network for network in networks if network.id not in topology.neutron.external_networks)
+    return {router.id for router in routers} | {device.id for network in private for device in _linked_devices(network)}
+
+
+def _linked_devices(device: Device) -> list[Device]:
+    return [port.peer.device for port in device.ports.known if port.peer]
+
+
 def vpn_routes(topology: Topology, port: Port) -> list[Route]:
     """Return the routes that lead to a VPN's peers through its container's port. Raises NotSimulated."""
     return [route for route in topology.routers.resolve(port.device_id).routes.all() if route.port_id == port.id and route.gateway]
+
+
+def routes_of_stopped_vpn(topology: Topology, router: Router) -> list[Route]:
+    """Return a router's routes to the peers of a VPN whose container's port is not active. Raises NotSimulated."""
+    containers = ((port, topology.containers.get(port.container_id or "")) for port in router.ports.known if not port.is_active)
+    ports = (port for port, container in containers if container and container.kind == "ipsec")
+    return [route for port in ports for route in vpn_routes(topology, port)]
 
 
 def vpn_trouble(topology: Topology, container: Container, tunnels: Sequence[VpnTunnel]) -> Trouble:
@@ -207,12 +259,11 @@ def _advise_disabling(topology: Topology, member: PoolMember) -> str:
     return remedy(advice + ": `neutron lbaas-member-update --admin-state-up False {} {}`.", member.id, member.pool_id)
 
 
-def _floating_addresses(topology: Topology, router: Router, vips: list[Vip]) -> str:
-    """Return the floating IPs of a load balancer's own port as a suffix of its name, or ""."""
+def _floating_addresses(topology: Topology, router: Router, vips: list[Vip]) -> list[str]:
+    """Return the floating IPs of a load balancer's own port."""
     by_port = topology.neutron.floating_ips_by_port
     associated = (floating for port in router.ports.known for floating in by_port.get(port.peer_id or "", ()))
-    addresses = sorted(floating.address for floating in associated if any(vip.address == floating.fixed_address for vip in vips))
-    return f" at {names.listing(addresses)}" if addresses else ""
+    return sorted(floating.address for floating in associated if any(vip.address == floating.fixed_address for vip in vips))
 
 
 def _with_project(topology: Topology, router: Router, service: str) -> str:

@@ -56,7 +56,7 @@ services-vpn-healthy-trace:
 services-qos-throttled:
   truth: web2's QoS policy was lowered to 64 kbit/s
   exit: 0
-  says: [dropped 117 of 326 packets]
+  says: [dropped 117 of the 209 packets of web2]
 services-mirror-target-gone:
   truth: the tap of ids1, which gets a copy of web1's traffic, was deleted
   exit: 2
@@ -74,5 +74,5 @@ services-trunk-wrong-vlan:
 services-agent-restarts-during-run:
   truth: compute1's agent was restarted during the run, and the last two rounds show it well again
   exit: 0
-  says: [over by the end of the run]
+  says: [over by the end of the run, The agent on compute1 was restarted]
   never: [mm-ctl --unbind-port]

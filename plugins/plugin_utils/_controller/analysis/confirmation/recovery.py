@@ -11,11 +11,13 @@ from msgspec.structs import replace
 
 from ...checks import Check
 from ...diagnosis.entries import FindingKey, finding_key
+from ...fleet.hosts import Host
 from ...model import Finding
 from ...texts import t
 
 # These show only while there is traffic, so a pass may merely mean that it has paused.
 _SEEN_IN_TRAFFIC = ("flow", "pair", "neighbour")
+_RECENT_START_S = 300
 
 
 def shows_recovery(check: Check) -> bool:
@@ -30,10 +32,12 @@ class Recovery(Struct):
     Attributes:
         over: Those failures.
         unproven: The keys of the failures about which a later round had no evidence. They stand.
+        restarted: The hosts whose agent started during the run, or shortly before it.
     """
 
     over: dict[FindingKey, Finding] = field(default_factory=dict)
     unproven: set[FindingKey] = field(default_factory=set)
+    restarted: set[str] = field(default_factory=set)
 
     def add_round(self, failures: Iterable[Finding], failing: Collection[FindingKey], passed: Collection[FindingKey]) -> None:
         """Compare the failures from before a round with the keys of the findings that fail in it, and that pass on new evidence."""
@@ -47,9 +51,26 @@ class Recovery(Struct):
             elif key not in self.unproven:
                 self.over[key] = failure
 
+    def note_restarts(self, hosts: Iterable[Host]) -> None:
+        """Remember the agents of these newly collected hosts that have just started."""
+        uptimes_s = {host.name: host.agent["uptime_s"] for host in hosts}
+        self.restarted |= {name for name, uptime_s in uptimes_s.items() if uptime_s is not None and uptime_s < _RECENT_START_S}
+
     def as_past(self, finding: Finding) -> Finding:
-        """Return a failure that is over as a warning, and any other finding unchanged."""
-        if not self.over or finding.status != "fail" or finding_key(finding) not in self.over:
+        """Return a failure that is over as a warning, and any other finding unchanged.
+
+        A warning about a virtual object is over too, if it rests on a port that works again.
+        """
+        failure = self.over.get(finding_key(finding)) if finding.status == "fail" else self._failure_behind(finding)
+        if failure is None:
             return finding
-        remedy = t("confirmation.over_fix", host=finding.subject.host)
+        host = failure.subject.host
+        remedy = t("confirmation.over_restart_fix" if host in self.restarted else "confirmation.over_fix", host=host)
         return replace(finding, status="warn", message=t("confirmation.over", message=finding.message), remedy=remedy)
+
+    def _failure_behind(self, finding: Finding) -> Finding | None:
+        """Return the failure of a port that is over, and that a warning about a virtual object rests on; None if there is none."""
+        if finding.status != "warn" or finding.subject.kind != "object":
+            return None
+        nodes = finding.values.get("nodes", "").split()
+        return next((failure for failure in self.over.values() if failure.subject.key in nodes), None)

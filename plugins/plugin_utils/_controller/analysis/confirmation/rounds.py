@@ -514,6 +514,7 @@ class Confirmation(Struct):
         passed = set(map(finding_key, candidates)).intersection(this_round.passed)
         failing = {finding_key(finding) for finding in this_round.findings if _is_failure(finding) and finding.subject.host in refreshed}
         self.recovery.add_round(failures, failing, passed)
+        self.recovery.note_restarts(host for host in this_round.fleet.agents if host.name in refreshed)
 
     def _update_open_problems(self, by_problem_key: dict[str, list[Finding]], this_round: ConfirmationRound) -> None:
         """Compare each open problem with this round's findings, and settle it if possible.

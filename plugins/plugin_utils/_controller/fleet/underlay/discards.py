@@ -10,9 +10,12 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Annotated, Literal
 
-from msgspec import Struct
+from msgspec import Struct, field
+from msgspec.structs import replace
 
 from .....module_utils._host.underlay.links import Delta, Link
+from ...topology.explain import names
+from ...topology.relations import bandwidth_limit
 from ..agent.packet_processing import has_stopped
 from ..agent.transitional_states import TransitionalStates
 from ..agent.vms import vm_condition_of_tap
@@ -36,6 +39,11 @@ class DiscardCounter(HostEntry, kw_only=True):
         "Whose packets they are: vms; maybe_vms, or another program's, a busy VM's, or dropped on purpose; strays, which nobody wants.",
     ] = None
     link: Annotated[str | None, "The interface, if the counter belongs to one."] = None
+    vm: Annotated[str | None, "The name of the VM or port on that interface, for a queue on a tap."] = None
+    vm_ports: Annotated[list[str], "The UUID of that port, if there is one."] = field(default_factory=list)
+    policy: Annotated[str | None, "The name of the QoS policy whose bandwidth limit drops the packets, or else its UUID."] = None
+    policy_id: Annotated[str | None, "The UUID of that policy."] = None
+    limit_kbps: Annotated[int | None, "That limit, in kbit/s."] = None
     sampled_twice: Annotated[bool | None, "The host's counters were sampled twice."] = None
     dropped: Annotated[int | None, "Packets discarded (count)."] = None
     passed: Annotated[int | None, "Packets that passed the same place (count); null if it does not count them."] = None
@@ -90,7 +98,28 @@ def build_discards(
     transitional_taps = {state.interface for state in transitional_states.values()}
     for host in fleet.hosts:
         counters.extend(_host_counters(host, link_uses.get(host.name, {}), transitional_taps))
-    return counters, about(evidence=_EVIDENCE)
+    return list(_with_vms(fleet, counters)), about(evidence=_EVIDENCE)
+
+
+def _with_vms(fleet: Fleet, counters: Collection[DiscardCounter]) -> Iterator[DiscardCounter]:
+    """Yield the counters, adding the VM and its bandwidth limit to those of a queue on a VM's tap."""
+    topology = fleet.topology
+    queues = {(counter.host, counter.link) for counter in counters if counter.place == "queue"}
+    bindings = (binding for binding in (fleet.bindings if queues else ()) if (binding.host, binding.interface) in queues)
+    ports = {(binding.host, binding.interface): topology.ports.get(binding.port) for binding in bindings}
+    for counter in counters:
+        port = ports.get((counter.host, counter.link or "")) if counter.place == "queue" else None
+        if port is None or port.role != "vm":
+            yield counter
+            continue
+        named = replace(counter, vm=names.port(topology, port.id).name, vm_ports=[port.id])
+        # MidoNet polices what a VM sends, in the ingress discipline of its tap.
+        limit = bandwidth_limit(topology, port) if str(counter.counter).startswith("ingress ") else None
+        if limit:
+            policy_id, kbps = limit
+            policy = names.from_list("QoS policy", policy_id, topology.qos_policies).name
+            named = replace(named, policy=policy, policy_id=policy_id, limit_kbps=kbps)
+        yield named
 
 
 def _host_counters(host: Host, link_uses: LinkUses, transitional_taps: Collection[str]) -> list[DiscardCounter]:

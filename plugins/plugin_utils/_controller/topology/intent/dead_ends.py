@@ -109,7 +109,8 @@ def _dead_members(cloud: Cloud, router: Router) -> Iterator[Problem]:
                 continue
             reason = _why_lost(topology, outcome)
             if reason:
-                yield _dead_member_problem(cloud, router, vip, balanced_packet.destination, reason)
+                problem = _dead_member_problem(cloud, router, vip, balanced_packet.destination, reason)
+                yield replace(problem, nodes=[*problem.nodes, *(delivery.port for delivery in outcome.deliveries)])
 
 
 def _why_lost(topology: Topology, outcome: Outcome) -> str:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Find the links, agents and BGP sessions that are down, and assume that they are up: an outage must not hide what is exposed."""
+"""Find the links, agents, BGP sessions and VPNs that are down, and assume that they are up: an outage must not hide what is exposed."""
 
 from __future__ import annotations
 
@@ -12,19 +12,20 @@ from msgspec.structs import replace
 from ...texts import t
 from ..announcements import is_established, is_peer_of
 from ..explain import names
-from ..model import BgpPeer, Port, Route, Topology
+from ..model import BgpPeer, Container, Port, Route, Topology
 
 _DEFAULT_PREFIX = "0.0.0.0/0"
 
 
 def outages(topology: Topology) -> list[str]:
-    """Describe the uplinks, agents, BGP sessions and ports that are down, with one phrase per kind. as_if_up() treats them as up."""
+    """Describe the uplinks, agents, BGP sessions, VPNs and ports that are down, with one phrase per kind. as_if_up() treats them as up."""
     ports = _inactive_ports(topology)
     dead_hosts = {host.id for host in topology.hosts.values() if host.alive is False}
     by_kind = {
         "matrix.uplinks_down": [names.port(topology, port.id).name for port in ports if port.is_uplink],
         "matrix.agents_down": [names.host(topology, host) for host in {port.host_id for port in ports} & dead_hosts],
         "matrix.sessions_down": [peer.address for uplink, peer in _sessions_down(topology) if uplink.is_active],
+        "matrix.vpns_down": [names.port(topology, str(container.port_id)).name for container in _vpns_down(topology)],
         "matrix.ports_down": [names.port(topology, port.id).name for port in ports if not port.is_uplink],
     }
     return [t(key, names=names.listing(sorted(down), most=10)) for key, down in by_kind.items() if down]
@@ -32,29 +33,38 @@ def outages(topology: Topology) -> list[str]:
 
 @contextmanager
 def as_if_up(topology: Topology) -> Iterator[Topology]:
-    """Yield the topology with all bound ports active, and a default route from each BGP session that is down.
+    """Yield the topology with all bound ports active, all VPN tunnels up, and a default route from each BGP session that is down.
 
-    Ports and routers are shared with the original, which must not be used until they are restored on exit.
+    Ports, routers and containers are shared with the original, which must not be used until they are restored on exit.
     """
     ports = _inactive_ports(topology)
     sessions = list(_sessions_down(topology))
     tables = (topology.routers[uplink.device_id].routes for uplink, _peer in sessions)
     real_routes = {table: table.known for table in tables}
+    real_tunnels = [(container, container.tunnels) for container in _vpns_down(topology)]
     try:
         for port in ports:
             port.active = True
+        for container, tunnels in real_tunnels:
+            container.tunnels = [replace(tunnel, is_up=True) for tunnel in tunnels]
         for uplink, peer in sessions:
             _add_default_route(topology, uplink, peer)
         yield replace(topology)  # a shallow copy, whose cached properties are computed afresh
     finally:
         for port in ports:
             port.active = False
+        for container, tunnels in real_tunnels:
+            container.tunnels = tunnels
         for table, routes in real_routes.items():
             table.fill(routes)
 
 
 def _inactive_ports(topology: Topology) -> list[Port]:
     return [port for port in topology.ports.values() if port.is_bound and not port.is_active]
+
+
+def _vpns_down(topology: Topology) -> list[Container]:
+    return [container for container in topology.containers.values() if not all(tunnel.is_up for tunnel in container.tunnels)]
 
 
 def _sessions_down(topology: Topology) -> Iterator[tuple[Port, BgpPeer]]:

@@ -128,6 +128,21 @@ class Container(Struct):
     )
 
 
+class QosPolicy(Struct):
+    """A set of bandwidth limits and DSCP marks for ports (5.4 and later)."""
+
+    id: Annotated[str, "UUID.", named("id")]
+    name: Annotated[str | None, "Name.", NAME] = None
+
+
+class BandwidthLimit(Struct):
+    """A rule of a QoS policy that limits what a VM sends."""
+
+    id: Annotated[str, "UUID.", named("id")]
+    policy_id: Annotated[str | None, "UUID of its policy.", Keys("policy_id")] = None
+    max_kbps: Annotated[int | None, "The rate, in kbit/s.", Keys("max_kbps")] = None
+
+
 class TraceRequest(Struct):
     """A request to log what agents do with some packets."""
 
@@ -166,6 +181,12 @@ class Services(Struct, eq=False, kw_only=True):
     )
     containers: Annotated[KindCatalog[Container], "Service containers (5.x)."] = catalog_of(
         Kind(Container, node="ServiceContainer", noun="service container", api_path="/service_containers")
+    )
+    qos_policies: Annotated[KindCatalog[QosPolicy], "QoS policies; not read from the API."] = catalog_of(
+        Kind(QosPolicy, node="QosPolicy", noun="QoS policy", is_in_every_part=True), label="the list of QoS policies"
+    )
+    bandwidth_limits: Annotated[KindCatalog[BandwidthLimit], "The bandwidth limits of QoS policies; not read from the API."] = catalog_of(
+        Kind(BandwidthLimit, node="QosRuleBandwidthLimit", noun="bandwidth limit", is_in_every_part=True)
     )
     traces: Annotated[KindCatalog[TraceRequest], "Trace requests."] = catalog_of(
         Kind(TraceRequest, node="TraceRequest", noun="trace request", legacy_folder="traces", api_path="/traces", is_in_every_part=True)

@@ -15,6 +15,7 @@ from ..announcements import Announcements
 from ..explain import drops
 from ..flow_state import FlowState
 from ..model import Device, NotSimulated, Port, Router, Rule, Topology
+from ..service_health import routes_of_stopped_vpn
 from ..simulation import balancer
 from ..simulation.router import own_addresses, tunnel_addresses
 from ..simulation.value_sets import MaskedMac, Prefix
@@ -51,6 +52,7 @@ class Context:
         self.neighbour_table = cache(partial(NeighbourTable, topology, space))
         self.vips = cache(partial(balancer.enabled_vips, topology))
         self.members = cache(partial(balancer.members_up, topology))
+        self.routes_of_stopped_vpn = cache(partial(routes_of_stopped_vpn, topology))
         self.tunnel_addresses = cache(tunnel_addresses)
         self.has_effect = cache(self._has_effect)
         self.cannot_be_loaded = cache(lambda device: bool(topology.missing_chains(device) or topology.missing_groups(device)))

@@ -9,7 +9,9 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import TypeVar
 
 from ...network.ip import MalformedAddress, parse_network
+from ...network.packet import REMOTE_MAC
 from ..model import Bridge, NotSimulated, Port, Router
+from ..relations import vpn_far_end
 from ..simulation.bridge import accepted_destinations
 from ..simulation.ports import MAX_DEVICES, listed_device, require_modelled, why_not_simulated
 from .chains import Filter
@@ -92,9 +94,25 @@ class Leg(ABC):
             return
         for accepted in self._filter_at(port, port.out_filter, flow):
             if port.is_bound and not accepted.state.is_unresolved:
-                self.attempt(self.deliver, port, self._accepted_by_receiver(port, accepted))
+                self.attempt(self.deliver, port, self._accepted_by_receiver(port, self._carry_by_vpn(port, accepted)))
             elif port.peer_id:
                 self.attempt(self.enter, self.topology.port(port.peer_id), accepted)
+
+    def _carry_by_vpn(self, port: Port, flow: Flow) -> Flow:
+        """Send a flow on from the far ends of the tunnels of a VPN's container, and return the part that stays with the container.
+
+        That is the part for a peer outside the cloud, or for the container itself. A tunnel that is down loses its part.
+        """
+        container = self.topology.containers.get(port.container_id or "")
+        for tunnel in container.tunnels if container and port.is_active else ():
+            from_local = self.context.within_any(flow.state.source, [tunnel.local])
+            covered = flow.only(from_local & self.context.within_any(flow.state.destination, [tunnel.remote]))
+            far_port = vpn_far_end(self.topology, tunnel) if tunnel.is_up else None
+            if far_port:
+                self.attempt(self.enter, far_port, covered.rewrite(source_mac=REMOTE_MAC, destination_mac=far_port.mac, passed=frozenset()))
+            if far_port or not tunnel.is_up:
+                flow = flow.without(covered.connections)
+        return flow
 
     def _filter_at(self, port: Port, chain: str | None, flow: Flow) -> list[Flow]:
         """Mark the port as traversed, and return the parts of the flow that pass its filter `chain` (a UUID, or None)."""

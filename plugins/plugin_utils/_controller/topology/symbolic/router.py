@@ -26,8 +26,16 @@ def forward(leg: Leg, router: Router, flow: Flow) -> None:
     Raises NotSimulated or MalformedAddress.
     """
     for accepted in _before_routing(leg, router, flow):
-        for next_hop, routed in _split_by_next_hop(leg, router, accepted):
+        for next_hop, routed in _split_by_next_hop(leg, router, _without_stopped_vpn(leg, router, accepted)):
             leg.attempt(partial(_follow_route, leg, router), next_hop, routed)
+
+
+def _without_stopped_vpn(leg: Leg, router: Router, flow: Flow) -> Flow:
+    """Return a flow without the part for a VPN whose container does not run. That takes the default route, and never reaches its peer."""
+    for route in leg.context.routes_of_stopped_vpn(router):
+        from_local = leg.context.within_any(flow.state.source, [route.source])
+        flow = flow.without(from_local & leg.context.within_any(flow.state.destination, [route.destination]))
+    return flow
 
 
 def _before_routing(leg: Leg, router: Router, flow: Flow) -> list[Flow]:

@@ -15,6 +15,7 @@ from ..explain import names
 from ..explain.drops import DropExplanation
 from ..model import Container, Port, Topology
 from ..model.services import VpnTunnel
+from ..relations import vpn_far_end
 from ..service_health import explain_ignored_report, vpn_routes, vpn_trouble
 from ..simulation import Assumptions, Outcome, StepKind, simulate
 
@@ -37,7 +38,8 @@ def vpn_for(topology: Topology, outcome: Outcome) -> Vpn | None:
     A router ignores that route while the container has no host, so the packet need not have taken it.
     """
     containers = {container.port_id: container for container in topology.containers.values() if container.kind == "ipsec"}
-    steps = (step for step in outcome.steps if step.kind is StepKind.INTO_PORT and step.port not in containers) if containers else ()
+    kinds = (StepKind.INTO_PORT, StepKind.ROUTE)  # a router's own packets enter by no port
+    steps = (step for step in outcome.steps if step.kind in kinds and step.port not in containers) if containers else ()
     for step in steps:
         ports = (port for port in topology.device(step.device).ports.known if port.id in containers)
         if port := next((port for port in ports if _is_meant_for(topology, port, step.packet, outcome)), None):
@@ -63,15 +65,20 @@ def explain_vpn_failure(topology: Topology, vpn: Vpn) -> DropExplanation | None:
 
 def through_vpn(topology: Topology, outcome: Outcome, assumptions: Assumptions) -> Iterator[Outcome]:
     """Yield the outcomes of a packet that goes on at the far end of a working VPN in this cloud, or else the outcome itself."""
+    if outcome.answer:  # a router's reply may take a VPN too
+        yield from (replace(outcome, answer=answer) for answer in through_vpn(topology, outcome.answer, assumptions))
+        return
     vpn = vpn_for(topology, outcome)
-    far_port = _far_end(topology, vpn) if vpn and not explain_vpn_failure(topology, vpn) else None
+    tunnels = vpn.tunnels if vpn and not explain_vpn_failure(topology, vpn) else []
+    far_port = vpn_far_end(topology, tunnels[0]) if tunnels else None
     if vpn is None or far_port is None:
         yield outcome
         return
     packet = replace(outcome.deliveries[0].packet, source_mac=REMOTE_MAC, destination_mac=str(far_port.mac))
     for rest in simulate(topology, far_port.id, packet, outcome.state, assumptions):
         conditions = (*outcome.conditions, f"{vpn.name(topology)} stays up", *rest.conditions)
-        yield replace(rest, steps=(*outcome.steps, *rest.steps), conditions=conditions, chains=outcome.chains | rest.chains)
+        whole = replace(rest, steps=(*outcome.steps, *rest.steps), conditions=conditions, chains=outcome.chains | rest.chains)
+        yield from through_vpn(topology, whole, assumptions) if whole.answer else [whole]
 
 
 def explain_dead_member(topology: Topology, request: Outcome) -> DropExplanation | None:
@@ -99,13 +106,6 @@ def describe_trunk(topology: Topology, link: Port) -> tuple[bool, DropExplanatio
         return True, DropExplanation(shown[0], text, f"Check that the switch and the machine use VLAN {link.vlan}.")
     text = f"VLAN {link.vlan} has no active trunk: {names.listing(shown)} " + ("is down" if trunks else "has none that is bound")
     return False, DropExplanation(shown[0], text, "Check the trunk's interface and its binding.", is_fault=bool(trunks))
-
-
-def _far_end(topology: Topology, vpn: Vpn) -> Port | None:
-    """Return the port of the container at the other end of a VPN's tunnel, or None if that is outside this cloud."""
-    mirrored = {VpnTunnel(tunnel.remote, tunnel.peer, tunnel.address, tunnel.local, is_up=True) for tunnel in vpn.tunnels}
-    peers = (container for container in topology.containers.values() if not mirrored.isdisjoint(container.tunnels))
-    return next((topology.ports.get(container.port_id or "") for container in peers), None)
 
 
 def _covers(sources: str, destinations: str, packet: Packet) -> bool:

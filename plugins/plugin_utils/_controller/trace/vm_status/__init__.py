@@ -9,6 +9,7 @@ the stages from these modules and picks the deciding ones:
 - liveness: whether the guest OS has its IP address.
 - replies: whether the guest OS answers probes.
 - network: DHCP, routing, security groups and metadata in the virtual topology.
+- services: the VM's VPNs and load balancers.
 
 faults.py turns the fleet's diagnosis into stages, and drop_owners.py decides whether the tenant or the operator has to fix a drop.
 """

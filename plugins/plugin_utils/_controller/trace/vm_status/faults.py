@@ -143,11 +143,12 @@ class Faults:
     def _as_stage(self, stage_name: str, status: Status, finding: FindingEntry) -> Stage:
         """Convert a finding to a stage.
 
-        A warning about a tenant's setting becomes LIMITED: the setting is harmless to the fleet, but restricts this VM.
+        A warning about a tenant's setting or a bandwidth limit becomes LIMITED: it is harmless to the fleet, but restricts this VM.
         """
         uuid = finding["subject"]["key"]
         owner = self._owner(finding["check"], uuid)
-        if owner == "tenant" and status is Status.WARNING:
+        is_setting = owner == "tenant" or bool(finding["values"].get("policy_id"))
+        if is_setting and status is Status.WARNING:
             status = Status.LIMITED
         return Stage(stage_name, status, finding["message"].replace(f"the VM of port {uuid}", "the VM"), owner, finding["remedy"], uuid)
 

@@ -27,6 +27,7 @@ from .faults import Faults
 from .liveness import address_stages, with_late_binding_hint
 from .network import Network
 from .replies import reply_stage
+from .services import service_stages, vip_stages
 from .stage import Stage, Status
 
 Outcome = Literal["healthy", "faults", "incomplete"]
@@ -117,7 +118,7 @@ def evaluate_vm_status(topology: Topology, diagnosis: Diagnosis, ports: Sequence
         service: The service that the user expects to be reachable on the VM, or ANY.
     """
     if ports[0].vm["kind"] != "vm":
-        return _non_vm_status(ports[0].vm)
+        return _non_vm_status(topology, ports[0].vm)
     if not ports[0].vm["port"]:
         return _portless_vm_status(topology, ports[0].vm)
     explainer = DropExplainer(topology)
@@ -130,12 +131,15 @@ def evaluate_vm_status(topology: Topology, diagnosis: Diagnosis, ports: Sequence
     return VmStatus(stages_by_port, decide(list(chain.from_iterable(stages_by_port))))
 
 
-def _non_vm_status(endpoint: ResolvedEndpoint) -> VmStatus:
-    """Return the status of an endpoint that is not a VM. It has no stages, so only problems found while looking it up count."""
+def _non_vm_status(topology: Topology, endpoint: ResolvedEndpoint) -> VmStatus:
+    """Return the status of an endpoint that is not a VM. Unless it is a VIP, only problems found while looking it up count."""
     endpoint_problems = [Stage("address", Status.BROKEN, problem) for problem in endpoint["troubles"]]
+    services = vip_stages(topology, endpoint)
+    if any(stage.status is not Status.WORKS for stage in services):
+        return VmStatus([services], decide([*endpoint_problems, *services]))
     outcome: Outcome = "faults" if endpoint_problems else "healthy"
     verdict = Verdict(outcome, None, t("action.not_a_vm", role=endpoint["role"]), endpoint_problems)
-    return VmStatus(stages=[[]], verdict=verdict)
+    return VmStatus([services], verdict)
 
 
 def _portless_vm_status(topology: Topology, vm: ResolvedEndpoint) -> VmStatus:
@@ -165,6 +169,7 @@ def _port_stages(hosted_port: HostedPort, network: Network, probes: Sequence[VmP
         *network.ingress_stages(),
         *network.security_group_stages(),
         *network.metadata_stages(),
+        *service_stages(network.topology, network.vm),
     ]
     # Do not report a virtual object again if a broken stage already blames it.
     blamed_ids = {stage.subject for stage in (*dhcp, *paths) if stage.status is Status.BROKEN and stage.subject}

@@ -13,7 +13,7 @@ from ....network.packet import Packet
 from ....texts import field_label
 from ...announcements import Announcements
 from ...explain import names
-from ...model import Device, LoadBalancer, Pool, PoolMember, Port, Route, Topology, Vip
+from ...model import Device, LoadBalancer, Pool, PoolMember, Port, Route, Router, Topology, Vip
 from ...relations import subnet_of
 from . import neutron
 from .versions import Edit, TopologyVersions
@@ -187,9 +187,11 @@ def _setting_edits(versions: TopologyVersions, name: str, old: Port | Device, ne
     if old.admin_up != new.admin_up:
         by_neutron = versions.earlier_and_later(lambda topology: neutron.is_enabled(topology, new.id)) == (old.admin_up, new.admin_up)
         yield Edit(new.id, f"{name} was {'enabled' if new.admin_up else 'disabled'}", by_neutron)
-    for chain in sorted(set(new.filters) - set(old.filters)):
+    # This chain comes and goes with a VPN, and only takes IPsec's own packets. The VPN's port and routes show the change better.
+    redirects = {device.redirect_filter for device in (old, new) if isinstance(device, Router)}
+    for chain in sorted(set(new.filters) - set(old.filters) - redirects):
         yield Edit(new.id, f"{name} is now filtered by {names.chain(versions.later, chain)}")
-    for chain in sorted(set(old.filters) - set(new.filters)):
+    for chain in sorted(set(old.filters) - set(new.filters) - redirects):
         yield Edit(new.id, f"{name} is no longer filtered by {names.chain(versions.earlier, chain)}")
 
 
@@ -207,14 +209,14 @@ def _balancer_part_edits(
         others: The objects of the same type in `versions.other`, by UUID.
     """
     other = others.get(part.id)
-    if other == part:
-        return
     by_neutron = versions.was_written_by_neutron(part.id if other else pool.id)
     if other is None:
         yield Edit(part.id, f"{name} {versions.new_or_gone_phrase}", by_neutron)
         return
     old, new = map(asdict, (other, part) if versions.examined_is_later else (part, other))
-    changed = [field for field in new if new[field] != old[field]]
+    changed = [field for field in new if new[field] != old[field] and field != "status_by_host"]  # `status` sums that up
+    if not changed:
+        return
     settings = ", ".join(f"{field_label(field)} {new[field]} instead of {old[field]}".lower() for field in changed)
     yield Edit(part.id, f"{name} now has {settings}", by_neutron and "status" not in changed)
 
@@ -222,7 +224,8 @@ def _balancer_part_edits(
 def _port_name(topology: Topology, port: Port) -> str:
     """Return a port's display name, which for a router port includes the router."""
     name = names.port(topology, port.id)
-    return f"{name} of {names.device(topology, port.device_id)}" if port.kind == "router" else str(name)
+    lacks_router = port.kind == "router" and port.role not in ("container", "monitor")
+    return f"{name} of {names.device(topology, port.device_id)}" if lacks_router else str(name)
 
 
 def _mac_in_neutron(topology: Topology, network_id: str, address: str) -> str | None:
