@@ -1783,7 +1783,7 @@ checks:
     fails_when: dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_link_drop_fail_ratio') and victims == 'vms'
     warns_when: dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_discard_warn_ratio') and victims in ['vms', 'maybe_vms']
     info_when: dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_discard_warn_ratio')
-    keeps: [link, vm_ports]
+    keeps: [policy_id, link, vm_ports]
     message:
       - when: known(policy) and known(limit_kbps)
         text: >-

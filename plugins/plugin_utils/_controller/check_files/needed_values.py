@@ -73,7 +73,8 @@ KNOWN_VALUES = (
     KnownValues(("path_mtu", "full_size_bytes"), "if kept"),
     # diagnosis/ and trace/
     KnownValues((AFFECTED_PORTS, TRANSITIONAL_STATE, "server_id"), "if kept"),
-    KnownValues(("kind", "nodes"), "if kept", lambda check: check.subject.kind == "object"),
+    KnownValues(("arrived", "policy_id", "used_for"), "if kept"),
+    KnownValues(("kind", "nodes", "condition"), "if kept", lambda check: check.subject.kind == "object"),
     # confirmation/
     KnownValues(("needs_watch", "is_presumed", "leftover", "may_linger", SAMPLE_HOSTS), "if kept"),
     KnownValues((SAMPLE_ADDRESSES,), "required", lambda check: SAMPLE_HOSTS in check.keeps),

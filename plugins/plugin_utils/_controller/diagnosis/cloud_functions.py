@@ -28,8 +28,8 @@ _SERVER_GROUPS: Mapping[Function, Sequence[str]] = {"changes": ("api", "zookeepe
 # The connectivity test only adds evidence, so a run without this role still counts as complete.
 _OPTIONAL_ROLE = "connectivity"
 _MAX_CAUSES = 4
-# The functions that consist of tenants' services, with the check that has one subject for each service.
-_SERVICE_CHECKS: Mapping[Function, str] = {"balancers": "topology.load_balancers", "vpns": "topology.vpns"}
+# The functions that consist of tenants' services. The checks that break them have one subject for each service.
+_SERVICE_FUNCTIONS: Sequence[Function] = ("balancers", "vpns")
 
 
 class _Assessment(Struct, frozen=True):
@@ -73,7 +73,7 @@ class Functions:
 
     def _is_listed(self, function: Function) -> bool:
         """Return whether a function gets a line. Load balancers and VPNs do only if this run has assessed some."""
-        if function not in _SERVICE_CHECKS:
+        if function not in _SERVICE_FUNCTIONS:
             return function in self._hosts_providing
         return function in self._hosts_providing and bool(self._count_services(function))
 
@@ -127,16 +127,16 @@ class Functions:
     # Load balancers and VPNs
 
     def _count_services(self, function: Function) -> int:
-        counts = self._impact.counts.get(_SERVICE_CHECKS[function], {})
-        return sum(number for status, number in counts.items() if status != "skipped")
+        tallies = (counts for check, counts in self._impact.counts.items() if function in self._details[check].broken_functions)
+        return sum(number for counts in tallies for status, number in counts.items() if status != "skipped")
 
     def _assess_services(self, function: Function) -> _Assessment | None:
         """Assess load balancers or VPNs by their own state. Return None for any other function."""
-        if function not in _SERVICE_CHECKS:
+        if function not in _SERVICE_FUNCTIONS:
             return None
         total = self._count_services(function)
         by_status = {
-            status: [finding for finding in findings if finding.check == _SERVICE_CHECKS[function]]
+            status: [finding for finding in findings if function in self._details[finding.check].broken_functions]
             for status, findings in self._findings_by_status.items()
         }
         if warnings := by_status.get("warn"):

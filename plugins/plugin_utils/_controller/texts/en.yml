@@ -1090,9 +1090,9 @@ drop:
 confirmation:
   gone: "gone when checked again: {message}"
   over: "over by the end of the run: {message}"
+  over_restart: "over by the end of the run, after a restart of the agent on {host}: {message}"
   over_fix: Nothing needs mending now. If nobody was restarting its services, search the logs of {host} for the reason.
-  over_restart_fix: >-
-    The agent on {host} was restarted, and nothing needs mending now. If nobody meant to restart it, read /var/log/midolman/midolman.log there.
+  over_restart_fix: Nothing needs mending now. If nobody meant to restart the agent, read /var/log/midolman/midolman.log on {host}.
   refuted: "ruled out by further traffic: {message}"
   passed: its evidence was lost at first, and showed nothing wrong when it was collected again
   overtaken: "changed after collection from its host: {message}"

@@ -74,5 +74,5 @@ services-trunk-wrong-vlan:
 services-agent-restarts-during-run:
   truth: compute1's agent was restarted during the run, and the last two rounds show it well again
   exit: 0
-  says: [over by the end of the run, The agent on compute1 was restarted]
+  says: ["over by the end of the run, after a restart of the agent on compute1"]
   never: [mm-ctl --unbind-port]

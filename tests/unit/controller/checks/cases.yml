@@ -947,7 +947,7 @@
    and: [{host: c1, item: overlay.datapath, round: 2, replace: ["172.16.0.12 to 1 600 840000 600 1400 0 864019600", "172.16.0.12 to 1 600 840000 600 1400 0 864012600"]}]}
 - {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: unknown, note: in a record of two runs, says: at a different time,
    replace: ["172.16.0.11 from 1 600 840000 600 1400 0 864019600", "172.16.0.11 from 1 300 420000 300 1400 0 864009600"], clock: {skew_s: -15, skew_error_s: 0.002}}
-- {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: skipped, note: too few were sent,
+- {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: info, note: too few were sent, says: too few to show,
    replace: ["172.16.0.11 from 1 600 840000 600 1400 0 864019600", "172.16.0.11 from 1 300 420000 300 1400 0 864009600"],
    and: [{host: c1, item: overlay.datapath, round: 2, replace: ["172.16.0.12 to 1 600 840000", "172.16.0.12 to 1 302 422800"]}]}
 - {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, at: c1, name: 172.16.0.12, expect: unknown}
@@ -1054,6 +1054,36 @@
 - {check: topology.pools, host: a1, item: topology.neutron_copy, at: "", name: tenant, expect: pass, text: "### /neutron/ports\nHTTP/1.1 200 OK\n\n[{\"id\":\"8\",\"network_id\":\"7\",\"device_owner\":\"compute:nova\",\"fixed_ips\":[{\"ip_address\":\"10.9.0.2\"}]}]\n### /neutron/subnets\nHTTP/1.1 200 OK\n\n[{\"id\":\"9\",\"network_id\":\"7\",\"cidr\":\"10.9.0.0/24\",\"allocation_pools\":[{\"start\":\"10.9.0.2\",\"end\":\"10.9.0.3\"}]}]\n"}
 - {check: topology.pools, host: a1, item: topology.neutron_copy, at: "", expect: skipped, text: "### /neutron/ports\nHTTP/1.1 200 OK\n\n[{\"id\":\"8\",\"network_id\":\"7\",\"device_owner\":\"compute:nova\",\"fixed_ips\":[{\"ip_address\":\"10.9.0.2\"}]}]\n### /neutron/subnets\nHTTP/1.1 200 OK\n\n[{\"id\":\"9\",\"network_id\":\"7\",\"cidr\":\"10.9.0.0/24\",\"allocation_pools\":[{\"start\":\"10.9.0.2\",\"end\":null}]}]\n"}
 - {check: topology.pools, host: a1, item: topology.rest, at: "", expect: unknown}
+
+# The tenant's router gets a load balancer with one member.
+- {check: topology.load_balancers, host: a1, item: topology.nsdb, at: "", expect: pass, nodes: [
+   &balanced {kind: Router, id: 5a7d6f1e-33c2-4d0e-90a2-17d1e0000002, set: {load_balancer_id: lb}},
+   &balancer {kind: LoadBalancer, add: {at: [lb], admin_state_up: true, pool_ids: [pool]}},
+   &pool {kind: Pool, add: {at: [pool], admin_state_up: true, load_balancer_id: lb, pool_member_ids: [member], vip_ids: [vip]}},
+   &vip {kind: Vip, add: {at: [vip], admin_state_up: true, pool_id: pool, address: 10.9.0.100, protocol_port: 80}},
+   &member {kind: PoolMember, add: {at: [member], admin_state_up: true, pool_id: pool, status: ACTIVE, address: 10.9.0.11, protocol_port: 80, weight: 1}}]}
+- {check: topology.load_balancers, host: a1, item: topology.nsdb, at: "", expect: warn, says: loses the connections to port 80,
+   nodes: [*balanced, *balancer, *pool, *vip, *member, {kind: PoolMember, set: {status: INACTIVE}}]}
+- {check: topology.load_balancers, host: a1, item: topology.nsdb, at: "", expect: fail, says: does not notice dead members,
+   nodes: [*balanced, *balancer, *pool, *vip, *member, {kind: Pool, set: {health_monitor_id: monitor, mapping_status: ERROR}}]}
+- {check: topology.load_balancers, host: a1, item: topology.rest, at: "", expect: unknown}
+
+# The tenant's router gets a VPN, whose container has no host at first.
+- {check: topology.vpns, host: a1, item: topology.nsdb, at: "", expect: fail, says: no host runs its container, nodes: &unscheduled_vpn [
+   {kind: Router, id: 5a7d6f1e-33c2-4d0e-90a2-17d1e0000002, set: {port_ids: [5a7d6f1e-33c2-4d0e-90a2-17d1e0000003, vpn]}},
+   {kind: Port, add: {at: [vpn], router_id: 5a7d6f1e-33c2-4d0e-90a2-17d1e0000002, port_subnet: [169.254.0.1/30], port_address: 169.254.0.1,
+                      port_mac: "ac:ca:ba:1d:8a:29", route_ids: [to-peer], service_container_id: ipsec}},
+   {kind: Route, add: {at: [to-peer], src_subnet: 10.9.0.0/16, dst_subnet: 10.8.0.0/24, next_hop: PORT, next_hop_port_id: vpn, next_hop_gateway: 169.254.0.2}},
+   {kind: ServiceContainer, add: {at: [ipsec], port_id: vpn, service_type: IPSEC}}]}
+- {check: topology.containers, host: a1, item: topology.nsdb, at: "", expect: fail, fix: container-weight, nodes: *unscheduled_vpn}
+- {check: topology.vpns, host: a1, item: topology.nsdb, at: "", expect: pass, and: &scheduled_vpn [
+   {host: a1, item: topology.nsdb, nodes: *unscheduled_vpn},
+   {host: a1, item: topology.nsdb, nodes: [{kind: Port, id: vpn, set: {host_id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11, interface_name: vpn-1}}]}],
+   nodes: [{kind: ContainerStatus, add: {at: [2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11, ipsec], status_code: RUNNING,
+     status_message: "000 a: 10.9.0.0/16===203.0.113.10...198.51.100.9===10.8.0.0/24; erouted; eroute owner: #2"}}]}
+- {check: topology.containers, host: a1, item: topology.nsdb, at: "", expect: pass, and: *scheduled_vpn, nodes: []}
+- {check: topology.vpns, host: a1, item: topology.rest, at: "", expect: unknown}
+- {check: topology.containers, host: a1, item: topology.rest, at: "", expect: unknown}
 
 - {check: topology.coverage, host: a1, item: topology.nsdb, round: 1, at: "", expect: info, says: "could read NSDB: a1: no Python", text: "",
    output: {state: failed, exit_code: 69, stderr: no Python}, and: [{host: a1, item: topology.rules, append: ""}]}
@@ -1313,7 +1343,7 @@
    append: "qdisc tbf 8001: dev eth1 root refcnt 2 rate 1Mbit\n Sent 9 bytes 1010 pkt (dropped 3005, overlimits 9 requeues 0)\n",
    and: [{host: c1, item: underlay.queues, round: 1, append: "qdisc tbf 8001: dev eth1 root refcnt 2 rate 1Mbit\n Sent 9 bytes 10 pkt (dropped 5, overlimits 9 requeues 0)\n"}]}
 - {check: underlay.packets.discarded, host: c1, item: underlay.queues, round: 2, expect: warn, note: the bandwidth limit of a VM,
-   append: "qdisc ingress ffff: dev tap11f2c21f-6b parent ffff:fff1 ---\n Sent 9 bytes 1010 pkt (dropped 3005, overlimits 9 requeues 0)\n",
+   append: "qdisc ingress ffff: dev tap11f2c21f-6b parent ffff:fff1 ---\n Sent 9 bytes 4010 pkt (dropped 3005, overlimits 9 requeues 0)\n",
    and: [{host: c1, item: underlay.queues, round: 1, append: "qdisc ingress ffff: dev tap11f2c21f-6b parent ffff:fff1 ---\n Sent 9 bytes 10 pkt (dropped 5, overlimits 9 requeues 0)\n"}]}
 - {check: underlay.packets.discarded, host: c1, item: underlay.ip_link, round: 2, expect: warn, says: tap11f2c21f-6b dropped 9000, regex: ['(?s)( tap11f2c21f-6b: .*?TX: [^\n]*\n +\d+ +\d+ +\d+ +)0', '\g<1>9000']}
 - {check: underlay.packets.discarded, host: c1, item: underlay.activity, expect: unknown}

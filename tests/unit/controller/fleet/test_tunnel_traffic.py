@@ -117,8 +117,8 @@ def test_a_dead_tunnel_is_found_although_flows_end() -> None:
         rng = Random(seed)
         seen[statuses(sampled("c1", packets, period(rng, 3), seed), sampled("c2", arrived, period(rng, 3), seed))[DELIVERY]] += 1
     # A flow that ends can cancel out what the others sent.
-    assert set(seen) <= {"fail", "skipped"}
-    assert seen["skipped"] <= seen["fail"] / 10
+    assert set(seen) <= {"fail", "info", "skipped"}
+    assert seen["info"] + seen["skipped"] <= seen["fail"] / 10
 
 
 @pytest.mark.parametrize(("counted", "status"), [((998, 1022), "fail"), ((998, 1018), "skipped"), ((1002, 1022), "skipped")])

@@ -12,6 +12,7 @@ from typing import Any
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import model
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.port_roles import assign_roles
 from msgspec.structs import fields
 
 Sketch = dict[str, Any]
@@ -59,6 +60,7 @@ def built(sketch: Sketch | Topology, unread: Collection[str] = (), is_whole: boo
     _add_owned_lists(topology, sketch)
     if is_whole:
         _complete_lists(topology, unread)
+    assign_roles(topology)
     return topology
 
 

@@ -72,6 +72,10 @@ def test_field_by_field(name):
     from_nsdb, from_api = map(as_data, load_topologies(name))
     for router in from_nsdb["routers"]:
         router["arp_table"] = None  # the API's list is not requested
+    for pool in from_nsdb["pools"]:
+        pool["mapping_status"] = None  # the API does not show it
+    for member in from_nsdb["pool_members"]:
+        member["status_by_host"] = None  # the API merges the hosts' reports
     if name.startswith("2015.06"):
         hide_like_2015_06(from_nsdb)
     else:

@@ -65,8 +65,11 @@ class Recovery(Struct):
         if failure is None:
             return finding
         host = failure.subject.host
-        remedy = t("confirmation.over_restart_fix" if host in self.restarted else "confirmation.over_fix", host=host)
-        return replace(finding, status="warn", message=t("confirmation.over", message=finding.message), remedy=remedy)
+        if host in self.restarted:
+            message = t("confirmation.over_restart", host=host, message=finding.message)
+            return replace(finding, status="warn", message=message, remedy=t("confirmation.over_restart_fix", host=host))
+        message = t("confirmation.over", message=finding.message)
+        return replace(finding, status="warn", message=message, remedy=t("confirmation.over_fix", host=host))
 
     def _failure_behind(self, finding: Finding) -> Finding | None:
         """Return the failure of a port that is over, and that a warning about a virtual object rests on; None if there is none."""

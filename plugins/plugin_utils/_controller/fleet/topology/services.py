@@ -17,6 +17,8 @@ from ..builders import fleet_fact
 from ..entry import Built, about
 from ..index import Fleet
 
+_UNREAD = "the load balancers and VPNs were not read in full"
+
 
 class NetworkService(Struct, kw_only=True):
     """A load balancer or a VPN."""
@@ -41,13 +43,13 @@ class Scheduling(Struct, kw_only=True):
 @fleet_fact("load_balancers")
 def build_load_balancers(fleet: Fleet) -> Built[Iterable[NetworkService] | None]:
     """List the load balancers that have an enabled VIP with members; null unless the whole topology was read."""
-    return _build(fleet, service_health.balancers, is_used=has_balancers(fleet.topology))
+    return _build(fleet, service_health.balancers, is_used=has_balancers(fleet.topology), is_read=fleet.topology.vips.is_whole)
 
 
 @fleet_fact("vpns")
 def build_vpns(fleet: Fleet) -> Built[Iterable[NetworkService] | None]:
     """List the VPNs that have a peer; null unless the whole topology was read."""
-    return _build(fleet, service_health.vpns, is_used=has_vpns(fleet.topology))
+    return _build(fleet, service_health.vpns, is_used=has_vpns(fleet.topology), is_read=_knows_containers(fleet.topology))
 
 
 @fleet_fact("container_scheduling")
@@ -55,11 +57,14 @@ def build_container_scheduling(
     fleet: Fleet, load_balancers: Iterable[NetworkService] | None, vpns: Iterable[NetworkService] | None
 ) -> Built[Scheduling | None]:
     """Count the services whose container has no host; null in a cloud without containers."""
-    if not fleet.topology.containers or fleet.topology.is_partial_read:
-        return None, about("not_applicable", "no service container was read")
+    evidence = fleet.topology_evidence("topology.rules")
+    if fleet.topology.is_partial_read or not _knows_containers(fleet.topology):
+        return None, about("unknown", _UNREAD, shared=evidence)
+    if not fleet.topology.containers:
+        return None, about("not_applicable", "the cloud has no service container")
     unscheduled = sum(service.condition == "unscheduled" for service in (*(load_balancers or ()), *(vpns or ())))
     entry = Scheduling(unscheduled=unscheduled, fix=service_health.advise_scheduling(fleet.topology))
-    return entry, about(shared=fleet.topology_evidence("topology.rules"))
+    return entry, about(shared=evidence)
 
 
 def has_balancers(topology: Topology) -> bool:
@@ -72,10 +77,17 @@ def has_vpns(topology: Topology) -> bool:
     return any(container.kind == "ipsec" for container in topology.containers.values())
 
 
-def _build(fleet: Fleet, assess: Callable[[Topology], Iterator[ServiceHealth]], is_used: bool) -> Built[Iterable[NetworkService] | None]:
+def _knows_containers(topology: Topology) -> bool:
+    """Return whether all containers were read, or the release is known to have none."""
+    return topology.containers.is_whole or (topology.ports.is_whole and topology.is_before_5)
+
+
+def _build(
+    fleet: Fleet, assess: Callable[[Topology], Iterator[ServiceHealth]], is_used: bool, is_read: bool
+) -> Built[Iterable[NetworkService] | None]:
     evidence = fleet.topology_evidence("topology.rules")
-    if fleet.topology.is_partial_read:
-        return None, about("unknown", "only a part of the topology was read", shared=evidence)
+    if fleet.topology.is_partial_read or not is_read:
+        return None, about("unknown", _UNREAD, shared=evidence)
     try:
         return list(map(_entry, assess(fleet.topology))) if is_used else [], about(shared=evidence)
     except (NotSimulated, MalformedAddress) as error:

@@ -80,7 +80,7 @@ def look_up_routes(
     endpoint_by_host: Mapping[str, Endpoint],
     probed_peers: Mapping[str, list[str]],
     traffic: Traffic,
-    bound_links: Mapping[str, Mapping[str, str]],
+    bound_links: Mapping[str, dict[str, str]],
 ) -> RouteLookups:
     """Look up each host's routes to its tunnel peers and NSDB servers, with the next hops and interfaces that they use.
 
