@@ -111,6 +111,13 @@ def test_a_dead_version_1_monitor_is_a_cause(mapping_status: str, causes: list[s
     assert [cause["findings"][0]["check"] for cause in diagnosis["causes"]] == causes
 
 
+@pytest.mark.parametrize(("name", "conditions"), [("v1-monitor-healthy", set()), ("v1-monitor-dead", {"fault"})])
+def test_without_its_status_the_port_shows_whether_a_monitor_runs(name: str, conditions: set[str], tmp_path: Path) -> None:
+    topology = topology_of(name, tmp_path)
+    topology.pools[V1_POOL].monitor_id = "346b8192-0000-4000-8000-000000000001"
+    assert {service.trouble.condition for service in service_health.balancers(topology)} - {"up", "uneven"} == conditions
+
+
 def test_a_stale_report_matters_once_it_empties_a_pool(tmp_path: Path) -> None:
     topology = topology_of("healthy", tmp_path)
 

@@ -211,7 +211,7 @@ def _monitor_faults(topology: Topology, router: Router, pools: list[Pool], membe
     monitored = [pool for pool in pools if pool.admin_up and pool.monitor_id and pool.monitor_id not in disabled]
     container = _monitor_container(topology, router)
     if container is None:
-        yield from _stopped_version_1_monitors(monitored)
+        yield from _stopped_version_1_monitors(router, monitored)
         return
     # If the monitors were not read, only the members show that there is one.
     has_monitor = bool(monitored) if topology.health_monitors.was_read else any(member.status_by_host is not None for member in members)
@@ -225,8 +225,16 @@ def _monitor_container(topology: Topology, router: Router) -> Container | None:
     return next((container for container in containers if container.kind == "haproxy"), None)
 
 
-def _stopped_version_1_monitors(pools: list[Pool]) -> Iterator[Trouble]:
-    for pool in (pool for pool in pools if pool.mapping_status in ("inactive", "error")):
+def _has_stopped_monitor(router: Router, pool: Pool) -> bool:
+    """Return whether a pool's version 1 monitor does not run. The API hides its status, but its port exists only while it does."""
+    if pool.mapping_status:
+        return pool.mapping_status in ("inactive", "error")
+    monitor_ports = (port for port in router.ports.all() if port.role == "monitor" and port.is_active)
+    return not any(str(port.interface).startswith(pool.id[:8]) for port in monitor_ports)
+
+
+def _stopped_version_1_monitors(router: Router, pools: list[Pool]) -> Iterator[Trouble]:
+    for pool in (pool for pool in pools if _has_stopped_monitor(router, pool)):
         fix = (
             f"Search the agents' logs for {pool.id}, and check that haproxy is installed on all their hosts. "
             "Then restart the agent that logged it, which interrupts its VMs' traffic."
