@@ -73,7 +73,8 @@ match_nw_dst_rewritten:flag
     "AddressPorts": "ip_address:ip port_ids:id",
     "PortGroup": "id:id name tenant_id stateful port_ids:id",
     "LoadBalancer": "id:id admin_state_up router_id:id",
-    "Pool": "id:id load_balancer_id:id admin_state_up status:enum",
+    "Pool": "id:id load_balancer_id:id health_monitor_id:id admin_state_up status:enum",
+    "HealthMonitor": "id:id admin_state_up",
     "Vip": "id:id admin_state_up pool_id:id address:ip protocol_port",
     "PoolMember": "id:id admin_state_up pool_id:id status:enum address:ip protocol_port weight",
     "ServiceContainer": "id:id port_id:id service_type",
@@ -109,6 +110,7 @@ SERVICES = {
     "pools": "Pool",
     "vips": "Vip",
     "pool_members": "PoolMember",
+    "health_monitors": "HealthMonitor",
     "service_containers": "ServiceContainer",
 }
 _IS_UP, _HAS_LINK = 1, 2  # the bits of an interface's status
