@@ -255,3 +255,15 @@ def test_both_engines_agree_on_a_vpn_that_is_stopped_or_gone(later: str, tmp_pat
     assert "port vpn-d2378eac of router r-alpha " in texts
     assert "LOCAL_REDIRECT" not in texts
     assert "r-alpha of router" not in texts
+
+
+def test_a_loss_in_the_tunnels_of_a_restarting_agent_is_no_cause() -> None:
+    dead = Finding("overlay.host.alive", Subject("host", "compute1"), "fail", "overlay", "it is dead")
+    recovery = Recovery(over={finding_key(dead): dead}, restarted={"compute1"})
+
+    def status_of(check: str, peer: str) -> tuple[str, bool]:
+        loss = recovery.as_past(Finding(check, Subject("pair", "gw1", peer=peer), "fail", check.partition(".")[0], "packets are lost"))
+        return loss.status, loss.is_unsettled
+
+    assert status_of("overlay.tunnel.delivery", "compute1") == ("unknown", True)
+    assert status_of("overlay.tunnel.delivery", "compute2") == status_of("underlay.ping.peer", "compute1") == ("fail", False)

@@ -1091,6 +1091,8 @@ confirmation:
   gone: "gone when checked again: {message}"
   over: "over by the end of the run: {message}"
   over_restart: "over by the end of the run, after a restart of the agent on {host}: {message}"
+  during_restart: tunnel packets were lost while the agent on {host} was restarting, and were not counted again afterwards
+  during_restart_fix: run again
   over_fix: Nothing needs mending now. If nobody was restarting its services, search the logs of {host} for the reason.
   over_restart_fix: Nothing needs mending now. If nobody meant to restart the agent, read /var/log/midolman/midolman.log on {host}.
   refuted: "ruled out by further traffic: {message}"

@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from ...checks import Check
 from ...diagnosis.entries import FindingKey, finding_key
 from ...fleet.hosts import Host
-from ...model import Finding
+from ...model import CONFIRMATION, Finding
 from ...texts import t
 
 # These show only while there is traffic, so a pass may merely mean that it has paused.
@@ -59,8 +59,14 @@ class Recovery(Struct):
     def as_past(self, finding: Finding) -> Finding:
         """Return a failure that is over as a warning, and any other finding unchanged.
 
-        A warning about a virtual object is over too, if it rests on a port that works again.
+        A warning about a virtual object is over too, if it rests on a port that works again. A loss in the tunnels of an agent that was
+        restarting shows no fault, but nothing has shown that it is over either, so it becomes unknown.
         """
+        if host := self._restarting_end(finding):
+            reason = t("confirmation.during_restart", host=host)
+            values = {**finding.values, CONFIRMATION: "unsettled"}
+            remedy = t("confirmation.during_restart_fix")
+            return replace(finding, status="unknown", message=reason, reason=reason, remedy=remedy, values=values)
         failure = self.over.get(finding_key(finding)) if finding.status == "fail" else self._failure_behind(finding)
         if failure is None:
             return finding
@@ -70,6 +76,14 @@ class Recovery(Struct):
             return replace(finding, status="warn", message=message, remedy=t("confirmation.over_restart_fix", host=host))
         message = t("confirmation.over", message=finding.message)
         return replace(finding, status="warn", message=message, remedy=t("confirmation.over_fix", host=host))
+
+    def _restarting_end(self, finding: Finding) -> str:
+        """Return the end of a failed tunnel whose agent failed and came back during the run, or ""."""
+        subject = finding.subject
+        if finding.status != "fail" or subject.kind != "pair" or finding.layer != "overlay":
+            return ""
+        recovered = self.restarted.intersection(failure.subject.host for failure in self.over.values())
+        return min(recovered & {subject.host, subject.peer}, default="")
 
     def _failure_behind(self, finding: Finding) -> Finding | None:
         """Return the failure of a port that is over, and that a warning about a virtual object rests on; None if there is none."""
