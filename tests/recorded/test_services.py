@@ -267,3 +267,16 @@ def test_a_loss_in_the_tunnels_of_a_restarting_agent_is_no_cause() -> None:
 
     assert status_of("overlay.tunnel.delivery", "compute1") == ("unknown", True)
     assert status_of("overlay.tunnel.delivery", "compute2") == status_of("underlay.ping.peer", "compute1") == ("fail", False)
+
+
+def test_no_fix_attaches_a_subnet_that_has_another_router(tmp_path: Path) -> None:
+    topology = topology_of("healthy", tmp_path)
+    outside_the_vpn = ask(topology, "web1", "10.0.3.11")
+    assert "the VPN of router r-alpha carries only what comes from 10.0.2.0/24" in repr(outside_the_vpn)
+    assert "router add subnet" not in repr(outside_the_vpn) + repr(ask(topology, "shop1", "10.0.1.12"))
+
+
+def test_a_vpn_leaves_the_udp_of_its_routers_vms_known(tmp_path: Path) -> None:
+    gaps = build_matrix(topology_of("healthy", tmp_path))["not_simulated"]
+    services = {connection.partition(" to ")[0] for gap in gaps if "targetPortId" in gap["reason"] for connection in gap["connections"]}
+    assert services == {"protocol 50", "udp/500", "udp/4500"}

@@ -140,6 +140,13 @@ def vpn_routes(topology: Topology, port: Port) -> list[Route]:
     return [route for route in topology.routers.resolve(port.device_id).routes.all() if route.port_id == port.id and route.gateway]
 
 
+def vpn_sources_towards(topology: Topology, router_id: str, address: str) -> list[str]:
+    """Return the local subnets from which a router's VPN leads to an address. Raises NotSimulated."""
+    containers = ((port, topology.containers.get(port.container_id or "")) for port in topology.device(router_id).ports.known)
+    ports = (port for port, container in containers if container and container.kind == "ipsec")
+    return sorted({route.source for port in ports for route in vpn_routes(topology, port) if is_in_network(route.destination, address)})
+
+
 def routes_of_stopped_vpn(topology: Topology, router: Router) -> list[Route]:
     """Return a router's routes to the peers of a VPN whose container's port is not active. Raises NotSimulated."""
     containers = ((port, topology.containers.get(port.container_id or "")) for port in router.ports.known if not port.is_active)

@@ -12,6 +12,7 @@ from ..simulation.conditions import compile_rule
 from ..simulation.ports import why_not_simulated
 from . import nat
 from .context import Context
+from .expressions import PickedPort
 from .flow import Flow, merge
 from .sets import Connections
 from .tables import CompiledRule
@@ -123,6 +124,8 @@ class Filter:
             returned: The flows that have left this chain through a return action. Extended in place.
             depth: The number of nested jumps that led to this chain.
         """
+        if _redirects_only_by_chance(compiled.rule, flow):
+            return [flow]
         if compiled.tests_flow_direction and not flow.state.direction_was_asked:
             flow = flow.rewrite(direction_was_asked=True)
         matched = compiled.matcher.matched(flow.state)
@@ -194,3 +197,12 @@ class Filter:
         if unknown := flow.connections & connections:
             self.unknown[reason] = self.unknown.get(reason, unknown) | unknown
         return flow.without(connections)
+
+
+def _redirects_only_by_chance(rule: Rule, flow: Flow) -> bool:
+    """Return whether a rule takes one port of a router for its VPN, and a flow goes to whichever port SNAT has picked.
+
+    That is one connection in 64,000, which must not make all UDP from behind the router unknown.
+    """
+    ports = rule.condition.destination_ports
+    return rule.type == "l2_transform" and bool(ports) and ports[0] == ports[1] and isinstance(flow.state.destination_port.port, PickedPort)

@@ -23,6 +23,7 @@ from ..explain.remedies import Command, midonet_cli, remedy
 from ..flow_state import FlowState
 from ..model import GroupRule, Rule, Topology
 from ..relations import device_of, external_network, floating_ips, neighbours, subnet_of
+from ..service_health import vpn_sources_towards
 from ..simulation import DropReason, Outcome, Step, StepKind, Termination
 from .address_resolution import AddressResolution
 
@@ -311,10 +312,16 @@ class DropExplainer:
         router = names.device(topology, first_routing_step.device)
         if bridge in neighbours(topology, first_routing_step.device):
             return None
+        if sources := vpn_sources_towards(topology, first_routing_step.device, str(goal.address)):
+            text = f"the VPN of {router} carries only what comes from {names.listing(sources)}, so {symptom.text}"
+            return DropExplanation(router, text, "Its owner can add the sender's subnet to the VPN, at both ends.")
         text = f"{router} has no interface on {names.device(topology, bridge)}, so {symptom.text}"
         subnet = subnet_of(topology, bridge, goal.address)
-        fix = remedy("To connect them, run `openstack router add subnet {} {}`.", router.id, subnet.id) if subnet else ""
-        return DropExplanation(router, text, fix)
+        if subnet is None:
+            return DropExplanation(router, text, "")
+        if topology.bridges.resolve(bridge).router_port_with(subnet.gateway):
+            return DropExplanation(router, text, "That network has another router. Use a floating IP, or connect the two routers.")
+        return DropExplanation(router, text, remedy("To connect them, run `openstack router add subnet {} {}`.", router.id, subnet.id))
 
 
 class NullExplainer(DropExplainer):
