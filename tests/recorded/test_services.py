@@ -280,3 +280,13 @@ def test_a_vpn_leaves_the_udp_of_its_routers_vms_known(tmp_path: Path) -> None:
     gaps = build_matrix(topology_of("healthy", tmp_path))["not_simulated"]
     services = {connection.partition(" to ")[0] for gap in gaps if "targetPortId" in gap["reason"] for connection in gap["connections"]}
     assert services == {"protocol 50", "udp/500", "udp/4500"}
+
+
+def test_an_empty_pool_hides_no_other_and_is_the_reason_on_every_host(tmp_path: Path) -> None:
+    topology = topology_of("all-members-down", tmp_path)
+    for source in ("app1", "shop1"):
+        assert "gets no answer from 10.0.1.11:80 and 10.0.1.12:80" in repr(ask(topology, source, "203.0.113.30"))
+    [member] = (member for member in topology.pool_members.values() if (member.address, member.port) == ("10.0.1.12", 81))
+    member.status, member.status_by_host = "inactive", {}
+    [text] = (service.trouble.text for service in service_health.balancers(topology) if service.trouble.text)
+    assert "to port 80" in text and "member 10.0.1.12:81 is down" in text

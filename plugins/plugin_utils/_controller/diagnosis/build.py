@@ -17,6 +17,7 @@ from msgspec.structs import asdict, replace
 
 from ..host_access import access_problem
 from ..model import (
+    AFFECTED_PORTS,
     CONFIRMATION,
     EVALUATED,
     LAYERS,
@@ -640,13 +641,14 @@ def _warning_group(warnings: Sequence[Finding], causes: Sequence[Cause], inputs:
     }
 
 
-def _warning_rank(group: WarningGroup) -> tuple[bool, int, str]:
-    """Return a sort key that puts warnings about virtual ports and objects first, and the rest by layer.
+def _warning_rank(group: WarningGroup) -> tuple[bool, bool, int, str]:
+    """Return a sort key that puts warnings about virtual ports and objects first, then those that name VMs, and the rest by layer.
 
     The screen shows only a few warnings, and those about the virtual topology explain why VMs have no network.
     """
     is_about_virtual_port = group["findings"][0]["subject"]["kind"] in ("port", "object") and group["layer"] == "topology"
-    return not is_about_virtual_port, LAYERS.index(group["layer"]), group["check"]
+    names_vms = not is_about_virtual_port and bool(group["findings"][0]["values"].get(AFFECTED_PORTS))
+    return not is_about_virtual_port, not names_vms, LAYERS.index(group["layer"]), group["check"]
 
 
 def _warning_summary(warnings: Sequence[Finding], causes: Sequence[Cause]) -> str:

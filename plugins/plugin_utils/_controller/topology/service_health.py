@@ -52,6 +52,7 @@ class ServiceHealth(Struct, frozen=True):
 
 
 _UP = Trouble("up")
+_MOST_TROUBLES = 3
 _UNMONITORED = "does not notice dead members"
 
 
@@ -77,7 +78,16 @@ def _balancer_of(topology: Topology, router: Router) -> Iterator[ServiceHealth]:
     floating = _floating_addresses(topology, router, vips)
     subject = NamedObject("load balancer", router.balancer_id, names.listing(fixed))
     description = _with_project(topology, router, f"{subject} at {names.listing(floating)}" if floating else str(subject))
-    yield ServiceHealth(subject, description, next(_balancer_troubles(topology, router, vips), _UP), addresses=[*fixed, *floating])
+    yield ServiceHealth(subject, description, _combined(list(_balancer_troubles(topology, router, vips))), addresses=[*fixed, *floating])
+
+
+def _combined(troubles: Sequence[Trouble]) -> Trouble:
+    """Return the first and worst of a load balancer's troubles, extended by the next few that lose connections."""
+    if not troubles:
+        return _UP
+    shown = [troubles[0], *(trouble for trouble in troubles[1:] if trouble.condition != "uneven")][:_MOST_TROUBLES]
+    fixes = dict.fromkeys(trouble.fix for trouble in shown)
+    return Trouble(shown[0].condition, "; it also ".join(trouble.text for trouble in shown), " ".join(fixes))
 
 
 def vpns(topology: Topology) -> Iterator[ServiceHealth]:
@@ -102,7 +112,8 @@ def _vpns_among(topology: Topology, candidates: Iterable[Container]) -> Iterator
         nearby = (vm for vm in vms if topology.ports[vm.port_id].device_id in networks)
         users = [vm.port_id for vm in nearby if any(is_in_network(route.source, vm.address) for route in routes)]
         subject = NamedObject("VPN", container.id, f"of {names.device(topology, router.id)}")
-        description = _with_project(topology, router, f"the {subject} to {names.listing(sorted({route.destination for route in routes}))}")
+        destinations = names.listing(sorted({route.destination for route in routes}))
+        description = _with_project(topology, router, f"the VPN to {destinations} on {names.device(topology, router.id)}")
         yield ServiceHealth(subject, description, vpn_trouble(topology, container, container.tunnels), users)
 
 
@@ -208,7 +219,8 @@ def _balancer_troubles(topology: Topology, router: Router, vips: list[Vip]) -> I
             f"loses the connections to port {vip.port}: {explanation.text}",
             explanation.fix,
         )
-    disagreements = (trouble for member in members for trouble in _disagreements(topology, member))
+    empty_pools = {vip.pool_id for vip in empty}
+    disagreements = (trouble for member in members if member.pool_id not in empty_pools for trouble in _disagreements(topology, member))
     yield from sorted(disagreements, key=lambda trouble: trouble.condition == "uneven")
 
 

@@ -247,10 +247,17 @@ def empty_pool(topology: Topology, pool: str, vip: str) -> DropExplanation:
         vip: The VIP, as "address:port".
     """
     subject = NamedObject("pool", pool, pool)
-    fix = "Enable the pool, and bring a member up with a weight above 0."
+    members = [member for member in topology.pool_members.values() if member.pool_id == pool]
+    down = sorted(f"{member.address}:{member.port}" for member in members if member.admin_up and member.status == "inactive")
+    if pool in topology.pools and not topology.pools[pool].admin_up:
+        problem, fix = "is disabled", "Enable the pool."
+    elif down:
+        problem, fix = f"has no member that is up: its monitor gets no answer from {names.listing(down)}", "Start the service on a member."
+    else:
+        problem, fix = "has no member that is up", "Enable a member, with a weight above 0."
     if is_from_neutron(topology, topology.pool_routers.get(pool)):
-        fix = remedy("See `neutron lbaas-member-list {}`.", pool)
-    return DropExplanation(subject, f"{subject} behind {vip} is disabled or has no member that is up", fix)
+        fix = remedy(fix + " See `neutron lbaas-member-list {}`.", pool)
+    return DropExplanation(subject, f"{subject} behind {vip} {problem}", fix)
 
 
 def unserved_vip(topology: Topology, vip: Vip) -> DropExplanation | None:

@@ -11,13 +11,13 @@ from msgspec.structs import replace
 
 from ...network.ip import is_in_network
 from ...network.packet import REMOTE_MAC, Packet
-from ..explain import names
+from ..explain import drops, names
 from ..explain.drops import DropExplanation
 from ..model import Container, Port, Topology
 from ..model.services import VpnTunnel
 from ..relations import vpn_far_end
 from ..service_health import explain_ignored_report, vpn_routes, vpn_trouble
-from ..simulation import Assumptions, Outcome, StepKind, simulate
+from ..simulation import Assumptions, Outcome, StepKind, balancer, simulate
 
 
 class Vpn(Struct, frozen=True):
@@ -88,6 +88,10 @@ def explain_dead_member(topology: Topology, request: Outcome) -> DropExplanation
         members = (member for member in topology.pool_members.values() if topology.pool_routers.get(member.pool_id) == step.device)
         same_socket = [member for member in members if (member.address, member.port) == socket]
         if same_socket and all(member.status == "inactive" for member in same_socket):
+            pool = str(same_socket[0].pool_id)
+            if not balancer.members_up(topology, pool):
+                first = request.steps[0].packet
+                return drops.empty_pool(topology, pool, f"{first.destination}:{first.destination_port}")
             return explain_ignored_report(topology, same_socket[0], topology.port(request.steps[0].port).host_id)
     return None
 
