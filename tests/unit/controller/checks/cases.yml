@@ -1057,11 +1057,11 @@
 
 # The tenant's router gets a load balancer with one member.
 - {check: topology.load_balancers, host: a1, item: topology.nsdb, at: "", expect: pass, nodes: [
-   &balanced {kind: Router, id: 5a7d6f1e-33c2-4d0e-90a2-17d1e0000002, set: {load_balancer_id: lb}},
-   &balancer {kind: LoadBalancer, add: {at: [lb], admin_state_up: true, pool_ids: [pool]}},
-   &pool {kind: Pool, add: {at: [pool], admin_state_up: true, load_balancer_id: lb, pool_member_ids: [member], vip_ids: [vip]}},
-   &vip {kind: Vip, add: {at: [vip], admin_state_up: true, pool_id: pool, address: 10.9.0.100, protocol_port: 80}},
-   &member {kind: PoolMember, add: {at: [member], admin_state_up: true, pool_id: pool, status: ACTIVE, address: 10.9.0.11, protocol_port: 80, weight: 1}}]}
+  &balanced {kind: Router, id: 5a7d6f1e-33c2-4d0e-90a2-17d1e0000002, set: {load_balancer_id: lb}},
+  &balancer {kind: LoadBalancer, add: {at: [lb], admin_state_up: true, pool_ids: [pool]}},
+  &pool {kind: Pool, add: {at: [pool], admin_state_up: true, load_balancer_id: lb, pool_member_ids: [member], vip_ids: [vip]}},
+  &vip {kind: Vip, add: {at: [vip], admin_state_up: true, pool_id: pool, address: 10.9.0.100, protocol_port: 80}},
+  &member {kind: PoolMember, add: {at: [member], admin_state_up: true, pool_id: pool, status: ACTIVE, address: 10.9.0.11, protocol_port: 80, weight: 1}}]}
 - {check: topology.load_balancers, host: a1, item: topology.nsdb, at: "", expect: warn, says: loses the connections to port 80,
    nodes: [*balanced, *balancer, *pool, *vip, *member, {kind: PoolMember, set: {status: INACTIVE}}]}
 - {check: topology.load_balancers, host: a1, item: topology.nsdb, at: "", expect: fail, says: does not notice dead members,
@@ -1070,17 +1070,15 @@
 
 # The tenant's router gets a VPN, whose container has no host at first.
 - {check: topology.vpns, host: a1, item: topology.nsdb, at: "", expect: fail, says: no host runs its container, nodes: &unscheduled_vpn [
-   {kind: Router, id: 5a7d6f1e-33c2-4d0e-90a2-17d1e0000002, set: {port_ids: [5a7d6f1e-33c2-4d0e-90a2-17d1e0000003, vpn]}},
-   {kind: Port, add: {at: [vpn], router_id: 5a7d6f1e-33c2-4d0e-90a2-17d1e0000002, port_subnet: [169.254.0.1/30], port_address: 169.254.0.1,
-                      port_mac: "ac:ca:ba:1d:8a:29", route_ids: [to-peer], service_container_id: ipsec}},
-   {kind: Route, add: {at: [to-peer], src_subnet: 10.9.0.0/16, dst_subnet: 10.8.0.0/24, next_hop: PORT, next_hop_port_id: vpn, next_hop_gateway: 169.254.0.2}},
-   {kind: ServiceContainer, add: {at: [ipsec], port_id: vpn, service_type: IPSEC}}]}
+  {kind: Router, id: 5a7d6f1e-33c2-4d0e-90a2-17d1e0000002, set: {port_ids: [5a7d6f1e-33c2-4d0e-90a2-17d1e0000003, vpn]}},
+  {kind: Port, add: {at: [vpn], router_id: 5a7d6f1e-33c2-4d0e-90a2-17d1e0000002, port_subnet: [169.254.0.1/30], port_address: 169.254.0.1, port_mac: "ac:ca:ba:1d:8a:29", route_ids: [to-peer], service_container_id: ipsec}},
+  {kind: Route, add: {at: [to-peer], src_subnet: 10.9.0.0/16, dst_subnet: 10.8.0.0/24, next_hop: PORT, next_hop_port_id: vpn, next_hop_gateway: 169.254.0.2}},
+  {kind: ServiceContainer, add: {at: [ipsec], port_id: vpn, service_type: IPSEC}}]}
 - {check: topology.containers, host: a1, item: topology.nsdb, at: "", expect: fail, fix: container-weight, nodes: *unscheduled_vpn}
 - {check: topology.vpns, host: a1, item: topology.nsdb, at: "", expect: pass, and: &scheduled_vpn [
-   {host: a1, item: topology.nsdb, nodes: *unscheduled_vpn},
-   {host: a1, item: topology.nsdb, nodes: [{kind: Port, id: vpn, set: {host_id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11, interface_name: vpn-1}}]}],
-   nodes: [{kind: ContainerStatus, add: {at: [2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11, ipsec], status_code: RUNNING,
-     status_message: "000 a: 10.9.0.0/16===203.0.113.10...198.51.100.9===10.8.0.0/24; erouted; eroute owner: #2"}}]}
+  {host: a1, item: topology.nsdb, nodes: *unscheduled_vpn},
+  {host: a1, item: topology.nsdb, nodes: [{kind: Port, id: vpn, set: {host_id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11, interface_name: vpn-1}}]}],
+   nodes: [{kind: ContainerStatus, add: {at: [2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11, ipsec], status_code: RUNNING, status_message: "000 a: 10.9.0.0/16===203.0.113.10...198.51.100.9===10.8.0.0/24; erouted; eroute owner: #2"}}]}
 - {check: topology.containers, host: a1, item: topology.nsdb, at: "", expect: pass, and: *scheduled_vpn, nodes: []}
 - {check: topology.vpns, host: a1, item: topology.rest, at: "", expect: unknown}
 - {check: topology.containers, host: a1, item: topology.rest, at: "", expect: unknown}

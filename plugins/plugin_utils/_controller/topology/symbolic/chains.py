@@ -204,5 +204,5 @@ def _redirects_only_by_chance(rule: Rule, flow: Flow) -> bool:
 
     That is one connection in 64,000, which must not make all UDP from behind the router unknown.
     """
-    ports = rule.condition.destination_ports
-    return rule.type == "l2_transform" and bool(ports) and ports[0] == ports[1] and isinstance(flow.state.destination_port.port, PickedPort)
+    is_for_one_port = len(set(rule.condition.destination_ports or ())) == 1
+    return rule.type == "l2_transform" and is_for_one_port and isinstance(flow.state.destination_port.port, PickedPort)
