@@ -322,8 +322,8 @@ checks:
     subjects: fleet.container_scheduling
     subject: {kind: object, name: name}
     rests_on: [name]
-    fails_when: unscheduled > 0
-    message: "no host runs the containers of {unscheduled} of the VPNs and load balancers"
+    fails_when: len(unscheduled) > 0
+    message: "no host runs the containers of {len(unscheduled)} of the VPNs and load balancers: {unscheduled}"
     remedy: "{fix:remedy}"
     report:
       label: containers without a host

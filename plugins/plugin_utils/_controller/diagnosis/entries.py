@@ -114,7 +114,9 @@ def fix_with_former_value(cause: CauseEntry, changes: Sequence[RecentChange]) ->
         return str(cause["remedy"])
     related = [change for change in changes_touching([cause], changes) if change["kind"] != "host"]
     mentioned = [change for change in related if any(change["text"] in finding["message"] for finding in cause["findings"])]
-    with_former_value = [change for change in mentioned or related if change["previous_value"]]
+    # A status is reported and not set, so nobody can restore it.
+    settings = (change for change in mentioned or related if " status " not in (change["previous_value"] or ""))
+    with_former_value = [change for change in settings if change["previous_value"]]
     sentences = [cause["remedy"]]
     if with_former_value:
         sentences.append(t("past.fix", time=moment(with_former_value[0]["time"]), former=with_former_value[0]["previous_value"]))

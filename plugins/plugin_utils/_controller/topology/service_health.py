@@ -41,14 +41,12 @@ class ServiceHealth(Struct, frozen=True):
     Attributes:
         description: The service with its project and addresses.
         vm_ports: The UUIDs of the ports of the running VMs that use a VPN.
-        addresses: A load balancer's VIPs, and their floating IPs.
     """
 
     subject: NamedObject
     description: str
     trouble: Trouble
     vm_ports: Sequence[str] = ()
-    addresses: Sequence[str] = ()
 
 
 _UP = Trouble("up")
@@ -66,6 +64,23 @@ def balancers(topology: Topology) -> Iterator[ServiceHealth]:
         yield from _balancer_of(topology, router)
 
 
+def balancers_at(topology: Topology, addresses: Collection[str]) -> Iterator[ServiceHealth]:
+    """Yield the state of each load balancer that has a VIP, or its floating IP, at one of the addresses. A part of the topology will do.
+
+    Raises:
+        NotSimulated: Such a load balancer, or its router's ports, were not read in full.
+    """
+    for router in (router for router in topology.routers.values() if router.balancer_id):
+        vips = balancer.enabled_vips(topology, str(router.balancer_id))
+        if {*(vip.address for vip in vips), *_floating_addresses(topology, router, vips)}.intersection(addresses):
+            yield from _balancer_of(topology, router)
+
+
+def has_stopped_monitor(topology: Topology, router: Router) -> bool:
+    """Return whether a health monitor of a router's load balancer does not run. Raises NotSimulated."""
+    return any(service.trouble.condition in ("unscheduled", "fault") for service in _balancer_of(topology, router))
+
+
 def _balancer_of(topology: Topology, router: Router) -> Iterator[ServiceHealth]:
     """Yield the state of a router's load balancer, if it has an enabled VIP with members."""
     if not router.balancer_id:
@@ -78,7 +93,7 @@ def _balancer_of(topology: Topology, router: Router) -> Iterator[ServiceHealth]:
     floating = _floating_addresses(topology, router, vips)
     subject = NamedObject("load balancer", router.balancer_id, names.listing(fixed))
     description = _with_project(topology, router, f"{subject} at {names.listing(floating)}" if floating else str(subject))
-    yield ServiceHealth(subject, description, _combined(list(_balancer_troubles(topology, router, vips))), addresses=[*fixed, *floating])
+    yield ServiceHealth(subject, description, _combined(list(_balancer_troubles(topology, router, vips))))
 
 
 def _combined(troubles: Sequence[Trouble]) -> Trouble:
@@ -244,7 +259,7 @@ def _monitor_container(topology: Topology, router: Router) -> Container | None:
     return next((container for container in containers if container.kind == "haproxy"), None)
 
 
-def _has_stopped_monitor(router: Router, pool: Pool) -> bool:
+def _is_stopped(router: Router, pool: Pool) -> bool:
     """Return whether a pool's version 1 monitor does not run. The API hides its status, but its port exists only while it does."""
     if pool.mapping_status:
         return pool.mapping_status in ("inactive", "error")
@@ -253,7 +268,7 @@ def _has_stopped_monitor(router: Router, pool: Pool) -> bool:
 
 
 def _stopped_version_1_monitors(router: Router, pools: list[Pool]) -> Iterator[Trouble]:
-    for pool in (pool for pool in pools if _has_stopped_monitor(router, pool)):
+    for pool in (pool for pool in pools if _is_stopped(router, pool)):
         fix = (
             f"Search the agents' logs for {pool.id}, and check that haproxy is installed on all their hosts. "
             "Then restart the agent that logged it, which interrupts its VMs' traffic."

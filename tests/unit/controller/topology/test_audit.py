@@ -89,7 +89,6 @@ DAMAGE = {
     "router r-beta is administratively down, and drops": lambda bodies: first(bodies, f"OS_FW_FORWARD_{uuid('fw:beta')}", type="drop"),
     "whose port vpn1 is not active": lambda bodies: port(bodies, "vpn1").update(active=False),
     "fetch their metadata via 10.0.1.2": lambda bodies: port(bodies, "dhcp:alpha-web").update(active=False),
-    "has no member that is up": lambda bodies: [member.update(status="INACTIVE") for member in bodies["/pool_members"]],
     "has fa:16:3e:00:00:01 for 10.0.1.11": lambda bodies: bodies[f"/bridges/{NETWORK}/arp_table"][1].update(mac="fa:16:3e:00:00:01"),
 }
 

@@ -36,7 +36,7 @@ class Scheduling(Struct, kw_only=True):
     """Whether the cluster has found hosts for the containers of load balancers and VPNs."""
 
     name: Annotated[str, "What the entry is about."] = "service containers"
-    unscheduled: Annotated[int, "Services whose container has no host (count)."]
+    unscheduled: Annotated[list[str], "The services whose container has no host."]
     fix: Annotated[str, "How to give them one."]
 
 
@@ -56,13 +56,13 @@ def build_vpns(fleet: Fleet) -> Built[Iterable[NetworkService] | None]:
 def build_container_scheduling(
     fleet: Fleet, load_balancers: Iterable[NetworkService] | None, vpns: Iterable[NetworkService] | None
 ) -> Built[Scheduling | None]:
-    """Count the services whose container has no host; null in a cloud without containers."""
+    """List the services whose container has no host; null in a cloud without containers."""
     evidence = fleet.topology_evidence("topology.rules")
     if fleet.topology.is_partial_read or not _knows_containers(fleet.topology):
         return None, about("unknown", _UNREAD, shared=evidence)
     if not fleet.topology.containers:
         return None, about("not_applicable", "the cloud has no service container")
-    unscheduled = sum(service.condition == "unscheduled" for service in (*(load_balancers or ()), *(vpns or ())))
+    unscheduled = [service.name for service in (*(load_balancers or ()), *(vpns or ())) if service.condition == "unscheduled"]
     entry = Scheduling(unscheduled=unscheduled, fix=service_health.advise_scheduling(fleet.topology))
     return entry, about(shared=evidence)
 

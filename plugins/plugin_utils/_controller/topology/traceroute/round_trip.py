@@ -419,7 +419,8 @@ class _Conversation(Struct, frozen=True, dict=True):
         """
         arp_conditions = [f"{address} answers ARP" for _bridge, address in self._assumed_arp_entries]
         for request in self._simulate(port_id, packet, state):
-            conditions = _merge_conditions([*arp_conditions, *prior_conditions], request.conditions)
+            own_conditions = (*request.conditions, *services.unmonitored_members(self.topology, request))
+            conditions = _merge_conditions([*arp_conditions, *prior_conditions], own_conditions)
             if conditions is None:
                 continue
             arrival = self._find_arrival(request, self.question.destination)

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from contextlib import suppress
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -13,10 +14,10 @@ from ...network.ip import is_in_network
 from ...network.packet import REMOTE_MAC, Packet
 from ..explain import drops, names
 from ..explain.drops import DropExplanation
-from ..model import Container, Port, Topology
+from ..model import Container, NotSimulated, Port, Topology
 from ..model.services import VpnTunnel
 from ..relations import vpn_far_end
-from ..service_health import explain_ignored_report, vpn_routes, vpn_trouble
+from ..service_health import explain_ignored_report, has_stopped_monitor, vpn_routes, vpn_trouble
 from ..simulation import Assumptions, Outcome, StepKind, balancer, simulate
 
 
@@ -94,6 +95,16 @@ def explain_dead_member(topology: Topology, request: Outcome) -> DropExplanation
                 return drops.empty_pool(topology, pool, f"{first.destination}:{first.destination_port}")
             return explain_ignored_report(topology, same_socket[0], topology.port(request.steps[0].port).host_id)
     return None
+
+
+def unmonitored_members(topology: Topology, request: Outcome) -> list[str]:
+    """Return the condition that a load balancer's member is up, for each one on a path whose health monitor does not run."""
+    conditions = []
+    for step in (step for step in request.steps if step.kind is StepKind.BALANCE):
+        with suppress(NotSimulated):
+            if has_stopped_monitor(topology, topology.routers.resolve(step.device)):
+                conditions.append(f"{step.packet.destination} is up (its health monitor does not run)")
+    return conditions
 
 
 def describe_trunk(topology: Topology, link: Port) -> tuple[bool, DropExplanation]:

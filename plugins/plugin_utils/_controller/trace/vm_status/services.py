@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from ...network.ip import MalformedAddress
 from ...texts import t
 from ...topology.model import NotSimulated, Topology
-from ...topology.service_health import ServiceHealth, balancers, services_of
+from ...topology.service_health import ServiceHealth, balancers_at, services_of
 from ..endpoints.resolve import ResolvedEndpoint
 from .stage import Stage, Status
 
@@ -23,7 +23,7 @@ def service_stages(topology: Topology, vm: ResolvedEndpoint) -> list[Stage]:
 def vip_stages(topology: Topology, endpoint: ResolvedEndpoint) -> list[Stage]:
     """Return a stage for each load balancer at an address that is not a VM's."""
     addresses = {*endpoint["addresses"], *endpoint["floating"]}
-    return _stages(service for service in balancers(topology) if addresses.intersection(service.addresses))
+    return _stages(balancers_at(topology, addresses))
 
 
 def _stages(services: Iterable[ServiceHealth]) -> list[Stage]:
