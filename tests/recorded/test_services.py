@@ -292,10 +292,7 @@ def test_an_empty_pool_hides_no_other_and_is_the_reason_on_every_host(tmp_path: 
     assert "to port 80" in text and "member 10.0.1.12:81 is down" in text
 
 
-def test_a_dead_monitor_shows_in_a_trace_and_beside_an_unread_load_balancer(tmp_path: Path) -> None:
+def test_a_dead_monitor_shows_in_a_trace(tmp_path: Path) -> None:
     topology = topology_of("v1-monitor-dead", tmp_path)
     topology.pools[V1_POOL].monitor_id = "346b8192-0000-4000-8000-000000000001"
     assert "its health monitor does not run" in repr(ask(topology, "100.64.9.9", "203.0.113.40", "tcp/8080"))
-    [other] = {router_id for pool, router_id in topology.pool_routers.items() if pool != V1_POOL}
-    topology.routers[other].ports.is_whole = False
-    assert [service.trouble.condition for service in service_health.balancers_at(topology, ["203.0.113.40"])] == ["fault"]

@@ -76,3 +76,22 @@ services-agent-restarts-during-run:
   exit: 0
   says: ["over by the end of the run, after a restart of the agent on compute1"]
   never: [mm-ctl --unbind-port]
+services-four-faults:
+  truth: for ten minutes, no host has run containers, a version 1 monitor has been dead, the trunk down, and the tap of a mirror's target gone
+  exit: 2
+  causes: [topology.containers, underlay.link.admin_up gw1, vm.tap.name gw1, topology.load_balancers]
+  affected: [app1, erp1, ids1, shop1]
+  never: [had mapping status]
+services-locate-beside-dead-trunk:
+  truth: the same; shop1 uses the VPN, and not the trunk
+  playbook: locate
+  vars: {midonet_vm: shop1}
+  exit: 2
+  says: [no host runs its container]
+  never: [used for the uplink]
+services-locate-vip-dead-monitor:
+  truth: the same; the part that was read lacks the other load balancer's router
+  playbook: locate
+  vars: {midonet_vm: 203.0.113.40}
+  exit: 2
+  says: [does not notice dead members]

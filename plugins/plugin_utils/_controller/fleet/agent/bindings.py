@@ -374,8 +374,8 @@ def _purpose(fleet: Fleet, binding: NsdbBinding) -> Purpose:
         return _PURPOSE_BY_ROLE[role]
     if port is not None and port.kind == "router":
         return "uplink"
-    if port is not None and fleet.topology.is_partial_read and port.device_id not in fleet.topology.bridges:
-        return "vm"  # it may be a trunk, and no traffic of the part that was read uses it
+    if port is not None and role == "vm" and fleet.topology.is_partial_read and not port.device.ports.is_whole:
+        return "vm"  # it may be a trunk, and no traffic of the part that was read crosses its bridge
     return "uplink" if leads_off_host(fleet.by_name[binding.host], binding.interface) else "vm"
 
 
