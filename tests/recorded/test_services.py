@@ -296,3 +296,10 @@ def test_a_dead_monitor_shows_in_a_trace(tmp_path: Path) -> None:
     topology = topology_of("v1-monitor-dead", tmp_path)
     topology.pools[V1_POOL].monitor_id = "346b8192-0000-4000-8000-000000000001"
     assert "its health monitor does not run" in repr(ask(topology, "100.64.9.9", "203.0.113.40", "tcp/8080"))
+
+
+def test_the_port_that_a_monitor_has_left_behind_is_no_dead_end(tmp_path: Path) -> None:
+    topology = topology_of("v1-monitor-healthy", tmp_path)
+    [port] = (port for port in topology.ports.values() if port.role == "monitor")
+    port.active = False
+    assert not [problem.text for problem in intent.problems(topology) if "169.254.17.42" in problem.text]

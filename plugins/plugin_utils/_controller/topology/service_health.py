@@ -191,7 +191,8 @@ def vpn_trouble(topology: Topology, container: Container, tunnels: Sequence[VpnT
         return _UP
     is_wholly_down = len(down) == len(tunnels)
     peers = names.listing(sorted({tunnel.peer for tunnel in down}))
-    text = f"is {'down' if is_wholly_down else 'partly down'}: it has no tunnel to its peer {peers}"
+    subnets = names.listing(sorted({tunnel.remote for tunnel in down}))
+    text = f"is {'down' if is_wholly_down else 'partly down'}: it has no tunnel to its peer {peers} for {subnets}"
     fix = "Its owner must compare the key, the peer's address, the subnets and the policies with the other side, and check that it runs."
     return Trouble("down" if is_wholly_down else "degraded", text, fix)
 

@@ -500,7 +500,7 @@ def _why_dead(cloud: Cloud, route: Route) -> str:
     if route.type != "normal" or not route.gateway or route.destination == f"{METADATA_ADDRESS}/32":
         return ""
     port = cloud.topology.port(route.port_id)
-    if port.role == "container":  # the service's own state tells
+    if port.role in ("container", "monitor"):  # the service's own state tells, and a dead host leaves its monitor's port behind
         return ""
     if not is_plugged(port):
         return "through a port that is not connected"
