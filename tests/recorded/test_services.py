@@ -303,3 +303,9 @@ def test_the_port_that_a_monitor_has_left_behind_is_no_dead_end(tmp_path: Path) 
     [port] = (port for port in topology.ports.values() if port.role == "monitor")
     port.active = False
     assert not [problem.text for problem in intent.problems(topology) if "169.254.17.42" in problem.text]
+
+
+def test_the_missing_interface_of_the_only_monitor_is_a_cause(tmp_path: Path) -> None:
+    gone = replaced("gw1", "underlay.ip_link", "ec6ef230_hm_dp", "other")
+    causes = Analysis(record_with(tmp_path, [gone], name="services-v1-monitor-healthy")).diagnosis["causes"]
+    assert any("ec6ef230_hm_dp" in cause["description"] for cause in causes)

@@ -75,13 +75,19 @@ class Fleet(Struct, dict=True):
 
     @cached_property
     def bindings(self) -> Iterable[NsdbBinding]:
-        """NSDB's port bindings that have both a host ID and an interface, sorted and without duplicates."""
+        """NSDB's port bindings that have both a host ID and an interface, sorted and without duplicates.
+
+        A version 1 health monitor that has moved from a dead host leaves its old port bound there for ever. That binding is left out.
+        """
+        monitor_ports = [port for port in self.topology.ports.values() if port.role == "monitor"]
+        running = {(port.device_id, port.interface) for port in monitor_ports if port.is_active}
+        replaced = {port.id for port in monitor_ports if not port.is_active and (port.device_id, port.interface) in running}
         bindings = set()
         for binding in self.topology.bindings.known:
             host_id = binding.host_id
             interface = (binding.interface or "").strip()
             port = binding.port_id.strip()
-            if host_id and interface:
+            if host_id and interface and port not in replaced:
                 bindings.add(NsdbBinding(self.name_by_host_id(host_id), interface, port, intern(host_id)))
         return sorted(bindings)
 

@@ -95,3 +95,7 @@ services-locate-vip-dead-monitor:
   vars: {midonet_vm: 203.0.113.40}
   exit: 2
   says: [does not notice dead members]
+services-power-back:
+  truth: healthy; compute1 is back after a power cut, and still has the port of a version 1 monitor that has moved to gw1
+  exit: 0
+  never: [_hm_dp]
