@@ -309,3 +309,9 @@ def test_the_missing_interface_of_the_only_monitor_is_a_cause(tmp_path: Path) ->
     gone = replaced("gw1", "underlay.ip_link", "ec6ef230_hm_dp", "other")
     causes = Analysis(record_with(tmp_path, [gone], name="services-v1-monitor-healthy")).diagnosis["causes"]
     assert any("ec6ef230_hm_dp" in cause["description"] for cause in causes)
+
+
+def test_a_vip_without_its_arp_entry_is_a_dead_end(tmp_path: Path) -> None:
+    lost = replaced("controller", "topology.nsdb", r"(?m)(^### ArpEntry\n.*?)203\.0\.113\.40", r"\g<1>203.0.113.41")
+    topology = Analysis(record_with(tmp_path, [lost], name="services-healthy")).topology
+    assert any("nothing answers ARP for VIP 203.0.113.40:8080" in problem.text for problem in intent.problems(topology))

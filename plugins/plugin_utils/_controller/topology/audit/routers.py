@@ -7,11 +7,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from uuid import UUID
 
-from ...network.ip import contains, is_ipv4, parse_network
+from ...network.ip import contains, is_in_network, is_ipv4, parse_network
 from ...network.packet import METADATA_ADDRESS
 from ..explain import api_repairs, drops, names
 from ..explain.api_repairs import rebuild
 from ..explain.changes import nodes_dating_loss
+from ..explain.drops import DropExplanation
 from ..explain.names import NamedObject
 from ..explain.remedies import Command, add_route, associate_again, delete_route, midonet_cli, remedy
 from ..explain.wrong_routes import replace_route
@@ -508,10 +509,25 @@ def _why_dead(cloud: Cloud, route: Route) -> str:
     return cloud.why_nobody_answers(peer.device_id, route.gateway) if peer and peer.kind == "bridge" else ""
 
 
-def unserved_vip(cloud: Cloud, vip: Vip) -> Iterator[Problem]:
-    """Yield a problem if a VIP with members or its load balancer is disabled, or on no router."""
+def _explain_unresolved_vip(cloud: Cloud, vip: Vip) -> DropExplanation | None:
+    """Explain that nothing answers ARP for a VIP on an external network of its router, or return None. The router itself does not."""
     topology = cloud.topology
-    explanation = drops.unserved_vip(topology, vip)
+    router = topology.routers.get(topology.pool_routers.get(vip.pool_id) or "")
+    ports = (port for port in router.ports.known if is_in_network(port.network, vip.address)) if router else ()
+    networks = {port.peer.device_id for port in ports if port.peer}
+    for bridge in map(topology.bridges.resolve, sorted(networks.intersection(topology.neutron.external_networks))):
+        has_entry = any(entry.address == vip.address for entry in bridge.arp_table.all())
+        if not has_entry and cloud.why_nobody_answers(bridge.id, str(vip.address)):
+            subject = NamedObject("VIP", vip.id, f"{vip.address}:{vip.port}")
+            text = f"nothing answers ARP for {subject}, because {names.device(topology, bridge.id)} has no entry for it"
+            return DropExplanation(subject, text, "Delete the VIP, and create it again with a port on that network.")
+    return None
+
+
+def unserved_vip(cloud: Cloud, vip: Vip) -> Iterator[Problem]:
+    """Yield a problem if a VIP with members or its load balancer is disabled or on no router, or if ARP cannot find it."""
+    topology = cloud.topology
+    explanation = drops.unserved_vip(topology, vip) or _explain_unresolved_vip(cloud, vip)
     members = {member.address for member in topology.pool_members.values() if member.pool_id == vip.pool_id}
     if explanation is None or not members:
         return

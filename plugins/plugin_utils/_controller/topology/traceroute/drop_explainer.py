@@ -320,7 +320,8 @@ class DropExplainer:
         if subnet is None:
             return DropExplanation(router, text, "")
         if topology.bridges.resolve(bridge).router_port_with(subnet.gateway):
-            return DropExplanation(router, text, "That network has another router. Use a floating IP, or connect the two routers.")
+            fix = "That network has another router. Use a floating IP, connect the two routers, or make it the peer's subnet of a VPN."
+            return DropExplanation(router, text, fix)
         return DropExplanation(router, text, remedy("To connect them, run `openstack router add subnet {} {}`.", router.id, subnet.id))
 
 
