@@ -564,9 +564,9 @@ checks:
       (known(received) or full_size.loss_ratio > 0) and (received == 0 or (filtered != 'none' and not known(full_size.error)))
     skip_reason: small packets are lost too, or a firewall drops some pings
     # What gets through once has room; that the rest is lost has another reason.
-    fails_when: full_size.received == 0 and not full_size_traced
+    fails_when: full_size.received == 0 and not full_size_traced and is_too_narrow
     sample: {lost: full_size.sent - full_size.received, total: full_size.sent, minimum: "limit('underlay_ping_loss_least')"}
-    warns_when: full_size.received == 0
+    warns_when: full_size.received == 0 and (full_size_traced or is_too_narrow)
     unknown_reason: ping gave no result
     keeps: [path_mtu]
     message:
@@ -862,6 +862,21 @@ checks:
         because: The route between the two voters is missing or wrong.
         when: [{effect: status, in: [warn]}]
 
+  - id: underlay.route.uplinks
+    asserts: Tunnels have as many uplinks as on most other hosts.
+    subjects: fleet.tunnel_endpoints
+    subject: {kind: address, name: address, key: zone}
+    none_reason: no agent host is a member of a tunnel zone
+    skip_when: common_uplinks == 1
+    skip_reason: most hosts have one uplink
+    warns_when: len(uplinks) > 0 and len(uplinks) < common_uplinks
+    unknown_reason: the routes to the tunnel peers are unknown
+    message: "tunnels leave only through {uplinks}, but most hosts of zone {zone_name} have {common_uplinks} uplinks"
+    remedy: Look for an interface of {host} that has lost its link or its BGP session, with `ip -br link` and `vtysh -c 'show bgp summary'`.
+    report:
+      label: lost uplinks
+      proof: {run: ip route, output: underlay.ip_route, line: '^default|nexthop'}
+
   - id: underlay.route.unusual
     asserts: The host has the same routes to the fleet's networks as other hosts.
     subjects: fleet.netmasks
@@ -977,17 +992,24 @@ checks:
     none_reason: no host has a tunnel peer to probe
     skip_when: filtered == 'all'
     skip_reason: a firewall drops pings between the two hosts, which is not a fault
-    fails_when: ping.loss_ratio >= 1
-    warns_when: ping.loss_ratio >= limit('underlay_ping_loss_warn_ratio')
+    fails_when: ping.loss_ratio >= 1 and not may_have_bad_path
+    warns_when: ping.loss_ratio >= limit('underlay_ping_loss_warn_ratio') and not may_have_bad_path
+    unknown_when: may_have_bad_path
     unknown_reason: ping gave no result
     keeps: [other_path_answered]
     message:
+      - when: may_have_bad_path
+        text: >-
+          some hosts get no reply to their pings while others beyond the same routers do, so one of several equal-cost paths may be dead
       - when: other_path_answered
         text: "{received} of {ping.sent} pings from {from_address} to {to_address} were answered, but another ping between the two was"
       - when: answers_arp
         text: "{received} of {ping.sent} pings from {from_address} to {to_address} were answered, although it answers ARP"
       - "{received} of {ping.sent} pings from {from_address} to {to_address} were answered"
-    remedy: Find out whether {host} or {peer} also fails with its other peers, then check that host's interface, routes and firewall.
+    remedy:
+      - when: may_have_bad_path
+        text: run `ansible-playbook midonet.diagnostics.connectivity`, which tries many paths between each two hosts
+      - Find out whether {host} or {peer} also fails with its other peers, then check that host's interface, routes and firewall.
     report:
       label: pings lost
       rate: true

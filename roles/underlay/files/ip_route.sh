@@ -12,6 +12,11 @@ fi || exit
 section rules
 command -v ip >/dev/null 2>&1 || exit 0
 ip -4 rule show
+# In this mode, a route names only the ID of its nexthop object.
+if grep -qsx 0 /proc/sys/net/ipv4/nexthop_compat_mode; then
+  section nexthops
+  ip nexthop show
+fi
 for table in $(ip -4 rule show 2>/dev/null | sed -n 's/.* lookup \([^ ]*\).*/\1/p' | sort -u); do
   case $table in
     local | main | default | \[*) ;;

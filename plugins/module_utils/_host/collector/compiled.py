@@ -487,9 +487,9 @@ SCRIPT: str = (
     "c_36='ip -s -s -d link show || ip link show'\n"
     "c_37='ip addr show'\n"
     "c_38='if command -v ip >/dev/null 2>&1\nthen ip -4 route show\nelse netstat -rn\nfi || exit\nsection rules\ncommand -v ip >/dev/null 2"
-    ">&1 || exit 0\nip -4 rule show\nfor table in $(ip -4 rule show 2>/dev/null | sed -n '\\''s/.* lookup \\([^ ]*\\).*/\\1/p'\\'' | sort -"
-    'u); do\ncase $table in\nlocal | main | default | \\[*) ;;\n*)\nsection "table $table"\nip -4 route show table "$table" 2>/dev/null\n;;'
-    "\nesac\ndone'\n"
+    '>&1 || exit 0\nip -4 rule show\nif grep -qsx 0 /proc/sys/net/ipv4/nexthop_compat_mode; then\nsection nexthops\nip nexthop show\nfi\nfo'
+    "r table in $(ip -4 rule show 2>/dev/null | sed -n '\\''s/.* lookup \\([^ ]*\\).*/\\1/p'\\'' | sort -u); do\ncase $table in\nlocal | ma"
+    'in | default | \\[*) ;;\n*)\nsection "table $table"\nip -4 route show table "$table" 2>/dev/null\n;;\nesac\ndone\'\n'
     "c_39='ip -4 neigh show'\n"
     'c_40=\'places=-l\ntext=$(df -l -P -k)\nif [ -z "$text" ]; then\nplaces=$(while read -r device mount type rest; do\ncase $type in nfs* '
     '| cifs | smb* | fuse* | ceph | gluster* | 9p | afs | autofs | gfs* | ocfs*) continue ;; esac\ncase $device:$type:$mount in\n*[][*?\\\\'

@@ -6,10 +6,11 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from typing import NamedTuple, TypedDict
+from functools import partial
+from typing import Dict, List, NamedTuple, TypedDict
 
 from ..annotated import Annotated
-from ..evidence import Evidence, subsystem
+from ..evidence import Evidence, Parser, subsystem
 from ..parsing.lines import Scan, nonblank
 from ..parsing.numbers import maybe_integer
 from ..parsing.parsed import Parsed, blank
@@ -42,6 +43,8 @@ class ListedRoute(_NextHop):
 
 _COMMAND = "underlay.ip_route"
 
+# The words that follow "id N" in the output of `ip nexthop`, by N.
+_NexthopObjects = Dict[str, List[str]]
 
 _RULES_HEADER = re.compile(r"^### rules$", re.MULTILINE)
 _NETSTAT_HEADING = re.compile(r"^(?:Kernel IP routing table|Destination +Gateway)", re.MULTILINE)
@@ -59,9 +62,20 @@ def build(evidence: Evidence) -> list[Route]:
     text = evidence.text(_COMMAND, accept=accepted_exit_codes)
     # The main table comes first, in the unnamed section.
     table = next((section for section in sections(text) if not section.name), Section(name="", first_line=1, text=""))
-    parse = parse_netstat_routes if _NETSTAT_HEADING.search(table.text[:2000]) else parse_ip_route
+    parse = parse_netstat_routes if _NETSTAT_HEADING.search(table.text[:2000]) else route_parser(evidence)
     routes = evidence.unwrap(_COMMAND, with_absolute_lines(parse(table.text), table))
     return usable_routes([route for route in routes if route["table"] in (None, "main")])
+
+
+def route_parser(evidence: Evidence) -> Parser[list[ListedRoute]]:
+    """Return a parser for `ip route` that looks up the host's nexthop objects, for routes that name nothing but one of them.
+
+    The kernel prints routes in that way if net.ipv4.nexthop_compat_mode is 0, and only then are the objects collected.
+    """
+    listings = (section for section in sections(evidence.stdout(_COMMAND)) if section.name == "nexthops")
+    lines = (line.split() for listing in listings for line in listing.text.splitlines())
+    objects = {words[1]: words[2:] for words in lines if len(words) > 2 and words[0] == "id"}
+    return partial(_parse_routes, objects=objects)
 
 
 def usable_routes(routes: list[ListedRoute]) -> list[Route]:
@@ -119,8 +133,12 @@ def parse_ip_route(text: str) -> Parsed[list[ListedRoute]]:
     Returns:
         One route per next hop, in the order printed. A route with an unknown word is kept, but its line is reported as unparsed.
     """
+    return _parse_routes(text, objects={})
+
+
+def _parse_routes(text: str, objects: _NexthopObjects) -> Parsed[list[ListedRoute]]:
     scan = Scan(text)
-    table = _Table()
+    table = _Table(objects)
     for line, _stripped in scan.complete_lines():
         words = line.text.split()
         if line.text[0].isspace() and words[0] in _DETAIL_LINE_KEYWORDS:
@@ -143,7 +161,8 @@ class _ParsedRoute(NamedTuple):
 class _Table:
     """The routes parsed so far, with each multipath route expanded to one entry per "nexthop" line."""
 
-    def __init__(self) -> None:
+    def __init__(self, objects: _NexthopObjects) -> None:
+        self._objects = objects
         self.routes: list[ListedRoute] = []
         self._preceding_route: ListedRoute | None = None  # the route that "nexthop" lines belong to
         self._has_seen_nexthop_line = False
@@ -156,8 +175,19 @@ class _Table:
         self._preceding_route = parsed.route
         self._has_seen_nexthop_line = False
         if parsed.route is not None:
-            self.routes.append(parsed.route)
+            self.routes += self._with_nexthop_object(parsed.route, words) or [parsed.route]
         return parsed
+
+    def _with_nexthop_object(self, route: ListedRoute, words: list[str]) -> list[ListedRoute]:
+        """Return a copy of the route for each next hop of the object that its words name; empty unless that object is known."""
+        if "nhid" not in words[:-1]:
+            return []
+        described = self._objects.get(words[words.index("nhid") + 1], [])
+        members = [described]
+        if described[:1] == ["group"]:  # such as "group 1/2,5", where 5 is a weight
+            members = [self._objects.get(member.partition(",")[0], []) for group in described[1:2] for member in group.split("/")]
+        hops = (_read_attributes({**route, "multipath": len(members) > 1}, member).route for member in members if member)
+        return [hop for hop in hops if hop]
 
     def _add_next_hop(self, words: list[str]) -> _ParsedRoute:
         """Add a copy of the preceding route with the attributes of a "nexthop" line, and return the parse result."""

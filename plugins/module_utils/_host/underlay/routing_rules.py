@@ -12,7 +12,7 @@ from ..evidence import Evidence, Missing, subsystem
 from ..parsing.lines import each_line
 from ..parsing.parsed import Parsed, blank
 from ..parsing.sections import Section
-from .routes import Route, parse_ip_route, usable_routes
+from .routes import Route, route_parser, usable_routes
 
 
 class Rule(TypedDict):
@@ -125,7 +125,7 @@ def build(evidence: Evidence) -> list[RoutingRule]:
 
 def _table_routes(evidence: Evidence, table: Section | None) -> list[Route] | None:
     """Parse the output section of one routing table, or return None if it is absent or not understood."""
-    routes = evidence.parse_section(_COMMAND, table, parse_ip_route)
+    routes = evidence.parse_section(_COMMAND, table, route_parser(evidence))
     return None if routes is None else usable_routes(routes)
 
 

@@ -26,7 +26,7 @@ from .builders import BUILDERS, FleetFacts
 from .entry import Provenance
 from .hosts import Host
 from .index import Fleet, index_hosts
-from .overlay import tunnels
+from .overlay import dhcp, tunnels
 
 __all__ = ["FleetFacts", "Host", "build", "plan_slice", "plan_watch", "plan_whole", "schema", "watched"]
 
@@ -95,5 +95,8 @@ def plan_slice(hosts: Iterable[Host], topology: Topology) -> dict[str, dict[str,
 
 def _plan_round_two(fleet: Fleet, sliced: bool) -> dict[str, dict[str, Any]]:
     """Return the second round's parameters by host name; `sliced` means that the fleet is collected in batches."""
-    round_two = round_two_plan.parameters_by_host(fleet, tunnels.index_endpoints(tunnels.endpoints_of(fleet)), sliced)
+    endpoints = tunnels.endpoints_of(fleet)
+    announced_mtus, _source = dhcp.build_announced_mtus(fleet, endpoints)
+    largest_packet = dhcp.largest_tunnel_packet(announced_mtus)
+    round_two = round_two_plan.parameters_by_host(fleet, tunnels.index_endpoints(endpoints), largest_packet, sliced)
     return {name: dict(parameters) for name, parameters in round_two.items()}

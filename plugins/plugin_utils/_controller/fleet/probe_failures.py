@@ -21,7 +21,7 @@ from typing import Any, Literal, cast
 
 from msgspec import Struct
 
-from ....module_utils._host.bgp.model import Router
+from ....module_utils._host.bgp.model import VRF_PREFIX, Router
 from ....module_utils._host.bgp.routers import clear_daemon_facts
 from ....module_utils._host.facts import HostFacts
 from ....module_utils._host.services.daemons import NO_RESPONSE_CLAUSES
@@ -140,7 +140,7 @@ def _endpoint(fleet: Fleet, service: _Service, host: Host, client: Host) -> str:
 
 def _has_failed_probe(host: Host) -> bool:
     """Return whether a local probe of ZooKeeper, Cassandra or the API failed, or vtysh may have reached the wrong bgpd."""
-    return any(service.probe_failure(host) for service in _SERVICES) or bool(_daemons_without_router(host))
+    return any(service.probe_failure(host) for service in _SERVICES) or bool(_daemons_without_router(host) or _daemons_in_doubt(host))
 
 
 def _find_false_outages(fleet: Fleet, service: _Service) -> Iterator[tuple[Host, bool | None, str]]:
@@ -314,7 +314,7 @@ _SERVICES = (
 )
 
 
-# --- bgpd: without a reply its sessions are unknown anyway, but vtysh can also reach the host's own, unconfigured daemon
+# --- bgpd: without a reply its sessions are unknown anyway, but vtysh can also reach the host's own daemon
 
 
 def _daemons_without_router(host: Host) -> list[Router]:
@@ -323,20 +323,37 @@ def _daemons_without_router(host: Host) -> list[Router]:
     return [daemon for daemon in bgp["routers"] if daemon["daemon_pids"] and daemon["has_router"] is False] if bgp else []
 
 
-def _correct_bgp(fleet: Fleet, host: Host) -> Host:
-    """Return the host with vtysh's results discarded for each bgpd that appears unconfigured but evidently works.
+def _daemons_in_doubt(host: Host) -> list[Router]:
+    """Return the agent's BGP daemons for which the host's own may have answered, because nothing in the answer shows the namespace."""
+    bgp = host.facts["bgp"]
+    if not bgp or not host.is_listening(_BGP_PORT):
+        return []
+    answered = (daemon for daemon in bgp["routers"] if daemon["has_router"] and not daemon["namespace"].startswith(VRF_PREFIX))
+    return [daemon for daemon in answered if not _fits_namespace(daemon)]
 
-    vtysh can reach the host's own, unconfigured daemon instead of the one that MidoNet runs.
+
+def _fits_namespace(daemon: Router) -> bool:
+    """Return whether the router ID or a peer of a BGP daemon is in one of the networks of the namespace that was asked."""
+    addresses = [daemon["router_id"], *(peer["address"] for peer in daemon["peers"] or ())]
+    networks = (network for network in daemon["addresses"] or () if not ip.is_loopback(network.partition("/")[0]))
+    return any(ip.is_in_network(network, address) for network in networks for address in addresses)
+
+
+def _correct_bgp(fleet: Fleet, host: Host) -> Host:
+    """Return the host with vtysh's results discarded where they may come from the host's own daemon instead of the agent's.
+
+    That is so if a daemon appears unconfigured but evidently works, or if the host runs its own and the answer does not fit the namespace.
     """
     bgp = host.facts["bgp"]
     working = [daemon for daemon in _daemons_without_router(host) if _speaks_bgp(fleet, host, daemon)]
-    if bgp is None or not working:
+    doubted = working + _daemons_in_doubt(host)
+    if bgp is None or not doubted:
         return host
     daemons = [daemon.copy() for daemon in bgp["routers"]]
     for daemon in daemons:
-        if daemon in working:
+        if daemon in doubted:
             clear_daemon_facts(daemon)
-    return _with_facts(host, "bgp", {"routers": daemons}, t("probe.bgpd"))
+    return _with_facts(host, "bgp", {"routers": daemons}, t("probe.bgpd" if working else "probe.other_bgpd"))
 
 
 def _speaks_bgp(fleet: Fleet, host: Host, daemon: Router) -> bool:

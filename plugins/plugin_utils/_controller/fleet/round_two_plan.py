@@ -24,16 +24,21 @@ from .zookeeper.ensemble import election_address, other_voters
 
 
 @fleet_fact("round_two")
-def build_round_two(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint]) -> Built[dict[str, RoundTwo]]:
+def build_round_two(
+    fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], largest_tunnel_packet: int | None
+) -> Built[dict[str, RoundTwo]]:
     """List the parameters of the second collection round, by host."""
-    return parameters_by_host(fleet, endpoint_by_host), about()
+    return parameters_by_host(fleet, endpoint_by_host, largest_tunnel_packet), about()
 
 
-def parameters_by_host(fleet: Fleet, endpoints: Mapping[str, Endpoint], sliced: bool = False) -> dict[str, RoundTwo]:
+def parameters_by_host(
+    fleet: Fleet, endpoints: Mapping[str, Endpoint], largest_tunnel_packet: int | None, sliced: bool = False
+) -> dict[str, RoundTwo]:
     """Return the second round's command parameters by inventory name, omitting hosts with nothing to probe.
 
     Args:
         endpoints: The tunnel endpoint of each host that has a tunnel address.
+        largest_tunnel_packet: The size that the underlay must carry, in bytes; None if it is unknown.
         sliced: The run covers only a slice of the fleet. Each host then pings its share of the fleet-wide plan, which includes hosts
             outside this run.
     """
@@ -42,7 +47,7 @@ def parameters_by_host(fleet: Fleet, endpoints: Mapping[str, Endpoint], sliced: 
     zone_sizes = Counter(endpoint.zone for endpoint in endpoints.values())
     for host in fleet.hosts:
         endpoint = endpoints.get(host.name)
-        parameters = _tunnel_probes(endpoint, peers.get(host.name, []))
+        parameters = _tunnel_probes(endpoint, peers.get(host.name, []), largest_tunnel_packet)
         if endpoint and parameters and (sliced or zone_sizes[endpoint.zone] > pings.FULL_MESH):
             parameters["tunnel_pings"] = str(pings.ONE_WAY_PINGS)
         parameters.update(_server_probes(fleet, host))
@@ -80,13 +85,13 @@ def _peer_addresses(endpoints: Mapping[str, Endpoint]) -> dict[str, list[str]]:
     return {name: [addresses[peer] for peer in peers] for name, peers in peers_by_host.items()}
 
 
-def _tunnel_probes(endpoint: Endpoint | None, peers: list[str]) -> RoundTwo:
+def _tunnel_probes(endpoint: Endpoint | None, peers: list[str], largest_tunnel_packet: int | None) -> RoundTwo:
     """Return the parameters for pinging the peers' tunnel addresses from an endpoint; empty if it cannot ping or has no peers."""
     # ping cannot use a source address that the host does not have.
     if endpoint is None or endpoint.address_on_host is False or not peers:
         return {}
     parameters = RoundTwo(tunnel_address=str(endpoint.address), tunnel_peers=peers)
-    payload = pings.full_size_payload(endpoint)
+    payload = pings.full_size_payload(endpoint, largest_tunnel_packet)
     if payload:
         parameters["tunnel_payload"] = str(payload)
     return parameters

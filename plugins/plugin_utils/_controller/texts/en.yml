@@ -399,6 +399,7 @@ probe:
   ring: the other nodes see it as up
   login: the requests with a login got a response
   bgpd: could not query bgpd, because vtysh reached a daemon without a BGP router, although NSDB has routes or sessions of the agent's daemon
+  other_bgpd: could not query the agent's bgpd, because vtysh seems to reach the host's own, which needs another directory for its sockets
 
 gap:
   not_checked: ["not checked: {what} on {hosts}: {reason}", "not checked: {what}: {reason}"]

@@ -1157,6 +1157,11 @@
 - {check: underlay.route.unusual, host: c1, item: underlay.ip_route, expect: info, says: "via 10.0.0.9", replace: ["via 10.0.0.1", "via 10.0.0.9"]}
 - {check: underlay.route.unusual, host: c1, item: underlay.ip_addr, expect: unknown}
 
+- {check: underlay.route.uplinks, host: [c2, c3, g1, g2], item: underlay.ip_route, at: c1, expect: warn, says: only through eth1,
+   regex: &two_uplinks ['^172.16.0.0/24 .*$', "172.16.0.0/24\n\tnexthop via 172.16.0.1 dev eth1 weight 1\n\tnexthop via 10.0.0.1 dev eth0 weight 1"]}
+- {check: underlay.route.uplinks, host: [c1, c2, c3, g1, g2], item: underlay.ip_route, at: c1, expect: pass, regex: *two_uplinks}
+- {check: underlay.route.uplinks, host: a1, item: topology.rest, at: c1, expect: unknown}
+
 - {check: underlay.route.rp_filter, host: c1, item: underlay.activity, round: 2, expect: fail, says: "4000 packets", regex: ['(TcpExt:(?: \d+){29}) 0', '\1 4000']}
 - {check: underlay.route.rp_filter, host: c1, item: underlay.activity, round: 2, expect: info, says: "400 packets", regex: ['(TcpExt:(?: \d+){29}) 0', '\1 400'], and: [{host: c1, item: underlay.activity, round: 2, replace: ["10593497", "10597187"]}]}
 - {check: underlay.route.rp_filter, host: c1, item: underlay.activity, round: 2, expect: info, says: "20 packets", regex: ['(TcpExt:(?: \d+){29}) 0', '\1 20']}

@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Compare the MTU that DHCP gives VMs with the largest packet that fits their host's tunnels.
 
-DHCP offers the subnet's MTU, or else the agent's setting minus the tunnel overhead. Since MidoNet 5.0, the agent caps the offer to fit its
-tunnel interface.
+DHCP offers the subnet's MTU, or else the agent's setting, from which 2015.06 subtracts the tunnel overhead. Since 5.0, the agent caps the
+offer to fit the interface that has its tunnel address. If that is lo, the uplinks play no part.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from collections.abc import Iterable
 from typing import Annotated
 
 from ..agent.agents import setting
-from ..builders import fleet_fact
+from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
@@ -29,6 +29,7 @@ class AnnouncedMtu(HostEntry, kw_only=True):
 
 
 _TUNNEL_HEADROOM_BYTES = 50  # the agent subtracts this for the tunnel, whatever its type
+_SHIPPED_DHCP_MTU = 1500
 _NO_BRIDGE = ""
 _SUBNETS_COMMAND = "topology.subnets"
 
@@ -65,6 +66,16 @@ def build_announced_mtus(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Itera
     return entries, source
 
 
+@intermediate("largest_tunnel_packet")
+def largest_tunnel_packet(announced_mtus: Iterable[AnnouncedMtu]) -> int | None:
+    """Return the size in bytes of the largest packet that DHCP lets any VM send, with the tunnel's headers; None if it is unknown.
+
+    The taps show nothing, because the agent gives them an MTU of 65000.
+    """
+    offers = [entry.told for entry in announced_mtus if entry.told]
+    return max(offers) + _TUNNEL_HEADROOM_BYTES if offers else None
+
+
 def _overlay_mtu(endpoint: Endpoint) -> int | None:
     """Return the size in bytes of the largest VM packet that fits the host's tunnels, or None if it is unknown."""
     if endpoint.mtu is None or endpoint.overhead is None:
@@ -75,8 +86,8 @@ def _overlay_mtu(endpoint: Endpoint) -> int | None:
 def _largest_vm_mtu(host: Host, endpoint: Endpoint, offers: _Offers | None, has_all_subnets: bool) -> int | None:
     """Return the largest MTU that DHCP gives any VM on the host, or None if it is unknown.
 
-    A 5.x agent caps the MTU to fit its tunnel interface, and that cap is returned if no offer is known. A legacy agent has no cap, so its
-    maximum is only certain if all offers are known.
+    A 5.x agent caps the MTU. If an offer is unknown, that cap stands for it, provided that it fits the uplinks. A legacy agent has no cap,
+    so its maximum is only certain if all offers are known.
 
     Args:
         offers: The uncapped MTU for each bridge on the host, with None where it is unknown. None if ports or subnets were not read.
@@ -84,9 +95,11 @@ def _largest_vm_mtu(host: Host, endpoint: Endpoint, offers: _Offers | None, has_
     """
     generation = host.info["generation"]
     known_offers = [mtu for mtu in offers or () if mtu is not None]
-    if generation == "v5" and endpoint.mtu is not None:
-        cap = endpoint.mtu - _TUNNEL_HEADROOM_BYTES
-        return min(cap, max(known_offers, default=cap))
+    if generation == "v5" and endpoint.address_mtu is not None:
+        cap = endpoint.address_mtu - _TUNNEL_HEADROOM_BYTES
+        if known_offers and known_offers == offers:
+            return min(cap, max(known_offers))
+        return cap if endpoint.address_mtu == endpoint.mtu else None
     if generation != "legacy" or not known_offers:
         return None
     largest = max(known_offers)
@@ -103,12 +116,14 @@ def _largest_vm_mtu(host: Host, endpoint: Endpoint, offers: _Offers | None, has_
 def _default_mtu(host: Host, endpoint: Endpoint) -> int | None:
     """Return the MTU that the agent offers on a subnet that sets none, or None if it is unknown.
 
-    The agent subtracts the tunnel overhead from its dhcp_mtu setting only if the host has its tunnel address on an interface.
+    Before 5.0, the agent subtracts the tunnel overhead from its dhcp_mtu setting if the host has its tunnel address on an interface.
     """
-    mtu = setting(host, "dhcp_mtu_bytes") or host.agent_config["dhcp_mtu_bytes"]
+    settings = host.agent["settings"]
+    has_all_settings = settings is not None and settings["of_host"]
+    mtu = setting(host, "dhcp_mtu_bytes") or (_SHIPPED_DHCP_MTU if has_all_settings else None)
     if mtu is None or endpoint.address_on_host is None:
         return None
-    if endpoint.address_on_host:
+    if endpoint.address_on_host and host.info["generation"] != "v5":
         return mtu - _TUNNEL_HEADROOM_BYTES
     return mtu
 

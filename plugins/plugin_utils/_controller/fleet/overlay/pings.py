@@ -40,13 +40,19 @@ class TunnelPair(PairEntry, kw_only=True):
     both_ways_lost: Annotated[int, "Those of them that were not answered (count)."] = 0
     both_ways_loss_ratio: Annotated[float | None, "Their share, 0 to 1; null when nothing was answered."] = None
     usual_rtt_ms: Annotated[float | None, "The median of rtt_avg_ms over all pairs, in milliseconds."] = None
-    full_size_bytes: Annotated[int | None, "Size of the full-size packets on the wire, IP header included, in bytes."] = None
+    full_size_bytes: Annotated[int | None, "The size that the path must carry, IP header included, in bytes."] = None
+    is_too_narrow: Annotated[
+        bool | None, "If the full-size pings were lost, whether that shows that the size does not fit; null if they were larger."
+    ] = None
     full_size_traced: Annotated[
         bool,
         "Whether a trace of the path with packets of that size, which is made when no ping was answered, reached the peer.",
     ]
     path_mtu: Annotated[int | None, "MTU that a router or the kernel named, in bytes."] = None
     filtered: Annotated[Stopped, "Which pings between the two a firewall drops, where any were lost."] = "none"
+    may_have_bad_path: Annotated[
+        bool, "Its pings are lost and its tunnel packets arrive, but other pings across the same routers are answered, so it is no filter."
+    ] = False
     measured: Annotated[Measured, "Whether tunnel packets get through where pings do not."]
 
 
@@ -107,12 +113,13 @@ def plan_sliced_probes(fleet: Fleet) -> dict[str, list[str]]:
     return plan
 
 
-def full_size_payload(endpoint: Endpoint) -> int | None:
-    """Return the ping payload in bytes that fills the zone's most common MTU, or else the endpoint's; None without a usable MTU."""
-    mtu = endpoint.common_mtu or endpoint.mtu
-    if mtu is None or mtu <= PING_HEADERS:
-        return None
-    return mtu - PING_HEADERS
+def full_size_payload(endpoint: Endpoint, largest_tunnel_packet: int | None) -> int | None:
+    """Return the ping payload in bytes that is as large as the VMs' tunnel packets; None without a usable size.
+
+    The zone's most common MTU, or else the endpoint's, is the limit: other checks report interfaces that are too small.
+    """
+    size = min(filter(None, (endpoint.common_mtu or endpoint.mtu, largest_tunnel_packet)), default=0)
+    return size - PING_HEADERS if size > PING_HEADERS else None
 
 
 # --- the results
@@ -128,7 +135,9 @@ class _ProbeResults(Struct, frozen=True):
 
 
 @intermediate("pinged_pairs")
-def pinged_pairs(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], probed_peers: dict[str, list[str]]) -> list[TunnelPair] | None:
+def pinged_pairs(
+    fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], probed_peers: dict[str, list[str]], largest_tunnel_packet: int | None
+) -> list[TunnelPair] | None:
     """Return the ping results for each probed pair of tunnel endpoints, or None without a second collection round.
 
     The field `measured` is left at UNMEASURED, because real tunnel traffic is not considered here.
@@ -138,6 +147,8 @@ def pinged_pairs(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], probed_
     if not had_second_round:
         return None
     pairs = list(_pair_entries(fleet, endpoint_by_host, probed_peers))
+    for pair in pairs:
+        _compare_with_needed_size(pair, largest_tunnel_packet)
     _pool_losses(pairs)
     _add_usual_round_trip(pairs)
     return pairs
@@ -231,6 +242,19 @@ def _pair_entry(fleet: Fleet, host: Host, endpoint: Endpoint, peer: str, address
     if _lost_packets(small) or _lost_packets(full_size):
         pair.filtered = _filtered_pings(host, fleet.by_name.get(peer), pair)
     return pair
+
+
+def _compare_with_needed_size(pair: TunnelPair, largest_tunnel_packet: int | None) -> None:
+    """Decide what the loss of a pair's full-size pings would show. In older records, they are as large as the interface allows."""
+    pinged = pair.full_size_bytes
+    if pinged is None or largest_tunnel_packet is None or pinged <= largest_tunnel_packet:
+        pair.is_too_narrow = True
+        return
+    pair.full_size_bytes = largest_tunnel_packet
+    if pair.path_mtu:
+        pair.is_too_narrow = pair.path_mtu < largest_tunnel_packet
+    elif pair.full_size and not pair.full_size["received"]:
+        pair.reason = pair.reason or f"pings of {pinged} bytes were lost, but VMs need only {largest_tunnel_packet}, which was not tried"
 
 
 def _trace_carried(trace: Path | None, packet_bytes: int | None) -> bool:

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from operator import attrgetter
 from typing import Annotated, Literal, cast
 
-from msgspec import Struct
+from msgspec import Struct, field
 from msgspec.structs import replace
 
 from .....module_utils._host.overlay.mm_dpctl import Port
@@ -38,7 +38,10 @@ class Endpoint(HostEntry, kw_only=True):
     host_id: Annotated[str | None, "The host's UUID in the zone."] = None
     likely_address: Annotated[str | None, "If the address looks wrong, the host's only other one that fits the zone."] = None
     address_on_host: Annotated[bool | None, "Whether an interface of the host holds the address."] = None
-    link: Annotated[str | None, "Interface that holds the address; without zones, the one towards the NSDB."] = None
+    address_mtu: Annotated[int | None, "MTU of that interface, in bytes."] = None
+    uplinks: Annotated[list[str], "The interfaces that carry its tunnels: that one, or those of its routes."] = field(default_factory=list)
+    common_uplinks: Annotated[int | None, "The most frequent number of uplinks in the zone."] = None
+    link: Annotated[str | None, "The uplink with the smallest MTU; without zones, the interface towards the NSDB."] = None
     link_up: Annotated[bool | None, "Whether that interface is administratively up."] = None
     mtu: Annotated[int | None, "MTU of that interface, in bytes."] = None
     overhead: Annotated[int | None, "Bytes that a tunnel of this type adds to a packet: 50 for vxlan, 46 for gre."] = None
@@ -68,6 +71,7 @@ class TunnelPort(HostEntry, kw_only=True):
 
 # Bytes that a tunnel adds to a VM's packet: outer IP, and UDP+VXLAN+Ethernet or GRE with key+Ethernet.
 OVERHEAD = {"vxlan": 50, "gre": 46}
+_SAMPLED_PEERS = 32  # looking up the routes to all would take quadratic time
 PORT_OF_TYPE = {"gre": "tngre-overlay", "vxlan": "tnvxlan-overlay"}
 
 
@@ -171,11 +175,8 @@ def _build_member(fleet: Fleet, host: Host, zone: Zone, nsdb_member: ZoneMember)
     other_addresses = [address["address"] for address in addresses if address["address"] != tunnel_address]
     if assigned is None:
         return _Member(endpoint, subnet="", other_addresses=other_addresses)
-    endpoint.link = _tunnel_interface(host, assigned)
-    link = host.link(endpoint.link)
-    if link:
-        endpoint.link_up = link["admin_up"]
-        endpoint.mtu = link["mtu"]
+    endpoint.uplinks = _uplinks(host, assigned, zone)
+    _describe_link(endpoint, host, assigned)
     return _Member(endpoint, _subnet(assigned), other_addresses)
 
 
@@ -196,17 +197,38 @@ def _why_endpoint_unknown(host: Host, assigned: Address | None) -> str | None:
     return "the host does not have its tunnel address"
 
 
-def _tunnel_interface(host: Host, address: Address) -> str | None:
-    """Return the name of the interface that carries the traffic of a tunnel address.
+def _uplinks(host: Host, address: Address, zone: Zone) -> list[str]:
+    """Return the interfaces that carry the tunnels of an address; empty if the routes do not show them.
 
-    An address on lo or a dummy interface can be reached over any route, so the interface towards ZooKeeper is taken instead.
+    An address on lo or a dummy interface uses those of all next hops towards the zone's other members. Any other address uses its own
+    interface, and those that share a multipath route with it.
     """
     name = address["link"]
     link = host.link(name)
-    is_dummy = link is not None and link["kind"] == "dummy"
-    if name == "lo" or is_dummy:
-        return _interface_towards_zookeeper(host) or name
-    return name
+    is_virtual = name == "lo" or (link is not None and link["kind"] == "dummy")
+    if not is_virtual and not any(route["multipath"] for route in host.routes):
+        return [name]
+    table = RouteTable.of(host)
+    members = zone.members.known
+    peers = (member.address for member in members[:: len(members) // _SAMPLED_PEERS + 1])
+    paths = [table.links_towards(peer, address["address"]) for peer in peers if peer and peer != address["address"]]
+    if is_virtual:
+        return sorted(set().union(*paths) - {"lo"})
+    return sorted({name}.union(*(links for links in paths if name in links)))
+
+
+def _describe_link(endpoint: Endpoint, host: Host, address: Address) -> None:
+    """Fill in the endpoint's uplink with the smallest MTU. Without an uplink, it gets the interface that has the address, and no MTU."""
+    links = filter(None, map(host.link, endpoint.uplinks))
+    narrowest = min(links, key=lambda link: (link["mtu"] or 0, link["name"] != address["link"]), default=None)
+    with_address = host.link(address["link"])
+    link = narrowest or with_address
+    endpoint.address_mtu = with_address["mtu"] if with_address else None
+    endpoint.link = link["name"] if link else address["link"]
+    endpoint.link_up = link["admin_up"] if link else None
+    endpoint.mtu = narrowest["mtu"] if narrowest else None
+    if not endpoint.uplinks:
+        endpoint.reason = endpoint.reason or "the routes to its tunnel peers name no interface"
 
 
 def _interface_towards_zookeeper(host: Host) -> str | None:
@@ -228,6 +250,7 @@ def _compare_members(members: list[_Member]) -> None:
     """Fill in the fields that compare each endpoint with the rest of its zone: the usual MTU and subnet, and duplicate addresses."""
     mtus = [member.endpoint.mtu for member in members]
     common_mtu = most_common(mtu for mtu in mtus if mtu is not None)
+    common_uplinks = most_common(len(member.endpoint.uplinks) for member in members if member.endpoint.uplinks)
     subnets = Counter(member.subnet for member in members if member.subnet)
     common_subnet = most_common(subnets.elements())
     shared_subnets = ip.Networks(subnet for subnet, count in subnets.items() if count > 1)
@@ -235,6 +258,7 @@ def _compare_members(members: list[_Member]) -> None:
     for member in members:
         endpoint = member.endpoint
         endpoint.common_mtu = common_mtu
+        endpoint.common_uplinks = common_uplinks
         endpoint.members = len(members)
         endpoint.common_subnet = common_subnet
         address = endpoint.address

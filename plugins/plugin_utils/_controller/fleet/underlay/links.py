@@ -206,7 +206,7 @@ def _direct_uses(
     for route in filter(is_default, host.routes):
         yield route["link"], "default_route"
     if endpoint:
-        yield endpoint.link, "tunnel"
+        yield from ((name, "tunnel") for name in (endpoint.link, *endpoint.uplinks))
     yield from bound.items()
     for service, address in _server_addresses(host):
         for assigned in host.addresses:

@@ -12,7 +12,8 @@ from msgspec.structs import replace
 from .....module_utils._host.underlay.probes import PING_HEADERS, ServerPing
 from ...network import ip
 from ..builders import fleet_fact
-from ..entry import NO_SECOND_ROUND, Built, PairEntry, RoundTwo, about
+from ..connectivity.paths import ProbedPath
+from ..entry import NO_SECOND_ROUND, UNMEASURED, Built, PairEntry, RoundTwo, about
 from ..hosts import Host
 from ..index import Fleet
 from ..overlay.pings import TunnelPair
@@ -164,7 +165,11 @@ def _server_path(fleet: Fleet, host: Host, ping: ServerPing) -> ServerPath:
 
 @fleet_fact("tunnel_pairs")
 def build_tunnel_pairs(
-    fleet: Fleet, pinged_pairs: Iterable[TunnelPair] | None, server_paths: Iterable[ServerPath] | None, traffic: Traffic
+    fleet: Fleet,
+    pinged_pairs: Iterable[TunnelPair] | None,
+    server_paths: Iterable[ServerPath] | None,
+    probed_paths: Iterable[ProbedPath] | None,
+    traffic: Traffic,
 ) -> Built[Iterable[TunnelPair] | None]:
     """List the pings between tunnel addresses that were planned or sent.
 
@@ -173,8 +178,11 @@ def build_tunnel_pairs(
     evidence = ("underlay.ping", "underlay.ping_full_size")
     if pinged_pairs is None:
         return None, about("not_applicable", NO_SECOND_ROUND, evidence)
-    pairs = _explain_unanswered(fleet, pinged_pairs, server_paths or (), traffic) if traffic.unanswered_pings else pinged_pairs
-    return list(pairs), about(evidence=evidence, shared=fleet.topology_evidence("topology.rest"))
+    pairs = list(pinged_pairs)
+    if traffic.unanswered_pings:
+        pairs = list(_explain_unanswered(fleet, pairs, server_paths or (), traffic))
+        pairs = list(_doubt_single_paths(fleet, pairs, probed_paths or ()))
+    return pairs, about(evidence=evidence, shared=fleet.topology_evidence("topology.rest"))
 
 
 def _explain_unanswered(fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterable[ServerPath], traffic: Traffic) -> Iterator[TunnelPair]:
@@ -192,6 +200,42 @@ def _explain_unanswered(fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterab
         yield replace(pair, filtered=filtered, measured=traffic.evidence_of_tunnel(pair.host, pair.peer))
 
 
+def _doubt_single_paths(fleet: Fleet, pairs: list[TunnelPair], probed_paths: Iterable[ProbedPath]) -> Iterator[TunnelPair]:
+    """Yield all tunnel pairs, taking back the excuse that tunnel packets arrive from those whose lost pings no filter explains.
+
+    A filter treats all peers beyond it alike. But all pings between two addresses take one of a fabric's equal-cost paths, so a dead
+    switch loses those of some pairs, and only a share of their tunnel packets. A connectivity test tries many paths, and so decides.
+    """
+    networks = _networks(fleet)
+    answered = [pair for pair in pairs if pair.received]
+    answered_routes = {_route_of(pair, networks) for pair in answered} - {None}
+    hosts_with_replies = {pair.host for pair in answered}
+    replying_hosts = {pair.peer for pair in answered}
+    tested = {frozenset((path.host, path.peer)) for path in probed_paths if path.arrived is not None}
+    for pair in pairs:
+        is_excused = pair.measured.outcome == "works" and pair.filtered == "none"
+        both_can_ping = pair.host in hosts_with_replies and pair.peer in replying_hosts
+        is_untested = frozenset((pair.host, pair.peer)) not in tested
+        if is_excused and both_can_ping and is_untested and _route_of(pair, networks) in answered_routes:
+            yield replace(pair, measured=UNMEASURED, may_have_bad_path=True)
+        else:
+            yield pair
+
+
+def _route_of(pair: TunnelPair, networks: ip.Networks) -> tuple[str, str] | None:
+    """Return the subnets from and to which a pair's pings are routed, or None if they are not routed.
+
+    All hosts that have their address on lo count as one subnet, "", because nothing shows which of them share a switch.
+    """
+    subnets = map(networks.longest_match, (pair.from_address, pair.to_address))
+    source, destination = ("" if subnet.endswith("/32") else subnet for subnet in subnets)
+    return None if source and source == destination else (source, destination)
+
+
+def _networks(fleet: Fleet) -> ip.Networks:
+    return ip.Networks({ip.subnet(source.address, source.prefix_length) for host in fleet.hosts for source in host.source_addresses})
+
+
 def _build_ping_filter_test(
     fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterable[ServerPath], traffic: Traffic
 ) -> Callable[[TunnelPair], bool]:
@@ -201,7 +245,7 @@ def _build_ping_filter_test(
     them. Few subnets have a server, so if no ping crossed any router, and TCP crossed one between subnets of the tunnels, that counts for
     all of them. If servers respond to TCP but no ping at all was answered, pings count as filtered for every pair.
     """
-    networks = ip.Networks({ip.subnet(source.address, source.prefix_length) for host in fleet.hosts for source in host.source_addresses})
+    networks = _networks(fleet)
 
     def subnets_of(probe: TunnelPair | ServerPath) -> frozenset[str]:
         """Return the subnets of a ping's source and destination; fewer than two if they are the same or unknown."""

@@ -1,0 +1,69 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Beside each harmless set-up of a routed underlay, the real fault is still found (fabric/NOTES.md)."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
+from nova_edits import Edit, record_with, replaced, rewritten
+
+NEXTHOP_OBJECTS = """### nexthops
+id 42 via fe80::d452:b8ff:fe46:1711 dev eth3 scope link proto zebra
+id 55 via fe80::9445:f2ff:fe10:de08 dev eth1 scope link proto zebra
+id 60 group 42/55,2 proto zebra
+"""
+
+
+def analysis_of(name: str, directory: Path, *edits: Edit) -> Analysis:
+    return Analysis(record_with(directory, list(edits), name=f"fabric-{name}"))
+
+
+def causes(analysis: Analysis) -> list[str]:
+    return [cause["description"] for cause in analysis.diagnosis["causes"]]
+
+
+def test_pings_are_as_large_as_the_vms_tunnel_packets(tmp_path: Path) -> None:
+    facts = analysis_of("spines-mtu-1600", tmp_path).facts
+    assert fleet.plan_whole(facts.hosts, facts.topology)["compute1"]["tunnel_payload"] == str(1500 + 50 - 28)
+
+
+def test_a_spine_that_is_too_narrow_for_the_vms_is_a_cause(tmp_path: Path) -> None:
+    narrower = replaced("compute1", "underlay.ping_full_size", r"\b1600\b", "1500")
+    [cause] = causes(analysis_of("spines-mtu-1600", tmp_path, narrower))
+    assert cause.endswith("limited to 1500 bytes (and 4 more); tunnels need 1550")
+
+
+@pytest.mark.parametrize("link", ["eth1", "eth3"])
+def test_each_uplink_needs_room(link: str, tmp_path: Path) -> None:
+    narrow = replaced("compute1", "underlay.ip_link", rf"( {link}@.* mtu) 9000", r"\1 1500")
+    assert any(f"{link} has MTU 1500" in cause for cause in causes(analysis_of("routed-healthy", tmp_path, narrow)))
+
+
+def test_with_the_address_on_lo_dhcp_ignores_the_uplinks(tmp_path: Path) -> None:
+    narrow = replaced("compute1", "underlay.ip_link", r"( eth[13]@.* mtu) 9000", r"\1 1500")
+    offer, *_others = analysis_of("routed-healthy", tmp_path, narrow).facts.fleet_facts["announced_mtus"]
+    assert (offer.told, offer.room) == (1500, 1450)
+
+
+def test_a_lost_uplink_is_a_warning(tmp_path: Path) -> None:
+    withdrawn = replaced("compute1", "underlay.ip_route", r"\tnexthop .* dev eth3 .*\n", "")
+    diagnosis = analysis_of("routed-healthy", tmp_path, withdrawn).diagnosis
+    [message] = (finding["message"] for group in diagnosis["warnings"] for finding in group["findings"])
+    assert message.startswith("tunnels leave only through eth1")
+    assert not diagnosis["causes"]
+
+
+def test_nexthop_objects_show_the_uplinks(tmp_path: Path) -> None:
+    listed = rewritten("compute1", "underlay.ip_route", lambda text: text + NEXTHOP_OBJECTS)
+    with_objects, without, *_others = analysis_of("routed-nexthop-objects-only", tmp_path, listed).facts.fleet_facts["tunnel_endpoints"]
+    assert (with_objects.uplinks, with_objects.mtu) == (["eth1", "eth3"], 9000)
+    assert (without.uplinks, without.mtu) == ([], None)
+
+
+def test_the_agents_bgpd_is_believed_beside_the_hosts_own(tmp_path: Path) -> None:
+    down = [replaced(host, "bgp.summary", r"(?m)^(203\.0\.113\.2 .* \d\d:\d\d:\d\d) +\d+", r"\1 Active") for host in ("gw1", "gw2")]
+    assert any("203.0.113.2" in cause for cause in causes(analysis_of("routed-healthy", tmp_path, *down)))
