@@ -158,7 +158,7 @@ def _dumped_masks(masks: dict[str, Key], handling: Handling) -> list[Key]:
     if handling is Handling.FROM_TUNNEL:
         return [masks[name] for name in ("Priority", "InPort", "Ethernet", "EtherType", "Tunnel")]
     if "TCP" in masks:
-        return [*masks.values(), {"key": "TCPFlags", "names": []}]
+        return [*masks.values(), {"key": "TCPFlags", "names": [], "flags": 0}]
     return list(masks.values())
 
 

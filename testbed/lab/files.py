@@ -154,6 +154,8 @@ def configure(host: Host, base: Path) -> None:
         layer.link("/usr/local/bin/python3", "/opt/lab/python3")
     if packages := _packages(host):
         layer.write("/var/lib/dpkg/status", (base / "var/lib/dpkg/status").read_text() + packages)
+    if host.fabric_nics:
+        _fabric_routing(host, layer)
     if host.role in CONFIGURE:
         CONFIGURE[host.role](host, layer)
 
@@ -190,9 +192,12 @@ def _environment(host: Host) -> str:
         "GENERATION": host.fleet.generation,
         "TUNNELS": host.fleet.tunnels,
         "UNDERLAY": host.underlay_address,
-        "UNDERLAY_INTERFACE": host.interface(host.underlay),
+        "UNDERLAY_INTERFACE": "" if host.fabric_nics else host.interface(host.underlay),
         "UNDERLAY_DEVICE": "br-eth1" if host.fleet.tunnels == "openvswitch" and host.role in AGENT_KINDS else "eth1",
         "UNDERLAY_MAC": host.mac("eth1"),
+        "FABRIC_NICS": " ".join(host.fabric_nics),
+        # What DHCP would give: the agent's setting, unless the underlay has no room for it.
+        "VM_MTU": "1500" if host.fleet.spines else "1450",
         "VNI": str(VNI),
         "UDP_PORT": str(host.fleet.zone["udp_port"]),
         "PEERS": " ".join(other.underlay_address for other in others),
@@ -217,7 +222,7 @@ def _chrony(host: Host) -> str:
     servers = fleet.of_role("time")
     if host.role == "time":
         source = "local stratum 3\nallow all\n"
-    elif servers and host.underlay in fleet.racks:
+    elif servers and host.role != "switch" and host.underlay in fleet.racks:
         source = "".join(f"server {server.underlay_address} iburst minpoll 0 maxpoll 2\n" for server in servers)
     else:
         source = "local stratum 5\n"
@@ -306,6 +311,35 @@ def _bgp(asn: int, router_id: str, remote_asn: int, neighbours: list[str], netwo
         + "".join(f"  network {network}\n" for network in networks)
         + " exit-address-family\n"
     )
+
+
+def _fabric_routing(host: Host, layer: Layer) -> None:
+    """Configure the FRR of a switch or a routed host, with an unnumbered session on each of its links. Only a switch passes routes on."""
+    is_switch = host.role == "switch"
+    is_spine = is_switch and not host.rack
+    lines = [
+        f"ip prefix-list OWN permit {host.underlay_address}/32",
+        *(f"ip prefix-list OWN permit {host.fleet.networks[network]}" for network in host.nics.values() if network in host.fleet.racks),
+        "route-map OWN permit 10",
+        " match ip address prefix-list OWN",
+        f"router bgp {65000 if is_spine else 65000 + host.number}",
+        f" bgp router-id {host.underlay_address}",
+        " no bgp ebgp-requires-policy",
+        " bgp bestpath as-path multipath-relax",
+        " neighbor FABRIC peer-group",
+        " neighbor FABRIC remote-as external",
+        " neighbor FABRIC timers 3 9",
+        " neighbor FABRIC timers connect 2",
+        *(f" neighbor {nic} interface peer-group FABRIC" for nic in host.fabric_nics),
+        " address-family ipv4 unicast",
+        "  redistribute connected route-map OWN",
+        *([] if is_switch else ["  neighbor FABRIC route-map OWN out"]),
+        *(["  neighbor FABRIC default-originate"] if is_spine else []),
+    ]
+    layer.write("/etc/frr/fabric/bgpd.conf", "".join(f"{line}\n" for line in lines))
+    source = "" if is_switch else f"route-map SOURCE permit 10\n set src {host.underlay_address}\nip protocol bgp route-map SOURCE\n"
+    layer.write("/etc/frr/fabric/zebra.conf", source)
+    layer.write("/etc/frr/fabric/vtysh.conf", "")
 
 
 def _api(host: Host, layer: Layer) -> None:

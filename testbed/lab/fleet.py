@@ -6,6 +6,8 @@ The file (fleets/*.yml; fleet_schema.py is its form, docs/internals/lab.md expla
     generation: v5              # legacy: MidoNet up to 2015.06; v5: 5.x
     version: 5.2.2             # of MidoNet; decides on names that changed within a generation (default: 2015.06.1 or 5.2.2)
     racks: 2                   # underlay segments, behind one router host
+    spines: 0                  # with spines, each rack has a leaf instead, and all switches speak BGP
+    routed_hosts: false        # whether each host has its address on lo, uplinks to two leaves, and its own FRR
     hosts:                     # of each kind, how many are in each rack
       zookeeper: [1, 2]
       cassandra: [1, 0]
@@ -58,6 +60,8 @@ VERSIONS = {"legacy": "2015.06.1", "v5": "5.2.2"}
 NAMESPACE = uuid.UUID("6d69646f-6e65-742d-6c61-620000000000")
 DEFAULTS: dict[str, Any] = {
     "racks": 2,
+    "spines": 0,
+    "routed_hosts": False,
     "vms": 1,
     "tunnels": "kernel",
     "contained_gateways": False,
@@ -76,6 +80,8 @@ class Host:
     nics: dict[str, str]
     vms: int
     fleet: Fleet = field(repr=False)
+    # The rack of a host or leaf whose eth1 is not in the rack's network.
+    rack: str = ""
 
     @property
     def namespace(self) -> str:
@@ -104,7 +110,8 @@ class Host:
         return f"10.0.{vm}.{self.number}"
 
     def address(self, network: str) -> str:
-        return str(self.fleet.networks[network][self.number])
+        is_racks_router = self.role == "switch" and network in self.fleet.racks
+        return str(self.fleet.networks[network][1 if is_racks_router else self.number])
 
     def interface(self, network: str) -> str:
         return f"{self.address(network)}/{self.fleet.networks[network].prefixlen}"
@@ -112,11 +119,20 @@ class Host:
     @property
     def underlay(self) -> str:
         """The network that carries tunnels and control traffic."""
-        return self.nics["eth1"]
+        return self.rack or self.nics["eth1"]
+
+    @property
+    def fabric_nics(self) -> list[str]:
+        """The NICs that have no address, and a BGP session with the switch or host at the cable's other end."""
+        return [nic for nic, network in self.nics.items() if network not in self.fleet.networks]
 
     @property
     def underlay_address(self) -> str:
-        return self.address(self.underlay)
+        """The address that the others reach it at. For a switch, that is the one on lo."""
+        if self.role != "switch":
+            return self.address(self.underlay)
+        tier, number = ("1", self.name.removeprefix("leaf")) if self.rack else ("0", self.name.removeprefix("spine"))
+        return f"10.255.{tier}.{number}"
 
     def mac(self, nic: str) -> str:
         return f"02:6d:{int(nic[3:]):02x}:00:{self.number >> 8:02x}:{self.number & 255:02x}"
@@ -143,7 +159,12 @@ class Fleet:
             **{rack: ipaddress.ip_network(f"172.16.{number}.0/24") for number, rack in enumerate(self.racks, 1)},
             "uplink": ipaddress.ip_network("203.0.113.0/24"),
         }
-        self.hosts = {host.name: host for kind in KINDS for host in self._of_kind(kind, data)}
+        self.spines: int = data["spines"]
+        self.routed_hosts: bool = data["routed_hosts"]
+        kinds = [kind for kind in KINDS if kind != "router" or not self.spines]
+        self.hosts = {host.name: host for kind in kinds for host in self._of_kind(kind, data)}
+        if self.spines:
+            self._add_switches()
         if wrong := self._impossible():
             raise LabError(f"{path}: {wrong}")
 
@@ -167,8 +188,42 @@ class Fleet:
         vms = data["vms"] if kind == "compute" else 0
         return [Host(f"{word}{n}", kind, first + n - 1, {"eth0": "management", **nics}, vms, self) for n, nics in enumerate(places, 1)]
 
+    def _add_switches(self) -> None:
+        """Add the spines and leaves, numbered down from the last number, and cable them to each other and to the racks."""
+        in_racks = [host for host in self.hosts.values() if host.underlay in self.racks]
+        leaf_racks = [rack for rack in self.racks for _ in range(2 if self.routed_hosts else 1)]
+        names = [(f"spine{n}", "") for n in range(1, self.spines + 1)] + [(f"leaf{n}", rack) for n, rack in enumerate(leaf_racks, 1)]
+        switches = [Host(name, "switch", LAST_NUMBER - n, {"eth0": "management"}, 0, self, rack) for n, (name, rack) in enumerate(names)]
+        spines, leaves = switches[: self.spines], switches[self.spines :]
+        self.hosts |= {switch.name: switch for switch in switches}
+
+        def plug(switch: Host, network: str) -> str:
+            switch.nics[f"eth{len(switch.nics)}"] = network
+            return network
+
+        # So a leaf's ethN leads to spineN, and a spine's ethN to leafN.
+        for leaf in leaves:
+            for spine in spines:
+                plug(spine, plug(leaf, f"{leaf.name}s{spine.name.removeprefix('spine')}"))
+            if not self.routed_hosts:
+                plug(leaf, leaf.rack)
+        for host in in_racks if self.routed_hosts else ():
+            host.rack = host.underlay
+            for nic, leaf in zip(("eth1", "eth3"), (leaf for leaf in leaves if leaf.rack == host.rack), strict=True):
+                host.nics[nic] = plug(leaf, f"{leaf.name}h{host.number}")
+
+    def router_of(self, rack: str) -> Host:
+        """Return the router of all racks, or else the rack's first leaf."""
+        return next(host for host in self.hosts.values() if host.role == "router" or (host.role == "switch" and host.rack == rack))
+
     def _impossible(self) -> str | None:
         """Find problems in a fleet that the schema cannot express."""
+        if self.routed_hosts and not self.spines:
+            return "routed_hosts: needs spines"
+        if self.spines and self.tunnels != "kernel":
+            return "spines: need tunnels of the kernel"
+        if len({host.number for host in self.hosts.values()}) < len(self.hosts):
+            return "hosts.compute: are too many to leave numbers for the switches"
         if (int(self.version.split(".")[0]) >= 2000) != (self.generation == "legacy"):
             return f"version: {self.version} is none of generation {self.generation}, which is {'up to 2015.06' if self.generation == 'legacy' else '5.0 or later'}"
         if not self.of_role("zookeeper") and self.of_role(*AGENT_KINDS, "api"):
@@ -214,7 +269,7 @@ class Fleet:
         A host can have an entry for every other host in its networks. On the management network, hosts talk only to the controller.
         """
         sizes = [sum(network in host.nics.values() for host in self.hosts.values()) for network in (*self.racks, "uplink")]
-        return sum(size * (size - 1) for size in sizes) + 2 * len(self.hosts)
+        return sum(size * (size - 1) for size in sizes) + sum(2 + len(host.fabric_nics) for host in self.hosts.values())
 
     def bgp_names(self, host: Host) -> tuple[str, str]:
         """Return MidoNet's names for a gateway's BGP interface and namespace. The scheme changed in 5.2.2."""

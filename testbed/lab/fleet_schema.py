@@ -44,6 +44,8 @@ class FleetFile(Strict):
     hosts: Hosts
     version: Version = ""
     racks: Annotated[int, Meta(ge=1, le=16)] | UnsetType = UNSET
+    spines: Annotated[int, Meta(ge=0, le=8)] = 0
+    routed_hosts: bool = False
     vms: Annotated[int, Meta(ge=0, le=50)] | UnsetType = UNSET
     tunnels: Literal["kernel", "openvswitch"] | UnsetType = UNSET
     contained_gateways: bool = False

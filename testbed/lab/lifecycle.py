@@ -164,4 +164,4 @@ def running() -> Fleet | None:
 def show(fleet: Fleet) -> None:
     for host in fleet.hosts.values():
         state = "up" if processes.pid_of(host) else "down"
-        sys.stdout.write(f"{host.name:10} {host.role:10} {host.address('management'):12} {host.address(host.underlay):14} {state}\n")
+        sys.stdout.write(f"{host.name:10} {host.role:10} {host.address('management'):12} {host.underlay_address:14} {state}\n")
