@@ -205,7 +205,7 @@ bench: .venv/.lint $(if $(filter flow_reducer,$(NAME)),.venv-bench/.made) ## tim
 # SUITE=tools runs the opt-in tools as root, through sudo and through su, kills them half-way, and compares the hosts (half an hour).
 # SUITE=monitoring sends alerts through Debian's Prometheus, node_exporter and Alertmanager, which must be installed (seven minutes, no root).
 SUITE :=
-live: .venv/.lint .venv-molecule/.made ## run the quick tests that need root and network namespaces (SUITE=slices, tools or monitoring runs a long suite)
+live: .venv/.lint .venv-molecule/.made ## run the quick tests that need root and network namespaces (SUITE=fabric, slices, tools or monitoring runs a long suite)
 ifeq (,$(SUITE))
 	@tools/live.sh .venv
 else

@@ -1,5 +1,6 @@
 ---
 minor_changes:
+  - In a routed underlay, ``troubleshoot`` probes many paths, and names the spine, link, leaf or uplink that loses packets.
   - All uplinks of a tunnel are checked, also with nexthop objects. The new check ``underlay.route.uplinks`` warns if a host has lost one.
   - Full-size pings are as large as the VMs' tunnel packets, and no longer as large as the network card allows.
 bugfixes:

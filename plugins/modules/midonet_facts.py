@@ -1025,6 +1025,35 @@ ansible_facts:
             sent: {description: 'Number of pings sent: full-size ones, or small ones if those all failed.', type: int}
             received: {description: Number of replies received., type: int}
             rtt_avg_ms: {description: 'Mean round trip, in milliseconds.', type: float}
+        path_probes:
+          description: The path probes that the host sent.
+          type: dict
+          contains:
+            port: {description: The UDP port that they were sent to., type: int}
+            size_bytes: {description: 'Size of the full-size ones, IP header included, in bytes.', type: int}
+            was_listening: {description: Whether the host counted the probes of its peers., type: bool}
+            peers:
+              description: ''
+              type: list
+              elements: dict
+              contains:
+                address: {description: The peer's tunnel address., type: str}
+                flows: {description: 'Number of flows that were sent, each from another source port.', type: int}
+                lossy_flows: {description: Number of those that lost a packet., type: int}
+                dead_flows: {description: 'Number of those that lost all. Without a report from the peer, that is every
+                    flow.', type: int}
+            flows:
+              description: ''
+              type: list
+              elements: dict
+              contains:
+                peer: {description: The peer's tunnel address., type: str}
+                source_port: {description: The flow's UDP source port., type: int}
+                link: {description: The interface by which it leaves., type: str}
+                sent: {description: Number of packets of each size in the repetition., type: int}
+                small_received: {description: Number of small ones that arrived., type: int}
+                large_received: {description: Number of full-size ones that arrived., type: int}
+                hops: {description: The address of the router at each hop; null where none replied., type: list, elements: str}
         connectivity:
           description: The results of the connectivity playbook.
           type: dict

@@ -561,7 +561,8 @@ checks:
     none_reason: no host has a tunnel peer to probe
     # The small pings are needed only to interpret a loss of large ones.
     skip_when: >-
-      (known(received) or full_size.loss_ratio > 0) and (received == 0 or (filtered != 'none' and not known(full_size.error)))
+      (known(received) or full_size.loss_ratio > 0)
+      and (received == 0 or (is_overruled and received < ping.sent) or (filtered != 'none' and not known(full_size.error)))
     skip_reason: small packets are lost too, or a firewall drops some pings
     # What gets through once has room; that the rest is lost has another reason.
     fails_when: full_size.received == 0 and not full_size_traced and is_too_narrow
@@ -992,7 +993,7 @@ checks:
     none_reason: no host has a tunnel peer to probe
     skip_when: filtered == 'all'
     skip_reason: a firewall drops pings between the two hosts, which is not a fault
-    fails_when: ping.loss_ratio >= 1 and not may_have_bad_path
+    fails_when: ping.loss_ratio >= 1 and not may_have_bad_path and not is_overruled
     warns_when: ping.loss_ratio >= limit('underlay_ping_loss_warn_ratio') and not may_have_bad_path
     unknown_when: may_have_bad_path
     unknown_reason: ping gave no result
@@ -1001,6 +1002,8 @@ checks:
       - when: may_have_bad_path
         text: >-
           some hosts get no reply to their pings while others beyond the same routers do, so one of several equal-cost paths may be dead
+      - when: is_overruled
+        text: "{received} of {ping.sent} pings from {from_address} to {to_address} were answered, but UDP gets through on many paths"
       - when: other_path_answered
         text: "{received} of {ping.sent} pings from {from_address} to {to_address} were answered, but another ping between the two was"
       - when: answers_arp
@@ -1009,6 +1012,8 @@ checks:
     remedy:
       - when: may_have_bad_path
         text: run `ansible-playbook midonet.diagnostics.connectivity`, which tries many paths between each two hosts
+      - when: is_overruled
+        text: &limited_icmp Look for a rate limit or a filter for ICMP on the switches. It does not harm the VMs.
       - Find out whether {host} or {peer} also fails with its other peers, then check that host's interface, routes and firewall.
     report:
       label: pings lost
@@ -1060,7 +1065,7 @@ checks:
     none_reason: no host has a tunnel peer to probe
     skip_when: ping.loss_ratio >= 1 or both_ways_sent < limit('underlay_ping_quality_least_sent')
     skip_reason: too few pings were sent or answered to measure loss
-    fails_when: both_ways_loss_ratio >= limit('underlay_ping_quality_loss_ratio')
+    fails_when: both_ways_loss_ratio >= limit('underlay_ping_quality_loss_ratio') and not is_overruled
     sample: {lost: both_ways_lost, total: both_ways_sent, minimum: "limit('underlay_ping_loss_least')"}
     warns_when: ping.rtt_avg_ms > limit('underlay_ping_slow_times') * usual_rtt_ms and ping.rtt_avg_ms > limit('underlay_ping_slow_ms')
     message:
@@ -1150,13 +1155,19 @@ checks:
     skip_when: ping.received == 0 or filtered != 'none'
     skip_reason: a firewall drops some or all pings, which is not a fault
     # Several clients ping each server, so a single lost packet needs no further sample.
-    fails_when: lost > 1 and loss_ratio >= limit('underlay_ping_quality_loss_ratio')
+    fails_when: lost > 1 and loss_ratio >= limit('underlay_ping_quality_loss_ratio') and not is_overruled
     sample: {lost: lost, total: ping.sent, minimum: "limit('underlay_ping_loss_least')"}
-    warns_when: ping.rtt_avg_ms > limit('underlay_ping_server_slow_ms')
+    warns_when: (is_overruled and lost >= limit('underlay_ping_loss_least')) or ping.rtt_avg_ms > limit('underlay_ping_server_slow_ms')
     message:
       fail: "{lost} of {ping.sent} pings to {address} were lost"
-      warn: pings to {address} take {ping.rtt_avg_ms:g} ms
-    remedy: Find what the lossy paths have in common. If it is one host, check the error counters of its NIC and switch port, and its cable.
+      warn:
+        - when: is_overruled
+          text: "{lost} of {ping.sent} pings to {address} were lost, but UDP gets through between the same racks"
+        - pings to {address} take {ping.rtt_avg_ms:g} ms
+    remedy:
+      - when: is_overruled
+        text: *limited_icmp
+      - Find what the lossy paths have in common. If it is one host, check the error counters of its NIC and switch port, and its cable.
     report:
       label: lossy paths to servers
       caption: lossy path
@@ -1194,7 +1205,7 @@ checks:
     none_reason: no host uses a ZooKeeper, Cassandra or API server
     skip_when: ping.received == 0 or filtered != 'none'
     skip_reason: a firewall drops some or all pings, which is not a fault
-    fails_when: ping.full_size_received == 0
+    fails_when: ping.full_size_received == 0 and not is_overruled
     message: "{address} answered {ping.received} of {ping.sent} small pings, but none of {full_size_bytes} bytes"
     remedy: Compare the MTU of {host} and {peer} with the switches and routers between them. Until it is fixed, large replies from the server are lost.
     report:
@@ -1208,6 +1219,111 @@ checks:
     causes:
       effect: true
       per_path: true
+
+  - id: underlay.paths.delivery
+    asserts: Datagrams to the tunnel port arrive on each of many paths through a routed underlay.
+    subjects: fleet.probed_pairs
+    subject: {kind: pair, name: to_address}
+    fails_when: loss != 'none'
+    keeps: [arrived, other_path_answered]
+    message:
+      - when: loss == 'all'
+        text: "no datagram gets through between {host} and {peer} on udp/{udp_port}, on any of {flows} flows"
+      - when: loss == 'whole_flows'
+        text: "{lossy_flows} of {flows} flows from {host} to {peer} lose all their packets, so some connections fail"
+      - when: loss == 'large'
+        text: "{lossy_flows} of {flows} flows from {host} to {peer} lose their {size_bytes}-byte packets, while small ones get through"
+      - "flows from {host} to {peer} lose {loss_ratio:.0%} of their packets"
+    remedy:
+      - when: loss == 'all'
+        text: Look for a lost route, or a rule that drops udp/{udp_port}, on {host}, on {peer} and on the switches between them.
+      - when: loss == 'large'
+        text: Find the interface between {host} and {peer} that does not pass {size_bytes} bytes, and raise its MTU.
+      - Check the error counters of the cables and switch ports that the affected paths share.
+    report:
+      label: path probes lost
+      caption: packets lost
+      breaks: [tunnels]
+      proof:
+        run: &trace_the_flow traceroute -n -U -p {udp_port} -s {from_address} --sport={source_port} -m 5 -q 1 -w 1 {to_address}
+        look_for: &its_routers the routers of this very flow. The peer itself never answers
+        output: underlay.path_probes
+        line: '^flow {to_address} port {source_port} '
+      tunnel_map: {fail: lost, pass: pinged}
+    causes:
+      effect: true
+      explained_like: [overlay.tunnel.delivery]
+      needs_network: true
+      per_path: {loss: [whole_flows, large]}
+      shows_partition: {rank: 2, values: {status: [fail], arrived: [false]}}
+    explained_by:
+      - checks: [underlay.mtu.headroom, underlay.mtu.consistent, underlay.mtu.path]
+        join: pair
+        because: Full-size probes do not fit.
+        when: [{effect: loss, in: [large]}]
+      - checks: [underlay.ping.quality, overlay.tunnel.delivery, connectivity.tunnel.delivery]
+        join: pair
+        because: The probes take the same paths.
+
+  - id: underlay.paths.fabric
+    asserts: No switch, link or uplink of a routed underlay loses the datagrams that cross it.
+    subjects: fleet.fabric_parts
+    subject: {kind: object, name: name}
+    fails_when: loss != 'none'
+    keeps: [vm_ports]
+    message:
+      - when: loss == 'all' and kind == 'racks'
+        text: "{name} is lost: no datagram to udp/{udp_port} gets through on any path"
+      - when: loss == 'all'
+        text: "{name} passes no datagram to udp/{udp_port}, so its tunnels to other racks carry nothing"
+      - when: loss == 'whole_flows'
+        text: "{name} drops all packets of some flows, so some connections fail; {flows} probed flows show it"
+      - when: loss == 'large'
+        text: "{name} drops {size_bytes}-byte packets and passes small ones, so some connections stall; {flows} probed flows show it"
+      - "{name} loses {loss_ratio:.0%} of the packets of some flows, so some connections are slow; {flows} probed flows show it"
+    remedy:
+      - when: loss == 'all' and kind == 'racks'
+        text: Look for a missing or discarding route, or a filter, on the leaves of both racks.
+      - when: loss == 'all'
+        text: Check the routes and uplinks of {name}, and look for a filter there that drops udp/{udp_port}.
+      - when: loss == 'large'
+        text: Raise the MTU of {name} to {size_bytes} or more, at both ends of each cable.
+      - when: kind in ['switch', 'rack']
+        text: Check the forwarding table, filters and error counters of {name}. If another switch can carry its traffic, drain it meanwhile.
+      - Take {name} out of service, and check the cable and the counters at both ends. If it is a port channel, compare its members.
+    report:
+      label: faults in the fabric
+      caption: packets lost
+      breaks: {tunnels: {}, outside: {has_gateway: [true]}}
+      proof: {run: *trace_the_flow, look_for: *its_routers, host: sender}
+    causes:
+      other_hosts: hosts
+    explains:
+      - checks: [underlay.paths.delivery, overlay.tunnel.delivery, overlay.tunnel.large, connectivity.tunnel.delivery, underlay.ping.peer,
+                 underlay.ping.quality, underlay.ping.server, underlay.mtu.path, underlay.mtu.server]
+        join: pair
+        because: Some of the traffic between the two hosts crosses it.
+      - checks: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
+        join: pair
+        because: Connections to the servers cross it too.
+        when: [{effect: result, in: [timeout, unreachable], or_missing: true}]
+      - checks: [nsdb.zookeeper.session, nsdb.events.expired, zookeeper.peer_ports]
+        join: pair
+        because: A session ends if its connection takes the bad path.
+        when: [{cause: loss, in: [all, whole_flows]}]
+
+  - id: underlay.paths.tested
+    asserts: The path probes have tested the uplinks of all hosts.
+    subjects: fleet.probe_coverage
+    subject: {kind: object}
+    info_when: len(untested_hosts) > 0 or gre_pairs > 0
+    message:
+      - when: gre_pairs > 0
+        text: GRE has no ports, so the paths that the tunnels of {gre_pairs} pairs of hosts take were not probed; UDP was sent instead
+      - the path probes tested the switches, but not the uplinks of {untested_hosts}
+    remedy: Run `ansible-playbook midonet.diagnostics.connectivity`, which sends test packets through the tunnels of every host.
+    report:
+      label: paths not probed
 
   - id: underlay.firewall.ports
     asserts: The firewall allows the traffic that the host's roles need, in both directions.

@@ -247,6 +247,38 @@ commands:
     only_for: [underlay]
     redact: table
 
+  - id: underlay.path_listener
+    label: the preparation of the path probes
+    describes: >-
+      In a routed underlay, starts a process that counts the path probes of a few peers. It writes no file, and ends when they have finished,
+      or within minutes.
+    groups: [compute, gateway]
+    needs: [tunnel_address, probe_port, probe_port_kind, probe_token, test_lifetime, probe_peers]
+    command: |
+      # The collector ends all processes that have this variable.
+      unset MIDONET_COLLECTOR
+      run_python "$(include probe_paths.py)" \
+        "listen $tunnel_address $probe_port $probe_token $test_lifetime $probe_port_kind ${probe_peers#none}"
+    priority: normal
+    cap: 4096
+    only_for: [underlay]
+    redact: table
+
+  - id: underlay.path_probes
+    label: the path probes
+    describes: >-
+      In a routed underlay, sends small and full-size datagrams from 32 source ports to the tunnel port of up to four peers, which discard
+      them. Flows that lose some are repeated and traced.
+    groups: [compute, gateway]
+    needs: [tunnel_address, probe_port, probe_token, test_lifetime, probe_size, probe_peers]
+    command: |
+      run_python "$(include probe_paths.py)" "send $tunnel_address $probe_port $probe_token $test_lifetime $probe_size ${probe_peers#none}"
+    priority: normal
+    timeout: 15
+    cap: 16384
+    only_for: [underlay]
+    redact: table
+
   - id: underlay.watch
     label: the watch
     describes: >-

@@ -50,6 +50,7 @@ from .underlay.listening import NamespaceSocket
 from .underlay.memory import Memory
 from .underlay.name_resolution import Name
 from .underlay.network_stack import Conntrack, Stack
+from .underlay.path_probes import PathProbes
 from .underlay.probes import Probes, ServerPing
 from .underlay.processors import Processors
 from .underlay.routes import Route
@@ -126,6 +127,7 @@ class HostFacts(TypedDict):
     bgp: Bgp | None
     probes: Probes | None
     server_pings: Annotated[list[ServerPing] | None, "Pings to a sample of the servers, in the second round."]
+    path_probes: PathProbes | None
     connectivity: Connectivity | None
     watch: Annotated[list[Series] | None, "What the playbook watch sampled once a second."]
 

@@ -27,6 +27,7 @@ from ....module_utils._host.agent.metrics_log import METRICS
 from ....module_utils._host.collector import sources
 from ....module_utils._host.collector.command import ALL_COMMANDS_EXCLUDED, Command, Output
 from ....module_utils._host.collector.script import TooLong
+from ....module_utils._host.underlay import path_probes
 from ....module_utils._host.underlay.watch import COMMAND as WATCH_COMMAND
 from ....module_utils._host.underlay.watch import TUNNEL_COMMAND
 from ..analysis.host_facts import facts_of, subsystem_of
@@ -140,7 +141,7 @@ class ActionModule(FleetAction):
         return jobs.Result()
 
     def _run_test_command(self, host: TaskHost, job: jobs.RunTestCommand) -> dict[str, Any]:
-        """Run one command of the connectivity test, save its output in the record, and return the task result.
+        """Run one command of the connectivity test or the path probes, save its output in the record, and return the task result.
 
         If the job has an expiry time, the command is given the remaining seconds, after which the resources that it creates must remove
         themselves. A command that could not start is saved as "not_run", with the reason.
@@ -158,7 +159,7 @@ class ActionModule(FleetAction):
         except TooLong:  # the script does not fit into a command line
             output = Output(job.command, state="not_run", exit_code=os.EX_UNAVAILABLE, reason=t("connectivity.too_long"))
         self._record.add_evidence(host.name, [output])
-        return {"changed": output.state != "not_run"}
+        return {"changed": output.state != "not_run" and commands[0].effect == "changes"}
 
     def _watch_agent(self, host: TaskHost, job: jobs.Round) -> dict[str, Any]:
         """Collect from a host repeatedly until it is clear whether its MidoNet agent is processing packets.
@@ -257,6 +258,8 @@ class ActionModule(FleetAction):
         if job.tools:
             return [command for command in commands if command.id in job.tools and loaders.runs_on(command, host.groups)]
         commands = select(commands, host.groups, job.number, params=job.params)
+        if host.options.replay and job.number == 1:  # a replay has no steps for the path probes
+            commands += host.commands(path_probes.SEND)
         # The expensive API requests wait until NSDB has been tried. A replay keeps them, because it puts no load on the API, and older
         # records have their output on every API host.
         if not host.options.replay:

@@ -125,7 +125,7 @@ class Facts:
         later.initial_record = self.initial_record
         later.hosts_before_refresh = [host for host in self.hosts if host.name in refreshed]
         later.refreshed_hosts = set(refreshed)
-        later._hosts_as_collected = [probe_failures.keep_remote_probes(refreshed.get(host.name, host), host) for host in self.hosts]
+        later._hosts_as_collected = [probe_failures.keep_probes(refreshed.get(host.name, host), host) for host in self.hosts]
         return later
 
     def build_fleet_index(self) -> Fleet:
@@ -147,7 +147,8 @@ class Facts:
         """The fleet facts, which combine the hosts' facts and the topology."""
         verifier = partial(find_violations, self.record, self.initial_record)
         is_limited = bool(self.initial_record.run.left_out)
-        return fleet.FleetFacts(self.hosts, self.topology, self.errors, verifier=verifier, is_limited=is_limited)
+        racks = {name: planned.labels.get("rack", "") for name, planned in self.initial_record.run.hosts.items()}
+        return fleet.FleetFacts(self.hosts, self.topology, self.errors, verifier=verifier, is_limited=is_limited, rack_labels=racks)
 
     @cached_property
     def overview(self) -> HostOverview:

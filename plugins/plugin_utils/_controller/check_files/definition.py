@@ -147,6 +147,7 @@ class Proof(Strict, frozen=True):
     both_ends: bool = False  # run it on the finding's peer too
     look_for: str = ""  # what the output shows while the fault lasts
     module: _Module = "midonet_facts"  # the module that shows the data, with any arguments, where there is no command
+    host: str = ""  # the field that names the host to run it on, for a finding that has none
     group: str = "compute"  # the group to run it on if the finding has no host; "api" is used even if it has one
     output: str = ""  # ID of the collected command whose output is quoted
     section: str = ""  # pattern for the "### section" of that output to quote

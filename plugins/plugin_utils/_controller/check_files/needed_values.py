@@ -136,6 +136,8 @@ def _needs_of_report(check: Definition) -> Iterator[Need]:
         yield from (Need(check.id, name, "required", "report.breaks") for name in allowed_values)
     proof = check.report.proof
     templates = [(key, getattr(proof, key)) for key in ("run", "run_legacy", "module", "look_for", "section", "line")]
+    if proof.host:
+        yield Need(check.id, proof.host, "required", "report.proof.host")
     for name, by_value in proof.run_for.items():
         yield Need(check.id, name, "required", "report.proof.run_for")
         templates += [("run_for", command) for command in by_value.values()]

@@ -112,14 +112,18 @@ def plan_remote_probes(fleet: Fleet) -> dict[str, list[str]]:
     return targets
 
 
-def keep_remote_probes(host: Host, earlier: Host) -> Host:
-    """Return the host with the remote probe results from its earlier facts, unless it has newer results.
+def keep_probes(host: Host, earlier: Host) -> Host:
+    """Return the host with the results of the remote probes and path probes from its earlier facts, unless it has newer results.
 
     A confirmation round collects the host again but does not repeat these probes.
     """
-    if not earlier.nsdb["remote_probes"] or host.nsdb["remote_probes"]:
-        return host
-    return Host({**host.facts, "nsdb": {**host.nsdb, "remote_probes": earlier.nsdb["remote_probes"]}}, host.is_collected_again)
+    facts = host.facts
+    if earlier.nsdb["remote_probes"] and not host.nsdb["remote_probes"]:
+        facts = {**facts, "nsdb": {**host.nsdb, "remote_probes": earlier.nsdb["remote_probes"]}}
+    if earlier.facts["path_probes"] and not facts["path_probes"]:
+        facts = {**facts, "path_probes": earlier.facts["path_probes"]}
+        facts["about"] = {**facts["about"], "path_probes": earlier.facts["about"]["path_probes"]}
+    return host if facts is host.facts else Host(facts, host.is_collected_again)
 
 
 def _endpoint(fleet: Fleet, service: _Service, host: Host, client: Host) -> str:

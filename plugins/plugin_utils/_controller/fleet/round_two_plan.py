@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any, cast
 
 from ....module_utils._host.collector.command import is_word
+from ....module_utils._host.underlay.probes import PING_HEADERS
 from ..network.ip import host_of, is_host_local
 from . import probe_failures
 from .agent import metadata
@@ -91,9 +92,8 @@ def _tunnel_probes(endpoint: Endpoint | None, peers: list[str], largest_tunnel_p
     if endpoint is None or endpoint.address_on_host is False or not peers:
         return {}
     parameters = RoundTwo(tunnel_address=str(endpoint.address), tunnel_peers=peers)
-    payload = pings.full_size_payload(endpoint, largest_tunnel_packet)
-    if payload:
-        parameters["tunnel_payload"] = str(payload)
+    if size := pings.full_size_bytes(endpoint, largest_tunnel_packet):
+        parameters["tunnel_payload"] = str(size - PING_HEADERS)
     return parameters
 
 

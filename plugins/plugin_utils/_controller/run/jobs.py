@@ -51,7 +51,7 @@ class ListVms(_Job):
 
 
 class RunTestCommand(_Job):
-    """A job that runs one command of the connectivity test."""
+    """A job that runs one command of the connectivity test or the path probes."""
 
     command: str
     params: dict[str, Any]

@@ -16,7 +16,23 @@ from ..schema import FileError
 from . import errors
 from .jobs import LAYER_PLAYS, Step
 from .state import Invocation, RunState
-from .steps import analyse, check, collect, compare, confirm, connectivity, planning, records, repair, report, slices, vms, waiting, watch
+from .steps import (
+    analyse,
+    check,
+    collect,
+    compare,
+    confirm,
+    connectivity,
+    path_probes,
+    planning,
+    records,
+    repair,
+    report,
+    slices,
+    vms,
+    waiting,
+    watch,
+)
 
 Stage = Callable[[RunState], Iterable[Step] | None]
 
@@ -29,6 +45,7 @@ _TROUBLESHOOT: Sequence[Stage] = (
     watch.watch,  # with midonet_minutes, and in the playbook watch
     connectivity.end_test,
     collect.round_2,  # its counters cover the test and the watch, and neither round sees the objects of the test
+    path_probes.probe_paths,  # in a routed underlay
     confirm.check_and_confirm,  # evaluates all checks, and collects again where a finding is unconfirmed
     check.show_layers,  # the plays of the layers in troubleshoot.yml run here
     records.close,  # before the diagnosis, which would otherwise treat the run as interrupted
@@ -58,6 +75,7 @@ STAGES: dict[str, Sequence[Stage]] = {
         confirm.start_verifying_intents,
         connectivity.begin_test,
         connectivity.end_test,
+        path_probes.probe_paths,  # with midonet_connectivity
         confirm.check_and_confirm,
         check.show_layers,
         records.close,

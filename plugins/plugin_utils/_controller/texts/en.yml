@@ -401,6 +401,18 @@ probe:
   bgpd: could not query bgpd, because vtysh reached a daemon without a BGP router, although NSDB has routes or sessions of the agent's daemon
   other_bgpd: could not query the agent's bgpd, because vtysh seems to reach the host's own, which needs another directory for its sockets
 
+# The parts of a routed underlay.
+fabric:
+  uplink:
+    - "the uplink {link} of {host}, to switch {leaf}"
+    - "the uplink {link} of {host}"
+    - "the uplink of {host} to switch {leaf}"
+  link: ["the link between the leaf {leaf} of {rack} and spine {spine}", "the link between {rack} and spine {spine}"]
+  spine: "spine {address}"
+  switch: "switch {address}"
+  rack: ["the leaf {leaf} of {rack}", "the leaf of {rack}"]
+  racks: "the route between {one} and {other}"
+
 gap:
   not_checked: ["not checked: {what} on {hosts}: {reason}", "not checked: {what}: {reason}"]
   one_not_checked: ["not checked: {what} ({hosts}): {reason}", "not checked: {what}: {reason}"]

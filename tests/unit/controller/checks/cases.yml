@@ -1162,6 +1162,24 @@
 - {check: underlay.route.uplinks, host: [c1, c2, c3, g1, g2], item: underlay.ip_route, at: c1, expect: pass, regex: *two_uplinks}
 - {check: underlay.route.uplinks, host: a1, item: topology.rest, at: c1, expect: unknown}
 
+- {check: underlay.paths.delivery, host: c1, item: underlay.path_probes, round: 1, expect: pass,
+   text: &clean_probes "from 172.16.0.11 port 6677 size 1500 listen yes\npeer 172.16.0.12 flows 32 lost 0 dead 0\n"}
+- {check: underlay.paths.delivery, host: c1, item: underlay.path_probes, round: 1, expect: fail, says: 8 of 32 flows,
+   text: &dead_flows "from 172.16.0.11 port 6677 size 1500 listen yes\npeer 172.16.0.12 flows 32 lost 8 dead 8\nflow 172.16.0.12 port 40001 dev eth1 sent 150 small 0 large 0 via 10.255.1.1 10.255.0.2 - - -\nflow 172.16.0.12 port 40002 dev eth1 sent 150 small 0 large 0 via 10.255.1.1 10.255.0.2 - - -\n"}
+- {check: underlay.paths.delivery, host: c1, item: underlay.path_probes, round: 1, expect: unknown, says: c2 did not count,
+   text: &silent_peer "from 172.16.0.11 port 6677 size 1500 listen yes\npeer 172.16.0.12 flows 32 lost 32 dead 32\nflow 172.16.0.12 port 40001 dev eth1 sent 150 small 0 large 0 via 10.255.1.1 10.255.0.2 - - -\n"}
+- {check: underlay.paths.delivery, host: c1, item: underlay.path_probes, round: 1, expect: fail, note: the peer was counting, says: no datagram,
+   text: *silent_peer, and: [{host: c2, item: underlay.path_probes, round: 1, text: "from 172.16.0.12 port 6677 size 1500 listen yes\n"}]}
+- {check: underlay.paths.delivery, host: c1, item: underlay.path_probes, round: 1, expect: unknown, note: another port, says: a firewall may forbid,
+   text: "from 172.16.0.11 port 6699 size 1500 listen yes\npeer 172.16.0.12 flows 32 lost 32 dead 32\nflow 172.16.0.12 port 40001 dev eth1 sent 150 small 0 large 0 via 10.255.1.1 10.255.0.2 - - -\n",
+   and: [{host: c2, item: underlay.path_probes, round: 1, text: "from 172.16.0.12 port 6699 size 1500 listen yes\n"}]}
+- {check: underlay.paths.fabric, host: c1, item: underlay.path_probes, round: 1, at: "", expect: pass, text: *clean_probes}
+- {check: underlay.paths.fabric, host: c1, item: underlay.path_probes, round: 1, at: "", expect: fail, says: the uplink eth1 of c1, text: *dead_flows,
+   and: [{host: c1, item: underlay.ip_route, regex: *two_uplinks}]}
+- {check: underlay.paths.fabric, host: c1, item: underlay.path_probes, round: 1, at: "", expect: unknown, text: *silent_peer}
+- {check: underlay.paths.tested, host: c1, item: underlay.path_probes, round: 1, at: "", expect: info, says: not the uplinks of c3, text: *clean_probes}
+- {check: underlay.paths.tested, host: c1, item: underlay.path_probes, round: 1, at: "", expect: unknown, text: *silent_peer}
+
 - {check: underlay.route.rp_filter, host: c1, item: underlay.activity, round: 2, expect: fail, says: "4000 packets", regex: ['(TcpExt:(?: \d+){29}) 0', '\1 4000']}
 - {check: underlay.route.rp_filter, host: c1, item: underlay.activity, round: 2, expect: info, says: "400 packets", regex: ['(TcpExt:(?: \d+){29}) 0', '\1 400'], and: [{host: c1, item: underlay.activity, round: 2, replace: ["10593497", "10597187"]}]}
 - {check: underlay.route.rp_filter, host: c1, item: underlay.activity, round: 2, expect: info, says: "20 packets", regex: ['(TcpExt:(?: \d+){29}) 0', '\1 20']}

@@ -53,6 +53,7 @@ class TunnelPair(PairEntry, kw_only=True):
     may_have_bad_path: Annotated[
         bool, "Its pings are lost and its tunnel packets arrive, but other pings across the same routers are answered, so it is no filter."
     ] = False
+    is_overruled: Annotated[bool, "The path probes get through where these pings are lost."] = False
     measured: Annotated[Measured, "Whether tunnel packets get through where pings do not."]
 
 
@@ -113,13 +114,13 @@ def plan_sliced_probes(fleet: Fleet) -> dict[str, list[str]]:
     return plan
 
 
-def full_size_payload(endpoint: Endpoint, largest_tunnel_packet: int | None) -> int | None:
-    """Return the ping payload in bytes that is as large as the VMs' tunnel packets; None without a usable size.
+def full_size_bytes(endpoint: Endpoint, largest_tunnel_packet: int | None) -> int | None:
+    """Return the size of a probe that is as large as the VMs' tunnel packets, IP header included; None without a usable size.
 
     The zone's most common MTU, or else the endpoint's, is the limit: other checks report interfaces that are too small.
     """
     size = min(filter(None, (endpoint.common_mtu or endpoint.mtu, largest_tunnel_packet)), default=0)
-    return size - PING_HEADERS if size > PING_HEADERS else None
+    return size if size > PING_HEADERS else None
 
 
 # --- the results

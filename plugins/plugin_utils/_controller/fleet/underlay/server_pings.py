@@ -19,6 +19,7 @@ from ..index import Fleet
 from ..overlay.pings import TunnelPair
 from .observed_traffic import Traffic
 from .packet_filter import Stopped, stopped_pings
+from .path_probes import PingVerdicts
 from .routing import egress
 
 
@@ -30,6 +31,7 @@ class ServerPath(PairEntry, kw_only=True):
     lost: Annotated[int | None, "Packets without a reply (count)."] = None
     loss_ratio: Annotated[float | None, "Their share, 0 to 1."] = None
     full_size_bytes: Annotated[int | None, "Size of the full-size packets, IP header included, in bytes."] = None
+    is_overruled: Annotated[bool, "Between the same racks, the path probes get through where pings are lost."] = False
     filtered: Annotated[Stopped, "Which pings the server's packet filter drops, where any were lost."] = "none"
 
 
@@ -123,7 +125,7 @@ def _mtus(host: Host) -> Iterator[int]:
 
 
 @fleet_fact("server_paths")
-def build_server_paths(fleet: Fleet, round_two: Mapping[str, RoundTwo]) -> Built[Iterable[ServerPath] | None]:
+def build_server_paths(fleet: Fleet, round_two: Mapping[str, RoundTwo], ping_verdicts: PingVerdicts) -> Built[Iterable[ServerPath] | None]:
     """List the results of pinging each ZooKeeper, Cassandra and API server from a few of the hosts that use it.
 
     Null without a second round.
@@ -140,6 +142,8 @@ def build_server_paths(fleet: Fleet, round_two: Mapping[str, RoundTwo]) -> Built
                         host=host.name, peer=fleet.name_by_address(address), address=address, reason=host.why_missing("server_pings")
                     )
                 )
+    for path in paths:
+        path.is_overruled = bool(path.lost) and ping_verdicts.overrules(path.host, path.peer)
     return paths, about(evidence=[_COMMAND_ID])
 
 
@@ -170,6 +174,7 @@ def build_tunnel_pairs(
     server_paths: Iterable[ServerPath] | None,
     probed_paths: Iterable[ProbedPath] | None,
     traffic: Traffic,
+    ping_verdicts: PingVerdicts,
 ) -> Built[Iterable[TunnelPair] | None]:
     """List the pings between tunnel addresses that were planned or sent.
 
@@ -178,10 +183,17 @@ def build_tunnel_pairs(
     evidence = ("underlay.ping", "underlay.ping_full_size")
     if pinged_pairs is None:
         return None, about("not_applicable", NO_SECOND_ROUND, evidence)
+    tested = {frozenset((path.host, path.peer)) for path in probed_paths or () if path.arrived is not None}
+
+    def was_tested(pair: TunnelPair) -> bool:
+        ends = frozenset((pair.host, pair.peer))
+        return ends in tested or ends <= ping_verdicts.probed_hosts
+
     pairs = list(pinged_pairs)
     if traffic.unanswered_pings:
         pairs = list(_explain_unanswered(fleet, pairs, server_paths or (), traffic))
-        pairs = list(_doubt_single_paths(fleet, pairs, probed_paths or ()))
+        pairs = list(_doubt_single_paths(fleet, pairs, was_tested))
+    pairs = [replace(pair, is_overruled=True) if ping_verdicts.overrules(pair.host, pair.peer) else pair for pair in pairs]
     return pairs, about(evidence=evidence, shared=fleet.topology_evidence("topology.rest"))
 
 
@@ -200,23 +212,21 @@ def _explain_unanswered(fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterab
         yield replace(pair, filtered=filtered, measured=traffic.evidence_of_tunnel(pair.host, pair.peer))
 
 
-def _doubt_single_paths(fleet: Fleet, pairs: list[TunnelPair], probed_paths: Iterable[ProbedPath]) -> Iterator[TunnelPair]:
+def _doubt_single_paths(fleet: Fleet, pairs: list[TunnelPair], was_tested: Callable[[TunnelPair], bool]) -> Iterator[TunnelPair]:
     """Yield all tunnel pairs, taking back the excuse that tunnel packets arrive from those whose lost pings no filter explains.
 
     A filter treats all peers beyond it alike. But all pings between two addresses take one of a fabric's equal-cost paths, so a dead
-    switch loses those of some pairs, and only a share of their tunnel packets. A connectivity test tries many paths, and so decides.
+    switch loses those of some pairs, and only a share of their tunnel packets. The path probes or a connectivity test decide.
     """
     networks = _networks(fleet)
     answered = [pair for pair in pairs if pair.received]
     answered_routes = {_route_of(pair, networks) for pair in answered} - {None}
     hosts_with_replies = {pair.host for pair in answered}
     replying_hosts = {pair.peer for pair in answered}
-    tested = {frozenset((path.host, path.peer)) for path in probed_paths if path.arrived is not None}
     for pair in pairs:
         is_excused = pair.measured.outcome == "works" and pair.filtered == "none"
         both_can_ping = pair.host in hosts_with_replies and pair.peer in replying_hosts
-        is_untested = frozenset((pair.host, pair.peer)) not in tested
-        if is_excused and both_can_ping and is_untested and _route_of(pair, networks) in answered_routes:
+        if is_excused and both_can_ping and not was_tested(pair) and _route_of(pair, networks) in answered_routes:
             yield replace(pair, measured=UNMEASURED, may_have_bad_path=True)
         else:
             yield pair

@@ -1,0 +1,150 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Choose the hosts that send path probes to each other: a few of each rack, and those that have lost pings (docs/internals/fabric.md)."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from itertools import chain
+
+from msgspec import Struct, field
+
+from ...network import ip
+from ...topology.model import group_by
+from ..agent.agents import tunnel_udp_port
+from ..builders import intermediate
+from ..hosts import Host
+from ..index import Fleet
+from ..overlay.pings import TunnelPair, full_size_bytes
+from ..overlay.tunnels import Endpoint
+
+HOSTS_PER_RACK = 4
+_PEERS_IN_OTHER_RACKS = 2
+_MOST_PEERS = 4
+_LEAST_LOST_PINGS = 2
+_USUAL_MTU = 1500
+# An older kernel queues a datagram without the VNI flag on the tunnel's socket, where nothing ever reads it.
+_FIRST_KERNEL_THAT_DISCARDS = (4, 9)
+_OTHER_PORT = 6699
+_KERNEL_VERSION = re.compile(r"([0-9]{1,3})\.([0-9]{1,3})")
+
+
+class Prober(Struct):
+    """One host's part in the path probes. Its peers and senders are tunnel addresses."""
+
+    address: str
+    port: int
+    uses_tunnel_port: bool
+    size_bytes: int
+    peers: list[str] = field(default_factory=list)
+    senders: list[str] = field(default_factory=list)
+
+
+@intermediate("rack_labels")
+def assume_no_labels() -> dict[str, str]:
+    """Return no rack for any host. The labels of a recorded run's inventory override this."""
+    return {}
+
+
+@intermediate("racks")
+def racks_by_host(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], rack_labels: Mapping[str, str]) -> dict[str, str]:
+    """Return the rack of each host that has a label or an address in a subnet of the tunnels. Without a label, that subnet is the rack.
+
+    Addresses on lo have no subnet. They are mostly handed out by rack too, so the first 24 bits stand in.
+    """
+    subnets = ip.Networks(_subnet_of(fleet.by_name[name], endpoint) for name, endpoint in endpoint_by_host.items())
+    racks = {}
+    for host in fleet.hosts:
+        endpoint = endpoint_by_host.get(host.name)
+        addresses = [str(endpoint.address)] if endpoint else [source.address for source in host.source_addresses]
+        racks[host.name] = rack_labels.get(host.name) or next(filter(None, map(subnets.longest_match, addresses)), "")
+    return racks
+
+
+def _subnet_of(host: Host, endpoint: Endpoint) -> str:
+    lengths = (source.prefix_length for source in host.source_addresses if source.address == endpoint.address)
+    length = next(lengths, 32)
+    return ip.subnet(str(endpoint.address), 24 if length == 32 else length)
+
+
+@intermediate("path_probe_plan")
+def plan_path_probes(
+    fleet: Fleet,
+    endpoint_by_host: Mapping[str, Endpoint],
+    racks: Mapping[str, str],
+    tunnel_pairs: Iterable[TunnelPair] | None,
+    largest_tunnel_packet: int | None,
+) -> dict[str, Prober]:
+    """Return each host's part in the path probes, by name. A zone in which all share one subnet and have one uplink is not probed."""
+    able = [endpoint for endpoint in endpoint_by_host.values() if endpoint.address_on_host and fleet.by_name[endpoint.host].links]
+    losing_pings = [(pair.host, pair.peer) for pair in tunnel_pairs or () if _needs_probes(pair)]
+    plan: dict[str, Prober] = {}
+    for members in group_by(able, lambda endpoint: endpoint.zone).values():
+        if not _has_one_path(fleet, members):
+            size_bytes = full_size_bytes(members[0], largest_tunnel_packet) or _USUAL_MTU
+            plan |= _plan_zone(members, racks, losing_pings, _tunnel_port(fleet, members), size_bytes)
+    return plan
+
+
+def _plan_zone(
+    members: Sequence[Endpoint], racks: Mapping[str, str], losing_pings: Iterable[tuple[str, str]], port: int | None, size_bytes: int
+) -> dict[str, Prober]:
+    """Return the parts of those members of a zone that send or count. `port` is None unless the tunnels' own can be used."""
+    probers = {member.host: Prober(str(member.address), port or _OTHER_PORT, bool(port), size_bytes) for member in members}
+    by_rack = group_by(sorted(probers), racks.__getitem__)
+    suspects = (pair for pair in losing_pings if probers.keys() >= set(pair))
+    _assign(probers, sample_pairs([by_rack[rack] for rack in sorted(by_rack)]), suspects)
+    return {name: prober for name, prober in probers.items() if prober.peers or prober.senders}
+
+
+def _needs_probes(pair: TunnelPair) -> bool:
+    """Return whether a pair has lost pings that no filter explains."""
+    lost = (pair.ping["sent"] or 0) - (pair.received or 0) if pair.ping else 0
+    return lost >= _LEAST_LOST_PINGS and pair.filtered == "none" and pair.measured.outcome != "works"
+
+
+def _has_one_path(fleet: Fleet, members: Sequence[Endpoint]) -> bool:
+    subnets = {_subnet_of(fleet.by_name[member.host], member) for member in members}
+    return len(subnets) == 1 and all(len(member.uplinks) == 1 for member in members)
+
+
+def _tunnel_port(fleet: Fleet, members: Sequence[Endpoint]) -> int | None:
+    """Return the zone's VXLAN port if it is the same on all members and probes there are harmless, or else None."""
+    hosts = [fleet.by_name[member.host] for member in members]
+    ports = set(map(tunnel_udp_port, hosts))
+    is_harmless = members[0].zone_type == "vxlan" and all(map(_discards_probes, hosts))
+    return ports.pop() if is_harmless and len(ports) == 1 else None
+
+
+def _discards_probes(host: Host) -> bool:
+    version = _KERNEL_VERSION.match(host.info["kernel"] or "")
+    return version is not None and (int(version[1]), int(version[2])) >= _FIRST_KERNEL_THAT_DISCARDS
+
+
+def sample_pairs(racks: Sequence[Sequence[str]]) -> Iterator[tuple[str, str]]:
+    """Yield (sender, receiver) so that a few hosts of each rack probe two hosts each, in as many different racks as possible.
+
+    With only one rack, its hosts probe each other.
+    """
+    if len(racks) == 1:
+        racks = [[host] for host in racks[0][:HOSTS_PER_RACK]]
+    if len(racks) == 1:
+        return
+    samples = [rack[:HOSTS_PER_RACK] for rack in racks]
+    for position, sample in enumerate(samples):
+        for turn in range(_PEERS_IN_OTHER_RACKS * len(sample)):
+            index, choice = divmod(turn, _PEERS_IN_OTHER_RACKS)
+            other = samples[(position + 1 + turn % (len(samples) - 1)) % len(samples)]
+            yield sample[index], other[(index + choice) % len(other)]
+
+
+def _assign(probers: Mapping[str, Prober], sampled: Iterable[tuple[str, str]], suspects: Iterable[tuple[str, str]]) -> None:
+    """Make the sampled pairs probe, and both ends of the suspected ones, as far as that keeps the load of each host within the limit."""
+    both_ways = chain.from_iterable(((one, other), (other, one)) for one, other in suspects)
+    for host, peer in chain(sampled, both_ways):
+        sender, receiver = probers[host], probers[peer]
+        has_room = len(sender.peers) < _MOST_PEERS and len(receiver.senders) < 2 * _MOST_PEERS
+        if has_room and receiver.address not in (sender.address, *sender.peers):
+            sender.peers.append(receiver.address)
+            receiver.senders.append(sender.address)

@@ -1,0 +1,282 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Count the datagrams that many UDP flows lose between tunnel addresses, and trace the flows that lose some.
+
+The argument is one of:
+
+    listen ADDRESS PORT TOKEN SECONDS tunnel|other SENDER...    count in the background, until all have finished or the time is up
+    send ADDRESS PORT TOKEN SECONDS SIZE PEER...                probe the peers, whose listeners live for at least that long
+
+A datagram begins like VXLAN without the VNI flag, so the tunnel's socket discards it. Raw sockets see it first. docs/internals/fabric.md
+explains the design, and _host/underlay/path_probes.py the output.
+"""
+
+import array
+import itertools
+import os
+import select
+import socket
+import struct
+import subprocess
+import sys
+import time
+
+FLOWS = 32  # to each peer
+FIRST_PACKETS = 8  # of each size
+REPEATED_PACKETS = 150
+MOST_REPEATED = 6  # flows; a Linux router sends no more ICMP errors to one host in a burst
+MOST_HOPS = 5
+CONTROL_PATHS = 16  # questions and reports take this many paths, so that one of them works
+GAP_S = 0.0005
+PATIENCE_S = 0.5
+DELAY_S = 0.05  # lets the packets on a slower path arrive before the question does
+
+SMALL, LARGE, TRACE, QUESTION, REPORT, DONE = range(6)
+HEADER = struct.Struct("!8xIBB")  # an empty VXLAN header, the token, the kind, and the number of the flow or question
+COUNTS = struct.Struct("!%dH" % (2 * FLOWS))
+UDP_HEADER_BYTES = 8
+IP_AND_UDP_BYTES = 28
+SMALL_BYTES = 64
+TIME_EXCEEDED = 11
+SO_ATTACH_FILTER, SO_RCVBUFFORCE, IP_MTU_DISCOVER = 26, 33, 10
+BUFFER_BYTES = 32 << 20  # only a limit; an overflow would look like a loss in the network
+
+
+class Endpoint(object):
+    """This host's end of the probes: sockets to send from, and a raw socket that sees one run's datagrams."""
+
+    def __init__(self, address, port, token, flows, reads_reports):
+        self.address, self.port, self.token = address, port, token
+        self.sockets = [self._new_flow() for _number in range(flows)]
+        self.raw = socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_UDP)
+        self._attach_filter(reads_reports)
+        self.raw.bind((address, 0))
+        self.raw.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, BUFFER_BYTES)
+
+    def _new_flow(self):
+        flow = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+        flow.setsockopt(socket.IPPROTO_IP, IP_MTU_DISCOVER, 0)  # tunnel packets may be fragmented too
+        flow.bind((self.address, 0))
+        return flow
+
+    def _attach_filter(self, reads_reports):
+        """Have the kernel pass on only our datagrams, so that no VM's packet is copied to this process."""
+        program = [
+            (0xB1, 0, 0, 0),  # X = the length of the IP header
+            (0x40, 0, 0, 8),
+            (0x15, 0, 5, 0),  # no VXLAN flags
+            (0x40, 0, 0, 16),
+            (0x15, 0, 3, self.token),
+            (0x50, 0, 0, 20),
+            (0x15, 0, 1, REPORT) if reads_reports else (0x15, 1, 0, REPORT),
+            (0x06, 0, 0, 512),
+            (0x06, 0, 0, 0),
+        ]
+        code = array.array("B", b"".join(struct.pack("HBBI", *instruction) for instruction in program))
+        self.raw.setsockopt(socket.SOL_SOCKET, SO_ATTACH_FILTER, struct.pack("HP", len(program), code.buffer_info()[0]))
+
+    def send(self, flow, peer, kind, number, size=SMALL_BYTES, body=b""):
+        """Send a datagram of at least `size` bytes. One that the host's own routes or firewall refuse is lost like any other."""
+        datagram = (HEADER.pack(self.token, kind, number) + b"\0" * 8 + body).ljust(size - IP_AND_UDP_BYTES, b"\0")
+        try:
+            self.sockets[flow].sendto(datagram, (peer, self.port))
+        except socket.error:
+            pass
+
+    def receive(self):
+        """Return the next datagram as (sender, kind, number, body), or None if it is not ours."""
+        packet, (sender, _port) = self.raw.recvfrom(512)
+        payload = packet[ip_header_bytes(packet) + UDP_HEADER_BYTES :]
+        if len(payload) < HEADER.size:
+            return None
+        token, kind, number = HEADER.unpack_from(payload)
+        return (sender, kind, number, payload[HEADER.size + 8 :]) if token == self.token else None
+
+
+def ip_header_bytes(packet):
+    """Return the length of a packet's IPv4 header."""
+    return 4 * (bytearray(packet[:1])[0] & 0xF)
+
+
+def readable(sockets, until):
+    """Yield each of the sockets whenever it has a packet, until that time."""
+    while time.time() < until:
+        for ready in select.select(sockets, [], [], max(0, until - time.time()))[0]:
+            yield ready
+
+
+def listen(endpoint, seconds, senders, held):
+    """Count each sender's datagrams by flow and size, and report the totals when it asks. Discard what the `held` sockets get."""
+    counts = {sender: [0] * 2 * FLOWS for sender in senders}
+    ways_back = itertools.cycle(range(CONTROL_PATHS))
+    for ready in readable([endpoint.raw] + held, time.time() + seconds):
+        if ready is not endpoint.raw:
+            ready.recv(1)
+            continue
+        sender, kind, number, _body = endpoint.receive() or (None,) * 4
+        if sender not in counts:
+            continue
+        if kind in (SMALL, LARGE) and number < FLOWS:
+            counts[sender][2 * number + kind] += 1
+        elif kind == QUESTION:
+            endpoint.send(next(ways_back), sender, REPORT, number, body=COUNTS.pack(*[min(count, 0xFFFF) for count in counts[sender]]))
+        elif kind == DONE:
+            del counts[sender]
+            if not counts:
+                return
+
+
+def hold_port(endpoint):
+    """Return a list with a socket on the port, unless a program has it. A closed port would answer each datagram with ICMP."""
+    holder = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+    try:
+        holder.bind((endpoint.address, endpoint.port))
+    except socket.error:
+        return []
+    return [holder]
+
+
+def detach():
+    """Go on in a process that outlives the connection to the host."""
+    sys.stdout.flush()
+    if os.fork():
+        os._exit(0)
+    os.setsid()
+    nothing = os.open(os.devnull, os.O_RDWR)
+    for descriptor in range(3):
+        os.dup2(nothing, descriptor)
+
+
+def ask(endpoint, peers, question):
+    """Return each peer's totals, as (small, large) for each flow. A peer that sends no report is left out."""
+    time.sleep(DELAY_S)
+    totals = {}
+    for attempt in range(3):
+        for flow, peer in itertools.product(range(CONTROL_PATHS), set(peers) - set(totals)):
+            endpoint.send((attempt * CONTROL_PATHS + flow) % FLOWS, peer, QUESTION, question)
+        for _ready in readable([endpoint.raw], time.time() + PATIENCE_S):
+            peer, _kind, number, body = endpoint.receive() or (None,) * 4
+            if peer in peers and number == question and len(body) >= COUNTS.size:
+                counts = COUNTS.unpack_from(body)
+                totals[peer] = list(zip(counts[::2], counts[1::2]))
+            if len(totals) == len(peers):
+                return totals
+    return totals
+
+
+def send_series(endpoint, flows, packets, size):
+    """Send small and large datagrams on each of the flows, which are (peer, number)."""
+    for _packet in range(packets):
+        for peer, flow in flows:
+            endpoint.send(flow, peer, SMALL, flow)
+            endpoint.send(flow, peer, LARGE, flow, size)
+            time.sleep(GAP_S)
+
+
+def choose_repeated(lossy_by_peer, totals):
+    """Return the worst few of the lossy flows as (peer, number), taking them from all peers in turn."""
+    ranked = []
+    for peer, flows in lossy_by_peer.items():
+        worst_first = sorted(flows, key=lambda flow: sum(totals[peer][flow]) if peer in totals else 0)
+        ranked += [(rank, peer, flow) for rank, flow in enumerate(worst_first)]
+    return [(peer, flow) for _rank, peer, flow in sorted(ranked)[:MOST_REPEATED]]
+
+
+def trace(endpoint, flows):
+    """Return the routers of each flow, with "-" for one that is silent. The length of a datagram, which ICMP quotes, shows its TTL."""
+    icmp = socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP)
+    by_port = {}
+    for peer, flow in flows:
+        by_port[peer, endpoint.sockets[flow].getsockname()[1]] = peer, flow
+        usual_ttl = endpoint.sockets[flow].getsockopt(socket.IPPROTO_IP, socket.IP_TTL)
+        for ttl in range(1, MOST_HOPS + 1):
+            endpoint.sockets[flow].setsockopt(socket.IPPROTO_IP, socket.IP_TTL, ttl)
+            endpoint.send(flow, peer, TRACE, flow, SMALL_BYTES + ttl)
+        endpoint.sockets[flow].setsockopt(socket.IPPROTO_IP, socket.IP_TTL, usual_ttl)
+    hops = {flow: ["-"] * MOST_HOPS for flow in flows}
+    for _ready in readable([icmp], time.time() + PATIENCE_S):
+        packet, (router, _port) = icmp.recvfrom(512)
+        peer, port, ttl = expired_datagram(packet)
+        if (peer, port) in by_port and 1 <= ttl <= MOST_HOPS:
+            hops[by_port[peer, port]][ttl - 1] = router
+    return hops
+
+
+def expired_datagram(packet):
+    """Return (destination, source port, TTL) of the datagram that an ICMP "time exceeded" quotes, or three zeros."""
+    message = packet[ip_header_bytes(packet) :]
+    quoted = message[8:]
+    if len(quoted) < IP_AND_UDP_BYTES or bytearray(message)[0] != TIME_EXCEEDED or len(quoted) < ip_header_bytes(quoted) + UDP_HEADER_BYTES:
+        return 0, 0, 0
+    port, _destination_port, length = struct.unpack_from("!3H", quoted, ip_header_bytes(quoted))
+    return socket.inet_ntoa(quoted[16:20]), port, length - UDP_HEADER_BYTES + IP_AND_UDP_BYTES - SMALL_BYTES
+
+
+def uplink_of(endpoint, peer, port):
+    """Return the interface by which a flow leaves, or "-". Older releases of ip know no ports, and their kernels hash none."""
+    command = ["ip", "-4", "route", "get", peer, "from", endpoint.address]
+    for ports in (["ipproto", "udp", "sport", str(port), "dport", str(endpoint.port)], []):
+        try:
+            output = subprocess.Popen(command + ports, stdout=subprocess.PIPE, stderr=subprocess.PIPE).communicate()[0]
+        except OSError:
+            break
+        words = output.decode("ascii", "replace").split()
+        if "dev" in words[:-1]:
+            return words[words.index("dev") + 1]
+    return "-"
+
+
+def probe(endpoint, size, peers):
+    """Yield the lines of output for the peers: a summary of each, and the flows that were repeated and traced."""
+    send_series(endpoint, list(itertools.product(peers, range(FLOWS))), FIRST_PACKETS, size)
+    first = ask(endpoint, peers, 1)
+    lossy = {peer: [flow for flow in range(FLOWS) if peer not in first or min(first[peer][flow]) < FIRST_PACKETS] for peer in peers}
+    for peer in peers:
+        dead = sum(peer not in first or not any(first[peer][flow]) for flow in lossy[peer])
+        yield "peer %s flows %d lost %d dead %d" % (peer, FLOWS, len(lossy[peer]), dead)
+    flows = choose_repeated(lossy, first)
+    if not flows:
+        return
+    send_series(endpoint, flows, REPEATED_PACKETS, size)
+    second = ask(endpoint, {peer for peer, _flow in flows}, 2)
+    hops = trace(endpoint, flows)
+    for peer, flow in flows:
+        earlier = first[peer][flow] if peer in first else (0, 0)
+        totals = second[peer][flow] if peer in second else earlier
+        small, large = [min(REPEATED_PACKETS, total - before) for total, before in zip(totals, earlier)]
+        port = endpoint.sockets[flow].getsockname()[1]
+        counts = "sent %d small %d large %d" % (REPEATED_PACKETS, small, large)
+        yield "flow %s port %d dev %s %s via %s" % (peer, port, uplink_of(endpoint, peer, port), counts, " ".join(hops[peer, flow]))
+
+
+def send(endpoint, seconds, size, peers):
+    """Probe the peers and print the results. Silence shows a loss only if the listeners were running, so say whether this host's is."""
+    ends = time.time() + seconds
+    is_listening = bool(ask(endpoint, [endpoint.address], 0))
+    lines = list(probe(endpoint, size, peers))
+    for flow, peer in itertools.product(range(CONTROL_PATHS), peers + [endpoint.address]):
+        endpoint.send(flow, peer, DONE, 0)
+    if time.time() > ends:
+        sys.exit("the probes ended later than the processes that count them")
+    summary = "from %s port %d size %d listen %s" % (endpoint.address, endpoint.port, size, "yes" if is_listening else "no")
+    sys.stdout.write("".join(line + "\n" for line in [summary] + lines))
+
+
+def main():
+    """Listen or send, as the argument says."""
+    words = sys.argv[1].split()
+    mode, address = words[:2]
+    port, token, seconds = map(int, words[2:5])
+    if os.geteuid():
+        sys.exit("only root can count the probes")
+    if mode == "send":
+        send(Endpoint(address, port, token, FLOWS, reads_reports=True), seconds, int(words[5]), words[6:])
+        return
+    endpoint = Endpoint(address, port, token, CONTROL_PATHS, reads_reports=False)
+    held = hold_port(endpoint) if words[5] == "other" else []  # the agent must be able to open its tunnel port at any time
+    detach()
+    listen(endpoint, seconds, words[6:] + [address], held)
+
+
+if __name__ == "__main__":
+    main()
