@@ -1033,7 +1033,7 @@ ansible_facts:
             size_bytes: {description: 'Size of the full-size ones, IP header included, in bytes.', type: int}
             was_listening: {description: Whether the host counted the probes of its peers., type: bool}
             peers:
-              description: ''
+              description: The first series, by peer.
               type: list
               elements: dict
               contains:
@@ -1043,7 +1043,7 @@ ansible_facts:
                 dead_flows: {description: 'Number of those that lost all. Without a report from the peer, that is every
                     flow.', type: int}
             flows:
-              description: ''
+              description: The flows that were repeated.
               type: list
               elements: dict
               contains:

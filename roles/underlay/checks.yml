@@ -1272,7 +1272,7 @@ checks:
     fails_when: loss != 'none'
     keeps: [vm_ports]
     message:
-      - when: loss == 'all' and kind == 'racks'
+      - when: loss == 'all' and part == 'racks'
         text: "{name} is lost: no datagram to udp/{udp_port} gets through on any path"
       - when: loss == 'all'
         text: "{name} passes no datagram to udp/{udp_port}, so its tunnels to other racks carry nothing"
@@ -1282,13 +1282,13 @@ checks:
         text: "{name} drops {size_bytes}-byte packets and passes small ones, so some connections stall; {flows} probed flows show it"
       - "{name} loses {loss_ratio:.0%} of the packets of some flows, so some connections are slow; {flows} probed flows show it"
     remedy:
-      - when: loss == 'all' and kind == 'racks'
+      - when: loss == 'all' and part == 'racks'
         text: Look for a missing or discarding route, or a filter, on the leaves of both racks.
       - when: loss == 'all'
         text: Check the routes and uplinks of {name}, and look for a filter there that drops udp/{udp_port}.
       - when: loss == 'large'
         text: Raise the MTU of {name} to {size_bytes} or more, at both ends of each cable.
-      - when: kind in ['switch', 'rack']
+      - when: part in ['switch', 'rack']
         text: Check the forwarding table, filters and error counters of {name}. If another switch can carry its traffic, drain it meanwhile.
       - Take {name} out of service, and check the cable and the counters at both ends. If it is a port channel, compare its members.
     report:

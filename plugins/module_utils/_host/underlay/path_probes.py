@@ -43,8 +43,8 @@ class PathProbes(TypedDict):
     port: Annotated[int, "The UDP port that they were sent to."]
     size_bytes: Annotated[int, "Size of the full-size ones, IP header included, in bytes."]
     was_listening: Annotated[bool, "The host counted the probes of its peers."]
-    peers: list[ProbedPeer]
-    flows: list[RepeatedFlow]
+    peers: Annotated[list[ProbedPeer], "The first series, by peer."]
+    flows: Annotated[list[RepeatedFlow], "The flows that were repeated."]
 
 
 _ADDRESS = r"[0-9]{1,3}(?:\.[0-9]{1,3}){3}"

@@ -75,7 +75,7 @@ def route_parser(evidence: Evidence) -> Parser[list[ListedRoute]]:
     listings = (section for section in sections(evidence.stdout(_COMMAND)) if section.name == "nexthops")
     lines = (line.split() for listing in listings for line in listing.text.splitlines())
     objects = {words[1]: words[2:] for words in lines if len(words) > 2 and words[0] == "id"}
-    return partial(_parse_routes, objects=objects)
+    return partial(parse_ip_route, objects=objects)
 
 
 def usable_routes(routes: list[ListedRoute]) -> list[Route]:
@@ -119,7 +119,7 @@ _KEYWORDS_WITH_VALUE = frozenset(
 _DETAIL_LINE_KEYWORDS = ("nh_info", "cache")
 
 
-def parse_ip_route(text: str) -> Parsed[list[ListedRoute]]:
+def parse_ip_route(text: str, objects: _NexthopObjects | None = None) -> Parsed[list[ListedRoute]]:
     """Parse `ip -4 route show` (iproute2 3.x to 6.x, and busybox).
 
     Example input:
@@ -130,15 +130,14 @@ def parse_ip_route(text: str) -> Parsed[list[ListedRoute]]:
             nexthop via 10.0.0.2 dev eth0 weight 1
             nexthop via 10.0.0.3 dev eth1 weight 1 dead linkdown
 
+    Args:
+        objects: The host's nexthop objects, if its routes name only these.
+
     Returns:
         One route per next hop, in the order printed. A route with an unknown word is kept, but its line is reported as unparsed.
     """
-    return _parse_routes(text, objects={})
-
-
-def _parse_routes(text: str, objects: _NexthopObjects) -> Parsed[list[ListedRoute]]:
     scan = Scan(text)
-    table = _Table(objects)
+    table = _Table(objects or {})
     for line, _stripped in scan.complete_lines():
         words = line.text.split()
         if line.text[0].isspace() and words[0] in _DETAIL_LINE_KEYWORDS:

@@ -93,10 +93,6 @@ class FleetFacts(dict[str, Any]):
         """Return a fact, building it if necessary, which dict.get() would not do; the default is ignored."""
         return self[name]
 
-    def intermediate(self, name: str) -> Any:
-        """Return an intermediate result, building it if necessary. A builder's crash propagates."""
-        return self._resolve(name)
-
     def __missing__(self, name: str) -> Any:
         """Build and cache a fact on first access, and store its source under "about".
 

@@ -142,6 +142,7 @@ def test_the_wording_does_not_decide_which_checks_compare_hosts(worded_checks: d
 
 # The functions that look up a name which a check declares, for example in an edge. needs_of() must yield each such name.
 READERS_OF_DECLARED_NAMES = {
+    "commands._target_hosts",
     "comparison._changed_values",  # it only lists what differs
     "conditions.value_of",
     "finding_index.hosts_of",

@@ -7,13 +7,15 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import chain
+from typing import Annotated
 
 from msgspec import Struct, field
 
 from ...network import ip
 from ...topology.model import group_by
 from ..agent.agents import tunnel_udp_port
-from ..builders import intermediate
+from ..builders import fleet_fact, intermediate
+from ..entry import Built, about
 from ..hosts import Host
 from ..index import Fleet
 from ..overlay.pings import TunnelPair, full_size_bytes
@@ -31,14 +33,14 @@ _KERNEL_VERSION = re.compile(r"([0-9]{1,3})\.([0-9]{1,3})")
 
 
 class Prober(Struct):
-    """One host's part in the path probes. Its peers and senders are tunnel addresses."""
+    """One host's part in the path probes."""
 
-    address: str
-    port: int
-    uses_tunnel_port: bool
-    size_bytes: int
-    peers: list[str] = field(default_factory=list)
-    senders: list[str] = field(default_factory=list)
+    address: Annotated[str, "Its tunnel address."]
+    port: Annotated[int, "The UDP port that the probes go to."]
+    uses_tunnel_port: Annotated[bool, "That is the tunnels' own port."]
+    size_bytes: Annotated[int, "Size of the full-size probes, IP header included, in bytes."]
+    peers: Annotated[list[str], "The tunnel addresses that it probes."] = field(default_factory=list)
+    senders: Annotated[list[str], "The tunnel addresses whose probes it counts."] = field(default_factory=list)
 
 
 @intermediate("rack_labels")
@@ -68,15 +70,15 @@ def _subnet_of(host: Host, endpoint: Endpoint) -> str:
     return ip.subnet(str(endpoint.address), 24 if length == 32 else length)
 
 
-@intermediate("path_probe_plan")
-def plan_path_probes(
+@fleet_fact("path_probe_plan")
+def build_path_probe_plan(
     fleet: Fleet,
     endpoint_by_host: Mapping[str, Endpoint],
     racks: Mapping[str, str],
     tunnel_pairs: Iterable[TunnelPair] | None,
     largest_tunnel_packet: int | None,
-) -> dict[str, Prober]:
-    """Return each host's part in the path probes, by name. A zone in which all share one subnet and have one uplink is not probed."""
+) -> Built[dict[str, Prober]]:
+    """List each host's part in the path probes, by name. A zone in which all share one subnet and have one uplink is not probed."""
     able = [endpoint for endpoint in endpoint_by_host.values() if endpoint.address_on_host and fleet.by_name[endpoint.host].links]
     losing_pings = [(pair.host, pair.peer) for pair in tunnel_pairs or () if _needs_probes(pair)]
     plan: dict[str, Prober] = {}
@@ -84,7 +86,7 @@ def plan_path_probes(
         if not _has_one_path(fleet, members):
             size_bytes = full_size_bytes(members[0], largest_tunnel_packet) or _USUAL_MTU
             plan |= _plan_zone(members, racks, losing_pings, _tunnel_port(fleet, members), size_bytes)
-    return plan
+    return plan, about()
 
 
 def _plan_zone(

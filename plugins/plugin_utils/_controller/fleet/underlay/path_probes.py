@@ -64,7 +64,7 @@ class FabricPart(PathLoss, kw_only=True):
 
     sender: Annotated[str, "Inventory name of the host that sent the example."] = ""
     name: Annotated[str, "The part, in words."]
-    kind: Annotated[str, "uplink, link, switch, rack, or racks for the route between two; network if no part is at fault."]
+    part: Annotated[str, "uplink, link, switch, rack, or racks for the route between two; network if no part is at fault."]
     flows: Annotated[int, "Lossy flows that it explains (count)."] = 0
     hosts: Annotated[list[str], "Inventory names of the hosts behind it, servers included."] = field(default_factory=list)
     vm_ports: Annotated[list[str], "UUIDs of the ports of the running VMs on both sides."] = field(default_factory=list)
@@ -106,7 +106,7 @@ def build_fabric_parts(
     parts = [_fabric_part(fleet, fault, endpoint_by_host, racks) for fault in faults]
     undecided = [pair.reason for pair in probe_results.pairs if pair.loss is None]
     is_untested = len(undecided) == len(probe_results.pairs)
-    whole = FabricPart(name="the network", kind="network", loss=None if is_untested else "none", reason=next(iter(undecided), None))
+    whole = FabricPart(name="the network", part="network", loss=None if is_untested else "none", reason=next(iter(undecided), None))
     return parts or [whole], probe_results.source
 
 
@@ -253,7 +253,7 @@ def _fabric_part(fleet: Fleet, fault: Fault, endpoints: Mapping[str, Endpoint], 
     part = FabricPart(
         sender=example.sender.host,
         name=_name_of(fault),
-        kind=fault.part.kind,
+        part=fault.part.kind,
         flows=len(fault.flows),
         hosts=sorted(behind),
         vm_ports=_running_vm_ports(fleet, both_sides),

@@ -58,5 +58,4 @@ def _is_wanted(run: RunState) -> bool:
 
 @without_garbage_collection()
 def _plan(run: RunState) -> dict[str, Prober]:
-    plan: dict[str, Prober] = run.analysis.facts.fleet_facts.intermediate("path_probe_plan")
-    return plan
+    return run.analysis.facts.fleet_facts["path_probe_plan"] or {}
