@@ -873,7 +873,7 @@ checks:
     warns_when: len(uplinks) > 0 and len(uplinks) < common_uplinks
     unknown_reason: the routes to the tunnel peers are unknown
     message: "tunnels leave only through {uplinks}, but most hosts of zone {zone_name} have {common_uplinks} uplinks"
-    remedy: Look for an interface of {host} that has lost its link or its BGP session, with `ip -br link` and `vtysh -c 'show bgp summary'`.
+    remedy: Look for an interface of {host} that has lost its link or its BGP session. `ip link show` lists them.
     report:
       label: lost uplinks
       proof: {run: ip route, output: underlay.ip_route, line: '^default|nexthop'}

@@ -125,7 +125,7 @@ def test_a_port_from_whose_address_a_daemon_speaks_is_its_gateways_uplink() -> N
         ("legacy", 1500, None, 1450),
         ("legacy", 1500, 1400, 1400),
         ("legacy", None, 1500, 1500),
-        ("legacy", None, None, None),
+        ("legacy", None, None, 1450),  # the shipped default
         ("v5", 1500, 1500, 1350),
         ("v5", None, None, 1350),
     ],

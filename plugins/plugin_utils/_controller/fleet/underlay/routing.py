@@ -70,18 +70,12 @@ def is_default(route: Route) -> bool:
 
 
 class RouteTable:
-    """A host's routing of its own outgoing packets: policy rules, then longest prefix match in the selected table.
-
-    Attributes:
-        multipath_links: The interfaces of the routes that have several next hops.
-    """
+    """A host's routing of its own outgoing packets: policy rules, then longest prefix match in the selected table."""
 
     def __init__(self, routes: Iterable[Route], rules: Sequence[RoutingRule] = ()) -> None:
         """Index the routes of the main table, and the tables to which the policy rules (`ip rule`) refer."""
-        routes = list(routes)
-        self._main = PrefixTable(routes)
-        all_routes = chain(routes, *(rule["routes"] or () for rule in rules))
-        self.multipath_links = {route["link"] for route in all_routes if route["multipath"] and route["link"]}
+        self._routes = list(routes)
+        self._main = PrefixTable(self._routes)
         # With only the kernel's default ("usual") rules, lookups can go straight to the main table.
         has_custom_rules = not all(rule["usual"] for rule in rules)
         self._rules = [(rule, self._table_of(rule)) for rule in rules if has_custom_rules and _affects_remote_traffic(rule)]
@@ -107,9 +101,15 @@ class RouteTable:
         route, _is_certain = self.lookup_with_certainty(address, source, link)
         return route
 
+    @cached_property
+    def _multipath_links(self) -> set[str]:
+        """The interfaces of the routes that have several next hops."""
+        all_routes = chain(self._routes, *(rule["routes"] or () for rule, _table in self._rules))
+        return {route["link"] for route in all_routes if route["multipath"] and route["link"]}
+
     def links_towards(self, address: str, source: str = "") -> set[str]:
         """Return the interfaces of all next hops towards an IPv4 address, as far as they are known."""
-        routes = (self.lookup(address, source, link) for link in self.multipath_links or [""])
+        routes = (self.lookup(address, source, link) for link in self._multipath_links or [""])
         return {route["link"] for route in routes if route and route["link"]}
 
     def lookup_with_certainty(self, address: str, source: str = "", link: str = "") -> tuple[Route | None, bool]:
