@@ -509,8 +509,9 @@ def test_all_commands_of_the_roles_fit_into_arguments():
     for group in groups:
         command = script.compile_argument([commands[i] for i in group], NONCE, 30, params, numbers=group)
         assert len(command.encode()) <= script.ARGUMENT_LIMIT * (2 if len(group) == 1 else 1)
-    # The commands of the connectivity test are sent one at a time anyway.
-    assert len(script.split([command for command in commands if command.role != "connectivity"], params)) <= 12
+    # The commands of the connectivity test and the path probes are sent one at a time anyway.
+    together = [command for command in commands if command.role != "connectivity" and "test_lifetime" not in command.needs]
+    assert len(script.split(together, params)) <= 12
     call = {commands[position].id: number for number, group in enumerate(groups) for position in group}
     assert all(call[one.id] == call[one.after] for one in commands if one.after in call)
 
