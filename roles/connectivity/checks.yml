@@ -139,6 +139,9 @@ checks:
       per_path: {loss: [all, whole_flows]}
       shows_partition: {rank: 2, values: {status: [fail], arrived: [false]}}
     explains:
+      - checks: [underlay.paths.delivery]
+        join: pair
+        because: The path probes take the same paths.
       - checks: [overlay.tunnel.delivery, overlay.tunnel.large, overlay.tunnel.traffic, connectivity.gateway.outside]
         join: pair
         because: The tunnel loses all traffic as it loses the test packets.

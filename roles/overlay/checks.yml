@@ -708,6 +708,9 @@ checks:
       per_path: true
       shows_partition: {rank: 2, values: {status: [fail], arrived: [false]}}
     explains:
+      - checks: [underlay.paths.delivery]
+        join: pair
+        because: The path probes take the same paths.
       - checks: [overlay.tunnel.traffic, overlay.flow_state.delivery, bgp.uplink.delivery]
         join: pair
         because: Tunnel packets are lost in transit.

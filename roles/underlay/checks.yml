@@ -465,6 +465,10 @@ checks:
     causes:
       settings: [mtu]
     explains:
+      - checks: [underlay.paths.delivery]
+        join: pair
+        because: Full-size probes do not fit either.
+        when: [{effect: loss, in: [large]}]
       - checks: [overlay.tunnel.large]
         join: pair
         because: Large tunnel packets do not fit the link at one end.
@@ -519,6 +523,10 @@ checks:
     causes:
       settings: [mtu]
     explains:
+      - checks: [underlay.paths.delivery]
+        join: pair
+        because: Full-size probes do not fit either.
+        when: [{effect: loss, in: [large]}]
       - checks: [underlay.mtu.server]
         join: pair
         because: The end with the lower MTU limits the packet size.
@@ -592,6 +600,10 @@ checks:
       effect: true
       per_path: true
     explains:
+      - checks: [underlay.paths.delivery]
+        join: pair
+        because: Full-size probes do not fit either.
+        when: [{effect: loss, in: [large]}]
       - checks: [underlay.mtu.server]
         join: all
         because: A low MTU on a switch or router affects server traffic as well as tunnels.
@@ -1089,6 +1101,9 @@ checks:
       effect: true
       per_path: {status: [fail]}
     explains:
+      - checks: [underlay.paths.delivery]
+        join: pair
+        because: The path probes take the same paths.
       - checks: [underlay.kernel.reassembly]
         join: pair
         because: A packet cannot be reassembled when one of its fragments is lost.
@@ -1256,14 +1271,6 @@ checks:
       needs_network: true
       per_path: {loss: [whole_flows, large]}
       shows_partition: {rank: 2, values: {status: [fail], arrived: [false]}}
-    explained_by:
-      - checks: [underlay.mtu.headroom, underlay.mtu.consistent, underlay.mtu.path]
-        join: pair
-        because: Full-size probes do not fit.
-        when: [{effect: loss, in: [large]}]
-      - checks: [underlay.ping.quality, overlay.tunnel.delivery, connectivity.tunnel.delivery]
-        join: pair
-        because: The probes take the same paths.
 
   - id: underlay.paths.fabric
     asserts: No switch, link or uplink of a routed underlay loses the datagrams that cross it.
