@@ -154,7 +154,7 @@ def ask(endpoint, peers, question):
     for attempt in range(3):
         for flow, peer in itertools.product(range(CONTROL_PATHS), set(peers) - set(totals)):
             endpoint.send((attempt * CONTROL_PATHS + flow) % FLOWS, peer, QUESTION, question)
-        for _ready in readable([endpoint.raw], time.time() + PATIENCE_S):
+        for _ready in readable([endpoint.raw], time.time() + PATIENCE_S * (attempt + 1)):
             peer, _kind, number, body = endpoint.receive() or (None,) * 4
             if peer in peers and number == question and len(body) >= COUNTS.size:
                 counts = COUNTS.unpack_from(body)
@@ -226,27 +226,34 @@ def uplink_of(endpoint, peer, port):
     return "-"
 
 
+def lossy_flows(totals, peer):
+    """Return the numbers of the flows that lost some of their first packets. Without the peer's report, that is all."""
+    return [flow for flow in range(FLOWS) if peer not in totals or min(totals[peer][flow]) < FIRST_PACKETS]
+
+
 def probe(endpoint, size, peers):
-    """Yield the lines of output for the peers: a summary of each, and the flows that were repeated and traced."""
+    """Yield the lines of output for the peers: a summary of each, and the flows that were repeated and traced.
+
+    A busy peer may miss one of the two questions, and that must not look like a loss.
+    """
     send_series(endpoint, list(itertools.product(peers, range(FLOWS))), FIRST_PACKETS, size)
     first = ask(endpoint, peers, 1)
-    lossy = {peer: [flow for flow in range(FLOWS) if peer not in first or min(first[peer][flow]) < FIRST_PACKETS] for peer in peers}
-    for peer in peers:
-        dead = sum(peer not in first or not any(first[peer][flow]) for flow in lossy[peer])
-        yield "peer %s flows %d lost %d dead %d" % (peer, FLOWS, len(lossy[peer]), dead)
-    flows = choose_repeated(lossy, first)
-    if not flows:
-        return
+    flows = choose_repeated({peer: lossy_flows(first, peer) for peer in peers}, first)
     send_series(endpoint, flows, REPEATED_PACKETS, size)
-    second = ask(endpoint, {peer for peer, _flow in flows}, 2)
-    hops = trace(endpoint, flows)
-    for peer, flow in flows:
-        earlier = first[peer][flow] if peer in first else (0, 0)
-        totals = second[peer][flow] if peer in second else earlier
-        small, large = [min(REPEATED_PACKETS, total - before) for total, before in zip(totals, earlier)]
+    second = ask(endpoint, {peer for peer, _flow in flows}, 2) if flows else {}
+    for peer in set(second) - set(first):
+        first[peer] = [(min(small, FIRST_PACKETS), min(large, FIRST_PACKETS)) for small, large in second[peer]]
+    for peer in peers:
+        lossy = lossy_flows(first, peer)
+        dead = sum(peer not in first or not any(first[peer][flow]) for flow in lossy)
+        yield "peer %s flows %d lost %d dead %d" % (peer, FLOWS, len(lossy), dead)
+    counted = [(peer, flow) for peer, flow in flows if peer in second or peer not in first]
+    for (peer, flow), hops in sorted(trace(endpoint, counted).items()) if counted else ():
+        totals = zip(second[peer][flow], first[peer][flow]) if peer in second else [(0, 0)] * 2
+        small, large = [min(REPEATED_PACKETS, total - before) for total, before in totals]
         port = endpoint.sockets[flow].getsockname()[1]
         counts = "sent %d small %d large %d" % (REPEATED_PACKETS, small, large)
-        yield "flow %s port %d dev %s %s via %s" % (peer, port, uplink_of(endpoint, peer, port), counts, " ".join(hops[peer, flow]))
+        yield "flow %s port %d dev %s %s via %s" % (peer, port, uplink_of(endpoint, peer, port), counts, " ".join(hops))
 
 
 def send(endpoint, seconds, size, peers):
