@@ -213,7 +213,9 @@ checks:
     subjects: fleet.announced_mtus
     subject: {kind: link, name: link}
     none_reason: the run has no compute host
-    fails_when: told > room
+    fails_when: told > room and not ignores_uplinks
+    # Only a warning, because this is known from the agent's source alone.
+    warns_when: told > room
     message: DHCP gives VMs an MTU of {told}; tunnels over {link}, with MTU {mtu}, only have room for {room}
     remedy: >-
       Set the subnet's MTU (or agent.midolman.dhcp_mtu) to {room} or less, or raise the MTU of {link} on {host} and its switch. VMs pick up the change

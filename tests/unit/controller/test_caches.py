@@ -11,6 +11,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host import f
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import vm_names
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import facts_of, topology_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import Host, probe_failures
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.secret_numbering import number_secrets
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
@@ -48,7 +49,8 @@ def test_cached_facts_equal_fresh_ones(name: str, tmp_path: Path) -> None:
     collect(source, record, 2)
     number_secrets(record)
     Analysis(record).save_diagnosis()  # no check may change the shared facts
-    assert Analysis(record).facts.host_facts == uncached_facts(record)
+    fresh = probe_failures.correct(list(map(Host, uncached_facts(record))), lambda: topology_of(record))
+    assert Analysis(record).facts.host_facts == [host.facts for host in fresh]
     assert topology_of(record).origin == topology_of(Record.open(record.path)).origin
 
 

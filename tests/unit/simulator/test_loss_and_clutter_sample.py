@@ -38,6 +38,7 @@ WITHOUT_SCALE = {
     "they find a reason for loss, and not its rate": """
         agent.metadata.nova bgp.config overlay.tunnel.destination underlay.firewall.ports underlay.kernel.messages
     """,
+    "the generated fleets have no fabric; test_fabric_faults.py has a model of one": "underlay.paths.delivery underlay.paths.fabric",
     "they watch a state": """
         bgp.watch.session nsdb.watch.session underlay.watch.link underlay.watch.process zookeeper.watch.answers zookeeper.watch.serving
     """,

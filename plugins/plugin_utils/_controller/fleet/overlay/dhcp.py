@@ -24,6 +24,7 @@ class AnnouncedMtu(HostEntry, kw_only=True):
 
     told: Annotated[int | None, "The largest MTU given to its VMs, in bytes."] = None
     room: Annotated[int | None, "The largest VM packet that fits its tunnels, in bytes."] = None
+    ignores_uplinks: Annotated[bool, "The agent limits the offer by another interface, such as lo, which has the tunnel address."] = False
     link: Annotated[str | None, "The tunnel interface."] = None
     mtu: Annotated[int | None, "Its MTU, in bytes."] = None
 
@@ -58,6 +59,7 @@ def build_announced_mtus(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Itera
             host=host.name,
             told=_largest_vm_mtu(host, endpoint, offers, has_all_subnets),
             room=_overlay_mtu(endpoint),
+            ignores_uplinks=host.info["generation"] == "v5" and endpoint.address_mtu != endpoint.mtu,
             link=endpoint.link,
             mtu=endpoint.mtu,
             reason=_why_unknown(fleet, host, endpoint, offers, has_all_subnets),
