@@ -96,13 +96,15 @@ def test_each_host_has_output_for_its_commands(generation: Generation, hosts: in
     needs = {need: "x" for command in commands for need in command.needs}
     told = host_outputs(generation, hosts=hosts)
     # Every command has a printer, except queries for one network or two VMs. Connection probes need configured servers, and only
-    # some hosts ping the servers. No simulated agent serves metadata.
+    # some hosts ping the servers. No simulated agent serves metadata, or sends path probes.
     sometimes = {"topology.nsdb", "nsdb.remote_probes", "agent.nova_connect", "nsdb.cassandra_connect", "underlay.ping_servers"}
     printed = {command.id for command in commands} - {
         "bgp.paths",
         "overlay.path",
         "overlay.flow_sample",
         "api.keystone",
+        "underlay.path_listener",
+        "underlay.path_probes",
         *topology_readers.API_DETAILS,
     }
     printed -= sometimes
@@ -131,6 +133,8 @@ def test_every_command_of_the_collection_is_printed(generation: Generation) -> N
         "overlay.path",
         "topology.nsdb_files",
         "underlay.firewalld",
+        "underlay.path_listener",
+        "underlay.path_probes",
         "underlay.watch",
     }
 
