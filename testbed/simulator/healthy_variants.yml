@@ -607,6 +607,7 @@ calico:
 several-next-hops:
   title: The default route has two next hops
   changes:
+    - {hosts: fleet, set: dhcp_mtu, to: 1450}    # which fits both
     - hosts: all
       item: underlay.ip_route
       regex: [['^default via (\S+) dev eth1 $', "default proto bgp metric 20 \n\tnexthop via \\1 dev eth1 weight 1 \n\tnexthop via 10.64.0.1 dev eth0 weight 1 "]]
