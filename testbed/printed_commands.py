@@ -18,8 +18,8 @@ LOGIN = "-i hosts.ini --become"
 _ABOUT_THE_API = ("api.", "overlay.vtep.")
 _WHOLE_ID_OR_CUT = re.compile(r"[0-9a-f]{8}-[0-9a-f-]{27}|[0-9a-f]{32}|…")
 _SHELL_PROGRAM = re.compile(r"\$\(|\(\) \{|; (do|then) ")
-# A message from a log follows its age without quotation marks, and Java's exceptions nest brackets.
-_QUOTATION_OR_COMMAND = re.compile(r'"(?:\\.|[^"\\])*"|`[^`]*`|(?<= ago\): )[^()]*\([^()]*\([^()]*\)\)')
+# A message from a log has no quotation marks, and Java's exceptions nest brackets.
+_QUOTATION_OR_COMMAND = re.compile(r'"(?:\\.|[^"\\])*"|`[^`]*`|\([^()]*\([\w.]+Exception[^()]*\)\)')
 _NESTED_BRACKETS = re.compile(r"\([^()]*(?:(?:\([^()]*\)[^()]*)+| \[[^()]*)\)")
 # These keys of a diagnosis hold raw facts and commands.
 _NOT_SENTENCES = ("values", "proof")

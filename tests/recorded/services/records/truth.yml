@@ -46,7 +46,7 @@ services-vpn-wrong-key:
   truth: the two ends of the VPN have different keys
   exit: 0
   functions: {vpns: degraded}
-  says: ["VPNs: 2 of 2 down", to 10.0.3.0/24 of project bec9be01 is down]
+  says: ["VPNs: 2 of 2 down", to 10.0.2.0/24 on router r-beta of project 6b59ede6 is down]
 services-vpn-healthy-trace:
   truth: a trace through the working VPN
   playbook: trace
