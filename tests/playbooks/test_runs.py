@@ -204,10 +204,14 @@ def test_a_recorded_fleet(in_process, existing_record):
     ended = in_process.play("troubleshoot")
     assert ended.code == 2, ended.output
     record = in_process.records()[-1]
+
+    def evidence(directory):
+        """Return the outputs in each file, sorted: a replay may try the sources of the topology in another order."""
+        return {path.name: sorted(path.read_text().split("\n==== ")) for path in directory.glob("*.evidence")}
+
     for name in ("c1", "z1"):
-        before = {path.name: path.read_text() for path in (source / "hosts" / name).glob("*.evidence")}
-        assert before
-        assert {path.name: path.read_text() for path in (record / "hosts" / name).glob("*.evidence")} == before
+        assert evidence(source / "hosts" / name)
+        assert evidence(record / "hosts" / name) == evidence(source / "hosts" / name)
 
 
 def test_a_host_that_ansible_cannot_collect_from(ansible):
