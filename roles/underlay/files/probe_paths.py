@@ -99,10 +99,11 @@ def ip_header_bytes(packet):
 
 
 def readable(sockets, until):
-    """Yield each of the sockets whenever it has a packet, until that time."""
+    """Yield the first of the sockets that has a packet, again and again until that time."""
     while time.time() < until:
-        for ready in select.select(sockets, [], [], max(0, until - time.time()))[0]:
-            yield ready
+        ready = select.select(sockets, [], [], max(0, until - time.time()))[0]
+        if ready:
+            yield ready[0]
 
 
 def listen(endpoint, seconds, senders, held):

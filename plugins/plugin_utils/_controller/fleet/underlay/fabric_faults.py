@@ -135,7 +135,7 @@ def _parts_by_ends(sender: End, receiver: End) -> Iterator[Part]:
     yield from (Part("host", (end.host,)) for end in (sender, receiver))
     if sender.rack != receiver.rack:
         yield Part("racks", tuple(sorted((sender.rack, receiver.rack))))
-    yield from (Part("rack", (rack,)) for rack in {sender.rack, receiver.rack})
+    yield from (Part("rack", (rack,)) for rack in dict.fromkeys((sender.rack, receiver.rack)))
 
 
 def _lossy_shares(traffic: Sequence[Traffic]) -> dict[Part, float]:
