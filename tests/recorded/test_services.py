@@ -315,3 +315,9 @@ def test_a_vip_without_its_arp_entry_is_a_dead_end(tmp_path: Path) -> None:
     lost = replaced("controller", "topology.nsdb", r"(?m)(^### ArpEntry\n.*?)203\.0\.113\.40", r"\g<1>203.0.113.41")
     topology = Analysis(record_with(tmp_path, [lost], name="services-healthy")).topology
     assert any("nothing answers ARP for VIP 203.0.113.40:8080" in problem.text for problem in intent.problems(topology))
+
+
+def test_a_vip_that_the_edge_router_has_a_route_to_needs_no_arp_entry(tmp_path: Path) -> None:
+    topology = Analysis.open(real_records()["demo-healthy"].unpack(tmp_path)).topology
+    assert ask(topology, "100.64.9.9", "203.0.113.100").verdict.value == "reaches"
+    assert not [problem.text for problem in intent.problems(topology) if "ARP for VIP" in problem.text]

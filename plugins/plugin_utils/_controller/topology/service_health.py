@@ -168,16 +168,18 @@ def vpn_routes(topology: Topology, port: Port) -> list[Route]:
 
 def vpn_sources_towards(topology: Topology, router_id: str, address: str) -> list[str]:
     """Return the local subnets from which a router's VPN leads to an address. Raises NotSimulated."""
-    containers = ((port, topology.containers.get(port.container_id or "")) for port in topology.device(router_id).ports.known)
-    ports = (port for port, container in containers if container and container.kind == "ipsec")
+    ports = _vpn_ports(topology, topology.device(router_id))
     return sorted({route.source for port in ports for route in vpn_routes(topology, port) if is_in_network(route.destination, address)})
 
 
 def routes_of_stopped_vpn(topology: Topology, router: Router) -> list[Route]:
     """Return a router's routes to the peers of a VPN whose container's port is not active. Raises NotSimulated."""
-    containers = ((port, topology.containers.get(port.container_id or "")) for port in router.ports.known if not port.is_active)
-    ports = (port for port, container in containers if container and container.kind == "ipsec")
-    return [route for port in ports for route in vpn_routes(topology, port)]
+    return [route for port in _vpn_ports(topology, router) if not port.is_active for route in vpn_routes(topology, port)]
+
+
+def _vpn_ports(topology: Topology, router: Device) -> list[Port]:
+    containers = ((port, topology.containers.get(port.container_id or "")) for port in router.ports.known)
+    return [port for port, container in containers if container and container.kind == "ipsec"]
 
 
 def vpn_trouble(topology: Topology, container: Container, tunnels: Sequence[VpnTunnel]) -> Trouble:

@@ -16,7 +16,7 @@ from ..explain.drops import DropExplanation
 from ..explain.names import NamedObject
 from ..explain.remedies import Command, add_route, associate_again, delete_route, midonet_cli, remedy
 from ..explain.wrong_routes import replace_route
-from ..model import FloatingAddress, NeutronPort, NeutronRouter, Port, Route, Router, Rule, Topology, Vip
+from ..model import Bridge, FloatingAddress, NeutronPort, NeutronRouter, Port, Route, Router, Rule, Topology, Vip
 from ..model.vm_addresses import ports_with_any_of
 from ..relations import is_default_route, subnet_of
 from ..simulation.nat import is_static
@@ -517,11 +517,19 @@ def _explain_unresolved_vip(cloud: Cloud, vip: Vip) -> DropExplanation | None:
     networks = {port.peer.device_id for port in ports if port.peer}
     for bridge in map(topology.bridges.resolve, sorted(networks.intersection(topology.neutron.external_networks))):
         has_entry = any(entry.address == vip.address for entry in bridge.arp_table.all())
-        if not has_entry and cloud.why_nobody_answers(bridge.id, str(vip.address)):
+        if not has_entry and not _is_routed_to(bridge, vip, router) and cloud.why_nobody_answers(bridge.id, str(vip.address)):
             subject = NamedObject("VIP", vip.id, f"{vip.address}:{vip.port}")
             text = f"nothing answers ARP for {subject}, because {names.device(topology, bridge.id)} has no entry for it"
             return DropExplanation(subject, text, "Delete the VIP, and create it again with a port on that network.")
     return None
+
+
+def _is_routed_to(bridge: Bridge, vip: Vip, router: Router | None) -> bool:
+    """Return whether another router on a bridge has a route to a VIP via the VIP's router, and so needs no ARP for it."""
+    linked = [port.peer for port in bridge.ports.known if port.peer]
+    gateways = {port.address for port in linked if port.device is router}
+    routes = (route for port in linked if isinstance(port.device, Router) for route in port.device.routes.all())
+    return any(route.gateway in gateways and is_in_network(route.destination, vip.address) for route in routes)
 
 
 def unserved_vip(cloud: Cloud, vip: Vip) -> Iterator[Problem]:
