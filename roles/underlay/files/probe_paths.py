@@ -232,6 +232,13 @@ def lossy_flows(totals, peer):
     return [flow for flow in range(FLOWS) if peer not in totals or min(totals[peer][flow]) < FIRST_PACKETS]
 
 
+def summary_of(peer, totals):
+    """Return the line that counts the flows to a peer that lost some of their first packets, and those that lost all."""
+    lossy = lossy_flows(totals, peer)
+    dead = sum(peer not in totals or not any(totals[peer][flow]) for flow in lossy)
+    return "peer %s flows %d lost %d dead %d" % (peer, FLOWS, len(lossy), dead)
+
+
 def probe(endpoint, size, peers):
     """Yield the lines of output for the peers: a summary of each, and the flows that were repeated and traced.
 
@@ -245,9 +252,7 @@ def probe(endpoint, size, peers):
     for peer in set(second) - set(first):
         first[peer] = [(min(small, FIRST_PACKETS), min(large, FIRST_PACKETS)) for small, large in second[peer]]
     for peer in peers:
-        lossy = lossy_flows(first, peer)
-        dead = sum(peer not in first or not any(first[peer][flow]) for flow in lossy)
-        yield "peer %s flows %d lost %d dead %d" % (peer, FLOWS, len(lossy), dead)
+        yield summary_of(peer, first)
     counted = [(peer, flow) for peer, flow in flows if peer in second or peer not in first]
     for (peer, flow), hops in sorted(trace(endpoint, counted).items()) if counted else ():
         totals = zip(second[peer][flow], first[peer][flow]) if peer in second else [(0, 0)] * 2
