@@ -21,7 +21,8 @@ from lab.names import CACHE, HERE
 SUITE = "bookworm"
 PACKAGES = (
     "frr zookeeper default-jre-headless iptables nftables ethtool chrony openssh-server iproute2 iputils-ping iputils-arping"
-    " iputils-tracepath tcpdump netcat-openbsd curl procps python3 python3-kazoo python3-cassandra openvswitch-switch sudo kmod busybox netbase libfaketime"
+    " iputils-tracepath traceroute tcpdump netcat-openbsd curl procps python3 python3-kazoo python3-cassandra openvswitch-switch sudo kmod"
+    " busybox netbase libfaketime"
 ).split()
 # Commands with this prefix die with lab.py, and their mounts disappear with their namespace.
 CONFINED = ("setpriv", "--pdeathsig", "KILL", "unshare", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc")
