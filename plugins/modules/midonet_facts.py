@@ -1029,8 +1029,10 @@ ansible_facts:
           description: The path probes that the host sent.
           type: dict
           contains:
-            port: {description: The UDP port that they were sent to., type: int}
-            size_bytes: {description: 'Size of the full-size ones, IP header included, in bytes.', type: int}
+            protocol: {description: 'tcp without Python or root: each flow is then one attempt to connect to a closed
+                port. One of V(udp), V(tcp).', type: str}
+            port: {description: The port that they were sent to., type: int}
+            size_bytes: {description: 'Size of the full-size ones, IP header included, in bytes; null for TCP.', type: int}
             was_listening: {description: Whether the host counted the probes of its peers., type: bool}
             peers:
               description: The first series, by peer.

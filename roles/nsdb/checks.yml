@@ -93,6 +93,7 @@ checks:
     causes:
       effect: true
       needs_network: true
+      per_path: true
     explains:
       # Seen on a real agent of 2015.06.
       - checks: [agent.process.started]

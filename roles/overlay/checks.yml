@@ -662,7 +662,7 @@ checks:
       or (known(delivered_ratio) and delivered_ratio < limit('overlay_tunnel_delivered_ratio')
       and ((known(proven_ratio) and proven_ratio < limit('overlay_tunnel_delivered_ratio'))
       or (known(best_ratio) and best_ratio < limit('overlay_tunnel_delivered_ratio'))))
-    warns_when: known(delivered_ratio) and delivered_ratio < limit('overlay_tunnel_delivered_ratio')
+    warns_when: known(delivered_ratio) and delivered_ratio < limit('overlay_tunnel_delivered_ratio') and not may_be_burst
     info_when: not arrived
     unknown_when: loses_requests
     message:

@@ -570,7 +570,8 @@ checks:
     # The small pings are needed only to interpret a loss of large ones.
     skip_when: >-
       (known(received) or full_size.loss_ratio > 0)
-      and (received == 0 or (is_overruled and received < ping.sent) or (filtered != 'none' and not known(full_size.error)))
+      and (received == 0 or ((is_overruled or may_have_bad_path) and received < ping.sent)
+      or (filtered != 'none' and not known(full_size.error)))
     skip_reason: small packets are lost too, or a firewall drops some pings
     # What gets through once has room; that the rest is lost has another reason.
     fails_when: full_size.received == 0 and not full_size_traced and is_too_narrow
@@ -1013,7 +1014,8 @@ checks:
     message:
       - when: may_have_bad_path
         text: >-
-          some hosts get no reply to their pings while others beyond the same routers do, so one of several equal-cost paths may be dead
+          some hosts lose their pings while other packets cross the same routers, so ICMP may be limited, or one of several equal-cost paths
+          may be dead
       - when: is_overruled
         text: "{received} of {ping.sent} pings from {from_address} to {to_address} were answered, but UDP gets through on many paths"
       - when: other_path_answered
@@ -1075,8 +1077,8 @@ checks:
     subjects: fleet.tunnel_pairs
     subject: {kind: pair, name: to_address}
     none_reason: no host has a tunnel peer to probe
-    skip_when: ping.loss_ratio >= 1 or both_ways_sent < limit('underlay_ping_quality_least_sent')
-    skip_reason: too few pings were sent or answered to measure loss
+    skip_when: ping.loss_ratio >= 1 or both_ways_sent < limit('underlay_ping_quality_least_sent') or may_have_bad_path
+    skip_reason: too few pings were sent or answered to measure loss, or ICMP may be limited
     fails_when: both_ways_loss_ratio >= limit('underlay_ping_quality_loss_ratio') and not is_overruled
     sample: {lost: both_ways_lost, total: both_ways_sent, minimum: "limit('underlay_ping_loss_least')"}
     warns_when: ping.rtt_avg_ms > limit('underlay_ping_slow_times') * usual_rtt_ms and ping.rtt_avg_ms > limit('underlay_ping_slow_ms')
@@ -1167,8 +1169,8 @@ checks:
     subject: {kind: pair, name: address}
     none_reason: no host uses a ZooKeeper, Cassandra or API server
     # Connections are checked elsewhere.
-    skip_when: ping.received == 0 or filtered != 'none'
-    skip_reason: a firewall drops some or all pings, which is not a fault
+    skip_when: &filtered_pings ping.received == 0 or filtered != 'none' or may_have_bad_path
+    skip_reason: &filtered_pings_reason a firewall or router may drop some or all pings, which is not a fault
     # Several clients ping each server, so a single lost packet needs no further sample.
     fails_when: lost > 1 and loss_ratio >= limit('underlay_ping_quality_loss_ratio') and not is_overruled
     sample: {lost: lost, total: ping.sent, minimum: "limit('underlay_ping_loss_least')"}
@@ -1218,8 +1220,8 @@ checks:
     subjects: fleet.server_paths
     subject: {kind: pair, name: address}
     none_reason: no host uses a ZooKeeper, Cassandra or API server
-    skip_when: ping.received == 0 or filtered != 'none'
-    skip_reason: a firewall drops some or all pings, which is not a fault
+    skip_when: *filtered_pings
+    skip_reason: *filtered_pings_reason
     fails_when: ping.full_size_received == 0 and not is_overruled
     message: "{address} answered {ping.received} of {ping.sent} small pings, but none of {full_size_bytes} bytes"
     remedy: Compare the MTU of {host} and {peer} with the switches and routers between them. Until it is fixed, large replies from the server are lost.
@@ -1242,6 +1244,8 @@ checks:
     fails_when: loss != 'none'
     keeps: [arrived, other_path_answered]
     message:
+      - when: by_tcp
+        text: "{lossy_flows} of {flows} TCP connections from {host} to {peer} get no reply while the others do, so some connections fail"
       - when: loss == 'all'
         text: "no datagram gets through between {host} and {peer} on udp/{udp_port}, on any of {flows} flows"
       - when: loss == 'whole_flows'
@@ -1303,6 +1307,7 @@ checks:
       caption: packets lost
       breaks: {tunnels: {}, outside: {has_gateway: [true]}}
       proof: {run: *trace_the_flow, look_for: *its_routers, host: sender}
+      picture: fabric
     causes:
       other_hosts: hosts
     explains:
@@ -1314,17 +1319,28 @@ checks:
         join: pair
         because: Connections to the servers cross it too.
         when: [{effect: result, in: [timeout, unreachable], or_missing: true}]
-      - checks: [nsdb.zookeeper.session, nsdb.events.expired, zookeeper.peer_ports]
-        join: pair
+      - through: [timeouts]
         because: A session ends if its connection takes the bad path.
-        when: [{cause: loss, in: [all, whole_flows]}]
+        when: &loses_connections [{cause: loss, in: [all, whole_flows]}]
+      - checks: [zookeeper.mode]
+        join: pair
+        because: A server stops serving if its connection to the leader takes the bad path.
+        when: [{cause: loss, in: [all, whole_flows]}, {effect: serving, in: [false]}]
+      - checks: [underlay.time.sources]
+        join: pair
+        because: Requests to the time servers cross it too.
+        when: *loses_connections
 
   - id: underlay.paths.tested
     asserts: The path probes have tested the uplinks of all hosts.
     subjects: fleet.probe_coverage
     subject: {kind: object}
-    info_when: len(untested_hosts) > 0 or gre_pairs > 0
+    info_when: len(untested_hosts) > 0 or len(tcp_hosts) > 0 or gre_pairs > 0
     message:
+      - when: len(tcp_hosts) > 0
+        text: >-
+          without Python or root, the paths of {tcp_hosts} were probed with TCP, which shows no small MTU, no slight loss, no filter for the
+          tunnels' port, and no hop
       - when: gre_pairs > 0
         text: GRE has no ports, so the paths that the tunnels of {gre_pairs} pairs of hosts take were not probed; UDP was sent instead
       - the path probes tested the switches, but not the uplinks of {untested_hosts}

@@ -257,6 +257,7 @@ commands:
     command: |
       # The collector ends all processes that have this variable.
       unset MIDONET_COLLECTOR
+      [ "$(id -u)" = 0 ] && find_python 2>/dev/null || exit 0
       run_python "$(include probe_paths.py)" \
         "listen $tunnel_address $probe_port $probe_token $test_lifetime $probe_port_kind ${probe_peers#none}"
     priority: normal
@@ -268,11 +269,18 @@ commands:
     label: the path probes
     describes: >-
       In a routed underlay, sends small and full-size datagrams from 32 source ports to the tunnel port of up to four peers, which discard
-      them. Flows that lose some are repeated and traced.
+      them. Flows that lose some are repeated and traced. Without Python or root, tries 32 TCP connections to their closed port 6699 instead.
     groups: [compute, gateway]
     needs: [tunnel_address, probe_port, probe_token, test_lifetime, probe_size, probe_peers]
     command: |
-      run_python "$(include probe_paths.py)" "send $tunnel_address $probe_port $probe_token $test_lifetime $probe_size ${probe_peers#none}"
+      if [ "$(id -u)" = 0 ] && find_python 2>/dev/null; then
+        run_python "$(include probe_paths.py)" "send $tunnel_address $probe_port $probe_token $test_lifetime $probe_size ${probe_peers#none}"
+        exit
+      fi
+      echo "from $tunnel_address port 6699 tcp"
+      for peer in ${probe_peers#none}; do
+        { for _ in $(seq 32); do connect "$peer" 6699 & done; wait; } | sort | uniq -c
+      done
     priority: normal
     timeout: 15
     cap: 16384

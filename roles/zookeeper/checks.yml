@@ -157,6 +157,7 @@ checks:
     causes:
       effect: true
       needs_network: true
+      per_path: {serving: [false]}
     explains:
       - checks: [zookeeper.followers]
         join: server

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
@@ -67,3 +68,34 @@ def test_nexthop_objects_show_the_uplinks(tmp_path: Path) -> None:
 def test_the_agents_bgpd_is_believed_beside_the_hosts_own(tmp_path: Path) -> None:
     down = [replaced(host, "bgp.summary", r"(?m)^(203\.0\.113\.2 .* \d\d:\d\d:\d\d) +\d+", r"\1 Active") for host in ("gw1", "gw2")]
     assert any("203.0.113.2" in cause for cause in causes(analysis_of("routed-healthy", tmp_path, *down)))
+
+
+def with_less_received(share: float, hosts: list[str]) -> list[Edit]:
+    """Return edits by which these hosts have always received only a share of their tunnel bytes."""
+    totals = re.compile(r"(?m)^(\S+ from \d+ \d+) (\d+)")
+
+    def scaled(text: str) -> str:
+        return totals.sub(lambda match: f"{match[1]} {int(int(match[2]) * share)}", text)
+
+    return [rewritten(host, "overlay.datapath", scaled) for host in hosts]
+
+
+def test_tunnels_that_lose_30_percent_are_not_seen_working(tmp_path: Path) -> None:
+    diagnosis = analysis_of("icmp-dropped", tmp_path, *with_less_received(0.7, ["compute3"])).diagnosis
+    assert {function["name"]: function["state"] for function in diagnosis["functions"]}["tunnels"] != "seen_working"
+
+
+def test_lost_pings_count_where_the_tunnels_lose_too(tmp_path: Path) -> None:
+    computes = [f"compute{number}" for number in range(1, 7)]
+    assert causes(analysis_of("icmp-limited", tmp_path, *with_less_received(0.3, computes)))
+
+
+def test_a_lost_route_affects_the_vms_of_both_racks(tmp_path: Path) -> None:
+    _quorum, route = analysis_of("leaf-loses-route", tmp_path).diagnosis["causes"]
+    assert {vm["host"] for vm in route["impact"]["vms"]} == {"compute3", "compute4", "compute5", "compute6"}
+
+
+@pytest.mark.parametrize("name", ["routed-uplink-gray", "spine-black-hole-connectivity"])
+def test_a_bad_path_and_the_sessions_across_it_are_one_cause(name: str, tmp_path: Path) -> None:
+    [cause] = causes(analysis_of(name, tmp_path))
+    assert cause.startswith("one of several paths")

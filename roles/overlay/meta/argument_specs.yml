@@ -57,7 +57,7 @@ argument_specs:
           or more. Must be a number.
       overlay_tunnel_delivered_ratio:
         type: raw
-        default: 0.7
+        default: 0.8
         description: Share of the bytes sent through a busy tunnel that must arrive (0 to 1). The two ends count at slightly
           different times. Must be a number.
       overlay_log_recent_s:

@@ -280,8 +280,6 @@ def main():
     words = sys.argv[1].split()
     mode, address = words[:2]
     port, token, seconds = map(int, words[2:5])
-    if os.geteuid():
-        sys.exit("only root can count the probes")
     if mode == "send":
         send(Endpoint(address, port, token, FLOWS, reads_reports=True), seconds, int(words[5]), words[6:])
         return

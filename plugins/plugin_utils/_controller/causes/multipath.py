@@ -18,6 +18,7 @@ from .conditions import has_allowed_values
 from .finding_index import PASSED, FindingIndex
 from .groups import SEVERAL, FindingGroup, Pair, findings_of, has_peer, merge, pairs_of, without
 from .labels import LOCATION_LABELS, hosts_by_label, other_side
+from .partitions import find_lost_route
 
 # Key in the values of a lost probe: whether another probe between the same two hosts got a reply.
 _OTHER_PROBE_REPLIED = "other_path_answered"
@@ -29,7 +30,7 @@ def merge_scattered(groups: list[FindingGroup], index: FindingIndex) -> list[Fin
     """Merge the groups of failures that one bad member of a bond or ECMP group would explain, and return all groups.
 
     A group qualifies if another probe between the same hosts got through, or if it does not look like a fault of its own. Nothing is merged
-    unless the qualifying groups together show the pattern of a bad path.
+    unless the qualifying groups together show the pattern of a bad path. If nothing at all passes between two racks, that is a lost route.
     """
     per_path = [group for group in groups if all(_is_per_path(root, index) for root in group.findings)]
     between_hosts = [group for group in per_path if all(map(has_peer, group.findings))]
@@ -39,13 +40,20 @@ def merge_scattered(groups: list[FindingGroup], index: FindingIndex) -> list[Fin
     # The title quotes the first root: preferably a failure, and one whose hosts answered on another path.
     roots = sorted(findings_of(scattered), key=lambda root: (root.status != "fail", not root.values.get(_OTHER_PROBE_REPLIED)))
     pairs = pairs_of(roots)
-    combined = merge(scattered, grouped_by="multipath", in_common=_describe_location(pairs, index))
+    combined = _merge_as_one_fault(scattered, pairs, index)
     # Blame the hosts that all pairs have in common or, if there are none, every host involved.
     hosts = frozenset.intersection(*pairs) or frozenset.union(*pairs)
     # Findings without a peer, such as servers' reports about each other, are added if they are on a blamed host.
     reports = [group for group in without(per_path, between_hosts) if hosts.intersection(group.hosts)]
     merged = replace(combined, findings=(*roots, *findings_of(reports)), hosts=tuple(sorted(hosts)))
     return [*without(groups, scattered + reports), merged]
+
+
+def _merge_as_one_fault(groups: Sequence[FindingGroup], pairs: set[Pair], index: FindingIndex) -> FindingGroup:
+    lost_route = None if any(map(_has_working_path, groups)) else find_lost_route(pairs, index)
+    if lost_route:
+        return merge(groups, grouped_by="route", in_common=lost_route)
+    return merge(groups, grouped_by="multipath", in_common=_describe_location(pairs, index))
 
 
 def _is_per_path(root: Finding, index: FindingIndex) -> bool:

@@ -9,6 +9,7 @@ those that servers report about each other, are then one fault. Single hosts tha
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from itertools import product
 
 from msgspec import Struct
 
@@ -103,6 +104,32 @@ def isolated_hosts(index: FindingIndex) -> dict[str, Isolation]:
         if len(hosts_involved) > _MIN_HOSTS:
             isolated[host] = _isolation(host, probes)
     return isolated
+
+
+def find_lost_route(pairs: set[Pair], index: FindingIndex) -> str | None:
+    """Return a name such as "between rack2 and rack3" if all these pairs join two locations, and nothing gets from one to the other."""
+    working = set(_working_directions(index))
+    for label in LOCATION_LABELS:
+        members = hosts_by_label(index.hosts, label, index.labels)
+        sides = sorted(value for value, inside in members.items() if any(pair & inside for pair in pairs))
+        if len(sides) != 2 or "" in sides:
+            continue
+        one, other = (members[side] for side in sides)
+        all_cross = all(pair & one and pair & other for pair in pairs)
+        works_both_ways = not working.isdisjoint(product(one, other)) and not working.isdisjoint(product(other, one))
+        if all_cross and not works_both_ways:
+            return t("title.between", one=sides[0], other=sides[1])
+    return None
+
+
+def _working_directions(index: FindingIndex) -> Iterator[tuple[str, str]]:
+    """Yield (sender, receiver) for each probe that got through. One that needs a reply shows both directions."""
+    for probe in _probes(index):
+        if probe.status == "info" or _is_lost(probe, index):
+            continue
+        yield probe.subject.host, probe.subject.peer
+        if not index.traits[probe.check].one_way:
+            yield probe.subject.peer, probe.subject.host
 
 
 def _isolation(host: str, probes: list[Finding]) -> Isolation:

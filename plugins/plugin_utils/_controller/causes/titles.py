@@ -60,7 +60,7 @@ def _title(group: FindingGroup, traits: ByCheck[Traits], witnesses_by_check: _Wi
             return _title_of_outage(group, outage_texts)
         case "suspect":  # one unevaluated check could explain them all
             return t("title.more", title=_message_with_host(first), n=len(group.findings) - 1)
-        case "all" | "configured_value" | "isolated" | "multipath" | "partition":
+        case "all" | "configured_value" | "isolated" | "multipath" | "partition" | "route":
             return _title_of_pattern(group)
         case "server":
             return t("title.server", server=group.in_common, clients=join_names(sorted(hosts_of(group.findings))), message=message)
@@ -130,7 +130,7 @@ def remedy(group: FindingGroup, traits: ByCheck[Traits]) -> str:
     Network faults and a wrong configured value have texts of their own. Otherwise the findings' remedies are listed.
     Remedies that differ only in names are merged, and if several remain, they are prefixed with their hosts.
     """
-    is_network_fault = group.grouped_by in ("isolated", "multipath", "partition")
+    is_network_fault = group.grouped_by in ("isolated", "multipath", "partition", "route")
     if is_network_fault:
         return t(f"title.fix_{group.grouped_by}", shared=group.in_common)
     is_wrong_configured_value = group.grouped_by == "configured_value"

@@ -181,7 +181,7 @@ class Reporting(Strict, frozen=True):
     statistics: bool = False  # its notes are only figures, which the screen shows with -v
     probes_peer: bool = False  # a finding shows whether its peer is reachable
     tunnel_map: TunnelStates | None = None
-    picture: Literal["bgp_sessions", "bgp_prefixes", "voters", "quorum", "ring", "clocks"] | None = None
+    picture: Literal["bgp_sessions", "bgp_prefixes", "voters", "quorum", "ring", "clocks", "fabric"] | None = None
 
     @property
     def broken_functions(self) -> dict[Function, AllowedValues]:

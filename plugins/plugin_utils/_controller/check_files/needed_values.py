@@ -53,6 +53,7 @@ PICTURE_VALUES = {
     "voters": ("mode",),
     "ring": ("down_views", "viewers"),
     "clocks": ("apart_s", "ahead"),
+    "fabric": ("part", "place", "racks", "spines"),
 }
 
 

@@ -295,9 +295,11 @@ class Functions:
     def _undecided_losses(self, function: Function) -> list[Finding]:
         """Return the losses that were too small to decide, and that would break the function as faults.
 
-        These are the thin samples that no further sample has decided, and the tunnels that lost the few packets that they carried.
+        These are the thin samples that no further sample has decided, the warnings of the very checks that observe its traffic, and the
+        tunnels that lost the few packets that they carried.
         """
-        thin = [warning for warning in self._findings_by_status.get("warn", ()) if warning.is_thin]
+        observing = self._checks_observing_traffic(function)
+        thin = [warning for warning in self._findings_by_status.get("warn", ()) if warning.is_thin or warning.check in observing]
         silent = [info for info in self._findings_by_status.get("info", ()) if info.values.get("arrived") is False and info.subject.peer]
         return [finding for finding in thin + silent if self._would_break(function, replace(finding, status="fail"))]
 

@@ -25,7 +25,7 @@ from .types import AffectedProject, AffectedVm, CauseEntry, ImpactEntry, Numbere
 _MAX_LISTED_VMS = 1000  # VM ports described in full for each cause
 _PAIR_KINDS = ("pair", "neighbour")  # kinds of subject
 # A cause whose findings were grouped by one of these rules is in a switch or router, not on a host.
-_FAULTS_BETWEEN_HOSTS = ("partition", "path")
+_FAULTS_BETWEEN_HOSTS = ("partition", "path", "route")
 # A gateway needs all of these to carry external traffic.
 _FORWARDING_FUNCTIONS: frozenset[Function] = frozenset({"tunnels", "connections", "outside"})
 
@@ -351,7 +351,9 @@ class Impact(Struct, frozen=True, dict=True):
         if only_paths_to_gateways_fail:
             # The broken tunnels show which VMs lose external connectivity. A failed end-to-end test would count all VMs.
             symptoms = [symptom for symptom in symptoms if "outside" not in self.details[symptom.check].shows]
-        return self.losses([*cause.findings, *symptoms], at_fault=blamed_hosts(root.subject for root in cause.findings))
+        subjects = [root.subject for root in cause.findings]
+        both_sides = {end for subject in subjects for end in (subject.host, subject.peer)} if cause.grouped_by == "route" else ()
+        return self.losses([*cause.findings, *symptoms], at_fault=blamed_hosts(subjects, both_sides))
 
     def entry(self, cause: Cause) -> ImpactEntry:
         """Summarise a cause's impact for diagnosis.json: the broken cloud functions, the affected VMs and the remaining redundancy."""

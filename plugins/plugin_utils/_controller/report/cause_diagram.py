@@ -22,6 +22,7 @@ from ..model import Subject
 from ..texts import catalogue, count, t
 from ..texts.plain import hosts, natural, with_short_ids
 from ..topology.model import group_by
+from .fabric_drawing import FabricDrawing, draw_fabric
 from .pictures import Node, worst_first
 
 State = Literal["fault", "effect", "neutral"]  # neutral makes no claim about health
@@ -85,12 +86,14 @@ class Diagram(Struct, frozen=True):
         others: The remaining hosts: a box for those with symptoms, and one for those without.
         clusters: The servers or gateways that back up the faulty ones, by role.
         projects: The projects with the most affected VMs.
+        fabric: The racks and spines, if the fault is among them. They stand in for the sites.
     """
 
     sites: Sequence[Site]
     others: Sequence[Box]
     clusters: Mapping[str, Sequence[Node]]
     projects: Sequence[Box]
+    fabric: FabricDrawing | None = None
 
 
 class _Failure(Struct, frozen=True):
@@ -125,7 +128,8 @@ class DiagramBuilder:
         self._cause = cause
         self._labels = labels
         self._pictures = pictures
-        self._failures = list(_failures_of(cause, CheckDetails.of(diagnosis)))
+        self._details = CheckDetails.of(diagnosis)
+        self._failures = list(_failures_of(cause, self._details))
         self._roots = [failure for failure in self._failures if failure.state == "fault"]
         self._roles = {failure.role for failure in self._failures}
         self._incomplete = {entry["host"] for entry in diagnosis["coverage"]["hosts"]["incomplete"]}
@@ -134,6 +138,9 @@ class DiagramBuilder:
 
     def build(self) -> Diagram:
         """Arrange the diagram."""
+        first = self._cause["findings"][0]
+        if self._details[first["check"]].picture == "fabric":
+            return Diagram([], [], {}, list(_project_boxes(self._cause)), draw_fabric(first["values"]))
         locations = self._locate()
         located = set().union(*locations)
         # A symptom between two faulty hosts would draw one of them twice.

@@ -272,6 +272,8 @@ title:
   fix_multipath: >-
     Look for one bad member of a bond, port channel or ECMP group {shared}: it has a link, but loses the flows that are hashed to it. Take the
     members out of service one at a time, and run again.
+  route: "the route {shared} is lost, while both reach other hosts; {example}"
+  fix_route: Look for a missing or discarding route, or a filter, on the routers {shared}.
   around: to and from {host}
   in_network: in the network
   fix_likewise:
@@ -729,6 +731,12 @@ diagram:
   possible: possible cause
   effect: effect
   cloud: The cloud as a whole
+  spine: spine
+  spines: spines
+  other_spines: other spines
+  rack: rack
+  other_racks: "{n} other racks"
+  uplink: ["uplink {link}", host]
   topology: Virtual topology
   impact: Impact on
   hosts: ["{n:host} in {rack}", "{n:host}"]

@@ -1173,6 +1173,12 @@
 - {check: underlay.paths.delivery, host: c1, item: underlay.path_probes, round: 1, expect: unknown, note: another port, says: a firewall may forbid,
    text: "from 172.16.0.11 port 6699 size 1500 listen yes\npeer 172.16.0.12 flows 32 lost 32 dead 32\nflow 172.16.0.12 port 40001 dev eth1 sent 150 small 0 large 0 via 10.255.1.1 10.255.0.2 - - -\n",
    and: [{host: c2, item: underlay.path_probes, round: 1, text: "from 172.16.0.12 port 6699 size 1500 listen yes\n"}]}
+- {check: underlay.paths.delivery, host: c1, item: underlay.path_probes, round: 1, expect: fail, says: 14 of 32 TCP connections,
+   text: "from 172.16.0.11 port 6699 tcp\n 18 connect 172.16.0.12 6699 refused\n 14 connect 172.16.0.12 6699 timeout\n"}
+- {check: underlay.paths.delivery, host: c1, item: underlay.path_probes, round: 1, expect: unknown, note: a firewall rejects with ICMP, says: answered 7 of 32,
+   text: "from 172.16.0.11 port 6699 tcp\n 7 connect 172.16.0.12 6699 refused\n 25 connect 172.16.0.12 6699 timeout\n"}
+- {check: underlay.paths.tested, host: c1, item: underlay.path_probes, round: 1, at: "", expect: info, says: shows no small MTU,
+   text: "from 172.16.0.11 port 6699 tcp\n 32 connect 172.16.0.12 6699 refused\n"}
 - {check: underlay.paths.fabric, host: c1, item: underlay.path_probes, round: 1, at: "", expect: pass, text: *clean_probes}
 - {check: underlay.paths.fabric, host: c1, item: underlay.path_probes, round: 1, at: "", expect: fail, says: the uplink eth1 of c1, text: *dead_flows,
    and: [{host: c1, item: underlay.ip_route, regex: *two_uplinks}]}
@@ -1390,6 +1396,9 @@
 - {<<: *partial_loss, expect: fail, note: older packets are missing too, replace: ["172.16.0.11 from 1 600 840000 600", "172.16.0.11 from 1 150 210000 150"],
    and: [{host: c2, item: overlay.datapath, round: 1, replace: ["172.16.0.11 from 1 300 420000 300", "172.16.0.11 from 1 75 105000 75"]}]}
 - {<<: *partial_loss, expect: fail, note: from all peers, replace: [" from 1 600 840000 600", " from 1 375 525000 375"]}
+- {<<: *partial_loss, expect: warn, says: received only 75%, note: a quarter is missing, replace: ["172.16.0.11 from 1 600 840000 600", "172.16.0.11 from 1 525 735000 525"]}
+- {<<: *partial_loss, expect: pass, says: "", note: a short connection ended just before the receiver's first sample, replace: ["172.16.0.11 from 1 600 840000 600", "172.16.0.11 from 1 600 840001 600"],
+   and: [{host: c2, item: overlay.datapath, round: 1, replace: ["172.16.0.11 from 1 300 420000 300", "172.16.0.11 from 1 375 525000 375"]}]}
 - {<<: *partial_loss, expect: pass, says: "", note: the card merges packets, replace: [" from 1 600 840000 600", " from 1 330 838000 330"]}
 - {<<: *partial_loss, expect: pass, says: "", note: a flow ended, and: [{host: c2, item: overlay.datapath, round: 1, replace: ["172.16.0.11 from 1 300", "172.16.0.11 from 2 300"]}]}
 

@@ -51,7 +51,7 @@ class TunnelPair(PairEntry, kw_only=True):
     path_mtu: Annotated[int | None, "MTU that a router or the kernel named, in bytes."] = None
     filtered: Annotated[Stopped, "Which pings between the two a firewall drops, where any were lost."] = "none"
     may_have_bad_path: Annotated[
-        bool, "Its pings are lost and its tunnel packets arrive, but other pings across the same routers are answered, so it is no filter."
+        bool, "Tunnel packets and some pings cross the same routers, so lost pings may show a limit on ICMP or a bad path, but no filter."
     ] = False
     is_overruled: Annotated[bool, "The path probes get through where these pings are lost."] = False
     measured: Annotated[Measured, "Whether tunnel packets get through where pings do not."]

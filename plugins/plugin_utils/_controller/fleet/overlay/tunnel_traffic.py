@@ -56,6 +56,9 @@ class TunnelTraffic(Struct, kw_only=True):
         float | None,
         "Bytes per second at the far end, as a share of those sent; null if they cannot be compared. Cards merge packets, not bytes.",
     ] = None
+    may_be_burst: Annotated[
+        bool, "What is missing is no more than a short connection at the edge of a sample, and the flows' totals show no loss."
+    ] = False
     proven_ratio: Annotated[float | None, "The largest share of the bytes that can have arrived; null if no limit is proven."] = None
     best_ratio: Annotated[
         float | None,
@@ -87,6 +90,7 @@ _MAX_EXTRA_PEERS = 32
 _BUSY_PACKETS = 100  # with fewer, a few packets at the edges of the periods distort the share that arrived
 _MIN_TUNNELS = 3  # needed to call a host lossy: this many of its tunnels rarely have a burst at the same moment
 _LOSSLESS_RATIO = 0.9
+_BURST_BYTES = 128 * 1024  # a short connection sends up to two offloaded segments at once
 _NO_DELTA = Delta(active=None, packets=0, bytes=0, large_packets=0, dropped_packets=0, intact=False, idle_before_s=None)
 
 
@@ -493,6 +497,8 @@ def _add_ratios(entry: TunnelTraffic, sent: Peer, received: _Received, timing: T
         return
     if timing.periods_coincide and delta["packets"] >= _BUSY_PACKETS:
         entry.delivered_ratio = (received.bytes / timing.receiver_period.seconds) / (delta["bytes"] / timing.sender_period.seconds)
+        totals_agree = received.lifetime_bytes >= _LOSSLESS_RATIO * sent["bytes"]
+        entry.may_be_burst = totals_agree and (1 - entry.delivered_ratio) * delta["bytes"] <= _BURST_BYTES
     earlier_bytes = sent["bytes"] - delta["bytes"]
     if entry.proven_ratio is None and timing.covers_steady_stream and earlier_bytes > 0:
         # Clock error could put a burst outside the receiver's period, which would look like loss. So also compare the bytes that

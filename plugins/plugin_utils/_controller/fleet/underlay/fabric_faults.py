@@ -40,6 +40,7 @@ class LossyFlow(Struct, frozen=True):
     """A flow that lost packets again when it was repeated.
 
     Attributes:
+        source_port: None for a TCP connection, which is not traced either.
         link: The sender's interface, if it is known.
         hops: The routers on the way, with None for those that were silent. In a fabric, they are a leaf, a spine and a leaf.
         is_cut_off: The two hosts lost all their flows, so no choice of path matters.
@@ -47,7 +48,7 @@ class LossyFlow(Struct, frozen=True):
 
     sender: End
     receiver: End
-    source_port: int
+    source_port: int | None
     link: str | None
     hops: tuple[str | None, ...]
     sent: int  # of each size

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Annotated, Literal
 
@@ -18,7 +19,6 @@ from ..builders import fleet_fact, intermediate
 from ..entry import Built, Entry, about
 from ..hosts import Host
 from ..index import Fleet
-from ..overlay.pings import TunnelPair
 from ..overlay.tunnels import Endpoint
 from .fabric_faults import CONFIRMING_LOSS, End, Fault, LossyFlow, Traffic, locate_faults
 from .packet_filter import verdict_of
@@ -28,7 +28,9 @@ Loss = Literal["none", "all", "whole_flows", "large", "scattered"]
 
 _NOT_SENT = "no path probes were sent"
 _MOSTLY = 0.9
-_MANY_PINGS_RATIO = 0.25
+# A firewall rejects with ICMP, and Linux sends six such errors at once, and then one a second. The other connections time out.
+_MOST_REJECTIONS = 9
+_MOST_VOTES = 3  # of one pair's TCP connections: as many as its repeated datagram flows would have
 _PARTS_BEYOND_HOSTS = ("uplink", "link", "racks", "switch", "rack")
 
 
@@ -53,6 +55,7 @@ class ProbedPair(PathLoss, kw_only=True):
 
     host: Annotated[str, "Inventory name of the host that sends."]
     peer: Annotated[str, "Inventory name of the host that counts."]
+    by_tcp: Annotated[bool, "The sender lacks Python or root, so it tried TCP connections."] = False
     flows: Annotated[int | None, "Flows that were sent (count)."] = None
     lossy_flows: Annotated[int | None, "Those that lost a packet (count)."] = None
     other_path_answered: Annotated[bool, "Some flows lose everything, and others get through."] = False
@@ -65,6 +68,11 @@ class FabricPart(PathLoss, kw_only=True):
     sender: Annotated[str, "Inventory name of the host that sent the example."] = ""
     name: Annotated[str, "The part, in words."]
     part: Annotated[str, "uplink, link, switch, rack, or racks for the route between two; network if no part is at fault."]
+    place: Annotated[
+        list[str], "uplink: host, interface and leaf; link: rack and spine; switch: its address; rack: the rack; racks: both."
+    ] = field(default_factory=list)
+    racks: Annotated[list[str], "The racks of the tunnel endpoints, those with the most lossy flows first."] = field(default_factory=list)
+    spines: Annotated[list[str], "The addresses of the spines that its lossy flows cross."] = field(default_factory=list)
     flows: Annotated[int, "Lossy flows that it explains (count)."] = 0
     hosts: Annotated[list[str], "Inventory names of the hosts behind it, servers included."] = field(default_factory=list)
     vm_ports: Annotated[list[str], "UUIDs of the ports of the running VMs on both sides."] = field(default_factory=list)
@@ -77,6 +85,7 @@ class ProbeCoverage(Struct, kw_only=True):
 
     host: Annotated[str, "Always empty, because the entry covers the whole fleet."] = ""
     untested_hosts: Annotated[list[str] | None, "Members of tunnel zones that took no part; null if no probe had a result."]
+    tcp_hosts: Annotated[list[str], "Hosts that lack Python or root, and so tried TCP connections."]
     gre_pairs: Annotated[int, "Pairs of hosts whose tunnels are GRE, and so may take paths that no probe took (count)."]
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
 
@@ -119,7 +128,9 @@ def build_probe_coverage(probe_results: ProbeResults, endpoint_by_host: Mapping[
     gre_zones = group_by((endpoint for endpoint in endpoint_by_host.values() if endpoint.zone_type == "gre"), lambda one: one.zone)
     gre_pairs = sum(len(members) * (len(members) - 1) // 2 for members in gre_zones.values())
     untested = sorted(endpoint_by_host.keys() - tested) if tested else None
-    return [ProbeCoverage(untested_hosts=untested, gre_pairs=gre_pairs, reason=probe_results.pairs[0].reason)], probe_results.source
+    tcp_hosts = sorted({pair.host for pair in probe_results.pairs if pair.by_tcp})
+    coverage = ProbeCoverage(untested_hosts=untested, tcp_hosts=tcp_hosts, gre_pairs=gre_pairs, reason=probe_results.pairs[0].reason)
+    return [coverage], probe_results.source
 
 
 @intermediate("probe_results")
@@ -169,6 +180,7 @@ def _probed_pairs(
             pair = ProbedPair(
                 host=name,
                 peer=peer.name,
+                by_tcp=probes["protocol"] == "tcp",
                 flows=probed["flows"],
                 lossy_flows=probed["lossy_flows"],
                 size_bytes=probes["size_bytes"],
@@ -177,9 +189,16 @@ def _probed_pairs(
                 udp_port=probes["port"],
                 reason=_why_untested(probes, probed, peer, endpoint),
             )
-            repeated = (flow for flow in probes["flows"] if flow["peer"] == probed["address"])
-            lossy = (_lossy_flow(flow, ends[name], ends[peer.name], _is_silent(probed)) for flow in repeated)
-            yield pair, [flow for flow in lossy if flow.sent and flow.small_lost + flow.large_lost >= CONFIRMING_LOSS]
+            yield pair, _confirmed_flows(probes, probed, ends[name], ends[peer.name])
+
+
+def _confirmed_flows(probes: PathProbes, probed: ProbedPeer, sender: End, receiver: End) -> list[LossyFlow]:
+    """Return the flows to a peer that lost packets again. TCP has repeated each lost request by itself."""
+    if probes["protocol"] == "tcp":
+        return [LossyFlow(sender, receiver, None, None, (), sent=1, small_lost=1, large_lost=1)] * min(probed["dead_flows"], _MOST_VOTES)
+    repeated = (flow for flow in probes["flows"] if flow["peer"] == probed["address"])
+    lossy = (_lossy_flow(flow, sender, receiver, _is_silent(probed)) for flow in repeated)
+    return [flow for flow in lossy if flow.sent and flow.small_lost + flow.large_lost >= CONFIRMING_LOSS]
 
 
 def _is_silent(probed: ProbedPeer) -> bool:
@@ -188,6 +207,9 @@ def _is_silent(probed: ProbedPeer) -> bool:
 
 def _why_untested(probes: PathProbes, probed: ProbedPeer, peer: Host, endpoint: Endpoint) -> str | None:
     """Return why a peer's silence shows no loss, or None if it does or the peer was not silent."""
+    answered = probed["flows"] - probed["dead_flows"]
+    if probes["protocol"] == "tcp" and answered <= _MOST_REJECTIONS:
+        return f"{peer.name} answered {answered} of {probed['flows']} TCP connections to port {probes['port']}, which a firewall may forbid"
     if not _is_silent(probed):
         return None
     peers_probes = peer.facts["path_probes"]
@@ -248,12 +270,15 @@ def _fabric_part(fleet: Fleet, fault: Fault, endpoints: Mapping[str, Endpoint], 
     example = _example(fault.flows)
     probes = fleet.by_name[example.sender.host].facts["path_probes"]
     behind = _hosts_behind(fault, racks)
-    far_racks = {end.rack for flow in fault.flows for end in (flow.sender, flow.receiver)}
-    both_sides = behind if fault.part.kind == "uplink" else {host for host, rack in racks.items() if rack in far_racks}
+    flows_by_rack = Counter(end.rack for flow in fault.flows for end in (flow.sender, flow.receiver))
+    both_sides = behind if fault.part.kind == "uplink" else {host for host, rack in racks.items() if flows_by_rack[rack]}
     part = FabricPart(
         sender=example.sender.host,
         name=_name_of(fault),
         part=fault.part.kind,
+        place=list(fault.part.names),
+        racks=sorted({racks[host] for host in endpoints}, key=lambda rack: (-flows_by_rack[rack], rack)),
+        spines=sorted({flow.spine for flow in fault.flows if flow.spine and not flow.is_cut_off}),
         flows=len(fault.flows),
         hosts=sorted(behind),
         vm_ports=_running_vm_ports(fleet, both_sides),
@@ -294,42 +319,3 @@ def _name_of(fault: Fault) -> str:
 def _running_vm_ports(fleet: Fleet, hosts: Collection[str]) -> list[str]:
     ports = (port for port in fleet.topology.ports.values() if has_running_vm(port))
     return sorted(port.id for port in ports if fleet.name_by_host_id(port.host_id or "") in hosts)
-
-
-class PingVerdicts(Struct, frozen=True):
-    """What the path probes say about lost pings.
-
-    Attributes:
-        probed_hosts: The hosts that took part in probes with a result.
-        clean_pairs: The pairs of hosts between which all probes got through.
-        misleading_routes: The pairs of different racks between which such hosts have lost many pings, and no probe was lost.
-    """
-
-    probed_hosts: set[str]
-    clean_pairs: set[frozenset[str]]
-    misleading_routes: set[frozenset[str]]
-    racks: Mapping[str, str]
-
-    def overrules(self, host: str, peer: str) -> bool:
-        """Return whether the probes outweigh any pings that were lost between two hosts."""
-        route = frozenset((self.racks.get(host, ""), self.racks.get(peer, "")))
-        return frozenset((host, peer)) in self.clean_pairs or route in self.misleading_routes
-
-
-@intermediate("ping_verdicts")
-def judge_pings(probe_results: ProbeResults, pinged_pairs: Iterable[TunnelPair] | None, racks: Mapping[str, str]) -> PingVerdicts:
-    """Compare the probed pairs with those that have lost many pings. A rate limit on ICMP shows between all hosts of two racks."""
-
-    def route_of(ends: Iterable[str]) -> frozenset[str]:
-        return frozenset(racks.get(end, "") for end in ends)
-
-    decided = [pair for pair in probe_results.pairs if pair.loss]
-    lossy = {_ends(pair) for pair in decided if pair.loss != "none"}
-    clean = set(map(_ends, decided)) - lossy
-    losing_pings = {_ends(pair) for pair in pinged_pairs or () if pair.ping and (pair.ping["loss_ratio"] or 0) >= _MANY_PINGS_RATIO}
-    routes = {route for route in map(route_of, losing_pings & clean) if len(route) == 2} - set(map(route_of, lossy))
-    return PingVerdicts(set().union(*clean, *lossy), clean, routes, racks)
-
-
-def _ends(pair: ProbedPair | TunnelPair) -> frozenset[str]:
-    return frozenset((pair.host, pair.peer))

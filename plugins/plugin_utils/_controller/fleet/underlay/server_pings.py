@@ -19,7 +19,7 @@ from ..index import Fleet
 from ..overlay.pings import TunnelPair
 from .observed_traffic import Traffic
 from .packet_filter import Stopped, stopped_pings
-from .path_probes import PingVerdicts
+from .ping_verdicts import PingVerdicts
 from .routing import egress
 
 
@@ -32,6 +32,7 @@ class ServerPath(PairEntry, kw_only=True):
     loss_ratio: Annotated[float | None, "Their share, 0 to 1."] = None
     full_size_bytes: Annotated[int | None, "Size of the full-size packets, IP header included, in bytes."] = None
     is_overruled: Annotated[bool, "Between the same racks, the path probes get through where pings are lost."] = False
+    may_have_bad_path: Annotated[bool, "Between the same racks, tunnel packets get through where most pings are lost."] = False
     filtered: Annotated[Stopped, "Which pings the server's packet filter drops, where any were lost."] = "none"
 
 
@@ -144,6 +145,7 @@ def build_server_paths(fleet: Fleet, round_two: Mapping[str, RoundTwo], ping_ver
                 )
     for path in paths:
         path.is_overruled = bool(path.lost) and ping_verdicts.overrules(path.host, path.peer)
+        path.may_have_bad_path = bool(path.lost) and ping_verdicts.doubts(path.host, path.peer)
     return paths, about(evidence=[_COMMAND_ID])
 
 
@@ -193,8 +195,16 @@ def build_tunnel_pairs(
     if traffic.unanswered_pings:
         pairs = list(_explain_unanswered(fleet, pairs, server_paths or (), traffic))
         pairs = list(_doubt_single_paths(fleet, pairs, was_tested))
-    pairs = [replace(pair, is_overruled=True) if ping_verdicts.overrules(pair.host, pair.peer) else pair for pair in pairs]
-    return pairs, about(evidence=evidence, shared=fleet.topology_evidence("topology.rest"))
+    weighed = [_with_verdict(pair, ping_verdicts) for pair in pairs]
+    return weighed, about(evidence=evidence, shared=fleet.topology_evidence("topology.rest"))
+
+
+def _with_verdict(pair: TunnelPair, verdicts: PingVerdicts) -> TunnelPair:
+    if verdicts.overrules(pair.host, pair.peer):
+        return replace(pair, is_overruled=True)
+    if verdicts.doubts(pair.host, pair.peer) and pair.filtered == "none":
+        return replace(pair, measured=UNMEASURED, may_have_bad_path=True)
+    return pair
 
 
 def _explain_unanswered(fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterable[ServerPath], traffic: Traffic) -> Iterator[TunnelPair]:

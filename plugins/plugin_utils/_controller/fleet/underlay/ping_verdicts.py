@@ -1,0 +1,89 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Weigh lost pings against what other packets show, because routers often limit or filter ICMP (docs/internals/fabric.md)."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+
+from msgspec import Struct
+
+from ..builders import intermediate
+from ..overlay.pings import TunnelPair
+from ..overlay.tunnel_traffic import TunnelTraffic
+from .path_probes import ProbedPair, ProbeResults
+
+_MANY_PINGS_RATIO = 0.25
+_MOST_PINGS_RATIO = 0.5  # TCP connections and the tunnels' counters would show that much loss, but hardly less
+_DELIVERING_RATIO = 0.8
+
+_Ends = frozenset[str]  # two hosts, or their racks
+
+
+class PingVerdicts(Struct, frozen=True):
+    """What the path probes and the tunnels' counters say about lost pings. A route is a pair of different racks.
+
+    Attributes:
+        probed_hosts: The hosts that took part in probes with a result.
+        clean_pairs: The pairs of hosts between which all datagrams got through.
+        misleading_routes: The routes on which hosts have lost many pings, and no probe was lost.
+        doubtful_routes: The routes without probes on which hosts have lost most pings, while their tunnels delivered.
+    """
+
+    probed_hosts: set[str]
+    clean_pairs: set[_Ends]
+    misleading_routes: set[_Ends]
+    doubtful_routes: set[_Ends]
+    racks: Mapping[str, str]
+
+    def overrules(self, host: str, peer: str) -> bool:
+        """Return whether the probes outweigh any pings that were lost between two hosts."""
+        return frozenset((host, peer)) in self.clean_pairs or _route_of((host, peer), self.racks) in self.misleading_routes
+
+    def doubts(self, host: str, peer: str) -> bool:
+        """Return whether pings that were lost between two hosts may as well show a limit on ICMP as a bad path."""
+        return _route_of((host, peer), self.racks) in self.doubtful_routes
+
+
+@intermediate("ping_verdicts")
+def judge_pings(
+    probe_results: ProbeResults,
+    pinged_pairs: Iterable[TunnelPair] | None,
+    tunnel_traffic: Sequence[TunnelTraffic] | None,
+    racks: Mapping[str, str],
+) -> PingVerdicts:
+    """Compare the pairs that have lost many pings with their other packets. A limit on ICMP shows between all hosts of two racks."""
+
+    def routes_of(pairs: Iterable[_Ends]) -> set[_Ends]:
+        return {route for route in (_route_of(ends, racks) for ends in pairs) if len(route) == 2}
+
+    def losing_pings(least_ratio: float) -> set[_Ends]:
+        return {_ends(pair) for pair in pinged_pairs or () if pair.ping and (pair.ping["loss_ratio"] or 0) >= least_ratio}
+
+    decided = [pair for pair in probe_results.pairs if pair.loss]
+    probed = set(map(_ends, decided))
+    lossy = {_ends(pair) for pair in decided if pair.loss != "none"}
+    clean = {_ends(pair) for pair in decided if not pair.by_tcp} - lossy
+    losing_most = losing_pings(_MOST_PINGS_RATIO)
+    misleading = routes_of((losing_pings(_MANY_PINGS_RATIO) & clean) | (losing_most & probed)) - routes_of(lossy)
+    doubtful = routes_of(losing_most & _delivering_pairs(pinged_pairs or (), tunnel_traffic or ())) - routes_of(probed)
+    return PingVerdicts(set().union(*probed), clean, misleading, doubtful, racks)
+
+
+def _delivering_pairs(pinged_pairs: Iterable[TunnelPair], traffic: Sequence[TunnelTraffic]) -> set[_Ends]:
+    """Return the pairs of hosts that got some pings through, and whose busy tunnels delivered nearly everything.
+
+    Pairs without any reply are left to the rules about filters (server_pings.py).
+    """
+    delivering = {_ends(tunnel) for tunnel in traffic if (tunnel.delivered_ratio or 0) >= _DELIVERING_RATIO}
+    losing = {_ends(tunnel) for tunnel in traffic if tunnel.arrived is False or (tunnel.delivered_ratio or 1) < _DELIVERING_RATIO}
+    answering = {_ends(pair) for pair in pinged_pairs if pair.received or pair.other_path_answered}
+    return (answering & delivering) - losing
+
+
+def _route_of(hosts: Iterable[str], racks: Mapping[str, str]) -> _Ends:
+    return frozenset(racks.get(host, "") for host in hosts)
+
+
+def _ends(pair: ProbedPair | TunnelPair | TunnelTraffic) -> _Ends:
+    return frozenset((pair.host, pair.peer))

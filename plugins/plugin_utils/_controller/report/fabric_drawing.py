@@ -1,0 +1,95 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Arrange the drawing of racks below their spines, with the faulty part marked. templates/cause_diagram.html.j2 draws it.
+
+Only lossy flows are traced, so the spines that lose nothing share one box.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from itertools import product
+from typing import Any
+
+from msgspec import Struct
+
+from ..texts import t
+from ..texts.plain import natural
+
+_COLUMN_PX = 120
+_ROW_PX = 72
+_MOST_COLUMNS = 4
+
+
+class Box(Struct, frozen=True):
+    """A spine, a rack or a host, with its centre in pixels."""
+
+    name: str
+    caption: str
+    x: float
+    y: float
+    is_faulty: bool = False
+
+
+class Cable(Struct, frozen=True):
+    """A line between two boxes."""
+
+    upper: Box
+    lower: Box
+    is_faulty: bool = False
+
+
+class FabricDrawing(Struct, frozen=True):
+    """The boxes and cables of a drawing, and its size in pixels. Faulty cables come last, so that they lie on top."""
+
+    boxes: Sequence[Box]
+    cables: Sequence[Cable]
+    width: int
+    height: int
+
+
+def draw_fabric(values: Mapping[str, Any]) -> FabricDrawing:
+    """Arrange the drawing from a finding's values `part`, `place`, `racks` and `spines` (fleet/underlay/path_probes.py)."""
+    part, place = values["part"], values["place"]
+    spines = _spine_names(values["spines"])
+    racks = _rack_names(values["racks"])
+    width = _COLUMN_PX * max(len(spines), len(racks), 2)
+    upper = _row(0, spines, width, faulty=place if part == "switch" else ())
+    lower = _row(1, racks, width, faulty=_faulty_racks(values))
+    boxes = [*upper, *lower]
+    cables = [Cable(spine, rack, part == "link" and place == [rack.name, spine.name]) for spine, rack in product(upper, lower)]
+    if part == "uplink":
+        rack = next(rack for rack in lower if rack.name == values["racks"][0])
+        host = Box(place[0], t("diagram.uplink", link=place[1] or None), rack.x, rack.y + _ROW_PX)
+        boxes.append(host)
+        cables.append(Cable(rack, host, is_faulty=True))
+    height = int(max(box.y for box in boxes)) + _ROW_PX // 3
+    return FabricDrawing(boxes, sorted(cables, key=lambda cable: cable.is_faulty), width, height)
+
+
+def _faulty_racks(values: Mapping[str, Any]) -> Sequence[str]:
+    """Return the racks to mark. A switch that is no spine is a leaf of the rack with the most lossy flows."""
+    part, place = values["part"], values["place"]
+    if part == "switch" and place[0] not in values["spines"]:
+        return list(values["racks"][:1])
+    return list(place) if part in ("rack", "racks") else []
+
+
+def _spine_names(known: Sequence[str]) -> list[tuple[str, str]]:
+    """Return (name, caption) for the spines that lossy flows cross, and one entry for the rest."""
+    named = [(address, t("diagram.spine")) for address in sorted(known, key=natural)[: _MOST_COLUMNS - 1]]
+    return [*named, (t("diagram.other_spines") if named else t("diagram.spines"), "")]
+
+
+def _rack_names(racks: Sequence[str]) -> list[tuple[str, str]]:
+    """Return (name, caption) for the first racks, and one entry for those that there is no room for."""
+    shown = racks if len(racks) <= _MOST_COLUMNS else racks[: _MOST_COLUMNS - 1]
+    named = [(rack, t("diagram.rack")) for rack in sorted(shown, key=natural)]
+    return named if shown is racks else [*named, (t("diagram.other_racks", n=len(racks) - len(shown)), "")]
+
+
+def _row(number: int, names: Sequence[tuple[str, str]], width: int, faulty: Sequence[str]) -> list[Box]:
+    """Spread boxes evenly over a row, counted from the top."""
+    step = width / len(names)
+    y = number * _ROW_PX + _ROW_PX // 3
+    return [Box(name, caption, (column + 0.5) * step, y, name in faulty) for column, (name, caption) in enumerate(names)]
