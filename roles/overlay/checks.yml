@@ -659,10 +659,10 @@ checks:
     # if all tunnels of one end show it.
     fails_when: >-
       (not arrived and (loses_requests or sent_possibly >= limit('overlay_tunnel_delivery_least')))
-      or (known(delivered_ratio) and delivered_ratio < limit('overlay_tunnel_delivered_ratio')
-      and ((known(proven_ratio) and proven_ratio < limit('overlay_tunnel_delivered_ratio'))
-      or (known(best_ratio) and best_ratio < limit('overlay_tunnel_delivered_ratio'))))
-    warns_when: known(delivered_ratio) and delivered_ratio < limit('overlay_tunnel_delivered_ratio') and not may_be_burst
+      or (known(delivered_ratio) and known(proven_ratio)
+      and delivered_ratio < limit('overlay_tunnel_delivered_ratio') and proven_ratio < limit('overlay_tunnel_delivered_ratio'))
+      or (known(delivered_ratio) and known(best_ratio) and best_ratio < limit('overlay_tunnel_delivered_warn_ratio'))
+    warns_when: known(delivered_ratio) and delivered_ratio < limit('overlay_tunnel_delivered_warn_ratio') and not may_be_burst
     info_when: not arrived
     unknown_when: loses_requests
     message:

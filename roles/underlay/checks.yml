@@ -1290,7 +1290,7 @@ checks:
       - when: loss == 'whole_flows'
         text: "{name} drops all packets of some flows, so some connections fail; {flows} probed flows show it"
       - when: loss == 'large'
-        text: "{name} drops {size_bytes}-byte packets and passes small ones, so some connections stall; {flows} probed flows show it"
+        text: "{name} drops {size_bytes}-byte packets, so some connections stall; small ones pass, as {flows} probed flows show"
       - "{name} loses {loss_ratio:.0%} of the packets of some flows, so some connections are slow; {flows} probed flows show it"
     remedy:
       - when: loss == 'all' and part == 'racks'

@@ -28,7 +28,10 @@ overlay_tunnel_delivery_least: 3
 overlay_tunnel_large_bytes: 600
 
 # Share of the bytes sent through a busy tunnel that must arrive (0 to 1). The two ends count at slightly different times.
-overlay_tunnel_delivered_ratio: 0.8
+overlay_tunnel_delivered_ratio: 0.7
+
+# Warn if a busy tunnel delivers less than this share, and fail if all busy tunnels of a host do.
+overlay_tunnel_delivered_warn_ratio: 0.8
 
 # Beside a failure of its host, quote an error that was last logged within this many seconds.
 overlay_log_recent_s: 300

@@ -57,9 +57,14 @@ argument_specs:
           or more. Must be a number.
       overlay_tunnel_delivered_ratio:
         type: raw
-        default: 0.8
+        default: 0.7
         description: Share of the bytes sent through a busy tunnel that must arrive (0 to 1). The two ends count at slightly
           different times. Must be a number.
+      overlay_tunnel_delivered_warn_ratio:
+        type: raw
+        default: 0.8
+        description: Warn if a busy tunnel delivers less than this share, and fail if all busy tunnels of a host do. Must
+          be a number.
       overlay_log_recent_s:
         type: raw
         default: 300

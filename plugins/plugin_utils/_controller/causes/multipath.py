@@ -35,6 +35,8 @@ def merge_scattered(groups: list[FindingGroup], index: FindingIndex) -> list[Fin
     per_path = [group for group in groups if all(_is_per_path(root, index) for root in group.findings)]
     between_hosts = [group for group in per_path if all(map(has_peer, group.findings))]
     scattered = [group for group in between_hosts if _has_working_path(group) or not _is_separate_fault(group, index)]
+    if not _indicates_bad_path(scattered):  # a warning about two other hosts must not hide what the failures have in common
+        scattered = list(filter(_has_failure, scattered))
     if not _indicates_bad_path(scattered):
         return groups
     # The title quotes the first root: preferably a failure, and one whose hosts answered on another path.
@@ -65,6 +67,10 @@ def _is_per_path(root: Finding, index: FindingIndex) -> bool:
     if per_path and isinstance(per_path, dict):
         return has_allowed_values(root, per_path, index)
     return bool(per_path)
+
+
+def _has_failure(group: FindingGroup) -> bool:
+    return any(root.status == "fail" for root in group.findings)
 
 
 def _has_working_path(group: FindingGroup) -> bool:

@@ -255,7 +255,9 @@ def _command_for_generation(proof: Proof, generation: str | None) -> str:
 def look_for(cause: CauseEntry, details: CheckDetails) -> str:
     """Describe what the cause's first proof command prints while the fault lasts, or return "" if there is no such hint."""
     finding = cause["findings"][0]
-    return _fill_placeholders(details[finding["check"]].proof.look_for, finding)
+    proof = details[finding["check"]].proof
+    lacks_its_command = proof.run and not _fill_placeholders(proof.run, finding)
+    return "" if lacks_its_command else _fill_placeholders(proof.look_for, finding)
 
 
 def _fill_placeholders(command: str, finding: FindingEntry) -> str:

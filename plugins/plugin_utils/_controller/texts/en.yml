@@ -732,7 +732,7 @@ diagram:
   effect: effect
   cloud: The cloud as a whole
   spine: spine
-  spines: spines
+  spines: routers
   other_spines: other spines
   rack: rack
   other_racks: "{n} other racks"

@@ -95,7 +95,8 @@ def _plan_zone(
     """Return the parts of those members of a zone that send or count. `port` is None unless the tunnels' own can be used."""
     probers = {member.host: Prober(str(member.address), port or _OTHER_PORT, bool(port), size_bytes) for member in members}
     by_rack = group_by(sorted(probers), racks.__getitem__)
-    suspects = (pair for pair in losing_pings if probers.keys() >= set(pair))
+    in_zone = (pair for pair in losing_pings if probers.keys() >= set(pair))
+    suspects = sorted(in_zone, key=lambda pair: racks[pair[0]] != racks[pair[1]])  # the sample leaves out the inside of a rack
     _assign(probers, sample_pairs([by_rack[rack] for rack in sorted(by_rack)]), suspects)
     return {name: prober for name, prober in probers.items() if prober.peers or prober.senders}
 

@@ -71,7 +71,7 @@ class FabricPart(PathLoss, kw_only=True):
     place: Annotated[
         list[str], "uplink: host, interface and leaf; link: rack and spine; switch: its address; rack: the rack; racks: both."
     ] = field(default_factory=list)
-    racks: Annotated[list[str], "The racks of the tunnel endpoints, those with the most lossy flows first."] = field(default_factory=list)
+    racks: Annotated[list[str], "The racks of the tunnel endpoints, its own and then the most lossy first."] = field(default_factory=list)
     spines: Annotated[list[str], "The addresses of the spines that its lossy flows cross."] = field(default_factory=list)
     flows: Annotated[int, "Lossy flows that it explains (count)."] = 0
     hosts: Annotated[list[str], "Inventory names of the hosts behind it, servers included."] = field(default_factory=list)
@@ -261,8 +261,9 @@ def _describe_loss(entry: PathLoss, flows: Sequence[LossyFlow]) -> None:
 
 
 def _example(flows: Sequence[LossyFlow]) -> LossyFlow:
-    """Return the flow whose trace shows the most."""
-    return max(flows, key=lambda flow: sum(map(bool, flow.hops)))
+    """Return the flow whose trace shows the most. If all are cut off, some may only lack their reports, so take the one that ends first."""
+    choose = min if all(flow.is_cut_off for flow in flows) else max
+    return choose(flows, key=lambda flow: sum(map(bool, flow.hops)))
 
 
 def _fabric_part(fleet: Fleet, fault: Fault, endpoints: Mapping[str, Endpoint], racks: Mapping[str, str]) -> FabricPart:
@@ -271,13 +272,14 @@ def _fabric_part(fleet: Fleet, fault: Fault, endpoints: Mapping[str, Endpoint], 
     probes = fleet.by_name[example.sender.host].facts["path_probes"]
     behind = _hosts_behind(fault, racks)
     flows_by_rack = Counter(end.rack for flow in fault.flows for end in (flow.sender, flow.receiver))
+    own_racks = {racks[host] for host in behind}
     both_sides = behind if fault.part.kind == "uplink" else {host for host, rack in racks.items() if flows_by_rack[rack]}
     part = FabricPart(
         sender=example.sender.host,
         name=_name_of(fault),
         part=fault.part.kind,
         place=list(fault.part.names),
-        racks=sorted({racks[host] for host in endpoints}, key=lambda rack: (-flows_by_rack[rack], rack)),
+        racks=sorted({racks[host] for host in endpoints}, key=lambda rack: (rack not in own_racks, -flows_by_rack[rack], rack)),
         spines=sorted({flow.spine for flow in fault.flows if flow.spine and not flow.is_cut_off}),
         flows=len(fault.flows),
         hosts=sorted(behind),

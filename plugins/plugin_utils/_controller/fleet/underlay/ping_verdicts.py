@@ -21,24 +21,33 @@ _Ends = frozenset[str]  # two hosts, or their racks
 
 
 class PingVerdicts(Struct, frozen=True):
-    """What the path probes and the tunnels' counters say about lost pings. A route is a pair of different racks.
+    """What the path probes and the tunnels' counters say about lost pings. A route is a pair of racks, or one rack for its inside.
 
     Attributes:
         probed_hosts: The hosts that took part in probes with a result.
         clean_pairs: The pairs of hosts between which all datagrams got through.
         misleading_routes: The routes on which hosts have lost many pings, and no probe was lost.
-        doubtful_routes: The routes without probes on which hosts have lost most pings, while their tunnels delivered.
+        misleading_racks: The racks at the ends of those routes.
+        decided_routes: The routes on which some probes were lost, or some hosts get their pings through.
+        doubtful_routes: The routes between racks, without probes, on which hosts have lost most pings, while their tunnels delivered.
     """
 
     probed_hosts: set[str]
     clean_pairs: set[_Ends]
     misleading_routes: set[_Ends]
+    misleading_racks: set[str]
+    decided_routes: set[_Ends]
     doubtful_routes: set[_Ends]
     racks: Mapping[str, str]
 
     def overrules(self, host: str, peer: str) -> bool:
-        """Return whether the probes outweigh any pings that were lost between two hosts."""
-        return frozenset((host, peer)) in self.clean_pairs or _route_of((host, peer), self.racks) in self.misleading_routes
+        """Return whether the probes outweigh any pings that were lost between two hosts.
+
+        A host probes only a few peers, and no server. So a route that shows nothing by itself is judged like the others of its racks.
+        """
+        route = _route_of((host, peer), self.racks)
+        is_like_the_others = route <= self.misleading_racks and route not in self.decided_routes
+        return frozenset((host, peer)) in self.clean_pairs or route in self.misleading_routes or is_like_the_others
 
     def doubts(self, host: str, peer: str) -> bool:
         """Return whether pings that were lost between two hosts may as well show a limit on ICMP as a bad path."""
@@ -55,19 +64,31 @@ def judge_pings(
     """Compare the pairs that have lost many pings with their other packets. A limit on ICMP shows between all hosts of two racks."""
 
     def routes_of(pairs: Iterable[_Ends]) -> set[_Ends]:
-        return {route for route in (_route_of(ends, racks) for ends in pairs) if len(route) == 2}
+        return {_route_of(ends, racks) for ends in pairs}
 
-    def losing_pings(least_ratio: float) -> set[_Ends]:
-        return {_ends(pair) for pair in pinged_pairs or () if pair.ping and (pair.ping["loss_ratio"] or 0) >= least_ratio}
+    unfiltered = [pair for pair in pinged_pairs or () if pair.filtered == "none"]
+    losing_many = _losing_pings(unfiltered, _MANY_PINGS_RATIO)
+    losing_most = _losing_pings(unfiltered, _MOST_PINGS_RATIO)
+    with_result = [pair for pair in probe_results.pairs if pair.loss]
+    probed = set(map(_ends, with_result))
+    lossy = {_ends(pair) for pair in with_result if pair.loss != "none"}
+    clean = {_ends(pair) for pair in with_result if not pair.by_tcp} - lossy
+    misleading = routes_of((losing_many & clean) | (losing_most & probed)) - routes_of(lossy)
+    doubtful = routes_of(losing_most & _delivering_pairs(unfiltered, tunnel_traffic or ())) - routes_of(probed)
+    return PingVerdicts(
+        probed_hosts=set().union(*probed),
+        clean_pairs=clean,
+        misleading_routes=misleading,
+        misleading_racks=set().union(*misleading),
+        decided_routes=routes_of(lossy | (_losing_pings(unfiltered, 0) - losing_many)),
+        doubtful_routes={route for route in doubtful if len(route) == 2},
+        racks=racks,
+    )
 
-    decided = [pair for pair in probe_results.pairs if pair.loss]
-    probed = set(map(_ends, decided))
-    lossy = {_ends(pair) for pair in decided if pair.loss != "none"}
-    clean = {_ends(pair) for pair in decided if not pair.by_tcp} - lossy
-    losing_most = losing_pings(_MOST_PINGS_RATIO)
-    misleading = routes_of((losing_pings(_MANY_PINGS_RATIO) & clean) | (losing_most & probed)) - routes_of(lossy)
-    doubtful = routes_of(losing_most & _delivering_pairs(pinged_pairs or (), tunnel_traffic or ())) - routes_of(probed)
-    return PingVerdicts(set().union(*probed), clean, misleading, doubtful, racks)
+
+def _losing_pings(pairs: Iterable[TunnelPair], least_ratio: float) -> set[_Ends]:
+    """Return the pairs of hosts of which one has pinged the other, and lost at least this share."""
+    return {_ends(pair) for pair in pairs if pair.ping and (pair.ping["loss_ratio"] or 0) >= least_ratio}
 
 
 def _delivering_pairs(pinged_pairs: Iterable[TunnelPair], traffic: Sequence[TunnelTraffic]) -> set[_Ends]:
