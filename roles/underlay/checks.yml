@@ -1265,7 +1265,9 @@ checks:
       breaks: [tunnels]
       proof:
         run: &trace_the_flow traceroute -n -U -p {udp_port} -s {from_address} --sport={source_port} -m 5 -q 1 -w 1 {to_address}
-        look_for: &its_routers the routers of this very flow. The peer itself never answers
+        run_for: &at_full_size
+          loss: {large: 'traceroute -n -U -p {udp_port} -s {from_address} --sport={source_port} -m 5 -q 1 -w 1 {to_address} {size_bytes}'}
+        look_for: &its_routers the routers of this very flow, up to where it is dropped. The peer itself never answers
         output: underlay.path_probes
         line: '^flow {to_address} port {source_port} '
       tunnel_map: {fail: lost, pass: pinged}
@@ -1284,9 +1286,9 @@ checks:
     keeps: [vm_ports]
     message:
       - when: loss == 'all' and part == 'racks'
-        text: "{name} is lost: no datagram to udp/{udp_port} gets through on any path"
+        text: "{name} is lost: in at least one direction, no datagram to udp/{udp_port} gets through"
       - when: loss == 'all'
-        text: "{name} passes no datagram to udp/{udp_port}, so its tunnels to other racks carry nothing"
+        text: "{name} passes no datagram to udp/{udp_port}, so tunnels to other racks fail; that holds in at least one direction"
       - when: loss == 'whole_flows'
         text: "{name} drops all packets of some flows, so some connections fail; {flows} probed flows show it"
       - when: loss == 'large'
@@ -1299,14 +1301,20 @@ checks:
         text: Check the routes and uplinks of {name}, and look for a filter there that drops udp/{udp_port}.
       - when: loss == 'large'
         text: Raise the MTU of {name} to {size_bytes} or more, at both ends of each cable.
+      - when: ends_at_leaf
+        text: >-
+          Check {name} for a filter that drops udp/{udp_port}, and the counters of its links to the spines, with each member of a port
+          channel. The flows end before a spine answers, so their trace cannot name the link.
       - when: part in ['switch', 'rack']
-        text: Check the forwarding table, filters and error counters of {name}. If another switch can carry its traffic, drain it meanwhile.
+        text: >-
+          Check the forwarding table and error counters of {name}, and look for a filter that drops udp/{udp_port}. If another switch can
+          carry its traffic, drain it meanwhile.
       - Take {name} out of service, and check the cable and the counters at both ends. If it is a port channel, compare its members.
     report:
       label: faults in the fabric
       caption: packets lost
       breaks: {tunnels: {}, outside: {has_gateway: [true]}}
-      proof: {run: *trace_the_flow, look_for: *its_routers, host: sender}
+      proof: {run: *trace_the_flow, run_for: *at_full_size, look_for: *its_routers, host: sender}
       picture: fabric
     causes:
       other_hosts: hosts
@@ -1321,15 +1329,19 @@ checks:
         when: [{effect: result, in: [timeout, unreachable], or_missing: true}]
       - through: [timeouts]
         because: A session ends if its connection takes the bad path.
-        when: &loses_connections [{cause: loss, in: [all, whole_flows]}]
+        when: [&loses_connections {cause: loss, in: [all, whole_flows, large]}]
+      - checks: [zookeeper.latency, zookeeper.outstanding]
+        join: all
+        because: Every write waits for the servers beyond it.
+        when: [{cause: has_zookeeper, in: [true]}]
       - checks: [zookeeper.mode]
         join: pair
         because: A server stops serving if its connection to the leader takes the bad path.
-        when: [{cause: loss, in: [all, whole_flows]}, {effect: serving, in: [false]}]
+        when: [*loses_connections, {effect: serving, in: [false]}]
       - checks: [underlay.time.sources]
         join: pair
         because: Requests to the time servers cross it too.
-        when: *loses_connections
+        when: [*loses_connections]
 
   - id: underlay.paths.tested
     asserts: The path probes have tested the uplinks of all hosts.

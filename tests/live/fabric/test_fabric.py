@@ -59,7 +59,7 @@ LONG = {
     "healthy routed hosts": Case("routed", {}, []),
     "a spine above routed hosts": Case("routed", {"spine4": [f"{AGENTS} drop"]}, ["spine 10.255.0.4 drops all packets of some flows"]),
     # The leaf's NICs lead to four spines, then to zk2, gw2 and compute3.
-    "an uplink": Case("routed", {"leaf4": on_link("eth7", "drop")}, ["the uplink eth3 of compute3, to switch 10.255.1.4"]),
+    "an uplink": Case("routed", {"leaf4": on_link("eth7", "drop")}, ["the uplink eth3 of compute3 to switch 10.255.1.4"]),
 }
 
 

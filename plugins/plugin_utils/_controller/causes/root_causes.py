@@ -343,7 +343,7 @@ class _Analysis:
             return groups
         members = set(self.index.members(check))
         combined = merge(parts, grouped_by="set", in_common=check)
-        is_already_grouped = len(parts) == 1 and bool(parts[0].grouped_by)
+        is_already_grouped = len(parts) == 1 and (bool(parts[0].grouped_by) or len(parts[0].hosts) > 1)
         if is_already_grouped and not members.issuperset(combined.hosts):
             return groups  # one wider fault, which also affects other hosts, keeps its own title
         findings = tuple(sorted(combined.findings, key=finding_sort_key))

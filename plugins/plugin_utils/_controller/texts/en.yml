@@ -406,13 +406,14 @@ probe:
 # The parts of a routed underlay.
 fabric:
   uplink:
-    - "the uplink {link} of {host}, to switch {leaf}"
+    - "the uplink {link} of {host} to switch {leaf}"
     - "the uplink {link} of {host}"
     - "the uplink of {host} to switch {leaf}"
-  link: ["the link between the leaf {leaf} of {rack} and spine {spine}", "the link between {rack} and spine {spine}"]
+  link: ["the link between the leaf {leaf} of {rack} and spine {spine}", "a link between {rack} and spine {spine}"]
   spine: "spine {address}"
   switch: "switch {address}"
   rack: ["the leaf {leaf} of {rack}", "the leaf of {rack}"]
+  leaf_or_link: "the leaf {leaf} of {rack} or its link to a spine"
   racks: "the route between {one} and {other}"
 
 gap:

@@ -76,6 +76,8 @@ class FabricPart(PathLoss, kw_only=True):
     flows: Annotated[int, "Lossy flows that it explains (count)."] = 0
     hosts: Annotated[list[str], "Inventory names of the hosts behind it, servers included."] = field(default_factory=list)
     vm_ports: Annotated[list[str], "UUIDs of the ports of the running VMs on both sides."] = field(default_factory=list)
+    ends_at_leaf: Annotated[bool, "It is a leaf whose own hosts' flows alone are lost, before they reach a spine."] = False
+    has_zookeeper: Annotated[bool, "A ZooKeeper server is behind it."] = False
     has_gateway: Annotated[bool, "A gateway is on one of its sides."] = False
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
 
@@ -284,6 +286,8 @@ def _fabric_part(fleet: Fleet, fault: Fault, endpoints: Mapping[str, Endpoint], 
         flows=len(fault.flows),
         hosts=sorted(behind),
         vm_ports=_running_vm_ports(fleet, both_sides),
+        ends_at_leaf=_ends_at_leaf(fault),
+        has_zookeeper=any(fleet.by_name[host].is_in("zookeeper") for host in behind),
         has_gateway=any(fleet.by_name[host].is_in("gateway") for host in both_sides),
         size_bytes=probes["size_bytes"] if probes else None,
         udp_port=probes["port"] if probes else None,
@@ -312,10 +316,33 @@ def _name_of(fault: Fault) -> str:
     if kind == "racks":
         return t("fabric.racks", one=names[0], other=names[1])
     if kind == "switch":
-        return t("fabric.spine" if any(flow.spine == names[0] for flow in fault.flows) else "fabric.switch", address=names[0])
-    leaves = {flow.hop(1) for flow in fault.flows if flow.sender.rack == names[0]} - {None}
+        return _name_of_switch(fault)
+    leaves = {leaf for flow in fault.flows for leaf, rack in _leaves_of(flow) if rack == names[0]}
     leaf = leaves.pop() if len(leaves) == 1 else None
     return t("fabric.link", rack=names[0], leaf=leaf, spine=names[1]) if kind == "link" else t("fabric.rack", rack=names[0], leaf=leaf)
+
+
+def _name_of_switch(fault: Fault) -> str:
+    address = fault.part.names[0]
+    if any(flow.spine == address for flow in fault.flows):
+        return t("fabric.spine", address=address)
+    racks = {rack for flow in fault.flows for leaf, rack in _leaves_of(flow) if leaf == address}
+    if len(racks) != 1:
+        return t("fabric.switch", address=address)
+    return t("fabric.leaf_or_link" if _ends_at_leaf(fault) else "fabric.rack", rack=racks.pop(), leaf=address)
+
+
+def _leaves_of(flow: LossyFlow) -> Iterator[tuple[str, str]]:
+    """Yield (address, rack) for the leaves of a flow that replied. A leaf may reply to its own hosts from another address."""
+    if first := flow.hop(1):
+        yield first, flow.sender.rack
+    if flow.last_leaf and flow.receiver.has_several_uplinks:
+        yield flow.last_leaf, flow.receiver.rack
+
+
+def _ends_at_leaf(fault: Fault) -> bool:
+    """Return whether all flows leave a switch's own rack and end there, so that one of its links may as well drop them."""
+    return fault.part.kind == "switch" and all(flow.hop(1) in fault.part.names and not any(flow.hops[1:]) for flow in fault.flows)
 
 
 def _running_vm_ports(fleet: Fleet, hosts: Collection[str]) -> list[str]:
