@@ -282,7 +282,7 @@ commands:
         { for _ in $(seq 32); do connect "$peer" 6699 & done; wait; } | sort | uniq -c
       done
     priority: normal
-    timeout: 15
+    timeout: 30
     cap: 16384
     only_for: [underlay]
     redact: table

@@ -9,9 +9,11 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.fabric_drawing import draw_fabric
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from nova_edits import Edit, record_with, replaced, rewritten
 
+RACK3 = ("compute5", "compute6")
 NEXTHOP_OBJECTS = """### nexthops
 id 42 via fe80::d452:b8ff:fe46:1711 dev eth3 scope link proto zebra
 id 55 via fe80::9445:f2ff:fe10:de08 dev eth1 scope link proto zebra
@@ -99,3 +101,30 @@ def test_a_lost_route_affects_the_vms_of_both_racks(tmp_path: Path) -> None:
 def test_a_bad_path_and_the_sessions_across_it_are_one_cause(name: str, tmp_path: Path) -> None:
     [cause] = causes(analysis_of(name, tmp_path))
     assert cause.startswith("one of several paths")
+
+
+def test_a_lossy_path_to_a_server_is_found_beside_a_limit_on_icmp_elsewhere(tmp_path: Path) -> None:
+    statistics = r"(?s)(172.16.3.13 ping statistics.*?)20 received, 0%"
+    lossy = [replaced(host, "underlay.ping_servers", statistics, r"\g<1>8 received, 60%") for host in RACK3]
+    assert any("172.16.3.13" in cause for cause in causes(analysis_of("icmp-dropped", tmp_path, *lossy)))
+
+
+@pytest.mark.parametrize(
+    ("name", "boxes", "cables"),
+    [("small-mtu", [], [("10.255.0.4", "rack3")]), ("lost-route", ["rack2", "rack3"], []), ("lag-member", ["rack1"], [])],
+)
+def test_the_drawing_marks_the_fault(name: str, boxes: list[str], cables: list[tuple[str, str]], tmp_path: Path) -> None:
+    analysis = analysis_of(f"probed-{name}", tmp_path)
+    [cause] = analysis.diagnosis["causes"]
+    drawing = draw_fabric(cause["findings"][0]["values"])
+    assert [box.name for box in drawing.boxes if box.is_faulty] == boxes
+    assert [(cable.upper.name, cable.lower.name) for cable in drawing.cables if cable.is_faulty] == cables
+    assert not analysis.write_reports()
+    assert '<svg class="fabric"' in (analysis.record.path / "report.html").read_text("utf-8")
+
+
+def test_a_large_fabric_is_drawn_with_the_faulty_uplink_and_a_few_racks() -> None:
+    racks = [f"rack{number}" for number in range(75, 0, -1)]
+    drawing = draw_fabric({"part": "uplink", "place": ["c1", "eth3", ""], "racks": racks, "spines": []})
+    assert [box.name for box in drawing.boxes] == ["routers", "rack73", "rack74", "rack75", "72 other racks", "c1"]
+    assert [(cable.upper.name, cable.lower.caption) for cable in drawing.cables if cable.is_faulty] == [("rack75", "uplink eth3")]

@@ -73,3 +73,22 @@ fabric-upstream-bgpd-stopped:
   exit: 2
   causes: [agent.process.uptime compute3, bgp.session gw1, bgp.session gw2]
   never: [overlay.tunnel.delivery]
+fabric-probed-hosts-limit-icmp:
+  truth: each host accepts five pings a second, and the VMs lose nothing
+  exit: 0
+  says: [UDP gets through]
+fabric-probed-lost-route:
+  truth: rack2's leaf has no route to rack3, so zk2 has also lost its leader
+  exit: 2
+  causes: [underlay.paths.fabric]
+  says: [the route between rack2 and rack3 is lost, ansible compute3]
+fabric-probed-small-mtu:
+  truth: the cable between a leaf of rack3 and the fourth spine has an MTU of 1520, which also slows ZooKeeper
+  exit: 2
+  causes: [underlay.paths.fabric]
+  says: [the link between the leaf 10.255.1.5 of rack3 and spine 10.255.0.4 drops 1550-byte packets, 172.16.1.41 1550]
+fabric-probed-lag-member:
+  truth: one of two members of the link from the leaf 10.255.1.1 to the first spine drops what goes up. No trace gets as far as that spine
+  exit: 2
+  causes: [underlay.paths.fabric]
+  says: [the leaf 10.255.1.1 of rack1 or its link to a spine]

@@ -16,7 +16,7 @@ from ...fleet.underlay.path_probe_plan import Prober
 from ..jobs import Job, RunTestCommand, Step
 from ..state import RunState
 
-_TIMEOUT_S = 15
+_TIMEOUT_S = 30  # datagrams take a few seconds, but a busy host may need most of it for TCP connections that time out
 _SUBJECTS = "fleet.probed_pairs"
 
 
@@ -26,7 +26,7 @@ def probe_paths(run: RunState) -> Iterator[Step]:
     if not plan:
         return
     # A listener ends when its senders have finished. This limit is for a run that is interrupted, or a sender that is cut off.
-    expires_s = time.time() + 2 * _TIMEOUT_S * (1 + run.invocation.fork_batches(len(plan)))
+    expires_s = time.time() + _TIMEOUT_S * (1 + run.invocation.fork_batches(len(plan)))
     token = secrets.randbits(31)
 
     def job(command_id: str, prober: Prober, others: list[str]) -> Job:
