@@ -1264,9 +1264,9 @@ checks:
       caption: packets lost
       breaks: [tunnels]
       proof:
-        run: &trace_the_flow traceroute -n -U -p {udp_port} -s {from_address} --sport={source_port} -m 5 -q 1 -w 1 {to_address}
+        run: &trace_the_flow traceroute -nU -p {udp_port} -s {from_address} --sport={source_port} -m 5 -q 1 {to_address}
         run_for: &at_full_size
-          loss: {large: 'traceroute -n -U -p {udp_port} -s {from_address} --sport={source_port} -m 5 -q 1 -w 1 {to_address} {size_bytes}'}
+          loss: {large: 'traceroute -nU -p {udp_port} -s {from_address} --sport={source_port} -m 5 -q 1 {to_address} {size_bytes}'}
         look_for: &its_routers the routers of this very flow, up to where it is dropped. The peer itself never answers
         output: underlay.path_probes
         line: '^flow {to_address} port {source_port} '

@@ -116,7 +116,8 @@ def test_a_lossy_path_to_a_server_is_found_beside_a_limit_on_icmp_elsewhere(tmp_
 def test_the_drawing_marks_the_fault(name: str, boxes: list[str], cables: list[tuple[str, str]], tmp_path: Path) -> None:
     analysis = analysis_of(f"probed-{name}", tmp_path)
     [cause] = analysis.diagnosis["causes"]
-    drawing = draw_fabric(cause["findings"][0]["values"])
+    values = cause["findings"][0]["values"]
+    drawing = draw_fabric(values["part"], values["place"], values["racks"], values["spines"])
     assert [box.name for box in drawing.boxes if box.is_faulty] == boxes
     assert [(cable.upper.name, cable.lower.name) for cable in drawing.cables if cable.is_faulty] == cables
     assert not analysis.write_reports()
@@ -125,6 +126,6 @@ def test_the_drawing_marks_the_fault(name: str, boxes: list[str], cables: list[t
 
 def test_a_large_fabric_is_drawn_with_the_faulty_uplink_and_a_few_racks() -> None:
     racks = [f"rack{number}" for number in range(75, 0, -1)]
-    drawing = draw_fabric({"part": "uplink", "place": ["c1", "eth3", ""], "racks": racks, "spines": []})
+    drawing = draw_fabric("uplink", ["c1", "eth3", ""], racks, known_spines=[])
     assert [box.name for box in drawing.boxes] == ["routers", "rack73", "rack74", "rack75", "72 other racks", "c1"]
     assert [(cable.upper.name, cable.lower.caption) for cable in drawing.cables if cable.is_faulty] == [("rack75", "uplink eth3")]

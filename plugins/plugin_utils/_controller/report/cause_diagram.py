@@ -140,7 +140,9 @@ class DiagramBuilder:
         """Arrange the diagram."""
         first = self._cause["findings"][0]
         if self._details[first["check"]].picture == "fabric":
-            return Diagram([], [], {}, list(_project_boxes(self._cause)), draw_fabric(first["values"]))
+            values = first["values"]
+            fabric = draw_fabric(values["part"], values["place"], values["racks"], values["spines"])
+            return Diagram([], [], {}, list(_project_boxes(self._cause)), fabric)
         locations = self._locate()
         located = set().union(*locations)
         # A symptom between two faulty hosts would draw one of them twice.

@@ -7,9 +7,8 @@ Only lossy flows are traced, so the spines that lose nothing share one box.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from itertools import product
-from typing import Any
 
 from msgspec import Struct
 
@@ -48,18 +47,17 @@ class FabricDrawing(Struct, frozen=True):
     height: int
 
 
-def draw_fabric(values: Mapping[str, Any]) -> FabricDrawing:
+def draw_fabric(part: str, place: list[str], lossy_racks: Sequence[str], known_spines: Sequence[str]) -> FabricDrawing:
     """Arrange the drawing from a finding's values `part`, `place`, `racks` and `spines` (fleet/underlay/path_probes.py)."""
-    part, place = values["part"], values["place"]
-    spines = _spine_names(values["spines"])
-    racks = _rack_names(values["racks"])
+    spines = _spine_names(known_spines)
+    racks = _rack_names(lossy_racks)
     width = _COLUMN_PX * max(len(spines), len(racks), 2)
     upper = _row(0, spines, width, faulty=place if part == "switch" else ())
-    lower = _row(1, racks, width, faulty=_faulty_racks(values))
+    lower = _row(1, racks, width, faulty=_faulty_racks(part, place, lossy_racks, known_spines))
     boxes = [*upper, *lower]
     cables = [Cable(spine, rack, part == "link" and place == [rack.name, spine.name]) for spine, rack in product(upper, lower)]
     if part == "uplink":
-        rack = next(rack for rack in lower if rack.name == values["racks"][0])
+        rack = next(rack for rack in lower if rack.name == lossy_racks[0])
         host = Box(place[0], t("diagram.uplink", link=place[1] or None), rack.x, rack.y + _ROW_PX)
         boxes.append(host)
         cables.append(Cable(rack, host, is_faulty=True))
@@ -67,12 +65,11 @@ def draw_fabric(values: Mapping[str, Any]) -> FabricDrawing:
     return FabricDrawing(boxes, sorted(cables, key=lambda cable: cable.is_faulty), width, height)
 
 
-def _faulty_racks(values: Mapping[str, Any]) -> Sequence[str]:
+def _faulty_racks(part: str, place: Sequence[str], racks: Sequence[str], spines: Sequence[str]) -> Sequence[str]:
     """Return the racks to mark. A switch that is no spine is a leaf of the rack with the most lossy flows."""
-    part, place = values["part"], values["place"]
-    if part == "switch" and place[0] not in values["spines"]:
-        return list(values["racks"][:1])
-    return list(place) if part in ("rack", "racks") else []
+    if part == "switch" and place[0] not in spines:
+        return racks[:1]
+    return place if part in ("rack", "racks") else []
 
 
 def _spine_names(known: Sequence[str]) -> list[tuple[str, str]]:

@@ -58,7 +58,7 @@ class PingVerdicts(Struct, frozen=True):
 def judge_pings(
     probe_results: ProbeResults,
     pinged_pairs: Iterable[TunnelPair] | None,
-    tunnel_traffic: Sequence[TunnelTraffic] | None,
+    tunnel_traffic: Iterable[TunnelTraffic] | None,
     racks: Mapping[str, str],
 ) -> PingVerdicts:
     """Compare the pairs that have lost many pings with their other packets. A limit on ICMP shows between all hosts of two racks."""
@@ -74,7 +74,7 @@ def judge_pings(
     lossy = {_ends(pair) for pair in with_result if pair.loss != "none"}
     clean = {_ends(pair) for pair in with_result if not pair.by_tcp} - lossy
     misleading = routes_of((losing_many & clean) | (losing_most & probed)) - routes_of(lossy)
-    doubtful = routes_of(losing_most & _delivering_pairs(unfiltered, tunnel_traffic or ())) - routes_of(probed)
+    doubtful = routes_of(losing_most & _delivering_pairs(unfiltered, list(tunnel_traffic or ()))) - routes_of(probed)
     return PingVerdicts(
         probed_hosts=set().union(*probed),
         clean_pairs=clean,
