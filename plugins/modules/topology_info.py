@@ -590,6 +590,7 @@ topology:
           type: dict
           contains: *id005
         error: {description: 'Why lists are missing: no openstacksdk, no credentials, or an error.', type: str}
+        projects: {description: The projects to which the lists were narrowed; empty if they have all., type: list, elements: str}
         is_outage: {description: 'Whether the error is that Neutron did not respond, or returned a server error.', type: bool}
         agents:
           description: Neutron's agents.
@@ -827,6 +828,7 @@ topology:
         objects: {networks: null, subnets: null, routers: null, ports: null, floating_ips: null, security_groups: null,
           security_group_rules: null}
         error: the API host has no credentials for Neutron (clouds.yaml or /root/admin-openrc)
+        projects: []
         is_outage: false
         agents: null
     changes:

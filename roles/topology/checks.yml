@@ -260,7 +260,7 @@ checks:
       Running VMs reach their neighbours, floating IPs and external hosts as their security groups allow, each public address is announced
       and reached from each uplink, gateways share their flow state, and the tables of a network agree.
     not_in_trace: true
-    keeps: [key]
+    keeps: [key, sender]
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
     rests_on: [key, kind, nodes, vm_ports]
@@ -306,6 +306,7 @@ checks:
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
     rests_on: [key, nodes, vm_ports]
+    keeps: [sender]
     where: kind in ['dead_end', 'choice']
     warns_when: problem != '' and len(vm_ports) > 0 and kind == 'dead_end'
     info_when: problem != '' and len(vm_ports) > 0

@@ -118,6 +118,7 @@ commands:
     describes: >-
       Neutron's networks, subnets, routers, ports, floating addresses, agents and the security groups in use, in bulk, just before the
       topology is read. The controller queries Neutron. If it cannot, an API host does, with openstacksdk and root's openrc file or clouds.yaml.
+      For locate and trace, only those of the VMs' projects.
     groups: [api]
     cost: heavy
     script: neutron.sh

@@ -14,7 +14,9 @@ from collections import Counter
 from functools import cache
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, Service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind, Problem
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (
     ResolvedEndpoint,
@@ -121,3 +123,34 @@ def test_the_part_gives_the_answer_of_the_whole(state: str, most_read_whole: int
         assert answer(part, user_query) == expected, user_query
     print(f"\n{state}: {read_whole} of {len(answered + refused)} questions fell back to the whole")
     assert read_whole <= most_read_whole
+
+
+def faults_of(port: str, problems: list[Problem]) -> set[tuple[Kind, str, str]]:
+    """Return the problems that affect a port, without the note about what was not simulated, whose example is arbitrary."""
+    return {(one.kind, one.subject.id, one.text) for one in problems if port in one.vms and one.kind is not Kind.NOT_SIMULATED}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", [1, 2, 3])
+def test_a_broken_vm_gets_the_faults_of_the_whole(seed: int) -> None:
+    rng = random.Random(seed)
+    tree = damaged_tree(rng)
+    whole = read(tree)
+    problems = intent.problems(whole)
+    affected = {rng.choice(problem.vms) for problem in problems if problem.vms}
+    unplugged = {end["port"] for end in all_port_endpoints(whole) if end["kind"] == "vm" and end["troubles"]}
+    ports = sorted(affected | unplugged)
+    read_whole = 0
+    for port in ports:
+        expected = faults_of(port, problems)
+        assert faults_of(port, intent.problems(whole, [port])) == expected, port
+        user_query = UserQuery((port,), ANY)
+        part = read(tree, user_query.names)
+        if needs_whole(part, [user_query]):
+            read_whole += 1
+            continue
+        part.last_changes = {uuid: change for uuid, change in part.last_changes.items() if uuid in whole.last_changes}
+        assert faults_of(port, intent.problems(part, [port])) == expected, port
+        assert answer(part, user_query) == answer(whole, user_query), port
+    print(f"\nseed {seed}: {read_whole} of {len(ports)} broken VMs fell back to the whole")
+    assert read_whole < 0.8 * len(ports)

@@ -9,13 +9,9 @@ from __future__ import annotations
 
 import json
 import lzma
-import runpy
-import sys
+from collections.abc import Sequence
 from pathlib import Path
-from types import SimpleNamespace
-from typing import Any, NamedTuple
-from unittest import mock
-from urllib.parse import parse_qs, urlsplit
+from typing import NamedTuple
 
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
@@ -27,6 +23,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
 from recorded_cloud import Listings
+from simulator.neutron_api import neutron_lists
 
 FOLDER = Path(__file__).resolve().parent / "neutron-real"
 TRUTH = json.loads((FOLDER / "truth.json").read_text())
@@ -53,43 +50,10 @@ def ask(topology: Topology, source: str, destination: str, service: str) -> trac
     return traceroute.ask(topology, build_question(topology, *ends, traffic))
 
 
-class NeutronStandIn:
-    """Stands in for openstacksdk's client. It selects fields as Neutron 13 does, which lists a group's rules only for the field `rules`."""
-
-    def __init__(self, listings: Listings) -> None:
-        self._listings = listings
-
-    def get(self, url: str, raise_exc: bool) -> SimpleNamespace:
-        parts = urlsplit(url)
-        query = parse_qs(parts.query)
-        kind, _slash, identity = parts.path.strip("/").partition("/")
-        if f"/v2.0/{kind}" not in self._listings:  # not recorded
-            return SimpleNamespace(status_code=404)
-        [(name, objects)] = self._listings[f"/v2.0/{kind}"].items()
-        fields = query.get("fields")
-        if identity:
-            body: Any = {name[:-1]: next(_selected(listed, fields) for listed in objects if listed["id"] == identity)}
-            return SimpleNamespace(status_code=200, json=lambda: body)
-        if name == "security_groups" and fields and "rules" not in fields:
-            objects = [{**group, "security_group_rules": []} for group in objects]
-        projects = query.get("tenant_id")
-        body = {name: [_selected(listed, fields) for listed in objects if not projects or listed["tenant_id"] in projects]}
-        return SimpleNamespace(status_code=200, json=lambda: body)
-
-
-def _selected(listed: dict[str, Any], fields: list[str] | None) -> dict[str, Any]:
-    return {field: value for field, value in listed.items() if not fields or field in fields}
-
-
-def neutron_lists(listings: Listings) -> str:
-    """Return the output of the collector's neutron_lists.py for these listings."""
-    with mock.patch.dict(sys.modules, openstack=mock.Mock(), keystoneauth1=mock.Mock()):
-        program = runpy.run_path(str(recorded_cloud.ROLES / "topology/files/neutron_lists.py"))
-    return program["listing"](SimpleNamespace(network=NeutronStandIn(listings)))
-
-
-def write_record(listings: Cloud, path: Path, snapshot: list[Output] | None = None, generation: str = "v5") -> Record:
-    """Write a record of the cloud, whose topology comes from the API unless an NSDB snapshot is given."""
+def write_record(
+    listings: Cloud, path: Path, snapshot: list[Output] | None = None, generation: str = "v5", names: Sequence[str] = ()
+) -> Record:
+    """Write a record of the cloud, whose topology comes from the API unless an NSDB snapshot is given. `names` narrow Neutron's lists."""
     hosts = listings.midonet["/hosts"]
     groups = {host["name"]: ["gateway" if host["name"].startswith("gw") else "compute"] for host in hosts} | {"api1": ["api"]}
     record = Record.create(path, {"kind": "troubleshoot", "hosts": {name: {"groups": groups[name]} for name in groups}})
@@ -100,7 +64,7 @@ def write_record(listings: Cloud, path: Path, snapshot: list[Output] | None = No
     record.write_host_output("api1", ["api"], 1, "complete", "", topology, generation=generation)
     if not listings.neutron:
         return record
-    lists = Output("topology.neutron", 2, exit_code=0, stdout=f"{neutron_lists(listings.neutron)}### changing\n")
+    lists = Output("topology.neutron", 2, exit_code=0, stdout=f"{neutron_lists(listings.neutron, names)}### changing\n")
     record.write_host_output("api1", ["api"], 2, "complete", "", Pseudonymiser(b"key").scrub_all([lists], recorded_cloud.COMMANDS, 30))
     return record
 

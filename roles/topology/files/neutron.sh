@@ -35,7 +35,8 @@ cd / || exit
 of_client=$(sed -n '1s/^#! *\([^ ]*python[0-9.]*\).*/\1/p' "$(command -v openstack)" 2>/dev/null)
 for python in "$of_client" python3 python2; do
   command -v "$python" >/dev/null || continue
-  "$python" -B -u -W ignore -c "$(include neutron_lists.py)"
+  # shellcheck disable=SC2086,SC2154  # a list of words, which run/nsdb_partial_read.py sets
+  "$python" -B -u -W ignore -c "$(include neutron_lists.py)" $neutron_question
   # Exit code 69: this Python has no usable openstacksdk.
   [ $? = 69 ] || exit 0
 done

@@ -3,13 +3,18 @@
 """Print Neutron's lists as JSON, each under "### NAME", with one login for all. Runs on Python 2.7 and 3.
 
 The controller calls listing() with a login of its own. As a program, it exits with 69 if this Python has no usable openstacksdk.
+Its arguments are the endpoints of a user's query, as UTF-8 in hexadecimal. If there are any, only their projects are listed.
 """
 
 from __future__ import absolute_import, division, print_function
 
+import binascii
 import collections
 import json
 import os
+import re
+import socket
+import struct
 import sys
 
 try:
@@ -23,6 +28,16 @@ provider:network_type agent_type host alive floating_ip_address fixed_ip_address
 port_security_enabled allowed_address_pairs routes external_gateway_info cidr gateway_ip enable_dhcp host_routes dns_nameservers
 allocation_pools revision_number""".split()
 SELECTION = "fields=" + "&fields=".join(FIELDS)
+VALUES_PER_REQUEST = 100
+MOST_PROJECTS = 8  # an address that more projects use is ambiguous anyway
+IPV4 = re.compile(r"\d+\.\d+\.\d+\.\d+\Z")
+# The collections and filters that find the objects with a name, by the form of the name.
+SEARCHES = (
+    (re.compile(r"[0-9a-f-]{36}\Z"), [("ports", "id"), ("ports", "device_id")]),
+    (IPV4, [("ports", "fixed_ips=ip_address"), ("floatingips", "floating_ip_address")]),
+    (re.compile(r"([0-9a-f]{2}:){5}[0-9a-f]{2}\Z"), [("ports", "mac_address")]),
+    (re.compile(r"[\w.-]+\Z"), [("ports", "name")]),
+)
 
 
 class NotListed(Exception):
@@ -71,6 +86,72 @@ def get_all(neutron, kind, query=SELECTION):
     return objects
 
 
+def get_matching(neutron, kind, field, values, query=SELECTION):
+    """Return the objects of a collection whose field has one of the values. Without values, Neutron would return all."""
+    values = sorted(set(filter(None, values)))
+    objects = []
+    for start in range(0, len(values), VALUES_PER_REQUEST):
+        filters = "".join("&%s=%s" % (field, value) for value in values[start : start + VALUES_PER_REQUEST])
+        objects += get_all(neutron, kind, query + filters) or []
+    return objects
+
+
+def is_in_a_subnet(neutron, address):
+    """Return whether an IPv4 address is in any of Neutron's subnets."""
+
+    def bits(text):
+        return struct.unpack("!I", socket.inet_aton(text))[0]
+
+    prefixes = (subnet["cidr"].split("/") for subnet in get_all(neutron, "subnets", "fields=cidr&ip_version=4") or ())
+    return any((bits(network) ^ bits(address)) >> (32 - int(length)) == 0 for network, length in prefixes)
+
+
+def projects_of(neutron, names):
+    """Return the projects that own the ports and floating IPs with these names, or an empty set if that does not narrow the lists.
+
+    A name that Neutron does not know may belong to any project in MidoNet, unless it is an address outside the cloud.
+    """
+    projects = set()
+    for name in names:
+        searches = next((searches for form, searches in SEARCHES if form.match(name)), ())
+        found = [entry for kind, field in searches for entry in get_matching(neutron, kind, field, [name], "fields=tenant_id")]
+        owners = {entry["tenant_id"] for entry in found if entry.get("tenant_id")}
+        is_outside = IPV4.match(name) and not found and not is_in_a_subnet(neutron, name)
+        if not owners and not is_outside:
+            return set()
+        projects |= owners
+    return projects if len(projects) <= MOST_PROJECTS else set()
+
+
+def lists_of_projects(neutron, projects):
+    """Return the objects of some projects by list name, with the shared and external networks that they use, and the routers on those."""
+
+    def own(kind):
+        return get_matching(neutron, kind, "tenant_id", projects)
+
+    def merged(*lists):
+        return list({entry["id"]: entry for entries in lists for entry in entries}.values())
+
+    ports, routers, networks = own("ports"), own("routers"), own("networks")
+    # A router's gateway port belongs to no project.
+    ports = merged(ports, get_matching(neutron, "ports", "device_id", (router["id"] for router in routers)))
+    foreign = {port["network_id"] for port in ports} - {network["id"] for network in networks}
+    interfaces = get_matching(neutron, "ports", "network_id", foreign, SELECTION + "&device_owner=network:router_interface")
+    foreign_routers = {port["device_id"] for port in interfaces} - {router["id"] for router in routers}
+    ports = merged(ports, get_matching(neutron, "ports", "device_id", foreign_routers))
+    networks = merged(networks, get_matching(neutron, "networks", "id", (port["network_id"] for port in ports)))
+    return collections.OrderedDict(
+        [
+            ("projects", [{"id": project} for project in sorted(projects)]),
+            ("networks", networks),
+            ("subnets", get_matching(neutron, "subnets", "network_id", (network["id"] for network in networks))),
+            ("ports", ports),
+            ("floating_ips", own("floatingips")),
+            ("routers", routers + get_matching(neutron, "routers", "id", foreign_routers)),
+        ]
+    )
+
+
 def groups_in_use(neutron, ports):
     """Fetch the security groups of these ports, with their rules, without making Neutron create a default group.
 
@@ -98,15 +179,19 @@ def groups_in_use(neutron, ports):
     return list(groups.values())
 
 
-def all_lists(neutron):
+def all_lists(neutron, names=()):
     """Fetch Neutron's objects, and return them by list name, with None for a list that this Neutron does not have.
+
+    If `names` narrow them to some projects, the list "projects" says which.
 
     Raises:
         NotListed: Neutron returns an error, or the user lacks the admin role.
     """
-    lists = collections.OrderedDict()
+    projects = projects_of(neutron, names)
+    lists = lists_of_projects(neutron, projects) if projects else collections.OrderedDict()
     for name in ("networks", "subnets", "ports", "floating_ips", "routers", "agents"):
-        lists[name] = get_all(neutron, name.replace("_", ""))
+        if name not in lists:
+            lists[name] = get_all(neutron, name.replace("_", ""))
     ports = lists["ports"] or []
     # Neutron hides this field from users who can only see their own project.
     if any("binding:host_id" not in port for port in ports):
@@ -117,14 +202,14 @@ def all_lists(neutron):
     return lists
 
 
-def listing(connection):
+def listing(connection, names=()):
     """Fetch all lists over an openstacksdk connection, and return them as text: for each, a line "### NAME" and a line of JSON.
 
     Raises:
         NotListed: Neutron cannot be reached or does not list everything. Other errors of openstacksdk are passed on.
     """
     try:
-        lists = all_lists(connection.network)
+        lists = all_lists(connection.network, names)
     except (exceptions.ConnectFailure, exceptions.ConnectTimeout, exceptions.DiscoveryFailure):
         raise NotListed("Neutron does not respond")
     except exceptions.EndpointNotFound:
@@ -135,7 +220,7 @@ def listing(connection):
 
 if __name__ == "__main__":
     try:
-        sys.stdout.write(listing(log_in()))
+        sys.stdout.write(listing(log_in(), [binascii.unhexlify(name).decode("utf-8", "replace") for name in sys.argv[1:]]))
     except NotListed as error:
         sys.exit(str(error))
     except Exception as error:

@@ -8,8 +8,8 @@ bindings and taps, but not their paths.
 """
 
 from nsdb_fields import KINDS_IN_EVERY_PART
-from nsdb_kinds import NEUTRON, V5_BY_NAME
-from nsdb_objects import Objects, is_uuid, texts_in
+from nsdb_kinds import V5_BY_NAME
+from nsdb_objects import Batch, Objects, is_uuid, texts_in
 from nsdb_search import IPV4, Search, covers, names_in
 
 WHOLE_KINDS = ("Host", "HostAlive", "TunnelZone") + KINDS_IN_EVERY_PART
@@ -41,11 +41,11 @@ class PartialSnapshot(object):
 
     Args:
         names: The endpoints as the user named them, such as addresses, names or UUIDs.
-        with_copies: Whether to read all of MidoNet's copies of Neutron objects as well.
+        copies: Further copies of Neutron's objects to read: by kind, their UUIDs, or None for all.
     """
 
-    def __init__(self, journal, tree, names, with_copies):
-        self.with_copies = with_copies
+    def __init__(self, journal, tree, names, copies):
+        self.copies = copies
         self.objects = Objects(journal, tree)
         self.question = {name.strip().lower() for name in names}
         self.names = set(map(name_to_search, self.question))
@@ -100,9 +100,16 @@ class PartialSnapshot(object):
         for kind_name, related in SERVICES.items():
             if objects.printed[kind_name]:
                 self.print_whole(related)
-        if self.with_copies:
-            self.print_whole([name for name, _folder, _classes, _others in NEUTRON])
+        self.print_copies()
         self.is_finished = True
+
+    def print_copies(self):
+        """Print the wanted copies of Neutron's objects, but not what they refer to."""
+        for kind_name, uuids in sorted(self.copies.items()):
+            if uuids is None:
+                self.print_whole([kind_name])
+            else:
+                self.objects.print_batch(Batch(kind_name, uuids, is_needed=True))
 
     def print_whole(self, kind_names):
         """Print every node of these kinds, and record that the kinds are complete."""

@@ -9,6 +9,7 @@ SERVER      the server to query if the host's configuration names none
 GENERATION  legacy, v5 or - (unknown)
 NAME...     the endpoints of a user's query, as UTF-8 in hexadecimal. If any are given, only their part of a 5.x topology is read
 +copies     in a partial read, read all copies of Neutron's objects too
++KIND:UUID,... in a partial read, read these copies too
 +root       read nothing, and print only the generation and the root that this host uses
 
 $ZOO_CFG names the configuration of this host's own server, if it has one.
@@ -25,6 +26,7 @@ import struct
 import sys
 import time
 
+from nsdb_kinds import NEUTRON
 from nsdb_output import INCOMPLETE, NEEDS_MORE_TIME, Journal, give_up
 from nsdb_part import PartialSnapshot
 from nsdb_servers import by_preference, why_unfit
@@ -44,14 +46,14 @@ class Reader(object):
         deadline: The Unix time by which the read must end.
         generation: "v5", "legacy", or "-" if unknown.
         names: The endpoints for a partial read. If empty, the full topology is read.
-        with_copies: Whether a partial read includes all copies of Neutron's objects.
+        copies: The copies of Neutron's objects that a partial read includes, as for PartialSnapshot.
     """
 
-    def __init__(self, deadline, generation, names, with_copies=False):
+    def __init__(self, deadline, generation, names, copies):
         self.deadline = deadline
         self.generation = generation
         self.names = names
-        self.with_copies = with_copies
+        self.copies = copies
         self.journal = Journal()
         self.snapshot = None
 
@@ -83,7 +85,15 @@ class Reader(object):
             return self.snapshot or FullSnapshot(self.journal, tree)
         if self.snapshot:
             self.snapshot.withdraw()
-        return PartialSnapshot(self.journal, tree, self.names, self.with_copies)
+        return PartialSnapshot(self.journal, tree, self.names, self.copies)
+
+
+def wanted_copies(query):
+    """Return {kind: UUIDs, or None for all} for the copies of Neutron's objects that the words of a query ask for."""
+    if WITH_COPIES in query:
+        return {name: None for name, _folder, _classes, _others in NEUTRON}
+    lists = (word[1:].split(":") for word in query if word.startswith("+"))
+    return {kind_name: uuids.split(",") for kind_name, uuids in lists}
 
 
 def main(seconds, own_server="", generation="-", *query):
@@ -94,8 +104,8 @@ def main(seconds, own_server="", generation="-", *query):
     if ONLY_ROOT in query:
         Journal().add_notice({"type": generation, "name": setting("root_key")})
         return 0
-    names = [binascii.unhexlify(name).decode("utf-8", "replace") for name in query if name != WITH_COPIES]
-    reader = Reader(time.time() + float(seconds), generation, names, WITH_COPIES in query)
+    names = [binascii.unhexlify(name).decode("utf-8", "replace") for name in query if not name.startswith("+")]
+    reader = Reader(time.time() + float(seconds), generation, names, wanted_copies(query))
     servers = (setting("zookeeper_hosts") or own_server).replace(",", " ").split()
     problems = []
     for server in by_preference(servers):

@@ -5,8 +5,11 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Sequence
 
 from simulator.model import Fleet
+from simulator.neutron_api import neutron_lists
+from simulator.tenants import Row
 
 Rows = list[dict[str, object]]
 
@@ -34,6 +37,20 @@ def tenants_lists(fleet: Fleet) -> str:
     parts["security_group_rules"] = [rule | {"ethertype": rule["ethertype"].replace("ip", "IP")} for rule in rules]
     parts["security_groups"] = groups
     return _printed(parts)
+
+
+def lists_for(fleet: Fleet, names: Sequence[str]) -> str:
+    """Render the lists that the collector fetches from a public cloud for the endpoints of a query."""
+
+    def with_rules(group: Row) -> Row:
+        rules = [rule | {"ethertype": rule["ethertype"].replace("ip", "IP")} for rule in group["security_group_rules"]]
+        return group | {"security_group_rules": rules}
+
+    lists = {kind.replace("_", ""): fleet.neutron[kind] for kind in ("networks", "routers", "floating_ips")}
+    lists["subnets"] = [{"ip_version": 4} | subnet for subnet in fleet.neutron["subnets"]]
+    lists["ports"] = [{"binding:host_id": ""} | port for port in fleet.neutron["ports"]]
+    lists["security_groups"] = list(map(with_rules, fleet.neutron["security_groups"]))
+    return neutron_lists({f"/v2.0/{name.replace('_', '-')}": {name: rows} for name, rows in lists.items()}, names)
 
 
 def _printed(parts: dict[str, Rows]) -> str:

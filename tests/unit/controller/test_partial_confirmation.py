@@ -10,6 +10,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.an
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_results import (
     apply_new_rounds,
 )
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.confirmation import unconfirmed
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.confirmation.rounds import Confirmation, RoundPlan
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
@@ -113,3 +114,25 @@ def test_a_part_is_read_only_if_it_can_settle_everything(more, reads_part, tmp_p
 def test_an_old_release_is_read_whole(tmp_path):
     record = write.write(generate.fleet(4, "legacy", 1, ("S29",), laid=())[0], tmp_path / "record")
     assert confirmation_of(record).plan_next_round(record, record.hosts()).partial_read_ids == []
+
+
+def without_a_nat_rule(fleet_state: simulate.FleetState) -> write.StoredTopology:
+    stored = write.StoredTopology(fleet_state)
+    rules = stored.api.objects["rules"]
+    rules.remove(next(rule for rule in reversed(rules) if rule["type"] == "dnat"))
+    return stored
+
+
+@pytest.mark.parametrize(("is_mended", "reads", "statuses"), [(False, ["part"], ["fail"]), (True, ["part", "whole"], ["info"])])
+def test_a_part_confirms_a_fault_of_the_topology_but_cannot_clear_it(is_mended, reads, statuses, tmp_path, monkeypatch):
+    monkeypatch.setattr(unconfirmed, "is_consistent_snapshot", lambda _topology: False)
+    fleet_state = cloud({})
+    broken = without_a_nat_rule(fleet_state)
+    record = write.write(fleet_state, tmp_path / "record", stored=broken)
+    analysis, planned = Analysis(record), []
+    while plan := analysis.confirmation().plan_next_round(record, record.hosts()):
+        planned.append("part" if plan.partial_read_ids else "whole")
+        assert 0 < len(analysis.confirmation().ports_to_verify) < 5
+        collect_round(record, plan, fleet_state, stored=None if is_mended else broken)
+        analysis.refresh()
+    assert (planned, [finding.status for finding in analysis.findings.reported("topology.translation")]) == (reads, statuses)

@@ -31,7 +31,7 @@ from ....module_utils._host.underlay import path_probes
 from ....module_utils._host.underlay.watch import COMMAND as WATCH_COMMAND
 from ....module_utils._host.underlay.watch import TUNNEL_COMMAND
 from ..analysis.host_facts import facts_of, subsystem_of
-from ..analysis.vm_names import LIBVIRT_COMMAND, vms_on
+from ..analysis.vm_names import LIBVIRT_COMMAND, running_vm_ids, vms_on
 from ..fleet import Host, watch
 from ..fleet.agent.packet_processing import WATCH_LIMIT_S, needs_watch
 from ..inventory.nova_vms import NovaVm
@@ -313,13 +313,16 @@ def _list_vms(host: TaskHost, job: jobs.ListVms) -> jobs.Result:
     """
     commands = host.commands(LIBVIRT_COMMAND)
     collected = host.run_with_retry(commands)
-    vms, is_complete = vms_on(host.name, {(output.command_id, output.round): output for output in collected.outputs})
+    outputs = {(output.command_id, output.round): output for output in collected.outputs}
+    vms, is_complete = vms_on(host.name, outputs)
     queried = " ".join(job.names)
 
     def may_match(vm: NovaVm) -> bool:
         return any(word.lower() in queried for word in (vm["id"], vm["name"], vm["project"]) if word)
 
-    return jobs.Result(vms=list(filter(may_match, vms)), has_all_vms=is_complete and bool(commands) and collected.state in COLLECTED)
+    matches = list(filter(may_match, vms))
+    running = [uuid for uuid in running_vm_ids(outputs) if uuid in queried] if matches else []
+    return jobs.Result(vms=matches, running=running, has_all_vms=is_complete and bool(commands) and collected.state in COLLECTED)
 
 
 def adapt_to_playbook(commands: list[Command], playbook: Playbook) -> list[Command]:

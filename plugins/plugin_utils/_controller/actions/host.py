@@ -250,9 +250,9 @@ def _merge_retry(first: HostOutput, retry: HostOutput, repeated: list[Command]) 
     return HostOutput("partial" if reason else "complete", reason, tuple(outputs.values()), clock, first.generation or retry.generation)
 
 
-def list_neutron_on_controller(command: Command, options: HostOptions) -> Output:
+def list_neutron_on_controller(command: Command, options: HostOptions, names: Sequence[str] = ()) -> Output:
     """List Neutron's objects with the controller's credentials, and return the result as the redacted output of `command`."""
-    output = neutron.list_on_controller(command)
+    output = neutron.list_on_controller(command, names)
     if not output.stdout:  # the listing failed; redaction would mistake parts of our own error message for credentials
         return output
     return redact(HostOutput("complete", outputs=(output,)), [command], options).outputs[0]

@@ -12,17 +12,21 @@ import json
 import runpy
 import time
 import warnings
+from collections.abc import Sequence
 from dataclasses import asdict
+from functools import partial
 from typing import Any
 
 from ....module_utils._host.collector.command import Command, Output
+from ....module_utils._host.parsing.sections import sections
+from ....module_utils._host.topology import neutron_list
 from ..analysis import layers
 from ..inventory.client import ApiError
 from ..inventory.login import has_openstack_settings, query_openstack
 from ..record.record import Record
 from ..run.topology_readers import NEUTRON_COMMAND
 from ..texts import t
-from ..topology.sources.neutron import error_of
+from ..topology.sources.neutron import PROJECTS, error_of
 from .current_run import chosen_cloud, private_file, write_private
 
 
@@ -39,9 +43,14 @@ class NeutronListCache:
         """Store the redacted output of the Neutron listing, whether it succeeded or failed."""
         write_private(self._file, json.dumps(asdict(output)).encode())
 
-    def has_succeeded(self) -> bool:
-        """Return whether a complete listing of Neutron's objects is stored."""
-        return self._file.exists() and is_complete_listing(self._read())
+    def listed_ids(self) -> dict[str, list[str]] | None:
+        """Return the UUIDs in each stored list, or None unless a complete listing is stored. Those of all projects are left out."""
+        if not self._file.exists() or not is_complete_listing(output := self._read()):
+            return None
+        texts = {section.name: section.text for section in sections(output.stdout) if section.name}
+        if PROJECTS not in texts:
+            return {name: [] for name in texts}
+        return {name: [entry["id"] for entry in neutron_list.parse(text).data] for name, text in texts.items()}
 
     def take(self) -> Output | None:
         """Remove and return the stored output, which may be a failed listing; None if nothing is stored."""
@@ -62,10 +71,11 @@ def combine_failures(controller_output: Output, host_output: Output) -> Output:
     return _failed_listing("; ".join(distinct_reasons))
 
 
-def list_on_controller(command: Command) -> Output:
+def list_on_controller(command: Command, names: Sequence[str] = ()) -> Output:
     """List Neutron's objects from the controller, and return the unredacted output that `command` would give on a host.
 
     The command's timeout and size limit apply. If there are no credentials or the query fails, stdout is empty and stderr says why.
+    If there are `names` of endpoints, only their projects are listed.
     """
     cloud = chosen_cloud()
     if not has_openstack_settings(cloud):
@@ -74,7 +84,7 @@ def list_on_controller(command: Command) -> Output:
     try:
         with warnings.catch_warnings():
             warnings.simplefilter("ignore")  # keep openstacksdk's warnings off the screen
-            text = query_openstack(cloud, command.timeout_s, "listing Neutron's objects", _run_listing_script)
+            text = query_openstack(cloud, command.timeout_s, "listing Neutron's objects", partial(_run_listing_script, names))
     except ApiError as error:
         return _failed_listing(str(error))
     if len(text) > command.cap_bytes:
@@ -82,7 +92,7 @@ def list_on_controller(command: Command) -> Output:
     return Output(command.id, exit_code=0, stdout=text, duration_ms=round(1000 * (time.monotonic() - began_s)))
 
 
-def _run_listing_script(connection: Any) -> str:
+def _run_listing_script(names: Sequence[str], connection: Any) -> str:
     """Run the topology role's neutron_lists.py in this process with an openstacksdk connection, and return its listing.
 
     Raises:
@@ -90,7 +100,7 @@ def _run_listing_script(connection: Any) -> str:
     """
     program = runpy.run_path(str(layers.role_file("topology", "files", "neutron_lists.py")))
     try:
-        return str(program["listing"](connection))
+        return str(program["listing"](connection, names))
     except program["NotListed"] as error:
         raise ApiError(str(error)) from None
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import dataclasses
 import time
+from collections.abc import Sequence
 from typing import Literal
 
 from msgspec.structs import replace
@@ -50,12 +51,12 @@ class TopologyReader:
         neutron_cache = neutron.NeutronListCache(record)
         if progress.wants_neutron_before(source) and not replay_path:
             progress.wants_neutron = False
-            self._list_neutron(host.with_double_deadline())
+            self._list_neutron(host.with_double_deadline(), self._user_queries(host, progress) if source == "part" else [])
 
         if progress.should_try(host.name, source) and not record.failed_to_respond(host.name):
             match source:
                 case "part" | "nsdb":
-                    self._read_as_client(host.with_double_deadline(), source, progress, with_copies=neutron_cache.has_succeeded())
+                    self._read_as_client(host.with_double_deadline(), source, progress, neutron_cache.listed_ids())
                 case "api":
                     self._read_api(host, progress)
                 case _:
@@ -91,15 +92,17 @@ class TopologyReader:
         ]
         record.add_evidence(host.name, host.run(host.commands(*missing_ids)).outputs)
 
-    def _list_neutron(self, host: TaskHost) -> None:
-        """List Neutron's objects, and cache the listing or its error until the topology has been read.
+    def _list_neutron(self, host: TaskHost, user_queries: Sequence[UserQuery]) -> None:
+        """List Neutron's objects, or those that some queries need, and cache the listing or its error until the topology has been read.
 
         The controller tries first. If it fails and `host` is an API host, that host tries with its own credentials.
         """
-        commands = host.commands(topology_readers.NEUTRON_COMMAND)
+        names = [name for user_query in user_queries for name in user_query.names_in_neutron]
+        commands = [nsdb_partial_read.restrict_listing(command, names) for command in host.commands(topology_readers.NEUTRON_COMMAND)]
         if not commands:
             return
-        output = list_neutron_on_controller(commands[0], host.options)
+        started = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())  # by the controller's clock, whoever lists
+        output = list_neutron_on_controller(commands[0], host.options, names)
         if not neutron.is_complete_listing(output) and "api" in host.groups:
             collected = host.run(commands)
             if collected.state not in COLLECTED and not self._record.host(host.name).rounds:
@@ -110,7 +113,7 @@ class TopologyReader:
             else:
                 host_output = Output(topology_readers.NEUTRON_COMMAND, state="not_run", reason=f"{host.name}: {collected.reason}")
             output = host_output if neutron.is_complete_listing(host_output) else neutron.combine_failures(output, host_output)
-        neutron.NeutronListCache(self._record).keep(output)
+        neutron.NeutronListCache(self._record).keep(dataclasses.replace(output, started=started))
 
     def _read_api(self, host: TaskHost, progress: topology_readers.Progress) -> None:
         """Read the topology from the REST API on this host, save it, and note the attempt in `progress`.
@@ -135,7 +138,7 @@ class TopologyReader:
             host.action.note(plain(t("progress.api_stands_in", why=progress.nsdb_failure)))
 
     def _read_as_client(
-        self, host: TaskHost, source: topology_readers.Source, progress: topology_readers.Progress, with_copies: bool
+        self, host: TaskHost, source: topology_readers.Source, progress: topology_readers.Progress, listed: dict[str, list[str]] | None
     ) -> None:
         """Read NSDB as a ZooKeeper client on this host, save the output, and note the attempt in `progress`.
 
@@ -143,13 +146,13 @@ class TopologyReader:
 
         Args:
             source: "nsdb" to read everything, or "part" for only the objects around the VMs or ports being examined.
-            with_copies: Include NSDB's copies of all Neutron objects in a partial read, for comparison with Neutron.
+            listed: The UUIDs that Neutron has listed, whose copies a partial read includes.
         """
         user_queries = self._user_queries(host, progress) if source == "part" else []
         if source == "part" and not user_queries:
             return
         commands = [
-            nsdb_partial_read.restrict_to_queries(command, user_queries, with_copies)
+            nsdb_partial_read.restrict_to_queries(command, user_queries, listed)
             for command in host.commands(topology_readers.NSDB_COMMAND)
         ]
         outputs = host.add_to_round_1(self._record, host.run(commands)) if commands else ()

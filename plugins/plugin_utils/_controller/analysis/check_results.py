@@ -114,7 +114,7 @@ def apply_new_rounds(confirmation: Confirmation, facts: Facts, check_config: Che
     known_names = facts.topology.directory
     nova_states = dict(facts.record.run.lookup.states)
     for number, round_record in enumerate(round_records, start=1):
-        facts = facts.updated_by_round(round_record)
+        facts = facts.updated_by_round(round_record, confirmation.ports_to_verify)
         nova_states |= round_record.run.lookup.states
         if number <= confirmation.rounds_done:
             continue

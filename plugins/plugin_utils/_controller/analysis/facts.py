@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from functools import cache, cached_property, partial
 from typing import Any, TypeVar
 
@@ -21,7 +21,7 @@ from ..diagnosis.verdict import gap
 from ..fleet import probe_failures
 from ..fleet.index import Fleet, index_hosts
 from ..fleet.redundancy_groups import providers, redundancy_groups
-from ..fleet.topology.problems import recent_changes
+from ..fleet.topology.problems import Focus, recent_changes
 from ..fleet.topology.vms import all_vms, hosts_with_unknown_vms
 from ..model import Function, RedundancyGroup, Vm, crash_text
 from ..record.commands import with_labels
@@ -84,6 +84,7 @@ class Facts:
         initial_record: The record of the first collection, even if `record` is that of a confirmation round.
         refreshed_hosts: After a confirmation round, the names of the hosts whose facts it refreshed.
         hosts_before_refresh: The facts of those hosts before that round.
+        focus: The VMs whose intents are verified.
         evaluations: The checks evaluated so far, by ID, so that a second pass evaluates only the remaining ones.
     """
 
@@ -96,6 +97,7 @@ class Facts:
         self.record = record
         self._is_confirmation = is_confirmation
         self.initial_record = record
+        self.focus = Focus(record.run.focus)
 
     @cached_property
     def hosts(self) -> list[fleet.Host]:
@@ -115,14 +117,18 @@ class Facts:
             topology.history = topology_of(self.initial_record).history
         return topology
 
-    def updated_by_round(self, round_record: Record) -> Facts:
+    def updated_by_round(self, round_record: Record, ports_in_question: Collection[str] = ()) -> Facts:
         """Return new facts that combine these with the output of a confirmation round.
 
         A host keeps its earlier facts unless the round returned a complete list of its network links.
+
+        Args:
+            ports_in_question: The UUIDs of the ports whose intents need to be verified again; empty for the same as at first.
         """
         later = Facts(round_record, is_confirmation=True)
         refreshed = {host.name: host for host in later._hosts_as_collected if host.lists_all("links")}
         later.initial_record = self.initial_record
+        later.focus = Focus(self.initial_record.run.focus or ports_in_question, is_recheck=True)
         later.hosts_before_refresh = [host for host in self.hosts if host.name in refreshed]
         later.refreshed_hosts = set(refreshed)
         later._hosts_as_collected = [probe_failures.keep_probes(refreshed.get(host.name, host), host) for host in self.hosts]
@@ -148,7 +154,9 @@ class Facts:
         verifier = partial(find_violations, self.record, self.initial_record)
         is_limited = bool(self.initial_record.run.left_out)
         racks = {name: planned.labels.get("rack", "") for name, planned in self.initial_record.run.hosts.items()}
-        return fleet.FleetFacts(self.hosts, self.topology, self.errors, verifier=verifier, is_limited=is_limited, rack_labels=racks)
+        return fleet.FleetFacts(
+            self.hosts, self.topology, self.errors, verifier=verifier, focus=self.focus, is_limited=is_limited, rack_labels=racks
+        )
 
     @cached_property
     def overview(self) -> HostOverview:

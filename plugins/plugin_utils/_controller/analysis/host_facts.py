@@ -108,8 +108,9 @@ def _reader_key(record: Record, host: str) -> object:
 
 
 def _may_have_read_topology(record: Record, host: str) -> bool:
-    """Return whether the host is an API host, or has a file of topology output in the record."""
-    return "api" in record.planned(host).groups or evidence_file_of(_SNAPSHOT_COMMAND) in record.evidence_files(record.directory(host))
+    """Return whether the host is an API host that the run has contacted, or has a file of topology output in the record."""
+    is_contacted_api_host = "api" in record.planned(host).groups and (record.was_contacted(host) or not record.run.playbook.vm_options)
+    return is_contacted_api_host or evidence_file_of(_SNAPSHOT_COMMAND) in record.evidence_files(record.directory(host))
 
 
 def facts_of_hosts(record: Record, errors: list[str]) -> Iterator[facts.HostFacts]:

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
+
 from ..fleet.topology.problems import TopologyProblem, verify
 from ..record.cache import Cache
 from ..record.record import Record
@@ -18,14 +20,15 @@ def is_large_run(record: Record, topology: Topology) -> bool:
     return record.run.playbook.collects and len(topology.ports) >= LARGE_CLOUD_PORTS
 
 
-def find_violations(snapshot: Record, run: Record, topology: Topology) -> list[TopologyProblem]:
+def find_violations(snapshot: Record, run: Record, topology: Topology, focus: Collection[str]) -> list[TopologyProblem]:
     """Return the intent violations in a topology snapshot, from the record's cache if possible.
 
     Args:
         snapshot: The record that `topology` comes from: either `run` or one of its confirmation rounds.
         run: The main record of the run.
+        focus: The UUIDs of the ports whose violations are wanted; empty for all.
     """
-    return violations_cache(snapshot, run).get_or_compute(lambda: verify(topology))
+    return violations_cache(snapshot, run, focus).get_or_compute(lambda: verify(topology, focus))
 
 
 def is_verified(record: Record) -> bool:
@@ -33,8 +36,8 @@ def is_verified(record: Record) -> bool:
     return violations_cache(record, record).read() is not None
 
 
-def violations_cache(snapshot: Record, run: Record) -> Cache[list[TopologyProblem]]:
+def violations_cache(snapshot: Record, run: Record, focus: Collection[str] = ()) -> Cache[list[TopologyProblem]]:
     """Return the cache of intent violations in `snapshot`, which is either the record `run` or one of its confirmation rounds."""
     # No threshold or waiver changes the result, but the run's names of VMs do.
     inputs = [(cache_keys.facts_key(record), record.run.lookup) for record in dict.fromkeys((snapshot, run))]
-    return Cache(snapshot, "promises", list[TopologyProblem], cache_keys.findings_key(inputs))
+    return Cache(snapshot, "promises", list[TopologyProblem], cache_keys.findings_key([inputs, sorted(focus)]))

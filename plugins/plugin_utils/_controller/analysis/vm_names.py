@@ -75,6 +75,12 @@ def vms_on(host: str, outputs: Outputs) -> tuple[list[NovaVm], bool]:
     return vms, status["state"] in ("known", "not_applicable")
 
 
+def running_vm_ids(outputs: Outputs) -> list[str]:
+    """Return the UUIDs of the VMs that run according to a host's libvirt output."""
+    facts, _status = build_subsystem("libvirt", outputs, {"groups": ["compute"]})
+    return [domain["uuid"] for domain in (facts["domains"] if facts else ()) if domain["state"] == "running"]
+
+
 def owner_of(vm: NovaVm) -> Owner:
     """Convert a VM to an Owner, which holds the IDs and names of the VM and project that a port belongs to."""
     return Owner(vm["id"], vm["name"], vm["project_id"], vm["project"])

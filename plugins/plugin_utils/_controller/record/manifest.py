@@ -73,6 +73,7 @@ class Lookup(Struct):
     gaps: list[str] = []  # why a VM may have been missed, as phrases that contain no names
     absent: dict[str, list[str]] = {}  # by VM, the IDs of the hosts on which it was not found
     states: dict[str, NovaState] = {}  # by VM
+    unsearched: int = 0  # the compute hosts that were not searched, because the VM runs on its port's host
 
     @property
     def unknown(self) -> list[str]:
@@ -133,6 +134,7 @@ class Run(Criteria):
 
     question: dict[str, str] = {}  # for locate and trace: the options that say what was asked, by variable
     lookup: Lookup = field(default_factory=Lookup)
+    focus: list[str] = []  # for locate: the UUIDs of the VM's ports, whose intents alone are verified
     probe: Annotated[bool, COERCED] = False  # for locate and trace: hosts may send probe packets
 
     @property

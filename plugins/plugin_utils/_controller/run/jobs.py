@@ -88,6 +88,7 @@ class Result(Struct):
 
     error: str = ""  # why Ansible could not run the job
     vms: list[NovaVm] = []
+    running: list[str] = []  # the UUIDs of those VMs that run
     has_all_vms: bool = False
 
 

@@ -1,39 +1,61 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Restrict a read of NSDB to the objects around a query's endpoints.
+"""Restrict a read of NSDB, and the listing of Neutron before it, to the objects around a query's endpoints.
 
 needs_whole() in trace/partial_read.py then decides whether that part is enough.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping, Sequence
 
 from ....module_utils._host.collector import nsdb_journal
 from ....module_utils._host.collector.command import Command, Output
+from ..model import UUID
+from ..topology.sources.neutron import PROJECTS
 from ..trace.partial_read import UserQuery
 from .nsdb_files import with_shell_prefix
 from .topology_readers import NSDB_COMMAND
 
 # The names must fit into a command line. With more names, a partial read would cover much of the cloud anyway.
 _MAX_QUESTION_LENGTH = 4000
+_MAX_COPIES = 2500  # Linux allows 128 KiB for one argument
+_KIND_OF_COPY = {
+    "networks": "NeutronNetwork",
+    "subnets": "NeutronSubnet",
+    "routers": "NeutronRouter",
+    "ports": "NeutronPort",
+    "floating_ips": "FloatingIp",
+    "security_groups": "SecurityGroup",
+}
 
 
-def restrict_to_queries(command: Command, user_queries: Iterable[UserQuery], with_copies: bool = False) -> Command:
+def restrict_to_queries(command: Command, user_queries: Iterable[UserQuery], listed: Mapping[str, Sequence[str]] | None = None) -> Command:
     """Return the NSDB command, restricted to the objects around the endpoints of the user's queries.
 
     The command is returned unchanged if it is not the NSDB command, or if the queries have no names or too many.
 
     Args:
-        with_copies: Whether to also read all of NSDB's copies of Neutron objects, for a comparison with Neutron.
+        listed: The UUIDs that Neutron has listed, by list. NSDB's copies of them are read too, for a comparison.
     """
     names = {name for user_query in user_queries for name in (*user_query.names, *user_query.vm_ids) if name}
     if command.id != NSDB_COMMAND or not can_search(names):
         return command
-    question = _hex_encode(names)
-    if with_copies:
-        question += " +copies"
+    question = " ".join([_hex_encode(names), *(_words_for_copies(listed) if listed else ())])
     return with_shell_prefix(f"nsdb_question='{question}'", command)
+
+
+def _words_for_copies(listed: Mapping[str, Sequence[str]]) -> list[str]:
+    """Return the reader's words for the copies of these objects, or for all copies if Neutron has listed all projects or too much."""
+    by_kind = {kind: list(filter(UUID.fullmatch, listed.get(name, ()))) for name, kind in _KIND_OF_COPY.items()}
+    if PROJECTS not in listed or sum(map(len, by_kind.values())) > _MAX_COPIES:
+        return ["+copies"]
+    return [f"+{kind}:{','.join(uuids)}" for kind, uuids in by_kind.items() if uuids]
+
+
+def restrict_listing(command: Command, names: Sequence[str]) -> Command:
+    """Return the command that lists Neutron's objects, restricted to the projects of these endpoints, if there are any."""
+    return with_shell_prefix(f"neutron_question='{_hex_encode(names)}'", command) if can_search(names) else command
 
 
 def can_search(names: Iterable[str]) -> bool:

@@ -1169,6 +1169,7 @@ lookup:
   no_nova: ['Nova could not be queried for names: {why}', 'Nova could not be queried']
   silent: the VMs of {hosts} could not be listed, so they cannot be found by name
   unlisted: the VMs of {n:host} could not be listed
+  unsearched: the VM runs on its port's host, so {n:other host} were not searched for a second copy; troubleshoot does that
   limited: nothing was collected from hosts outside --limit
 
 locate:

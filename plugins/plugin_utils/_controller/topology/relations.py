@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 
 from msgspec import Struct
@@ -136,7 +136,12 @@ def is_default_route(route: Route | NeutronRoute) -> bool:
     return bool(parse_network(route.destination).prefixlen <= 1)
 
 
-def distances_from(topology: Topology, starts: Iterable[str]) -> dict[str, int]:
+def known_neighbours(topology: Topology, device: str) -> list[str]:
+    """Return the UUIDs of the devices that are known to be directly linked to a device."""
+    return [port.peer.device_id for port in topology.device(device).ports.known if port.peer]
+
+
+def distances_from(topology: Topology, starts: Iterable[str], linked: Callable[[Topology, str], list[str]] = neighbours) -> dict[str, int]:
     """Return {device UUID: number of links to the nearest device in `starts`} for all reachable devices, nearest first.
 
     Raises:
@@ -146,7 +151,7 @@ def distances_from(topology: Topology, starts: Iterable[str]) -> dict[str, int]:
     pending = deque(distances)
     while pending:
         device = pending.popleft()
-        for neighbour in neighbours(topology, device):
+        for neighbour in linked(topology, device):
             if neighbour not in distances:
                 distances[neighbour] = distances[device] + 1
                 pending.append(neighbour)

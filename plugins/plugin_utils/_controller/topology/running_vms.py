@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
+
 from msgspec import Struct
 
 from ..network.endpoint import Endpoint
@@ -35,6 +37,14 @@ def has_running_vm(port: Port) -> bool:
     return port.role == "vm" and port.is_active
 
 
+def _is_beside_the_part(topology: Topology, port: Port) -> bool:
+    """Return whether a partial read has a port only because of its host, and so did not ask for its filters."""
+    chains = topology.chains
+    return topology.is_partial_read and any(
+        chain not in chains and chain not in chains.malformed and not chains.lacks(chain) for chain in port.filters
+    )
+
+
 class RunningVms:
     """An index of the running VMs in a topology, with one entry per IPv4 address. Building it never raises.
 
@@ -46,11 +56,20 @@ class RunningVms:
 
     def __init__(self, topology: Topology) -> None:
         self._topology = topology
-        ports = [port for port in topology.ports.values() if has_running_vm(port)]
+        ports = [port for port in topology.ports.values() if has_running_vm(port) and not _is_beside_the_part(topology, port)]
         ports.sort(key=lambda port: port.device_id)
         self.by_port = {port.id: self._vms_on(port) for port in ports}
         self.running = [vm for vms in self.by_port.values() for vm in vms]
         self.unaddressed = [port_id for port_id, vms in self.by_port.items() if not vms]
+
+    def of_projects(self, projects: Collection[str | None] | None) -> list[RunningVm]:
+        """Return the entries of the VMs that belong to these projects or use their security groups; all if `projects` is None."""
+        if projects is None:
+            return self.running
+        neutron = self._topology.neutron
+        groups = (group.id for group in neutron.security_groups.values() if group.project in projects)
+        members = {port.id for group in groups for port in neutron.ports_by_group.get(group, ())}
+        return [vm for vm in self.running if vm.port_id in members or self._topology.ports[vm.port_id].project in projects]
 
     def _vms_on(self, port: Port) -> list[RunningVm]:
         """Return one RunningVm for each IPv4 address of a port, or [] if its MAC address is unknown."""

@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from ..network.endpoint import extract_vm_name
 from ..network.ip import is_ipv4_address
 from ..network.service import Service
-from ..topology import audit, intent
+from ..topology import intent
 from ..topology.model import NameDirectory, Topology
 from ..topology.traceroute import Answer, DropExplainer, Reachability, RoundTrip, ask
 from .endpoints.pairs import choose_pair
@@ -20,7 +20,7 @@ from .endpoints.resolve import AmbiguousName, EndpointNotFound, ResolvedEndpoint
 from .expected import Traffic, build_question
 from .vm_prerequisites import simulate_prerequisites
 
-_FAULT_KINDS = (audit.Kind.MISSING_CHAIN, audit.Kind.NOT_MADE, audit.Kind.TOO_OPEN, audit.Kind.BROKEN)
+_KEYWORDS = ("external", "dhcp", "metadata")
 
 
 class UserQuery(Struct, frozen=True):
@@ -29,18 +29,26 @@ class UserQuery(Struct, frozen=True):
     names: tuple[str, ...]
     service: Service
     vm_ids: tuple[str, ...] = ()  # the UUIDs of the VMs that have these names
+    vm_names: tuple[str, ...] = ()  # those of the names that VMs have
+
+    @property
+    def names_in_neutron(self) -> list[str]:
+        """The names and UUIDs by which Neutron can find the endpoints in the cloud. ADDRESS@PLACE is found by its place."""
+        places = (name.strip().rpartition("@")[2] for name in self.names if name not in self.vm_names)
+        return [*self.vm_ids, *(place for place in places if place.lower() not in _KEYWORDS)]
 
     def with_vm_ids(self, directory: NameDirectory) -> UserQuery:
         """Return a copy with the VM names resolved to UUIDs, which NSDB can be searched for."""
-        vm_names = filter(None, map(extract_vm_name, self.names))
-        return replace(self, vm_ids=tuple(uuid for name in vm_names for uuid in directory.vms_named(name)))
+        ids_by_name = {name: directory.vms_named(vm_name) for name in self.names if (vm_name := extract_vm_name(name))}
+        vm_ids = tuple(uuid for uuids in ids_by_name.values() for uuid in uuids)
+        return replace(self, vm_ids=vm_ids, vm_names=tuple(name for name, uuids in ids_by_name.items() if uuids))
 
 
 def needs_whole(topology: Topology, user_queries: Iterable[UserQuery]) -> bool:
     """Return whether the whole topology still has to be read to answer these queries.
 
-    It does if the partial read did not finish, if a packet leaves the part that was read, or if a fault shows up, because explaining a
-    fault takes the whole topology.
+    It does if the partial read did not finish, if a packet leaves the part that was read, or if a fault shows up that the part
+    alone cannot explain.
     """
     if not topology.is_partial_read:
         return False
@@ -51,7 +59,7 @@ def needs_whole(topology: Topology, user_queries: Iterable[UserQuery]) -> bool:
 
 
 def _is_part_sufficient(part: Topology, user_query: UserQuery, explainer: DropExplainer) -> bool:
-    """Return whether a partial topology is enough for one query: every simulation reaches a verdict, and no fault shows up.
+    """Return whether a partial topology is enough for one query: every simulation reaches the verdict of the whole.
 
     For one name, the VM's basic connectivity is simulated; for two, the connection between them.
     """
@@ -64,14 +72,25 @@ def _is_part_sufficient(part: Topology, user_query: UserQuery, explainer: DropEx
     if len(ports_by_vm) == 1:
         endpoints = ports_by_vm[0]
         answers = _simulate_vm_prerequisites(part, endpoints, user_query.service, explainer)
-        problems = intent.problems(part)
+        ports = [endpoint["port"] for endpoint in endpoints if endpoint["port"]]
+        if ports and _may_differ_in_whole(part, ports, explainer):
+            return False
     else:
         pair = choose_pair(part, *ports_by_vm)
         endpoints = [pair.source, pair.destination]
         answers = [ask(part, build_question(part, pair.source, pair.destination, Traffic(user_query.service)), explainer=explainer)]
-        problems = explainer.problems
-    all_conclusive = all(_is_conclusive(round_trip) for answer in answers for round_trip in answer.round_trips)
-    return all_conclusive and not any(_has_fault(endpoint, problems) for endpoint in endpoints)
+    all_conclusive = all(_is_conclusive(round_trip, explainer) for answer in answers for round_trip in answer.round_trips)
+    return all_conclusive and all(_has_all_copies(part, endpoint) for endpoint in endpoints)
+
+
+def _is_conclusive(round_trip: RoundTrip, explainer: DropExplainer) -> bool:
+    """Return whether a round trip succeeds, is blocked without a fault, or meets a fault that the audit has found."""
+    explanation = round_trip.explanation
+    if round_trip.verdict is Reachability.UNKNOWN:
+        return False
+    if explanation is None or not explanation.is_fault:
+        return True
+    return any(problem.subject.id == explanation.subject.id for problem in explainer.problems)
 
 
 def _simulate_vm_prerequisites(
@@ -101,18 +120,20 @@ def _may_be_secondary_address(part: Topology, name: str) -> bool:
     return may_be_elastic or any(has_secondary_address(part, endpoint) for endpoint in endpoints)
 
 
-def _is_conclusive(round_trip: RoundTrip) -> bool:
-    """Return whether a round trip succeeds or is blocked without a fault, so that it needs no further explanation."""
-    is_fault = round_trip.explanation is not None and round_trip.explanation.is_fault
-    return round_trip.verdict is not Reachability.UNKNOWN and not is_fault
+def _has_all_copies(part: Topology, endpoint: ResolvedEndpoint) -> bool:
+    """Return whether an endpoint's port is in MidoNet, and in its copy of Neutron if that has any. Only the whole shows why one is not."""
+    port = endpoint["port"]
+    if endpoint["kind"] != "vm" or port is None:
+        return True
+    return port in part.ports and (port in part.neutron.ports or not part.neutron.ports)
 
 
-def _has_fault(endpoint: ResolvedEndpoint, problems: Collection[audit.Problem]) -> bool:
-    """Return whether an endpoint is affected by a fault, or has a problem with its own port.
+def _may_differ_in_whole(part: Topology, ports: Collection[str], explainer: DropExplainer) -> bool:
+    """Return whether the whole topology may show other problems for these ports than the part does.
 
-    A fault counts even if the simulated packet avoids it, because a trace also simulates the traffic that it observes.
+    The audit compares an object with its own copy, so a part gives the same result. But to explain any other violation of an intent can
+    take objects that no packet of these ports meets, and what was not simulated may hide one.
     """
-    affecting = [problem for problem in problems if endpoint["port"] in problem.vms]
-    return bool(endpoint["troubles"]) or any(
-        problem.kind in _FAULT_KINDS or problem.subject.id == endpoint["port"] for problem in affecting
-    )
+    audited = {(problem.subject.id, problem.text) for problem in explainer.problems}
+    problems = (problem for problem in intent.problems(part, ports) if problem.vms)
+    return any((problem.subject.id, problem.text) not in audited for problem in problems)

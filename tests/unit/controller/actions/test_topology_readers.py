@@ -38,7 +38,7 @@ class Run:
         self.neutron: dict[str, list[str]] = {}  # the listings that each host, or the controller, is going to get
         self.files: Callable[[str, dict], Output] = lambda _host, _request: Output(FILES, state="failed", stderr="Permission denied")
         monkeypatch.setattr(task_host, "collect_or_replay", self._respond)
-        monkeypatch.setattr(neutron, "list_on_controller", lambda _command: self._list_neutron("controller"))
+        monkeypatch.setattr(neutron, "list_on_controller", lambda _command, _names: self._list_neutron("controller"))
 
     def round_1(self, **listings: str) -> None:
         for host in HOSTS:

@@ -17,6 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
+from simulator.neutron_api import neutron_lists
 
 
 @cache
@@ -126,3 +127,25 @@ def test_an_edge_without_an_uplink_is_not_told_to_set_a_gateway():
             port.update(hostId=None, interfaceName=None, active=False)
     fix = real_neutron.ask(recorded_cloud.topology_of(listings), "web1", "8.8.8.8", "tcp/443").round_trip.explanation.fix
     assert "has no uplink" in fix
+
+
+@pytest.mark.sweep
+@pytest.mark.parametrize("case", real_neutron.TRUTH)
+def test_a_listing_of_one_project_shows_the_same_differences_for_its_vms(case, tmp_path):
+    cloud = real_neutron.cloud(case)
+    entries = Analysis(real_neutron.write_record(cloud, tmp_path / "whole")).facts.fleet_facts["neutron_differences"]
+    one_of_each_project = {port["tenant_id"]: port["id"] for port in cloud.neutron["/v2.0/ports"]["ports"] if port["name"]}
+    for port in {*one_of_each_project.values(), *(entry.vm_ports[0] for entry in entries if entry.vm_ports)}:
+        narrowed = real_neutron.write_record(cloud, tmp_path / port, names=[port])
+        found = {entry.name: entry for entry in Analysis(narrowed).facts.fleet_facts["neutron_differences"] if entry.difference != ""}
+        expected = {entry.name: entry for entry in entries if entry.difference != ""}
+        assert found.keys() <= expected.keys()
+        assert {name for name in found if port in found[name].vm_ports} == {name for name in expected if port in expected[name].vm_ports}
+
+
+@pytest.mark.parametrize(
+    ("names", "is_narrowed"),
+    [(["web1"], True), (["203.0.113.21", "8.8.8.8"], True), (["web1", "10.0.1.250"], False), (["tap1234"], False), (["8.8.8.8"], False)],
+)
+def test_a_name_that_neutron_may_have_lost_gets_the_whole_listing(names, is_narrowed):
+    assert ("### projects" in neutron_lists(real_neutron.cloud().neutron, names)) == is_narrowed

@@ -40,6 +40,7 @@ from ..facts import Facts
 from ..host_facts import topology_of
 from .concurrent_changes import ConcurrentChanges
 from .lost_output import LostSamples, with_new_evidence
+from .recent_writes import RecentWrites
 from .recovery import Recovery
 from .resampling import Resampling
 from .thin_samples import ThinSamples, hosts_to_sample
@@ -217,8 +218,8 @@ class ConfirmationRound:
         return were_bound.issubset(ports) and taps <= known_taps and not ports.malformed
 
     def can_decide(self, problem: UnconfirmedProblem) -> bool:
-        """Return whether this round's partial snapshot can decide a problem: it has the problem's port, and the checks gave a result."""
-        return problem.can_use_partial_snapshot and problem.findings[0].subject.key in self.topology.ports and not self.could_miss(problem)
+        """Return whether this round's partial snapshot can decide a problem: it has the problem's ports, and the checks gave a result."""
+        return problem.can_use_partial_snapshot and problem.ports <= self.topology.ports.keys() and not self.could_miss(problem)
 
     def could_miss(self, problem: UnconfirmedProblem) -> bool:
         """Return whether this round could have overlooked the problem, because a check gave no result or the snapshot is incomplete."""
@@ -370,7 +371,7 @@ class Confirmation(Struct):
             sampled_hosts |= self.lost_samples.hosts_to_sample(responsive)
         if not (is_needed or addresses_by_host or sampled_hosts) or self.rounds_done == len(CONFIRMATION_ROUNDS):
             return None
-        subject_keys = [finding.subject.key for problem in chosen for finding in problem.findings]
+        ports = set[str]().union(*(problem.ports for problem in chosen))
         if self.is_sliced_run:  # the servers' output comes from an earlier job, and may be hours old
             hosts |= server_hosts(record).intersection(available) - self.unresponsive
         return self._build_plan(
@@ -379,7 +380,7 @@ class Confirmation(Struct):
             self._vms_to_look_up(chosen, topology_of(record)),
             addresses_by_host,
             sorted(sampled_hosts),
-            self._ids_for_partial_read(record, subject_keys, hosts) if len(chosen) == len(self.open_problems) else [],
+            self._ids_for_partial_read(record, ports, hosts) if len(chosen) == len(self.open_problems) else [],
         )
 
     def _vms_to_look_up(self, chosen: Sequence[UnconfirmedProblem], topology: Topology) -> list[str | None]:
@@ -436,23 +437,26 @@ class Confirmation(Struct):
     def _may_read_part(self, record: Record) -> bool:
         """Return whether the next round may read only a part of the topology, to save time in a large cloud.
 
-        Only the first round may, and only if all open problems are about single ports and no traffic must be sampled again. Sliced runs,
-        locate and trace are excluded, and the API and the legacy NSDB layout do not support partial reads.
+        Only the first round may, and only if all open problems are about some ports and no traffic must be sampled again. Sliced runs
+        are excluded, and the API and the legacy NSDB layout do not support partial reads. A run that began with a part reads that again.
         """
-        if self.rounds_done or self.is_sliced_run or self.takes_samples or record.run.playbook.vm_options:
-            return False
         topology = topology_of(record)
-        if self.is_preliminary and not is_consistent_snapshot(topology):  # intent violations may then need all rounds in full
+        if self.rounds_done or self.is_sliced_run or self.takes_samples or topology.is_partial_read:
+            return False
+        may_doubt_all_intents = not is_consistent_snapshot(topology) and RecentWrites.before(topology) is None
+        if self.is_preliminary and may_doubt_all_intents:  # their violations may then need all rounds in full
             return False
         supports_partial_read = topology.origin.source == "nsdb" and not topology.origin.is_legacy_nsdb
         return (
             supports_partial_read
-            and intent_verification.is_large_run(record, topology)
+            and (intent_verification.is_large_run(record, topology) or bool(record.run.playbook.vm_options))
             and all(problem.can_use_partial_snapshot for problem in self.open_problems.values())
         )
 
     def _ids_for_partial_read(self, record: Record, ports: Collection[str], hosts: set[str]) -> list[str]:
         """Return the UUIDs of these ports and hosts for a partial read of NSDB, or an empty list if everything must be read."""
+        # A round's part is recognised by the hosts that it names.
+        hosts = hosts or set(sorted(self.vms[port].host for port in ports if port in self.vms)[-1:])
         if not (hosts and hosts.issubset(self.host_ids) and self._may_read_part(record)):
             return []
         return sorted({*ports, *(self.host_ids[host] for host in hosts)})
@@ -474,15 +478,21 @@ class Confirmation(Struct):
     def checks_to_repeat(self, check_config: CheckConfig, topology: Topology) -> list[Check]:
         """Return the run's checks to evaluate again for a confirmation round whose snapshot is `topology`.
 
-        The slow checks, which simulate the whole cloud, are left out after a partial read. In a large cloud they are also left out unless
-        an open problem is about the topology itself.
+        In a large cloud, and after a partial read, the slow checks are left out unless an open problem is about the topology itself.
         """
-        has_topology_problem = any(problem.kind in ("object", "fleet") for problem in self.open_problems.values())
-        is_partial = bool(topology.searched_hosts)
-        if is_partial or (len(topology.ports) >= intent_verification.LARGE_CLOUD_PORTS and not has_topology_problem):
+        has_topology_problem = any(problem.is_about_topology for problem in self.open_problems.values())
+        is_large = bool(topology.searched_hosts) or len(topology.ports) >= intent_verification.LARGE_CLOUD_PORTS
+        if is_large and not has_topology_problem:
             check_config = check_config.without_slow_checks()
         evaluated = {check for results in self.results.values() for check in results.asserts}
         return [check for check in check_config.checks if check.id in evaluated]
+
+    @property
+    def ports_to_verify(self) -> set[str]:
+        """The UUIDs of the ports whose intents the next round verifies again in a large cloud; empty if it must verify all."""
+        ports = [problem.ports for problem in self.open_problems.values() if problem.is_about_topology]
+        is_large = len(self.port_states) >= intent_verification.LARGE_CLOUD_PORTS
+        return set[str]().union(*ports) if is_large and all(ports) else set()
 
     def apply_round(self, this_round: ConfirmationRound) -> None:
         """Settle the open problems that a round confirms or rules out, and add the problems and failures that are new in it."""
@@ -536,7 +546,9 @@ class Confirmation(Struct):
             for key in (problem_key, *related_keys):
                 current_findings += by_problem_key.pop(key, [])
             now = self._build_problem(current_findings, this_round.topology)
-            if problem_key not in postponed:
+            # A part may lack what shows a problem of the topology, so it can confirm one, but neither change nor clear it.
+            needs_whole = this_round.has_partial_snapshot and before.is_about_topology and now.claims != before.claims
+            if problem_key not in postponed and not needs_whole:
                 self._update_problem(problem_key, before, now, this_round)
             if before.kind == "port" and problem_key not in self.open_problems:  # settled, so keep its VM's newest state for the report
                 port = before.findings[0].subject.key

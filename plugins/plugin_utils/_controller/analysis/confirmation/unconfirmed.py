@@ -14,16 +14,15 @@ from msgspec.structs import replace
 from ... import causes
 from ...checks import Check
 from ...diagnosis.entries import finding_key
-from ...model import SERVERS, STATUSES, Finding
+from ...model import AFFECTED_PORTS, SERVERS, STATUSES, Finding
 from ...record.findings import CheckResults
 from ...record.record import Record
 from ...topology.model import Topology
 from ...topology.sources import neutron
 from ..check_config import CheckConfig
 from ..host_facts import topology_of
+from .recent_writes import QUIET_PERIOD_S, RecentWrites
 
-# Neutron makes some changes in several transactions, so a snapshot soon after one may show half of the change.
-_QUIET_PERIOD_S = 30
 _TOPOLOGY_KINDS = ("object", "fleet")  # the kinds of subject whose findings are based on the snapshot alone
 _NEEDS_WATCH = "needs_watch"
 _LEFTOVER = "leftover"
@@ -66,9 +65,25 @@ class UnconfirmedProblem(Struct):
 
     @property
     def can_use_partial_snapshot(self) -> bool:
-        """Whether a partial snapshot can settle the problem: it is about one port, and its evidence does not include Neutron's lists."""
+        """Whether a partial snapshot can settle the problem: it is about some ports, and its evidence does not include Neutron's lists."""
         commands = {source.command_id for finding in self.findings for source in finding.evidence}
-        return self.kind == "port" and neutron.COMMAND not in commands
+        return bool(self.ports) and neutron.COMMAND not in commands
+
+    @property
+    def ports(self) -> set[str]:
+        """The UUIDs of the ports that show the problem; empty unless it is about one port, or about an object that some VMs use."""
+        if self.kind == "port":
+            return {finding.subject.key for finding in self.findings}
+        affected = [finding.values.get(AFFECTED_PORTS) or () for finding in filter(is_problem, self.findings)]
+        if self.kind != "object" or self.is_topology_gap or not all(affected):
+            return set()
+        senders = (finding.values.get("sender") for finding in self.findings)
+        return set(filter(None, senders)).union(*affected)
+
+    @property
+    def is_about_topology(self) -> bool:
+        """Whether the problem rests on the snapshot alone."""
+        return self.kind in _TOPOLOGY_KINDS
 
     @property
     def may_linger(self) -> bool:
@@ -110,6 +125,7 @@ def find_unconfirmed(
     """
     topology = topology_of(record)
     is_consistent = is_consistent_snapshot(topology)
+    recent_writes = None if is_consistent else RecentWrites.before(topology)
     declared_comparing_checks = {check.id for check in check_config.checks if check.definition.rests_on is not None}
     servers = server_hosts(record)
 
@@ -129,7 +145,7 @@ def find_unconfirmed(
             return True
         if finding.is_doubt:  # part of the topology could not be read or verified
             return _writes_may_explain_gaps(topology)
-        return not is_consistent
+        return not is_consistent and (recent_writes is None or recent_writes.may_affect(finding))
 
     unconfirmed = [finding for finding in filter(_needs_confirmation, comparisons) if may_be_race(finding)]
     return without_symptoms(unconfirmed, results, check_config)
@@ -162,9 +178,9 @@ def _writes_may_explain_gaps(topology: Topology) -> bool:
 
 
 def is_consistent_snapshot(topology: Topology) -> bool:
-    """Return whether nothing was written to NSDB while the snapshot was read, or in the _QUIET_PERIOD_S seconds before."""
+    """Return whether nothing was written to NSDB while the snapshot was read, or in the QUIET_PERIOD_S seconds before."""
     ages_s = chain((change.age_s for change in topology.changes), topology.neutron_copy_ages_s.values())
-    return not topology.overlaps_writes and not topology.changing and all(age_s >= _QUIET_PERIOD_S for age_s in ages_s)
+    return not topology.overlaps_writes and not topology.changing and all(age_s >= QUIET_PERIOD_S for age_s in ages_s)
 
 
 def without_symptoms(unconfirmed: list[Finding], results: Mapping[str, CheckResults], check_config: CheckConfig) -> list[Finding]:

@@ -31,6 +31,7 @@ from . import neutron_kinds as kinds
 from .neutron_drift_impact import Drift, DriftImpact
 from .neutron_fixes import Fixes
 from .neutron_kinds import NeutronObject
+from .neutron_scope import had_neutrons_version, within_listed_projects
 
 
 class NeutronDifference(Struct, kw_only=True):
@@ -68,7 +69,7 @@ def build_neutron_differences(fleet: Fleet, transitional_states: TransitionalSta
 
     A kind of object without differences gets a single entry.
     """
-    responses = fleet.topology.neutron_answers
+    responses = list(map(within_listed_projects, fleet.topology.neutron_answers))
     if not _has_neutron(fleet.topology):
         return None, about("not_applicable", "MidoNet is not known to have objects of Neutron")
     if not responses:
@@ -81,7 +82,7 @@ def build_neutron_differences(fleet: Fleet, transitional_states: TransitionalSta
     if reason:
         return None, about("unknown", reason, shared=evidence)
     # Use the copy that was read together with Neutron's lists. The fleet's topology may come from another host and moment.
-    topology = replace(fleet.topology, neutron=response.copy)
+    topology = replace(fleet.topology, neutron=fleet.topology.neutron if response.projects else response.copy)
     return _Comparison(fleet, response, topology, transitional_states).differences(), about(shared=evidence)
 
 
@@ -128,7 +129,7 @@ class _Comparison:
         """Select the objects to compare, excluding any that are malformed in NSDB or that changed while they were being read.
 
         Args:
-            topology: The virtual topology, with response.copy as its copy of Neutron's objects.
+            topology: The virtual topology, with the copy of Neutron's objects from which response.copy comes.
             transitional_states: The ports whose VM is in a transitional state. Their bindings are not compared.
         """
         neutron = response.objects
@@ -139,8 +140,9 @@ class _Comparison:
         self._fleet = fleet
         self._transitional_states = transitional_states
         self._neutron = neutron
+        self._listing_began_s = response.began_s
         self._topology = topology
-        self._midonet_copy = topology.neutron
+        self._midonet_copy = response.copy
         self._host_by_tap = _hosts_by_active_link(fleet)
         self._compared_ids = _relevant_ids(neutron, self._midonet_copy, self._host_by_tap).difference(self._excluded_ids)
         self._fixes = Fixes(fleet, neutron, topology, self._vm_host)
@@ -189,7 +191,8 @@ class _Comparison:
         in_neutron, in_midonet = self._objects_of_kind(kind)
         listed_ids = in_neutron.keys() | in_midonet.keys()
         pairs = (Drift(kind, in_neutron.get(uuid), in_midonet.get(uuid)) for uuid in sorted(listed_ids & self._compared_ids))
-        return [pair for pair in pairs if _describe_drift(pair)]  # the description is empty if the two versions agree
+        differing = [pair for pair in pairs if _describe_drift(pair)]  # the description is empty if the two versions agree
+        return [pair for pair in differing if not had_neutrons_version(self._topology, pair, self._listing_began_s)]
 
     def _drift_entries(self, drifts: Sequence[Drift], impact: DriftImpact) -> Iterator[NeutronDifference]:
         """Yield an entry for each object that differs between Neutron and MidoNet, with its fix and the VMs that it affects.

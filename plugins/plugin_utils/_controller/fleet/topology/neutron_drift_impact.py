@@ -43,16 +43,18 @@ class DriftImpact:
         """Find the faults that are caused by the differences (`drifts`) between Neutron and MidoNet's copy of its objects.
 
         The copy is corrected to match Neutron, and MidoNet's virtual devices are then verified against it. Faults that also appear with
-        the uncorrected copy have some other cause, and are ignored.
+        the uncorrected copy have some other cause, and are ignored. Only the filters of the objects' own projects can differ.
         """
         self._topology = topology
         self._ports = [*(neutron.ports.values()), *topology.neutron.ports.values()]
         self._faults: list[Problem] = []
+        projects = _projects_of(drifts, topology.neutron)
         if drifts:
             corrected = replace(topology, neutron=_without_drift(topology.neutron, drifts))
-            self._faults = [problem for problem in intent.differences(corrected) if problem.kind in _FAULT_KINDS and problem.vms]
+            differences = intent.differences(corrected, projects)
+            self._faults = [problem for problem in differences if problem.kind in _FAULT_KINDS and problem.vms]
         if self._faults:
-            unrelated_texts = {problem.text for problem in intent.differences(topology)}
+            unrelated_texts = {problem.text for problem in intent.differences(topology, projects)}
             self._faults = [fault for fault in self._faults if fault.text not in unrelated_texts]
 
     def vms_affected_by(self, drift: Drift) -> list[str]:
@@ -93,6 +95,13 @@ class DriftImpact:
     def _cloud(self) -> Cloud:
         """An index of the topology, used to look up the VMs on a network."""
         return Cloud(self._topology)
+
+
+def _projects_of(drifts: Sequence[Drift], copy: NeutronObjects) -> set[str | None]:
+    """Return the projects that own the differing objects. Whoever has added a rule need not own its group, so both count."""
+    groups = (copy.security_groups.get(drift.existing_version.group) for drift in drifts if drift.kind is kinds.RULES)
+    versions = (version for drift in drifts for version in (drift.in_neutron, drift.in_midonet))
+    return {owned.project for owned in (*versions, *groups) if owned}
 
 
 def _has_withdrawn_route(in_neutron: NeutronObject, in_midonet: NeutronObject) -> bool:

@@ -4,10 +4,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Collection, Iterable
 from typing import Annotated, Literal
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from ...topology import audit, intent
 from ...topology.explain import changes, names
@@ -40,6 +41,7 @@ class TopologyProblem(Struct, kw_only=True):
     fix: Annotated[str, "What to do about it."] = ""
     vm_ports: Annotated[list[str], "UUIDs of the ports of the running VMs that it affects."] = []
     vms: Annotated[str, "The first of them, as a phrase."] = ""
+    sender: Annotated[str, "UUID of the port whose connection showed it, if any."] = ""
     nodes: Annotated[str, "UUIDs of the further objects that show it, with spaces between them."] = ""
     changed: Annotated[str, "When and by whom the object that shows it was last changed, as a clause; empty if NSDB does not tell."] = ""
     reason: Annotated[str | None, "Why it is unknown."] = None
@@ -65,11 +67,24 @@ class BrokenNode(Struct, kw_only=True):
     )
 
 
-Verifier = Callable[[Topology], list[TopologyProblem]]
+class Focus(Struct, frozen=True):
+    """The VMs to verify, if not all.
+
+    Attributes:
+        ports: The UUIDs of their ports; empty for all VMs.
+        is_recheck: The other VMs have been verified before, so that finding nothing is a pass.
+    """
+
+    ports: Collection[str] = ()
+    is_recheck: bool = False
+
+
+Verifier = Callable[[Topology, Collection[str]], list[TopologyProblem]]
 
 _RULES_COMMAND = "topology.rules"
 _MAX_NAMED_VMS = 5
 _RECENT_S = 3600
+_ONLY_SOME_VMS = "only the chosen VMs were verified"
 
 
 @intermediate("verifier")
@@ -78,15 +93,25 @@ def build_verifier() -> Verifier:
     return verify
 
 
+@intermediate("focus")
+def assume_no_focus() -> Focus:
+    """Return no ports, so that all VMs are verified. A question about some VMs, or a confirmation round, overrides this."""
+    return Focus()
+
+
 @fleet_fact("topology_problems")
-def build_topology_problems(fleet: Fleet, verifier: Verifier) -> Built[Iterable[TopologyProblem] | None]:
+def build_topology_problems(fleet: Fleet, verifier: Verifier, focus: Focus) -> Built[Iterable[TopologyProblem] | None]:
     """List the problems in the virtual topology, with a placeholder for each kind that has none.
 
-    Null if the ports were not read, or only a part of the topology was.
+    Null if the ports were not read, or only a part of the topology was and no VM is in question.
     """
-    if not fleet.topology.ports.was_read or fleet.topology.is_partial_read:
+    topology = fleet.topology
+    if not topology.ports.was_read or (topology.is_partial_read and not focus.ports):
         return None, _about_missing_ports(fleet)
-    return verifier(fleet.topology), about(shared=_shared_evidence(fleet))
+    entries = verifier(topology, focus.ports)
+    if focus.ports and not focus.is_recheck:
+        entries = [entry if entry.key else replace(entry, problem=None, reason=_ONLY_SOME_VMS) for entry in entries]
+    return entries, about(shared=_shared_evidence(fleet))
 
 
 @fleet_fact("topology_coverage")
@@ -141,13 +166,16 @@ def _about_missing_ports(fleet: Fleet) -> Entry:
     return about("unknown", fleet.topology.origin.reason or "the REST API did not list ports", shared=_shared_evidence(fleet))
 
 
-def verify(topology: Topology) -> list[TopologyProblem]:
+def verify(topology: Topology, focus: Collection[str] = ()) -> list[TopologyProblem]:
     """Verify that the topology provides the connectivity that its configuration calls for, and return an entry for each problem.
 
     Each kind of problem that was looked for but not found gets a placeholder entry, so that its check has a result. The placeholder's
     `problem` is "" (a pass), or None (unknown) if ports or chains are incomplete.
+
+    Args:
+        focus: The UUIDs of the ports whose problems are wanted; empty for all. A part shows no problem that affects no VM reliably.
     """
-    problems = intent.problems(topology)
+    problems = [problem for problem in intent.problems(topology, focus) if problem.vms or not topology.is_partial_read]
     entries = [_problem_entry(topology, problem) for problem in problems]
     found_kinds = {problem.kind for problem in problems}
     ruled_out_kinds = set(audit.Kind) - {audit.Kind.NOT_SIMULATED, audit.Kind.NOT_COMPUTED} - found_kinds
@@ -164,8 +192,10 @@ def verify(topology: Topology) -> list[TopologyProblem]:
 def _why_unknown(topology: Topology) -> str | None:
     """Return the reason why too little was read to rule out problems in the topology, or None if enough was.
 
-    All ports are needed, and all rule chains too if any port has a filter.
+    All ports are needed, and all rule chains too if any port has a filter. A part has those of the VMs that it was read for.
     """
+    if topology.is_finished_partial_read:
+        return None
     has_filters = any(port.filters for port in topology.ports.values())
     needed = (topology.ports, topology.chains) if has_filters else (topology.ports,)
     for objects in needed:
@@ -189,6 +219,7 @@ def _problem_entry(topology: Topology, problem: audit.Problem) -> TopologyProble
         fix=f"{problem.fix} To trace an example, run `{problem.example}`.".lstrip() if problem.example else problem.fix,
         vm_ports=vms,
         vms=names.listing((names.port(topology, vm).name for vm in vms), _MAX_NAMED_VMS),
+        sender=problem.sender,
         nodes=" ".join(filter(None, problem.nodes)),
         changed=changes.last_change(topology, problem.nodes, f"{problem.text} {problem.fix}"),
     )

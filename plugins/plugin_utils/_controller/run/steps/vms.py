@@ -24,7 +24,7 @@ from ...diagnosis.types import Diagnosis
 from ...diagnosis.verdict import HEALTHY, PARTIAL, describe_evidence, describe_scope, exceeded, is_partial
 from ...fleet.agent.vms import VmLookup
 from ...fleet.underlay.packet_filter import host_rule, link_rule
-from ...inventory.nova_vms import NovaVm
+from ...inventory.nova_vms import NovaState
 from ...model import UUID, Finding
 from ...network.service import Service
 from ...record.commands import with_labels
@@ -38,7 +38,7 @@ from ...texts import t
 from ...texts.plain import hosts as list_hosts
 from ...texts.plain import plain
 from ...topology.diff.history_window import HistoryWindow
-from ...topology.model import Topology
+from ...topology.model import Topology, group_by
 from ...trace import diagnose, topology_history
 from ...trace.conclude.causes import add_provisional_caveat, match_causes
 from ...trace.conclude.conclusion import downgrade_silence_without_probes
@@ -65,10 +65,10 @@ from ...trace.vm_status.faults import NEUTRON_SYNC_CHECK
 from ...trace.vm_status.verdict import PortEvidence, evaluate_vm_status
 from .. import loaders, nova_lookup, topology_readers
 from ..errors import UserError
-from ..jobs import ListVms, Round, Step
+from ..jobs import ListVms, Result, Round, Step
 from ..record_dir import short_path
 from ..state import Invocation, RunState
-from .collect import responsive_hosts
+from .collect import LARGE_FLEET_HOSTS, responsive_hosts
 
 _TOPOLOGY_FILE = evidence_file_of(topology_readers.NSDB_COMMAND)
 _ROUND_OF_TOOLS = 3
@@ -92,8 +92,9 @@ def resolve_names(run: RunState) -> Iterator[Step]:
         hosts_by_short_name = {host_key(host): host for host in record.hosts()}
         vm_names.resolve_names(lookup, [{**vm, "host": hosts_by_short_name.get(host_key(vm["host"]))} for vm in vms])
     if lookup.unknown:
-        vms, unresponsive = yield from _search_libvirt(record, lookup.unknown)
-        vm_names.resolve_names(lookup, vms)
+        results = yield from _search_libvirt(record.hosts_in("compute"), lookup.unknown)
+        unresponsive = [host for host, result in results.items() if not result.has_all_vms]
+        vm_names.resolve_names(lookup, [vm for result in results.values() for vm in result.vms])
         if unresponsive:
             lookup.gaps.append(t("lookup.unlisted", n=len(unresponsive)))
             run.note(t("lookup.silent", hosts=list_hosts(unresponsive)))
@@ -102,18 +103,17 @@ def resolve_names(run: RunState) -> Iterator[Step]:
     record.update_manifest({"lookup": lookup})
 
 
-def _search_libvirt(record: Record, names: list[str]) -> Generator[Step, None, tuple[list[NovaVm], list[str]]]:
-    """Yield a step that searches all compute hosts; return the VMs that may match, and the hosts whose list is incomplete."""
-    step = Step("Search the compute hosts for the VMs", dict.fromkeys(record.hosts_in("compute"), ListVms(names)))
+def _search_libvirt(hosts: Iterable[str], names: list[str]) -> Generator[Step, None, dict[str, Result]]:
+    """Yield a step that searches compute hosts for the VMs that may match the names, and return each host's result."""
+    step = Step("Search the compute hosts for the VMs", dict.fromkeys(hosts, ListVms(names)))
     yield step
-    vms = [vm for result in step.results.values() for vm in result.vms]
-    return vms, [host for host, result in step.results.items() if not result.has_all_vms]
+    return step.results
 
 
 def choose_hosts(run: RunState) -> Iterator[Step]:
     """Find the named VMs in the topology, and choose the hosts to collect from and the opt-in tools, such as tcpdump, to run there.
 
-    If a port is inactive or unbound, all compute hosts are first searched for its VM. In check mode the tools are only announced.
+    If a port is inactive or unbound, the compute hosts are first searched for its VM. In check mode the tools are only announced.
 
     Raises:
         UserError: The topology was not read, or an endpoint is unknown or unsuitable.
@@ -122,9 +122,9 @@ def choose_hosts(run: RunState) -> Iterator[Step]:
     record, options = run.record, run.options
     endpoints, _choices, _history_window = _resolve(run)
     hosts_by_id = _hosts_by_id(record)
-    unplugged_vms = {port["server"] for port in endpoints if port["active"] is False or not port["host_id"]}
-    for uuid in sorted(filter(None, unplugged_vms)):
-        yield from _search_unplugged(record, uuid, hosts_by_id)
+    unplugged = [port for port in endpoints if port["server"] and (port["active"] is False or not port["host_id"])]
+    for uuid, ports in sorted(group_by(unplugged, lambda port: port["server"]).items()):
+        yield from _search_unplugged(record, uuid, {_host_of(port, hosts_by_id) for port in ports}, hosts_by_id)
     # Traffic is only followed between taps and uplinks.
     attached_endpoints = list(filter(has_attachment, endpoints))
     attachments = [_attachments_in_inventory(_require_topology(record), endpoint, hosts_by_id) for endpoint in attached_endpoints]
@@ -147,21 +147,42 @@ def _load_vm_states(run: RunState) -> None:
     nova_lookup.fetch_vm_states(record, vm_ids, run.invocation.cloud, run.note)
 
 
-def _search_unplugged(record: Record, uuid: str, hosts_by_id: Mapping[str, str | None]) -> Iterator[Step]:
-    """Search libvirt on all compute hosts for a VM, and save in the manifest which hosts have it and which certainly do not.
+def _search_unplugged(record: Record, uuid: str, port_hosts: set[str | None], hosts_by_id: Mapping[str, str | None]) -> Iterator[Step]:
+    """Search libvirt for a VM, and save in the manifest which hosts have it and which certainly do not.
 
-    This is for a VM whose port is inactive or unbound: it may be stopped, or running on another host.
+    This is for a VM whose port is inactive or unbound: it may be stopped, or running on another host. In a large fleet, the other hosts
+    are searched only if it does not run on its port's host, or Nova names another.
 
     Args:
+        port_hosts: The hosts that those ports are bound to, with None for an unbound port or an unknown host.
         hosts_by_id: The inventory name for each host UUID in NSDB.
     """
-    candidates, unresponsive = yield from _search_libvirt(record, [uuid])
-    matches = [vm for vm in candidates if vm["id"] == uuid]
-    hosts_without_vm = set(record.hosts_in("compute")).difference(unresponsive, (vm["host"] for vm in matches))
+    computes = record.hosts_in("compute")
     lookup = record.run.lookup
+    own_host = _only_expected_host(computes, port_hosts, lookup.states.get(uuid)) if len(computes) >= LARGE_FLEET_HOSTS else None
+    results = yield from _search_libvirt([own_host] if own_host else [], [uuid])
+    if any(uuid in result.running for result in results.values()):
+        lookup.unsearched = len(computes) - 1
+    else:
+        results |= yield from _search_libvirt([host for host in computes if host != own_host], [uuid])
+    _add_search_results(lookup, uuid, results, hosts_by_id)
+    record.update_manifest({"lookup": lookup})
+
+
+def _add_search_results(lookup: Lookup, uuid: str, results: Mapping[str, Result], hosts_by_id: Mapping[str, str | None]) -> None:
+    matches = [vm for result in results.values() for vm in result.vms if vm["id"] == uuid]
+    hosts_without_vm = {host for host, result in results.items() if result.has_all_vms} - {vm["host"] for vm in matches}
     lookup.names = [*(queried for queried in lookup.names if queried.name != uuid), QueriedName(uuid, matches)]
     lookup.absent[uuid] = sorted(host_id for host_id, host in hosts_by_id.items() if host in hosts_without_vm)
-    record.update_manifest({"lookup": lookup})
+
+
+def _only_expected_host(computes: Sequence[str], port_hosts: set[str | None], in_nova: NovaState | None) -> str | None:
+    """Return the compute host that all of a VM's ports are bound to, unless Nova names another or is moving the VM."""
+    host, *others = port_hosts
+    if others or host not in computes:
+        return None
+    is_doubted = in_nova is not None and (bool(in_nova.task) or host_key(in_nova.host) not in ("", host_key(host)))
+    return None if is_doubted else host
 
 
 def _plan_locate(run: RunState, ports: _Ports, attachments: Sequence[Sequence[Attachment]]) -> list[ToolTask]:
@@ -173,7 +194,7 @@ def _plan_locate(run: RunState, ports: _Ports, attachments: Sequence[Sequence[At
     all_attachments = list(chain.from_iterable(attachments))
     # locate treats the outside as the destination. The VM's host and the gateways ping each other, as in troubleshoot.
     _narrow_run(run, [ports, []], all_attachments, with_gateways=True)
-    run.record.update_manifest({"probe": True})
+    run.record.update_manifest({"probe": True, "focus": _port_ids(ports)})
     tasks = plan_tools([all_attachments], options.service, structs.asdict(options))
     if options.probe:
         tasks += plan_vm_probes(topology_of(run.record), all_attachments, options.service)
@@ -221,6 +242,8 @@ def show_status(run: RunState) -> None:
     """Print where a VM is, whether it works and who has to act; write locate.html and set the run's outcome."""
     record, options = run.record, run.options
     topology, ports_with_hosts, window = _resolve_to_show(run)
+    if record.run.focus:  # the record of another VM's locate has not verified this one
+        record.update_manifest({"focus": _port_ids(port for port, _host in ports_with_hosts)})
     analysis = run.analysis
     diagnosis = analysis.save_diagnosis()
     evidence = _port_evidence(analysis, ports_with_hosts)
@@ -238,7 +261,7 @@ def show_status(run: RunState) -> None:
         if window
         else []
     )
-    notes = _notes(tool_results, diagnosis) + history_notes
+    notes = _notes(record, tool_results, diagnosis) + history_notes
     run.say("\n" + vm_screen(_terminal_page(run.invocation), ports, verdict, notes, _statistics(diagnosis)))
     _write_report(run, "locate.html", vm_page(topology, ports, verdict, str(record.run.started), history_notes))
 
@@ -281,7 +304,7 @@ def show_trace(run: RunState) -> None:
         if history_window
         else []
     )
-    notes = _notes(tool_results, diagnosis) + history_notes
+    notes = _notes(record, tool_results, diagnosis) + history_notes
     statistics = _statistics(diagnosis)
 
     run.say("\n" + path_screen(_terminal_page(run.invocation), endpoints, trace_result, causes, notes, statistics))
@@ -440,6 +463,10 @@ def _resolve_endpoints(topology: Topology, names: Sequence[str]) -> tuple[list[R
     return [pair.source, pair.destination], pair.notes
 
 
+def _port_ids(ports: Iterable[ResolvedEndpoint]) -> list[str]:
+    return sorted(filter(None, (port["port"] for port in ports)))
+
+
 def _host_of(endpoint: ResolvedEndpoint, hosts_by_id: Mapping[str, str | None]) -> str | None:
     """Return the inventory name of the host that an endpoint's port is bound to, or None if it is unbound or the host is unknown."""
     return hosts_by_id.get(endpoint["host_id"] or "")
@@ -451,12 +478,14 @@ def _attachments_in_inventory(topology: Topology, endpoint: ResolvedEndpoint, ho
     return [replace(attachment, host=_host_of(attachment.endpoint, hosts_by_id) or "") for attachment in attachments]
 
 
-def _notes(tool_results: Mapping[str, ToolResults], diagnosis: Diagnosis) -> list[tuple[str, str]]:
+def _notes(record: Record, tool_results: Mapping[str, ToolResults], diagnosis: Diagnosis) -> list[tuple[str, str]]:
     """Return the notes for a locate or trace report, as (label, text).
 
-    They give the results of each host's opt-in tools, and any reason why Neutron was not compared with MidoNet.
+    They give the results of each host's opt-in tools, the hosts that were not searched, and why Neutron was not compared with MidoNet.
     """
     notes = [(f"{host} {tool}", text) for host, results in tool_results.items() for tool, text in results.lines]
+    if unsearched := record.run.lookup.unsearched:
+        notes.append(("libvirt", t("lookup.unsearched", n=unsearched)))
     for unknown in diagnosis["unknown"]:
         if unknown["checks"] == [NEUTRON_SYNC_CHECK]:
             notes.append(("Neutron", t("trace.not_compared", why=with_labels(unknown["reason"]))))

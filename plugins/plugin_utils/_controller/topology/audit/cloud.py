@@ -49,6 +49,7 @@ class Problem(Struct, frozen=True):
         function: The cloud function that the VMs lose, if they lose anything.
         far_side: For a broken link, the UUID of the device at the other end, where packets hit the problem too.
         example: A command that traces one affected connection, or "".
+        sender: The port UUID of the VM whose connection showed the problem, or "".
     """
 
     kind: Kind
@@ -63,6 +64,7 @@ class Problem(Struct, frozen=True):
     function: Function = "connections"
     far_side: str = ""
     example: str = ""
+    sender: str = ""
 
     def is_met_at(self, device_ids: Collection[str | None]) -> bool:
         """Return whether a packet that crosses the devices with these UUIDs can hit the problem.

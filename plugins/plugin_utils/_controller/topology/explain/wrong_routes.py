@@ -10,8 +10,8 @@ from math import inf
 
 from ...network.endpoint import Endpoint
 from ...network.ip import contains, is_private, parse_network
-from ..model import Port, Route, Topology
-from ..relations import device_of, distances_from, is_default_route
+from ..model import NotRead, Port, Route, Topology
+from ..relations import device_of, distances_from, is_default_route, known_neighbours, neighbours
 from ..simulation import DropReason, Outcome, Step, StepKind
 from . import names
 from .changes import nodes_dating_loss
@@ -30,7 +30,8 @@ class WrongRoutes:
 
     def __init__(self, topology: Topology) -> None:
         self._topology = topology
-        self._distances_from = lru_cache(_DISTANCE_CACHE_SIZE)(partial(distances_from, topology))
+        linked = known_neighbours if topology.is_finished_partial_read else neighbours
+        self._distances_from = lru_cache(_DISTANCE_CACHE_SIZE)(partial(distances_from, topology, linked=linked))
 
     def find(self, outcomes: Sequence[Outcome], goal: Endpoint) -> DropExplanation | None:
         """Explain which wrong or missing route loses the last packet of a round trip, or return None if no route is at fault.
@@ -44,6 +45,8 @@ class WrongRoutes:
             MalformedAddress: An address in the topology is invalid.
         """
         distances = self._distances_from(self._target_devices(outcomes, goal))
+        if self._topology.is_partial_read and distances and any(step.device not in distances for step in outcomes[-1].steps if step.route):
+            raise NotRead("the way to the destination was not read")
         return _Leg(self._topology, outcomes, goal, distances).wrong_route()
 
     def _target_devices(self, outcomes: Sequence[Outcome], goal: Endpoint) -> tuple[str, ...]:
@@ -103,7 +106,8 @@ class _Leg:
 
     def _port_towards_goal(self, device: str) -> Port | None:
         """Return the device's first port that is linked to a device closer to the packet's target, or None."""
-        for port in self._topology.device(device).ports.all():
+        ports = self._topology.device(device).ports
+        for port in ports.known if self._topology.is_finished_partial_read else ports.all():
             if port.peer and self._distance_to_target(port.peer.device_id) < self._distance_to_target(device):
                 return port
         return None

@@ -21,13 +21,15 @@ violations           the Violation record, and its merge with the audit's differ
 
 from __future__ import annotations
 
+from collections.abc import Collection, Sequence
+
 from msgspec.structs import replace
 
 from .. import audit
 from ..audit import Problem
 from ..audit.cloud import Cloud
 from ..model import Topology
-from ..running_vms import RunningVms
+from ..running_vms import RunningVm, RunningVms
 from ..symbolic import Engine, NotComputed, header_space
 from ..traceroute import DropExplainer
 from . import dead_ends
@@ -41,10 +43,14 @@ from .violations import Violation, merge_with_differences, not_computed
 __all__ = ["differences", "problems"]
 
 
-def problems(topology: Topology) -> list[Problem]:
+def problems(topology: Topology, focus: Collection[str] = ()) -> list[Problem]:
     """Return all problems of a topology, from intent verification and from the audit, in a stable order.
 
     This never raises. If the sets of connections cannot be computed, a problem of the kind NOT_COMPUTED replaces the violations.
+
+    Args:
+        focus: The UUIDs of some ports. Only the VMs of their projects are then verified, and only the problems that affect these ports,
+            or no VM at all, are returned.
     """
     vms = RunningVms(topology)
     if with_unknown_address(topology, vms):
@@ -52,43 +58,48 @@ def problems(topology: Topology) -> list[Problem]:
         vms = RunningVms(topology)
     explainer = DropExplainer(topology)
     deleted_ports = DeletedPorts(topology)
+    chosen = vms.of_projects({topology.ports[port].project for port in focus if port in topology.ports} if focus else None)
     try:
-        violations, verified_ports = _verify(topology, vms, explainer, deleted_ports)
+        violations, verified_ports = _verify(topology, vms, chosen, explainer, deleted_ports)
     except NotComputed as error:
         violations, verified_ports = [not_computed(str(error))], set()
     violations += map(Violation, dead_ends.problems(Cloud(topology), vms, explainer))
     violations += map(Violation, deleted_ports.warnings())
-    return merge_with_differences(violations, explainer.problems, verified_ports)
+    found = merge_with_differences(violations, explainer.problems, verified_ports)
+    return [problem for problem in found if not (focus and problem.vms) or not set(problem.vms).isdisjoint(focus)]
 
 
-def differences(topology: Topology) -> list[Problem]:
-    """Return the audit's differences between MidoNet and Neutron, graded by their effect on the VMs' port filters.
+def differences(topology: Topology, projects: Collection[str | None]) -> list[Problem]:
+    """Return the audit's differences between MidoNet and Neutron, graded by their effect on the port filters of these projects' VMs.
 
     This is faster than problems(), because it follows no path through the network. If the sets of connections cannot be computed, the
     differences are returned ungraded.
     """
     vms = RunningVms(topology)
+    chosen = vms.of_projects(projects)
     audit_problems = audit.problems(topology)
     try:
         with header_space(topology) as space:
-            violations, _verified = Filters(Engine(topology, space), SecurityGroupPolicy(topology, space, vms), vms).verify()
+            violations, _verified = Filters(Engine(topology, space), SecurityGroupPolicy(topology, space, vms), vms).verify(chosen)
     except NotComputed:
         return audit_problems
-    return merge_with_differences(violations, audit_problems, verified_ports=vms.by_port.keys())
+    return merge_with_differences(violations, audit_problems, verified_ports={vm.port_id for vm in chosen}.union(vms.unaddressed))
 
 
-def _verify(topology: Topology, vms: RunningVms, explainer: DropExplainer, deleted_ports: DeletedPorts) -> tuple[list[Violation], set[str]]:
-    """Verify the VMs' port filters and the end-to-end intents, and return (violations, UUIDs of the ports with verified filters).
+def _verify(
+    topology: Topology, vms: RunningVms, chosen: Sequence[RunningVm], explainer: DropExplainer, deleted_ports: DeletedPorts
+) -> tuple[list[Violation], set[str]]:
+    """Verify the chosen VMs' port filters and end-to-end intents, and return (violations, UUIDs of the ports with verified filters).
 
     Raises:
         NotComputed: The sets of connections could not be computed.
     """
-    if not vms.running:
+    if not chosen:
         return list(unverified_vms(topology, vms, doubtful=())), set()
     topology.rules.load()  # decoding the rules frees the snapshot's raw nodes, and the engine can reuse their memory
     with header_space(topology) as space:
         engine = Engine(topology, space, routed_upstream=True)  # dead_ends.py checks the announcements
         policy = SecurityGroupPolicy(topology, space, vms)
-        filter_violations, verified_ports = Filters(engine, policy, vms).verify()
+        filter_violations, verified_ports = Filters(engine, policy, vms).verify(chosen)
         filter_violations += map(Violation, deleted_ports.faults(engine, vms))
-        return [*filter_violations, *Paths(engine, policy, vms, explainer).verify()], verified_ports
+        return [*filter_violations, *Paths(engine, policy, vms, explainer).verify(chosen)], verified_ports

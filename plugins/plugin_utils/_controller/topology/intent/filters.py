@@ -87,17 +87,18 @@ class Filters:
         to_dhcp_port = space.with_ports & space.server_port.equal_to(dhcp.SERVER_PORT)
         self._subject_to_anti_spoofing = self._unfragmented_traffic & (space.pings | ~(space.icmp | to_dhcp_port))
 
-    def verify(self) -> tuple[list[Violation], set[str]]:
-        """Check the filters and anti-spoofing of every running VM whose security groups are known.
+    def verify(self, vms: Sequence[RunningVm]) -> tuple[list[Violation], set[str]]:
+        """Check the filters and anti-spoofing of each of these VMs whose security groups are known.
 
-        Nothing is checked unless all chains were read. A broken topology never makes this raise.
+        Nothing is checked unless all chains were read, or all that a partial read asked for. A broken topology never makes this raise.
 
         Returns:
             The violations, and the UUIDs of the ports that were compared in full.
         """
         violations: list[Violation] = []
         verified = set()
-        checkable_vms = [vm for vm in self._vms.running if self._policy.is_known(vm.port_id) and self._topology.chains.is_whole]
+        has_chains = self._topology.chains.is_whole or self._topology.is_finished_partial_read
+        checkable_vms = [vm for vm in vms if self._policy.is_known(vm.port_id) and has_chains]
         for vm in tracked(checkable_vms, "checking the filters of VMs"):
             self._space.collect_garbage()
             port = self._topology.ports[vm.port_id]

@@ -8,7 +8,7 @@ Set operations find the connections that fail, and the single-packet simulator e
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cache, cached_property, partial
 
 from msgspec.structs import replace
@@ -68,12 +68,13 @@ class Paths:
         # Connections that are assumed to fail for every sender, keyed by id(Intent.destinations).
         self._failing_for_all_senders: dict[int, Connections] = defaultdict(lambda: space.nothing)
 
-    def verify(self) -> list[Violation]:
-        """Return the violations of all intents: each running VM's, then the outside's. Never raises for a broken topology."""
+    def verify(self, vms: Sequence[RunningVm]) -> list[Violation]:
+        """Return the violations of the intents of these VMs, and then of the outside's towards them. Never raises for a broken topology."""
         violations: list[Violation] = []
-        for vm in tracked(self._vms.running, "checking the connections of VMs"):
+        for vm in tracked(vms, "checking the connections of VMs"):
             violations += self._verify_vm(vm)
-        return [*violations, *self._verify_outside(), *unverified_vms(self._topology, self._vms, self._doubtful_ports)]
+        left_out = self._vms.by_port.keys() - {vm.port_id for vm in vms} - set(self._vms.unaddressed)
+        return [*violations, *self._verify_outside(left_out), *unverified_vms(self._topology, self._vms, self._doubtful_ports)]
 
     def _verify_vm(self, vm: RunningVm) -> Iterator[Violation]:
         """Yield the violations of the intents that have this VM as their sender, computing its reachability once for all of them."""
@@ -84,14 +85,15 @@ class Paths:
         for intent in intents:
             yield from self._catch_simulation_errors(self._verify_intent(intent, reach), vm_ports)
 
-    def _verify_outside(self) -> Iterator[Violation]:
-        """Yield the violations of the intents whose sender is outside the cloud.
+    def _verify_outside(self, left_out: set[str]) -> Iterator[Violation]:
+        """Yield the violations of the intents whose sender is outside the cloud, and whose receiver is not one of the ports `left_out`.
 
         Reachability is computed once per edge router, and only from public sources to the intents' destinations.
         """
         space = self._space
         intents, errors = self._collect_intents([self._neutron_intents.of_outside(), self._implied_intents.of_outside()], vm_ports=[])
         yield from errors
+        intents = [intent for intent in intents if not (intent.only_destination and intent.only_destination.port in left_out)]
         public = space.server.within(frozenset(address for intent in intents for address in intent.destinations))
         reach_from = cache(partial(self._engine.reach_from_outside, among=public - within_any(space, space.client, PRIVATE_NETWORKS)))
         for intent in intents:
@@ -219,7 +221,8 @@ class Paths:
                     continue
                 self._violation_by_rule[rule.id, kind] = self._violation(intent, losses[0], assumptions, kind)
             violation = self._violation_by_rule[rule.id, kind]
-            yield Violation(replace(violation.problem, vms=self._affected_vms(intent, question.destination)), violation.suspects)
+            vms = self._victims(intent, question.destination, violation.problem.subject.id)
+            yield Violation(replace(violation.problem, vms=vms), violation.suspects)
 
     def _explain_lost(self, intent: Intent, lost: Connections) -> Iterator[Violation]:
         """Yield violations for connections that are lost other than by a filter, such as through wrong routes or NAT.
@@ -309,7 +312,7 @@ class Paths:
 
     def _violation(self, intent: Intent, loss: BlockedRoundTrip, assumptions: Assumptions, kind: Kind) -> Violation:
         """Build the violation for a blocked round trip, with its cause, its symptom, the affected VMs and a command that traces it."""
-        problem = Problem.of(loss.explanation, self._affected_vms(intent, loss.question.destination))
+        problem = Problem.of(loss.explanation, self._victims(intent, loss.question.destination, loss.explanation.subject.id))
         text = f"{problem.text}, so {loss.symptom}"
         for port_id in self._ports_with_stand_ins(loss.question):
             text = without_stand_in(self._topology, port_id, text)
@@ -321,7 +324,12 @@ class Paths:
         drop = loss.round_trip.lost_arp.terminations[0] if loss.round_trip.lost_arp else loss.termination
         if drop.packet.ether_type == ARP:  # the audit compares a port's anti-spoofing rules with its DHCP entry
             suspects.append(drop.port)
-        return Violation(replace(problem, kind=kind, text=text, function=function, example=example), suspects)
+        sender = intent.source.port_id if intent.source else ""
+        return Violation(replace(problem, kind=kind, text=text, function=function, example=example, sender=sender), suspects)
+
+    def _victims(self, intent: Intent, destination: Endpoint, culprit: str) -> list[str]:
+        """Return the port UUIDs of the VMs that a lost connection counts against. A fault of the sender's own port spares the receiver."""
+        return [culprit] if intent.source and culprit == intent.source.port_id else self._affected_vms(intent, destination)
 
     def _affected_vms(self, intent: Intent, destination: Endpoint | None = None) -> list[str]:
         """Return the port UUIDs of the VMs that a violation affects: the receiver, or else the sender, or else a load balancer's VMs.

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from datetime import datetime, timezone
 from functools import cached_property
 from typing import Generic, TypeVar
@@ -13,6 +13,7 @@ from msgspec import Struct
 
 from .....module_utils._host.topology.nsdb_nodes import Node
 from .chains import Rule
+from .neutron import NeutronObjects
 
 T = TypeVar("T")
 
@@ -68,6 +69,7 @@ class History(Struct, Generic[T], eq=False, dict=True):
     transactions: Sequence[Transaction]
     topology_before: Callable[[int], T]  # builds the topology as it was before a zxid
     decode_rule: Callable[[Node], Rule | None]  # decodes a rule's node, or returns None if it is malformed
+    decode_copy: Callable[[str, Node | None], NeutronObjects | None]  # by kind; None if that is no copy of Neutron's, or it is malformed
 
     @cached_property
     def by_object(self) -> dict[str | None, list[Transaction]]:
@@ -88,6 +90,12 @@ class History(Struct, Generic[T], eq=False, dict=True):
                 if is_this_port and _binding_fields(write.old) != _binding_fields(write.new):
                     times_ms.append(transaction.time_ms)
         return times_ms
+
+    def copies_replaced(self, uuid: str, since_ms: int) -> Iterator[NeutronObjects]:
+        """Yield the versions of MidoNet's copy of a Neutron object that writes have replaced since a time. A creation gives empty lists."""
+        for transaction in self.by_object.get(uuid, ()):
+            writes = [write for write in transaction.writes if uuid in write.node["at"]] if transaction.time_ms >= since_ms else []
+            yield from (copy for write in writes if (copy := self.decode_copy(write.kind, write.old)) is not None)
 
     def to_epoch_ms(self, since: Since) -> int:
         """Convert `since` to milliseconds since 1970. A relative time counts back from the end of the history."""

@@ -267,5 +267,7 @@ class NeutronResponse(Struct, eq=False):
     copy: NeutronObjects  # MidoNet's copy at the same moment
     changing: list[str] = field(default_factory=list)  # older records only: UUIDs that changed while Neutron and MidoNet were read
     error: Annotated[str | None, "Why lists are missing: no openstacksdk, no credentials, or an error."] = None
+    projects: Annotated[list[str], "The projects to which the lists were narrowed; empty if they have all."] = field(default_factory=list)
+    began_s: float | None = None  # when the listing began, as Unix time by the clock of the host that read the topology
     is_outage: Annotated[bool, "The error is that Neutron did not respond, or returned a server error."] = False
     agents: Annotated[PartialCatalog[NeutronAgent], "Neutron's agents."] = catalog("Neutron's agents")

@@ -18,7 +18,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from .....module_utils._host.api import http_response, rest
-from .....module_utils._host.evidence import Evidence, Output
+from .....module_utils._host.evidence import Evidence, Output, epoch_seconds
 from .....module_utils._host.parsing.parsed import OK
 from .....module_utils._host.parsing.sections import sections
 from .....module_utils._host.topology import neutron_list
@@ -30,6 +30,7 @@ T = TypeVar("T")
 
 COMMAND = "topology.neutron"
 COPY_COMMAND = "topology.neutron_copy"
+PROJECTS = "projects"  # the list that only a narrowed listing has
 
 _MAX_ERROR_LENGTH = 400  # characters; enough for both the controller's and a host's error
 _COPY_PATH = "/neutron/"
@@ -93,7 +94,17 @@ def add_responses(evidence: Evidence, topology: Topology) -> None:
     copy = _copy_from_api({**_read_sections(evidence, COPY_COMMAND).sections, **output.sections})
     topology.neutron = replace(topology.neutron, **{name: objects for name, objects in copy.catalogs.items() if objects.was_read})
     if output.sections or output.error:
-        topology.neutron_answers.append(_parse_response(evidence.name, output, topology))
+        response = _parse_response(evidence.name, output, topology)
+        response.began_s = _began_s(evidence)
+        topology.neutron_answers.append(response)
+
+
+def _began_s(evidence: Evidence) -> float | None:
+    """Return when the listing began by the clock of the host that it is stored with, or None if that is unknown."""
+    output = evidence.output(COMMAND)
+    started_s = epoch_seconds(output.started) if output else None
+    skew_s = (evidence.host.get("clock") or {}).get("skew_s")
+    return None if started_s is None or skew_s is None else float(started_s + skew_s)
 
 
 def has_copy_failed(evidence: Evidence, copy: NeutronObjects) -> bool:
@@ -179,7 +190,11 @@ def _parse_response(host: str, output: _Output, topology: Topology) -> NeutronRe
     _fill_if_valid(
         response.agents, _parse_complete_list(section_texts.get("agents", "")), partial(decode_neutron_object, NeutronAgent, "api")
     )
-    if _credentials_see_one_project(response.objects, response.copy):
+    if PROJECTS in section_texts:
+        response.projects = [project["id"] for project in _parse_complete_list(section_texts[PROJECTS]) or ()]
+        for objects in response.objects.catalogs.values():
+            objects.is_whole = False
+    elif _credentials_see_one_project(response.objects, response.copy):
         return replace(response, objects=NeutronObjects(), error="the credentials for Neutron see only one project, and MidoNet has others")
     return response
 

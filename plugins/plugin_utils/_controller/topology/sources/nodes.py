@@ -194,6 +194,10 @@ class NodeSource:
             self.topology.test_chains.append(chain)
         return chain
 
+    def fill_neutron_copy(self) -> None:
+        """Fill in MidoNet's copy of Neutron's objects. Each NSDB layout implements this."""
+        raise NotImplementedError
+
     def decode_rule(self, node: Node, chain_id: str, position: int) -> Rule:
         """Decode the rule at a position in a chain, counting from 1. Each NSDB layout implements this.
 

@@ -12,7 +12,7 @@ from .....module_utils._host.connectivity.probe_resources import has_test_id
 from .....module_utils._host.evidence import Evidence
 from .....module_utils._host.parsing.json_text import get_int, get_str
 from .....module_utils._host.topology import nsdb_nodes
-from ..model import BrokenObject, Change, Origin, Rule, SnapshotInfo, Topology
+from ..model import BrokenObject, Change, NeutronObjects, Origin, Rule, SnapshotInfo, Topology
 from ..model.history import History
 from ..model.port_roles import assign_roles
 from ..model.releases import SINCE_5, UP_TO_2015
@@ -32,7 +32,7 @@ _BACK_REFERENCE = 2
 _CHANGE_FLAG_NAMES = {_DATA: "settings", _BACK_REFERENCE: "reference", _DATA | _BACK_REFERENCE: "either"}
 # Class name prefixes of MidoNet's copies of Neutron objects. Their changes are kept apart, because agents do not read the copies,
 # and a copy has the same UUID as the MidoNet object that was translated from it.
-_NEUTRON_CLASSES = ("Neutron", "SecurityGroup", "FloatingIp")
+NEUTRON_CLASSES = ("Neutron", "SecurityGroup", "FloatingIp")
 
 
 def read(evidence: Evidence) -> Topology | None:
@@ -84,7 +84,7 @@ def _build_topology(tree: nsdb_nodes.Tree, text: str = "") -> Topology:
     topology.overlaps_writes = tree.overlaps_writes
     for change, written_s in _changes(tree):
         topology.write_times_s.setdefault(change.id, written_s)
-        if change.kind.startswith(_NEUTRON_CLASSES):
+        if change.kind.startswith(NEUTRON_CLASSES):
             topology.neutron_copy_ages_s[change.id] = change.age_s
         else:
             topology.changes.append(change)
@@ -111,7 +111,9 @@ def _build_history(tree: nsdb_nodes.Tree, text: str, topology: Topology) -> Hist
     # The parsed nodes take hundreds of megabytes, and few runs need an earlier topology. Keep only the compressed text.
     compressed_text = zlib.compress(text.encode("utf-8", "surrogatepass"), zlib.Z_BEST_SPEED)
     current_tree = cache(lambda: nsdb_nodes.parse(zlib.decompress(compressed_text).decode("utf-8", "surrogatepass")).data)
-    source = _LOADERS_BY_LAYOUT[str(tree.generation)](tree._replace(nodes={}), topology)  # only decodes single rules, so it needs no nodes
+    source_class = _LOADERS_BY_LAYOUT[str(tree.generation)]
+    empty_tree = tree._replace(nodes={}, node_counts=dict.fromkeys(tree.node_counts, 0))
+    source = source_class(empty_tree, topology)  # only decodes single rules, so it needs no nodes
 
     def topology_before(zxid: int) -> Topology:
         """Build the topology as it was just before the transaction with this zxid."""
@@ -130,6 +132,14 @@ def _build_history(tree: nsdb_nodes.Tree, text: str, topology: Topology) -> Hist
         except Malformed:
             return None
 
+    def decode_copy(kind: str, node: nsdb_nodes.Node | None) -> NeutronObjects | None:
+        """Decode one node, or none, as all of MidoNet's copy. Return None if it is of another kind, or malformed."""
+        if not kind.startswith(NEUTRON_CLASSES):
+            return None
+        single = Topology()
+        source_class(empty_tree._replace(nodes={kind: [node] if node else []}), single).fill_neutron_copy()
+        return None if any(objects.malformed for objects in single.neutron.catalogs.values()) else single.neutron
+
     return History(
         since_ms=span.since,
         until_ms=span.until,
@@ -138,6 +148,7 @@ def _build_history(tree: nsdb_nodes.Tree, text: str, topology: Topology) -> Hist
         transactions=transactions,
         topology_before=topology_before,
         decode_rule=decode_rule,
+        decode_copy=decode_copy,
     )
 
 

@@ -65,7 +65,7 @@ class LegacySource(NodeSource):
         self._fill_chains()
         self._fill_groups()
         self.fill_plain_kinds()
-        self._fill_neutron_copy()
+        self.fill_neutron_copy()
 
     def _fill_hosts(self) -> None:
         """Fill in the hosts with their interfaces and port bindings. A host is alive if it has a "HostAlive" node."""
@@ -159,7 +159,7 @@ class LegacySource(NodeSource):
         self.fill_children({group.id: group.members for group in address_groups.values()}, "GroupAddress", partial(path_part, index=1))
         self.fill_children({group.id: group.members for group in port_groups.values()}, "GroupPort", partial(path_part, index=1))
 
-    def _fill_neutron_copy(self) -> None:
+    def fill_neutron_copy(self) -> None:
         """Fill in MidoNet's copy of Neutron's objects.
 
         Security group rules are read from their own nodes, because a group's node has only the rules that it was created with.

@@ -103,7 +103,7 @@ class V5Source(NodeSource):
         self.fill_catalog(topology.address_groups, "IPAddrGroup", _decode_address_group)
         self.fill_catalog(topology.port_groups, "PortGroup", _decode_port_group)
         self.fill_plain_kinds()
-        self._fill_neutron_copy()
+        self.fill_neutron_copy()
 
     def _state_node(self, kind: str, host_id: str | None, uuid: str) -> Node:
         """Return the runtime state node of a kind, such as "PortActive", that a host wrote for an object, or {} if there is none."""
@@ -334,7 +334,7 @@ class V5Source(NodeSource):
 
     # MidoNet's copy of Neutron's objects
 
-    def _fill_neutron_copy(self) -> None:
+    def fill_neutron_copy(self) -> None:
         """Fill in MidoNet's copy of Neutron's objects. Protobuf omits a network's admin_state_up if it is false."""
         copy = self.topology.neutron
         self.fill_catalog(

@@ -60,12 +60,19 @@ class NeighbourTable:
             if port.address and port.mac:
                 self._by_address[port.address] = Neighbour(port.mac)
         self._by_prefix: dict[str, Neighbour] = {}
-        listeners = [port for port in arp_listeners(bridge) if port is not requester]
+        # Of a large bridge, a partial read has only the next hops. Who answers for any other address is then unknown.
+        has_only_next_hops = topology.is_finished_partial_read and not bridge.ports.is_whole
+        listeners = [] if has_only_next_hops else [port for port in arp_listeners(bridge) if port is not requester]
+        self._add_claims(listeners)
+        self.is_complete = not has_only_next_hops and all(port.id in topology.neutron.ports for port in listeners)
+
+    def _add_claims(self, listeners: list[Port]) -> None:
+        """Register the addresses for which the VMs on these ports answer, their fixed IPs first."""
+        topology = self._topology
         claims = [(port, prefix, mac) for port in listeners for prefix, mac in claimed_addresses(topology, port)]
         fixed_ip_claims = [(port, prefix, mac) for port, prefix, mac in claims if prefix in fixed_addresses(topology, port.id)]
         for port, prefix, mac in (*fixed_ip_claims, *claims):
             self._add_claim(prefix, Neighbour(mac, port))
-        self.is_complete = all(port.id in topology.neutron.ports for port in listeners)
 
     def _add_claim(self, prefix: str, neighbour: Neighbour) -> None:
         """Register that a VM answers ARP for an IPv4 address or prefix. Earlier entries take precedence."""
@@ -109,7 +116,8 @@ class NeighbourTable:
 
         A VM does not answer its own ARP request for such an address, but the other VM does. Such a port needs its own NeighbourTable.
         """
-        prefixes = self._address_pairs_by_port.get(port)
+        neutron_port = self._topology.neutron.ports.get(port.id)
+        prefixes = self._address_pairs_by_port.get(port) if neutron_port and neutron_port.address_pairs else None
         if not prefixes:
             return False
         for other_port, other_prefixes in self._address_pairs_by_port.items():
