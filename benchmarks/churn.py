@@ -32,7 +32,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from support.builds import ANSIBLE_PLAYBOOK, ROOT, Build, export_working_tree
+from support.builds import ANSIBLE_PLAYBOOK, ROOT, Build, export_working_tree, patch_build
 
 sys.path[:0] = [str(ROOT / ".build"), str(ROOT / "testbed")]
 
@@ -76,6 +76,7 @@ class ServedCloud(NamedTuple):
     schedule: Schedule
     fault: injected_faults.InjectedFault
     zookeeper_port: int
+    zookeeper_config: Path
 
 
 def format_counts(counts: Counter[Any]) -> str:
@@ -139,7 +140,7 @@ class Benchmark:
             cloud.tree.served(Path(name, "zookeeper"), self.options.classpath) as port,
             schedule.running(),
         ):
-            yield ServedCloud(cloud, schedule, fault, port)
+            yield ServedCloud(cloud, schedule, fault, port, Path(name, "zookeeper/zoo.cfg"))
 
     def _generate(self, interval_s: float, fault_name: str) -> tuple[Cloud, injected_faults.InjectedFault]:
         options = self.options
@@ -161,6 +162,8 @@ class Benchmark:
         inventory = hosts.write_inventory(served.cloud.fleet, work / "inventory.json")
         command = [ANSIBLE_PLAYBOOK, f"midonet.diagnostics.{self.options.playbook}", "-i", inventory]
         environment = self.build.environment | {"HOME": str(work), "MIDO_ZOOKEEPER_HOSTS": f"127.0.0.1:{served.zookeeper_port}"}
+        if self.options.log:
+            environment["ZOO_CFG"] = str(served.zookeeper_config)
         simulated_hosts = hosts.Hosts(served.cloud, self.options.lag, self.options.neutron)
         with calls.received(simulated_hosts.respond) as call_variables, (work / "log").open("w") as log:
             streams = {"stdin": subprocess.DEVNULL, "stdout": log, "stderr": log}
@@ -211,6 +214,7 @@ def parse_arguments() -> argparse.Namespace:
     add("--lag", type=float, default=1, help="seconds from a host's list of links to its datapath and its VMs")
     add("--no-leftovers", dest="leftovers", action="store_false", help="unlike in MidoNet, groups forget a deleted port's address")
     add("--no-neutron", dest="neutron", action="store_false", help="there are no credentials for Neutron")
+    add("--no-log", dest="log", action="store_false", help="NSDB is read by a client, so nothing tells what was written")
     add("--keep", type=Path, metavar="DIRECTORY", help="keep the record and the screen of each miss there")
     add("--classpath", default=zookeeper_server.DEBIAN_CLASSPATH, help="ZooKeeper's Java archives")
     return parser.parse_args()
@@ -221,6 +225,8 @@ def main() -> int:
     options = parse_arguments()
     with tempfile.TemporaryDirectory(prefix="churn-") as name:
         benchmark = Benchmark(options, export_working_tree(Path(name)))
+        if options.log:
+            patch_build(benchmark.build)
         parts = {"healthy": benchmark.healthy, "faults": benchmark.faults}
         chosen = [parts[part] for part in options.only]
         results = [result for part in chosen for result in part()]

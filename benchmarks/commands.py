@@ -9,6 +9,9 @@ demo    the README's recording of three real hosts
 small   50 generated hosts with 2,000 ports
 large   300 generated hosts with 10,000 ports
 
+In a generated cloud, locate and trace ask about a VM that is out of its datapath. locate-nat asks about one that has lost a NAT rule, and
+locate-working and trace-working about a healthy one. During troubleshoot-in-use, a tenant adds rules and boots VMs.
+
 The floor is a playbook with one task that does nothing, on the same inventory. The ratio is this tree's median divided by BASE's.
 The exit code is 1 if two runs of a command differ in their exit code or causes.
 
@@ -20,43 +23,40 @@ from __future__ import annotations
 import argparse
 import contextlib
 import json
+import os
 import shutil
 import statistics
 import subprocess
 import sys
 import tempfile
+import time
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from support.builds import ANSIBLE_PLAYBOOK, ROOT, Build, export_commit, export_working_tree
+from support.builds import ANSIBLE_PLAYBOOK, ROOT, Build, export_commit, export_working_tree, patch_build
 from support.resource_usage import Measurement, cpu_seconds, measure
 
 sys.path += [str(ROOT / name) for name in (".build", "testbed", "tools")]
 
-from changing_cloud import calls, hosts
+from changing_cloud import calls, hosts, injected_faults
 from changing_cloud.cloud import Cloud
+from changing_cloud.in_use import Tenant
 from real_records import unpack_demo
 from simulator import generate
 
 SIZES = {"small": (50, 2_000), "large": (300, 10_000)}  # hosts and ports
 CLOUDS = ("demo", *SIZES)
 FAULTS = ("C14", "C14", "C14", "S29")  # three hosts are off, and a VM is missing from its datapath
+ROUTES_TO_NOWHERE = 3
+LOG_AGE_S = 600  # the faults are older
 PLAYBOOKS = ("troubleshoot", "smoke", "locate", "trace", "compare")
+# The cloud in use comes last, because it is no longer quiet afterwards.
+COMMANDS = (*PLAYBOOKS, "locate-nat", "locate-working", "trace-working", "troubleshoot-in-use")
 FLOOR_PLAYBOOK = "- {hosts: all, gather_facts: false, tasks: [ansible.builtin.debug: {msg: ''}]}\n"
 DIAGNOSIS_EXIT_CODES = (0, 2)
 WALL_TIME, CPU_TIME = "wall time, s", "CPU time, s"
-
-# Text replacements in the copy of every build.
-PATCHES = {
-    # This tree generates the hosts' output for both builds. Passing its fields by position makes their names irrelevant.
-    "[Output(**fields) for fields in reply": "[Output(*fields.values()) for fields in reply",
-    # The generated ensemble has three members, but the real ZooKeeper is a standalone server. These let a build read its files.
-    "zookeeper_config() {\n": 'zookeeper_config() {\n  echo "$ZOO_CFG"\n  return\n',
-    '"members": self.size': '"members": 1',
-    " and self.size == 1": "",
-}
 
 
 @dataclass(frozen=True)
@@ -92,40 +92,43 @@ class DemoCloud:
 class GeneratedCloud:
     """A cloud whose topology is read from a real ZooKeeper. All other output of its hosts is replayed."""
 
-    def __init__(self, directory: Path, cloud: Cloud, zookeeper_port: int, zookeeper_config: Path) -> None:
+    def __init__(self, directory: Path, cloud: Cloud, port_without_nat: str, zookeeper_port: int) -> None:
         """Generate the output of all hosts, and write their inventory into the directory."""
         self.directory = directory
         self.inventory = hosts.write_inventory(cloud.fleet, directory / "inventory.json")
         self._hosts = hosts.ReplayedHosts(cloud)
+        self._tenant = Tenant(cloud, self._hosts)
+        zookeeper_config = directory / "zookeeper/zoo.cfg"
         self._zookeeper_pid = int(subprocess.check_output(["pgrep", "-f", f"ServerMain {zookeeper_config}"]))
         self._zookeeper_variables = {"MIDO_ZOOKEEPER_HOSTS": f"127.0.0.1:{zookeeper_port}", "ZOO_CFG": str(zookeeper_config)}
-        self._broken_port = ""
+        unplugged = next(vm.port for host in cloud.computes for vm in host.vms if not vm.in_datapath)
+        self._port_by_variant = {"": unplugged, "nat": port_without_nat, "working": cloud.take()["id"]}
 
-    def run(self, build: Build, playbook: str) -> Run:
-        """Run a playbook. `locate` and `trace` examine the broken port that `troubleshoot` finds."""
-        if playbook in ("locate", "trace") and not self._broken_port:
-            self.run(build, "troubleshoot")
-        options = {
-            "locate": f"midonet_vm={self._broken_port}",
-            "trace": f"midonet_from={self._broken_port} midonet_to=external",
-            "compare": "midonet_since=10s",
-        }
-        measurement, causes = self._run_with_replayed_hosts(build, playbook, options.get(playbook, ""))
+    def run(self, build: Build, command: str) -> Run:
+        """Run one of COMMANDS."""
+        playbook, _dash, variant = command.partition("-")
+        port = self._port_by_variant.get(variant, "")
+        options = {"locate": f"midonet_vm={port}", "trace": f"midonet_from={port} midonet_to=external", "compare": "midonet_since=10s"}
+        with self._tenant.at_work() if variant == "in-use" else contextlib.nullcontext(self._hosts.respond) as listener:
+            measurement, causes = self._run_with_replayed_hosts(build, playbook, options.get(playbook, ""), listener)
+        if playbook in ("locate", "trace"):  # their answer is about one VM, whatever else they have seen
+            causes = [cause for cause in causes if any(vm["port"] == port for vm in cause["impact"]["vms"])]
         run = summarize(measurement, causes)
-        if playbook == "troubleshoot":
-            vm_cause = next((cause for cause in causes if cause["findings"][0]["subject"]["kind"] == "port"), None)
+        if command == "troubleshoot":
+            vm_cause = next((cause for cause in causes if cause["findings"][0]["subject"]["key"] == port), None)
             if vm_cause is None:
                 raise SystemExit(f"{build.name} did not find the broken VM; --keep saves its screen")
-            self._broken_port = vm_cause["findings"][0]["subject"]["key"]
             run.figures["VM shown after, s"] = next(seconds for seconds, line in measurement.lines if vm_cause["title"][:40] in line)
         return run
 
-    def _run_with_replayed_hosts(self, build: Build, playbook: str, options: str) -> tuple[Measurement, list[dict[str, Any]]]:
+    def _run_with_replayed_hosts(
+        self, build: Build, playbook: str, options: str, listener: calls.Listener
+    ) -> tuple[Measurement, list[dict[str, Any]]]:
         # The callback that intercepts calls to hosts imports private code, so each build needs its own.
         (callbacks,) = build.tree.glob("testbed/*/callback_plugins")
         self._hosts.rewind()
         zookeeper_before_s = cpu_seconds(self._zookeeper_pid)
-        with calls.received(self._hosts.respond) as call_variables:
+        with calls.received(listener) as call_variables:
             environment = build.environment | self._zookeeper_variables | call_variables | {"ANSIBLE_CALLBACK_PLUGINS": str(callbacks)}
             measurement, causes = run_playbook(self, playbook, options, environment)
         zookeeper_s = cpu_seconds(self._zookeeper_pid) - zookeeper_before_s
@@ -145,19 +148,13 @@ def start_cloud(name: str, parent: Path) -> Iterator[AnyCloud]:
     host_count, port_count = SIZES[name]
     fleet_state, _expected = generate.fleet(host_count, "v5", 1, FAULTS, laid=(), ports=port_count)
     cloud = Cloud(fleet_state, keeps_addresses=False)
+    port_without_nat = injected_faults.lose_nat_rule(cloud)["id"]
+    for _tenant in range(ROUTES_TO_NOWHERE):
+        injected_faults.add_route_to_nowhere(cloud)
     with cloud.tree.served(directory / "zookeeper") as port:
-        yield GeneratedCloud(directory, cloud, port, directory / "zookeeper/zoo.cfg")
-
-
-def patch_build(build: Build) -> None:
-    """Apply PATCHES to a build. Exit unless each matches exactly one file."""
-    patterns = ("plugins/plugin_utils/**/*.py", "plugins/**/*.sh", "testbed/*/callback_plugins/*.py")
-    sources = [source for pattern in patterns for source in build.tree.glob(pattern)]
-    for old, new in PATCHES.items():
-        matching = [source for source in sources if old in source.read_text("utf-8")]
-        if len(matching) != 1:
-            raise SystemExit(f"{build.name}: expected one file with {old!r}, found {len(matching)}")
-        matching[0].write_text(matching[0].read_text("utf-8").replace(old, new), "utf-8")
+        for snapshot in directory.glob("zookeeper/version-2/snapshot.*"):  # the log's history begins at the time of this file
+            os.utime(snapshot, (time.time() - LOG_AGE_S,) * 2)
+        yield GeneratedCloud(directory, cloud, port_without_nat, port)
 
 
 def run_playbook(cloud: AnyCloud, playbook: str, options: str, environment: dict[str, str]) -> tuple[Measurement, list[dict[str, Any]]]:
@@ -207,7 +204,7 @@ def benchmark_playbook(cloud: AnyCloud, playbook: str, builds: Sequence[Build], 
         cells = [f"{floor[label]:.1f}" if label in floor else "", *(f"{median:.1f}" for median in medians)]
         if len(builds) == 2:
             cells.append(f"{medians[0] / medians[1]:.2f}")
-        print_row(f"  {playbook:<14}{label}", cells)
+        print_row(f"  {playbook:<21}{label}", cells)
 
     results = {(run.exit_code, run.causes): build.name for build in builds for run in runs[build]}
     if len(results) > 1:
@@ -218,23 +215,28 @@ def benchmark_playbook(cloud: AnyCloud, playbook: str, builds: Sequence[Build], 
 
 def print_row(title: str, cells: Sequence[str]) -> None:
     """Print one row of the table without buffering."""
-    print(f"{title:<34}" + "".join(f"{cell:>12.11}" for cell in cells), flush=True)
+    print(f"{title:<41}" + "".join(f"{cell:>12.11}" for cell in cells), flush=True)
+
+
+def commands_of(cloud: str) -> Sequence[str]:
+    """Return the commands that can be run on one of CLOUDS."""
+    return PLAYBOOKS if cloud == "demo" else COMMANDS
 
 
 def parse_selection(text: str) -> tuple[str, Sequence[str]]:
-    """Split `small:locate,trace` into the cloud and its playbooks. A cloud alone selects all playbooks."""
+    """Split `small:locate,trace` into the cloud and its commands. A cloud alone selects all of them."""
     cloud, _colon, names = text.partition(":")
-    playbooks = names.split(",") if names else PLAYBOOKS
-    if cloud not in CLOUDS or not set(playbooks) <= set(PLAYBOOKS):
-        raise argparse.ArgumentTypeError(f"the clouds are {', '.join(CLOUDS)}; the playbooks are {', '.join(PLAYBOOKS)}")
-    return cloud, playbooks
+    chosen = set(names.split(",") if names else commands_of(cloud))
+    if cloud not in CLOUDS or not chosen <= set(commands_of(cloud)):
+        raise argparse.ArgumentTypeError(f"the clouds are {', '.join(CLOUDS)}; the commands are {', '.join(commands_of(cloud))}")
+    return cloud, [command for command in COMMANDS if command in chosen]
 
 
 def parse_arguments() -> argparse.Namespace:
     """Parse the command line."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    everything = [(cloud, PLAYBOOKS) for cloud in CLOUDS]
-    parser.add_argument("selection", nargs="*", type=parse_selection, default=everything, metavar="CLOUD[:PLAYBOOK,…]", help="default: all")
+    everything = [(cloud, commands_of(cloud)) for cloud in CLOUDS]
+    parser.add_argument("selection", nargs="*", type=parse_selection, default=everything, metavar="CLOUD[:COMMAND,…]", help="default: all")
     parser.add_argument("--base", metavar="COMMIT", help="also run this commit, and print the ratios")
     parser.add_argument("--repeat", type=int, default=3, help="runs of each command with each build (default: %(default)s)")
     parser.add_argument("--keep", type=Path, metavar="DIRECTORY", help="keep the records, and the screens with the time of each line")

@@ -13,6 +13,15 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 ANSIBLE_PLAYBOOK = str(Path(sys.executable).with_name("ansible-playbook"))
 _EXPORTED = ("ansible.cfg", "galaxy.yml", "meta", "playbooks", "plugins", "roles", "testbed")
+# Text replacements in the copy of a build that reads a generated cloud.
+_PATCHES = {
+    # This tree generates the hosts' output for both builds. Passing its fields by position makes their names irrelevant.
+    "[Output(**fields) for fields in reply": "[Output(*fields.values()) for fields in reply",
+    # The generated ensemble has three members, but the real ZooKeeper is a standalone server. These let a build read its files.
+    "zookeeper_config() {\n": 'zookeeper_config() {\n  echo "$ZOO_CFG"\n  return\n',
+    '"members": self.size': '"members": 1',
+    " and self.size == 1": "",
+}
 
 
 @dataclass(frozen=True)
@@ -57,3 +66,14 @@ def export_working_tree(directory: Path) -> Build:
     build = Build("this tree", directory)
     subprocess.run(["tools/export.sh", build.tree, *_EXPORTED], cwd=ROOT, check=True)
     return build
+
+
+def patch_build(build: Build) -> None:
+    """Let a build read the files of a standalone ZooKeeper. Exit unless each patch matches exactly one file."""
+    patterns = ("plugins/plugin_utils/**/*.py", "plugins/**/*.sh", "testbed/*/callback_plugins/*.py")
+    sources = [source for pattern in patterns for source in build.tree.glob(pattern)]
+    for old, new in _PATCHES.items():
+        matching = [source for source in sources if old in source.read_text("utf-8")]
+        if len(matching) != 1:
+            raise SystemExit(f"{build.name}: expected one file with {old!r}, found {len(matching)}")
+        matching[0].write_text(matching[0].read_text("utf-8").replace(old, new), "utf-8")

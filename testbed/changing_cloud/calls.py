@@ -9,7 +9,7 @@ import json
 import socketserver
 import tempfile
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple, TypedDict
 
@@ -20,6 +20,7 @@ class Call(NamedTuple):
     host: str
     round: int
     commands: list[str]
+    endpoints: Sequence[str] = ()  # the names to whose projects the listing of Neutron is narrowed
 
 
 class Reply(TypedDict, total=False):

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import json
 import time
-from collections import Counter
+from collections import Counter, defaultdict
 from dataclasses import asdict, replace
 from functools import cache
 from pathlib import Path
@@ -23,7 +23,8 @@ from changing_cloud.cloud import Cloud
 
 NSDB_COMMAND = "topology.nsdb"
 _BETWEEN_ROUNDS_S = 60
-_SLOW_COMMANDS = ("overlay.datapath", "vm.libvirt")
+_LIBVIRT_COMMAND = "vm.libvirt"
+_SLOW_COMMANDS = ("overlay.datapath", _LIBVIRT_COMMAND)
 _NO_CREDENTIALS = "the API host has no credentials for Neutron (clouds.yaml or /root/admin-openrc)\n"
 
 
@@ -67,18 +68,19 @@ class Hosts:
             return []
         host = self._cloud.fleet.hosts[call.host]
         with self._cloud.lock:
-            said = self._print(host, commands)
+            said = self._print(host, commands, tuple(call.endpoints))
             printed = {command: edited(command, said[command], host.edits, call.round) for command in commands if command in said}
             return [_output(command, call.round, text, self._now_s(call.round)) for command, text in printed.items()]
 
-    def _print(self, host: Host, commands: list[str]) -> dict[str, CommandResult]:
-        self._times_collected.update((host.name, command) for command in commands)
-        sample = max(self._times_collected[host.name, command] for command in commands)
+    def _print(self, host: Host, commands: list[str], endpoints: tuple[str, ...]) -> dict[str, CommandResult]:
+        # A search of libvirt is no sample: the counters of the next two would be equal.
+        self._times_collected.update((host.name, command) for command in commands if command != _LIBVIRT_COMMAND)
+        sample = max(1, *(self._times_collected[host.name, command] for command in commands))
         said = dict(self._sample(host.name, sample))
         if "topology.rest" in commands:
             said["topology.rest"] = self._brief_lists()
         if "topology.neutron" in commands:
-            said["topology.neutron"] = self._neutron_lists()
+            said["topology.neutron"] = self._neutron_lists(endpoints)
         if said.keys() >= set(commands):
             return said
         return self._state(host.name) | said
@@ -105,27 +107,38 @@ class Hosts:
         without_tenants = replace(self._cloud.fleet, neutron={})
         return rest.brief_lists(topology.api(replace(self._cloud.fleet_state, fleet=without_tenants))), "", 0
 
-    def _neutron_lists(self) -> CommandResult:
+    def _neutron_lists(self, endpoints: tuple[str, ...]) -> CommandResult:
         if not self._has_neutron:
             return "", _NO_CREDENTIALS, 0
-        return neutron.tenants_lists(self._cloud.fleet), "", 0
+        fleet = self._cloud.fleet
+        return neutron.lists_for(fleet, endpoints) if endpoints else neutron.tenants_lists(fleet), "", 0
 
 
 class ReplayedHosts(Hosts):
-    """The hosts of an unchanging cloud. Their output is generated in advance, so that it adds nothing to a run's time."""
+    """The hosts of a cloud that changes little. Their output is generated in advance, so that it adds nothing to a run's time."""
 
     def __init__(self, cloud: Cloud) -> None:
         super().__init__(cloud)
         self._printed_s = int(time.time())
-        self._sample, self._state = cache(self._sample), cache(self._state)
+        self._printed: dict[str, dict[int | None, dict[str, CommandResult]]] = defaultdict(dict)  # by host, then sample; None is its state
         self._brief_lists, self._neutron_lists = cache(self._brief_lists), cache(self._neutron_lists)
         self._brief_lists()
-        self._neutron_lists()
+        self._neutron_lists(())
         for host in cloud.fleet.hosts.values():
             if host.powered:
                 self._state(host.name)
                 self._sample(host.name, 1)
                 self._sample(host.name, 2)
+
+    def _sample(self, host: str, number: int) -> dict[str, CommandResult]:
+        if number not in self._printed[host]:
+            self._printed[host][number] = super()._sample(host, number)
+        return self._printed[host][number]
+
+    def _state(self, host: str) -> dict[str, CommandResult]:
+        if None not in self._printed[host]:
+            self._printed[host][None] = super()._state(host)
+        return self._printed[host][None]
 
     def _now_s(self, round_number: int) -> int:
         return self._printed_s + _BETWEEN_ROUNDS_S * (round_number - 1)
@@ -133,6 +146,12 @@ class ReplayedHosts(Hosts):
     def rewind(self) -> None:
         """Begin another run."""
         self._times_collected.clear()
+
+    def forget(self, *hosts: str) -> None:
+        """Print Neutron's lists, and the output of these hosts, anew after a change."""
+        self._neutron_lists.cache_clear()
+        for host in hosts:
+            del self._printed[host]
 
 
 def _output(command: str, round_number: int, said: CommandResult, now_s: int) -> Output:

@@ -7,10 +7,11 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Mapping
 from functools import partial
+from ipaddress import IPv4Address
 from typing import Any, NamedTuple
 
 from formats import nsdb
-from simulator import tenants
+from simulator import layout, tenants
 from simulator.tenants import Row
 from zookeeper_server import CREATE, DELETE, SET_DATA, Write
 
@@ -23,6 +24,7 @@ from changing_cloud.tree import MODELS
 _YOUNG_S = 60
 _OLD_S = 660
 _UNUSED_UDP_PORT = 987
+_FAR_FROM_USED = 30_000  # addresses
 
 
 class InjectedFault(NamedTuple):
@@ -124,6 +126,26 @@ def _floating_ip_without_nat(cloud: Cloud) -> InjectedFault:
     floating = changes.add_floating_ip(cloud, port)
     _lose(cloud, port, "rules", lambda rule: rule["type"] == "dnat")
     return _about(port, floating["id"], floating["floating_ip_address"])
+
+
+def lose_nat_rule(cloud: Cloud) -> Row:
+    """Delete the DNAT rule of a VM's floating IP long ago, and return the VM's port."""
+    cloud.tree.past_s = time.time() - _OLD_S
+    port = cloud.take(partial(tenants.floating_ips_of, cloud.fleet))
+    _lose(cloud, port, "rules", lambda rule: rule["type"] == "dnat")
+    return port
+
+
+def add_route_to_nowhere(cloud: Cloud) -> None:
+    """Give a tenant's router an old route whose next hop no port has."""
+    cloud.tree.past_s = time.time() - _OLD_S
+    port = cloud.take(lambda port: not cloud.find("networks", port["network_id"])["shared"])
+    objects = cloud.objects_around(port)
+    router = cloud.router_of(port)["id"]
+    default = next(route for route in objects["routes"] if route["routerId"] == router and route["dstNetworkLength"] == 0)
+    unused = str(IPv4Address(default["nextHopGateway"]) + _FAR_FROM_USED)
+    route = default | {"id": layout.identity(cloud.rng), "dstNetworkAddr": "172.31.0.0", "dstNetworkLength": 24, "nextHopGateway": unused}
+    cloud.tree.merge(cloud.nodes_of(objects), cloud.nodes_of(objects | {"routes": [*objects["routes"], route]}), nsdb.BY_API)
 
 
 def _no_lease_in_busy_network(cloud: Cloud) -> InjectedFault:

@@ -8,9 +8,12 @@ from __future__ import annotations
 import json
 from functools import partial
 from typing import Any
+from uuid import uuid4
 
 import pytest
 import zookeeper_server
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from changing_cloud import calls, changes, hosts, injected_faults
 from changing_cloud.changes import advance
 from changing_cloud.cloud import Cloud
@@ -44,7 +47,7 @@ class Scene:
         self._triggers.at(moment, partial(advance, change, to))
 
     def assert_only_the_faults_are_causes(self) -> None:
-        code, diagnosis = self._troubleshoot()
+        code, diagnosis = self._run("troubleshoot")
         findings = [finding for cause in diagnosis["causes"] for finding in cause["findings"]]
         assert set(self._triggers.waiting) <= {AFTER_ROUND_2, *WHILE_LISTING[1:]}, "a moment that every run has did not come"
         assert set(map(self._fault_or_message, findings)) == set(self._faults)
@@ -54,14 +57,20 @@ class Scene:
         names = (name for name, fault in self._faults.items() if fault.is_subject_of(finding))
         return next(names, f"{finding['check']}: {finding['message']}")
 
-    def _troubleshoot(self) -> tuple[int, dict[str, Any]]:
+    def locate(self, port: str) -> tuple[list[str], Topology]:
+        """Return the checks of the causes that locate finds, and the topology that it has read."""
+        _code, diagnosis = self._run("locate", "-e", f"midonet_vm={port}")
+        checks = [cause["findings"][0]["check"] for cause in diagnosis["causes"]]
+        return checks, Analysis.open(self._ansible.records()[0]).topology
+
+    def _run(self, playbook: str, *options: str) -> tuple[int, dict[str, Any]]:
         hosts.write_inventory(self.cloud.fleet, self._ansible.path / "fleet.yml")
         with (
             self.cloud.tree.served(self._ansible.path / "zookeeper") as zookeeper_port,
             self._triggers.in_front_of(zookeeper_port) as port,
             calls.received(self._respond) as environment,
         ):
-            ended = self._ansible.play("troubleshoot", MIDO_ZOOKEEPER_HOSTS=f"127.0.0.1:{port}", **environment)
+            ended = self._ansible.play(playbook, *options, MIDO_ZOOKEEPER_HOSTS=f"127.0.0.1:{port}", **environment)
         print(ended.output)
         return ended.code, json.loads((self._ansible.records()[0] / "diagnosis.json").read_text("utf-8"))
 
@@ -123,3 +132,16 @@ def test_a_cloud_that_changes_at_every_moment_is_healthy(scene: Scene) -> None:
     scene.at(AFTER_ROUND_2, changes.migrate(cloud, cloud.take()))
     scene.at(AFTER_ROUND_2, changes.delete(cloud, cloud.take()))
     scene.assert_only_the_faults_are_causes()
+
+
+@pytest.mark.slow
+def test_a_broken_vm_is_explained_by_its_own_project(scene: Scene) -> None:
+    cloud = scene.cloud
+    port = injected_faults.lose_nat_rule(cloud)
+    rules = cloud.find("security_groups", port["security_groups"][0])["security_group_rules"]
+    only_in_neutron = {"id": str(uuid4()), "direction": "ingress", "protocol": "udp", "port_range_min": 987, "port_range_max": 987}
+    rules.append(rules[0] | only_in_neutron | {"remote_ip_prefix": "0.0.0.0/0"})
+    checks, topology = scene.locate(port["id"])
+    assert sorted(checks) == ["topology.sync", "topology.translation"]
+    assert topology.is_partial_read and not topology.neutron.ports.is_whole
+    assert topology.neutron_answers[0].projects == [port["tenant_id"]]

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import socket
 import time
 from collections.abc import Sequence
@@ -22,6 +23,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.transport import NotReached, Transport
 
 _run_on_host = Transport.run
+_NEUTRON_QUESTION = re.compile(r"neutron_question='([0-9a-f ]+)'")
 _TRUE_CLOCK = {"skew_s": 0.0, "skew_error_s": 0.03}
 
 
@@ -51,7 +53,9 @@ def _run(
 
 
 def _report(host: str, round_number: int, commands: Sequence[Command]) -> Any:
-    call = [host, round_number, [command.id for command in commands]]
+    question = _NEUTRON_QUESTION.search("".join(text for command in commands for text in command.commands.values()))
+    endpoints = [bytes.fromhex(word).decode() for word in question[1].split()] if question else []
+    call = [host, round_number, [command.id for command in commands], endpoints]
     with socket.socket(socket.AF_UNIX) as connection:
         connection.connect(os.environ["MOVING_CALLS"])
         connection.sendall(json.dumps(call).encode() + b"\n")
