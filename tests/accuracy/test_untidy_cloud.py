@@ -37,7 +37,9 @@ def verify_intents_once(monkeypatch: pytest.MonkeyPatch) -> None:
     """Halve the time of a run: all runs of a series read the same topology, so its intents have the same violations."""
     verify, violations = intent_verification.verify, {}
 
-    def verify_once(topology: Any) -> Any:
+    def verify_once(topology: Any, focus: Any) -> Any:
+        if focus:
+            return verify(topology, focus)
         ports = frozenset((port.id, port.host_id, port.is_active) for port in topology.ports.values())
         if ports not in violations:
             violations[ports] = verify(topology)

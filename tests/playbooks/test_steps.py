@@ -109,10 +109,10 @@ def test_verifying_in_the_background_gives_the_same_causes(is_killed, code, in_p
     assert "topology.translation" in [check for check, _title, _impact in expected]
     verify, planner_pid = Mock(wraps=intent_verification.verify), os.getpid()
 
-    def verify_or_die(topology):
+    def verify_or_die(topology, focus=()):
         if is_killed and os.getpid() != planner_pid:
             os.kill(os.getpid(), signal.SIGKILL)
-        return verify(topology)
+        return verify(topology, focus)
 
     monkeypatch.setattr(intent_verification, "verify", verify_or_die)
     monkeypatch.setattr(verification, "verify", verify_or_die)

@@ -32,7 +32,7 @@ def screen_with_verifications(monkeypatch) -> list[str]:
     lines: list[str] = []
     problems = intent.problems
     monkeypatch.setattr(intent_verification, "LARGE_CLOUD_PORTS", 0)
-    monkeypatch.setattr(intent, "problems", lambda topology: lines.append(VERIFYING) or problems(topology))
+    monkeypatch.setattr(intent, "problems", lambda topology, focus: lines.append(VERIFYING) or problems(topology, focus))
     return lines
 
 
