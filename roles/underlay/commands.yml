@@ -266,7 +266,7 @@ commands:
     redact: table
 
   - id: underlay.path_probes
-    label: the path probes
+    label: the probing of the paths
     describes: >-
       In a routed underlay, sends small and full-size datagrams from 32 source ports to the tunnel port of up to four peers, which discard
       them. Flows that lose some are repeated and traced. Without Python or root, tries 32 TCP connections to their closed port 6699 instead.

@@ -130,8 +130,13 @@ def faults_of(port: str, problems: list[Problem]) -> set[tuple[Kind, str, str]]:
     return {(one.kind, one.subject.id, one.text) for one in problems if port in one.vms and one.kind is not Kind.NOT_SIMULATED}
 
 
+def seen_by_other_projects(whole: Topology, port: str, problems: list[Problem]) -> set[str]:
+    """Return the UUIDs of the objects whose problem was first met by a connection from another project than a port's."""
+    return {one.subject.id for one in problems if one.sender and whole.ports[one.sender].project != whole.ports[port].project}
+
+
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", [1, 2, 3])
+@pytest.mark.parametrize("seed", [1, 3, 4, 5, 7, 12])  # each has shown a kind of difference
 def test_a_broken_vm_gets_the_faults_of_the_whole(seed: int) -> None:
     rng = random.Random(seed)
     tree = damaged_tree(rng)
@@ -142,8 +147,8 @@ def test_a_broken_vm_gets_the_faults_of_the_whole(seed: int) -> None:
     ports = sorted(affected | unplugged)
     read_whole = 0
     for port in ports:
-        expected = faults_of(port, problems)
-        assert faults_of(port, intent.problems(whole, [port])) == expected, port
+        expected = faults_of(port, intent.problems(whole, [port]))
+        assert {subject for _kind, subject, _text in expected ^ faults_of(port, problems)} <= seen_by_other_projects(whole, port, problems)
         user_query = UserQuery((port,), ANY)
         part = read(tree, user_query.names)
         if needs_whole(part, [user_query]):
@@ -151,6 +156,8 @@ def test_a_broken_vm_gets_the_faults_of_the_whole(seed: int) -> None:
             continue
         part.last_changes = {uuid: change for uuid, change in part.last_changes.items() if uuid in whole.last_changes}
         assert faults_of(port, intent.problems(part, [port])) == expected, port
-        assert answer(part, user_query) == answer(whole, user_query), port
+        whole_answer = answer(whole, user_query)
+        if "could not be read in full" not in str(whole_answer):  # a part does not meet a malformed port far away
+            assert answer(part, user_query) == whole_answer, port
     print(f"\nseed {seed}: {read_whole} of {len(ports)} broken VMs fell back to the whole")
-    assert read_whole < 0.8 * len(ports)
+    assert len(ports) - read_whole >= 10

@@ -89,6 +89,7 @@ class PartialSnapshot(object):
             bound_ports = set(texts_in(list(objects.printed["Host"].values()), "port_ids"))
             uplinks = objects.get("Port", search.uplinks(bound_ports))
             self.follow_paths(endpoints, uplinks)
+            self.print_remote_members(endpoints)
             self.print_interfaces(uplinks)
             if len(uplinks) > 1:  # a reply may need the flow state of another gateway
                 self.print_whole(["PortGroup"])
@@ -110,6 +111,14 @@ class PartialSnapshot(object):
                 self.print_whole([kind_name])
             else:
                 self.objects.print_batch(Batch(kind_name, uuids, is_needed=True))
+
+    def print_remote_members(self, endpoints):
+        """Print Neutron's copies of the ports that these ports' security groups admit as members of a remote group."""
+        printed = self.objects.printed
+        neutron_ports = [printed["NeutronPort"].get(uuid) for uuid in texts_in(endpoints, "at")]
+        groups = [printed["SecurityGroup"].get(uuid) for uuid in texts_in(neutron_ports, "security_groups")]
+        remote_groups = [printed["IPAddrGroup"].get(uuid) for uuid in texts_in(groups, "remote_group_id")]
+        self.objects.print_nodes("NeutronPort", filter(is_uuid, texts_in(remote_groups, "port_ids")))
 
     def print_whole(self, kind_names):
         """Print every node of these kinds, and record that the kinds are complete."""

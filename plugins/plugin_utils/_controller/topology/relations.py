@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 
 from msgspec import Struct
@@ -136,9 +136,19 @@ def is_default_route(route: Route | NeutronRoute) -> bool:
     return bool(parse_network(route.destination).prefixlen <= 1)
 
 
-def known_neighbours(topology: Topology, device: str) -> list[str]:
-    """Return the UUIDs of the devices that are known to be directly linked to a device."""
-    return [port.peer.device_id for port in topology.device(device).ports.known if port.peer]
+def ports_in_scope(topology: Topology, device: str) -> Sequence[Port]:
+    """Return all ports of a device, or after a partial read those that it has asked for.
+
+    Raises:
+        NotSimulated: Some of them were not read.
+    """
+    ports = topology.device(device).ports
+    return ports.known if topology.is_finished_partial_read else ports.all()
+
+
+def neighbours_in_scope(topology: Topology, device: str) -> list[str]:
+    """Return the UUIDs of the devices that are linked to a device's ports_in_scope()."""
+    return [port.peer.device_id for port in ports_in_scope(topology, device) if port.peer]
 
 
 def distances_from(topology: Topology, starts: Iterable[str], linked: Callable[[Topology, str], list[str]] = neighbours) -> dict[str, int]:

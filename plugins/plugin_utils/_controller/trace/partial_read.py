@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable
+from copy import copy
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -13,6 +14,8 @@ from ..network.endpoint import extract_vm_name
 from ..network.ip import is_ipv4_address
 from ..network.service import Service
 from ..topology import intent
+from ..topology.audit import Kind
+from ..topology.explain import security_groups
 from ..topology.model import NameDirectory, Topology
 from ..topology.traceroute import Answer, DropExplainer, Reachability, RoundTrip, ask
 from .endpoints.pairs import choose_pair
@@ -132,8 +135,31 @@ def _may_differ_in_whole(part: Topology, ports: Collection[str], explainer: Drop
     """Return whether the whole topology may show other problems for these ports than the part does.
 
     The audit compares an object with its own copy, so a part gives the same result. But to explain any other violation of an intent can
-    take objects that no packet of these ports meets, and what was not simulated may hide one.
+    take objects that no packet of these ports meets, and what was not simulated may hide one. Some problems are the absence of an object,
+    which a part cannot prove. So it is also verified as if nothing else existed, and must give the same problems.
     """
+    if not all(_has_chains_of_groups(part, port) for port in ports):
+        return True
+    suspected = _problems_of(_as_if_complete(part), ports)
     audited = {(problem.subject.id, problem.text) for problem in explainer.problems}
-    problems = (problem for problem in intent.problems(part, ports) if problem.vms)
-    return any((problem.subject.id, problem.text) not in audited for problem in problems)
+    if any((subject, text) not in audited for subject, text in suspected):
+        return True
+    return bool(suspected) and suspected != _problems_of(part, ports)
+
+
+def _has_chains_of_groups(part: Topology, port: str) -> bool:
+    """Return whether the chains of a port's security groups were read. They are not if its filters have lost their jumps to them."""
+    groups = security_groups.groups_of(part, port)
+    return all(part.chain_for(role, group) for group in groups for role in ("OS_SG_INGRESS", "OS_SG_EGRESS"))
+
+
+def _as_if_complete(part: Topology) -> Topology:
+    """Return a copy of a part in which Neutron has no ports or floating IPs besides those that were read."""
+    ports, floating_ips = copy(part.neutron.ports), copy(part.neutron.floating_ips)
+    ports.is_whole = floating_ips.is_whole = True
+    return replace(part, neutron=replace(part.neutron, ports=ports, floating_ips=floating_ips)) if ports else part
+
+
+def _problems_of(topology: Topology, ports: Collection[str]) -> dict[tuple[str, str], Kind]:
+    """Return the kind of each problem that affects these ports, by the UUID of its subject and its text."""
+    return {(problem.subject.id, problem.text): problem.kind for problem in intent.problems(topology, ports) if problem.vms}

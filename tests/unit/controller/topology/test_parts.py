@@ -7,11 +7,15 @@ A partial snapshot must never be mistaken for the whole cloud.
 
 from __future__ import annotations
 
+import base64
+import re
+
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.connection_changes import connection_changes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import NeutronResponse
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (
     EndpointNotFound,
@@ -22,7 +26,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from msgspec.structs import replace
 from partial_reads import answer, read
-from recorded_nsdb import MODELS, recording
+from recorded_nsdb import MODELS, in_protobuf, recording
 from simulator.printers import nsdb
 
 PING = Service(1)
@@ -54,6 +58,34 @@ def test_a_fault_on_the_path_needs_the_whole(tree):
     port = part.ports[resolve_endpoint(part, "10.0.0.11")["port"]]
     del tree[f"{MODELS}/Chain/{port.in_filter}"]
     assert needs_whole(read(tree, OUTWARDS.names), [OUTWARDS])
+
+
+def without(tree, kind, uuid):
+    """Return a tree in which an object is deleted, and no list has its UUID any more."""
+    reference = re.compile(rf"(?m)^\w+_ids {re.escape(in_protobuf(uuid))}")
+    remaining = {path: node for path, node in tree.items() if path != f"{MODELS}/{kind}/{uuid}"}
+    for path, node in remaining.items():
+        if path.startswith(MODELS) and (text := node.get("text") or base64.b64decode(node.get("base64", "")).decode()):
+            remaining[path] = {**node, "text": reference.sub("", text)}
+    return remaining
+
+
+def test_a_part_that_is_accepted_misses_no_loss_of_a_rule_or_a_floating_ip(tree):
+    healthy = read(tree)
+    vm = next(end for end in all_port_endpoints(healthy) if end["kind"] == "vm" and end["floating"])["port"]
+    losses = [("Rule", rule.id) for chain in healthy.ports[vm].filters for rule in healthy.rules_of(chain).all()]
+    losses += [("FloatingIp", floating.id) for floating in healthy.neutron.floating_ips_by_port[vm]]
+
+    def faults(topology):
+        return {(problem.kind, problem.text) for problem in intent.problems(topology, [vm]) if problem.vms}
+
+    noticed = 0
+    for kind, uuid in losses:
+        damaged = without(tree, kind, uuid)
+        part, expected = read(damaged, [vm]), faults(read(damaged))
+        noticed += expected != faults(healthy)
+        assert needs_whole(part, [UserQuery((vm,), PING)]) or faults(part) == expected, (kind, uuid)
+    assert noticed > len(losses) / 2
 
 
 def test_a_namesake_that_only_neutron_knows_needs_the_whole(tree):

@@ -15,7 +15,7 @@ from ...network.ip import contains
 from ..explain.drops import DropExplanation
 from ..explain.names import NamedObject
 from ..model import NeutronPort, Port, Topology, group_by
-from ..relations import is_from_neutron, subnet_of
+from ..relations import is_from_neutron, ports_in_scope, subnet_of
 from ..running_vms import has_running_vm
 
 
@@ -139,7 +139,7 @@ class Cloud:
         # Also match the gateway by its network: while Neutron replaces a gateway, MidoNet may still have the old port.
         upstream_port = self._upstream_port(device)
         gateway = self.topology.neutron.ports.get(upstream_port or "")
-        for port in self.topology.device(device).ports.all():
+        for port in ports_in_scope(self.topology, device):
             peer = port.peer
             if peer is None:
                 continue

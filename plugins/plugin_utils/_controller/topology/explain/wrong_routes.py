@@ -11,7 +11,7 @@ from math import inf
 from ...network.endpoint import Endpoint
 from ...network.ip import contains, is_private, parse_network
 from ..model import NotRead, Port, Route, Topology
-from ..relations import device_of, distances_from, is_default_route, known_neighbours, neighbours
+from ..relations import device_of, distances_from, is_default_route, neighbours_in_scope, ports_in_scope
 from ..simulation import DropReason, Outcome, Step, StepKind
 from . import names
 from .changes import nodes_dating_loss
@@ -30,8 +30,7 @@ class WrongRoutes:
 
     def __init__(self, topology: Topology) -> None:
         self._topology = topology
-        linked = known_neighbours if topology.is_finished_partial_read else neighbours
-        self._distances_from = lru_cache(_DISTANCE_CACHE_SIZE)(partial(distances_from, topology, linked=linked))
+        self._distances_from = lru_cache(_DISTANCE_CACHE_SIZE)(partial(distances_from, topology, linked=neighbours_in_scope))
 
     def find(self, outcomes: Sequence[Outcome], goal: Endpoint) -> DropExplanation | None:
         """Explain which wrong or missing route loses the last packet of a round trip, or return None if no route is at fault.
@@ -106,8 +105,7 @@ class _Leg:
 
     def _port_towards_goal(self, device: str) -> Port | None:
         """Return the device's first port that is linked to a device closer to the packet's target, or None."""
-        ports = self._topology.device(device).ports
-        for port in ports.known if self._topology.is_finished_partial_read else ports.all():
+        for port in ports_in_scope(self._topology, device):
             if port.peer and self._distance_to_target(port.peer.device_id) < self._distance_to_target(device):
                 return port
         return None

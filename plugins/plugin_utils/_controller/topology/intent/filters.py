@@ -316,11 +316,15 @@ class Filters:
 
         Only traffic accepted in a chain that the port's filter jumps to, such as a security group's, counts. Rules directly in the filter
         are ignored.
+
+        Raises:
+            NotSimulated: It can, but a partial read does not show whether the port is meant to have anti-spoofing.
         """
         topology = self._topology
         space = self._space
         chain = topology.chain_for("OS_PORT_ANTI_SPOOF", port.id)
-        if chain is None or not self._policy.is_filtered(port.id):
+        has_no_chain = chain is None and not topology.is_partial_read
+        if has_no_chain or not self._policy.is_filtered(port.id):
             return
         neutron_port = topology.neutron.ports[port.id]
         allowed_sources = within_any(space, space.client, [*(neutron_port.addresses or ()), *(neutron_port.address_pairs or ())])
@@ -328,6 +332,8 @@ class Filters:
         passes_spoofed = any((flow.connections - allowed_sources) & self._subject_to_anti_spoofing for flow in filter_result.passed)
         if not passes_spoofed:
             return
+        if chain is None:  # a partial read finds chains only by the rules that jump to them
+            raise NotSimulated("it is unknown whether a port has an anti-spoofing chain")
         for rule, connections in filter_result.by_deciding_rule().items():
             is_accepted_by_group = rule is not None and rule.type == "accept" and rule.chain_id != port.in_filter
             if not is_accepted_by_group:
