@@ -140,13 +140,15 @@ def lists_of_projects(neutron, projects):
     foreign_routers = {port["device_id"] for port in interfaces} - {router["id"] for router in routers}
     ports = merged(ports, get_matching(neutron, "ports", "device_id", foreign_routers))
     networks = merged(networks, get_matching(neutron, "networks", "id", (port["network_id"] for port in ports)))
+    # An admin can give a port the floating IP of another project.
+    floating_ips = merged(own("floatingips"), get_matching(neutron, "floatingips", "port_id", (port["id"] for port in ports)))
     return collections.OrderedDict(
         [
             ("projects", [{"id": project} for project in sorted(projects)]),
             ("networks", networks),
             ("subnets", get_matching(neutron, "subnets", "network_id", (network["id"] for network in networks))),
             ("ports", ports),
-            ("floating_ips", own("floatingips")),
+            ("floating_ips", floating_ips),
             ("routers", routers + get_matching(neutron, "routers", "id", foreign_routers)),
         ]
     )

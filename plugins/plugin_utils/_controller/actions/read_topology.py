@@ -6,7 +6,8 @@ from __future__ import annotations
 
 import dataclasses
 import time
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from itertools import chain
 from typing import Literal
 
 from msgspec.structs import replace
@@ -15,6 +16,7 @@ from ....module_utils._host.collector import nsdb_journal
 from ....module_utils._host.collector.command import Output
 from ..analysis.host_facts import topology_of
 from ..analysis.vm_names import directory_of_lookup
+from ..fleet.topology.neutron_scope import omits_floating_ip
 from ..network.service import ANY
 from ..record.playbooks import Playbook
 from ..record.record import COLLECTED, CONFIRMATION_DIR, Record
@@ -23,6 +25,8 @@ from ..run import options as run_options
 from ..run.nsdb_files import Accepts, with_shell_prefix
 from ..texts import t
 from ..texts.plain import plain
+from ..topology.model import Topology
+from ..topology.sources.neutron import PROJECTS
 from ..trace.partial_read import UserQuery, needs_whole
 from . import neutron
 from .host import HostOutput, TaskHost, list_neutron_on_controller, open_for_reading
@@ -158,13 +162,14 @@ class TopologyReader:
         outputs = host.add_to_round_1(self._record, host.run(commands)) if commands else ()
         # A confirmation round, which sets progress.part, decides for itself whether its part was enough.
         is_for_locate_or_trace = bool(user_queries) and not progress.part
-        if (
-            is_for_locate_or_trace
-            and nsdb_partial_read.is_partial_read(outputs)
-            and needs_whole(topology_of(Record.open(self._record.path)), user_queries)
-        ):
-            progress.needs_whole = True
-            return
+        if is_for_locate_or_trace and nsdb_partial_read.is_partial_read(outputs):
+            part = topology_of(Record.open(self._record.path))
+            needs_whole_listing = _needs_whole_listing(part, listed or {})
+            if needs_whole_listing:
+                self._list_neutron(host, user_queries=[])
+            progress.needs_whole = needs_whole_listing or needs_whole(part, user_queries)
+            if progress.needs_whole:
+                return
         progress.record_attempt(host.name, "nsdb", outputs, succeeded=topology_readers.has_read_nsdb(outputs))
         if progress.source and progress.ensemble.failure:
             host.action.note(plain(t("progress.client_stands_in", why=progress.ensemble.failure)))
@@ -240,3 +245,8 @@ class TopologyReader:
         """Save a snapshot that was read from ZooKeeper's files, and note in `progress` which host and attempt succeeded."""
         progress.record_attempt(host.name, "nsdb", host.add_to_round_1(self._record, collected), succeeded=True)
         progress.of_files = topology_readers.Attempt(host=host.name, source=source)
+
+
+def _needs_whole_listing(part: Topology, listed: Mapping[str, Sequence[str]]) -> bool:
+    """Return whether Neutron's listing, given as UUIDs by list, was narrowed too much for a comparison with this part."""
+    return PROJECTS in listed and omits_floating_ip(part.neutron, set(chain.from_iterable(listed.values())), listed[PROJECTS])

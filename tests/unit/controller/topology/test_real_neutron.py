@@ -149,3 +149,16 @@ def test_a_listing_of_one_project_shows_the_same_differences_for_its_vms(case, t
 )
 def test_a_name_that_neutron_may_have_lost_gets_the_whole_listing(names, is_narrowed):
     assert ("### projects" in neutron_lists(real_neutron.cloud().neutron, names)) == is_narrowed
+
+
+@pytest.mark.parametrize("is_associated", [True, False])
+def test_a_floating_ip_of_another_project_never_passes_unseen(is_associated, tmp_path):
+    cloud = real_neutron.cloud()
+    floating = next(entry for entry in cloud.neutron["/v2.0/floatingips"]["floatingips"] if entry["port_id"])
+    port = floating["port_id"]
+    [copy] = (entry for entry in cloud.midonet["/neutron/floating_ips"] if entry["id"] == floating["id"])
+    floating["tenant_id"] = copy["tenant_id"] = "another"
+    (copy if is_associated else floating).update(port_id=None, fixed_ip_address=None)
+    entries = Analysis(real_neutron.write_record(cloud, tmp_path / "record", names=[port])).facts.fleet_facts["neutron_differences"]
+    [entry] = (entry for entry in entries if entry.name.startswith("floating"))
+    assert entry.vm_ports == [port] if is_associated else entry.difference is None

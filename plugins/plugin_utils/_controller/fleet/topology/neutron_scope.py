@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
+
 from msgspec.structs import replace
 
 from ...topology.model import NeutronObjects, NeutronResponse, Topology
@@ -39,7 +41,18 @@ def within_listed_projects(response: NeutronResponse) -> NeutronResponse:
         neutron.catalogs[name].fill(listed.values())
         copy.catalogs[name].fill((entry for entry in copies.values() if would_be_listed(name, entry)), is_whole)
         copy.catalogs[name].malformed = copies.malformed
+    if omits_floating_ip(response.copy, listed_ids, response.projects):
+        copy.floating_ips.is_whole = False
     return replace(response, objects=neutron, copy=copy)
+
+
+def omits_floating_ip(copy: NeutronObjects, listed_ids: Collection[str], projects: Collection[str]) -> bool:
+    """Return whether MidoNet gives a listed port a floating IP of another project, about which a narrowed listing says nothing.
+
+    Neutron may have deleted that floating IP, disassociated it or moved it. Only a whole listing tells which.
+    """
+    on_listed_ports = (entry for entry in copy.floating_ips.values() if entry.port_id in listed_ids)
+    return any(entry.id not in listed_ids and entry.project not in projects for entry in on_listed_ports)
 
 
 def had_neutrons_version(topology: Topology, drift: Drift, listing_began_s: float | None) -> bool:
