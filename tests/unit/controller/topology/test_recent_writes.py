@@ -11,6 +11,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fl
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.topology.neutron_scope import had_neutrons_version
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding, Subject
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.history import Transaction, Write
 from msgspec.structs import replace
 
 from .test_history_window import at, cloud
@@ -50,6 +51,23 @@ def test_a_written_object_is_in_doubt_whoever_uses_it() -> None:
     writes = RecentWrites.before(with_only_the_writes_of("16:28:09"))
     assert writes.may_affect(finding_about("app1", key=PORTS["db2"].id))
     assert writes.may_affect(finding_about())
+
+
+@pytest.mark.parametrize(
+    ("kind", "device", "key", "is_doubted"),
+    [
+        ("MacEntry", CLOUD.ports[PORTS["web1"].id].device_id, PORTS["web1"].id, True),
+        ("MacEntry", CLOUD.ports[PORTS["web1"].id].device_id, PORTS["app1"].id, False),
+        ("RouterArpEntry", "router-1", "router-1 10.0.1.11", True),
+        ("RouterArpEntry", "router-1", "router-2 10.0.1.11", False),
+    ],
+)
+def test_a_written_table_puts_only_its_own_entries_in_doubt(kind: str, device: str, key: str, is_doubted: bool) -> None:
+    row = {"at": [device]}
+    transaction = Transaction(1, CLOUD.history.until_ms, None, "", [Write(kind, None, row, row)])
+    writes = RecentWrites.before(replace(CLOUD, history=replace(CLOUD.history, transactions=[transaction], since_ms=0)))
+    assert writes.changed_table_of(finding_about("web1", key=key)) == is_doubted
+    assert not writes.may_affect(finding_about("web1", key=key))
 
 
 def test_an_older_write_is_finished() -> None:

@@ -22,12 +22,14 @@ class RecentWrites(Struct):
 
     Attributes:
         objects: The UUIDs of the written objects.
+        tables: The UUIDs of the bridges and routers whose MAC or ARP tables, or learned routes, were written.
         projects: The projects on whose behalf Neutron or a binding wrote.
         concerns_everyone: Something was written through MidoNet's API, or by a project that owns an edge router or an external network.
     """
 
     topology: Topology
     objects: set[str] = field(default_factory=set)
+    tables: set[str] = field(default_factory=set)
     projects: set[str | None] = field(default_factory=set)
     concerns_everyone: bool = False
 
@@ -48,6 +50,7 @@ class RecentWrites(Struct):
         return writes
 
     def _add(self, transaction: Transaction) -> None:
+        self.tables.update(str(write.node["at"][0]) for write in transaction.writes if write.kind in _LEARNED_KINDS)
         writes = list(filter(_is_of_object, transaction.writes))
         if not writes:
             return
@@ -59,6 +62,12 @@ class RecentWrites(Struct):
             self.projects.update(self.topology.ports[uuid].project for uuid in uuids if uuid in self.topology.ports)
         else:
             self.concerns_everyone = True
+
+    def changed_table_of(self, finding: Finding) -> bool:
+        """Return whether a table was written in the device that a finding is about, or in the network of a port that it is about."""
+        named = finding.subject.key.split()  # the key of a router's ARP entry is the router and the address
+        networks = (self.topology.ports[uuid].device_id for uuid in named if uuid in self.topology.ports)
+        return not self.tables.isdisjoint((*named, *networks))
 
     def may_affect(self, finding: Finding) -> bool:
         """Return whether the writes touched an object that a finding names, or a project of its VMs or their networks.

@@ -125,7 +125,7 @@ def find_unconfirmed(
     """
     topology = topology_of(record)
     is_consistent = is_consistent_snapshot(topology)
-    recent_writes = None if is_consistent else RecentWrites.before(topology)
+    recent_writes = RecentWrites.before(topology)
     declared_comparing_checks = {check.id for check in check_config.checks if check.definition.rests_on is not None}
     servers = server_hosts(record)
 
@@ -145,6 +145,8 @@ def find_unconfirmed(
             return True
         if finding.is_doubt:  # part of the topology could not be read or verified
             return _writes_may_explain_gaps(topology)
+        if recent_writes and recent_writes.changed_table_of(finding):  # agents write these in a quiet cloud too
+            return True
         return not is_consistent and (recent_writes is None or recent_writes.may_affect(finding))
 
     unconfirmed = [finding for finding in filter(_needs_confirmation, comparisons) if may_be_race(finding)]
