@@ -6,3 +6,6 @@ minor_changes:
   - In a cloud in use, a finding about the topology is confirmed only if ZooKeeper's log shows a recent write that could affect it.
 bugfixes:
   - A fault of a VM's own port no longer counts the VMs that it tried to reach as affected.
+  - "``locate`` no longer blames a fault of the topology that was gone when it was checked again."
+  - "``trace`` names a difference from Neutron that may be why the topology stops the traffic, such as a rule that only Neutron has."
+  - A wrong MAC or ARP entry is confirmed by a second read if its table has just been written.

@@ -136,6 +136,20 @@ def lose_nat_rule(cloud: Cloud) -> Row:
     return port
 
 
+def lose_nat_rule_briefly(cloud: Cloud, port: Row) -> Change:
+    """Delete the DNAT rule of a VM's floating IP now, and return the change that restores it."""
+    objects = cloud.objects_around(port)
+    intact = cloud.nodes_of(objects)
+    damaged = cloud.nodes_of(objects | {"rules": [rule for rule in objects["rules"] if rule["type"] != "dnat"]})
+    cloud.tree.merge(intact, damaged, nsdb.BY_API)
+
+    def restore() -> Change:
+        cloud.tree.merge(damaged, intact, nsdb.BY_API)
+        yield Stage("restored")
+
+    return restore()
+
+
 def add_route_to_nowhere(cloud: Cloud) -> None:
     """Give a tenant's router an old route whose next hop no port has."""
     cloud.tree.past_s = time.time() - _OLD_S

@@ -38,6 +38,7 @@ class Scene:
         self._hosts = hosts.Hosts(self.cloud)
         self._triggers = Triggers()
         self._faults: dict[str, injected_faults.InjectedFault] = {}
+        self._screen = ""
 
     def inject(self, *names: str) -> None:
         self._faults = {name: injected_faults.inject(self.cloud, name) for name in names}
@@ -63,6 +64,11 @@ class Scene:
         checks = [cause["findings"][0]["check"] for cause in diagnosis["causes"]]
         return checks, Analysis.open(self._ansible.records()[0]).topology
 
+    def ask(self, playbook: str, question: str) -> str:
+        """Return the screen of locate or trace as one line."""
+        self._run(playbook, "-e", question)
+        return " ".join(self._screen.split())
+
     def _run(self, playbook: str, *options: str) -> tuple[int, dict[str, Any]]:
         hosts.write_inventory(self.cloud.fleet, self._ansible.path / "fleet.yml")
         with (
@@ -72,6 +78,7 @@ class Scene:
         ):
             ended = self._ansible.play(playbook, *options, MIDO_ZOOKEEPER_HOSTS=f"127.0.0.1:{port}", **environment)
         print(ended.output)
+        self._screen = ended.output
         return ended.code, json.loads((self._ansible.records()[0] / "diagnosis.json").read_text("utf-8"))
 
     def _respond(self, call: calls.Call) -> calls.Reply:
@@ -134,14 +141,49 @@ def test_a_cloud_that_changes_at_every_moment_is_healthy(scene: Scene) -> None:
     scene.assert_only_the_faults_are_causes()
 
 
+def add_rule_only_in_neutron(cloud: Cloud, port: tenants.Row) -> None:
+    rules = cloud.find("security_groups", port["security_groups"][0])["security_group_rules"]
+    only_in_neutron = {"id": str(uuid4()), "direction": "ingress", "protocol": "udp", "port_range_min": 987, "port_range_max": 987}
+    rules.append(rules[0] | only_in_neutron | {"remote_ip_prefix": "0.0.0.0/0"})
+
+
 @pytest.mark.slow
 def test_a_broken_vm_is_explained_by_its_own_project(scene: Scene) -> None:
     cloud = scene.cloud
     port = injected_faults.lose_nat_rule(cloud)
-    rules = cloud.find("security_groups", port["security_groups"][0])["security_group_rules"]
-    only_in_neutron = {"id": str(uuid4()), "direction": "ingress", "protocol": "udp", "port_range_min": 987, "port_range_max": 987}
-    rules.append(rules[0] | only_in_neutron | {"remote_ip_prefix": "0.0.0.0/0"})
+    add_rule_only_in_neutron(cloud, port)
     checks, topology = scene.locate(port["id"])
     assert sorted(checks) == ["topology.sync", "topology.translation"]
     assert topology.is_partial_read and not topology.neutron.ports.is_whole
     assert topology.neutron_answers[0].projects == [port["tenant_id"]]
+
+
+@pytest.mark.slow
+def test_a_trace_names_the_rule_that_only_neutron_has(scene: Scene) -> None:
+    port = scene.cloud.take(partial(tenants.floating_ips_of, scene.cloud.fleet))
+    add_rule_only_in_neutron(scene.cloud, port)
+    [floating] = tenants.floating_ips_of(scene.cloud.fleet, port)
+    screen = scene.ask("trace", f"midonet_from=8.8.8.8 midonet_to={floating['floating_ip_address']} midonet_service=udp/987")
+    assert "A difference from Neutron may be the reason" in screen
+
+
+@pytest.mark.slow
+def test_a_floating_ip_of_another_project_is_compared_too(scene: Scene) -> None:
+    cloud = scene.cloud
+    port = cloud.take(partial(tenants.floating_ips_of, cloud.fleet))
+    [floating] = tenants.floating_ips_of(cloud.fleet, port)
+    with cloud.in_neutron(port):
+        floating["tenant_id"] = "another"
+    floating.update(port_id=None, fixed_ip_address=None, router_id=None)
+    checks, topology = scene.locate(port["id"])
+    assert checks == ["topology.sync"]
+    assert not topology.neutron_answers[0].projects
+
+
+@pytest.mark.slow
+def test_locate_does_not_blame_a_rule_that_is_back(scene: Scene) -> None:
+    cloud = scene.cloud
+    port = cloud.take(partial(tenants.floating_ips_of, cloud.fleet))
+    scene.at(AFTER_SNAPSHOT, injected_faults.lose_nat_rule_briefly(cloud, port))
+    screen = scene.ask("locate", f"midonet_vm={port['id']}")
+    assert "gone when checked again" in screen and "Action: none yet" in screen

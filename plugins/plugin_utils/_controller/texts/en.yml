@@ -820,6 +820,8 @@ vm: {owner: owner, address: address, role: is, MAC: MAC, name: name, host: host,
 # In the answers and fixes of trace, {a} sends to {b}; {x} and {y} are their hosts.
 trace_answer:
   in_flux: '{answer} This may not last: {why}.'
+  differs_from_neutron: '{answer} A difference from Neutron may be the reason: {why}.'
+  mend_first: '{first} If the traffic is still stopped after that: {then}'
   not_undone: 'An opt-in tool may still be in place on {hosts}, because its undo was not confirmed.'
   blocked: 'The virtual topology stops this traffic: {summary}.'
   may_block: 'The virtual topology may stop this traffic: {summary}.'

@@ -25,7 +25,7 @@ from ...diagnosis.verdict import HEALTHY, PARTIAL, describe_evidence, describe_s
 from ...fleet.agent.vms import VmLookup
 from ...fleet.underlay.packet_filter import host_rule, link_rule
 from ...inventory.nova_vms import NovaState
-from ...model import UUID, Finding
+from ...model import NEUTRON_SYNC_CHECK, UUID, Finding
 from ...network.service import Service
 from ...record.commands import with_labels
 from ...record.manifest import Lookup, QueriedName
@@ -40,7 +40,7 @@ from ...texts.plain import plain
 from ...topology.diff.history_window import HistoryWindow
 from ...topology.model import Topology, group_by
 from ...trace import diagnose, topology_history
-from ...trace.conclude.causes import add_provisional_caveat, match_causes
+from ...trace.conclude.causes import add_neutron_difference, add_provisional_caveat, match_causes
 from ...trace.conclude.conclusion import downgrade_silence_without_probes
 from ...trace.conclude.firewall import add_firewall_rule
 from ...trace.conclude.result import render_result
@@ -61,7 +61,6 @@ from ...trace.observe.attachment import Attachment, find_attachments
 from ...trace.observe.probes import can_probe
 from ...trace.observe.tool_plan import ToolTask, plan_tools, plan_vm_probes
 from ...trace.observe.tool_results import ToolResults, read_tool_results
-from ...trace.vm_status.faults import NEUTRON_SYNC_CHECK
 from ...trace.vm_status.verdict import PortEvidence, evaluate_vm_status
 from .. import loaders, nova_lookup, topology_readers
 from ..errors import UserError
@@ -289,6 +288,7 @@ def show_trace(run: RunState) -> None:
     analysis = _analysis_for_trace(run)
     diagnosis = analysis.diagnosis
     verdict = add_provisional_caveat(verdict, endpoints, diagnosis["provisional"])
+    verdict = add_neutron_difference(verdict, endpoints, diagnosis["causes"])
     verdict, causes = match_causes(verdict, endpoints, diagnosis["causes"])
     if not _blames_firewall(causes):
         attachments = [find_attachments(topology, facts, endpoint, host) for endpoint, host in endpoints_with_hosts]

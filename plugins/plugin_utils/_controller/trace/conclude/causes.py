@@ -9,7 +9,7 @@ from collections.abc import Iterable, Sequence
 from msgspec.structs import replace
 
 from ...diagnosis.types import FindingEntry, NumberedCause, SubjectEntry
-from ...model import AFFECTED_PORTS
+from ...model import AFFECTED_PORTS, NEUTRON_SYNC_CHECK
 from ..endpoints.resolve import ResolvedEndpoint
 from ..localize.loss_reason import LossReason
 from ..phrases import phrase
@@ -83,6 +83,20 @@ def add_provisional_caveat(result: TraceResult, endpoints: Iterable[ResolvedEndp
     if finding is None or result.outcome == "works":
         return result
     return replace(result.wrapped_in("in_flux", why=finding["message"]), fix=finding["remedy"], checks=())
+
+
+def add_neutron_difference(result: TraceResult, endpoints: Iterable[ResolvedEndpoint], causes: Iterable[NumberedCause]) -> TraceResult:
+    """Add to a block in the topology that a difference from Neutron affects one of the endpoints, and put its fix first.
+
+    The simulation follows MidoNet's copy, so its own fix may create a rule that Neutron already has.
+    """
+    ports = {endpoint["port"] for endpoint in endpoints}
+    differences = (finding for cause in causes for finding in cause["findings"] if finding["check"] == NEUTRON_SYNC_CHECK)
+    finding = next((finding for finding in differences if ports.intersection(finding["values"].get(AFFECTED_PORTS, ()))), None)
+    if finding is None or result.reason is not LossReason.BLOCKED_BY_TOPOLOGY:
+        return result
+    fix = phrase("trace_answer.mend_first", first=finding["remedy"], then=result.fix) if result.fix else finding["remedy"]
+    return replace(result.wrapped_in("differs_from_neutron", why=finding["message"]), fix=fix)
 
 
 def _hosts_of_relevant_findings(cause: NumberedCause, result: TraceResult, taps: set[str | None]) -> set[str]:

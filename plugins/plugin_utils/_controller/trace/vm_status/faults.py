@@ -12,7 +12,7 @@ from ...diagnosis.check_details import CheckDetails
 from ...diagnosis.entries import symptoms_of
 from ...diagnosis.impact import affected_ports
 from ...diagnosis.types import Diagnosis, FindingEntry, NumberedCause, WarningGroup
-from ...model import AFFECTED_PORTS, Function
+from ...model import AFFECTED_PORTS, NEUTRON_SYNC_CHECK, Function
 from ...texts import t
 from ...topology.model import Topology
 from ...topology.vm_state import ActionOwner
@@ -20,7 +20,6 @@ from ..endpoints.resolve import ResolvedEndpoint
 from .drop_owners import is_extra_route, object_owner
 from .stage import Stage, Status
 
-NEUTRON_SYNC_CHECK = "topology.sync"
 # Findings of these checks are left out: the "server", "guest" and "binding" stages report the same, and also who has to act.
 _CHECKS_COVERED_BY_STAGES = ("vm.guest.state", "vm.port.leftover", "topology.port.vm_admin")
 
@@ -105,13 +104,22 @@ class Faults:
         The usual stages cannot be checked for such a port, so this one replaces them. Its status follows the finding: BROKEN for "fail",
         PROVISIONAL for "info", and otherwise UNKNOWN. Differences between Neutron and MidoNet are ignored here.
         """
+        return self._provisional_stage("server", self._vm["port"])
+
+    def after_confirmation(self, stage: Stage) -> Stage:
+        """Return a stage that was simulated on the first snapshot, or a provisional one if later snapshots did not confirm its fault."""
+        blames_object = stage.status is Status.BROKEN and bool(stage.subject)
+        provisional = self._provisional_stage(stage.name, stage.subject) if blames_object else None
+        return provisional or stage
+
+    def _provisional_stage(self, stage_name: str, uuid: str) -> Stage | None:
         for finding in self._diagnosis["provisional"]:
-            if finding["subject"]["key"] != self._vm["port"] or finding["check"] == NEUTRON_SYNC_CHECK:
+            if finding["subject"]["key"] != uuid or finding["check"] == NEUTRON_SYNC_CHECK:
                 continue
             if finding["status"] == "fail":
-                return Stage("server", Status.BROKEN, finding["message"], owner="operator", fix=finding["remedy"])
+                return Stage(stage_name, Status.BROKEN, finding["message"], owner="operator", fix=finding["remedy"])
             status = Status.PROVISIONAL if finding["status"] == "info" else Status.UNKNOWN
-            return Stage("server", status, finding["message"], fix=finding["remedy"])
+            return Stage(stage_name, status, finding["message"], fix=finding["remedy"])
         return None
 
     def host_problem_stages(self) -> list[Stage]:

@@ -127,7 +127,8 @@ def evaluate_vm_status(topology: Topology, diagnosis: Diagnosis, ports: Sequence
         faults = Faults(topology, diagnosis, port.vm, port.host, port.gateways)
         hosted_port = HostedPort(topology, port.vm, faults, port.facts, port.vm_state)
         network = Network(topology, port.vm, faults, simulate_prerequisites(topology, port.vm, service, explainer), service)
-        stages_by_port.append(_without_repeats(_port_stages(hosted_port, network, port.probes)))
+        stages = _port_stages(hosted_port, network, port.probes)
+        stages_by_port.append(_without_repeats(map(faults.after_confirmation, stages)))
     return VmStatus(stages_by_port, decide(list(chain.from_iterable(stages_by_port))))
 
 
