@@ -31,7 +31,7 @@ class InjectedFault(NamedTuple):
     """A fault in a changing cloud.
 
     Attributes:
-        marks: Strings that identify its findings by subject or message: a name of the faulty object, or "check@host".
+        marks: Strings that identify its findings by subject, message or remedy: a name of the faulty object, or "check@host".
         meanwhile: An endless change that accompanies the fault.
     """
 
@@ -45,7 +45,7 @@ class InjectedFault(NamedTuple):
     def is_subject_of(self, finding: Mapping[str, Any]) -> bool:
         """Return whether a finding is about this fault."""
         subject = finding["subject"]
-        text = f"{finding['check']}@{subject['host']} {subject['key']} {subject['name']} {finding['message']}"
+        text = f"{finding['check']}@{subject['host']} {subject['key']} {subject['name']} {finding['message']} {finding['remedy']}"
         return any(mark in text for mark in self.marks)
 
 
@@ -166,7 +166,7 @@ def _no_lease_in_busy_network(cloud: Cloud) -> InjectedFault:
     """Delete a VM's DHCP entry in the shared network, whose DHCP object is rewritten by every boot and deletion."""
     port = cloud.take(lambda port: cloud.find("networks", port["network_id"])["shared"])
     _lose(cloud, port, "dhcp_hosts", lambda lease: lease["macAddr"] == port["mac_address"])
-    return _about(port, f"({tenants.address_of(port)})")
+    return _about(port)
 
 
 def _lose(cloud: Cloud, port: Row, kind: str, is_lost: Callable[[Row], bool]) -> None:
