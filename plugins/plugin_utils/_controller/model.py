@@ -224,8 +224,6 @@ Certainty = Literal["direct evidence", "inferred", "possible"]
 # Key in Finding.values for the ports of the affected VMs. Unlike other lists there, it is never truncated.
 AFFECTED_PORTS = "vm_ports"
 
-NEUTRON_SYNC_CHECK = "topology.sync"
-
 
 # How a VM's port is attached to the network:
 # - plugged: it is bound on the host where the VM runs, the agent there is alive, and the port is active and in the datapath.

@@ -25,7 +25,7 @@ from ...diagnosis.verdict import HEALTHY, PARTIAL, describe_evidence, describe_s
 from ...fleet.agent.vms import VmLookup
 from ...fleet.underlay.packet_filter import host_rule, link_rule
 from ...inventory.nova_vms import NovaState
-from ...model import NEUTRON_SYNC_CHECK, UUID, Finding
+from ...model import UUID, Finding
 from ...network.service import Service
 from ...record.commands import with_labels
 from ...record.manifest import Lookup, QueriedName
@@ -40,7 +40,7 @@ from ...texts.plain import plain
 from ...topology.diff.history_window import HistoryWindow
 from ...topology.model import Topology, group_by
 from ...trace import diagnose, topology_history
-from ...trace.conclude.causes import add_neutron_difference, add_provisional_caveat, match_causes
+from ...trace.conclude.causes import NEUTRON_SYNC_CHECK, add_neutron_difference, add_provisional_caveat, match_causes
 from ...trace.conclude.conclusion import downgrade_silence_without_probes
 from ...trace.conclude.firewall import add_firewall_rule
 from ...trace.conclude.result import render_result

@@ -9,11 +9,13 @@ from collections.abc import Iterable, Sequence
 from msgspec.structs import replace
 
 from ...diagnosis.types import FindingEntry, NumberedCause, SubjectEntry
-from ...model import AFFECTED_PORTS, NEUTRON_SYNC_CHECK
+from ...model import AFFECTED_PORTS
 from ..endpoints.resolve import ResolvedEndpoint
 from ..localize.loss_reason import LossReason
 from ..phrases import phrase
 from .result import TraceResult
+
+NEUTRON_SYNC_CHECK = "topology.sync"
 
 
 def match_causes(

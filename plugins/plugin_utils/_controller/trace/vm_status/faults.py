@@ -12,10 +12,11 @@ from ...diagnosis.check_details import CheckDetails
 from ...diagnosis.entries import symptoms_of
 from ...diagnosis.impact import affected_ports
 from ...diagnosis.types import Diagnosis, FindingEntry, NumberedCause, WarningGroup
-from ...model import AFFECTED_PORTS, NEUTRON_SYNC_CHECK, Function
+from ...model import AFFECTED_PORTS, Function
 from ...texts import t
 from ...topology.model import Topology
 from ...topology.vm_state import ActionOwner
+from ..conclude.causes import NEUTRON_SYNC_CHECK
 from ..endpoints.resolve import ResolvedEndpoint
 from .drop_owners import is_extra_route, object_owner
 from .stage import Stage, Status
