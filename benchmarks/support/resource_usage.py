@@ -36,7 +36,7 @@ class Measurement:
     lines: list[tuple[float, str]]  # seconds since the start, and a line of output
     wall_s: float
     cpu_s: float
-    peak_mib: float  # proportional set size of all processes together, sampled once a second
+    peak_mib: float  # proportional set size of all processes together, sampled at least once a second
 
 
 def measure(command: Sequence[str], directory: Path, environment: Mapping[str, str]) -> Measurement:
@@ -61,10 +61,12 @@ def cpu_seconds(pid: int) -> float:
 
 def _sample_peak_mib(process: subprocess.Popen[str]) -> float:
     peak_kib = 0
+    interval_s = 0.1  # a run of two seconds would otherwise end before its peak is seen
     while process.poll() is None:
         peak_kib = max(peak_kib, _process_tree_kib(process.pid))
         with contextlib.suppress(subprocess.TimeoutExpired):
-            process.wait(1)
+            process.wait(interval_s)
+        interval_s = min(interval_s * 1.05, 1)
     return peak_kib / 1024
 
 
