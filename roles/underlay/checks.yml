@@ -574,7 +574,7 @@ checks:
       or (filtered != 'none' and not known(full_size.error)))
     skip_reason: small packets are lost too, or a firewall drops some pings
     # What gets through once has room; that the rest is lost has another reason.
-    fails_when: full_size.received == 0 and not full_size_traced and is_too_narrow
+    fails_when: full_size.received == 0 and not full_size_traced and not full_size_probed and is_too_narrow
     sample: {lost: full_size.sent - full_size.received, total: full_size.sent, minimum: "limit('underlay_ping_loss_least')"}
     warns_when: full_size.received == 0 and (full_size_traced or is_too_narrow)
     unknown_reason: ping gave no result
@@ -583,9 +583,14 @@ checks:
       fail:
         - traffic from {from_address} to {to_address} is limited to {path_mtu} bytes; tunnels need {full_size_bytes}
         - "{full_size_bytes}-byte packets from {from_address} to {to_address} are lost, while small ones get through"
-      warn: >-
-        only {full_size.received} of {full_size.sent} {full_size_bytes}-byte pings from {from_address} to {to_address} were answered;
-        {received} of {ping.sent} small ones were
+      warn:
+        - when: full_size_probed
+          text: a router between {from_address} and {to_address} has MTU {path_mtu}, so it fragments tunnel packets of {full_size_bytes} bytes
+        - when: full_size_probed
+          text: "{full_size_bytes}-byte pings from {from_address} to {to_address} are lost, but UDP of that size gets through on many paths"
+        - >-
+          only {full_size.received} of {full_size.sent} {full_size_bytes}-byte pings from {from_address} to {to_address} were answered;
+          {received} of {ping.sent} small ones were
     remedy: >-
       Find the switch, router or interface between {host} and {peer} that does not pass {full_size_bytes} bytes, and raise its MTU.
     report:
@@ -1266,7 +1271,7 @@ checks:
       proof:
         run: &trace_the_flow traceroute -nU -p {udp_port} -s {from_address} --sport={source_port} -m 5 -q 1 {to_address}
         run_for: &at_full_size
-          loss: {large: 'traceroute -nU -p {udp_port} -s {from_address} --sport={source_port} -m 5 -q 1 {to_address} {size_bytes}'}
+          loss: {large: 'traceroute -FnU -p {udp_port} -s {from_address} --sport={source_port} -m 5 -q 1 {to_address} {size_bytes}'}
         look_for: &its_routers the routers of this very flow, up to where it is dropped. The peer itself never answers
         output: underlay.path_probes
         line: '^flow {to_address} port {source_port} '

@@ -40,6 +40,17 @@ def test_a_spine_that_is_too_narrow_for_the_vms_is_a_cause(tmp_path: Path) -> No
     assert cause.endswith("limited to 1500 bytes (and 4 more); tunnels need 1550")
 
 
+def test_both_hosts_are_to_probe_if_only_their_full_size_pings_were_lost(tmp_path: Path) -> None:
+    plan = analysis_of("probed-link-fragments", tmp_path).facts.fleet_facts["path_probe_plan"]
+    assert plan["compute3"].address in plan["compute6"].peers
+    assert plan["compute6"].address in plan["compute3"].peers
+
+
+def test_a_narrow_uplink_is_a_cause_although_the_probes_get_through_in_fragments(tmp_path: Path) -> None:
+    narrow = replaced("compute3", "underlay.ip_link", r"( eth1@.* mtu) 9000", r"\1 1500")
+    assert any("eth1 has MTU 1500" in cause for cause in causes(analysis_of("probed-link-fragments", tmp_path, narrow)))
+
+
 @pytest.mark.parametrize("link", ["eth1", "eth3"])
 def test_each_uplink_needs_room(link: str, tmp_path: Path) -> None:
     narrow = replaced("compute1", "underlay.ip_link", rf"( {link}@.* mtu) 9000", r"\1 1500")

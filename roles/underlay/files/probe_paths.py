@@ -39,6 +39,7 @@ IP_AND_UDP_BYTES = 28
 SMALL_BYTES = 64
 TIME_EXCEEDED = 11
 SO_ATTACH_FILTER, SO_RCVBUFFORCE, IP_MTU_DISCOVER = 26, 33, 10
+IP_PMTUDISC_PROBE, IP_PMTUDISC_OMIT = 3, 5
 BUFFER_BYTES = 32 << 20  # only a limit; an overflow would look like a loss in the network
 
 
@@ -55,7 +56,11 @@ class Endpoint(object):
 
     def _new_flow(self):
         flow = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
-        flow.setsockopt(socket.IPPROTO_IP, IP_MTU_DISCOVER, 0)  # tunnel packets may be fragmented too
+        # Tunnel packets may be fragmented too. But the path MTU that our pings have left in the cache must not make this host do it.
+        try:
+            flow.setsockopt(socket.IPPROTO_IP, IP_MTU_DISCOVER, IP_PMTUDISC_OMIT)
+        except socket.error:  # before Linux 3.15, only packets with the don't-fragment bit ignore that cache
+            flow.setsockopt(socket.IPPROTO_IP, IP_MTU_DISCOVER, IP_PMTUDISC_PROBE)
         flow.bind((self.address, 0))
         return flow
 

@@ -30,14 +30,16 @@ ENVIRONMENT = {
 AGENTS = "ip saddr & 0.0.0.255 >= 0.0.0.31 ip daddr & 0.0.0.255 >= 0.0.0.31"
 LEAVES = ("leaf1", "leaf2", "leaf3")
 LINK = "the link between the leaf 172.16.2.1 of rack2 and spine 10.255.0.3"
+ENDS_OF_LINK = (("leaf2", "eth3"), ("spine3", "eth2"))
 
 
 class Case(NamedTuple):
-    """A fleet, the rules of its switches' forward chains, and the words of each cause."""
+    """A fleet, the rules of its switches' forward chains, the words of each cause, and the switches' NICs that get an MTU of 1500."""
 
     fleet: str
     rules: dict[str, list[str]]
     causes: list[str]
+    narrow_nics: tuple[tuple[str, str], ...] = ()
 
 
 def on_link(nic: str, rule: str) -> list[str]:
@@ -53,6 +55,13 @@ LONG = {
     "ICMP is limited": Case("fabric", {leaf: ["ip protocol icmp limit rate over 100/second burst 20 packets drop"] for leaf in LEAVES}, []),
     "a link loses 3 %": Case("fabric", {"leaf2": on_link("eth3", "numgen random mod 100 < 3 drop")}, [f"{LINK} loses"]),
     "a link has a small MTU": Case("fabric", {"leaf2": on_link("eth3", "meta length > 1500 drop")}, [f"{LINK} drops 1550-byte packets"]),
+    "a link fragments": Case("fabric", {}, [], ENDS_OF_LINK),
+    "a link names its MTU but does not fragment": Case(
+        "fabric",
+        {switch: [f"oifname {nic} {AGENTS} ip protocol udp meta length > 1500 drop"] for switch, nic in ENDS_OF_LINK},
+        [f"{LINK} drops 1550-byte packets"],
+        ENDS_OF_LINK,
+    ),
     "one of a link's four members": Case("fabric", {"leaf2": on_link("eth3", "udp sport & 3 == 0 drop")}, [f"{LINK} drops all packets"]),
     "a leaf drops VXLAN": Case("fabric", {"leaf3": ["udp dport 6677 drop"]}, ["the leaf 172.16.3.1 of rack3 passes no datagram"]),
     "a lost route": Case("fabric", {"leaf2": [f"{AGENTS} ip daddr 172.16.3.0/24 drop"]}, ["the route between rack2 and rack3 is lost"]),
@@ -110,11 +119,15 @@ def test_a_fabric_gets_its_causes(name: str, running: RunningLab, tmp_path: Path
     for switch, rules in case.rules.items():
         chain = "add table ip fault; add chain ip fault forward { type filter hook forward priority 0; }"
         in_lab("exec", switch, "nft", "; ".join([chain, *(f"add rule ip fault forward {rule}" for rule in rules)]))
+    for switch, nic in case.narrow_nics:
+        in_lab("exec", switch, "ip", "link", "set", nic, "mtu", "1500")
     try:
         diagnosis = troubleshoot(tmp_path)
     finally:
         for switch in case.rules:
             in_lab("exec", switch, "nft", "delete table ip fault")
+        if case.narrow_nics:
+            running.fleet = ""  # the hosts remember the path MTU for ten minutes, so the next case needs a new lab
     # A busy machine may give other findings, such as a slow server.
     causes = [cause["description"] for cause in diagnosis["causes"] if cause["findings"][0]["layer"] in ("underlay", "overlay")]
     assert len(causes) == len(case.causes), causes

@@ -92,3 +92,12 @@ fabric-probed-lag-member:
   exit: 2
   causes: [underlay.paths.fabric]
   says: [the leaf 10.255.1.1 of rack1 or its link to a spine]
+fabric-probed-link-fragments:
+  truth: the link between rack2's leaf and the third spine has an MTU of 1500. Both routers fragment, so no datagram is lost
+  exit: 0
+  says: ['has MTU 1500, so it fragments']
+fabric-probed-link-cannot-fragment:
+  truth: as in link-fragments, and the routers name their MTU to the pings. But they drop the datagrams that they should fragment
+  exit: 2
+  causes: [underlay.paths.fabric]
+  says: [the link between the leaf 172.16.2.1 of rack2 and spine 10.255.0.3 drops 1550-byte packets]

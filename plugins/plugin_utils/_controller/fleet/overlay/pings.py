@@ -54,7 +54,13 @@ class TunnelPair(PairEntry, kw_only=True):
         bool, "Tunnel packets and some pings cross the same routers, so lost pings may show a limit on ICMP or a bad path, but no filter."
     ] = False
     is_overruled: Annotated[bool, "The path probes get through where these pings are lost."] = False
+    full_size_probed: Annotated[bool, "Only the full-size pings are lost, and path probes of their size get through."] = False
     measured: Annotated[Measured, "Whether tunnel packets get through where pings do not."]
+
+    @property
+    def loses_only_full_size(self) -> bool:
+        """Return whether small pings were answered, but no full-size one."""
+        return bool(self.received) and self.full_size is not None and self.full_size["received"] == 0
 
 
 FULL_MESH = 30  # up to this many hosts, every host probes all others

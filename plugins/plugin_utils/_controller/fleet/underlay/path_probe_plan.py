@@ -104,7 +104,8 @@ def _plan_zone(
 def _needs_probes(pair: TunnelPair) -> bool:
     """Return whether a pair has lost pings that no filter explains."""
     lost = (pair.ping["sent"] or 0) - (pair.received or 0) if pair.ping else 0
-    return lost >= _LEAST_LOST_PINGS and pair.filtered == "none" and pair.measured.outcome != "works"
+    loses_pings = lost >= _LEAST_LOST_PINGS and pair.measured.outcome != "works"
+    return (loses_pings or pair.loses_only_full_size) and pair.filtered == "none"
 
 
 def _has_one_path(fleet: Fleet, members: Sequence[Endpoint]) -> bool:

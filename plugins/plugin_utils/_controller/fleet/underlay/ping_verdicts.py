@@ -11,6 +11,7 @@ from msgspec import Struct
 from ..builders import intermediate
 from ..overlay.pings import TunnelPair
 from ..overlay.tunnel_traffic import TunnelTraffic
+from ..overlay.tunnels import Endpoint
 from .path_probes import ProbedPair, ProbeResults
 
 _MANY_PINGS_RATIO = 0.25
@@ -30,6 +31,7 @@ class PingVerdicts(Struct, frozen=True):
         misleading_racks: The racks at the ends of those routes.
         decided_routes: The routes on which some probes were lost, or some hosts get their pings through.
         doubtful_routes: The routes between racks, without probes, on which hosts have lost most pings, while their tunnels delivered.
+        full_size_pairs: The pairs of hosts that have lost their full-size pings, where datagrams of that size get through.
     """
 
     probed_hosts: set[str]
@@ -38,6 +40,7 @@ class PingVerdicts(Struct, frozen=True):
     misleading_racks: set[str]
     decided_routes: set[_Ends]
     doubtful_routes: set[_Ends]
+    full_size_pairs: set[_Ends]
     racks: Mapping[str, str]
 
     def overrules(self, host: str, peer: str) -> bool:
@@ -60,6 +63,7 @@ def judge_pings(
     pinged_pairs: Iterable[TunnelPair] | None,
     tunnel_traffic: Iterable[TunnelTraffic] | None,
     racks: Mapping[str, str],
+    endpoint_by_host: Mapping[str, Endpoint],
 ) -> PingVerdicts:
     """Compare the pairs that have lost many pings with their other packets. A limit on ICMP shows between all hosts of two racks."""
 
@@ -75,6 +79,8 @@ def judge_pings(
     clean = {_ends(pair) for pair in with_result if not pair.by_tcp} - lossy
     misleading = routes_of((losing_many & clean) | (losing_most & probed)) - routes_of(lossy)
     doubtful = routes_of(losing_most & _delivering_pairs(unfiltered, list(tunnel_traffic or ()))) - routes_of(probed)
+    losing_large = _losing_only_full_size(unfiltered, with_result, endpoint_by_host)
+    full_size_routes = routes_of(losing_large & clean) - routes_of(lossy)
     return PingVerdicts(
         probed_hosts=set().union(*probed),
         clean_pairs=clean,
@@ -82,6 +88,7 @@ def judge_pings(
         misleading_racks=set().union(*misleading),
         decided_routes=routes_of(lossy | (_losing_pings(unfiltered, 0) - losing_many)),
         doubtful_routes={route for route in doubtful if len(route) == 2},
+        full_size_pairs=(losing_large & clean) | _on_routes(losing_large, full_size_routes, racks),
         racks=racks,
     )
 
@@ -89,6 +96,21 @@ def judge_pings(
 def _losing_pings(pairs: Iterable[TunnelPair], least_ratio: float) -> set[_Ends]:
     """Return the pairs of hosts of which one has pinged the other, and lost at least this share."""
     return {_ends(pair) for pair in pairs if pair.ping and (pair.ping["loss_ratio"] or 0) >= least_ratio}
+
+
+def _losing_only_full_size(pairs: Iterable[TunnelPair], probed: Iterable[ProbedPair], endpoints: Mapping[str, Endpoint]) -> set[_Ends]:
+    """Return the pairs of hosts that have lost only full-size pings, which were no larger than the probes and the MTU of their uplinks."""
+    probed_bytes = min((pair.size_bytes or 0 for pair in probed if not pair.by_tcp), default=0)
+    room_bytes = {host: min(probed_bytes, endpoint.mtu or 0) for host, endpoint in endpoints.items()}
+
+    def fits(pair: TunnelPair) -> bool:
+        return all(room_bytes.get(host, 0) >= (pair.full_size_bytes or 0) for host in _ends(pair))
+
+    return {_ends(pair) for pair in pairs if pair.loses_only_full_size and fits(pair)}
+
+
+def _on_routes(pairs: Iterable[_Ends], routes: set[_Ends], racks: Mapping[str, str]) -> set[_Ends]:
+    return {ends for ends in pairs if _route_of(ends, racks) in routes}
 
 
 def _delivering_pairs(pinged_pairs: Iterable[TunnelPair], traffic: Sequence[TunnelTraffic]) -> set[_Ends]:

@@ -200,6 +200,8 @@ def build_tunnel_pairs(
 
 
 def _with_verdict(pair: TunnelPair, verdicts: PingVerdicts) -> TunnelPair:
+    if frozenset((pair.host, pair.peer)) in verdicts.full_size_pairs:
+        pair = replace(pair, full_size_probed=True)
     if verdicts.overrules(pair.host, pair.peer):
         return replace(pair, is_overruled=True)
     if verdicts.doubts(pair.host, pair.peer) and pair.filtered == "none":
