@@ -143,11 +143,7 @@ def find_unconfirmed(
             return subject.host not in servers and any(source.host in servers for source in finding.evidence)
         if subject.kind not in _TOPOLOGY_KINDS:  # it compares a host's output with the snapshot
             return True
-        if finding.is_doubt:  # part of the topology could not be read or verified
-            return _writes_may_explain_gaps(topology)
-        if recent_writes and recent_writes.changed_table_of(finding):  # agents write these in a quiet cloud too
-            return True
-        return not is_consistent and (recent_writes is None or recent_writes.may_affect(finding))
+        return _writes_may_explain(finding, topology, is_consistent, recent_writes)
 
     unconfirmed = [finding for finding in filter(_needs_confirmation, comparisons) if may_be_race(finding)]
     return without_symptoms(unconfirmed, results, check_config)
@@ -166,6 +162,15 @@ def _needs_confirmation(finding: Finding) -> bool:
 def needs_watch(finding: Finding) -> bool:
     """Return whether the finding is about an agent that must be sampled for longer to see if it is hung."""
     return bool(finding.values.get(_NEEDS_WATCH))
+
+
+def _writes_may_explain(finding: Finding, topology: Topology, is_consistent: bool, recent_writes: RecentWrites | None) -> bool:
+    """Return whether concurrent writes to NSDB may explain a finding about the topology. `recent_writes` is None without a log."""
+    if finding.is_doubt:  # part of the topology could not be read or verified
+        return _writes_may_explain_gaps(topology)
+    if recent_writes and recent_writes.changed_table_of(finding):  # agents write these in a quiet cloud too
+        return True
+    return not is_consistent and (recent_writes is None or recent_writes.may_affect(finding))
 
 
 def _writes_may_explain_gaps(topology: Topology) -> bool:

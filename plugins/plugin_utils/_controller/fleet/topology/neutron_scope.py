@@ -4,11 +4,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
+from typing import Any
 
 from msgspec.structs import replace
 
-from ...topology.model import NeutronObjects, NeutronResponse, Topology
+from ...topology.model import NeutronObjects, NeutronResponse, PartialCatalog, Topology
 from . import neutron_kinds as kinds
 from .neutron_drift_impact import Drift
 from .neutron_kinds import NeutronObject
@@ -37,13 +38,18 @@ def within_listed_projects(response: NeutronResponse) -> NeutronResponse:
         if not (listed.was_read and copies.was_read):
             continue
         is_embedded = name == kinds.RULES.list_name  # in their groups
-        is_whole = is_embedded or all(uuid in copies or uuid in copies.malformed or copies.lacks(uuid) for uuid in listed)
+        is_whole = is_embedded or _were_looked_up(listed, copies)
         neutron.catalogs[name].fill(listed.values())
         copy.catalogs[name].fill((entry for entry in copies.values() if would_be_listed(name, entry)), is_whole)
         copy.catalogs[name].malformed = copies.malformed
     if omits_floating_ip(response.copy, listed_ids, response.projects):
         copy.floating_ips.is_whole = False
     return replace(response, objects=neutron, copy=copy)
+
+
+def _were_looked_up(uuids: Iterable[str], copies: PartialCatalog[Any]) -> bool:
+    """Return whether MidoNet's copy of each of these objects was read, or is known not to exist."""
+    return all(uuid in copies or uuid in copies.malformed or copies.lacks(uuid) for uuid in uuids)
 
 
 def omits_floating_ip(copy: NeutronObjects, listed_ids: Collection[str], projects: Collection[str]) -> bool:
