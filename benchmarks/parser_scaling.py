@@ -33,8 +33,8 @@ from pathlib import Path
 from typing import Any
 
 ROOT = Path(__file__).resolve().parents[1]
-sys.path[:0] = [str(ROOT / ".build"), str(ROOT / "tests" / "unit" / "host" / "parsers")]
-from parser_cases import FIXTURES, FUNCTIONS, NAMES  # noqa: E402
+sys.path[:0] = [str(ROOT / ".build"), str(ROOT)]
+from tests.support.hosts.parser_cases import FIXTURES, FUNCTIONS, NAMES  # noqa: E402
 
 SMALL = 10_000
 RECORDS = 100_000

@@ -4,12 +4,17 @@ import gc
 import json
 import time
 from collections import Counter
+from importlib import import_module
 
 import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.cloud_functions import Functions
 from hypothesis import settings
 from hypothesis.internal.conjecture import providers
+
+pytest.register_assert_rewrite("tests.support")
+# Importing the package makes the roles' programs importable.
+import_module("tests.support")
 
 # Ten thousand tests and their cached fleets are millions of objects, which the garbage collector would examine again and again.
 gc.set_threshold(100_000, 20, 100)

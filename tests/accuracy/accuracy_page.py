@@ -11,10 +11,11 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import ProcessPoolExecutor
 
 import yaml
-from accuracy_harness import GRADES, ROOT, Case, Verdict, examine, grade, reported
 from simulator import healthy_variants, inject
 from simulator.generate import fleet
 from simulator.model import Generation
+
+from tests.support.fleets.grading import GRADES, ROOT, Case, Verdict, examine, grade, reported
 
 PAGE = ROOT / "docs/internals/accuracy.md"
 # The first seed. Each fleet has its own, and no test uses any of them.

@@ -11,9 +11,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
-from accuracy_cases import GENERATIONS, HEALTHY_SEEDS, LOSSES, SIZES, known_reason
-from accuracy_harness import Case, examine, faults_of, smallest
 from simulator import healthy_variants
+
+from tests.support.fleets.grading import Case, examine, faults_of, smallest
+from tests.support.fleets.known_wrong import GENERATIONS, HEALTHY_SEEDS, LOSSES, SIZES, known_reason
 
 
 def _cases() -> Iterator[object]:

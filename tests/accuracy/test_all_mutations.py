@@ -4,8 +4,9 @@
 
 from __future__ import annotations
 
-import mutations
 import pytest
+
+from tests.support.clouds import mutations
 
 
 @pytest.mark.slow

@@ -7,7 +7,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-import vm_outages
+
+from tests.support.fleets import vm_outages
 
 
 @pytest.mark.slow

@@ -6,7 +6,8 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.fabric_faults import Part
-from fabric_model import Fabric, locate, on_link
+
+from tests.support.checks.fabric_model import Fabric, locate, on_link
 
 HOSTS_300 = Fabric(racks=15, hosts=20, leaves=1, spines=4)
 HOSTS_3000 = Fabric(racks=75, hosts=40, leaves=2, spines=8)

@@ -6,10 +6,11 @@ from __future__ import annotations
 
 from pathlib import Path
 
-import less_evidence
 import pytest
-from accuracy_cases import GENERATIONS
-from accuracy_harness import faults_of
+
+from tests.support.fleets import less_evidence
+from tests.support.fleets.grading import faults_of
+from tests.support.fleets.known_wrong import GENERATIONS
 
 pytestmark = pytest.mark.slow
 

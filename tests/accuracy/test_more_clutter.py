@@ -7,10 +7,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
-from accuracy_cases import GENERATIONS
-from accuracy_clutter import results
-from accuracy_harness import faults_of
 from simulator.model import Generation
+
+from tests.support.fleets.cluttered import results
+from tests.support.fleets.grading import faults_of
+from tests.support.fleets.known_wrong import GENERATIONS
 
 HEALTHY_SEEDS = 5
 

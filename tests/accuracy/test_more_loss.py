@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 import pytest
-from accuracy_loss import SCALES, climb, milder_steps
+
+from tests.support.fleets.loss_scales import SCALES, climb, milder_steps
 
 
 @pytest.mark.parametrize("name", SCALES)

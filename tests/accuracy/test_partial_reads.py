@@ -23,10 +23,11 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     all_port_endpoints,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.partial_read import UserQuery, needs_whole
-from partial_reads import answer, read
-from recorded_nsdb import MODELS, in_protobuf
 from simulator import generate, topology
 from simulator.printers import nsdb
+
+from tests.support.clouds.partial_reads import answer, read
+from tests.support.clouds.recorded_nsdb import MODELS, in_protobuf
 
 PORTS = 1000
 QUESTIONS = 200

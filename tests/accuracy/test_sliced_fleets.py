@@ -7,10 +7,11 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from accuracy_harness import fleet
-from accuracy_slices import WAYS, gist, merged
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from simulator.write import write
+
+from tests.support.fleets.grading import fleet
+from tests.support.fleets.sliced import WAYS, gist, merged
 
 FAULTS = ("S01", "S03", "S05", "S09", "S10", "S11", "S12", "S13", "S21", "S26", "S35", "S55", "S57", "S59", "S61", "C15")
 

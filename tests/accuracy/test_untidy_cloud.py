@@ -15,13 +15,14 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from accuracy_harness import affected_ports, fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import intent_verification
 from simulated_runs import SimulatedRun
 from simulator import clutter
 from simulator.model import Fleet, Loss, Noise
 from simulator.simulate import FleetState, probe_peers
 from simulator.write import StoredTopology
+
+from tests.support.fleets.grading import affected_ports, fleet
 
 pytestmark = pytest.mark.slow
 

@@ -18,11 +18,8 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-import cloud_cases
 import printed_commands
 import pytest
-import real_neutron
-import recorded_cloud
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import sections
@@ -30,9 +27,11 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redactio
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import commands, text
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import CONFIRMATION_DIR, Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from parser_cases import FUNCTIONS
 from real_records import extract_recording, real_records
 from simulator import generate, inject, layout, nsdb_edits, simulate, write
+
+from tests.support.clouds import cloud_cases, real_neutron, recorded_cloud
+from tests.support.hosts.parser_cases import FUNCTIONS
 
 HERE = Path(__file__).parent
 ROOT = HERE.parents[1]

@@ -3,8 +3,9 @@
 """No suppression hides a generated fault that affects a VM. tests/accuracy has the legacy generation."""
 
 import pytest
-from accuracy_harness import faults_of
-from suppression_invariants import assert_nothing_hides
+
+from tests.support.fleets.grading import faults_of
+from tests.support.fleets.suppression_invariants import assert_nothing_hides
 
 
 @pytest.mark.sweep

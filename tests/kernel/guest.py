@@ -12,8 +12,9 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-import spool
 from real_records import real_records
+
+from tests.kernel import spool
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]

@@ -8,9 +8,10 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from guest import HOST, Guest, boot
 from lab.advice import fixes_in
-from test_side_effects import READS, collect, pytestmark
+
+from tests.kernel.guest import HOST, Guest, boot
+from tests.kernel.test_side_effects import READS, collect, pytestmark
 
 __all__ = ["pytestmark"]
 

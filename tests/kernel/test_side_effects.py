@@ -21,7 +21,8 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.stream import decode
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from guest import HOST, KERNEL, ROOT, TOOLS, Guest, boot
+
+from tests.kernel.guest import HOST, KERNEL, ROOT, TOOLS, Guest, boot
 
 pytestmark = [
     pytest.mark.skipif(not KERNEL.exists(), reason="needs Debian's package user-mode-linux"),

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from .in_process import InProcess
-from .runner import AnsibleRunner, ForkServers
+from tests.support.runs.in_process import InProcess
+from tests.support.runs.runner import AnsibleRunner, ForkServers
 
 
 @pytest.fixture(scope="session")

@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows.so
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import info
 from generate_info_modules import SAMPLE_ARGUMENTS, SAMPLE_HOSTS, document
 
-from .runner import ROOT, AnsibleRunner, RunResult, variants
+from tests.support.runs.runner import ROOT, AnsibleRunner, RunResult, variants
 
 MODULES = sorted(info.QUERIES)
 PAGE = (ROOT / "docs/tasks/one-question.md").read_text()

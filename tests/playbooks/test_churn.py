@@ -20,7 +20,7 @@ from changing_cloud.cloud import Cloud
 from changing_cloud.triggers import AFTER_ROUND_2, AFTER_SNAPSHOT, BEFORE_ROUND_2, BEFORE_SNAPSHOT, DURING_SNAPSHOT, WHILE_LISTING, Triggers
 from simulator import generate, tenants
 
-from .runner import AnsibleRunner
+from tests.support.runs.runner import AnsibleRunner
 
 pytestmark = [
     pytest.mark.newest_only,

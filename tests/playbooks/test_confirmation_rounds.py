@@ -5,10 +5,10 @@ from __future__ import annotations
 import json
 
 import pytest
-from nova_edits import INACTIVE, NO_DOMAIN, READER, Edit, no_tap, record_with, unresponsive
 
-from .in_process import InProcess
-from .runner import AnsibleRunner
+from tests.support.nova_edits import INACTIVE, NO_DOMAIN, READER, Edit, no_tap, record_with, unresponsive
+from tests.support.runs.in_process import InProcess
+from tests.support.runs.runner import AnsibleRunner
 
 NOT_YET = [no_tap(), NO_DOMAIN]
 GUARD = [{"hosts": "compute", "gather_facts": False, "roles": [{"role": "midonet.diagnostics.vm", "vm_fail_on": "fail"}]}]

@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 from real_records import real_records
 
-from .in_process import InProcess
-from .runner import AnsibleRunner
+from tests.support.runs.in_process import InProcess
+from tests.support.runs.runner import AnsibleRunner
 
 FLEET = """
 all:

@@ -10,7 +10,7 @@ import sys
 
 import pytest
 
-from .runner import COLLECTIONS, ROOT, variants
+from tests.support.runs.runner import COLLECTIONS, ROOT, variants
 
 # One host and one layer are enough to reach every crash site.
 LITTLE = ("--limit", "c1", "--tags", "midonet_underlay")

@@ -6,8 +6,8 @@ import json
 
 import pytest
 
-from .in_process import InProcess
-from .runner import ROOT, AnsibleRunner
+from tests.support.runs.in_process import InProcess
+from tests.support.runs.runner import ROOT, AnsibleRunner
 
 DRY = ("-e", "midonet_dry_run=true")
 SUPPORTED = {"troubleshoot", "smoke", "watch", "gather"}

@@ -16,7 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import collect
 from junitparser import JUnitXml
 
-from .runner import ROOT
+from tests.support.runs.runner import ROOT
 
 HEALTHY = ROOT / "tests/inventories/demo-healthy"
 SMOKE = ("ansible-playbook", "midonet.diagnostics.smoke", "-i", str(ROOT / "tests/inventories/demo"), "--limit", "zookeeper")

@@ -12,8 +12,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from real_records import real_records
 
-from .in_process import InProcess
-from .runner import ROOT, AnsibleRunner, RunResult
+from tests.support.runs.in_process import InProcess
+from tests.support.runs.runner import ROOT, AnsibleRunner, RunResult
 
 RECORDS = real_records()
 DEMO = ("-i", str(ROOT / "tests/inventories/demo"))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from .runner import ROOT
+from tests.support.runs.runner import ROOT
 
 DEMO = ("-i", str(ROOT / "tests/inventories/demo"))
 HEALTHY = ("-e", f"midonet_replay={ROOT / 'tests/inventories/demo-healthy'}")

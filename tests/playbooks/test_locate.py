@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import pytest
-import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, parse_service
@@ -27,6 +26,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 )
 from real_records import real_records
 from simulator import generate, simulate
+
+from tests.support.clouds import recorded_cloud
 
 pytestmark = pytest.mark.newest_only
 

@@ -22,7 +22,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from simulator import generate, write
 
-from .in_process import InProcess
+from tests.support.runs.in_process import InProcess
 
 pytestmark = pytest.mark.newest_only
 

@@ -16,12 +16,12 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     resolve_endpoint,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from nova_stand_in import PASSWORD, TOKEN, openstack
-from recorded_nsdb import served
 from simulator import generate, topology
 from simulator.printers import nsdb
 
-from .runner import AnsibleRunner
+from tests.support.clouds.recorded_nsdb import served
+from tests.support.runs.nova_stand_in import PASSWORD, TOKEN, openstack
+from tests.support.runs.runner import AnsibleRunner
 
 pytestmark = pytest.mark.newest_only
 

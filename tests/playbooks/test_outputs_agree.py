@@ -13,9 +13,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.an
 from junitparser import Error, Failure, JUnitXml, Skipped
 from real_records import real_records
 
-from .in_process import InProcess
-from .runner import ROOT, AnsibleRunner
-from .test_log_messages import UNKNOWN, Logged, record_of
+from tests.playbooks.test_log_messages import UNKNOWN, Logged, record_of
+from tests.support.runs.in_process import InProcess
+from tests.support.runs.runner import ROOT, AnsibleRunner
 
 pytestmark = pytest.mark.newest_only
 

@@ -7,7 +7,8 @@ import json
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from recorded_nsdb import GET_CHILDREN, MODELS, recording, served
+
+from tests.support.clouds.recorded_nsdb import GET_CHILDREN, MODELS, recording, served
 
 pytestmark = pytest.mark.newest_only
 

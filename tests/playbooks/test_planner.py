@@ -20,7 +20,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from junitparser import JUnitXml
 
-from .runner import ROOT, AnsibleRunner
+from tests.support.runs.runner import ROOT, AnsibleRunner
 
 DEMO = ("-i", str(ROOT / "tests/inventories/demo"), "--limit", "compute1,compute2")
 PATIENCE_S = 240  # only a failing test waits so long

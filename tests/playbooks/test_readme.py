@@ -14,7 +14,7 @@ import terminal_picture
 import yaml
 from real_records import unpack_demo
 
-from .runner import ROOT, AnsibleRunner, RunResult
+from tests.support.runs.runner import ROOT, AnsibleRunner, RunResult
 
 README = (ROOT / "README.md").read_text()
 EXAMPLES = re.findall(r"(?m)^ansible(?:-playbook)? .*", README)

@@ -14,8 +14,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import nova_lookup
 from real_records import RealRecord, real_records
 
-from .in_process import InProcess
-from .runner import ROOT, AnsibleRunner, RunResult
+from tests.support.runs.in_process import InProcess
+from tests.support.runs.runner import ROOT, AnsibleRunner, RunResult
 
 pytestmark = pytest.mark.newest_only
 

@@ -16,7 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.record_dir import last_healthy, latest_record, link_latest
 from real_records import real_records
 
-from .test_steps import replay
+from tests.playbooks.test_steps import replay
 
 pytestmark = pytest.mark.newest_only
 

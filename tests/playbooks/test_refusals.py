@@ -11,7 +11,7 @@ import sys
 
 import pytest
 
-from .runner import ROOT, AnsibleRunner
+from tests.support.runs.runner import ROOT, AnsibleRunner
 
 NO_GROUPS = "all: {children: {web: {hosts: {w1: }}}}"
 

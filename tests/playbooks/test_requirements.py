@@ -15,7 +15,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import requirements
 
-from .runner import COLLECTIONS, ROOT
+from tests.support.runs.runner import COLLECTIONS, ROOT
 
 LINES = re.findall(r"(?m)^[^#\n].*", (ROOT / "meta/requirements.txt").read_text())
 NAMES = tuple(line.partition(">=")[0] for line in LINES)

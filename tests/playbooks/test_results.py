@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from .runner import ROOT, AnsibleRunner, ForkServers
+from tests.support.runs.runner import ROOT, AnsibleRunner, ForkServers
 
 pytestmark = pytest.mark.newest_only
 

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from .runner import ROOT, AnsibleRunner
+from tests.support.runs.runner import ROOT, AnsibleRunner
 
 DERIVED = ("diagnosis.json", "findings", "report.html", "report.md", "affected.csv", "junit.xml", "metrics.prom", "screen.txt")
 

@@ -9,8 +9,8 @@ import pytest
 import yaml
 from real_records import real_records
 
-from .in_process import InProcess
-from .runner import ROOT, AnsibleRunner, RunResult
+from tests.support.runs.in_process import InProcess
+from tests.support.runs.runner import ROOT, AnsibleRunner, RunResult
 
 WHOLE_CLOUD = {"layers": [], "checks": [], "skipped_commands": [], "hosts_left_out": 0}
 ALL_BUT_BGP = ["underlay", "zookeeper", "cassandra", "nsdb", "overlay", "agent", "api", "topology", "vm"]

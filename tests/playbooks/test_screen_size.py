@@ -14,7 +14,7 @@ import pytest
 from real_records import unpack_demo
 from rich.text import Text
 
-from .runner import PROGRAMS, ROOT, AnsibleRunner
+from tests.support.runs.runner import PROGRAMS, ROOT, AnsibleRunner
 
 COLUMNS = 100
 ERASE_LINE = "\r\x1b[K"

@@ -6,7 +6,7 @@ import shlex
 import pytest
 from real_records import real_records
 
-from .runner import ROOT
+from tests.support.runs.runner import ROOT
 
 DEMO = ("-i", str(ROOT / "tests/inventories/demo"))
 SITE = ("-e", f"midonet_check_paths={ROOT}/docs/examples/rules/site-checks.yml")

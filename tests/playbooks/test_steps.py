@@ -16,11 +16,11 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import verification
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.jobs import ReadTopology, Round
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import collect, connectivity, planning
-from nova_edits import READER, record_with, replaced
 from real_records import real_records
 
-from .in_process import InProcess
-from .runner import ROOT, RunResult
+from tests.support.nova_edits import READER, record_with, replaced
+from tests.support.runs.in_process import InProcess
+from tests.support.runs.runner import ROOT, RunResult
 
 pytestmark = pytest.mark.newest_only
 

@@ -18,8 +18,8 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import host
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.delivery import textfile
 
-from .in_process import InProcess
-from .runner import ROOT, AnsibleRunner
+from tests.support.runs.in_process import InProcess
+from tests.support.runs.runner import ROOT, AnsibleRunner
 
 pytestmark = pytest.mark.newest_only
 

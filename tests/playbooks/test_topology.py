@@ -11,7 +11,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.an
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from real_records import real_records
 
-from .runner import ROOT
+from tests.support.runs.runner import ROOT
 
 NSDB = "topology.nsdb"
 ROUTER = "0df2aaaa-0000-4000-8000-000000000001"

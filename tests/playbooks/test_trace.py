@@ -12,10 +12,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-import edge_cloud
 import pytest
-import recorded_api
-import recorded_cloud
 from ansible.parsing.splitter import parse_kv
 from ansible.utils.display import Display
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import address, outside
@@ -24,10 +21,12 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import traceroute
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from msgspec.structs import replace
-from recorded_cloud import uuid
 
-from .in_process import InProcess
-from .runner import AnsibleRunner, RunResult
+from tests.support.clouds import edge_cloud, recorded_cloud
+from tests.support.clouds.recorded_cloud import uuid
+from tests.support.hosts import recorded_api
+from tests.support.runs.in_process import InProcess
+from tests.support.runs.runner import AnsibleRunner, RunResult
 
 # The variant, the question, and the words that name the deciding object.
 FAULTS = [

@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 import pytest
-from nova_edits import (
+
+from tests.support.nova_edits import (
     CRASHED,
     INACTIVE,
     NO_CARRIER,
@@ -22,8 +23,7 @@ from nova_edits import (
     replaced,
     written,
 )
-
-from .in_process import InProcess
+from tests.support.runs.in_process import InProcess
 
 pytestmark = pytest.mark.newest_only
 

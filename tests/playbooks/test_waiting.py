@@ -15,7 +15,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import waiting
 
-from .runner import ROOT
+from tests.support.runs.runner import ROOT
 
 DEMO = ("-i", str(ROOT / "tests/inventories/demo"))
 

@@ -16,8 +16,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from real_records import real_records
 
-from .in_process import InProcess
-from .runner import ROOT
+from tests.support.runs.in_process import InProcess
+from tests.support.runs.runner import ROOT
 
 pytestmark = pytest.mark.newest_only
 

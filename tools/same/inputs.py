@@ -28,17 +28,20 @@ ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / name) for name in (".build", "testbed", "tests/accuracy", "tests/cases", "tests/recorded", "tools")]
 sys.path += [str(ROOT / "tests/unit" / name) for name in ("controller/causes", "controller/checks", "host/parsers")]
 
-import check_cases  # noqa: E402
-import cloud_cases  # noqa: E402
-import real_neutron  # noqa: E402
-import recorded_cloud  # noqa: E402
-import recorded_nsdb  # noqa: E402
-import test_cases  # noqa: E402
-from accuracy_cases import GENERATIONS  # noqa: E402
-from accuracy_harness import faults_of, smallest  # noqa: E402
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record  # noqa: E402
-from simulator import generate, healthy, healthy_variants, write  # noqa: E402
-from simulator.model import Generation  # noqa: E402
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from simulator import generate, healthy, healthy_variants, write
+from simulator.model import Generation
+
+from tests.cases import test_cases
+from tests.support.checks import check_cases
+from tests.support.clouds import (
+    cloud_cases,
+    real_neutron,
+    recorded_cloud,
+    recorded_nsdb,
+)
+from tests.support.fleets.grading import faults_of, smallest
+from tests.support.fleets.known_wrong import GENERATIONS
 
 _HEALTHY_HOSTS = 14
 

@@ -13,8 +13,8 @@ from pathlib import Path
 
 import pytest
 
-from .host_profiles import CANARY, host_profiles
-from .ssh_fleet import SshFleet, missing
+from tests.live.fleet.host_profiles import CANARY, host_profiles
+from tests.live.fleet.ssh_fleet import SshFleet, missing
 
 ROOT = Path(__file__).resolve().parents[3]
 PYTHON = str(Path(sys.executable).resolve())

@@ -6,7 +6,7 @@ import itertools
 import os
 from pathlib import Path
 
-from .ssh_fleet import LOST, NETWORK, SILENT_PORT, Host
+from tests.live.fleet.ssh_fleet import LOST, NETWORK, SILENT_PORT, Host
 
 HERE = Path(__file__).resolve().parent
 TESTS = HERE.parents[1]

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import info
 
-from .conftest import AnsibleRunner, ansible_bin_dirs
-from .ssh_fleet import NETWORK
+from tests.live.fleet.conftest import AnsibleRunner, ansible_bin_dirs
+from tests.live.fleet.ssh_fleet import NETWORK
 
 WRITES = {"ANSIBLE_CALLBACKS_ENABLED": "junit,tree", "ANSIBLE_LOG_PATH": "ansible.log"}
 

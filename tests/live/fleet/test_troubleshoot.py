@@ -17,8 +17,8 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import facts_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 
-from .conftest import AnsibleRunner, RunResult, ansible_bin_dirs
-from .ssh_fleet import SshFleet
+from tests.live.fleet.conftest import AnsibleRunner, RunResult, ansible_bin_dirs
+from tests.live.fleet.ssh_fleet import SshFleet
 
 # All hosts share the processors of this machine. On two cores, the healthy ones sometimes miss a deadline of 6 s.
 DEADLINE_S = 15

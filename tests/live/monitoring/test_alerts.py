@@ -30,8 +30,9 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.delivery import textfile
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from nova_edits import Edit, unresponsive
 from real_records import ROOT, real_records
+
+from tests.support.nova_edits import Edit, unresponsive
 
 pytestmark = pytest.mark.slow
 

@@ -14,8 +14,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ac
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.jobs import Round
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.confirm import plan_rounds
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from nova_edits import Edit, record_with, replaced, rewritten, unresponsive
 from run_states import state_of
+
+from tests.support.nova_edits import Edit, record_with, replaced, rewritten, unresponsive
 
 HUNG = "nova-agent-hung-on-quiet-host"
 CLOCK = "1798688892 2026-12-31 03:48:12 +0000\n"

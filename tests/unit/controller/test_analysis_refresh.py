@@ -17,8 +17,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import log_internal_error
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Owner
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from nova_edits import OUT_OF_DATAPATH, VM_ID, record_with, replaced
 from run_states import state_of
+
+from tests.support.nova_edits import OUT_OF_DATAPATH, VM_ID, record_with, replaced
 
 CHECK = "overlay.datapath.bound_ports"
 WAIVER = {"check": CHECK, "host": "compute1", "reason": "being moved", "until": "2999-01-01"}

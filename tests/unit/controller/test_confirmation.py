@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import shutil
 
-import nova_edits as edits
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.confirmation import rounds
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import builders
@@ -17,7 +16,11 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.confirm import plan_rounds
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.planning import plan_probes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from nova_edits import (
+from run_states import state_of
+from simulator import generate
+
+from tests.support import nova_edits as edits
+from tests.support.nova_edits import (
     INACTIVE,
     NO_CARRIER,
     NO_DOMAIN,
@@ -31,8 +34,6 @@ from nova_edits import (
     unresponsive,
     written,
 )
-from run_states import state_of
-from simulator import generate
 
 NOT_YET = [no_tap(), NO_DOMAIN]
 TORN = replaced(READER, "topology.nsdb", '"changing":', '"overlaps_writes": true, "changing":')

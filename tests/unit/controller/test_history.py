@@ -13,10 +13,10 @@ import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from nova_edits import OUT_OF_DATAPATH, READER, Edit, record_with, replaced, unresponsive
 from simulator import generate, write
 
-from .test_confirmation import WRONG_NAT
+from tests.support.nova_edits import OUT_OF_DATAPATH, READER, Edit, record_with, replaced, unresponsive
+from tests.unit.controller.test_confirmation import WRONG_NAT
 
 
 def no_metadata(host: str) -> Edit:

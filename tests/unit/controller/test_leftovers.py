@@ -6,19 +6,32 @@ from __future__ import annotations
 
 from copy import deepcopy
 
-import nova_edits as edits
 import printed_commands
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import intent_verification
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.confirmation import rounds
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from nova_edits import CRASHED, INACTIVE, NO_CARRIER, NO_DOMAIN, READER, STOPPED, UNBOUND, in_nova, no_tap, record_with, replaced, written
 from simulated_runs import SimulatedRun
 from simulator import generate, simulate, write
 from simulator.printers import flows
 
-from .test_confirmation import TAP_ON_GW1, TORN, WRONG_NAT, next_round_of
+from tests.support import nova_edits as edits
+from tests.support.nova_edits import (
+    CRASHED,
+    INACTIVE,
+    NO_CARRIER,
+    NO_DOMAIN,
+    READER,
+    STOPPED,
+    UNBOUND,
+    in_nova,
+    no_tap,
+    record_with,
+    replaced,
+    written,
+)
+from tests.unit.controller.test_confirmation import TAP_ON_GW1, TORN, WRONG_NAT, next_round_of
 
 HOUR, DAY = 3600, 86400
 UNPLUGGED = [no_tap(), edits.OUT_OF_DATAPATH, INACTIVE, written(9000)]

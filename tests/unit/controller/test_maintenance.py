@@ -12,8 +12,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.connectivity import plan_connectivity
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from nova_edits import INACTIVE, OUT_OF_DATAPATH, PORT, STOPPED, no_tap, nodes, record_with, replaced, rewritten, unresponsive
 from real_records import real_records
+
+from tests.support.nova_edits import INACTIVE, OUT_OF_DATAPATH, PORT, STOPPED, no_tap, nodes, record_with, replaced, rewritten, unresponsive
 
 COMPUTE1 = "68f0ee4d-e3e5-46ee-aa4a-4f1e90cb5b76"
 STRANGER = "7c1f52e0-94ab-4d37-8a60-3be5d90c41f2"

@@ -27,12 +27,12 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from msgspec.structs import replace
-from nova_edits import OUT_OF_DATAPATH, Edit, record_with, unresponsive
 from prometheus_client.parser import text_string_to_metric_families
 from real_records import ROOT, real_records
-from report_cases import finding, healthy_fleet
 
-from .test_history import no_metadata
+from tests.support.nova_edits import OUT_OF_DATAPATH, Edit, record_with, unresponsive
+from tests.support.reports.report_cases import finding, healthy_fleet
+from tests.unit.controller.test_history import no_metadata
 
 MONITORING = ROOT / "docs/examples/monitoring"
 NO_METADATA = no_metadata("gw1")

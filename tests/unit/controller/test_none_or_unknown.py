@@ -8,7 +8,6 @@ import shutil
 from pathlib import Path
 
 import pytest
-import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import tables
@@ -20,6 +19,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix.outages import outages
 from real_records import real_records
 from run_states import state_of
+
+from tests.support.clouds import recorded_cloud
 
 
 @pytest.mark.parametrize("name", ["contained-healthy", "2015.06-healthy"])

@@ -10,8 +10,6 @@ import threading
 from pathlib import Path
 
 import pytest
-import recorded_cloud
-import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import neutron
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import HostOutput, redact
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory import login, nova
@@ -20,7 +18,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import loaders, nova_lookup
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.options import HostOptions
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from nova_stand_in import TOKEN, openstack
+
+from tests.support.clouds import recorded_cloud, recorded_nsdb
+from tests.support.runs.nova_stand_in import TOKEN, openstack
 
 VMS = [("s1", "a", "Shop-1"), ("s2", "b", "shop-1"), ("s3", "a", "shop-10"), ("s4", "a", "büro (c++/x")]
 

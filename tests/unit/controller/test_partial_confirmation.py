@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import nova_edits as edits
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import intent_verification
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_results import (
@@ -18,7 +17,8 @@ from msgspec.structs import replace
 from simulated_runs import collect_round
 from simulator import generate, simulate, topology, write
 
-from .test_confirmation import OTHER_MAC, TORN, WRONG_NAT
+from tests.support import nova_edits as edits
+from tests.unit.controller.test_confirmation import OTHER_MAC, TORN, WRONG_NAT
 
 CUT_OFF = {"in_datapath": False}
 UNBOUND = {"bound": False}

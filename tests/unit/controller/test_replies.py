@@ -10,8 +10,9 @@ from __future__ import annotations
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.confirm import plan_rounds
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from nova_edits import Edit, record_with, replaced, rewritten, unresponsive
 from run_states import state_of
+
+from tests.support.nova_edits import Edit, record_with, replaced, rewritten, unresponsive
 
 SERVER = "100.64.9.9"
 # On compute1: the datapath port, the VM's addresses, its router's MAC address, and its address and port after NAT.

@@ -19,11 +19,12 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.collect import round_1_jobs
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.confirm import plan_rounds
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from dumped_flows import sample_of
 from msgspec.structs import replace
-from nova_edits import Edit, nodes, record_with, replaced, unresponsive
 from real_records import real_records
 from run_states import state_of
+
+from tests.support.hosts.dumped_flows import sample_of
+from tests.support.nova_edits import Edit, nodes, record_with, replaced, unresponsive
 
 RECORDED = Path(__file__).parents[2] / "recorded"
 COMMAND = "overlay.flow_sample"

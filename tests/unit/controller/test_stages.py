@@ -7,7 +7,6 @@ from __future__ import annotations
 import shutil
 from unittest import mock
 
-import nova_edits as edits
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import intent_verification
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.comparison import compare_records
@@ -18,11 +17,12 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.planning import plan_probes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent, loading
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from nova_edits import record_with
 from run_states import state_of
 from simulator import generate, write
 
-from .test_confirmation import CASES, NOT_YET, RULE, TORN, WRONG_NAT, result_of
+from tests.support import nova_edits as edits
+from tests.support.nova_edits import record_with
+from tests.unit.controller.test_confirmation import CASES, NOT_YET, RULE, TORN, WRONG_NAT, result_of
 
 VERIFYING = "verifying"
 

@@ -10,7 +10,8 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from nova_edits import Edit, record_with, replaced, rewritten
+
+from tests.support.nova_edits import Edit, record_with, replaced, rewritten
 
 CHECK = "underlay.packets.discarded"
 TAPS = ("tapfa8ea9d7-41", "tap9a56d4f9-e1", "tap458a3563-3d")

@@ -17,9 +17,10 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.confirm import check_and_confirm, plan_rounds
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.planning import plan_probes, plan_round_2
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from nova_edits import Edit, record_with, replaced, rewritten, unresponsive
 from run_states import state_of
 from simulator import generate, write
+
+from tests.support.nova_edits import Edit, record_with, replaced, rewritten, unresponsive
 
 ROLES = Path(__file__).resolve().parents[3] / "roles"
 RECORD = "ha2-healthy-one-way"

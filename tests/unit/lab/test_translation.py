@@ -14,11 +14,11 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Question, Reachability
 from formats import rest
 from lab.fleet import load
-from recorded_cloud import listings, rules, topology_of, uuid
 from simulator.printers import rest as printer
 from standin import nsdb_objects, policy, translation
 
-from .test_stand_ins import State
+from tests.support.clouds.recorded_cloud import listings, rules, topology_of, uuid
+from tests.unit.lab.test_stand_ins import State
 
 REAL = listings()
 CHAIN_NAMES = {chain["id"]: chain["name"] for chain in REAL["/chains"]}

@@ -6,15 +6,16 @@ from __future__ import annotations
 
 from pathlib import Path
 
-import less_evidence
 import pytest
-from accuracy_harness import Case, examine, fleet, grade, reported, smallest
-from accuracy_slices import gist, merged
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from real_records import real_records
 from simulator import healthy_variants, inject
 from simulator.write import write
+
+from tests.support.fleets import less_evidence
+from tests.support.fleets.grading import Case, examine, fleet, grade, reported, smallest
+from tests.support.fleets.sliced import gist, merged
 
 
 @pytest.mark.sweep

@@ -12,7 +12,6 @@ from pathlib import Path
 
 import pytest
 import yaml
-from accuracy_harness import faults_of, smallest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands, select
@@ -21,6 +20,8 @@ from simulator import decoys, generate, inject, layout, write
 from simulator.model import Generation, Host
 from simulator.printers import flows
 from simulator.simulate import FleetState
+
+from tests.support.fleets.grading import faults_of, smallest
 
 ROOT = Path(__file__).resolve().parents[3]
 GENERATIONS: tuple[Generation, ...] = ("legacy", "v5")

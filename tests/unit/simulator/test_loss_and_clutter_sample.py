@@ -10,15 +10,16 @@ from typing import Any
 
 import pytest
 import yaml
-from accuracy_clutter import results
-from accuracy_harness import ROOT, affected_ports, diagnosed, fleet
-from accuracy_loss import SCALES, climb, milder_steps
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import host as host_actions
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import loaders, options
 from simulator import clutter
 from simulator.model import Fleet, Noise
 from simulator.write import timed_out_by_chance
+
+from tests.support.fleets.cluttered import results
+from tests.support.fleets.grading import ROOT, affected_ports, diagnosed, fleet
+from tests.support.fleets.loss_scales import SCALES, climb, milder_steps
 
 
 def diagnosis_of(finish: Callable[[Fleet], object], *faults: str, ports: int = 0) -> dict[str, Any]:

@@ -12,8 +12,9 @@ from typing import Any
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import as_data
-from fact_support import with_topology
 from simulator import generate, write
+
+from tests.support.hosts.host_facts import with_topology
 
 STRANGE = "@@ 17 none of ours"
 # Exempt: configuration files, where any line is valid, and single words whose absence shows in the fact's value.

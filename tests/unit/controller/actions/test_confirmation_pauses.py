@@ -11,8 +11,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fl
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import topology_readers
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import confirm
 from msgspec.structs import replace
-from nova_edits import NO_DOMAIN, no_tap, record_with
 from run_states import state_of
+
+from tests.support.nova_edits import NO_DOMAIN, no_tap, record_with
 
 
 @pytest.mark.parametrize(("is_replayed", "pauses_s"), [(False, [3, FLOW_LIFETIME_S + 3, 3]), (True, [])], ids=["live", "replayed"])

@@ -23,7 +23,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import data_type
 from generate_info_modules import SAMPLE_ARGUMENTS, SAMPLE_HOSTS, document
 from msgspec.structs import replace
-from topology_sketch import built
+
+from tests.support.clouds.topology_sketch import built
 
 ROOT = Path(__file__).resolve().parents[4]
 COLLECTION = "ansible_collections.midonet.diagnostics.plugins"

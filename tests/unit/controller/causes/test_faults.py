@@ -12,8 +12,9 @@ import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import collection_edges
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import find
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding
-from broken_fleet import healthy, selected, with_statuses
 from msgspec.structs import replace
+
+from tests.support.checks.broken_fleet import healthy, selected, with_statuses
 
 FAULTS: dict[str, dict[str, Any]] = yaml.safe_load(Path(__file__).with_name("faults.yml").read_text(encoding="utf-8"))
 STATUSES = ("fail", "warn", "info", "unknown")

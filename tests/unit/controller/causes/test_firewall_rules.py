@@ -13,8 +13,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ca
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from broken_fleet import finding
 from real_records import real_records
+
+from tests.support.checks.broken_fleet import finding
 
 IPTABLES_LIMIT = "-A INPUT -p udp -m limit --limit 1/sec -j DROP"
 NFT_LIMIT = "udp dport 6677 limit rate over 1/second counter drop"

@@ -15,8 +15,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller im
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import collection_edges
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import find
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding
-from collected_hosts import CollectedHost, fleet_views
 from simulator import healthy, nsdb_edits
+
+from tests.support.checks.collected_hosts import CollectedHost, fleet_views
 
 ROOT = Path(__file__).resolve().parents[4]
 

@@ -14,8 +14,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ca
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.finding_index import FindingIndex
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.graph import Graph, sorted_failures
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding
-from broken_fleet import finding, healthy, names, with_statuses
 from msgspec.structs import replace
+
+from tests.support.checks.broken_fleet import finding, healthy, names, with_statuses
 
 EDGES = collection_edges()
 

@@ -11,10 +11,11 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.an
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import find
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.root_causes import RootCauses
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding
-from broken_fleet import finding
 from hypothesis import given
 from hypothesis import strategies as st
 from msgspec.structs import replace
+
+from tests.support.checks.broken_fleet import finding
 
 EDGES = collection_edges()
 CHECKS = sorted({edge.cause for edge in EDGES} | {edge.effect for edge in EDGES})

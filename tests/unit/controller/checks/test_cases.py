@@ -8,9 +8,10 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks
-from check_cases import CASES, changed_outputs
-from collected_hosts import CollectedHost, fleet_views
 from simulator import healthy
+
+from tests.support.checks.check_cases import CASES, changed_outputs
+from tests.support.checks.collected_hosts import CollectedHost, fleet_views
 
 HERE = Path(__file__).resolve().parent
 

@@ -9,7 +9,8 @@ from collections import Counter
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.fabric_faults import Part
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.path_probe_plan import sample_pairs
-from fabric_model import Fabric, Path, locate, on_link
+
+from tests.support.checks.fabric_model import Fabric, Path, locate, on_link
 
 SMALL = Fabric(racks=4, hosts=3, leaves=1, spines=4)
 DUAL_HOMED = Fabric(racks=4, hosts=3, leaves=2, spines=4)

@@ -11,7 +11,6 @@ from typing import Any
 
 import jsonschema
 import pytest
-import topology_sketch
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import iptables, routing_rules
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.load import known_schemas
@@ -21,9 +20,11 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fl
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network import ip
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import types_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import model
-from collected_hosts import CollectedHost, fleet_facts, topology_of
 from msgspec.structs import replace
 from simulator import healthy
+
+from tests.support.checks.collected_hosts import CollectedHost, fleet_facts, topology_of
+from tests.support.clouds import topology_sketch
 
 SCHEMA = known_schemas()["fleet"]
 VALIDATOR = jsonschema.Draft202012Validator(SCHEMA)

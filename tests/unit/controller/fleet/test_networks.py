@@ -11,7 +11,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from hypothesis import given
 from hypothesis import strategies as st
-from partial_facts import complete
+
+from tests.support.checks.partial_facts import complete
 
 # Few bits vary, so that addresses often fall inside the networks.
 V4 = st.builds(lambda high, low: f"10.0.{high}.{low}", st.integers(0, 3), st.integers(0, 255))

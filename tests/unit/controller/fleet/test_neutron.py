@@ -8,10 +8,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import recorded_cloud
-import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from collected_hosts import CollectedHost, fleet_facts
+
+from tests.support.checks.collected_hosts import CollectedHost, fleet_facts
+from tests.support.clouds import recorded_cloud, recorded_nsdb
 
 RECORDED = Path(__file__).parents[3] / "recorded"
 

@@ -7,8 +7,9 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from collected_hosts import fleet_facts
-from partial_facts import complete
+
+from tests.support.checks.collected_hosts import fleet_facts
+from tests.support.checks.partial_facts import complete
 
 Facts = dict[str, Any]
 ADDRESSES = {"left": "192.0.2.1", "right": "192.0.2.2"}

@@ -7,9 +7,10 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-import topology_sketch
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
-from partial_facts import complete
+
+from tests.support.checks.partial_facts import complete
+from tests.support.clouds import topology_sketch
 
 Facts = dict[str, Any]
 PORT = "11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000"

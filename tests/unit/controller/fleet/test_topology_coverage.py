@@ -10,10 +10,10 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-import recorded_cloud
-import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from collected_hosts import CollectedHost, fleet_facts
+
+from tests.support.checks.collected_hosts import CollectedHost, fleet_facts
+from tests.support.clouds import recorded_cloud, recorded_nsdb
 
 PAIRS = ("2015.06-agents", "2015.06-every-kind", "5.6.0-agents", "5.6.0-every-kind")
 WHOLE = {"complete": True, "reason": None, "has_broken_nodes": False, "nsdb_failure": ""}

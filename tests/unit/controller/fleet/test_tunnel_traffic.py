@@ -14,8 +14,9 @@ import pytest
 import read_datapath
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks
-from collected_hosts import CollectedHost, fleet_views
 from simulator import healthy
+
+from tests.support.checks.collected_hosts import CollectedHost, fleet_views
 
 ROLES = Path(__file__).parents[4] / "roles"
 DELIVERY = "overlay.tunnel.delivery"

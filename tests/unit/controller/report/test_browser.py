@@ -19,8 +19,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import comparison_html, html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from real_records import real_records
-from report_cases import broken_fleet, healthy_fleet
-from test_html import EVIL, LABELS, PROBES, evil, quote
+
+from tests.support.reports.report_cases import broken_fleet, healthy_fleet
+from tests.unit.controller.report.test_html import EVIL, LABELS, PROBES, evil, quote
 
 CHROMIUM = next((path for name in ("chromium", "chromium-browser", "google-chrome") if (path := shutil.which(name))), "")
 AXE = Path(__file__).parents[4] / ".cache" / "node_modules" / "axe-core" / "axe.min.js"

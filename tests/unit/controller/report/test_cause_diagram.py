@@ -8,7 +8,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.mo
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import pictures
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.cause_diagram import Diagram, DiagramBuilder, Part
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import html
-from report_cases import broken_fleet, finding, symptoms
+
+from tests.support.reports.report_cases import broken_fleet, finding, symptoms
 
 LABELS = {f"c{number}": {"rack": f"rack{number // 100}", "role": "compute"} for number in range(300)}
 

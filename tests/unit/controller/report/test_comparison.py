@@ -14,12 +14,13 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.di
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding, Waiver
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.comparison_screen import comparison_screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
-from comparison_format import Comparison
 from hypothesis import given, settings
 from hypothesis import strategies as st
 from msgspec.structs import replace
-from report_cases import HOSTS, broken_fleet, finding, healthy_fleet
 from rich.cells import cell_len
+
+from tests.support.reports.comparison_format import Comparison
+from tests.support.reports.report_cases import HOSTS, broken_fleet, finding, healthy_fleet
 
 GOLDEN = Path(__file__).parent / "golden"
 SCHEMA = schema_of(Comparison)

@@ -11,9 +11,7 @@ from pathlib import Path
 from typing import Any
 from unittest.mock import Mock
 
-import cloud_cases
 import pytest
-import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import connection_changes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.comparison import compare_records
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
@@ -26,7 +24,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import space
 from markupsafe import Markup
 from oxidd.util import DDMemoryError
-from recorded_cloud import uuid
+
+from tests.support.clouds import cloud_cases, recorded_cloud
+from tests.support.clouds.recorded_cloud import uuid
 
 POSTGRES = "a43b3343-db98-4e99-ab2b-09df544dfe7d"
 # Delete the rule as Neutron does: from the copy, and from the chain along with its duplicate for later fragments.

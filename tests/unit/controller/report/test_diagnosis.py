@@ -13,7 +13,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.mo
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import Run
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 from msgspec.structs import replace
-from report_cases import broken_fleet, finding, healthy_fleet, symptoms
+
+from tests.support.reports.report_cases import broken_fleet, finding, healthy_fleet, symptoms
 
 SCHEMA = schema_of(Diagnosis)
 

@@ -8,7 +8,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.an
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import finding_dict
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.evidence_quotes import quotes_of
-from report_cases import finding
+
+from tests.support.reports.report_cases import finding
 
 LOST = "2 packets transmitted, 0 received, 100% packet loss"
 HALF = "2 packets transmitted, 1 received, 50% packet loss"

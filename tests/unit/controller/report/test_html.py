@@ -15,7 +15,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import path_screen, vm_page
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import comparison_html, html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.texts.plain import plain
-from report_cases import HOSTS, broken_fleet, finding, healthy_fleet, symptoms
+
+from tests.support.reports.report_cases import HOSTS, broken_fleet, finding, healthy_fleet, symptoms
 
 EVIL = "\"'><script>alert(1)</script><img src=x onerror=alert(2)>{{ 7*7 }}{% raw %}<!--]]>\x1b[2J\u202e\udcff\x00&amp;</style></pre>"
 LABELS = {**{host: {"rack": "rack1", "role": "compute"} for host in (*HOSTS, "b")}, EVIL: {"rack": EVIL, "role": EVIL}}

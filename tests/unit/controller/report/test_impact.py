@@ -18,7 +18,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.spreadsheet import affected_csv
 from msgspec.structs import replace
-from report_cases import finding, symptoms
+
+from tests.support.reports.report_cases import finding, symptoms
 
 VMS = [
     Vm("p1", "web1", "compute1", "tap1", "n1", "web", ["203.0.113.21"], has_external_connectivity=True),

@@ -9,7 +9,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from hypothesis import given
 from hypothesis import strategies as st
 from msgspec.structs import replace
-from report_cases import HOSTS, broken_fleet, finding, healthy_fleet
+
+from tests.support.reports.report_cases import HOSTS, broken_fleet, finding, healthy_fleet
 
 ROLES = {host: host.rstrip("0123456789") for host in HOSTS}
 

@@ -8,7 +8,8 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, HostSummary, diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.markdown import markdown
-from report_cases import broken_fleet, finding, healthy_fleet
+
+from tests.support.reports.report_cases import broken_fleet, finding, healthy_fleet
 
 EVIL = "*a* [b](http://x.test) ![c](//x.test/c.png) <img src=x> `d` ``e`` @everyone #12 https://x.test www.x.test a_b_ ~~f~~ &lt; \\ | g"
 

@@ -13,7 +13,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service, parse_service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.matrix_page import matrix_html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import traceroute
@@ -21,11 +20,12 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Owner, Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
-from chromium import CHROMIUM, DRIVER, Browser
-from compare_cases import has_address, has_service
-from recorded_cloud import uuid
 
-from ..topology.symbolic.test_agreement import CLOUDS, WHOLE_CLOUD, whole_cloud
+from tests.support.clouds import recorded_cloud
+from tests.support.clouds.compare_cases import has_address, has_service
+from tests.support.clouds.recorded_cloud import uuid
+from tests.support.reports.chromium import CHROMIUM, DRIVER, Browser
+from tests.unit.controller.topology.symbolic.test_agreement import CLOUDS, WHOLE_CLOUD, whole_cloud
 
 pytestmark = pytest.mark.skipif(not (CHROMIUM and DRIVER), reason="Chromium or its driver is not installed")
 

@@ -21,7 +21,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
     tree,
     tunnels,
 )
-from report_cases import broken_fleet, finding
+
+from tests.support.reports.report_cases import broken_fleet, finding
 
 RACKS = {f"compute{number}": {"rack": f"rack{number % 10}", "role": "compute"} for number in range(300)}
 

@@ -21,7 +21,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.di
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.security_groups import create_command
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import GroupRule
 from printed_commands import LOGIN, flaws_of_fix, flaws_of_proof, nests_quotes
-from recorded_cloud import ROLES
+
+from tests.support.clouds.recorded_cloud import ROLES
 
 FILES = [yaml.load(path.read_bytes(), yaml.CSafeLoader) for path in (*ROLES.glob("*/checks.yml"), *ROLES.glob("*/log_messages.yml"))]
 CHECKS = [check["id"] for file in FILES for check in file.get("checks", ())]

@@ -9,7 +9,6 @@ import re
 from itertools import pairwise
 from pathlib import Path
 
-import cloud_cases
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.affected_projects import affected_projects
@@ -18,9 +17,10 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Bridge, Port, Router, Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import RunningVms
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from recorded_cloud import uuid
 
-from ..topology.symbolic.test_agreement import CLOUDS
+from tests.support.clouds import cloud_cases
+from tests.support.clouds.recorded_cloud import uuid
+from tests.unit.controller.topology.symbolic.test_agreement import CLOUDS
 
 WEB1 = uuid("port:web1")
 

@@ -18,8 +18,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.te
 from hypothesis import given
 from hypothesis import strategies as st
 from msgspec.structs import replace
-from report_cases import broken_fleet, finding, healthy_fleet, symptoms
 from rich.cells import cell_len
+
+from tests.support.reports.report_cases import broken_fleet, finding, healthy_fleet, symptoms
 
 GOLDEN = Path(__file__).parent / "golden"
 REPORT = "records/2026-11-22T03-14-07/report.html"

@@ -11,8 +11,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import nova_lookup
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.texts.plain import with_short_ids
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from nova_stand_in import openstack
 from real_records import real_records
+
+from tests.support.runs.nova_stand_in import openstack
 
 PORT = "4e7b5493-7453-4f43-8795-37ff1155f2a6"
 LONG = "a " * 55 + "fault"

@@ -5,12 +5,13 @@
 from __future__ import annotations
 
 import pytest
-import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import drops, names
 from msgspec.structs import replace
-from recorded_cloud import rules, uuid
+
+from tests.support.clouds import recorded_cloud
+from tests.support.clouds.recorded_cloud import rules, uuid
 
 ALPHA_WEB = ["tool1", "vpn1", "web1", "web2"]
 BEHIND_ALPHA = ["db1", *ALPHA_WEB]

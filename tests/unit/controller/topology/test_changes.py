@@ -8,7 +8,6 @@ import base64
 import time
 
 import pytest
-import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
@@ -22,7 +21,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from formats import nsdb
 from real_records import real_records
-from recorded_nsdb import MODELS, in_protobuf
+
+from tests.support.clouds import recorded_nsdb
+from tests.support.clouds.recorded_nsdb import MODELS, in_protobuf
 
 BY_HAND = "12 min ago, through MidoNet's API and not by Neutron"
 

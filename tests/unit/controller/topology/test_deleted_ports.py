@@ -8,8 +8,6 @@ import json
 from pathlib import Path
 
 import pytest
-import recorded_cloud
-import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.comparison import compare_records
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff, intent
@@ -18,7 +16,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Change, Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from real_records import extract_recording
-from recorded_cloud import Listings, rules, topology_of, uuid
+
+from tests.support.clouds import recorded_cloud, recorded_nsdb
+from tests.support.clouds.recorded_cloud import Listings, rules, topology_of, uuid
 
 WEB = uuid("sg:web")  # db1 admits its members on tcp/5432
 

@@ -8,7 +8,6 @@ import subprocess
 
 import printed_commands
 import pytest
-import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import host_facts
@@ -30,7 +29,8 @@ from simulator import generate
 from simulator.printers import nsdb, rest
 from simulator.topology import api
 
-from .traceroute.support import HTTP
+from tests.support.clouds import recorded_cloud
+from tests.support.clouds.small_neutron_cloud import HTTP
 
 GROUP = "68283e59-e9ca-4888-b265-4dfeceee61d9"
 GW1, GW2 = "6a437695-c596-4871-9d28-3ea59a942e37", "bddcd50f-ce22-402d-aef9-e363399072a3"

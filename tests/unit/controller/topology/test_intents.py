@@ -8,18 +8,16 @@ from pathlib import Path
 from typing import Any
 from unittest.mock import Mock
 
-import cloud_cases
-import edge_cloud
 import pytest
-import real_neutron
-import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import names
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import Engine, SenderReachability, space
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from oxidd.util import DDMemoryError
-from recorded_cloud import Listings, rules, uuid
+
+from tests.support.clouds import cloud_cases, edge_cloud, real_neutron, recorded_cloud
+from tests.support.clouds.recorded_cloud import Listings, rules, uuid
 
 EDGE_IN = f"OS_PRE_ROUTING_{uuid('router:edge')}"
 DB_INGRESS = f"OS_SG_{uuid('sg:db')}_INGRESS"

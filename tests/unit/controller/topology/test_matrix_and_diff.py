@@ -11,23 +11,20 @@ from functools import cache
 from itertools import product
 from typing import Any
 
-import compare_cases
-import edge_cloud
 import pytest
-import real_neutron
-import recorded_cloud
-import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import outside
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff, traceroute
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import Matrix, build_matrix, builder
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import NullExplainer, Question
-from compare_cases import has_address, has_service
 from msgspec.structs import astuple
-from recorded_cloud import Listings, rules, uuid
 from simulator import generate, tenants, topology
 from simulator.printers import nsdb
+
+from tests.support.clouds import compare_cases, edge_cloud, real_neutron, recorded_cloud, recorded_nsdb
+from tests.support.clouds.compare_cases import has_address, has_service
+from tests.support.clouds.recorded_cloud import Listings, rules, uuid
 
 SERVICES = [Service(1), Service(6, 22), Service(6, 80), Service(6, 5432), Service(6, 8080), Service(17, 53), Service(47)]
 HOSTS_OUTSIDE = ["198.18.7.7", "192.0.2.9"]

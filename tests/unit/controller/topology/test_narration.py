@@ -7,7 +7,7 @@ from __future__ import annotations
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import outside
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import traceroute
 
-from .simulation.support import DB, MAC, WEB, Cloud
+from tests.support.clouds.small_cloud import DB, MAC, WEB, Cloud
 
 
 def narrate(destination: str) -> traceroute.Narration:

@@ -7,15 +7,15 @@ from __future__ import annotations
 from copy import deepcopy
 
 import pytest
-import real_fixes
-import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import admin_state
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Change
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from real_records import extract_recording
-from topology_sketch import built
+
+from tests.support.clouds import real_fixes, recorded_cloud
+from tests.support.clouds.topology_sketch import built
 
 
 def real_record(name, tmp_path) -> Record:

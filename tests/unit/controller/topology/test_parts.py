@@ -25,9 +25,10 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.partial_read import UserQuery, needs_whole
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from msgspec.structs import replace
-from partial_reads import answer, read
-from recorded_nsdb import MODELS, in_protobuf, recording
 from simulator.printers import nsdb
+
+from tests.support.clouds.partial_reads import answer, read
+from tests.support.clouds.recorded_nsdb import MODELS, in_protobuf, recording
 
 PING = Service(1)
 OUTWARDS = UserQuery(("10.0.0.11", "external"), PING)

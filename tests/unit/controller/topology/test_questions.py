@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import pytest
-import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import (
     DHCP,
     METADATA,
@@ -19,7 +18,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import Assumptions
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Question, Reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute.next_hop import next_hop
-from recorded_cloud import rules, uuid
+
+from tests.support.clouds import recorded_cloud
+from tests.support.clouds.recorded_cloud import rules, uuid
 
 HTTP, SSH, POSTGRES, HTTPS, SMTP = (Service(6, port) for port in (80, 22, 5432, 443, 25))
 SPECIAL = {"outside": outside(), "dhcp": DHCP, "metadata": METADATA}

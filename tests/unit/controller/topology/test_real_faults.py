@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import pytest
-import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import outside
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, traceroute
@@ -13,6 +12,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import names
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Question, Reachability
+
+from tests.support.clouds import recorded_cloud
 
 FOLDER = recorded_cloud.RECORDED.with_name("neutron-faults-5.6.0")
 BACK = ["batch1", "store1"]

@@ -9,10 +9,10 @@ import re
 from pathlib import Path
 
 import pytest
-import real_fixes
-import real_neutron
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import repair
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
+
+from tests.support.clouds import real_fixes, real_neutron
 
 TRIALS = json.loads((real_fixes.FOLDER / "trials.json").read_text())
 BEHAVIOUR = Path(__file__).resolve().parents[4] / "docs/behaviour.md"

@@ -7,13 +7,14 @@ from __future__ import annotations
 import json
 
 import pytest
-import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, traceroute
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
-from recorded_nsdb import recording
+
+from tests.support.clouds import recorded_cloud
+from tests.support.clouds.recorded_nsdb import recording
 
 VERSIONS = ("5.6.0", "2015.06")
 # The ZooKeeper node that holds each kind of object, by release and fact.

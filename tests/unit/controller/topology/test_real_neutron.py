@@ -9,8 +9,6 @@ from functools import cache
 from pathlib import Path
 
 import pytest
-import real_neutron
-import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import facts_of, topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, traceroute
@@ -18,6 +16,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from simulator.neutron_api import neutron_lists
+
+from tests.support.clouds import real_neutron, recorded_cloud
 
 
 @cache

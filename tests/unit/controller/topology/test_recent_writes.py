@@ -14,7 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.history import Transaction, Write
 from msgspec.structs import replace
 
-from .test_history_window import at, cloud
+from tests.unit.controller.topology.test_history_window import at, cloud
 
 CLOUD = cloud()
 PORTS = {port.name: port for port in CLOUD.neutron.ports.values()}

@@ -8,14 +8,14 @@ from contextlib import nullcontext
 from unittest.mock import Mock
 
 import pytest
-import real_fixes
-import real_neutron
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.client import ApiError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import repair
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import repair as action
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import api_repairs
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.api_repairs import PORTS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
+
+from tests.support.clouds import real_fixes, real_neutron
 
 NOBODY, STRANGER, MEMBER = ({"ports": [{"security_groups": [one]} for one in groups]} for groups in ([], ["db"], ["web"]))
 

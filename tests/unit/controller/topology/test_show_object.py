@@ -7,8 +7,6 @@ from __future__ import annotations
 import json
 
 import pytest
-import real_fixes
-import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import names, security_groups
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.show_object import (
@@ -17,6 +15,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from msgspec.structs import replace
+
+from tests.support.clouds import real_fixes, recorded_cloud
 
 TRIALS = json.loads((real_fixes.FOLDER / "trials.json").read_text())
 

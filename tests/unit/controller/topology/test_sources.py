@@ -10,8 +10,6 @@ from dataclasses import replace
 from functools import cache
 
 import pytest
-import recorded_cloud
-import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, loading, model
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import BrokenObject, NotRead, Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import as_data
@@ -21,7 +19,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     EndpointNotFound,
     resolve_endpoint,
 )
-from recorded_cloud import uuid
+
+from tests.support.clouds import recorded_cloud, recorded_nsdb
+from tests.support.clouds.recorded_cloud import uuid
 
 TREES = ["5.6.0-every-kind", "2015.06-every-kind"]
 

@@ -5,12 +5,13 @@
 from __future__ import annotations
 
 import pytest
-import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Condition, NatTarget, Route, Rule
 from msgspec.structs import replace
-from recorded_cloud import uuid
+
+from tests.support.clouds import recorded_cloud
+from tests.support.clouds.recorded_cloud import uuid
 
 ALPHA, EDGE = uuid("router:r-alpha"), uuid("router:edge")
 

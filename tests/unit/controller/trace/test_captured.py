@@ -10,9 +10,9 @@ from typing import Any, NamedTuple
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import RenderedResult
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
-from topology_sketch import built
 
-from .support import count, flows_of, follow, results, under_security_groups
+from tests.support.clouds.topology_sketch import built
+from tests.support.traces.two_vms import count, flows_of, follow, results, under_security_groups
 
 A, B = "10.0.0.1", "10.0.0.2"
 POINTS = [("c1", "from:tap-c1"), ("c1", "tunnel:x"), ("c2", "tunnel:x"), ("c2", "to:tap-c2")]

@@ -10,7 +10,6 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import path_html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
@@ -23,9 +22,10 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     resolve_endpoint,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import find_attachments
-from recorded_cloud import uuid
 
-from .support import count, flows_of, follow, healthy, results
+from tests.support.clouds import recorded_cloud
+from tests.support.clouds.recorded_cloud import uuid
+from tests.support.traces.two_vms import count, flows_of, follow, healthy, results
 
 POSTGRES, SSH, ANY = Service(6, 5432), Service(6, 22), Service()
 

@@ -14,8 +14,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 )
 from msgspec.structs import replace
 
-from ..topology.simulation.support import Cloud
-from .scenarios import C3, FLOATING, HTTP, MAC_B, REMOTE, B, expectation, forward
+from tests.support.clouds.small_cloud import Cloud
+from tests.support.traces.measurements import C3, FLOATING, HTTP, MAC_B, REMOTE, B, expectation, forward
 
 
 def end(**fields):

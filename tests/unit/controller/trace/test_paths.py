@@ -37,9 +37,23 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.loss_reason import LossReason
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import find_attachments
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_plan import plan_tools
-from topology_sketch import built
 
-from .support import TAP, TUNNEL, VM_HOSTS, both, count, flow, flows_of, follow, healthy, port_of, results, topology, under_security_groups
+from tests.support.clouds.topology_sketch import built
+from tests.support.traces.two_vms import (
+    TAP,
+    TUNNEL,
+    VM_HOSTS,
+    both,
+    count,
+    flow,
+    flows_of,
+    follow,
+    healthy,
+    port_of,
+    results,
+    topology,
+    under_security_groups,
+)
 
 
 def verdict(facts: dict[str, Any]) -> TraceResult:

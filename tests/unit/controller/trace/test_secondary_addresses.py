@@ -6,14 +6,14 @@ from __future__ import annotations
 
 import json
 
-import edge_cloud
 import pytest
-import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (
     EndpointNotFound,
     resolve_endpoint,
 )
-from real_neutron import ask
+
+from tests.support.clouds import edge_cloud, recorded_cloud
+from tests.support.clouds.real_neutron import ask
 
 # The listings do not show the disabled objects, pub1's own route, or that box2 lacks the dead next hop's address.
 NOT_RECORDED = (" down: ", "routed to a fixed address", "dead next hop")

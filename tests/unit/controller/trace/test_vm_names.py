@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import pytest
-import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import names
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import NeutronPort, Owner
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.pairs import choose_pair
@@ -17,6 +16,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import Attachment
 from msgspec.structs import replace
+
+from tests.support.clouds import recorded_cloud
 
 ONE, TWO = "11111111-1111-4111-8111-111111111111", "22222222-2222-4222-8222-222222222222"
 SHOP = Owner(ONE, "Shop-1", "p1", "acme")

@@ -16,7 +16,6 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 
 import pytest
-import recorded_api
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.api_access import open_api
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory import host_cache
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.client import ApiError, ApiUnavailable, Refused
@@ -24,6 +23,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.in
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
+
+from tests.support.hosts import recorded_api
 
 ROOT = Path(__file__).resolve().parents[4]
 RELEASE = "midonet-5.6.0"

@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe import capture
 
-from .support import Run, available_shells
+from tests.support.hosts.shells import Run, available_shells
 
 ROOT = Path(__file__).parents[4]
 RECORDED = ROOT / "tests/recorded/tcpdump-4.99.3"

@@ -9,7 +9,8 @@ import re
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.script import sections
 from support import Run, available_shells, make_command
-from test_allowlists import COMMANDS
+
+from tests.unit.host.collector.test_allowlists import COMMANDS
 
 
 @pytest.mark.parametrize("shell", available_shells())

@@ -14,8 +14,9 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.known_messages import remedy_for
 from hypothesis import given
 from hypothesis import strategies as st
-from test_allowlists import COMMANDS
-from test_scrub import NAMES, WORDS
+
+from tests.unit.host.collector.test_allowlists import COMMANDS
+from tests.unit.host.collector.test_scrub import NAMES, WORDS
 
 TESTS = Path(__file__).parents[3]
 FORMS = [line for line in Path(__file__).with_name("secret_forms.txt").read_text().splitlines() if not line.startswith("#")]

@@ -13,8 +13,9 @@ import threading
 from pathlib import Path
 
 import pytest
-import recorded_api
-import recorded_cloud
+
+from tests.support.clouds import recorded_cloud
+from tests.support.hosts import recorded_api
 
 ROOT = Path(__file__).resolve().parents[4]
 SETTINGS = (recorded_api.RECORDED / "midonet-5.6.0" / "conf" / "rest-runtime.txt").read_text()

@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows im
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.overlay import path_flows
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
 
-from .support import Run, with_modules_loaded
+from tests.support.hosts.shells import Run, with_modules_loaded
 
 ROOT = Path(__file__).parents[4]
 (COMMAND,) = [with_modules_loaded(one) for one in load_commands([ROOT / "roles/overlay/commands.yml"]) if one.id == "overlay.path"]

@@ -15,7 +15,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ac
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import HostOutput
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import UserError
 from support import Run
-from test_topology_fallback import cloud
+
+from tests.unit.host.collector.test_topology_fallback import cloud
 
 
 @pytest.fixture

@@ -9,8 +9,9 @@ from pathlib import Path
 
 import pytest
 import read_settings
-import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.agent import mn_conf
+
+from tests.support.clouds import recorded_nsdb
 
 RECORDED = Path(__file__).parents[3] / "recorded/midonet-5.6.0/settings"
 DUMP = (RECORDED / "mn-conf-dump.txt").read_text()

@@ -9,14 +9,15 @@ import threading
 from pathlib import Path
 
 import pytest
-import recorded_api
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import script
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
-from fact_support import with_topology
 from support import Run
-from test_rest_words import path_without_curl
+
+from tests.support.hosts import recorded_api
+from tests.support.hosts.host_facts import with_topology
+from tests.unit.host.collector.test_rest_words import path_without_curl
 
 ROOT = Path(__file__).resolve().parents[4]
 COMMANDS = {one.id: one for one in load_commands([ROOT / "roles" / role / "commands.yml" for role in ("topology", "api")])}

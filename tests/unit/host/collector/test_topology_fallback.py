@@ -10,12 +10,13 @@ from contextlib import AbstractContextManager, contextmanager
 from dataclasses import replace
 
 import pytest
-import recorded_api
-import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit
-from recorded_cloud import uuid
 from support import PATIENCE_S, Run, available_shells, make_command
+
+from tests.support.clouds import recorded_cloud
+from tests.support.clouds.recorded_cloud import uuid
+from tests.support.hosts import recorded_api
 
 COMMANDS = {command.id: command for command in recorded_cloud.COMMANDS}
 FALLBACK = ("topology.rest", "topology.neutron_copy", "topology.subnets", "topology.rules")

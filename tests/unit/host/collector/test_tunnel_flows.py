@@ -18,7 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows im
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.overlay import path_flows, tunnels
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
 
-from .support import NORMAL_PRIORITY, REAL_PRIORITIES, Run, available_shells, with_modules_loaded
+from tests.support.hosts.shells import NORMAL_PRIORITY, REAL_PRIORITIES, Run, available_shells, with_modules_loaded
 
 ROOT = Path(__file__).parents[4]
 DUMPS = sorted((ROOT / "tests" / "golden" / "data").rglob("dump-*.txt"))

@@ -12,10 +12,11 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import evidence as _context
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
-from fact_support import VALIDATOR, fixture, printed
 from hypothesis import given
 from hypothesis import strategies as st
 from jsonschema import Draft202012Validator
+
+from tests.support.hosts.host_facts import VALIDATOR, fixture, printed
 
 SCHEMA = schema_of(facts.HostFacts)
 

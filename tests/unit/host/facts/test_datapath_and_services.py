@@ -6,7 +6,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from fact_support import FIXTURES, built, printed
+
+from tests.support.hosts.host_facts import FIXTURES, built, printed
 
 TESTS = Path(__file__).resolve().parents[3]
 GOLDEN = TESTS / "golden" / "data"

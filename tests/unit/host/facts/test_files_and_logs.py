@@ -12,7 +12,8 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.evidence import Evidence
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import shell_variables
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import as_data
-from fact_support import FIXTURES, built, fixture, printed
+
+from tests.support.hosts.host_facts import FIXTURES, built, fixture, printed
 
 CLOCK = "1795353042 2026-11-22 22:10:42 +0900\n"
 

@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 import pytest
-from fact_support import built, fixture, printed
+
+from tests.support.hosts.host_facts import built, fixture, printed
 
 
 def grep_output(path: str, text: str) -> str:

@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 import pytest
-from fact_support import built
+
+from tests.support.hosts.host_facts import built
 
 
 def srvr(average: int, received: int) -> str:

@@ -8,7 +8,8 @@ from operator import itemgetter
 from typing import Any
 
 import pytest
-from fact_support import built, fixture
+
+from tests.support.hosts.host_facts import built, fixture
 
 NAMESPACE = "### bgp-072db73\n"
 

@@ -8,7 +8,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
-from fact_support import printed
+
+from tests.support.hosts.host_facts import printed
 
 START = 1798269300
 

@@ -8,9 +8,9 @@ import dataclasses
 import re
 
 import pytest
-import recorded_cloud
-import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import as_data
+
+from tests.support.clouds import recorded_cloud, recorded_nsdb
 
 VPN = "25baf019-6e6e-4716-accb-91d1523fab5f"
 HOST = "c0ed6263-7f2f-4ed9-a7ca-dd9751289a24"

@@ -12,8 +12,6 @@ import runpy
 from typing import Annotated
 
 import pytest
-import recorded_cloud
-import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import sources as programs
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction import api_text
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import sources
@@ -25,7 +23,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.kinds import Kind, KindCatalog, catalog_of
 from generate_nsdb_fields import render_module
 from msgspec import Struct, defstruct, field
-from recorded_nsdb import MODELS, recording
+
+from tests.support.clouds import recorded_cloud, recorded_nsdb
+from tests.support.clouds.recorded_nsdb import MODELS, recording
 
 CONNECTION_ID = "0187a025-7a29-4682-bb70-88858b6547ca"
 CONNECTION_PATH = f"{MODELS}/Invented/{CONNECTION_ID}"

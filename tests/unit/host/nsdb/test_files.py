@@ -14,14 +14,14 @@ from types import SimpleNamespace
 
 import nsdb_from_files
 import pytest
-import recorded_cloud
-import recorded_nsdb
 import zookeeper_server
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.topology import nsdb_nodes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import events
 from formats.nsdb import Node
 from nsdb_from_files import Member, read, read_copy
 from zookeeper_server import CREATE, DELETE, SET_DATA, Write
+
+from tests.support.clouds import recorded_cloud, recorded_nsdb
 
 pytestmark = pytest.mark.skipif(not zookeeper_server.is_installed(), reason="needs Java and Debian's ZooKeeper")
 

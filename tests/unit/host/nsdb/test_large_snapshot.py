@@ -14,12 +14,13 @@ from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
-import recorded_nsdb
 import zookeeper_client
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import nsdb_journal, script, sources, stream
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import nsdb_call
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import loaders
+
+from tests.support.clouds import recorded_nsdb
 
 HEADER = 'reading\t\t{"listed": {"Port": 2}}'
 

@@ -8,7 +8,8 @@ import json
 from pathlib import Path
 
 import pytest
-from recorded_nsdb import MODELS, read, recording, served
+
+from tests.support.clouds.recorded_nsdb import MODELS, read, recording, served
 
 
 @pytest.fixture

@@ -11,12 +11,12 @@ import uuid
 from pathlib import Path
 
 import pytest
-import recorded_cloud
-import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import BrokenObject
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import as_data
-from recorded_nsdb import MODELS, in_protobuf, read, recording, served
+
+from tests.support.clouds import recorded_cloud, recorded_nsdb
+from tests.support.clouds.recorded_nsdb import MODELS, in_protobuf, read, recording, served
 
 AUTHENTICATION_REQUIRED = -124
 THROTTLED = -127

@@ -12,12 +12,12 @@ from pathlib import Path
 
 import nsdb_from_files
 import pytest
-import recorded_cloud
-import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import read_program
 from nsdb_from_files import Member, read, read_copy
 from real_records import extract_recording
+
+from tests.support.clouds import recorded_cloud, recorded_nsdb
 
 RECORDED = recorded_cloud.RECORDED.parent / "zookeeper-3.10"
 LAST_ZXID = 0x200000070

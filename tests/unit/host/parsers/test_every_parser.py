@@ -24,8 +24,9 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.
 )
 from hypothesis import given
 from hypothesis import strategies as st
-from parser_cases import FIXTURES, FUNCTIONS, NAMES, TESTS, Parse, agrees, functions, tools, work
 from simulator.write import commands_with_examples
+
+from tests.support.hosts.parser_cases import FIXTURES, FUNCTIONS, NAMES, TESTS, Parse, agrees, functions, tools, work
 
 GOLDEN = TESTS / "golden"
 STATES = {OK, PARTIAL, EMPTY, TOOL_ERROR, NOT_UNDERSTOOD}

@@ -19,7 +19,8 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay
     routes,
     routing_rules,
 )
-from parser_cases import FIXTURES, TESTS, agrees
+
+from tests.support.hosts.parser_cases import FIXTURES, TESTS, agrees
 
 FORMS = TESTS / "recorded" / "data" / "host" / "many_forms"
 

@@ -14,7 +14,8 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.api import http_response, rest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing import json_text
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.topology import neutron_list
-from parser_cases import FILES, FIXTURES, FUNCTIONS, Parse, work
+
+from tests.support.hosts.parser_cases import FILES, FIXTURES, FUNCTIONS, Parse, work
 
 # Patterns for the space-separated path of a record in a document. Keys are "tool", or "tool:function" if that is not `parse`.
 TOP = r"\d+"

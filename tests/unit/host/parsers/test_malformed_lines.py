@@ -6,7 +6,8 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import nft, routes
-from parser_cases import FUNCTIONS
+
+from tests.support.hosts.parser_cases import FUNCTIONS
 
 
 def test_a_rule_that_ends_inside_a_route_lookup_keeps_the_next_rule():

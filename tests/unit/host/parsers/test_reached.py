@@ -12,7 +12,8 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts import SUBSYSTEMS
-from parser_cases import FILES, FUNCTIONS, NAMES, TESTS
+
+from tests.support.hosts.parser_cases import FILES, FUNCTIONS, NAMES, TESTS
 
 
 def file_of(module: Path) -> Path:

@@ -8,7 +8,8 @@ import json
 from pathlib import Path
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.api import rest
-from parser_cases import work
+
+from tests.support.hosts.parser_cases import work
 
 FIXTURES = Path(__file__).resolve().parents[3] / "fixtures"
 

@@ -12,7 +12,8 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.errors import error_message
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.parsed import EMPTY, NOT_UNDERSTOOD, TOOL_ERROR
-from parser_cases import FIXTURES, FUNCTIONS, NAMES
+
+from tests.support.hosts.parser_cases import FIXTURES, FUNCTIONS, NAMES
 
 # Errors that shells, libc, interpreters and runtimes print instead of a tool's output, each with the line that gives the reason.
 COMPLAINTS = {

@@ -11,7 +11,8 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.bgp import vtysh_neighbors, vtysh_rib
 from hypothesis import given
 from hypothesis import strategies as st
-from test_vtysh import clock
+
+from tests.unit.host.parsers.test_vtysh import clock
 
 ORIGINS = {"igp": "i", "egp": "e", "incomplete": "?"}
 

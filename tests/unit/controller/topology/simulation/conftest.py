@@ -6,9 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-pytest.register_assert_rewrite(f"{__package__}.support")
-
-from .support import Cloud  # noqa: E402
+from tests.support.clouds.small_cloud import Cloud
 
 
 @pytest.fixture

@@ -12,7 +12,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     Disposition,
 )
 
-from .support import (
+from tests.support.clouds.small_cloud import (
     UPLINK,
     routed,
     rule,

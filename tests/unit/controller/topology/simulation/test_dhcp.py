@@ -18,7 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 )
 from msgspec.structs import replace
 
-from .support import (
+from tests.support.clouds.small_cloud import (
     FRONT_GATEWAY,
     MAC,
     OUTSIDE,

@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation.nat import is_static
 from msgspec.structs import replace
 
-from .support import (
+from tests.support.clouds.small_cloud import (
     DB,
     MAC,
     OUTSIDE,

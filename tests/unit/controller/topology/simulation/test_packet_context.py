@@ -19,7 +19,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     PacketContext,
 )
 
-from .support import (
+from tests.support.clouds.small_cloud import (
     MAC,
     PROHIBITED,
     UPLINK,

@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     StepKind,
 )
 
-from .support import (
+from tests.support.clouds.small_cloud import (
     DB,
     FRONT_GATEWAY,
     MAC,

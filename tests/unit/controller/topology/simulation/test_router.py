@@ -19,7 +19,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation.router import own_addresses
 
-from .support import (
+from tests.support.clouds.small_cloud import (
     BACK_GATEWAY,
     DB,
     FRAGMENTATION_NEEDED,

@@ -16,7 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     simulate,
 )
 
-from .support import (
+from tests.support.clouds.small_cloud import (
     DB,
     FRONT_GATEWAY,
     NETWORK_UNREACHABLE,

@@ -12,12 +12,7 @@ from functools import cache
 from random import Random
 from unittest import mock
 
-import cloud_cases
-import edge_cloud
 import pytest
-import real_neutron
-import recorded_cloud
-import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import host_facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import address, outside
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import parse_service
@@ -44,8 +39,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from msgspec.structs import fields
 from real_records import extract_recording
 
-from ..traceroute.support import NeutronCloud
-from .random_clouds import FAR_ADDRESSES, TopologyMutator, random_service
+from tests.support.clouds import cloud_cases, edge_cloud, real_neutron, recorded_cloud, recorded_nsdb
+from tests.support.clouds.random_clouds import FAR_ADDRESSES, TopologyMutator, random_service
+from tests.support.clouds.small_neutron_cloud import NeutronCloud
 
 SEEDS = int(os.environ.get("RANDOM_CLOUDS", "9"))  # for each of CLOUDS
 EUCALYPTUS = json.loads((recorded_cloud.RECORDED.parents[1] / "cases/topology/eucalyptus-vpc/case.json").read_text())

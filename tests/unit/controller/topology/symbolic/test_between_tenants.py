@@ -9,7 +9,6 @@ from random import Random
 from unittest import mock
 
 import pytest
-import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import ArpEntry, Condition, MacEntry, Route
@@ -17,7 +16,8 @@ from changing_cloud.cloud import Cloud
 from simulator import generate, tenants
 from simulator.printers import nsdb
 
-from .random_clouds import TopologyMutator
+from tests.support.clouds import recorded_cloud
+from tests.support.clouds.random_clouds import TopologyMutator
 
 NO_OBJECT = "00000000-0000-0000-0000-00000000dead"
 

@@ -11,8 +11,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import Disposition, Engine, header_space
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.leg import Leg
 
-from ..simulation.support import BACK_GATEWAY
-from ..traceroute.support import NeutronCloud, nat
+from tests.support.clouds.small_cloud import BACK_GATEWAY
+from tests.support.clouds.small_neutron_cloud import NeutronCloud, nat
 
 
 def add_vm(cloud, name, bridge, address):

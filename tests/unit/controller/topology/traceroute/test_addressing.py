@@ -8,8 +8,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute.next_hop import next_hop
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute.question import destination_address
 
-from ..simulation.support import DB, FRONT_GATEWAY, MAC, WEB, WEB2
-from .support import FLOATING, OUTSIDE, NeutronCloud
+from tests.support.clouds.small_cloud import DB, FRONT_GATEWAY, MAC, WEB, WEB2
+from tests.support.clouds.small_neutron_cloud import FLOATING, OUTSIDE, NeutronCloud
 
 HOST_ROUTES = [{"destination": "10.0.0.0/8", "gateway": "10.0.1.8"}, {"destination": "10.0.2.0/24", "gateway": "10.0.1.24"}]
 

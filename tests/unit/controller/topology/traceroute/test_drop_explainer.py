@@ -10,8 +10,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import vm
 from msgspec.structs import replace
 
-from ..simulation.support import DB, MAC, WEB, rule
-from .support import FLOATING, OUTSIDE, UUID, NeutronCloud, nat
+from tests.support.clouds.small_cloud import DB, MAC, WEB, rule
+from tests.support.clouds.small_neutron_cloud import FLOATING, OUTSIDE, UUID, NeutronCloud, nat
 
 DENY = rule("drop", ether_type=0x806, inverted=["ether_type"])
 

@@ -11,8 +11,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import narrate
 from msgspec.structs import replace
 
-from ..simulation.support import BACK_GATEWAY, DB, FRONT_GATEWAY, MAC, UPLINK, WEB, WEB2, rule
-from .support import FLOATING, OUTSIDE, UUID, NeutronCloud, nat
+from tests.support.clouds.small_cloud import BACK_GATEWAY, DB, FRONT_GATEWAY, MAC, UPLINK, WEB, WEB2, rule
+from tests.support.clouds.small_neutron_cloud import FLOATING, OUTSIDE, UUID, NeutronCloud, nat
 
 
 def story(cloud, *question, **options):

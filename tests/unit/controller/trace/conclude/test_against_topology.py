@@ -14,7 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.loss_reason import AGENT_CHECKS, LossReason
 from msgspec.structs import replace
 
-from ..scenarios import HTTP, arrived, expectation, forward, home, marks, phrase_keys, sent, there
+from tests.support.traces.measurements import HTTP, arrived, expectation, forward, home, marks, phrase_keys, sent, there
 
 BLOCKED, BY_RULE, REACHES = expectation("blocked"), expectation("blocked", rule=True), expectation("reaches")
 WORKS = TraceResult("works", "measured", (there("c1"), home("c1")), ("c1", "c2"), checks=("x",))

@@ -14,7 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
 from msgspec.structs import asdict, replace
 
-from ..scenarios import C1, C2, forward, home, phrase_keys, there
+from tests.support.traces.measurements import C1, C2, forward, home, phrase_keys, there
 
 ALL_LOST = "ALL_LOST_IN_TUNNEL"
 WALLS = forward(a_firewall={"of": "c1"}, b_firewall={"of": "c2"})

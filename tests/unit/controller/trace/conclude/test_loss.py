@@ -33,7 +33,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
 from msgspec.structs import replace
 
-from ..scenarios import (
+from tests.support.traces.measurements import (
     C2,
     DROP,
     FLOATING,

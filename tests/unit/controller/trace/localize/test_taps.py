@@ -9,7 +9,22 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.trace import NOT_APPLICABLE
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
 
-from ..scenarios import FLOATING, HTTP, REMOTE, A, B, arrived, back, forward, marks, phrase_keys, requests, returned, sent, why
+from tests.support.traces.measurements import (
+    FLOATING,
+    HTTP,
+    REMOTE,
+    A,
+    B,
+    arrived,
+    back,
+    forward,
+    marks,
+    phrase_keys,
+    requests,
+    returned,
+    sent,
+    why,
+)
 
 DROPS = "RECEIVER_TAP_DROPS"
 

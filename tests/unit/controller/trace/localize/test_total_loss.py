@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
 from msgspec.structs import replace
 
-from ..scenarios import ANYONE, arrived, back, forward, home, phrase_keys, requests, reverse, sent, there, why
+from tests.support.traces.measurements import ANYONE, arrived, back, forward, home, phrase_keys, requests, reverse, sent, there, why
 
 SILENT = "VM_SENDS_NOTHING"
 

@@ -16,7 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import LINKS, TOOL_OUTPUT
 
-from ..scenarios import (
+from tests.support.traces.measurements import (
     ANYONE,
     C1,
     C2,

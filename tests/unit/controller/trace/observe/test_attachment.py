@@ -11,9 +11,24 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     find_attachments,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
-from topology_sketch import built
 
-from ..scenarios import C2, C3, FLOATING, LARGE_PINGS_FAIL, OTHER_TAP, TAP_A, TUNNEL, A, forward, phrase_keys, returned, route, sent, sketch
+from tests.support.clouds.topology_sketch import built
+from tests.support.traces.measurements import (
+    C2,
+    C3,
+    FLOATING,
+    LARGE_PINGS_FAIL,
+    OTHER_TAP,
+    TAP_A,
+    TUNNEL,
+    A,
+    forward,
+    phrase_keys,
+    returned,
+    route,
+    sent,
+    sketch,
+)
 
 
 def tap(*flows, **options):

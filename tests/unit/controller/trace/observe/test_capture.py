@@ -22,7 +22,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.probes import PROBE_ID
 from msgspec.structs import replace
 
-from ..scenarios import (
+from tests.support.traces.measurements import (
     C1,
     C2,
     FLOATING,

@@ -9,7 +9,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe import flows, frame_sizes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import Direction
 
-from ..scenarios import HTTP, arrived, back, forward, replied, sent
+from tests.support.traces.measurements import HTTP, arrived, back, forward, replied, sent
 
 
 def tcp(*sizes, **options):

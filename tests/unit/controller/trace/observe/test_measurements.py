@@ -10,7 +10,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import Direction
 from msgspec.structs import replace
 
-from ..scenarios import (
+from tests.support.traces.measurements import (
     ANYONE,
     C2,
     C3,

@@ -23,7 +23,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     read_tool_results,
 )
 
-from ..scenarios import C1, C2, C3, FLOATING, HTTP, REMOTE, A, B, forward
+from tests.support.traces.measurements import C1, C2, C3, FLOATING, HTTP, REMOTE, A, B, forward
 
 OFF = {"debug_minutes": 0, "mm_trace": False, "capture": False, "probe": False}
 UUID = "00000000-0000-0000-0000-000000000001"

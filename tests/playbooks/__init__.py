@@ -1,1 +1,0 @@
-"""Tests that run whole playbooks. Start with runner.py and in_process.py."""

@@ -1,0 +1,236 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Diagnose a generated fleet, and compare the reported causes with the injected faults."""
+
+from __future__ import annotations
+
+import os
+import re
+import tempfile
+from dataclasses import dataclass
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+import printed_commands
+import yaml
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
+from simulated_runs import SimulatedRun
+from simulator import inject, layout
+from simulator.generate import fleet
+from simulator.model import Generation
+from simulator.simulate import FleetState
+
+from tests.support import ROOT
+
+# The prefix of the checks that report a run's own gaps, which are expected when evidence was removed on purpose.
+ABOUT_THE_RUN = "meta."
+# The outcomes of a run by severity. Those with exit code 0 differ only in their notes.
+SEVERITY = {"healthy": 0, "unexplained": 0, "partial": 0, "incomplete": 1, "faults": 2}
+GRADES = ("named", "listed", "host", "missed")
+
+
+@dataclass(frozen=True)
+class Case:
+    """The parameters of one generated fleet.
+
+    Attributes:
+        faults: The IDs of the faults to inject; empty for a healthy fleet.
+        lose: The fraction of the evidence to remove.
+        variant: A name from healthy_variants.yml.
+    """
+
+    faults: tuple[str, ...]
+    generation: Generation
+    hosts: int
+    seed: int = 1
+    lose: float = 0.0
+    variant: str = ""
+
+    def __str__(self) -> str:
+        lost = f"-lose{self.lose:g}" if self.lose else ""
+        return f"{'+'.join(self.faults) or self.variant or 'healthy'}-{self.generation}-{self.hosts}-{self.seed}{lost}"
+
+
+@dataclass(frozen=True)
+class Verdict:
+    """The reported and the expected findings of one fleet, each as "check@host".
+
+    Attributes:
+        certain: The findings of causes that are certain, whether direct or inferred.
+        possible: The findings of causes that may be symptoms of something that was not checked.
+        warned: The warnings that were reported in addition to the causes.
+    """
+
+    case: Case
+    certain: frozenset[str]
+    possible: frozenset[str]
+    warned: frozenset[str]
+    roots: frozenset[str]
+    warns: frozenset[str]
+    never: frozenset[str]
+    cards: int
+    cards_wanted: int | None
+    tool_errors: tuple[str, ...]
+    outcome: str  # healthy, faults or incomplete
+    waits: frozenset[str]  # causes that no check detects: the tests accept them, and the figures count them as missed
+    right_host: bool | None  # the causes are on exactly the faulty hosts; None for a fault between hosts
+    right_link: bool | None  # the causes name the faulty interfaces; None if the fault involves no interface
+    seconds: float  # CPU time of the diagnosis
+
+    @property
+    def right(self) -> frozenset[str]:
+        return self._right(self.certain)
+
+    @property
+    def wrong(self) -> frozenset[str]:
+        return self.certain - self.right
+
+    @property
+    def noise(self) -> frozenset[str]:
+        """The unexpected warnings."""
+        return frozenset(one for one in self.warned if not _fits(one, self.warns))
+
+    @property
+    def missed(self) -> frozenset[str]:
+        """The expected root causes and warnings that were not reported, not even as possible."""
+        found = {**dict.fromkeys(self.roots, self.certain | self.possible), **dict.fromkeys(self.warns, self.warned)}
+        return frozenset(root for root, names in found.items() if not any(_fits(one, {root}) for one in names))
+
+    @property
+    def forbidden(self) -> frozenset[str]:
+        return frozenset(one for one in self.certain if one.partition("@")[0] in self.never)
+
+    @property
+    def exact(self) -> bool:
+        cards = self.cards_wanted in (None, self.cards)
+        return not self.wrong and not self.possible and not self.missed and not self.waits and cards and not self.tool_errors
+
+    def problems(self) -> list[str]:
+        """Describe each error in the diagnosis.
+
+        If evidence was removed, only wrong or forbidden root causes and tool errors count.
+        """
+        problems = [f"wrong root {one}" for one in sorted(self.wrong)] + [f"forbidden root {one}" for one in sorted(self.forbidden)]
+        problems += [f"the tool failed: {one}" for one in self.tool_errors]
+        if self.case.lose:
+            return problems
+        problems += [f"only possible: {one}" for one in sorted(self.possible)]
+        problems += [f"root not named: {one}" for one in sorted(self.missed)]
+        if self.cards_wanted not in (None, self.cards):
+            problems.append(f"{self.cards} causes at fail, not {self.cards_wanted}")
+        if not self.case.faults:
+            problems += [f"warning {one}" for one in sorted(self.noise)]
+            problems += [f"the run is {self.outcome}"] if self.outcome != "healthy" else []
+        return problems
+
+    def _right(self, names: frozenset[str]) -> frozenset[str]:
+        return frozenset(one for one in names if _fits(one, self.roots))
+
+
+def _fits(found: str, wanted: set[str] | frozenset[str]) -> bool:
+    return found in wanted or f"{found.partition('@')[0]}@*" in wanted
+
+
+@cache
+def smallest(faults: tuple[str, ...], generation: Generation, seed: int = 1, least: int = layout.MIN_HOSTS) -> int:
+    """Return the size of the smallest fleet that fits all the faults and still has a majority of healthy hosts."""
+    for hosts in range(least, 60):
+        try:
+            fleet(hosts, generation, seed, faults)
+        except inject.TooSmall:
+            continue
+        return hosts
+    raise AssertionError(f"no fleet is large enough for {faults}")
+
+
+def diagnosed(fleet_state: FleetState, lose: float = 0.0, twice: bool = False) -> tuple[dict[str, Any], float]:
+    """Return the diagnosis of a run on the fleet, with its confirmation rounds, and the CPU time of the analysis in seconds."""
+    with tempfile.TemporaryDirectory(prefix="accuracy-") as directory:
+        path = Path(directory) / "record"
+        run = SimulatedRun(fleet_state, path, lose)
+        before = sum(os.times()[:4])
+        diagnosis = run.confirm().diagnosis
+        seconds = sum(os.times()[:4]) - before - run.seconds_in_rounds
+        assert not printed_commands.flaws(diagnosis), printed_commands.flaws(diagnosis)
+        if twice:
+            assert Analysis.open(path, keeps_passes=True).diagnosis == diagnosis, (
+                "a cause needs an unreported subject that was only counted"
+            )
+        return diagnosis, seconds
+
+
+def affected_ports(diagnosis: dict[str, Any]) -> set[str]:
+    """Return the ports of the VMs that the causes affect."""
+    return {vm["port"] for cause in diagnosis["causes"] for vm in cause["impact"]["vms"]}
+
+
+def examine(case: Case, twice: bool = False) -> Verdict:
+    """Generate and diagnose the fleet, and compare its causes with the expected ones.
+
+    With `twice`, also diagnose it with all passed and skipped subjects kept.
+    """
+    fleet_state, expected = fleet(case.hosts, case.generation, case.seed, case.faults, variant=case.variant)
+    diagnosis, seconds = diagnosed(fleet_state, case.lose, twice)
+    named: dict[bool, set[str]] = {True: set(), False: set()}
+    cards = 0
+    for cause in diagnosis["causes"]:
+        names = {f"{one['check']}@{one['subject']['host']}" for one in cause["findings"]}
+        # Do not count findings about evidence that was removed on purpose, or substitutes for a cause that no check detects.
+        counted = {name for name in names if _fits(name, expected.roots) or not (case.lose and name.startswith(ABOUT_THE_RUN))}
+        counted -= {name for name in counted if _fits(name, expected.meanwhile)}
+        named[cause["certainty"] == "possible"] |= counted
+        cards += bool(counted)
+    warned = {f"{one['check']}@{host}" for one in diagnosis["warnings"] for host in one["hosts"] or [""]}
+    warned -= {name for name in warned if _fits(name, expected.meanwhile)}
+    subjects = [one["subject"] for cause in diagnosis["causes"] for one in cause["findings"]]
+    hosts = {root.partition("@")[2] for root in expected.roots | expected.waits}
+    right_host = {one["host"] for one in subjects} == hosts if hosts and not hosts & {"*", ""} else None
+    right_link = expected.links <= {f"{one['host']}#{one['name']}" for one in subjects} if expected.links else None
+    return Verdict(
+        case, frozenset(named[False]), frozenset(named[True] - named[False]), frozenset(warned),
+        frozenset(expected.roots), frozenset(expected.warns), frozenset(expected.never), cards, expected.cards,
+        tuple(diagnosis["tool_errors"]),
+        diagnosis["verdict"]["outcome"], frozenset(expected.waits), right_host, right_link, seconds,
+    )  # fmt: skip
+
+
+def faults_of(generation: Generation) -> list[str]:
+    """Return the IDs of all faults that can be injected into a fleet of this generation."""
+    return [fault.id for fault in inject.every() if fault.generation in ("", generation)]
+
+
+@cache
+def reported() -> dict[str, dict[str, Any]]:
+    """Load the faults of reported.yml, keyed by name."""
+    return dict(yaml.safe_load((ROOT / "tests/accuracy/reported.yml").read_text("utf-8")))
+
+
+def grade(case: Case) -> str:
+    """Grade the diagnosis of one fault from reported.yml.
+
+    The grades, best first, include:
+    - "named": the only cause is on the faulty host, and its title or details mention the true cause.
+    - "listed": the first cause is on that host, and it or the lines that set the host apart mention the true cause.
+    - "host": the first cause is on that host.
+    """
+    [name] = case.faults
+    entry = reported()[name]
+    fault = inject.Fault(name, entry["title"], entry["hosts"], tuple(entry["simulator"]), {}, "")
+    fleet_state, expected = fleet(case.hosts, case.generation, case.seed, (fault,))
+    host = fleet_state.fleet.hosts[expected.hosts["A"]]
+    host.machine.kernel_log = [one for one in host.machine.kernel_log if _kernel_filter().search(one[1])]
+    causes = diagnosed(fleet_state)[0]["causes"]
+    if not causes or not all(host.name in (one["subject"]["host"], one["subject"]["peer"]) for one in causes[0]["findings"]):
+        return "missed"
+    lines = [causes[0]["description"], *(one["text"] for one in causes[0]["differences"])]
+    found = [re.search(entry["says"], line, re.IGNORECASE) for line in lines]
+    return "named" if found[0] and len(causes) == 1 else "listed" if any(found) else "host"
+
+
+@cache
+def _kernel_filter() -> re.Pattern[str]:
+    """Return the collector's filter for the kernel log, so that messages that are never collected do not count."""
+    commands = yaml.safe_load((ROOT / "roles/underlay/commands.yml").read_text("utf-8"))["commands"]
+    [command] = [one["command"] for one in commands if one["id"] == "underlay.kernel_log"]
+    return re.compile("|".join(re.findall(r"-e '(.*)'", command)), re.IGNORECASE)
