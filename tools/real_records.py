@@ -8,8 +8,9 @@ import shutil
 import subprocess
 import sys
 import tarfile
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Mapping
+from dataclasses import dataclass
+from functools import cache
 from pathlib import Path
 
 import yaml
@@ -36,19 +37,13 @@ FEATURED = {
 
 @dataclass(frozen=True)
 class RealRecord:
-    """One entry of a truth.yml, whose head describes the fields."""
+    """What `make demo-real` needs of a scenario in tests/scenarios/recorded."""
 
     archive: Path
-    truth: str
-    exit: int
-    playbook: str = "analyse"
-    vars: Mapping[str, str] = field(default_factory=dict)
-    causes: Sequence[str] = ()
-    affected: Sequence[str] | None = None
-    functions: Mapping[str, str] = field(default_factory=dict)
-    says: Sequence[str] = ()
-    never: Sequence[str] = ()
-    known_wrong: str = ""
+    about: str
+    exit_code: int
+    playbook: str
+    vars: Mapping[str, str]
 
     def unpack(self, directory: Path) -> Path:
         """Extract the record into a directory, and return its path."""
@@ -59,12 +54,20 @@ class RealRecord:
         return [f"midonet.diagnostics.{self.playbook}", "-e", json.dumps({**self.vars, "midonet_record": str(record)})]
 
 
+@cache
+def archives() -> dict[str, Path]:
+    """Return the archive of each real record, by the record's name."""
+    return {archive.name.removesuffix(".tar.xz"): archive for archive in sorted(ROOT.glob("tests/recorded/*/records/*.tar.xz"))}
+
+
 def real_records() -> dict[str, RealRecord]:
-    """Load the entries of all truth.yml files, by record name."""
+    """Load the scenario of each real record, by the record's name."""
     records = {}
-    for truths in sorted(ROOT.glob("tests/recorded/*/records/truth.yml")):
-        for name, entry in yaml.safe_load(truths.read_text("utf-8")).items():
-            records[name] = RealRecord(truths.with_name(f"{name}.tar.xz"), **entry)
+    for file in sorted(ROOT.glob("tests/scenarios/recorded/*.yml")):
+        for name, scenario in yaml.safe_load(file.read_text("utf-8")).items():
+            truth = scenario["truth"]
+            exit_code = truth.get("exit_code", 2 if truth["outcome"] in ("faults", "incomplete") else 0)
+            records[name] = RealRecord(archives()[name], scenario["about"], exit_code, scenario["playbook"], scenario.get("vars", {}))
     return records
 
 
@@ -93,13 +96,13 @@ def print_list(descriptions: Mapping[str, str]) -> None:
 
 
 def main(name: str = "") -> int:
-    """Diagnose the named record, and return 0 if the playbook's exit code matches truth.yml."""
+    """Diagnose the named record, and return 0 if the playbook's exit code matches its scenario."""
     if name == "--unpack-demo":
         unpack_demo(ROOT / "records/demo")
         return 0
     records = real_records()
     if name == "--all":
-        print_list({known: record.truth for known, record in records.items()})
+        print_list({known: record.about for known, record in records.items()})
         return 0
     if name not in records:
         if name:
@@ -110,8 +113,8 @@ def main(name: str = "") -> int:
     record = records[name]
     playbook = str(Path(sys.executable).with_name("ansible-playbook"))
     ended = subprocess.run([playbook, *record.arguments(record.unpack(ROOT / ".cache/real" / name))], check=False)
-    print(f"\nmake demo-real: exit code {ended.returncode}, expected {record.exit}. The truth: {record.truth}.")
-    return int(ended.returncode != record.exit)
+    print(f"\nmake demo-real: exit code {ended.returncode}, expected {record.exit_code}. The truth: {record.about}.")
+    return int(ended.returncode != record.exit_code)
 
 
 if __name__ == "__main__":

@@ -13,8 +13,8 @@ from pathlib import Path
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from simulator import topology, write
-from simulator.healthy_variants import edited
 from simulator.model import Fleet, Host
+from simulator.output_edits import edited
 from simulator.printers import neutron, rest
 from simulator.write import CommandResult
 

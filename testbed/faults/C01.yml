@@ -2,7 +2,7 @@
 id: C01
 title: A pulled cable and a stopped ZooKeeper server
 # As of its parts.
-expect: {}
+expect: {outcome: faults}
 simulator:
   - {fault: S01}
   - {fault: S34}

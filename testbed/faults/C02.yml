@@ -1,7 +1,7 @@
 ---
 id: C02
 title: Dropped tunnel packets and a wrong AS number
-expect: {cards: 2}
+expect: {outcome: faults, cards: 2}
 simulator:
   - {fault: S05}
   - {fault: S44}

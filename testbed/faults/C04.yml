@@ -2,7 +2,7 @@
 id: C04
 title: The switch of a rack is down
 hosts: {A: compute}
-expect: {causes: [underlay.link.carrier@A.rack#eth1], never: [underlay.ping.peer, nsdb.zookeeper.connect, overlay.host.alive], cards: 1}
+expect: {outcome: faults, causes: [underlay.link.carrier@A.rack#eth1], never: [underlay.ping.peer, nsdb.zookeeper.connect, overlay.host.alive], cards: 1}
 simulator:
   - {host: A, rack_switch: false}
 lab:

@@ -2,7 +2,7 @@
 id: C05
 title: Two of three ZooKeeper servers reject their clients
 hosts: {Y: zookeeper, Z: zookeeper}
-expect: {causes: [underlay.firewall.ports@Y, underlay.firewall.ports@Z], never: [nsdb.zookeeper.connect, zookeeper.quorum]}
+expect: {outcome: faults, causes: [underlay.firewall.ports@Y, underlay.firewall.ports@Z], never: [nsdb.zookeeper.connect, zookeeper.quorum]}
 simulator:
   - {fault: S06, with: {Z: Y}}
   - {fault: S06, with: {Z: Z}}

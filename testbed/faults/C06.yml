@@ -3,6 +3,7 @@ id: C06
 title: A wrong time zone and a stopped agent
 hosts: {A: compute}
 expect:
+  outcome: faults
   causes: [agent.process.midolman@A]
   warnings: [underlay.time.timezone@A]
   never: [underlay.time.timezone, overlay.host.alive]

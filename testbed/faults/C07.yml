@@ -2,7 +2,7 @@
 id: C07
 title: A mismatched kernel module and no time source on one host
 hosts: {A: compute}
-expect: {causes: [underlay.kernel.ovs_matches@A], warnings: [underlay.time.sources@A], never: [overlay.datapath.exists, underlay.time.fleet]}
+expect: {outcome: faults, causes: [underlay.kernel.ovs_matches@A], warnings: [underlay.time.sources@A], never: [overlay.datapath.exists, underlay.time.fleet]}
 simulator:
   - {fault: S15, with: {A: A}}
   - {fault: S18, with: {A: A}}

@@ -1,7 +1,7 @@
 ---
 id: C11
 title: A full ZooKeeper disk and a stopped Cassandra node
-expect: {cards: 2}
+expect: {outcome: faults, cards: 2}
 simulator:
   - {fault: S21}
   - {fault: S39}

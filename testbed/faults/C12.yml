@@ -2,7 +2,7 @@
 id: C12
 title: A stopped agent and an unused interface without a carrier
 hosts: {A: compute}
-expect: {causes: [agent.process.midolman@A], never: [underlay.link.carrier, overlay.host.alive]}
+expect: {outcome: faults, causes: [agent.process.midolman@A], never: [underlay.link.carrier, overlay.host.alive]}
 simulator:
   - {fault: S25, with: {A: A}}
   - {host: A, add_link: eth3}

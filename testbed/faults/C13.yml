@@ -4,6 +4,7 @@ title: A stopped API server and a missing tap
 hosts: {P: api, A: compute}
 # NSDB tells that the tap is wanted, even without the API.
 expect:
+  outcome: faults
   causes: [api.process@P, vm.tap.name@A]
   never: [api.http, topology.router.state, topology.port.admin, overlay.zone.exists, overlay.zone.member]
   cards: 2

@@ -2,7 +2,7 @@
 id: C14
 title: A compute host is switched off
 hosts: {B: compute}
-expect: {causes: [meta.host.answered@B], never: [overlay.tunnel.oneway, overlay.host.alive, underlay.ping.peer]}
+expect: {outcome: faults, causes: [meta.host.answered@B], never: [overlay.tunnel.oneway, overlay.host.alive, underlay.ping.peer]}
 simulator:
   - {host: B, set: powered, to: false}
 lab:

@@ -3,6 +3,7 @@ id: S01
 title: The cable of a compute host's tunnel interface is pulled
 hosts: {A: compute}
 expect:
+  outcome: faults
   causes: [underlay.link.carrier@A#eth1]
   never: [underlay.ping.peer, overlay.tunnel.delivery, nsdb.zookeeper.connect, overlay.host.alive]
 simulator:

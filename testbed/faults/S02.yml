@@ -2,7 +2,7 @@
 id: S02
 title: The uplink of a gateway is switched off
 hosts: {A: gateway}
-expect: {causes: [underlay.link.admin_up@A#eth2], never: [underlay.link.carrier, bgp.uplink.plugged, bgp.session]}
+expect: {outcome: faults, causes: [underlay.link.admin_up@A#eth2], never: [underlay.link.carrier, bgp.uplink.plugged, bgp.session]}
 simulator:
   - {host: A, set: links.uplink.admin_up, to: false}
 lab:

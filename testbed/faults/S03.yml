@@ -2,7 +2,7 @@
 id: S03
 title: A compute host loses its route to the other racks
 hosts: {A: compute}
-expect: {causes: [underlay.route.default@A], never: [underlay.route.peers, underlay.ping.peer, overlay.tunnel.oneway, nsdb.zookeeper.connect]}
+expect: {outcome: faults, causes: [underlay.route.default@A], never: [underlay.route.peers, underlay.ping.peer, overlay.tunnel.oneway, nsdb.zookeeper.connect]}
 simulator:
   - {host: A, set: routes, to: []}
 lab:

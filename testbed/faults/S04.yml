@@ -2,7 +2,7 @@
 id: S04
 title: A compute host has a blackhole route to one ZooKeeper server
 hosts: {A: compute, Z: zookeeper}
-expect: {causes: [underlay.route.peers@A], never: [nsdb.zookeeper.connect, zookeeper.process]}
+expect: {outcome: faults, causes: [underlay.route.peers@A], never: [nsdb.zookeeper.connect, zookeeper.process]}
 simulator:
   - {host: A, append: routes, value: {destination: $Z.address, type: blackhole}}
 lab:

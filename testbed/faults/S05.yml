@@ -2,7 +2,7 @@
 id: S05
 title: The firewall on a compute host drops tunnel packets
 hosts: {B: compute}
-expect: {causes: [underlay.firewall.ports@B], never: [overlay.tunnel.oneway, overlay.tunnel.traffic, vm.path.trace, underlay.ping.peer]}
+expect: {outcome: faults, causes: [underlay.firewall.ports@B], never: [overlay.tunnel.oneway, overlay.tunnel.traffic, vm.path.trace, underlay.ping.peer]}
 simulator:
   - {host: B, tunnels: vxlan}
   - {host: B, packet_filter: {text: -A INPUT -p udp -m udp --dport 6677 -j DROP, packets: 106, stops: drop, protocol: udp, port: 6677}}

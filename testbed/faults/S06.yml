@@ -2,7 +2,7 @@
 id: S06
 title: A ZooKeeper server rejects its clients
 hosts: {Z: zookeeper}
-expect: {causes: [underlay.firewall.ports@Z], never: [nsdb.zookeeper.connect, zookeeper.process]}
+expect: {outcome: faults, causes: [underlay.firewall.ports@Z], never: [nsdb.zookeeper.connect, zookeeper.process]}
 simulator:
   - {host: Z, packet_filter: {text: -A INPUT -p tcp -m tcp --dport 2181 -j REJECT --reject-with icmp-port-unreachable, packets: 88, stops: reject, protocol: tcp, port: 2181}}
 lab:

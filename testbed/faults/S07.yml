@@ -3,7 +3,7 @@ id: S07
 title: The firewall on a Cassandra node drops client traffic
 hosts: {C: cassandra}
 generation: legacy
-expect: {causes: [underlay.firewall.ports@C], never: [nsdb.cassandra.connect, cassandra.process, cassandra.native_port]}
+expect: {outcome: faults, causes: [underlay.firewall.ports@C], never: [nsdb.cassandra.connect, cassandra.process, cassandra.native_port]}
 simulator:
   - {host: C, packet_filter: {text: -A INPUT -p tcp -m tcp --dport 9042 -j DROP, packets: 31, stops: drop, protocol: tcp, port: 9042}}
 lab:

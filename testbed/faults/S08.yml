@@ -2,7 +2,7 @@
 id: S08
 title: The firewall on a ZooKeeper server drops election traffic
 hosts: {Z: zookeeper}
-expect: {causes: [underlay.firewall.ports@Z], never: [zookeeper.mode, zookeeper.quorum, zookeeper.peer_ports]}
+expect: {outcome: faults, causes: [underlay.firewall.ports@Z], never: [zookeeper.mode, zookeeper.quorum, zookeeper.peer_ports]}
 simulator:
   - {host: Z, packet_filter: {text: -A INPUT -p tcp -m tcp --dport 3888 -j DROP, packets: 31, stops: drop, protocol: tcp, port: 3888}}
 lab:

@@ -2,6 +2,6 @@
 id: S08b
 title: The network blocks the election port of one ZooKeeper server
 hosts: {Z: zookeeper}
-expect: {causes: [zookeeper.peer_ports@Z], never: [zookeeper.mode, zookeeper.quorum, underlay.firewall.ports]}
+expect: {outcome: faults, causes: [zookeeper.peer_ports@Z], never: [zookeeper.mode, zookeeper.quorum, underlay.firewall.ports]}
 simulator:
   - {host: Z, append: filtered_ports, value: 3888}

@@ -2,7 +2,7 @@
 id: S09
 title: The tunnel interface of a compute host has a small MTU
 hosts: {A: compute}
-expect: {causes: [underlay.mtu.consistent@A], never: [underlay.mtu.path, underlay.mtu.headroom, overlay.tunnel.errors, vm.path.trace]}
+expect: {outcome: faults, causes: [underlay.mtu.consistent@A], never: [underlay.mtu.path, underlay.mtu.headroom, overlay.tunnel.errors, vm.path.trace]}
 simulator:
   - {host: A, set: links.underlay.mtu, to: 1400}
 lab:

@@ -2,7 +2,7 @@
 id: S10
 title: One rack's router has an MTU of 1400
 hosts: {A: compute}
-expect: {causes: [underlay.mtu.path@*], never: [underlay.mtu.headroom, overlay.tunnel.oneway, overlay.mtu.vm], cards: 1}
+expect: {outcome: faults, causes: [underlay.mtu.path@*], never: [underlay.mtu.headroom, overlay.tunnel.oneway, overlay.mtu.vm], cards: 1}
 simulator:
   - {host: A, rack_mtu: 1400}
 lab:

@@ -2,7 +2,7 @@
 id: S12
 title: A host uses the tunnel address of another
 hosts: {B: agent, A: agent near B}
-expect: {causes: [underlay.addr.unique@A, underlay.addr.unique@B], never: [underlay.ping.peer, overlay.tunnel.oneway], cards: 1}
+expect: {outcome: faults, causes: [underlay.addr.unique@A, underlay.addr.unique@B], never: [underlay.ping.peer, overlay.tunnel.oneway], cards: 1}
 simulator:
   - {host: A, append: links.underlay.addresses, value: $B.address/24}
 lab:

@@ -2,7 +2,7 @@
 id: S13
 title: A compute host has lost its tunnel address
 hosts: {A: compute}
-expect: {causes: [underlay.addr.tunnel_ip@A], never: [overlay.tunnel.delivery, underlay.ping.peer, nsdb.zookeeper.connect]}
+expect: {outcome: faults, causes: [underlay.addr.tunnel_ip@A], never: [overlay.tunnel.delivery, underlay.ping.peer, nsdb.zookeeper.connect]}
 simulator:
   - {host: A, set: links.underlay.addresses, to: []}
 lab:

@@ -2,7 +2,7 @@
 id: S18
 title: A host cannot reach any time source
 hosts: {A: compute}
-expect: {warnings: [underlay.time.sources@A], never: [underlay.time.offset]}
+expect: {outcome: healthy, warnings: [underlay.time.sources@A], never: [underlay.time.offset]}
 simulator:
   # One that lists its sources; not all do.
   - {host: A, set: clock.daemon, to: chrony}

@@ -2,7 +2,7 @@
 id: S19
 title: The clock of a ZooKeeper server is 4 seconds ahead
 hosts: {Z: zookeeper}
-expect: {causes: [underlay.time.offset@Z], never: [underlay.time.fleet]}
+expect: {outcome: faults, causes: [underlay.time.offset@Z], never: [underlay.time.fleet]}
 simulator:
   # One that tells the offset; not all do.
   - {host: Z, set: clock.daemon, to: chrony}

@@ -2,7 +2,7 @@
 id: S20
 title: One host uses UTC while the rest use JST
 hosts: {A: compute}
-expect: {warnings: [underlay.time.timezone@A], never: [underlay.time.offset, underlay.time.fleet, underlay.time.timezone]}
+expect: {outcome: healthy, warnings: [underlay.time.timezone@A], never: [underlay.time.offset, underlay.time.fleet, underlay.time.timezone]}
 simulator:
   - {host: A, set: clock.zone, to: UTC}
   - {host: A, set: clock.zone_offset_s, to: 0}

@@ -2,7 +2,7 @@
 id: S21
 title: The disk of a ZooKeeper server is full, and the server has exited
 hosts: {Z: zookeeper}
-expect: {causes: [zookeeper.disk@Z], never: [zookeeper.process, zookeeper.mode, nsdb.zookeeper.connect]}
+expect: {outcome: faults, causes: [zookeeper.disk@Z], never: [zookeeper.process, zookeeper.mode, nsdb.zookeeper.connect]}
 simulator:
   - {host: Z, set: filesystems./var/lib/zookeeper.used_ratio, to: 1.0}
   - {host: Z, set: zookeeper.running, to: false}

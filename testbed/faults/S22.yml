@@ -2,7 +2,7 @@
 id: S22
 title: A compute host is not in a tunnel zone
 hosts: {A: compute}
-expect: {causes: [overlay.zone.member@A], never: [overlay.tunnel.traffic, vm.path.trace]}
+expect: {outcome: faults, causes: [overlay.zone.member@A], never: [overlay.tunnel.traffic, vm.path.trace]}
 simulator:
   - {host: A, leave_zones: true}
 lab:

@@ -2,7 +2,7 @@
 id: S24
 title: The tunnel zone has another host's address for a compute host
 hosts: {A: compute, B: agent}
-expect: {causes: [overlay.zone.address@A], never: [underlay.addr.tunnel_ip, overlay.flow.tunnel_dst]}
+expect: {outcome: faults, causes: [overlay.zone.address@A], never: [underlay.addr.tunnel_ip, overlay.flow.tunnel_dst]}
 simulator:
   - {host: A, zone_address: $B.address}
 lab:

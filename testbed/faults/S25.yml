@@ -2,7 +2,7 @@
 id: S25
 title: The agent of a compute host is stopped
 hosts: {A: compute}
-expect: {causes: [agent.process.midolman@A], never: [overlay.host.alive, agent.bindings.port_active, nsdb.zookeeper.session]}
+expect: {outcome: faults, causes: [agent.process.midolman@A], never: [overlay.host.alive, agent.bindings.port_active, nsdb.zookeeper.session]}
 simulator:
   - {host: A, set: agent.running, to: false}
   - {host: A, set: agent.watchdog, to: false}

@@ -2,7 +2,7 @@
 id: S26
 title: The agent on a compute host keeps exiting with status 114
 hosts: {A: compute}
-expect: {causes: [agent.process.uptime@A], never: [overlay.host.alive, agent.process.midolman, bgp.session]}
+expect: {outcome: faults, causes: [agent.process.uptime@A], never: [overlay.host.alive, agent.process.midolman, bgp.session]}
 simulator:
   - host: A
     set: agent.restarts

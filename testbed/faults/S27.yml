@@ -2,7 +2,7 @@
 id: S27
 title: A host is a clone and has a duplicate host ID
 hosts: {A: compute, C: compute}
-expect: {causes: [agent.host_id.unique@A, agent.host_id.unique@C], never: [agent.process.uptime, overlay.host.alive], cards: 1}
+expect: {outcome: faults, causes: [agent.host_id.unique@A, agent.host_id.unique@C], never: [agent.process.uptime, overlay.host.alive], cards: 1}
 simulator:
   - {host: C, clone: $A.agent.host_id}
   - {host: A, set: agent.watchdog, to: true}

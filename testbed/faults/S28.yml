@@ -2,7 +2,7 @@
 id: S28
 title: The agent of a compute host is configured for a ZooKeeper server that no longer exists
 hosts: {A: compute}
-expect: {causes: [agent.config.zk_hosts@A], never: [nsdb.zookeeper.connect, zookeeper.process]}
+expect: {outcome: faults, causes: [agent.config.zk_hosts@A], never: [nsdb.zookeeper.connect, zookeeper.process]}
 simulator:
   - {host: A, set: agent.zookeeper, to: ["172.31.9.9:2181"]}
 lab:

@@ -2,7 +2,7 @@
 id: S29
 title: A tap is bound and up, but not in the datapath
 hosts: {A: compute}
-expect: {causes: [overlay.datapath.bound_ports@A], never: [vm.tap.datapath, agent.bindings.port_active]}
+expect: {outcome: faults, causes: [overlay.datapath.bound_ports@A], never: [vm.tap.datapath, agent.bindings.port_active]}
 simulator:
   - {host: A, set: vms.0.in_datapath, to: false}
 lab:

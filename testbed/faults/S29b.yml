@@ -5,6 +5,7 @@ hosts: {A: compute, B: compute}
 generation: legacy
 # The port itself names one host, and the other agents send by that.
 expect:
+  outcome: healthy
   warnings: [agent.bindings.agree@A]
   never: [vm.tap.name, overlay.datapath.bound_ports, agent.bindings.port_active]
 simulator:

@@ -2,6 +2,6 @@
 id: S30b
 title: An agent logs at debug level
 hosts: {A: compute}
-expect: {warnings: [agent.log.level@A]}
+expect: {outcome: healthy, warnings: [agent.log.level@A]}
 simulator:
   - {host: A, set: agent.log_level, to: DEBUG}

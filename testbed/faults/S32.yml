@@ -2,7 +2,7 @@
 id: S32
 title: The tunnel port of a compute host has transmit errors
 hosts: {A: compute}
-expect: {causes: [overlay.tunnel.errors@A], never: [overlay.tunnel.traffic]}
+expect: {outcome: faults, causes: [overlay.tunnel.errors@A], never: [overlay.tunnel.traffic]}
 simulator:
   - {host: A, set: tunnel_tx.more_packets, to: 900}
   - {host: A, set: tunnel_tx.more_errors, to: 35}

@@ -2,7 +2,7 @@
 id: S33
 title: The agent of a compute host is configured for a different tunnel UDP port
 hosts: {A: compute}
-expect: {causes: [overlay.tunnel.udp_port@A], never: [overlay.tunnel.oneway, underlay.firewall.ports]}
+expect: {outcome: faults, causes: [overlay.tunnel.udp_port@A], never: [overlay.tunnel.oneway, underlay.firewall.ports]}
 simulator:
   - {host: A, tunnels: vxlan}
   - {host: A, set: agent.overlay_port, to: 6678}

@@ -2,7 +2,7 @@
 id: S34
 title: One ZooKeeper server is stopped
 hosts: {Z: zookeeper}
-expect: {causes: [zookeeper.process@Z], never: [zookeeper.quorum, nsdb.zookeeper.connect, zookeeper.ruok]}
+expect: {outcome: faults, causes: [zookeeper.process@Z], never: [zookeeper.quorum, nsdb.zookeeper.connect, zookeeper.ruok]}
 simulator:
   - {host: Z, set: zookeeper.running, to: false}
 lab:

@@ -2,7 +2,7 @@
 id: S35
 title: Two of three ZooKeeper servers are stopped
 hosts: {Y: zookeeper, Z: zookeeper}
-expect: {causes: [zookeeper.process@Y, zookeeper.process@Z], never: [zookeeper.mode, overlay.host.alive, api.http, bgp.session], cards: 1}
+expect: {outcome: faults, causes: [zookeeper.process@Y, zookeeper.process@Z], never: [zookeeper.mode, overlay.host.alive, api.http, bgp.session], cards: 1}
 simulator:
   - {host: Y, set: zookeeper.running, to: false}
   - {host: Z, set: zookeeper.running, to: false}

@@ -2,7 +2,7 @@
 id: S36
 title: Two ZooKeeper servers have the same myid
 hosts: {Y: zookeeper, Z: zookeeper}
-expect: {causes: [zookeeper.config.ensemble@Z], never: [zookeeper.mode, zookeeper.quorum]}
+expect: {outcome: faults, causes: [zookeeper.config.ensemble@Z], never: [zookeeper.mode, zookeeper.quorum]}
 simulator:
   - {host: Z, set: zookeeper.my_id, to: $Y.zookeeper.my_id}
 lab:

@@ -2,7 +2,7 @@
 id: S37
 title: A ZooKeeper server has no server list and runs standalone
 hosts: {Z: zookeeper}
-expect: {causes: [zookeeper.config.ensemble@Z], never: [zookeeper.mode, zookeeper.followers]}
+expect: {outcome: faults, causes: [zookeeper.config.ensemble@Z], never: [zookeeper.mode, zookeeper.followers]}
 simulator:
   - {host: Z, set: zookeeper.servers, to: []}
 lab:

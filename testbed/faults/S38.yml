@@ -2,7 +2,7 @@
 id: S38
 title: A ZooKeeper server allows only two connections per host
 hosts: {Z: zookeeper, A: compute}
-expect: {causes: [zookeeper.connections@Z], never: [nsdb.zookeeper.session]}
+expect: {outcome: faults, causes: [zookeeper.connections@Z], never: [nsdb.zookeeper.session]}
 simulator:
   - {host: Z, set: zookeeper.max_client_connections, to: 2}
   - {host: Z, set: zookeeper.more_connections, to: [$A.address, $A.address]}

@@ -2,7 +2,7 @@
 id: S39
 title: A Cassandra node is stopped
 hosts: {C: cassandra}
-expect: {causes: [cassandra.process@C], never: [cassandra.ring, nsdb.cassandra.connect]}
+expect: {outcome: faults, causes: [cassandra.process@C], never: [cassandra.ring, nsdb.cassandra.connect]}
 simulator:
   - {host: C, set: cassandra.running, to: false}
 lab:

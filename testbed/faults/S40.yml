@@ -2,7 +2,7 @@
 id: S40
 title: A Cassandra node does not speak CQL
 hosts: {C: cassandra}
-expect: {causes: [cassandra.native_port@C], never: [nsdb.cassandra.connect, cassandra.ring, cassandra.process]}
+expect: {outcome: faults, causes: [cassandra.native_port@C], never: [nsdb.cassandra.connect, cassandra.ring, cassandra.process]}
 simulator:
   - {host: C, set: cassandra.native, to: false}
 lab:

@@ -2,7 +2,7 @@
 id: S41
 title: The API server is stopped
 hosts: {P: api}
-expect: {causes: [api.process@P], never: [api.http, api.cli, topology.sync]}
+expect: {outcome: faults, causes: [api.process@P], never: [api.http, api.cli, topology.sync]}
 simulator:
   - {host: P, set: api.running, to: false}
 lab:

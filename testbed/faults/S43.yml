@@ -2,7 +2,7 @@
 id: S43
 title: The BGP daemon of a gateway is killed
 hosts: {G: gateway}
-expect: {causes: [bgp.process@G], never: [bgp.listen, bgp.session, bgp.prefixes]}
+expect: {outcome: faults, causes: [bgp.process@G], never: [bgp.listen, bgp.session, bgp.prefixes]}
 simulator:
   - {host: G, set: speakers.0.daemon, to: false}
 lab:

@@ -2,7 +2,7 @@
 id: S45
 title: The interface in the BGP namespace of a gateway is down
 hosts: {G: gateway}
-expect: {causes: [bgp.ns.link@G], never: [bgp.neigh, bgp.session]}
+expect: {outcome: faults, causes: [bgp.ns.link@G], never: [bgp.neigh, bgp.session]}
 simulator:
   - {host: G, set: speakers.0.link_up, to: false}
 lab:

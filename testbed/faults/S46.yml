@@ -2,7 +2,7 @@
 id: S46
 title: The router that a gateway peers with does not answer ARP
 hosts: {G: gateway}
-expect: {causes: [bgp.neigh@G], never: [bgp.session, bgp.prefixes], cards: 1}
+expect: {outcome: faults, causes: [bgp.neigh@G], never: [bgp.session, bgp.prefixes], cards: 1}
 simulator:
   - {host: G, set: speakers.0.peers.0.answers, to: false}
 lab:

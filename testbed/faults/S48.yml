@@ -2,7 +2,7 @@
 id: S48
 title: A gateway does not announce the floating IP network
 hosts: {G: gateway}
-expect: {causes: [bgp.routes.advertised@G], never: [topology.fip, bgp.session]}
+expect: {outcome: faults, causes: [bgp.routes.advertised@G], never: [topology.fip, bgp.session]}
 simulator:
   - {host: G, set: speakers.0.networks, to: []}
 lab:

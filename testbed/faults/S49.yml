@@ -2,7 +2,7 @@
 id: S49
 title: The uplink of a gateway is no longer bound to its virtual port
 hosts: {G: gateway, H: gateway}
-expect: {causes: [bgp.uplink.plugged@G], never: [bgp.namespace, bgp.session]}
+expect: {outcome: faults, causes: [bgp.uplink.plugged@G], never: [bgp.namespace, bgp.session]}
 simulator:
   - {host: G, set: speakers.0.bound, to: false}
   - {host: G, set: speakers.0.plugged, to: false}

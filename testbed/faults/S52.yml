@@ -2,7 +2,7 @@
 id: S52
 title: A bound tap does not exist
 hosts: {A: compute}
-expect: {causes: [vm.tap.name@A], never: [vm.tap.datapath, overlay.datapath.bound_ports]}
+expect: {outcome: faults, causes: [vm.tap.name@A], never: [vm.tap.datapath, overlay.datapath.bound_ports]}
 simulator:
   - {host: A, set: vms.0.exists, to: false}
 lab:

@@ -2,7 +2,7 @@
 id: S58
 title: A host sends tunnel packets to the wrong host
 hosts: {A: compute, B: compute, C: compute}
-expect: {causes: [overlay.tunnel.destination@A], never: [underlay.ping.peer, overlay.tunnel.traffic, underlay.firewall.ports], cards: 1}
+expect: {outcome: faults, causes: [overlay.tunnel.destination@A], never: [underlay.ping.peer, overlay.tunnel.traffic, underlay.firewall.ports], cards: 1}
 simulator:
   - {host: A, mislead: [$B, $C]}
 lab:

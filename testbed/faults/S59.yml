@@ -2,7 +2,7 @@
 id: S59
 title: The network loses 30% of the packets to a ZooKeeper server
 hosts: {Z: zookeeper}
-expect: {causes: [underlay.ping.server@*], never: [nsdb.zookeeper.connect, zookeeper.latency, zookeeper.peer_ports, underlay.ping.quality], cards: 1}
+expect: {outcome: faults, causes: [underlay.ping.server@*], never: [nsdb.zookeeper.connect, zookeeper.latency, zookeeper.peer_ports, underlay.ping.quality], cards: 1}
 simulator:
   - {host: Z, loss_to: 0.3}
 lab:

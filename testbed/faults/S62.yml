@@ -2,7 +2,7 @@
 id: S62
 title: The reverse path filter of a compute host drops traffic
 hosts: {A: compute}
-expect: {causes: [underlay.route.rp_filter@A], cards: 1}
+expect: {outcome: faults, causes: [underlay.route.rp_filter@A], cards: 1}
 simulator:
   - {host: A, set: machine.reverse_path_drops, to: 900}
 lab:

@@ -2,11 +2,11 @@
 id: S65
 title: The switch ignores a bond's LACP, causing packet loss
 hosts: {A: compute, B: agent, C: agent, D: agent, E: agent}
-expect: {causes: [underlay.link.aggregation@A#bond0], cards: 1}
+expect: {outcome: faults, causes: [underlay.link.aggregation@A#bond0], cards: 1}
 simulator:
   - host: A
-    item: underlay.resources
-    adds: |
+    command: underlay.resources
+    append: |
       ### bond bond0
       Ethernet Channel Bonding Driver: v3.7.1 (April 27, 2011)
       Bonding Mode: IEEE 802.3ad Dynamic link aggregation

@@ -2,7 +2,7 @@
 id: S66
 title: The connection tracking table of a compute host is full
 hosts: {A: compute, B: agent, C: agent, D: agent, E: agent}
-expect: {causes: [underlay.kernel.conntrack@A], cards: 1}
+expect: {outcome: faults, causes: [underlay.kernel.conntrack@A], cards: 1}
 simulator:
   - {host: A, set: firewall.loaded, to: true}
   - {host: A, set: machine.tracked, to: 262144}

@@ -2,7 +2,7 @@
 id: S69
 title: An agent is swapped out, and its watchdog keeps killing it
 hosts: {A: compute}
-expect: {causes: [underlay.resource.memory@A], cards: 1}
+expect: {outcome: faults, causes: [underlay.resource.memory@A], cards: 1}
 simulator:
   - {host: A, set: machine.available_ratio, to: 0.02}
   - {host: A, set: machine.swapped_kb.agent, to: 1500000}

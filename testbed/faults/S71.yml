@@ -2,7 +2,7 @@
 id: S71
 title: The tunnel address of a compute host has too wide a netmask
 hosts: {A: compute, B: agent, C: agent, D: agent, E: agent}
-expect: {causes: [underlay.addr.mask@A], cards: 1}
+expect: {outcome: faults, causes: [underlay.addr.mask@A], cards: 1}
 simulator:
   - {host: A, set: links.underlay.addresses, to: [$A.address/12]}
 lab:

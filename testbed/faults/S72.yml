@@ -2,9 +2,9 @@
 id: S72
 title: Two compute hosts have the same host name
 hosts: {A: compute, B: compute}
-expect: {warnings: [underlay.identity.unique@A, underlay.identity.unique@B], cards: 0}
+expect: {outcome: healthy, warnings: [underlay.identity.unique@A, underlay.identity.unique@B], cards: 0}
 simulator:
-  - {host: A, item: underlay.system, regex: [['{$A.name}', '{$B.name}']]}
+  - {host: A, command: underlay.system, regex: [['{$A.name}', '{$B.name}']]}
 lab:
   hosts: {A: compute1, B: compute2}
   inject:

@@ -2,7 +2,7 @@
 id: S76
 title: The port of a running VM is unbound
 hosts: {A: compute}
-expect: {causes: [topology.port.bound@A], never: [vm.tap.datapath, overlay.datapath.bound_ports]}
+expect: {outcome: faults, causes: [topology.port.bound@A], never: [vm.tap.datapath, overlay.datapath.bound_ports]}
 simulator:
   - {host: A, set: vms.0.bound, to: false}
 lab:

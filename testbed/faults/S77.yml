@@ -2,7 +2,7 @@
 id: S77
 title: The port of a running VM is administratively down
 hosts: {A: compute}
-expect: {causes: [topology.port.vm_admin@A], never: [agent.bindings.port_active, overlay.datapath.bound_ports]}
+expect: {outcome: faults, causes: [topology.port.vm_admin@A], never: [agent.bindings.port_active, overlay.datapath.bound_ports]}
 simulator:
   - {host: A, set: vms.0.port_admin_up, to: false}
 lab:

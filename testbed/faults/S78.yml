@@ -2,7 +2,7 @@
 id: S78
 title: The datapath is deleted under a running agent
 hosts: {A: compute}
-expect: {causes: [overlay.datapath.exists@A], never: [underlay.kernel.ovs_loaded, agent.process.midolman, vm.tap.datapath], cards: 1}
+expect: {outcome: faults, causes: [overlay.datapath.exists@A], never: [underlay.kernel.ovs_loaded, agent.process.midolman, vm.tap.datapath], cards: 1}
 simulator:
   - {host: A, set: datapath.exists, to: false}
 lab:

@@ -8,28 +8,20 @@ title       what is unusual
 generation  legacy or v5, if the variant applies to only one
 changes     a list; each has `hosts` ("all", "agent", a group or a host's name) and a change to each of these hosts, called H:
               set, to, append, value    changes the model, as in ../faults
-              item                      changes the output of this command ID, which may be a glob pattern:
-                says                      replaces the output
-                adds                      is appended to the output
-                regex                     pairs of a pattern (^ and $ match at each line) and its replacement
-                nodes                     changes to the objects of topology.nsdb (nsdb_edits.py)
-                fails                     makes the command fail with this error message
-                round                     limits the change to this round
+              command                   changes the output of this command, with the keys of output_edits.py
 """
 
 from __future__ import annotations
 
 import random
-import re
-from collections.abc import Iterable, Mapping
-from fnmatch import fnmatchcase
+from collections.abc import Iterable
 from functools import cache
 from pathlib import Path
 from typing import Any
 
 import yaml
 
-from simulator import inject, nsdb_edits
+from simulator import inject
 from simulator.model import Fleet, Generation, Host
 
 
@@ -59,20 +51,3 @@ def _hosts(fleet: Fleet, group: str) -> Iterable[Host]:
     if group in fleet.hosts:
         return [fleet.hosts[group]]
     return list(fleet.hosts.values()) if group == "all" else fleet.agents if group == "agent" else fleet.of(group)
-
-
-def edited(command_id: str, result: tuple[str, str, int], edits: Iterable[Mapping[str, Any]], round: int) -> tuple[str, str, int]:
-    """Apply a host's edits to a command's output."""
-    text, stderr, code = result
-    for edit in edits:
-        if fnmatchcase(command_id, edit["item"]) and edit.get("round", round) == round:
-            if "fails" in edit:
-                text, stderr, code = "", edit["fails"], 1
-            if "says" in edit:
-                text, stderr, code = edit["says"], "", 0
-            for pattern, new in edit.get("regex", ()):
-                text = re.sub(pattern, new, text, flags=re.MULTILINE)
-            if "nodes" in edit:
-                text = nsdb_edits.edited(text, edit["nodes"])
-            text += edit.get("adds", "")
-    return text, stderr, code

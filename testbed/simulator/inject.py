@@ -7,10 +7,11 @@ The simulator reads these fields of testbed/faults/ID.yml:
     hosts       the hosts it affects, by letter: a group, "agent" (compute or gateway), or "compute near A" (in A's rack)
     simulator   what changes, in this order: {host: LETTER, set: PATH, to: VALUE}, {host: LETTER, append: PATH, value: VALUE}, one of the
                 words of FLEET_WORDS, or {fault: ID, with: {its letter: our letter}}; omitted letters get new hosts.
-                {host: LETTER, item: ID, …} changes what the host prints, as in healthy_variants.py.
+                {host: LETTER, command: ID, …} changes what the host prints, with the keys of output_edits.py.
                 A path leads through attributes, keys and numbers; "links.underlay" and "links.uplink" are the host's own.
                 A text that begins with "$" is looked up: "$B.address"
-    expect      "check@LETTER"; "check@*" is on any host, "check@LETTER.rack" on every host of that rack.
+    expect      outcome is the verdict of the run. The findings are "check@LETTER";
+                "check@*" is on any host, "check@LETTER.rack" on every host of that rack.
                 A #NAME suffix counts only if it names an interface; >PEER is for the lab
     generation  legacy or v5, if the fault applies to only one
 """
@@ -25,10 +26,12 @@ from functools import cache, partial
 from typing import Any
 
 import faults
+from msgspec import convert
 
 from simulator import tenants
 from simulator.layout import centos, identity, mac, ubuntu
 from simulator.model import SEED_LETTERS, Denial, Fleet, Host, Link, Route, Rule, StaleHost, Traffic, Zone
+from simulator.output_edits import OutputEdit
 
 _MAKES: dict[str, Any] = {"routes": Route, "denials": Denial}
 
@@ -148,8 +151,9 @@ def apply(fleet: Fleet, change: Mapping[str, Any], letters: Mapping[str, Host], 
         FLEET_WORDS[word](fleet, letters[change["host"]], resolved(change[word], letters), rng)
         return
     host = letters[change["host"]]
-    if "item" in change:
-        host.edits.append(resolved(change, letters))
+    if "command" in change:
+        keys = {key: value for key, value in change.items() if key not in ("host", "hosts")}
+        host.edits.append(convert(resolved(keys, letters), OutputEdit))
         return
     verb = next(verb for verb in ("set", "append") if verb in change)
     path = str(change[verb]).split(".")

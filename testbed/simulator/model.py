@@ -16,6 +16,8 @@ from typing import Any, Literal, NamedTuple
 
 from formats.flow_masks import Packet
 
+from simulator.output_edits import OutputEdit
+
 Generation = Literal["legacy", "v5"]
 # These letters are part of the random seeds, so changing them would change every generated fleet.
 SEED_LETTERS = {"legacy": "A", "v5": "B"}
@@ -494,7 +496,7 @@ class Host:
     missing_tools: set[str] = field(default_factory=set)
     missing_files: list[str] = field(default_factory=list)
     filtered_ports: list[int] = field(default_factory=list)  # TCP ports that the network blocks for all other hosts
-    edits: list[dict[str, Any]] = field(default_factory=list)  # changes to its commands' output (healthy_variants.py)
+    edits: list[OutputEdit] = field(default_factory=list)  # changes to its commands' output
 
     @property
     def is_agent(self) -> bool:

@@ -23,8 +23,8 @@ from formats import mm_tools
 from formats.rest import Api
 
 from simulator import devices, topology
-from simulator.healthy_variants import edited
 from simulator.model import BETWEEN_ROUNDS, STARTED, Agent, Datapath, Fleet, Host, Noise, Speaker, drawn, drawn_between
+from simulator.output_edits import edited
 from simulator.printers import (
     bgp,
     ethtool,

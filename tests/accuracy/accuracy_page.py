@@ -9,13 +9,16 @@ import statistics
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import ProcessPoolExecutor
+from typing import get_args
 
 import yaml
 from simulator import healthy_variants, inject
 from simulator.generate import fleet
 from simulator.model import Generation
 
-from tests.support.fleets.grading import GRADES, ROOT, Case, Verdict, examine, grade, reported
+from tests.support import ROOT
+from tests.support.fleets.generated import GeneratedFleet, Grade, reported
+from tests.support.fleets.grading import Verdict, diagnosed, examine, grade
 
 PAGE = ROOT / "docs/internals/accuracy.md"
 # The first seed. Each fleet has its own, and no test uses any of them.
@@ -25,7 +28,7 @@ _STEPS = {14: 1, 60: 2, 300: 36, 3000: 1000}
 _SAMPLED = ("S03", "C15")
 
 
-def cases() -> Iterator[Case]:
+def cases() -> Iterator[GeneratedFleet]:
     """Yield every fleet that the page reports on, the small ones first."""
     faults = inject.every()
     for hosts, step in _STEPS.items():
@@ -36,32 +39,35 @@ def cases() -> Iterator[Case]:
                 yield _with_room(fault.id, _generation(number, fault.generation), hosts, _SEED + number, lose=0.1)
         if hosts == 14:
             for number, (name, one) in enumerate(healthy_variants.every().items()):
-                yield Case((), _generation(number, one.get("generation", "")), hosts, _SEED + number, variant=name)
+                yield GeneratedFleet((), _generation(number, one.get("generation", "")), hosts, _SEED + number, variant=name)
         else:
-            yield from (Case((), _generation(number), hosts, _SEED + number) for number in range(max(1, 300 // hosts)))
+            yield from (GeneratedFleet((), _generation(number), hosts, _SEED + number) for number in range(max(1, 300 // hosts)))
         if hosts == 14:
-            yield from (Case((name,), _generation(number), hosts, _SEED + number) for number, name in enumerate(reported()))
+            yield from (GeneratedFleet((name,), _generation(number), hosts, _SEED + number) for number, name in enumerate(reported()))
 
 
 def _generation(number: int, only: str = "") -> Generation:
     return "legacy" if only == "legacy" or (not only and number % 2) else "v5"
 
 
-def _with_room(fault: str, generation: Generation, hosts: int, seed: int, lose: float = 0.0) -> Case:
+def _with_room(fault: str, generation: Generation, hosts: int, seed: int, lose: float = 0.0) -> GeneratedFleet:
     try:
         if hosts < 60:
             fleet(hosts, generation, seed, (fault,))
     except inject.TooSmall:
         return _with_room(fault, generation, hosts + 1, seed, lose)
-    return Case((fault,), generation, hosts, seed, lose)
+    return GeneratedFleet((fault,), generation, hosts, seed, lose)
 
 
-def measure(case: Case) -> Verdict | str:
-    """Return the verdict on a fleet, or the grade if its fault is from reported.yml."""
-    return grade(case) if case.faults and case.faults[0] in reported() else examine(case)
+def measure(case: GeneratedFleet) -> Verdict | str:
+    """Return the verdict on a fleet, or the grade if its fault is from a public report."""
+    if not case.reported_fault:
+        return examine(case)
+    fleet_state, expected = case.build()
+    return grade(case.reported_fault, expected, diagnosed(fleet_state)[0])
 
 
-def cells(results: Mapping[Case, Verdict | str]) -> dict[str, str]:
+def cells(results: Mapping[GeneratedFleet, Verdict | str]) -> dict[str, str]:
     """Return the result cell of each measured row, keyed by the row's first words."""
     verdicts = [one for one in results.values() if isinstance(one, Verdict)]
     faulty = [one for one in verdicts if one.case.faults and not one.case.lose]
@@ -99,7 +105,7 @@ def _of_size(verdicts: Sequence[Verdict], size: int) -> list[Verdict]:
 
 
 def _grades(grades: Counter[str]) -> str:
-    named, listed, host_only, missed = (grades[word] for word in GRADES)
+    named, listed, host_only, missed = (grades[word] for word in get_args(Grade))
     return f"{named} of {grades.total()} named, {listed} listed, {host_only} host only, {missed} missed"
 
 

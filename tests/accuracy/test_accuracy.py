@@ -13,8 +13,9 @@ from collections.abc import Iterator
 import pytest
 from simulator import healthy_variants
 
-from tests.support.fleets.grading import Case, examine, faults_of, smallest
-from tests.support.fleets.known_wrong import GENERATIONS, HEALTHY_SEEDS, LOSSES, SIZES, known_reason
+from tests.support.fleets.generated import GENERATIONS, GeneratedFleet, faults_of, smallest
+from tests.support.fleets.grading import examine
+from tests.support.fleets.known_wrong import HEALTHY_SEEDS, LOSSES, SIZES, known_reason
 
 
 def _cases() -> Iterator[object]:
@@ -22,24 +23,24 @@ def _cases() -> Iterator[object]:
         for fault in faults_of(generation):
             for size in SIZES:
                 hosts = smallest((fault,), generation) if size == "smallest" else int(size)
-                yield _param(Case((fault,), generation, hosts), known_reason(fault, generation, size), size)
+                yield _param(GeneratedFleet((fault,), generation, hosts), known_reason(fault, generation, size), size)
             for seed in range(1, LOSSES + 1):
-                yield _param(Case((fault,), generation, 30, seed, lose=0.1), known_reason(fault, generation, "lost"), "30")
+                yield _param(GeneratedFleet((fault,), generation, 30, seed, lose=0.1), known_reason(fault, generation, "lost"), "30")
         for seed in range(1, HEALTHY_SEEDS + 1):
-            case = Case((), generation, 3 + seed * 2, seed)
+            case = GeneratedFleet((), generation, 3 + seed * 2, seed)
             yield _param(case, known_reason(str(case), generation, ""), "")
-        yield _param(Case((), generation, 300), "", "300")
+        yield _param(GeneratedFleet((), generation, 300), "", "300")
 
 
 def _variants() -> Iterator[object]:
     for generation in GENERATIONS:
         for name in healthy_variants.names(generation):
             for hosts in (14, 60):
-                case = Case((), generation, hosts, variant=name)
+                case = GeneratedFleet((), generation, hosts, variant=name)
                 yield _param(case, known_reason(name, generation, ""), "" if hosts == 14 else "300")
 
 
-def _param(case: Case, reason: str, size: str) -> object:
+def _param(case: GeneratedFleet, reason: str, size: str) -> object:
     marks = [pytest.mark.slow] if size == "300" else []
     marks += [pytest.mark.variant] if case.variant else []
     if reason:
@@ -48,5 +49,5 @@ def _param(case: Case, reason: str, size: str) -> object:
 
 
 @pytest.mark.parametrize("case", [*_cases(), *_variants()])
-def test_the_cause_is_named(case: Case) -> None:
+def test_the_cause_is_named(case: GeneratedFleet) -> None:
     assert examine(case, twice=True).problems() == []

@@ -9,8 +9,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.fleets import less_evidence
-from tests.support.fleets.grading import faults_of
-from tests.support.fleets.known_wrong import GENERATIONS
+from tests.support.fleets.generated import GENERATIONS, faults_of
 
 pytestmark = pytest.mark.slow
 

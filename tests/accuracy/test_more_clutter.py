@@ -10,8 +10,7 @@ import pytest
 from simulator.model import Generation
 
 from tests.support.fleets.cluttered import results
-from tests.support.fleets.grading import faults_of
-from tests.support.fleets.known_wrong import GENERATIONS
+from tests.support.fleets.generated import GENERATIONS, faults_of
 
 HEALTHY_SEEDS = 5
 

@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
+from simulator.generate import fleet
 from simulator.write import write
 
-from tests.support.fleets.grading import fleet
 from tests.support.fleets.sliced import WAYS, gist, merged
 
 FAULTS = ("S01", "S03", "S05", "S09", "S10", "S11", "S12", "S13", "S21", "S26", "S35", "S55", "S57", "S59", "S61", "C15")

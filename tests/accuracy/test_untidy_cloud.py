@@ -18,11 +18,12 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import intent_verification
 from simulated_runs import SimulatedRun
 from simulator import clutter
+from simulator.generate import fleet
 from simulator.model import Fleet, Loss, Noise
 from simulator.simulate import FleetState, probe_peers
 from simulator.write import StoredTopology
 
-from tests.support.fleets.grading import affected_ports, fleet
+from tests.support.fleets.grading import affected_ports
 
 pytestmark = pytest.mark.slow
 

@@ -15,12 +15,12 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.names import PROTOCOL_NUMBERS
 from msgspec.structs import astuple
-from real_records import real_records
 
 from tests.support import TESTS
 from tests.support.clouds import cloud_cases, recorded_cloud
 from tests.support.clouds.compare_cases import CASES, cloud, has_address, has_service
 from tests.support.clouds.recorded_cloud import Listings, rules, uuid
+from tests.support.records import unpack
 
 DB_INGRESS = f"OS_SG_{uuid('sg:db')}_INGRESS"
 
@@ -58,7 +58,7 @@ def reasons(found: diff.Changes) -> set[str]:
 
 
 def real_changes(directory: Path, *names: str) -> diff.Changes:
-    return diff.changes(*(topology_of(Record.open(real_records()[f"cloud-{name}"].unpack(directory / name))) for name in names))
+    return diff.changes(*(topology_of(Record.open(unpack(f"cloud-{name}", directory / name))) for name in names))
 
 
 def test_four_real_changes_through_neutron_each_get_their_reason(tmp_path):

@@ -20,7 +20,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.an
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources.nsdb import nsdb_nodes
-from real_records import real_records
+
+from tests.support.records import unpack
 
 FieldPath = tuple[str, ...]
 
@@ -64,7 +65,7 @@ def without_each_kind(record: Record) -> Iterator[tuple[str, Topology]]:
 
 @pytest.mark.slow
 def test_only_the_lists_that_a_cloud_can_do_without_may_be_empty(tmp_path: Path) -> None:
-    record = Record.open(real_records()["cloud-healthy"].unpack(tmp_path))
+    record = Record.open(unpack("cloud-healthy", tmp_path))
     hosts = [facts_of(record, name) for name in record.hosts()]
     topology = topology_of(record)
     assert is_green(hosts, topology)

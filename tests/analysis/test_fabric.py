@@ -12,7 +12,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller im
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.fabric_drawing import draw_fabric
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
-from tests.support.nova_edits import Edit, record_with, replaced, rewritten
+from tests.support.edits import Edit, replaced, rewritten
+from tests.support.records import record_with
 
 RACK3 = ("compute5", "compute6")
 NEXTHOP_OBJECTS = """### nexthops

@@ -15,14 +15,13 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.comparison_screen import comparison_screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.waiting import _diagnosis_so_far
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from real_records import real_records
 from run_states import state_of
 
-RECORDS = real_records()
+from tests.support.records import unpack
 
 
 def opened(name: str, directory: Path, **manifest: Any) -> Record:
-    record = Record.open(RECORDS[f"cloud-{name}"].unpack(directory / name))
+    record = Record.open(unpack(f"cloud-{name}", directory / name))
     record.update_manifest(manifest)
     return record
 
@@ -149,7 +148,7 @@ def test_compare_does_not_pass_a_topology_that_was_cut_both_times(tmp_path):
 
 @pytest.mark.parametrize("name", ["2015.06-healthy", "healthy"])
 def test_an_edge_without_neutron_must_announce_something_too(name, tmp_path):
-    record = Record.open(RECORDS[name].unpack(tmp_path))
+    record = Record.open(unpack(name, tmp_path))
     edit(record, "nsdb1/topology", r"(?s)(### \S+/(?:ad_routes|bgp_networks)\n.*?\n\n)\[.*?\]", r"\1[]")
     diagnosis = Analysis(record).save_diagnosis()
     assert ["announces no network" in cause["title"] for cause in diagnosis["causes"]] == [True]

@@ -18,11 +18,11 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import build_matrix
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from formats import hand_built
-from real_records import real_records
 
 from tests.support import TESTS
 from tests.support.clouds import recorded_cloud
-from tests.support.nova_edits import record_with, replaced
+from tests.support.edits import replaced
+from tests.support.records import record_with, unpack
 
 CASES = TESTS / "cases/hand-built"
 _WRITTEN_MS = hand_built.NOW_MS - 86_400_000  # the snapshot is taken a day after the last write
@@ -122,13 +122,13 @@ def test_a_real_cloud_is_verified_when_its_tables_are_empty(forgotten, has_rever
 
 
 def test_flows_tell_the_addresses_that_no_table_has(tmp_path):
-    topology = Analysis.open(real_records()["static-healthy-pings"].unpack(tmp_path)).topology
+    topology = Analysis.open(unpack("static-healthy-pings", tmp_path)).topology
     known = {topology.ports[port].interface: entries[0].address for port, entries in topology.addresses_by_port.items()}
     assert known == {"tap-web1": "10.40.1.11", "tap-web2": "10.40.1.12"}
 
 
 def test_an_address_that_no_table_has_can_be_given(tmp_path):
-    topology = Analysis.open(real_records()["static-healthy-idle"].unpack(tmp_path)).topology
+    topology = Analysis.open(unpack("static-healthy-idle", tmp_path)).topology
 
     def verdict(source: str) -> str:
         [asked] = reachability_info._build_questions(topology, {"from": source, "to": "10.40.2.11@tap-db1", "service": "tcp/22"})

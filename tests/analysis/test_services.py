@@ -25,11 +25,11 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     evaluate_vm_status,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from real_records import real_records
 
 from tests.support import RECORDED
 from tests.support.clouds import recorded_nsdb
-from tests.support.nova_edits import record_with, replaced, rewritten
+from tests.support.edits import replaced, rewritten
+from tests.support.records import record_with, unpack
 
 PACKETS = RECORDED / "services" / "packets"
 CONNECTION = re.compile(r"(?P<source>\w+):(?P<address>[\d.]+):(?P<port>\d+) +(?P<worked>\d+) of (?P<tried>\d+)")
@@ -40,7 +40,7 @@ V1_POOL = "ec6ef230-f182-4039-ae79-4566b9c58adc"
 
 
 def topology_of(name: str, directory: Path) -> Topology:
-    return Analysis.open(real_records()[f"services-{name}"].unpack(directory)).topology
+    return Analysis.open(unpack(f"services-{name}", directory)).topology
 
 
 def ask(topology: Topology, source: str, destination: str, service: str = "tcp/80") -> traceroute.Answer:
@@ -146,7 +146,7 @@ def test_a_failure_is_over_only_if_every_later_round_shows_it(rounds: str, is_ov
 
 
 def test_what_rests_on_a_restarting_agents_ports_is_over_too(tmp_path: Path) -> None:
-    diagnosis = Analysis.open(real_records()["services-agent-restarts-during-run"].unpack(tmp_path)).diagnosis
+    diagnosis = Analysis.open(unpack("services-agent-restarts-during-run", tmp_path)).diagnosis
     [dead_end] = (finding for group in diagnosis["warnings"] for finding in group["findings"] if finding["check"] == "topology.dead_ends")
     assert dead_end["message"].startswith("over by the end of the run")
 
@@ -175,7 +175,7 @@ def reasons_of_locate(analysis: Analysis, name: str) -> list[tuple[str, str | No
     ],
 )
 def test_locate_gives_a_service_as_the_reason(record: str, name: str, reason: tuple[str, str, str] | None, tmp_path: Path) -> None:
-    found = reasons_of_locate(Analysis.open(real_records()[f"services-{record}"].unpack(tmp_path)), name)
+    found = reasons_of_locate(Analysis.open(unpack(f"services-{record}", tmp_path)), name)
     assert [(status, owner) for status, owner, _text in found] == ([reason[:2]] if reason else [])
     assert reason is None or reason[2] in found[0][2]
 
@@ -320,6 +320,6 @@ def test_a_vip_without_its_arp_entry_is_a_dead_end(tmp_path: Path) -> None:
 
 
 def test_a_vip_that_the_edge_router_has_a_route_to_needs_no_arp_entry(tmp_path: Path) -> None:
-    topology = Analysis.open(real_records()["demo-healthy"].unpack(tmp_path)).topology
+    topology = Analysis.open(unpack("demo-healthy", tmp_path)).topology
     assert ask(topology, "100.64.9.9", "203.0.113.100").verdict.value == "reaches"
     assert not [problem.text for problem in intent.problems(topology) if "ARP for VIP" in problem.text]

@@ -14,10 +14,10 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ch
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.entries import entry_key, symptoms_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import pictures
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from real_records import real_records
 from simulator import generate, write
 
-from tests.support.fleets.grading import smallest
+from tests.support.fleets.generated import smallest
+from tests.support.records import unpack
 
 # These reach edges, traits and pictures that read values. In the first of each list, a cause depends on a value that no condition reads.
 REAL_RECORDS = (
@@ -67,7 +67,7 @@ def result_without_wording(path: Path) -> dict[str, Any]:
 @pytest.mark.sweep
 @pytest.mark.parametrize("name", REAL_RECORDS)
 def test_a_real_record_has_the_same_result_without_wording(name: str, tmp_path: Path) -> None:
-    worded, wordless = (real_records()[name].unpack(tmp_path / copy) for copy in ("worded", "wordless"))
+    worded, wordless = (unpack(name, tmp_path / copy) for copy in ("worded", "wordless"))
     assert result_without_wording(wordless) == result_of(worded)
 
 

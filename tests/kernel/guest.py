@@ -12,9 +12,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-from real_records import real_records
-
 from tests.kernel import spool
+from tests.support.records import unpack
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
@@ -59,7 +58,7 @@ class Guest:
     def play(self, playbook: str, work: Path, **variables: str) -> subprocess.CompletedProcess[str]:
         """Run a playbook from this machine. Records go into `work`."""
         inventory = work / "inventory.json"
-        inventory.write_text(json.dumps(_inventory(real_records()[RECORD].unpack(work))))
+        inventory.write_text(json.dumps(_inventory(unpack(RECORD, work))))
         environment = {
             "HOME": str(work),
             "PATH": os.environ["PATH"],

@@ -6,7 +6,9 @@ import json
 
 import pytest
 
-from tests.support.nova_edits import INACTIVE, NO_DOMAIN, READER, Edit, no_tap, record_with, unresponsive
+from tests.support.edits import Edit, unresponsive
+from tests.support.nova_edits import INACTIVE, NO_DOMAIN, READER, no_tap
+from tests.support.records import record_with
 from tests.support.runs.in_process import InProcess
 from tests.support.runs.runner import AnsibleRunner
 

@@ -8,8 +8,8 @@ import shlex
 from pathlib import Path
 
 import pytest
-from real_records import real_records
 
+from tests.support.records import unpack
 from tests.support.runs.in_process import InProcess
 from tests.support.runs.runner import AnsibleRunner
 
@@ -28,7 +28,7 @@ TESTED = "4 functions seen working"
 
 def replay(ansible: AnsibleRunner, name: str) -> Path:
     """Set up the fleet to replay this record, and return the record's path."""
-    record = real_records()[f"connectivity-{name}"].unpack(ansible.path)
+    record = unpack(f"connectivity-{name}", ansible.path)
     (ansible.path / "waivers.yml").write_text(json.dumps(WAIVERS))
     (ansible.path / "fleet.yml").write_text(f"{FLEET}  vars: {{midonet_replay: {record}, midonet_waivers: waivers.yml}}")
     return record

@@ -11,12 +11,13 @@ from typing import Any
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from jsonschema import Draft202012Validator
-from real_records import ROOT, real_records
+from real_records import ROOT
+
+from tests.support.records import unpack
 
 SCHEMA = json.loads((ROOT / "docs/reference/diagnosis.schema.json").read_text("utf-8"))
 # The published schema allows further fields, which would hide one that it does not describe.
 STRICT_SCHEMA = {**SCHEMA, "$defs": {name: {**entry, "additionalProperties": False} for name, entry in SCHEMA["$defs"].items()}}
-RECORDS = real_records()
 
 
 def diagnosis_file_of(record: Path) -> dict[str, Any]:
@@ -33,18 +34,18 @@ def test_the_schema_is_valid() -> None:
 
 @pytest.mark.parametrize("name", ["demo-broken", "cloud-healthy", "neutron-quorum-lost", "nova-migration-failed"])
 def test_the_schema_describes_a_diagnosis(name: str, in_process) -> None:
-    record = RECORDS[name].unpack(in_process.path)
+    record = unpack(name, in_process.path)
     in_process.read_record("analyse", {"midonet_record": str(record)})
     assert violations(diagnosis_file_of(record), STRICT_SCHEMA) == []
 
 
 @pytest.mark.parametrize(("name", "stored_format"), [("cloud-path-mtu-1400", 1), ("demo-broken", 2)])
 def test_the_schema_describes_an_upgraded_diagnosis(name: str, stored_format: int, tmp_path: Path) -> None:
-    record = RECORDS[name].unpack(tmp_path)
+    record = unpack(name, tmp_path)
     assert diagnosis_file_of(record)["format"] == stored_format
     assert violations(Record.open(record).stored_diagnosis(), SCHEMA) == []
 
 
 def test_the_schema_rejects_an_older_format(tmp_path: Path) -> None:
-    stored = diagnosis_file_of(RECORDS["demo-broken"].unpack(tmp_path))
+    stored = diagnosis_file_of(unpack("demo-broken", tmp_path))
     assert "$.format: 3 was expected" in violations(stored, SCHEMA)

@@ -10,12 +10,11 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.an
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import HOST_RESPONDED
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from real_records import real_records
 
+from tests.support.records import unpack
 from tests.support.runs.in_process import InProcess
 from tests.support.runs.runner import ROOT, AnsibleRunner, RunResult
 
-RECORDS = real_records()
 DEMO = ("-i", str(ROOT / "tests/inventories/demo"))
 HEALTHY = (*DEMO, "-e", f"midonet_replay={ROOT / 'tests/inventories/demo-healthy'}")
 ACCEPT = "midonet_accept_incomplete=true"
@@ -23,7 +22,7 @@ ACCEPT = "midonet_accept_incomplete=true"
 
 def replay(runner: AnsibleRunner, name: str, without: str = "") -> Record:
     """Write fleet.yml with the hosts of a real record, except the host `without`, and return the record."""
-    record = Record.open(RECORDS[name].unpack(runner.path))
+    record = Record.open(unpack(name, runner.path))
     children = {group: {"hosts": {host: None for host in record.hosts_in(group) if host != without}} for group in layers.GROUPS}
     variables = {"midonet_replay": str(record.path), "ansible_connection": "local"}
     (runner.path / "fleet.yml").write_text(json.dumps({"all": {"children": children, "vars": variables}}))

@@ -24,10 +24,10 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     decide,
     evaluate_vm_status,
 )
-from real_records import real_records
 from simulator import generate, simulate
 
 from tests.support.clouds import recorded_cloud
+from tests.support.records import unpack
 
 pytestmark = pytest.mark.newest_only
 
@@ -64,7 +64,7 @@ def locate(in_process, record, vm: str) -> tuple[int, str, str]:
     ],
 )
 def test_the_whole_real_cloud(name, vm, code, action, stage, reason, in_process):
-    record = real_records()[name].unpack(in_process.path / name)
+    record = unpack(name, in_process.path / name)
     ended, stages, verdict = locate(in_process, record, vm)
     assert (ended, verdict[: len(action)]) == (code, action), verdict
     assert stage in stages
@@ -196,7 +196,7 @@ def test_an_inactive_port_is_not_probed(active):
 
 
 def test_a_vm_without_an_egress_rule_still_has_its_replies_checked(in_process):
-    record = Record.open(real_records()["cloud-healthy"].unpack(in_process.path / "record"))
+    record = Record.open(unpack("cloud-healthy", in_process.path / "record"))
     vm = resolve_endpoint(topology_of(record), "db2")
     answers = [("0.0.0.0", "arp", vm["mac"]), ("192.0.2.200", "icmp", "accepted")]
     lines = [f"{vm['interface']} {source} {vm['addresses'][0]} {kind} sent 1 taken 1 answer {answer}\n" for source, kind, answer in answers]
@@ -215,7 +215,7 @@ def test_one_port_with_a_floating_ip_is_enough():
     ("vm", "heading"), [("9a56d4f9-e1b1-4f3c-93df-267e56e16a02", "acme/db2"), ("10.0.2.12", "acme/db2 at 10.0.2.12")], ids=["ID", "address"]
 )
 def test_the_pages_name_the_vm_and_set_the_fix_apart(vm, heading, in_process):
-    record = real_records()["demo-broken"].unpack(in_process.path)
+    record = unpack("demo-broken", in_process.path)
     locate(in_process, record, vm)
     page = (record / "locate.html").read_text("utf-8")
     assert f"<h1>{heading}</h1>" in page

@@ -11,9 +11,9 @@ from typing import Any
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import reports
 from junitparser import Error, Failure, JUnitXml, Skipped
-from real_records import real_records
 
 from tests.playbooks.test_log_messages import UNKNOWN, Logged, record_of
+from tests.support.records import unpack
 from tests.support.runs.in_process import InProcess
 from tests.support.runs.runner import ROOT, AnsibleRunner
 
@@ -51,7 +51,7 @@ def command_for(outcome: str, directory: Path) -> list[str]:
     """Return the playbook and the options of a run that has this outcome."""
     if outcome == "unexplained":
         return ["midonet.diagnostics.analyse", "-e", f"midonet_record={record_of(directory, Logged('HEALTHY', UNKNOWN)).path}"]
-    record = real_records()["demo-broken" if outcome == "faults" else "demo-healthy"].unpack(directory)
+    record = unpack("demo-broken" if outcome == "faults" else "demo-healthy", directory)
     options = {"partial": ["--tags", "midonet_bgp"], "incomplete": ["-e", "midonet_skip_evidence=overlay.*"]}.get(outcome, [])
     return ["midonet.diagnostics.smoke", "-i", str(ROOT / "inventories/real.yml"), "-e", f"midonet_replay={record}", *options]
 
@@ -94,7 +94,7 @@ def test_all_outputs_agree_with_the_exit_code(ansible: AnsibleRunner, outcome: s
 
 @pytest.mark.parametrize(("is_accepted", "exit_code"), [(True, 0), (False, 2)])
 def test_junit_fails_for_an_unreachable_host_only_if_the_run_does(in_process: InProcess, is_accepted: bool, exit_code: int) -> None:
-    record = real_records()["demo-healthy"].unpack(in_process.path)
+    record = unpack("demo-healthy", in_process.path)
     shutil.rmtree(record / "hosts/compute1")
     ended = in_process.read_record("analyse", {"midonet_record": str(record), "midonet_accept_incomplete": is_accepted})
     assert (ended.code, JUnitXml.fromfile(str(record / "junit.xml")).failures > 0) == (exit_code, not is_accepted), ended.output

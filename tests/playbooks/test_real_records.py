@@ -14,6 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import nova_lookup
 from real_records import RealRecord, real_records
 
+from tests.support.records import unpack
 from tests.support.runs.in_process import InProcess
 from tests.support.runs.runner import ROOT, AnsibleRunner, RunResult
 
@@ -83,7 +84,7 @@ def test_the_playbook_tells_it_too(real: RealRecord, ansible: AnsibleRunner) -> 
 
 @pytest.mark.parametrize("arguments", [["troubleshoot"], ["trace", "-e", "midonet_from=10.0.1.11 midonet_to=10.0.2.12"]])
 def test_a_replay_has_novas_recorded_response(arguments: list[str], in_process: InProcess) -> None:
-    record = RECORDS["demo-broken"].unpack(in_process.path)
+    record = unpack("demo-broken", in_process.path)
     inventory = (ROOT / "inventories/real.yml").read_text()
     (in_process.path / "fleet.yml").write_text(inventory.replace("{{ inventory_dir }}/../records/demo/broken", str(record)))
     screen = " ".join(in_process.play(*arguments, "--become").output.split())
@@ -96,7 +97,7 @@ def test_a_replay_has_novas_recorded_response(arguments: list[str], in_process: 
     "name", ["nova-migration-failed", "nova-migration-stuck", "nova-second-look-migrating", "nova-second-look-booting"]
 )
 def test_novas_response_hides_no_fault_in_a_replay(name: str, in_process: InProcess) -> None:
-    record = RECORDS[name].unpack(in_process.path)
+    record = unpack(name, in_process.path)
     analysed = in_process.read_record("analyse", {"midonet_record": str(record)})
     causes = [cause["title"] for cause in in_process.result["causes"]]
     write_replay_inventory(record, in_process)
@@ -115,7 +116,7 @@ def json_in(output: str) -> dict:
 
 
 def replay_a_drift(ansible: AnsibleRunner) -> None:
-    record = RECORDS["cloud-changed-while-cluster-down"].unpack(ansible.path)
+    record = unpack("cloud-changed-while-cluster-down", ansible.path)
     inventory = (ROOT / "inventories/real.yml").read_text().replace("    cassandra: {hosts: {controller: {}}}\n", "")
     (ansible.path / "fleet.yml").write_text(inventory.replace("{{ inventory_dir }}/../records/demo/broken", str(record)))
 

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 import yaml
-from real_records import real_records
 
+from tests.support.records import unpack
 from tests.support.runs.in_process import InProcess
 from tests.support.runs.runner import ROOT, AnsibleRunner, RunResult
 
@@ -18,7 +18,7 @@ ALL_BUT_BGP = ["underlay", "zookeeper", "cassandra", "nsdb", "overlay", "agent",
 
 def replaying(runner: AnsibleRunner, name: str) -> tuple[str, ...]:
     """Return the options that replay the healthy ("demo-healthy") or the broken ("demo-broken") record of the demo's cloud."""
-    record = real_records()[name].unpack(runner.path)
+    record = unpack(name, runner.path)
     return "-i", str(ROOT / "inventories/real.yml"), "-e", f"midonet_replay={record}"
 
 
@@ -131,7 +131,7 @@ def test_locate_uses_all_layers(in_process: InProcess) -> None:
 
 @pytest.mark.newest_only
 def test_a_replay_of_a_replay_keeps_the_time_of_the_evidence(in_process: InProcess) -> None:
-    original = json.loads((real_records()["demo-healthy"].unpack(in_process.path) / "manifest.json").read_text())
+    original = json.loads((unpack("demo-healthy", in_process.path) / "manifest.json").read_text())
     smoke(in_process)
     smoke(in_process, "-e", f"midonet_replay={in_process.records()[-1]}")
     assert in_process.result["times"]["collected"] == original["started"] != in_process.result["times"]["started"]

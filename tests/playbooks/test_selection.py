@@ -4,8 +4,8 @@ import json
 import shlex
 
 import pytest
-from real_records import real_records
 
+from tests.support.records import unpack
 from tests.support.runs.runner import ROOT
 
 DEMO = ("-i", str(ROOT / "tests/inventories/demo"))
@@ -102,7 +102,7 @@ def test_a_symptom_is_only_possible_and_the_next_command_finds_its_cause(in_proc
     [("bgp", "bgp.uplink.plugged", "possible"), ("underlay,bgp", "underlay.link.admin_up", "direct evidence")],
 )
 def test_a_cause_is_only_possible_if_a_layer_that_was_left_out_could_explain_it(in_process, layers, check, certainty):
-    record = real_records()["demo-broken"].unpack(in_process.path)  # the uplink of gw1 is down
+    record = unpack("demo-broken", in_process.path)  # the uplink of gw1 is down
     ended = in_process.read_record("analyse", {"midonet_record": str(record), "midonet_layers": layers})
     cause = in_process.result["causes"][0]
     assert (ended.code, cause["findings"][0]["check"], cause["certainty"]) == (2, check, certainty)

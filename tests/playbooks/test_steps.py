@@ -16,9 +16,10 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import verification
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.jobs import ReadTopology, Round
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import collect, connectivity, planning
-from real_records import real_records
 
-from tests.support.nova_edits import READER, record_with, replaced
+from tests.support.edits import replaced
+from tests.support.nova_edits import READER
+from tests.support.records import record_with, unpack
 from tests.support.runs.in_process import InProcess
 from tests.support.runs.runner import ROOT, RunResult
 
@@ -42,7 +43,7 @@ def replay(in_process: InProcess, source: Path, playbook: str, *options: str) ->
 
 
 def trace(in_process: InProcess, *options: str) -> RunResult:
-    source = real_records()["healthy-trace-bridged"].unpack(in_process.path)
+    source = unpack("healthy-trace-bridged", in_process.path)
     return replay(in_process, source, "trace", "midonet_from=10.0.0.11", "midonet_to=10.0.0.12", *options)
 
 
@@ -90,7 +91,7 @@ def test_the_tools_are_undone_after_an_error(error, in_process, monkeypatch):
 @ERRORS
 def test_the_test_network_is_removed_after_an_error(error, in_process, monkeypatch):
     monkeypatch.setattr(connectivity, "_has_working_endpoints", Mock(side_effect=error))
-    ended = replay(in_process, real_records()["connectivity-healthy"].unpack(in_process.path), "connectivity")
+    ended = replay(in_process, unpack("connectivity-healthy", in_process.path), "connectivity")
     assert ended.code == 4 and "planted" in ended.lines[-1], ended.output
     assert [title.split()[0] for title in titles(in_process) if "the test" in title] == ["Create", "Start", "Stop", "Remove"]
 

@@ -9,8 +9,8 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import facts_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from real_records import real_records
 
+from tests.support.records import unpack
 from tests.support.runs.runner import ROOT
 
 NSDB = "topology.nsdb"
@@ -98,7 +98,7 @@ def test_a_module_queries_the_api_only_if_nsdb_fails(ansible, cloud, host, sourc
 @pytest.mark.slow
 def test_a_time_takes_the_place_of_the_earlier_record(request, runner, arguments, code, words):
     ansible = request.getfixturevalue(runner)
-    record = real_records()["past-five-faults"].unpack(ansible.path)
+    record = unpack("past-five-faults", ansible.path)
     inventory = {group: {"hosts": dict.fromkeys(Record.open(record).hosts_in(group))} for group in ("api", "zookeeper", "compute")}
     (ansible.path / "fleet.yml").write_text(json.dumps(inventory))
     playbook, *more = arguments

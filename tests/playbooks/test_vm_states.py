@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pytest
 
+from tests.support.edits import replaced
 from tests.support.nova_edits import (
     CRASHED,
     INACTIVE,
@@ -19,10 +20,9 @@ from tests.support.nova_edits import (
     in_libvirt,
     in_nova,
     no_tap,
-    record_with,
-    replaced,
     written,
 )
+from tests.support.records import record_with
 from tests.support.runs.in_process import InProcess
 
 pytestmark = pytest.mark.newest_only

@@ -14,8 +14,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.di
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_results import START_ROUND, UNDO_ROUND
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from real_records import real_records
 
+from tests.support.records import unpack
 from tests.support.runs.in_process import InProcess
 from tests.support.runs.runner import ROOT
 
@@ -27,7 +27,7 @@ UNDONE, CUT_OFF = "### left\n### end\n", ""
 
 
 def unpacked(name: str, in_process: InProcess) -> Path:
-    return real_records()[name].unpack(in_process.path)
+    return unpack(name, in_process.path)
 
 
 @pytest.mark.parametrize(

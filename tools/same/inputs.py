@@ -40,8 +40,7 @@ from tests.support.clouds import (
     recorded_cloud,
     recorded_nsdb,
 )
-from tests.support.fleets.grading import faults_of, smallest
-from tests.support.fleets.known_wrong import GENERATIONS
+from tests.support.fleets.generated import GENERATIONS, faults_of, smallest
 
 _HEALTHY_HOSTS = 14
 

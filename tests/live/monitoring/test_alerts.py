@@ -30,9 +30,10 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.delivery import textfile
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from real_records import ROOT, real_records
+from real_records import ROOT
 
-from tests.support.nova_edits import Edit, unresponsive
+from tests.support.edits import Edit, unresponsive
+from tests.support.records import unpack
 
 pytestmark = pytest.mark.slow
 
@@ -94,7 +95,7 @@ class Monitoring:
     def publish(self, name: str, *edits: Edit) -> None:
         """Diagnose a real record as if it had just been collected, and wait until Prometheus has its metrics."""
         records = self._directory / "records"
-        record = Record.open(real_records()[name].unpack(records).rename(records / f"2027-01-01T00-00-{next(self._run_numbers):02}"))
+        record = Record.open(unpack(name, records).rename(records / f"2027-01-01T00-00-{next(self._run_numbers):02}"))
         now = datetime.now(timezone.utc).replace(microsecond=0)
         record.update_manifest({"started": now.isoformat(), "finished": now.isoformat()})
         for edit in edits:

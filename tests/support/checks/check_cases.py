@@ -9,7 +9,7 @@ from dataclasses import replace
 from typing import Any
 
 import yaml
-from simulator import healthy, nsdb_edits
+from simulator import healthy, output_edits
 
 from tests.support import TESTS
 
@@ -62,7 +62,7 @@ def _changed_output(output: Any, change: dict[str, Any], name: str) -> Any:
         assert count, f"{change['regex'][0]!r} does not match the text of {name}:\n{output.stdout}"
         return replace(output, stdout=text)
     if "nodes" in change:
-        return replace(output, stdout=nsdb_edits.edited(output.stdout, change["nodes"]))
+        return replace(output, stdout=output_edits.with_nodes(output.stdout, change["nodes"]))
     if "append" in change:
         return replace(output, stdout=output.stdout + change["append"])
     if "text" in change:

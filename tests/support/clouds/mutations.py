@@ -24,7 +24,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from tests.support.clouds import recorded_cloud
 from tests.support.clouds.recorded_cloud import Listings
 
-VARIANTS = {"neutron": "healthy", "eucalyptus": "../../../cases/topology/eucalyptus"}
+VARIANTS = {"neutron": "healthy", "eucalyptus": "eucalyptus"}
 _LISTS = ("routes", "rules", "arp_table", "mac_table", "hosts", "ip_addrs")
 _SERVICES = (PING, Service(TCP, 22), Service(TCP, 80), Service(TCP, 443), Service(TCP, 5432), Service(UDP, 53), Service(UDP, 16384))
 _PUBLIC = ("203.0.113.21", "203.0.113.22", "203.0.113.23", "203.0.113.31")

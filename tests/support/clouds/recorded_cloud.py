@@ -22,6 +22,7 @@ from tests.support import ROOT
 
 RECORDED = ROOT / "tests/recorded/neutron-topology-5.6.0"
 ORACLE = Path(os.environ.get("ORACLE_DIR") or RECORDED)
+EUCALYPTUS = ROOT / "tests/cases/eucalyptus.json"
 ROLES = ROOT / "roles"
 COMMANDS = load_commands([ROLES / role / "commands.yml" for role in ("topology", "api")])
 
@@ -32,7 +33,8 @@ NOT_FOUND = 404  # in place of a body
 def listings(variant: str = "healthy", folder: Path = RECORDED) -> Listings:
     """Load a fresh copy of a variant's listings, which a test may change."""
     bodies = json.loads((folder / "rest" / "healthy.json").read_text())
-    bodies.update(json.loads((folder / "rest" / f"{variant}.json").read_text()))
+    changed = EUCALYPTUS if variant == "eucalyptus" else folder / "rest" / f"{variant}.json"
+    bodies.update(json.loads(changed.read_text()))
     return {path: body for path, body in bodies.items() if body is not None}
 
 

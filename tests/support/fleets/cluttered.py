@@ -7,9 +7,11 @@ from __future__ import annotations
 from typing import Any, NamedTuple
 
 from simulator import clutter
+from simulator.generate import fleet
 from simulator.model import Fleet, Generation, Noise
 
-from tests.support.fleets.grading import SEVERITY, affected_ports, diagnosed, fleet, smallest
+from tests.support.fleets.generated import smallest
+from tests.support.fleets.grading import SEVERITY, affected_ports, diagnosed
 
 LEFTOVERS = 3
 _MIN_HOSTS = 10  # with fewer, the servers are agents too, and most of the clutter lands on the faulty host

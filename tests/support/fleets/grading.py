@@ -8,48 +8,21 @@ import os
 import re
 import tempfile
 from dataclasses import dataclass
-from functools import cache
 from pathlib import Path
 from typing import Any
 
 import printed_commands
-import yaml
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Diagnosis
 from simulated_runs import SimulatedRun
-from simulator import inject, layout
-from simulator.generate import fleet
-from simulator.model import Generation
+from simulator.inject import Expected
 from simulator.simulate import FleetState
 
-from tests.support import ROOT
+from tests.support.fleets.generated import GeneratedFleet, Grade, ReportedFault
 
 # The prefix of the checks that report a run's own gaps, which are expected when evidence was removed on purpose.
 ABOUT_THE_RUN = "meta."
 # The outcomes of a run by severity. Those with exit code 0 differ only in their notes.
 SEVERITY = {"healthy": 0, "unexplained": 0, "partial": 0, "incomplete": 1, "faults": 2}
-GRADES = ("named", "listed", "host", "missed")
-
-
-@dataclass(frozen=True)
-class Case:
-    """The parameters of one generated fleet.
-
-    Attributes:
-        faults: The IDs of the faults to inject; empty for a healthy fleet.
-        lose: The fraction of the evidence to remove.
-        variant: A name from healthy_variants.yml.
-    """
-
-    faults: tuple[str, ...]
-    generation: Generation
-    hosts: int
-    seed: int = 1
-    lose: float = 0.0
-    variant: str = ""
-
-    def __str__(self) -> str:
-        lost = f"-lose{self.lose:g}" if self.lose else ""
-        return f"{'+'.join(self.faults) or self.variant or 'healthy'}-{self.generation}-{self.hosts}-{self.seed}{lost}"
 
 
 @dataclass(frozen=True)
@@ -62,7 +35,7 @@ class Verdict:
         warned: The warnings that were reported in addition to the causes.
     """
 
-    case: Case
+    case: GeneratedFleet
     certain: frozenset[str]
     possible: frozenset[str]
     warned: frozenset[str]
@@ -132,19 +105,7 @@ def _fits(found: str, wanted: set[str] | frozenset[str]) -> bool:
     return found in wanted or f"{found.partition('@')[0]}@*" in wanted
 
 
-@cache
-def smallest(faults: tuple[str, ...], generation: Generation, seed: int = 1, least: int = layout.MIN_HOSTS) -> int:
-    """Return the size of the smallest fleet that fits all the faults and still has a majority of healthy hosts."""
-    for hosts in range(least, 60):
-        try:
-            fleet(hosts, generation, seed, faults)
-        except inject.TooSmall:
-            continue
-        return hosts
-    raise AssertionError(f"no fleet is large enough for {faults}")
-
-
-def diagnosed(fleet_state: FleetState, lose: float = 0.0, twice: bool = False) -> tuple[dict[str, Any], float]:
+def diagnosed(fleet_state: FleetState, lose: float = 0.0) -> tuple[dict[str, Any], float]:
     """Return the diagnosis of a run on the fleet, with its confirmation rounds, and the CPU time of the analysis in seconds."""
     with tempfile.TemporaryDirectory(prefix="accuracy-") as directory:
         path = Path(directory) / "record"
@@ -153,25 +114,23 @@ def diagnosed(fleet_state: FleetState, lose: float = 0.0, twice: bool = False) -
         diagnosis = run.confirm().diagnosis
         seconds = sum(os.times()[:4]) - before - run.seconds_in_rounds
         assert not printed_commands.flaws(diagnosis), printed_commands.flaws(diagnosis)
-        if twice:
-            assert Analysis.open(path, keeps_passes=True).diagnosis == diagnosis, (
-                "a cause needs an unreported subject that was only counted"
-            )
         return diagnosis, seconds
 
 
-def affected_ports(diagnosis: dict[str, Any]) -> set[str]:
-    """Return the ports of the VMs that the causes affect."""
-    return {vm["port"] for cause in diagnosis["causes"] for vm in cause["impact"]["vms"]}
+def affected_ports(diagnosis: Diagnosis) -> set[str]:
+    """Return the UUIDs of the ports that the causes affect."""
+    impacts = [cause["impact"] for cause in diagnosis["causes"]]
+    return {port for impact in impacts for port in (*(vm["port"] for vm in impact["vms"]), *impact["more_ports"])}
 
 
-def examine(case: Case, twice: bool = False) -> Verdict:
-    """Generate and diagnose the fleet, and compare its causes with the expected ones.
+def examine(case: GeneratedFleet) -> Verdict:
+    """Generate and diagnose a fleet, and compare its causes with the expected ones."""
+    fleet_state, expected = case.build()
+    return compare(case, expected, *diagnosed(fleet_state, case.lose))
 
-    With `twice`, also diagnose it with all passed and skipped subjects kept.
-    """
-    fleet_state, expected = fleet(case.hosts, case.generation, case.seed, case.faults, variant=case.variant)
-    diagnosis, seconds = diagnosed(fleet_state, case.lose, twice)
+
+def compare(case: GeneratedFleet, expected: Expected, diagnosis: Diagnosis, seconds: float = 0.0) -> Verdict:
+    """Compare the causes and warnings of a diagnosis with those that the fleet's fault files expect."""
     named: dict[bool, set[str]] = {True: set(), False: set()}
     cards = 0
     for cause in diagnosis["causes"]:
@@ -195,42 +154,19 @@ def examine(case: Case, twice: bool = False) -> Verdict:
     )  # fmt: skip
 
 
-def faults_of(generation: Generation) -> list[str]:
-    """Return the IDs of all faults that can be injected into a fleet of this generation."""
-    return [fault.id for fault in inject.every() if fault.generation in ("", generation)]
+def grade(fault: ReportedFault, expected: Expected, diagnosis: Diagnosis) -> Grade:
+    """Grade the diagnosis of a fault from a public report.
 
-
-@cache
-def reported() -> dict[str, dict[str, Any]]:
-    """Load the faults of reported.yml, keyed by name."""
-    return dict(yaml.safe_load((ROOT / "tests/accuracy/reported.yml").read_text("utf-8")))
-
-
-def grade(case: Case) -> str:
-    """Grade the diagnosis of one fault from reported.yml.
-
-    The grades, best first, include:
-    - "named": the only cause is on the faulty host, and its title or details mention the true cause.
-    - "listed": the first cause is on that host, and it or the lines that set the host apart mention the true cause.
-    - "host": the first cause is on that host.
+    Returns:
+        "named" if the only cause is on the faulty host, and its title or details mention the true cause.
+        "listed" if the first cause is on that host, and it or the lines that set the host apart mention the true cause.
+        "host" if the first cause is on that host, and otherwise "missed".
     """
-    [name] = case.faults
-    entry = reported()[name]
-    fault = inject.Fault(name, entry["title"], entry["hosts"], tuple(entry["simulator"]), {}, "")
-    fleet_state, expected = fleet(case.hosts, case.generation, case.seed, (fault,))
-    host = fleet_state.fleet.hosts[expected.hosts["A"]]
-    host.machine.kernel_log = [one for one in host.machine.kernel_log if _kernel_filter().search(one[1])]
-    causes = diagnosed(fleet_state)[0]["causes"]
-    if not causes or not all(host.name in (one["subject"]["host"], one["subject"]["peer"]) for one in causes[0]["findings"]):
+    host, causes = expected.hosts["A"], diagnosis["causes"]
+    if not causes or not all(host in (finding["subject"]["host"], finding["subject"]["peer"]) for finding in causes[0]["findings"]):
         return "missed"
-    lines = [causes[0]["description"], *(one["text"] for one in causes[0]["differences"])]
-    found = [re.search(entry["says"], line, re.IGNORECASE) for line in lines]
-    return "named" if found[0] and len(causes) == 1 else "listed" if any(found) else "host"
-
-
-@cache
-def _kernel_filter() -> re.Pattern[str]:
-    """Return the collector's filter for the kernel log, so that messages that are never collected do not count."""
-    commands = yaml.safe_load((ROOT / "roles/underlay/commands.yml").read_text("utf-8"))["commands"]
-    [command] = [one["command"] for one in commands if one["id"] == "underlay.kernel_log"]
-    return re.compile("|".join(re.findall(r"-e '(.*)'", command)), re.IGNORECASE)
+    lines = [causes[0]["description"], *(difference["text"] for difference in causes[0]["differences"])]
+    mentions = [re.search(fault.says, line, re.IGNORECASE) for line in lines]
+    if mentions[0] and len(causes) == 1:
+        return "named"
+    return "listed" if any(mentions) else "host"

@@ -16,12 +16,15 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from real_records import real_records
-from simulator import nsdb_edits
+from simulator import output_edits
+from simulator.generate import fleet
+from simulator.output_edits import OutputEdit
 from simulator.write import write
 
-from tests.support.fleets.grading import fleet, smallest
-from tests.support.nova_edits import mark_partial
+from tests.support.edits import Edit, change_outputs, timed_out, unresponsive
+from tests.support.fleets.generated import smallest
+from tests.support.records import unpack
+from tests.support.scenarios.schema import of_real_records
 
 Diagnosis = Mapping[str, Any]
 Change = Callable[[Output], Output]
@@ -36,17 +39,17 @@ class Source(NamedTuple):
 
     group: str
     name: str
-    remove: Callable[[Record], None]
+    remove: Edit
 
 
 def real_outages() -> list[str]:
     """Return the names of the real records of whole runs in which a fault breaks a function."""
-    return [name for name, real in real_records().items() if real.playbook == "analyse" and real.causes]
+    return [name for name, real in of_real_records().items() if real.playbook == "analyse" and real.truth.causes]
 
 
 def flaws_of_real(name: str, directory: Path, only: str = "") -> list[str]:
     """Return the flaws() of a real record, working in an empty directory."""
-    return flaws(real_records()[name].unpack(directory), directory / "less", only)
+    return flaws(unpack(name, directory), directory / "less", only)
 
 
 def flaws_of_generated(fault: str, generation: str, directory: Path, only: str = "") -> list[str]:
@@ -122,16 +125,16 @@ def _sources(record: Record, whole: Diagnosis) -> Iterator[Source]:
     for command, number in sorted(commands):
         role = command.partition(".")[0]
         hosts = everywhere if role == "topology" else faulty
-        yield Source(role, f"{command} in round {number}", changing(hosts, command, _timed_out, [number]))
+        yield Source(role, f"{command} in round {number}", _timing_out(hosts, command, number))
     for host in faulty:
-        yield Source(host, f"an answer from {host}", lambda collection, host=host: _silence(collection, host))
+        yield Source(host, f"an answer from {host}", unresponsive(host))
     kinds = _kinds_in(record)
     for kind in kinds:
         yield Source("kinds", f"the objects of kind {kind}", changing(everywhere, _NSDB, _without_section(kind)))
     for kind in filter(kinds.__contains__, _LEARNED_KINDS):
         yield Source("idle", f"learned entries of kind {kind}", changing(everywhere, _NSDB, without_entries(kind)))
     for command, text in _IDLE_OUTPUTS.items():
-        yield Source("idle", f"entries in {command}", changing(faulty, command, lambda output, text=text: replace(output, stdout=text)))
+        yield Source("idle", f"entries in {command}", changing(faulty, command, OutputEdit(command=command, stdout=text).edited))
 
 
 def _kinds_in(record: Record) -> list[str]:
@@ -140,22 +143,26 @@ def _kinds_in(record: Record) -> list[str]:
     return sorted({kind for output in outputs if output for kind in re.findall(r"^### ([A-Z]\w+)\n\[\{", output.stdout, re.MULTILINE)})
 
 
-def changing(hosts: Collection[str], command: str, change: Change, rounds: Collection[int] = (1, 2, 3)) -> Callable[[Record], None]:
-    """Return an edit that applies a change to these hosts' outputs of one command."""
+def changing(hosts: Collection[str], command: str, change: Change) -> Edit:
+    """Return an edit that applies a change to a command's output on those of the hosts that have it."""
 
-    def edit(collection: Record) -> None:
-        for host in set(hosts).intersection(collection.hosts()):
-            outputs = [output for output in collection.outputs(host).values() if output.command_id == command]
-            collection.forget_outputs(host, [command])
-            if change is _timed_out and any(output.round in rounds for output in outputs):
-                mark_partial(collection, host)
-            collection.add_evidence(host, [change(output) if output.round in rounds else output for output in outputs])
+    def edit(reading: Record) -> None:
+        for host in set(hosts).intersection(reading.hosts()):
+            change_outputs(reading, host, command, change)
 
     return edit
 
 
-def _timed_out(output: Output) -> Output:
-    return replace(output, state="timeout", exit_code=143, stdout="", stderr="", reason="still running after 5 s")
+def _timing_out(hosts: Collection[str], command: str, round_number: int) -> Edit:
+    """Return an edit that lets a command time out on those of the hosts that ran it in this round."""
+
+    def edit(reading: Record) -> None:
+        for host in set(hosts).intersection(reading.hosts()):
+            output = reading.outputs_in_file_of(host, command).get((command, round_number))
+            if output and output.state != "timeout":
+                timed_out(host, command, [round_number])(reading)
+
+    return edit
 
 
 def _without_section(kind: str) -> Change:
@@ -169,12 +176,6 @@ def without_entries(kind: str) -> Change:
 
     def change(output: Output) -> Output:
         has_entries = f"### {kind}\n[{{" in output.stdout
-        return replace(output, stdout=nsdb_edits.edited(output.stdout, [{"kind": kind, "remove": True}])) if has_entries else output
+        return replace(output, stdout=output_edits.with_nodes(output.stdout, [{"kind": kind, "remove": True}])) if has_entries else output
 
     return change
-
-
-def _silence(collection: Record, host: str) -> None:
-    if host in collection.hosts():
-        collection.forget_host_output(host)
-        collection.write_host_output(host, collection.planned(host).groups, 1, "not_reached", "timed out", ())

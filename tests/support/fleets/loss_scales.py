@@ -21,10 +21,13 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis impor
 from real_records import extract_recording
 from simulated_runs import SimulatedRun
 from simulator import clutter, tenants
+from simulator.generate import fleet
 from simulator.model import Counters, Fleet, Host, Loss, Traffic, drawn
 
-from tests.support.fleets.grading import ROOT, SEVERITY, affected_ports, fleet
-from tests.support.nova_edits import record_with, rewritten
+from tests.support import ROOT
+from tests.support.edits import rewritten
+from tests.support.fleets.grading import SEVERITY, affected_ports
+from tests.support.records import record_with
 
 ONE_PACKET = 1e-9  # counts are rounded up
 SHARES = (0, ONE_PACKET, 0.01, 0.1, 0.5, 0.9, 0.99, 1)

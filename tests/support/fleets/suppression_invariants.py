@@ -26,7 +26,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis impor
 from msgspec.structs import replace
 from simulator import generate, write
 
-from tests.support.fleets.grading import smallest
+from tests.support.fleets.generated import smallest
 
 
 def assert_nothing_hides(fault: str, generation: Any, directory: Path) -> None:

@@ -11,6 +11,7 @@ from typing import Any
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from simulator import layout, simulate, tenants, write
 from simulator.model import Fleet, Host, StaleHost, Vm
+from simulator.output_edits import NodeEdit, OutputEdit
 
 _DEAD_ID = "3d5a90c7-61be-4f28-9c04-a7e2b81f6d53"
 _FIELDS_OF_VM: dict[str, dict[str, Any]] = {
@@ -66,8 +67,8 @@ def _cut(fleet: Fleet, host: Host, vm: Vm, way: str) -> None:
         return
     if way == "disabled-behind-neutron":
         # Vm.port_admin_up would disable it in Neutron too, which is a tenant's choice.
-        change = {"kind": "Port", "id": vm.port, "set": {"admin_state_up": False}}
-        fleet.of("api")[0].edits.append({"item": "topology.nsdb", "nodes": [change]})
+        change = NodeEdit("Port", id=vm.port, set={"admin_state_up": False})
+        fleet.of("api")[0].edits.append(OutputEdit(command="topology.nsdb", nodes=[change]))
         return
     vm.in_datapath = False
     if way == "bound-to-neighbour":

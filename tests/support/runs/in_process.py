@@ -48,6 +48,7 @@ class InProcess(AnsibleRunner):
     """A stand-in for ansible-playbook with our playbooks. Hosts are replayed, or are this machine, and run one after the other."""
 
     steps: list[Step]  # of the last run
+    state: RunState  # of the last run, unless it was refused
     result: Any  # of the last run, as the callback json prints it
 
     def run(self, program: str, *arguments: str, **environment: str) -> RunResult:
@@ -104,6 +105,7 @@ class InProcess(AnsibleRunner):
             patch.setattr(Display(), "verbosity", given.verbosity)
             yield executor
             self.result = load_outcome().result
+            self.state = planner.run
 
 
 def _parse(arguments: Sequence[str]) -> argparse.Namespace:
@@ -125,19 +127,20 @@ class _Planner:
 
     def __init__(self, say: Callable[[str], None]) -> None:
         self.steps: list[Step] = []
+        self.run: Any = None
         self._say = say
 
     def start(self, invocation: Invocation, ansible_pid: int) -> None:
-        self._run = RunState(invocation, self._say, outcome=load_outcome())
-        self._coming = (step for step in steps_of(self._run) if step is not LAYER_PLAYS)
+        self.run = RunState(invocation, self._say, outcome=load_outcome())
+        self._coming = (step for step in steps_of(self.run) if step is not LAYER_PLAYS)
 
     def next_step(self, results: dict[str, Result], _say: object) -> PlannerReply:
         if self.steps:
             self.steps[-1].results = results
         if step := next(self._coming, None):
             self.steps.append(step)
-        save_outcome(self._run.outcome)
-        return PlannerReply(step, RunInfo.of(self._run))
+        save_outcome(self.run.outcome)
+        return PlannerReply(step, RunInfo.of(self.run))
 
 
 class _Executor:

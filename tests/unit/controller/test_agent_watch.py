@@ -16,7 +16,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from run_states import state_of
 
-from tests.support.nova_edits import Edit, record_with, replaced, rewritten, unresponsive
+from tests.support.edits import Edit, replaced, rewritten, unresponsive
+from tests.support.records import record_with
 
 HUNG = "nova-agent-hung-on-quiet-host"
 CLOCK = "1798688892 2026-12-31 03:48:12 +0000\n"

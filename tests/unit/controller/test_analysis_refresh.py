@@ -19,7 +19,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from run_states import state_of
 
-from tests.support.nova_edits import OUT_OF_DATAPATH, VM_ID, record_with, replaced
+from tests.support.edits import replaced
+from tests.support.nova_edits import OUT_OF_DATAPATH, VM_ID
+from tests.support.records import record_with
 
 CHECK = "overlay.datapath.bound_ports"
 WAIVER = {"check": CHECK, "host": "compute1", "reason": "being moved", "until": "2999-01-01"}

@@ -18,6 +18,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis impor
 from msgspec.structs import asdict
 from real_records import real_records
 
+from tests.support.records import unpack
+
 RECORDS = real_records()
 
 
@@ -31,7 +33,7 @@ def collect(source: Record, record: Record, round_number: int) -> None:
 
 
 def after_round_1(name: str, directory: Path) -> tuple[Record, Record]:
-    source = Record.open(RECORDS[name].unpack(directory))
+    source = Record.open(unpack(name, directory))
     record = Record.create(directory / "live", {**source.manifest, "secrets": None})
     collect(source, record, 1)
     assert Analysis(record).facts.overview

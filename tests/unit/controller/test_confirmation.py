@@ -19,37 +19,26 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis impor
 from run_states import state_of
 from simulator import generate
 
-from tests.support import nova_edits as edits
-from tests.support.nova_edits import (
-    INACTIVE,
-    NO_CARRIER,
-    NO_DOMAIN,
-    ON_GW1,
-    READER,
-    UNBOUND,
-    in_nova,
-    no_tap,
-    record_with,
-    replaced,
-    unresponsive,
-    written,
-)
+from tests.support import edits, nova_edits
+from tests.support.edits import replaced, unresponsive
+from tests.support.nova_edits import INACTIVE, NO_CARRIER, NO_DOMAIN, ON_GW1, READER, UNBOUND, in_nova, no_tap, written
+from tests.support.records import record_with
 
 NOT_YET = [no_tap(), NO_DOMAIN]
 TORN = replaced(READER, "topology.nsdb", '"changing":', '"overlaps_writes": true, "changing":')
 WRONG_NAT = replaced(READER, "topology.nsdb", r'"nw_(start|end)":"10.0.1.11"', r'"nw_\1":"10.0.1.99"')
 RULE = "019d0892-d0b2-4ac1-9859-56f018569200"
 GAP = [
-    edits.nodes({"kind": "Rule", "id": RULE, "remove": True}),
+    nova_edits.nodes({"kind": "Rule", "id": RULE, "remove": True}),
     replaced(READER, "topology.nsdb", r'"changing": ?\[', f'"changing":["{RULE}"'),
 ]
-ENTRY_WITHOUT_PORT = replaced(READER, "topology.nsdb", f'(:46:92:64",)"{edits.PORT}"', rf'\1"{RULE}"')
+ENTRY_WITHOUT_PORT = replaced(READER, "topology.nsdb", f'(:46:92:64",)"{nova_edits.PORT}"', rf'\1"{RULE}"')
 OTHER_MAC = replaced(READER, "topology.neutron", "fa:16:3e:46:92:64", "fa:16:3e:46:92:65")
 NO_NEUTRON = replaced(READER, "topology.neutron", "(?s).*", "")
-NO_MASTER = replaced("compute1", "underlay.ip_link", f"({edits.TAP}: .*) master midonet", r"\1")
-TAP_ON_GW1 = edits.rewritten("gw1", "underlay.ip_link", lambda text: f"{text}99: {edits.TAP}: <NO-CARRIER,UP> mtu 1500 state DOWN\n")
+NO_MASTER = replaced("compute1", "underlay.ip_link", f"({nova_edits.TAP}: .*) master midonet", r"\1")
+TAP_ON_GW1 = edits.rewritten("gw1", "underlay.ip_link", lambda text: f"{text}99: {nova_edits.TAP}: <NO-CARRIER,UP> mtu 1500 state DOWN\n")
 MISLED = replaced("compute1", "overlay.datapath", "192.0.2.21 to 8 .*", "192.0.2.99 to 8 925 92330 0 114 0 1096052", rounds=(2,))
-LONG_STILL = edits.nodes({"kind": "changes", "set": {"mtime": 1}})
+LONG_STILL = nova_edits.nodes({"kind": "changes", "set": {"mtime": 1}})
 AWAITED = [ON_GW1, TAP_ON_GW1, written(99)]
 IDLE_TAP = [NO_DOMAIN, NO_CARRIER, written(400)]
 ELSEWHERE_IN_NEUTRON = replaced(READER, "topology.neutron", '"binding:host_id":"compute1"', '"binding:host_id":"gw1"')
@@ -59,24 +48,28 @@ BY_NEUTRON = 0x102
 CASES = {
     "a boot after collection": (NOT_YET, [], "healthy"),
     "a tap that stays away": (NOT_YET, NOT_YET, "vm.tap.name"),
-    "a new VM stays out of the datapath": (NOT_YET, *[[edits.OUT_OF_DATAPATH]] * 2, "overlay.datapath.bound_ports"),
+    "a new VM stays out of the datapath": (NOT_YET, *[[nova_edits.OUT_OF_DATAPATH]] * 2, "overlay.datapath.bound_ports"),
     "it keeps changing": ([INACTIVE], [UNBOUND], [INACTIVE], [UNBOUND], "incomplete"),
     "it may have changed back": ([INACTIVE], [INACTIVE, written(1)], [], "healthy"),
     "a port that is written all the time": (*[[INACTIVE, written(age_s)] for age_s in (4, 3, 2, 1)], "agent.bindings.port_active"),
     "the host does not respond again": ([INACTIVE], [unresponsive("compute1")], "incomplete"),
     "NSDB cannot be read again": ([INACTIVE], [unresponsive(READER)], "incomplete"),
-    "the datapath cannot be read again": ([edits.OUT_OF_DATAPATH], [replaced("compute1", "overlay.datapath", "(?s).*", "")], "incomplete"),
+    "the datapath cannot be read again": (
+        [nova_edits.OUT_OF_DATAPATH],
+        [replaced("compute1", "overlay.datapath", "(?s).*", "")],
+        "incomplete",
+    ),
     "a port fails during the confirmation": ([TORN, WRONG_NAT], *[[UNBOUND]] * 3, "topology.port.bound"),
     "a VM stops twice during the confirmation": ([TORN, WRONG_NAT], [INACTIVE], [INACTIVE], [], "healthy"),
     "two late sightings of a rewritten port": (
         [TORN, WRONG_NAT],
         [],
-        *[[edits.OUT_OF_DATAPATH, written(age)] for age in (900, 800)],
+        *[[nova_edits.OUT_OF_DATAPATH, written(age)] for age in (900, 800)],
         "incomplete",
     ),
     "a port fails in the last round of a stable cloud": ([TORN, WRONG_NAT], [], [], [UNBOUND], "incomplete"),
     "VMs keep stopping after their host's output": ([TORN, WRONG_NAT], [INACTIVE], [], [INACTIVE], "healthy"),
-    "host and NSDB agree that it is cut off": ([TORN, WRONG_NAT], [INACTIVE], [], [INACTIVE, edits.OUT_OF_DATAPATH], "incomplete"),
+    "host and NSDB agree that it is cut off": ([TORN, WRONG_NAT], [INACTIVE], [], [INACTIVE, nova_edits.OUT_OF_DATAPATH], "incomplete"),
     "a torn snapshot": ([TORN, WRONG_NAT], [], "healthy"),
     "a wrong NAT rule in a busy cloud": ([TORN, WRONG_NAT], [TORN, WRONG_NAT], "topology.translation"),
     "a gap that the next snapshot fills": (GAP, [], "healthy"),
@@ -95,13 +88,13 @@ CASES = {
     "Nova's updates do not hide a long copy": ([ON_GW1], *[[ON_GW1, written(400), in_nova("MIGRATING", "migrating")]] * 2, "vm.transit"),
     "a failed migration": ([UNBOUND], [UNBOUND, in_nova("ACTIVE")], "topology.port.bound"),
     "a VM snapshot suppresses nothing": ([UNBOUND], [UNBOUND, in_nova("ACTIVE", "image_uploading")], "topology.port.bound"),
-    "a tap waits for its VM": ([NO_DOMAIN, NO_CARRIER, edits.OUT_OF_DATAPATH, written(100)], "healthy"),
-    "its VM never came": ([NO_DOMAIN, NO_CARRIER, edits.OUT_OF_DATAPATH, written(400)], "overlay.datapath.bound_ports"),
-    "a new VM has crashed": ([edits.CRASHED, NO_CARRIER, written(100)], "vm.guest.state"),
+    "a tap waits for its VM": ([NO_DOMAIN, NO_CARRIER, nova_edits.OUT_OF_DATAPATH, written(100)], "healthy"),
+    "its VM never came": ([NO_DOMAIN, NO_CARRIER, nova_edits.OUT_OF_DATAPATH, written(400)], "overlay.datapath.bound_ports"),
+    "a new VM has crashed": ([nova_edits.CRASHED, NO_CARRIER, written(100)], "vm.guest.state"),
     "the target waits for the VM": (AWAITED, "healthy"),
     "Nova has given that up": (AWAITED, *[[*AWAITED, in_nova("ACTIVE")]] * 2, "overlay.datapath.bound_ports topology.port.bound"),
-    "libvirt migrates it": ([edits.ARRIVING, written(290)], "healthy"),
-    "that migration is stuck": ([edits.ARRIVING, written(310)], "vm.transit"),
+    "libvirt migrates it": ([nova_edits.ARRIVING, written(290)], "healthy"),
+    "that migration is stuck": ([nova_edits.ARRIVING, written(310)], "vm.transit"),
     "older: round 2 has the tap": ([no_tap(1), NO_DOMAIN], "healthy"),
     "older: round 2 has it outside the datapath": ([no_tap(1), NO_DOMAIN, NO_MASTER, written(1)], "vm.tap.name"),
     "older: stopped after collection": ([INACTIVE, no_tap(2)], "healthy"),
@@ -134,7 +127,7 @@ def test_what_counts(name, tmp_path):
 def test_confirmation_covers_only_hosts_with_unconfirmed_findings(first, hosts, tmp_path):
     plan = next_round_of(record_with(tmp_path, first))
     assert (plan and plan.hosts) == hosts
-    assert not hosts or set(plan.vm_ids) == {edits.VM_ID}
+    assert not hosts or set(plan.vm_ids) == {nova_edits.VM_ID}
 
 
 def test_the_symptoms_of_a_certain_failure_need_no_confirmation(tmp_path):

@@ -15,7 +15,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from simulator import generate, write
 
-from tests.support.nova_edits import OUT_OF_DATAPATH, READER, Edit, record_with, replaced, unresponsive
+from tests.support.edits import Edit, replaced, unresponsive
+from tests.support.nova_edits import OUT_OF_DATAPATH, READER
+from tests.support.records import record_with
 from tests.unit.controller.test_confirmation import WRONG_NAT
 
 

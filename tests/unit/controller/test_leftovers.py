@@ -16,31 +16,20 @@ from simulated_runs import SimulatedRun
 from simulator import generate, simulate, write
 from simulator.printers import flows
 
-from tests.support import nova_edits as edits
-from tests.support.nova_edits import (
-    CRASHED,
-    INACTIVE,
-    NO_CARRIER,
-    NO_DOMAIN,
-    READER,
-    STOPPED,
-    UNBOUND,
-    in_nova,
-    no_tap,
-    record_with,
-    replaced,
-    written,
-)
+from tests.support import edits, nova_edits
+from tests.support.edits import replaced
+from tests.support.nova_edits import CRASHED, INACTIVE, NO_CARRIER, NO_DOMAIN, READER, STOPPED, UNBOUND, in_nova, no_tap, written
+from tests.support.records import record_with
 from tests.unit.controller.test_confirmation import TAP_ON_GW1, TORN, WRONG_NAT, next_round_of
 
 HOUR, DAY = 3600, 86400
-UNPLUGGED = [no_tap(), edits.OUT_OF_DATAPATH, INACTIVE, written(9000)]
+UNPLUGGED = [no_tap(), nova_edits.OUT_OF_DATAPATH, INACTIVE, written(9000)]
 GONE = [*UNPLUGGED, NO_DOMAIN]
 DEAD = [*UNPLUGGED, CRASHED]
 DELETED = in_nova("DELETED", host="")
 ATTACHED_ON_GW1 = replaced("gw1", "underlay.ip_link", "<NO-CARRIER,UP> mtu 1500 state DOWN", "<UP,LOWER_UP> mtu 1500 state UP")
 NO_LIBVIRT = replaced("compute1", "vm.libvirt", "(?s).+", '{"installed":false}\n')
-FAILED_TO_START = edits.in_libvirt('"status":null,"process":"none","ended":"failed"')
+FAILED_TO_START = nova_edits.in_libvirt('"status":null,"process":"none","ended":"failed"')
 
 
 def owned_by(device_owner: str) -> edits.Edit:
@@ -63,8 +52,8 @@ def causes_of(diagnosis) -> list[str]:
 
 # The edits to the hosts and NSDB, Nova's answer, and words of the fix.
 LEFTOVERS = {
-    "deleted": (GONE, DELETED, f"openstack port delete {edits.PORT}"),
-    "deleted, and its tap is left": ([NO_DOMAIN, NO_CARRIER, edits.OUT_OF_DATAPATH, written(9000)], DELETED, "port delete"),
+    "deleted": (GONE, DELETED, f"openstack port delete {nova_edits.PORT}"),
+    "deleted, and its tap is left": ([NO_DOMAIN, NO_CARRIER, nova_edits.OUT_OF_DATAPATH, written(9000)], DELETED, "port delete"),
     "deleted in another availability zone": ([*GONE, owned_by("compute:east")], DELETED, "port delete"),
     "stopped": (GONE, in_nova("SHUTOFF"), "server start"),
     "stopped, and libvirt is in a container": ([*UNPLUGGED, NO_LIBVIRT], in_nova("SHUTOFF"), "server start"),
@@ -119,7 +108,7 @@ def test_a_vm_that_should_run_is_still_affected(name, tmp_path):
     state, nova, check = FAULTS[name]
     diagnosis = diagnosis_of(record_with(tmp_path, state, *[[*state, nova]] * 2))
     assert causes_of(diagnosis) == [check]
-    assert [vm["port"] for vm in diagnosis["causes"][0]["impact"]["vms"]] == [edits.PORT]
+    assert [vm["port"] for vm in diagnosis["causes"][0]["impact"]["vms"]] == [nova_edits.PORT]
     assert not leftover_warnings(diagnosis)
 
 

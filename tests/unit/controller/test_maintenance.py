@@ -12,9 +12,10 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.connectivity import plan_connectivity
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from real_records import real_records
 
-from tests.support.nova_edits import INACTIVE, OUT_OF_DATAPATH, PORT, STOPPED, no_tap, nodes, record_with, replaced, rewritten, unresponsive
+from tests.support.edits import replaced, rewritten, unresponsive
+from tests.support.nova_edits import INACTIVE, OUT_OF_DATAPATH, PORT, STOPPED, no_tap, nodes
+from tests.support.records import record_with, unpack
 
 COMPUTE1 = "68f0ee4d-e3e5-46ee-aa4a-4f1e90cb5b76"
 STRANGER = "7c1f52e0-94ab-4d37-8a60-3be5d90c41f2"
@@ -37,7 +38,7 @@ def diagnosed(record: Record, **manifest) -> dict:
 
 @pytest.fixture
 def drained(tmp_path) -> Record:
-    return Record.open(real_records()["nova-host-in-maintenance"].unpack(tmp_path))
+    return Record.open(unpack("nova-host-in-maintenance", tmp_path))
 
 
 def test_an_empty_host_that_is_off_only_costs_capacity(drained):
@@ -74,7 +75,7 @@ def test_an_unresponsive_host_with_bound_ports(manifest, is_green, tmp_path):
 
 
 def test_a_waiver_does_not_cover_the_last_gateway(tmp_path):
-    record = Record.open(real_records()["gateway-agent-killed"].unpack(tmp_path))
+    record = Record.open(unpack("gateway-agent-killed", tmp_path))
     assert diagnosed(record, **waived("g*"))["causes"]
 
 
@@ -132,7 +133,7 @@ def test_a_vm_whose_port_is_bound_to_a_scrapped_host_is_affected(tmp_path):
 
 
 def test_a_large_neighbour_table_may_have_forgotten_who_got_metadata(tmp_path):
-    record = Record.open(real_records()["nova-metadata-mac-replaced"].unpack(tmp_path))
+    record = Record.open(unpack("nova-metadata-mac-replaced", tmp_path))
     entries = "".join(f"192.0.2.{number} dev eth0 lladdr 02:00:00:00:00:{number:02x} STALE\n" for number in range(100, 230))
     replaced("compute1", "underlay.ip_neigh", r"\A", entries)(record)
     assert [root["subject"]["host"] for cause in diagnosed(record)["causes"] for root in cause["findings"]] == ["gw1"]

@@ -28,9 +28,11 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from msgspec.structs import replace
 from prometheus_client.parser import text_string_to_metric_families
-from real_records import ROOT, real_records
+from real_records import ROOT
 
-from tests.support.nova_edits import OUT_OF_DATAPATH, Edit, record_with, unresponsive
+from tests.support.edits import Edit, unresponsive
+from tests.support.nova_edits import OUT_OF_DATAPATH
+from tests.support.records import record_with, unpack
 from tests.support.reports.report_cases import finding, healthy_fleet
 from tests.unit.controller.test_history import no_metadata
 
@@ -75,7 +77,7 @@ def diagnosis_of(*hosts_of_causes: list[str]) -> Any:
 
 @pytest.fixture(scope="module")
 def demo(tmp_path_factory: pytest.TempPathFactory) -> Analysis:
-    return Analysis.open(real_records()["demo-broken"].unpack(tmp_path_factory.mktemp("demo")))
+    return Analysis.open(unpack("demo-broken", tmp_path_factory.mktemp("demo")))
 
 
 def test_the_metrics_of_a_real_cloud_with_two_faults(demo: Analysis) -> None:

@@ -17,15 +17,15 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.show_object import port_state
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import build_matrix
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix.outages import outages
-from real_records import real_records
 from run_states import state_of
 
 from tests.support.clouds import recorded_cloud
+from tests.support.records import unpack
 
 
 @pytest.mark.parametrize("name", ["contained-healthy", "2015.06-healthy"])
 def test_an_outage_hides_nothing_from_the_matrix(name, tmp_path):
-    topology = topology_of(Record.open(real_records()[name].unpack(tmp_path)))
+    topology = topology_of(Record.open(unpack(name, tmp_path)))
     healthy = build_matrix(topology)
     assert healthy["destinations"][0]["from_outside"]
     assert healthy["assumed_up"] == healthy["left_out"] == []
@@ -48,12 +48,12 @@ def test_an_outage_hides_nothing_from_the_matrix(name, tmp_path):
 
 
 def test_a_session_that_is_down_on_a_working_uplink_is_named(tmp_path):
-    topology = topology_of(Record.open(real_records()["2015.06-bgp-wrong-as"].unpack(tmp_path)))
+    topology = topology_of(Record.open(unpack("2015.06-bgp-wrong-as", tmp_path)))
     assert outages(topology) == ["BGP sessions (198.51.100.1)"]
 
 
 def test_the_matrix_says_what_it_leaves_out(tmp_path):
-    topology = topology_of(Record.open(real_records()["contained-healthy"].unpack(tmp_path)))
+    topology = topology_of(Record.open(unpack("contained-healthy", tmp_path)))
     for port in topology.ports.values():
         port.host_id = None
     topology.uplinks.clear()

@@ -17,7 +17,8 @@ from msgspec.structs import replace
 from simulated_runs import collect_round
 from simulator import generate, simulate, topology, write
 
-from tests.support import nova_edits as edits
+from tests.support import nova_edits
+from tests.support.records import record_with
 from tests.unit.controller.test_confirmation import OTHER_MAC, TORN, WRONG_NAT
 
 CUT_OFF = {"in_datapath": False}
@@ -96,7 +97,7 @@ def test_an_object_waits_for_a_whole_snapshot(tmp_path):
     record = write.write(cloud(CUT_OFF), tmp_path / "generated")
     confirmation = confirmation_of(record)
     plan = confirmation.plan_next_round(record, record.hosts())
-    torn = edits.record_with(tmp_path, [TORN, WRONG_NAT])
+    torn = record_with(tmp_path, [TORN, WRONG_NAT])
     of_intents = Analysis(torn).confirmation().open_problems
     confirmation.open_problems |= of_intents
     run_round(record, confirmation, cloud(CUT_OFF), plan)
@@ -106,7 +107,7 @@ def test_an_object_waits_for_a_whole_snapshot(tmp_path):
 
 @pytest.mark.parametrize(("more", "reads_part"), [([], True), ([OTHER_MAC], False), ([TORN], False)], ids=["port", "Neutron", "busy"])
 def test_a_part_is_read_only_if_it_can_settle_everything(more, reads_part, tmp_path):
-    record = edits.record_with(tmp_path, [edits.INACTIVE, *more])
+    record = record_with(tmp_path, [nova_edits.INACTIVE, *more])
     confirmation = replace(confirmation_of(record), is_preliminary=True)
     assert bool(confirmation.plan_next_round(record, record.hosts()).partial_read_ids) == reads_part
 

@@ -12,7 +12,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from run_states import state_of
 
-from tests.support.nova_edits import Edit, record_with, replaced, rewritten, unresponsive
+from tests.support.edits import Edit, replaced, rewritten, unresponsive
+from tests.support.records import record_with
 
 SERVER = "100.64.9.9"
 # On compute1: the datapath port, the VM's addresses, its router's MAC address, and its address and port after NAT.

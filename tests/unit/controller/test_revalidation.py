@@ -20,11 +20,12 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.confirm import plan_rounds
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from msgspec.structs import replace
-from real_records import real_records
 from run_states import state_of
 
+from tests.support.edits import Edit, replaced, unresponsive
 from tests.support.hosts.dumped_flows import sample_of
-from tests.support.nova_edits import Edit, nodes, record_with, replaced, unresponsive
+from tests.support.nova_edits import nodes
+from tests.support.records import record_with, unpack
 
 RECORDED = Path(__file__).parents[2] / "recorded"
 COMMAND = "overlay.flow_sample"
@@ -163,7 +164,7 @@ def test_a_disagreement_counts_only_if_it_stays(name, tmp_path):
 
 @pytest.mark.parametrize("first_idle_round", [1, 2])
 def test_a_stale_agent_is_not_healthy_once_its_client_gives_up(first_idle_round, tmp_path):
-    record = Record.open(real_records()["stale-rule-added"].unpack(tmp_path))
+    record = Record.open(unpack("stale-rule-added", tmp_path))
     for later in record.confirmation_rounds()[first_idle_round - 1 :]:
         replaced("compute1", COMMAND, r"\A15( of (?s:.*))in 7 .* drop\n", r"14\1")(later)
     verdict = Analysis(record).diagnosis["verdict"]

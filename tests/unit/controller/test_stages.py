@@ -20,8 +20,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis impor
 from run_states import state_of
 from simulator import generate, write
 
-from tests.support import nova_edits as edits
-from tests.support.nova_edits import record_with
+from tests.support import edits, nova_edits
+from tests.support.records import record_with
 from tests.unit.controller.test_confirmation import CASES, NOT_YET, RULE, TORN, WRONG_NAT, result_of
 
 VERIFYING = "verifying"
@@ -74,8 +74,8 @@ def test_the_order_changes_no_result_and_shows_no_false_cause(name, tmp_path, sc
 @pytest.mark.parametrize(
     ("snapshots", "order", "result"),
     [
-        ([[edits.OUT_OF_DATAPATH]] * 2, "confirming found verifying", "overlay.datapath.bound_ports"),
-        ([[edits.OUT_OF_DATAPATH]], "found verifying", "overlay.datapath.bound_ports"),
+        ([[nova_edits.OUT_OF_DATAPATH]] * 2, "confirming found verifying", "overlay.datapath.bound_ports"),
+        ([[nova_edits.OUT_OF_DATAPATH]], "found verifying", "overlay.datapath.bound_ports"),
         ([NOT_YET, []], "confirming verifying", "healthy"),
         ([[*NOT_YET, WRONG_NAT], [WRONG_NAT]], "confirming verifying", "topology.translation"),
         ([[*NOT_YET, TORN, WRONG_NAT], [WRONG_NAT]], "confirming verifying verifying", "topology.translation"),
@@ -125,7 +125,7 @@ def test_a_run_that_is_interrupted_while_it_verifies_is_incomplete(run, tmp_path
 
 
 def test_the_report_loads_no_topology_again_and_is_the_same(tmp_path, screen):
-    record = run_live(record_with(tmp_path, [edits.OUT_OF_DATAPATH]), screen)
+    record = run_live(record_with(tmp_path, [nova_edits.OUT_OF_DATAPATH]), screen)
     with mock.patch.object(loading, "load", side_effect=AssertionError):
         assert Analysis(record).write_reports() == []
     page = record.read_text("report.html")
@@ -157,8 +157,8 @@ def test_a_cached_verification_hides_no_fault(origin, tmp_path):
 
 
 def test_a_vm_is_not_shown_if_a_broken_node_may_explain_it(tmp_path, screen):
-    broken = edits.nodes({"kind": "Rule", "id": RULE, "set": {"malformed": True}})
-    run_live(record_with(tmp_path, [edits.OUT_OF_DATAPATH, broken]), screen)
+    broken = nova_edits.nodes({"kind": "Rule", "id": RULE, "set": {"malformed": True}})
+    run_live(record_with(tmp_path, [nova_edits.OUT_OF_DATAPATH, broken]), screen)
     assert screen == [VERIFYING]
 
 

@@ -11,7 +11,8 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
-from tests.support.nova_edits import Edit, record_with, replaced, rewritten
+from tests.support.edits import Edit, replaced, rewritten
+from tests.support.records import record_with
 
 CHECK = "underlay.packets.discarded"
 TAPS = ("tapfa8ea9d7-41", "tap9a56d4f9-e1", "tap458a3563-3d")

@@ -20,7 +20,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis impor
 from run_states import state_of
 from simulator import generate, write
 
-from tests.support.nova_edits import Edit, record_with, replaced, rewritten, unresponsive
+from tests.support.edits import Edit, replaced, rewritten, unresponsive
+from tests.support.records import record_with
 
 ROLES = Path(__file__).resolve().parents[3] / "roles"
 RECORD = "ha2-healthy-one-way"

@@ -10,7 +10,8 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails, assertion_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
-from tests.support.nova_edits import Edit, record_with, replaced, rewritten, timed_out
+from tests.support.edits import Edit, replaced, rewritten, timed_out
+from tests.support.records import record_with
 
 HEALTHY = "demo-healthy"
 NO_PROCESSES = timed_out("compute1", "agent.processes")

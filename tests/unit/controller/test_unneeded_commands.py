@@ -14,9 +14,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.planning import plan_probes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from real_records import real_records
 
-RECORDS = real_records()
+from tests.support.records import unpack
+
 LAYERS = [role for role in roles() if role not in ("underlay", "report")]
 CUSTOM_CHECK = {
     "id": "site.clock",
@@ -54,7 +54,7 @@ def results(record: Record) -> dict[str, Any]:
 @pytest.mark.parametrize("layer", LAYERS)
 @pytest.mark.parametrize("name", ["demo-broken", pytest.param("demo-healthy", marks=pytest.mark.slow)])
 def test_a_layer_finds_the_same_without_the_unneeded_commands(name: str, layer: str, tmp_path: Path) -> None:
-    record = Record.open(RECORDS[name].unpack(tmp_path))
+    record = Record.open(unpack(name, tmp_path))
     record.override_manifest({"roles": [layer, "report"], "judged_by": {}})
     expected = results(record)
     skip_unneeded(record)
@@ -87,7 +87,7 @@ def test_which_runs_skip_commands(manifest: dict[str, Any], skips: bool, tmp_pat
 
 
 def test_a_skipped_command_makes_an_analysis_of_all_layers_incomplete(tmp_path: Path) -> None:
-    record = Record.open(RECORDS["demo-healthy"].unpack(tmp_path))
+    record = Record.open(unpack("demo-healthy", tmp_path))
     assert Analysis(record).diagnosis["verdict"]["outcome"] == "healthy"
     host = record.host(record.hosts()[0])
     record.write_host_output(host.name, host.groups, 1, "complete", "", [], skipped=["underlay.ipsec"])

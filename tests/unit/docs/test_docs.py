@@ -10,6 +10,8 @@ import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.options import OPTIONS
 
+from tests.support.scenarios import schema
+
 ROOT = Path(__file__).resolve().parents[3]
 PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("roles/*/README.md")])
 IDS = [str(page.relative_to(ROOT)) for page in PAGES]
@@ -80,7 +82,7 @@ def test_each_row_of_behaviour_is_held_by_a_test() -> None:
     surprises, _heading, _fixes = (ROOT / "docs/behaviour.md").read_text().partition("\n## ")
     rows = [line for line in surprises.splitlines() if line.startswith("| ")][2:]
     tests = {name for path in (ROOT / "tests").rglob("test_*.py") for name in re.findall(r"def (test_\w+)", path.read_text())}
-    tests |= {path.parent.name for path in (ROOT / "tests/cases").glob("*/*/case.json")}
+    tests |= {name.rpartition("/")[2] for name in schema.load_all()}
     named = [re.findall(r"`([\w-]+)` \|$", row) for row in rows]
     assert len(named) > 10
     assert all(len(names) == 1 and names[0] in tests for names in named), named

@@ -13,8 +13,9 @@ from typing import NamedTuple
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import text
-from real_records import real_records
 from simulator import inject, layout, simulate, tenants, write
+
+from tests.support.records import unpack
 
 DATAPATH, SAMPLE = "overlay.datapath", "overlay.flow_sample"
 HOSTS = {"192.0.2.11": "compute1", "192.0.2.21": "gw1", "192.0.2.22": "gw2"}
@@ -79,7 +80,7 @@ def behaviour(host: Evidence) -> dict[str, object]:
 
 @pytest.mark.parametrize("record", FAULTS)
 def test_each_host_behaves_like_the_real_one(record: str, tmp_path: Path) -> None:
-    path = real_records()[record].unpack(tmp_path)
+    path = unpack(record, tmp_path)
     for host in HOSTS.values():
         outputs = text.load((path / "hosts" / host / "overlay.evidence").read_text("utf-8")).outputs
         real = with_names([output.stdout for output in outputs if output.command_id in (DATAPATH, SAMPLE)], HOSTS)

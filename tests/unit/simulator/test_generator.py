@@ -21,7 +21,7 @@ from simulator.model import Generation, Host
 from simulator.printers import flows
 from simulator.simulate import FleetState
 
-from tests.support.fleets.grading import faults_of, smallest
+from tests.support.fleets.generated import faults_of, smallest
 
 ROOT = Path(__file__).resolve().parents[3]
 GENERATIONS: tuple[Generation, ...] = ("legacy", "v5")

@@ -14,11 +14,13 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import host as host_actions
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import loaders, options
 from simulator import clutter
+from simulator.generate import fleet
 from simulator.model import Fleet, Noise
 from simulator.write import timed_out_by_chance
 
+from tests.support import ROOT
 from tests.support.fleets.cluttered import results
-from tests.support.fleets.grading import ROOT, affected_ports, diagnosed, fleet
+from tests.support.fleets.grading import affected_ports, diagnosed
 from tests.support.fleets.loss_scales import SCALES, climb, milder_steps
 
 

@@ -10,9 +10,8 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
+from simulator.generate import fleet
 from simulator.write import write
-
-from tests.support.fleets.grading import fleet
 
 NUMBERS = ("\u00b2", "1e999", "-1", "9" * 23, "NaN", "0x", "", "\u0663", "1_000", "007", "1.5.6", "null", "0")
 ADDRESSES = ("999.1.1.1", "10.0.0.1/33", "fe80::1%eth0", "::1", "10.0.0.01", "10.0.0.0/0", "host.", "-", "1.1", "ff02::1", "10.0.0.1;2")

@@ -13,7 +13,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from msgspec.structs import replace
 from run_states import state_of
 
-from tests.support.nova_edits import NO_DOMAIN, no_tap, record_with
+from tests.support.nova_edits import NO_DOMAIN, no_tap
+from tests.support.records import record_with
 
 
 @pytest.mark.parametrize(("is_replayed", "pauses_s"), [(False, [3, FLOW_LIFETIME_S + 3, 3]), (True, [])], ids=["live", "replayed"])

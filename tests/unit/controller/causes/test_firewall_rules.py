@@ -13,9 +13,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ca
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from real_records import real_records
 
 from tests.support.checks.broken_fleet import finding
+from tests.support.records import unpack
 
 IPTABLES_LIMIT = "-A INPUT -p udp -m limit --limit 1/sec -j DROP"
 NFT_LIMIT = "udp dport 6677 limit rate over 1/second counter drop"
@@ -73,7 +73,7 @@ def test_only_a_host_with_nothing_but_an_effect_is_compared() -> None:
 
 
 def test_the_rate_limit_of_a_real_record_is_shown(tmp_path: Path) -> None:
-    record = Record.open(real_records()["connectivity-udp-rate-limit"].unpack(tmp_path / "record"))
+    record = Record.open(unpack("connectivity-udp-rate-limit", tmp_path / "record"))
     [remark] = Analysis(record).diagnosis["causes"][0]["differences"]
     assert (remark["host"], remark["weight"]) == ("compute2", "remark")
     assert remark["text"].endswith("--hashlimit-name udpflood -j DROP")

@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller im
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import collection_edges
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import find
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding
-from simulator import healthy, nsdb_edits
+from simulator import healthy, output_edits
 
 from tests.support.checks.collected_hosts import CollectedHost, fleet_views
 
@@ -91,7 +91,7 @@ class Broken:
         if host in healthy.AGENTS:
             snapshot = self.evidence["a1"]["topology.nsdb", 1]
             host_id = healthy.evidence(host)["agent.host_id", 1].stdout.partition("host_uuid=")[2].strip()
-            not_alive = nsdb_edits.edited(snapshot.stdout, [{"kind": "HostAlive", "id": host_id, "remove": True}])
+            not_alive = output_edits.with_nodes(snapshot.stdout, [{"kind": "HostAlive", "id": host_id, "remove": True}])
             self.evidence["a1"]["topology.nsdb", 1] = replace(snapshot, stdout=not_alive)
 
     def findings(self) -> list[Finding]:

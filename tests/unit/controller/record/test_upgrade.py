@@ -14,7 +14,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.di
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_access import access_problem
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record, RecordError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.upgrade import upgrade_diagnosis
-from real_records import real_records
+
+from tests.support.records import unpack
 
 HOST = "api1"
 NEUTRON = "topology.neutron"
@@ -107,7 +108,7 @@ def test_facts_keep_their_names_among_the_values_of_a_finding() -> None:
 
 
 def test_an_old_diagnosis_is_upgraded_only_in_memory(tmp_path: Path) -> None:
-    path = real_records()["demo-broken"].unpack(tmp_path)
+    path = unpack("demo-broken", tmp_path)
     assert Record.open(path).stored_diagnosis()["format"] == FORMAT
     assert json.loads((path / "diagnosis.json").read_text())["format"] == 2
 

@@ -18,8 +18,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.di
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import comparison_html, html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from real_records import real_records
 
+from tests.support.records import unpack
 from tests.support.reports.report_cases import broken_fleet, healthy_fleet
 from tests.unit.controller.report.test_html import EVIL, LABELS, PROBES, evil, quote
 
@@ -61,7 +61,7 @@ def side(inputs: DiagnosisInput) -> Side:
 @pytest.mark.slow
 @pytest.mark.skipif(not CHROMIUM, reason="there is no Chromium")
 def test_what_a_person_sees(tmp_path: Path) -> None:
-    demo = Record.open(real_records()["demo-broken"].unpack(tmp_path))
+    demo = Record.open(unpack("demo-broken", tmp_path))
     Analysis(demo).write_reports()
     pages = {
         "demo": demo.read_text("report.html"),

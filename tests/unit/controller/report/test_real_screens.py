@@ -14,12 +14,13 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from real_records import real_records
+
+from tests.support.records import unpack
 
 
 @pytest.fixture
 def record_named(tmp_path):
-    return lambda name: Record.open(real_records()[name].unpack(tmp_path))
+    return lambda name: Record.open(unpack(name, tmp_path))
 
 
 @pytest.mark.parametrize(

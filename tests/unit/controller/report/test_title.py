@@ -11,8 +11,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import nova_lookup
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.texts.plain import with_short_ids
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from real_records import real_records
 
+from tests.support.records import unpack
 from tests.support.runs.nova_stand_in import openstack
 
 PORT = "4e7b5493-7453-4f43-8795-37ff1155f2a6"
@@ -63,7 +63,7 @@ def test_commands_keep_whole_ids():
 
 
 def test_nova_names_the_affected_vms_that_no_host_has_named(tmp_path, monkeypatch):
-    record = Record.open(real_records()["cloud-migration-half-done"].unpack(tmp_path))
+    record = Record.open(unpack("cloud-migration-half-done", tmp_path))
     diagnosis = Analysis(record).diagnosis
     [cause] = diagnosis["causes"]
     assert cause["title"] == "db2 runs on gw1, but its port is bound to compute1"
@@ -78,7 +78,7 @@ def test_nova_names_the_affected_vms_that_no_host_has_named(tmp_path, monkeypatc
 
 
 def test_evidence_from_the_topology_is_a_few_fields_with_names(tmp_path):
-    record = Record.open(real_records()["demo-broken"].unpack(tmp_path))
+    record = Record.open(unpack("demo-broken", tmp_path))
     Analysis(record).write_reports()
     assert "<samp>Port: host_id compute1 · interface_name tap9a56d4f9-e1 · admin_state_up true" in record.read_text("report.html")
 

@@ -20,10 +20,10 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from formats import nsdb
-from real_records import real_records
 
 from tests.support.clouds import recorded_nsdb
 from tests.support.clouds.recorded_nsdb import MODELS, in_protobuf
+from tests.support.records import unpack
 
 BY_HAND = "12 min ago, through MidoNet's API and not by Neutron"
 
@@ -93,7 +93,7 @@ def test_a_chain_that_lost_a_rule_is_named_with_its_last_change(tmp_path):
 
 @pytest.mark.parametrize(("name", "shown"), [("cloud-path-mtu-1400", set()), ("cloud-wrong-half-announced", {"edge"})])
 def test_the_screen_shows_only_the_changes_that_touch_a_cause(name, shown, tmp_path):
-    diagnosis = Analysis.open(real_records()[name].unpack(tmp_path)).diagnosis
+    diagnosis = Analysis.open(unpack(name, tmp_path)).diagnosis
     on_screen = " ".join(screen(diagnosis).split())
     assert {change["name"] for change in diagnosis["changes"] if change["text"] in on_screen} == shown
     assert "perhaps by a connectivity test" in markdown(diagnosis)

@@ -27,9 +27,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic
 from msgspec.structs import replace
-from real_records import real_records
 
 from tests.support.clouds import recorded_cloud
+from tests.support.records import unpack
 
 SNAPSHOT = lzma.decompress((recorded_cloud.RECORDED.parent / "past/ten-cuts.nsdb.txt.xz").read_bytes()).decode()
 # By time of change: whether it went through Neutron, and the value that it removed or added.
@@ -62,7 +62,7 @@ def window() -> HistoryWindow:
 
 @pytest.fixture
 def record(tmp_path) -> Record:
-    return Record.open(real_records()["past-five-faults"].unpack(tmp_path))
+    return Record.open(unpack("past-five-faults", tmp_path))
 
 
 def test_each_cut_is_named_with_its_time_and_value_and_no_harmless_change_is(window, record):

@@ -1,0 +1,101 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What holds for every scenario. A property is a function that asserts something about a run; list a new one in PROPERTIES."""
+
+from __future__ import annotations
+
+import datetime
+from collections.abc import Iterator
+from typing import Any
+
+import field_names
+import printed_commands
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.diagnosis_input import gather_input
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.findings import with_suppression
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.root_causes import find_causes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import diagnosis as build_diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.waivers import WaiverRule
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.spreadsheet import affected_csv
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis, Diagnosis
+from msgspec.structs import replace
+
+from tests.support.fleets import grading
+from tests.support.scenarios.runner import ScenarioRun
+
+
+def nothing_crashes(run: ScenarioRun) -> None:
+    assert run.diagnosis["tool_errors"] == []
+
+
+def texts_and_commands_follow_the_rules(run: ScenarioRun) -> None:
+    """Titles are short, commands can be pasted, and no sentence shows the name of a field (testbed/printed_commands.py)."""
+    assert list(printed_commands.nested_brackets(run.screen)) == []
+    if run.answer is None:
+        assert printed_commands.flaws(run.diagnosis) == []
+    else:
+        assert field_names.names_in(run.screen) == []
+
+
+def the_next_run_can_read_the_diagnosis(run: ScenarioRun) -> None:
+    run.analysis.save_diagnosis()
+    assert Record.open(run.analysis.record.path).stored_diagnosis() is not None
+
+
+def exactly_the_injected_faults_are_named(run: ScenarioRun) -> None:
+    fleet = run.scenario.base
+    if not run.is_as_generated:
+        return
+    if fleet.reported_fault:
+        assert grading.grade(fleet.reported_fault, run.injected, run.diagnosis) == fleet.reported_fault.now
+    else:
+        assert grading.compare(fleet, run.injected, run.diagnosis).problems() == []
+
+
+def every_generated_line_is_parsed(run: ScenarioRun) -> None:
+    if not run.is_as_generated:
+        return
+    for host in run.analysis.facts.hosts:
+        for subsystem, about in host.about.items():
+            assert not about["unread"], f"{subsystem} on {host.name}"
+            assert not about["crash"], f"{subsystem} on {host.name}"
+
+
+def no_suppression_hides_an_affected_vm(run: ScenarioRun) -> None:
+    """No waiver that does not accept the loss, and no host's maintenance, changes the exit code or affected.csv."""
+    if not run.is_as_generated or "affected" not in run.diagnosis["vms"]:
+        return
+    vms = run.analysis.facts.overview.vms
+    expected = affected_csv(_diagnosis_with(run.analysis)["causes"], vms)
+    for name, options in _suppressions(run.analysis):
+        diagnosis = _diagnosis_with(run.analysis, **options)
+        assert diagnosis["tool_errors"] == [], name
+        assert diagnosis["verdict"]["exceeded"], name
+        assert affected_csv(diagnosis["causes"], vms) == expected, name
+
+
+def _suppressions(analysis: Analysis) -> Iterator[tuple[str, dict[str, Any]]]:
+    """Yield a waiver of each check that has a finding, the fault's own included, and maintenance of each host."""
+    findings = [finding for results in analysis.findings.by_role.values() for finding in results.reported()]
+    places = sorted({(finding.check, finding.subject.host or "*") for finding in findings if finding.status != "unknown"})
+    for check, host in [*places, ("*", "*")]:
+        yield f"a waiver of {check} on {host}", {"waivers": [WaiverRule(check=check, host=host, reason="known", until=datetime.date.max)]}
+    for host in analysis.record.hosts():
+        yield f"maintenance of {host}", {"maintenance": [host]}
+
+
+def _diagnosis_with(analysis: Analysis, **options: Any) -> Diagnosis:
+    """Build the diagnosis with other waivers or maintenance, without evaluating the checks again."""
+    config, record = replace(analysis.config, **options), analysis.record
+    findings = with_suppression(analysis.findings, record, config)
+    return build_diagnosis(gather_input(findings, find_causes(findings, record, config), record, config))
+
+
+PROPERTIES = (
+    nothing_crashes,
+    texts_and_commands_follow_the_rules,
+    the_next_run_can_read_the_diagnosis,
+    exactly_the_injected_faults_are_named,
+    every_generated_line_is_parsed,
+    no_suppression_hides_an_affected_vm,
+)
