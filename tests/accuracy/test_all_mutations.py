@@ -9,7 +9,6 @@ import pytest
 from tests.support.clouds import mutations
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", mutations.VARIANTS)
 def test_changes_that_lose_a_connection_are_reported(name):
     cloud = mutations.cloud(name)

@@ -11,7 +11,6 @@ import pytest
 from tests.support.fleets import vm_outages
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("number", range(len(vm_outages.vms_of(vm_outages.cloud()))))
 @pytest.mark.parametrize("way", vm_outages.WAYS)
 def test_only_that_vm_is_affected(way: str, number: int, tmp_path: Path) -> None:

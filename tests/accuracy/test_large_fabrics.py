@@ -14,7 +14,6 @@ HOSTS_3000 = Fabric(racks=75, hosts=40, leaves=2, spines=8)
 LINK = Part("link", ("r2", "s1"))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("fabric", [HOSTS_300, HOSTS_3000], ids=["300", "3000"])
 def test_a_large_fabric_raises_no_false_alarm_and_finds_a_lossy_link(fabric: Fabric) -> None:
     false_alarms = sum(bool(locate(fabric, lambda _path: 0.001, seed)) for seed in range(100))

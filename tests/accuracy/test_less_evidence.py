@@ -10,15 +10,16 @@ import pytest
 
 from tests.support.fleets import less_evidence
 from tests.support.fleets.generated import GENERATIONS, faults_of
+from tests.support.fleets.rotation import in_turn
 
-pytestmark = pytest.mark.slow
+GENERATED_FAULTS = [(fault, generation) for generation in GENERATIONS for fault in faults_of(generation)]
 
 
-@pytest.mark.parametrize("name", less_evidence.real_outages())
+@pytest.mark.parametrize("name", in_turn(less_evidence.real_outages(), one_in=3))
 def test_a_real_outage(name: str, tmp_path: Path) -> None:
     assert less_evidence.flaws_of_real(name, tmp_path) == []
 
 
-@pytest.mark.parametrize(("fault", "generation"), [(fault, generation) for generation in GENERATIONS for fault in faults_of(generation)])
+@pytest.mark.parametrize(("fault", "generation"), in_turn(GENERATED_FAULTS, one_in=5))
 def test_a_generated_outage(fault: str, generation: str, tmp_path: Path) -> None:
     assert less_evidence.flaws_of_generated(fault, generation, tmp_path) == []

@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis impor
 from simulator import layout, simulate, write
 from simulator.model import STARTED, Fleet, Host
 
-pytestmark = pytest.mark.parametrize("size", [30, pytest.param(300, marks=pytest.mark.slow)])
+pytestmark = pytest.mark.parametrize("size", [30, 300])
 
 NOW = datetime.fromtimestamp(STARTED, timezone.utc)
 MAX_LINES = 60

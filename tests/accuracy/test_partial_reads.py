@@ -103,7 +103,6 @@ def questions(whole: Topology, rng: random.Random) -> tuple[list[UserQuery], lis
     return answered, [UserQuery((name(vms), goal), SERVICES[0]) for goal in refused]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("state", "most_read_whole"), [("healthy", 10), ("damaged", 100)])
 def test_the_part_gives_the_answer_of_the_whole(state: str, most_read_whole: int) -> None:
     rng = random.Random(1)
@@ -136,7 +135,6 @@ def seen_by_other_projects(whole: Topology, port: str, problems: list[Problem]) 
     return {one.subject.id for one in problems if one.sender and whole.ports[one.sender].project != whole.ports[port].project}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seed", [1, 3, 4, 5, 7, 12])  # each has shown a kind of difference
 def test_a_broken_vm_gets_the_faults_of_the_whole(seed: int) -> None:
     rng = random.Random(seed)

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from itertools import product
 from pathlib import Path
 
 import pytest
@@ -11,14 +12,13 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis impor
 from simulator.generate import fleet
 from simulator.write import write
 
+from tests.support.fleets.rotation import in_turn
 from tests.support.fleets.sliced import WAYS, gist, merged
 
 FAULTS = ("S01", "S03", "S05", "S09", "S10", "S11", "S12", "S13", "S21", "S26", "S35", "S55", "S57", "S59", "S61", "C15")
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("hosts", [60, 300])
-@pytest.mark.parametrize("fault", FAULTS)
+@pytest.mark.parametrize(("fault", "hosts"), [*product(in_turn(FAULTS, one_in=5), [300]), *product(FAULTS, [60])])
 def test_the_same_causes(tmp_path: Path, fault: str, hosts: int) -> None:
     turn = FAULTS.index(fault)
     fleet_state = fleet(hosts, ("v5", "legacy")[turn % 2], 1, (fault,))[0]

@@ -25,8 +25,6 @@ from simulator.write import StoredTopology
 
 from tests.support.fleets.grading import affected_ports
 
-pytestmark = pytest.mark.slow
-
 Diagnosis = dict[str, Any]
 HOSTS = 300
 PORTS = 2000  # of Neutron, of which about 1,100 belong to VMs
