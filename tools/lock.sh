@@ -25,7 +25,8 @@ for each in run core-2.16 core-2.18 core-2.19 connections; do lock $each 3.11; d
 for each in core-2.20 core-2.21; do lock $each 3.12; done
 lock core-2.22 3.13
 lock molecule 3.11 --constraint run.txt
-# These three share an environment.
+# These four share an environment.
 lock docs 3.11 --constraint run.txt
 lock lint 3.11 --constraint run.txt --constraint docs.txt
 lock test 3.11 --constraint docs.txt --constraint lint.txt
+lock mutants 3.11 --constraint docs.txt --constraint lint.txt --constraint test.txt
