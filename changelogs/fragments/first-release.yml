@@ -16,7 +16,23 @@ major_changes:
     works, and who has to act. Both take a project's and a VM's name. On MidoNet 5.x
     they read only the part of the topology that the question needs.
   - The playbook ``connectivity`` sends real packets through the tunnels, over a test network that it removes again.
+  - The playbook ``repair`` corrects a fault of the virtual topology on request. It acts only if it finds the fault again, and supports ``--check --diff``.
 minor_changes:
+  - In a routed underlay, ``troubleshoot`` probes many paths, and names the spine, link, leaf or uplink that loses packets.
+  - A sample of each agent's flows is replayed against the topology. An agent with a stale view is a cause, with the change that it missed.
+  - Clouds with several gateways, load balancers, VPNs, trunks and services in containers are checked, and so are clouds without Neutron.
+  - Where ZooKeeper's files can be read, a cause says what changed before it. With ``midonet_since``, ``compare``, ``trace`` and ``locate``
+    compare with an earlier time, without a record of it.
+  - Hosts in ``midonet_maintenance``, or disabled in Nova, are no fault while no VM depends on them. A waiver stops applying once its finding
+    affects a VM or stops a service, unless it has ``accept_impact``.
+  - Each cause says whether it is new, or since when it has been seen. Causes that affect most VMs come first.
+  - Fixes have the record's values filled in. Firewall fixes admit exactly the hosts that need it, with firewalld or ufw where those own the rules.
+  - The HTML report draws where each cause is and whom it affects. A matrix shows who can reach whom, and what the internet can reach.
+  - The playbook ``list_checks`` describes the checks, and the option ``midonet_checks`` runs only some of them.
+  - Every option that takes a record also takes a tar archive, and the link ``records/latest`` points to the latest one.
+  - The stdout callback ``midonet.diagnostics.json`` prints the result of any playbook as one JSON document.
+  - The controller needs the Python packages in ``meta/requirements.txt``. Hosts need none.
+  - The command ``make docs`` builds a searchable offline manual, with a reference of all playbooks, checks, modules and roles.
   - A run that is limited to some hosts, layers, checks or commands is at best ``partial``, and never ``healthy``.
   - The result of a run is also in ``diagnosis.json``, which has a JSON Schema.
   - Each diagnosis is also written as Prometheus metrics. A systemd timer and alert rules notify you once of each root cause.
