@@ -2,8 +2,8 @@
 #
 # PYTHON=…   the interpreter for the virtual environments (3.11 or newer); looked for when not given
 # MIDONET_LAB=…  which lab, when several are up side by side (default: "default")
-# ARGS=…     more arguments for ansible-playbook (demo, diagnose), pytest (quick, units) or the script (demo-real, lab, bench, same)
-# BASE=…     the commit or branch that quick, same and bench compare with
+# ARGS=…     more arguments for ansible-playbook (demo, diagnose), pytest (quick, units, pins) or the script (demo-real, lab, bench, same)
+# BASE=…     the commit or branch that quick, test, same and bench compare with, or whose tests mutants measures
 
 SHELL := /bin/sh
 .DEFAULT_GOAL := help
@@ -55,7 +55,7 @@ when_idle = $(if $(shell chrt --idle 0 echo yes 2>/dev/null),chrt --idle 0,nice 
 .PHONY: help help-all setup demo quick test test-all lint ruff density mypy imports yamllint ansible-lint changelog docs importer generated generate shellcheck sanity artefact release units units-oldest accuracy bench live kernel \
 	lab lab-stress molecule matrix setup-test farm clean FORCE
 
-first_targets := setup demo demo-real diagnose docs quick test generate release clean help-all
+first_targets := setup demo demo-real diagnose docs quick test pins generate release clean help-all
 describe = sed -n "s/^\($(1)\):.*\#\# /\1|/p" Makefile | awk -F'|' '{ printf "  make %-14s %s\n", $$1, $$2 }'
 
 help: ## list the targets that a newcomer needs
@@ -87,21 +87,31 @@ demo-real: setup ## diagnose a record of a cloud with real MidoNet agents (RECOR
 quick: ruff ## ruff, and the tests of the files that differ from BASE (default: main), committed or not
 	@.venv/bin/python tools/quick.py $(or $(BASE),main) $(side_by_side) $(ARGS)
 
-test: .venv/.lint ## the quick linters, the quick tests, the real records and each playbook once (no root)
-	@$(MAKE) -j2 -k $(sync) $(quick_linters)
-	@$(MAKE) units waiting=1 ARGS='-m "not slow"'
+test: .venv/.lint ## the quick linters, the unit tests, a sample of the scenarios and each playbook once (no root)
+	@$(MAKE) -j2 -k $(sync) $(quick_linters) dense_files="$(changed_plugins)"
+	@$(MAKE) units waiting=0 ARGS='-m "unit or representative" tests/unit tests/scenarios tests/playbooks'
 
+times := .cache/gate-times
+timed = $(addprefix timed-,$(1))
+
+test-all: setup-test ## the gate: all linters and tests, with sanity, the tarball, molecule, the oldest ansible-core, kernel, and as root live
+	@rm -f $(times)
+	@tools/timed.sh $(times) "the whole gate" $(MAKE) gate-parts; code=$$?; echo "The parts of the gate, some side by side:"; cat $(times); exit $$code
+
+# Sanity and the tarball each run with one ansible-core here, and with all in `make matrix`.
 # The live tests mostly wait, but have deadlines. So the linters beside them get only the processor time that nothing else wants.
-# Without -o, make would wait for .venv-oldest again and start the long sanity-oldest last.
-test-all: setup-test ## all linters and tests: also the slow ones, sanity, the tarball, molecule, the oldest ansible-core, kernel, and as root live
-	@$(MAKE) -j2 -k $(sync) kernel $(quick_linters) artefact molecule
-	@$(MAKE) units
-	@$(MAKE) units-oldest
-	@$(MAKE) -j2 -k $(sync) live lint-when-idle
+.PHONY: gate-parts lint-when-idle
+gate-parts:
+	@$(MAKE) -j2 -k $(sync) $(call timed,kernel $(quick_linters) artefact-oldest molecule)
+	@$(MAKE) timed-units ARGS=--durations=15
+	@$(MAKE) timed-units-oldest
+	@$(MAKE) -j2 -k $(sync) timed-live lint-when-idle
 
-.PHONY: lint-when-idle
 lint-when-idle:
-	@$(when_idle) $(MAKE) -j2 -k $(sync) -o .venv-oldest sanity $(slow_linters)
+	@$(when_idle) $(MAKE) -j2 -k $(sync) $(call timed,sanity-newest $(slow_linters))
+
+timed-%: FORCE
+	@tools/timed.sh $(times) $* $(MAKE) $*
 
 lint: $(quick_linters) $(slow_linters) ## run all linters (each also has its own target)
 
@@ -109,9 +119,13 @@ ruff: .venv/.lint ## lint Python
 	.venv/bin/ruff check .
 
 # radon counts every and, or and clause of a comprehension, which ruff does not.
+# It is slow, so `make test` gives it only the files that differ from BASE, or all if git cannot tell.
+dense_files := plugins
+changed_plugins = $(shell git diff --name-only --diff-filter=d --merge-base $(or $(BASE),main) -- 'plugins/*.py' 2>/dev/null || echo plugins; \
+	git ls-files --others --exclude-standard -- 'plugins/*.py' 2>/dev/null)
 density: .venv/.lint ## allow no nested conditional expression, and no function with a complexity above 15
 	.venv/bin/ast-grep scan --rule tools/nested_conditionals.yml plugins
-	.venv/bin/flake8 --isolated --select R701 --radon-max-cc 15 plugins
+	$(if $(dense_files),.venv/bin/flake8 --isolated --select R701 --radon-max-cc 15 $(dense_files))
 
 mypy: .venv/.lint ## run strict type checks
 	MYPYPATH=.build .venv/bin/mypy
@@ -176,8 +190,23 @@ artefact-newest: .venv/.run
 artefact-oldest: .venv/.run
 	tools/artefact.sh "$$(cat .cache/python)" requirements/core-$(oldest).txt
 
-units: .venv/.lint ## all unit and playbook tests, also the slow ones (ARGS="tests/unit/host -k ip_link" selects some)
+units: .venv/.lint ## all tests but live, kernel and accuracy (ARGS="tests/unit/host -k ip_link" selects some)
 	.venv/bin/python -m pytest $(side_by_side) $(ARGS)
+
+.PHONY: evidence pins coverage mutants
+evidence: .venv/.lint ## unpack the base of a scenario, and list the files with its commands' output (RECORD=demo-healthy, or lab)
+	@rm -rf .cache/evidence
+	@PYTHONPATH=.:.build:testbed:tools .venv/bin/python -c 'from tests.support import records; records.copy("$(RECORD)", ".cache/evidence")'
+	@ls .cache/evidence/hosts/*/*.evidence
+
+pins: .venv/.lint ## rewrite the pinned verdicts of the scenarios; review their diff (ARGS="-k firewalls/" selects some)
+	.venv/bin/python -m pytest $(side_by_side) tests/scenarios --regen-all $(ARGS)
+
+coverage: .venv/.lint ## run make units, and list the lines of plugins/ that no test reaches in its own process (.cache/coverage)
+	@$(MAKE) units ARGS='--cov --cov-report=html:.cache/coverage --cov-report=term:skip-covered $(ARGS)'
+
+mutants: .venv/.mutants ## count the mutants of a seeded sample that the tests of a commit kill (BASE=HEAD; long)
+	@.venv/bin/python tools/mutants/run.py $(or $(BASE),HEAD) $(ARGS)
 
 # The only tests whose outcome can depend on the version of Ansible: `make imports` keeps it out of all other packages.
 meets_ansible := tests/unit/controller/actions tests/unit/controller/report/test_html.py tests/unit/modules tests/playbooks
@@ -185,8 +214,11 @@ meets_ansible := tests/unit/controller/actions tests/unit/controller/report/test
 units-oldest: .venv-oldest ## the tests that depend on Ansible, with the oldest ansible-core
 	.venv-$(oldest)/bin/python -m pytest $(side_by_side) -m "not newest_only" $(meets_ansible) $(ARGS)
 
-accuracy: .venv/.lint ## check the diagnosis of generated fleets with known faults, up to 300 hosts (long; ARGS="-m 'not slow'" is shorter)
-	.venv/bin/python -m pytest -n auto -p no:cacheprovider tests/accuracy $(ARGS)
+# By default the day's number, so that daily runs take turns with the long sweeps.
+SEED := $(shell echo $$(($$(date +%s) / 86400)))
+accuracy: .venv/.lint ## check the diagnosis of larger fleets, with less evidence, more loss and more clutter (long; SEED= repeats a run)
+	@echo "accuracy: the long sweeps are rotated with SEED=$(SEED)"
+	ACCURACY_SEED=$(SEED) .venv/bin/python -m pytest -n auto --dist worksteal --durations=15 -p no:cacheprovider tests/accuracy $(ARGS)
 
 .PHONY: same
 same: .venv/.lint ## compare facts, diagnoses and traces with those of another commit (BASE=main; ARGS="--only records" is the quick part)
@@ -194,7 +226,7 @@ same: .venv/.lint ## compare facts, diagnoses and traces with those of another c
 
 .PHONY: accuracy-page
 accuracy-page: .venv/.lint ## update docs/internals/accuracy.md from generated fleets of 14 to 3,000 hosts (about ten minutes)
-	.venv/bin/python tests/accuracy/accuracy_page.py
+	PYTHONPATH=.:.build:testbed:tools .venv/bin/python tests/accuracy/accuracy_page.py
 
 # NAME is a script in benchmarks/; docs/internals/performance.md lists them. Only flow_reducer needs .venv-bench, for TextFSM.
 NAME := commands
@@ -209,7 +241,7 @@ live: .venv/.lint .venv-molecule/.made ## run the quick tests that need root and
 ifeq (,$(SUITE))
 	@tools/live.sh .venv
 else
-	.venv/bin/python -m pytest -v -rs -m "slow or not slow" tests/live/$(SUITE) $(ARGS)
+	.venv/bin/python -m pytest -v -rs tests/live/$(SUITE) $(ARGS)
 endif
 
 kernel: .venv/.lint ## prove on a real kernel that reading changes nothing (needs Debian's user-mode-linux, but not root)
@@ -275,6 +307,10 @@ farm: FORCE
 # The tests import the manual's builder.
 .venv/.lint: .venv/.docs requirements/test.txt requirements/lint.txt
 	@tools/venv.sh .venv "$$(cat .cache/python)" requirements/run.txt requirements/test.txt requirements/lint.txt
+	@touch $@
+
+.venv/.mutants: .venv/.lint requirements/mutants.txt
+	@tools/venv.sh .venv "$$(cat .cache/python)" requirements/mutants.txt
 	@touch $@
 
 .venv-molecule/.made: .venv/.run requirements/molecule.txt

@@ -3,7 +3,6 @@
 import gc
 import json
 import time
-from collections import Counter
 from importlib import import_module
 
 import pytest
@@ -29,25 +28,16 @@ settings.load_profile("quick")
 # Hypothesis would search all our modules for constants to try. That takes seconds, and any edit would change the examples.
 providers._get_local_constants = lambda: providers._local_constants
 
-_SWEEP_STEP = 10
 _COLLECTION_INTERVAL_S = 45  # of processor time
 _LAST_COLLECTION = pytest.StashKey[float]()
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
-    """Mark tests that repeat a quicker one as slow: most cases of a sweep, additional shells and additional Ansible runs."""
-    cases_seen: Counter[object] = Counter()
+    """Mark the unit tests, so that make test can select them together with the representatives of other tiers."""
     for item in items:
-        if item.nodeid.startswith("tests/live/"):  # there, slow tests are not even run by make test-all
-            continue
-        parameters = item.callspec.params if hasattr(item, "callspec") else {}
-        is_further_case = item.get_closest_marker("sweep") and cases_seen[item.function] % _SWEEP_STEP != 0
-        is_further_shell = parameters.get("shell", "dash") != "dash"
-        is_further_start = "ansible" in item.fixturenames and not item.get_closest_marker("representative")
-        if is_further_case or is_further_shell or is_further_start:
-            item.add_marker("slow")
-        cases_seen[item.function] += 1
+        if item.nodeid.startswith("tests/unit/"):
+            item.add_marker("unit")
 
 
 def _assert_agreement(causes: list, functions: list) -> None:
