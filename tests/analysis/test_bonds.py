@@ -19,6 +19,7 @@ BOND_CHECKS = [check for check in checks.load_checks([UNDERLAY]) if check.defini
 
 DEGRADED = {"underlay.link.bond": "warn"}
 UNBUNDLED = {"underlay.link.aggregation": "warn"}
+# By the name of the recorded status, the checks that do not pass.
 EXPECTED = {
     "healthy": {},
     "healthy-not-root": {},
@@ -48,26 +49,29 @@ def facts_with_bond(status: str) -> facts.HostFacts:
     """Return the facts of host c1 an hour after boot, with the recorded bond as its tunnel interface."""
     number = re.findall(r"Slave Interface: e(\d+)", status)[0]
     links = (BONDS / "ip-link.txt").read_text()
-    recorded = "".join(re.findall(rf"^\d+: (?:e{number}[ab]@|bond{number}:).*\n(?: .*\n)*", links, re.MULTILINE))
+    bond_and_members = "".join(re.findall(rf"^\d+: (?:e{number}[ab]@|bond{number}:).*\n(?: .*\n)*", links, re.MULTILINE))
     evidence = healthy.evidence("c1")
     for key, output in evidence.items():
         text = output.stdout
-        if output.command_id == "underlay.ip_link" and recorded:
-            text = re.sub(r"(?m)^\d+: eth1: .*\n(?: .*\n)*", "", text) + recorded.replace(f"bond{number}", "eth1")
+        if output.command_id == "underlay.ip_link" and bond_and_members:
+            without_eth1 = re.sub(r"(?m)^\d+: eth1: .*\n(?: .*\n)*", "", text)
+            text = without_eth1 + bond_and_members.replace(f"bond{number}", "eth1")
         elif output.command_id == "underlay.resources":
             text += f"### bond eth1\n{status}"
         elif output.command_id == "underlay.system":
-            text = re.sub(r"(?m)^[\d.]+ [\d.]+$", "3600.00 3000.00", text)
+            text = re.sub(r"(?m)^[\d.]+ [\d.]+$", "3600.00 3000.00", text)  # the uptime
         evidence[key] = replace(output, stdout=text)
     return CollectedHost(evidence, healthy.host("c1"))
 
 
 @pytest.mark.parametrize("name", EXPECTED)
-def test_a_real_bond(name: str) -> None:
-    hosts = [facts_with_bond((BONDS / f"{name}.txt").read_text())]
-    findings = checks.evaluate(BOND_CHECKS, hosts, fleet_views([*hosts, CollectedHost(healthy.evidence("a1"), healthy.host("a1"))]))
-    assert {finding.check: finding.status for finding in findings if finding.status not in ("pass", "skipped")} == EXPECTED[name]
+def test_a_recorded_bond_gets_its_expected_findings(name: str) -> None:
+    host = facts_with_bond((BONDS / f"{name}.txt").read_text())
+    api_host = CollectedHost(healthy.evidence("a1"), healthy.host("a1"))  # its topology shows which interface has the tunnels
+    findings = checks.evaluate(BOND_CHECKS, [host], fleet_views([host, api_host]))
+    not_passed = {finding.check: finding.status for finding in findings if finding.status not in ("pass", "skipped")}
+    assert not_passed == EXPECTED[name]
 
 
-def test_every_recorded_bond_is_tried() -> None:
+def test_every_recorded_bond_has_an_expectation() -> None:
     assert {path.stem for path in BONDS.glob("*.txt")} == {*EXPECTED, "ip-link"}

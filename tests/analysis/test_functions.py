@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import re
 from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree
@@ -17,139 +16,158 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from run_states import state_of
 
-from tests.support.records import unpack
+from tests.support.analyses import diagnose, function_named, outcome_of
+from tests.support.edits import ChangeOutput, Edit, replaced
+from tests.support.records import record_with
 
 
-def opened(name: str, directory: Path, **manifest: Any) -> Record:
-    record = Record.open(unpack(f"cloud-{name}", directory / name))
+def real_record(name: str, directory: Path, *edits: Edit, **manifest: Any) -> Record:
+    """Return a copy of a real record, with these edits and changes to its manifest."""
+    record = record_with(directory / name, edits, name=name)
     record.update_manifest(manifest)
     return record
 
 
-def edit(record: Record, file: str, pattern: str, replacement: str) -> Record:
-    path = record.path / "hosts" / f"{file}.evidence"
-    text, count = re.subn(pattern, replacement, path.read_text("utf-8"))
-    assert count
-    path.write_text(text, "utf-8")
-    return record
+def without_bgp_routes(record: Record) -> None:
+    """Remove the evidence that the gateway announces its networks, which external connectivity needs."""
+    record.forget_outputs("gw1", ["bgp.routes"])
 
 
-def without(record: Record, host: str, command: str) -> Record:
-    """Remove a command's output from a host's evidence."""
-    return edit(record, f"{host}/{command.partition('.')[0]}", rf"(?ms)^==== {command} .*?(?=^====)", "")
-
-
-def states(diagnosis: dict[str, Any]) -> dict[str, str]:
-    return {function["name"]: function["state"] for function in diagnosis["functions"]}
-
-
-@pytest.mark.parametrize(("name", "outcome"), [("healthy", "incomplete"), ("healthy-connectivity", "healthy")])
-def test_a_required_function_must_be_seen_working(name, outcome, tmp_path):
-    record = opened(name, tmp_path, require=["changes"], accept_incomplete=True)
+@pytest.mark.parametrize(
+    ("name", "outcome", "failed_test_cases"),
+    [("cloud-healthy", "incomplete", ["verdict", "changes"]), ("cloud-healthy-connectivity", "healthy", [])],
+)
+def test_a_required_function_must_be_seen_working_even_if_gaps_are_accepted(name, outcome, failed_test_cases, tmp_path):
+    """Only the connectivity test shows that changes can be made."""
+    record = real_record(name, tmp_path, require=["changes"], accept_incomplete=True)
     analysis = Analysis(record)
-    diagnosis = analysis.save_diagnosis()
-    assert (diagnosis["verdict"]["outcome"], diagnosis["verdict"]["exceeded"]) == (outcome, outcome != "healthy")
+    assert outcome_of(analysis.diagnosis) == outcome
+    assert analysis.diagnosis["verdict"]["exceeded"] == (outcome != "healthy")
+
     assert analysis.write_reports() == []
-    failed = [case.get("name") for case in ElementTree.parse(record.path / "junit.xml").findall(".//testcase[failure]")]
-    assert failed == ([] if outcome == "healthy" else ["verdict", "changes"])
-    assert all("making changes" in (record.path / file).read_text() for file in ("report.html", "report.md", "screen.txt"))
+    junit = ElementTree.parse(record.path / "junit.xml")
+    assert [case.get("name") for case in junit.findall(".//testcase[failure]")] == failed_test_cases
+    for report in ("report.html", "report.md", "screen.txt"):
+        assert "making changes" in record.read_text(report)
 
 
-def test_a_wait_ends_without_what_only_the_later_test_can_show(tmp_path):
-    record = opened("healthy-smoke", tmp_path, connectivity=True, require=["changes"])
-    assert _diagnosis_so_far(state_of(record))["verdict"]["outcome"] == "healthy"
+def test_waiting_for_a_healthy_cloud_does_not_require_a_function_that_only_the_later_connectivity_test_shows(tmp_path):
+    record = real_record("cloud-healthy-smoke", tmp_path, connectivity=True, require=["changes"])
+    assert outcome_of(_diagnosis_so_far(state_of(record))) == "healthy"
 
 
 def test_a_function_whose_check_could_not_run_is_unknown_and_says_how_to_find_out(tmp_path):
-    diagnosis = Analysis(without(opened("healthy", tmp_path), "gw1", "bgp.routes")).save_diagnosis()
-    [unknown] = [function for function in diagnosis["functions"] if function["state"] == "unknown"]
-    assert (unknown["name"], unknown["hosts"], diagnosis["verdict"]["outcome"]) == ("outside", ["gw1"], "incomplete")
+    diagnosis = diagnose(real_record("cloud-healthy", tmp_path, without_bgp_routes))
+    assert outcome_of(diagnosis) == "incomplete"
+    [unknown] = (function for function in diagnosis["functions"] if function["state"] == "unknown")
+    assert unknown["name"] == "outside"
+    assert unknown["hosts"] == ["gw1"]
     assert unknown["fix"]
 
 
-def test_layers_that_were_not_chosen_leave_functions_out(tmp_path):
-    diagnosis = Analysis(opened("healthy", tmp_path, roles=["underlay", "report"])).save_diagnosis()
-    assert (set(states(diagnosis).values()), diagnosis["verdict"]["outcome"]) == ({"left_out"}, "partial")
+def test_a_run_of_the_underlay_alone_leaves_all_functions_out(tmp_path):
+    diagnosis = diagnose(real_record("cloud-healthy", tmp_path, roles=["underlay", "report"]))
+    assert {function["state"] for function in diagnosis["functions"]} == {"left_out"}
+    assert outcome_of(diagnosis) == "partial"
 
 
 def test_a_waived_failure_is_named_beside_its_function(tmp_path):
-    waiver = {
-        "check": "topology.promises",
-        "subject": "router edge",
-        "accept_impact": True,
-        "reason": "static routes",
-        "until": "2999-01-01",
-    }
-    diagnosis = Analysis(opened("nothing-announced", tmp_path, waivers=[waiver])).save_diagnosis()
+    waiver = {"check": "topology.promises", "subject": "router edge", "accept_impact": True, "reason": "static", "until": "2999-01-01"}
+    diagnosis = diagnose(real_record("cloud-nothing-announced", tmp_path, waivers=[waiver]))
     assert [function["name"] for function in diagnosis["functions"] if "1 failure waived" in function["detail"]] == ["outside"]
 
 
-def test_two_refusals_break_no_metadata_that_another_host_serves(tmp_path):
-    record = edit(opened("metadata-secret-differs", tmp_path), "gw1/agent", "status of 403", "status of 404")
-    assert states(Analysis(record).save_diagnosis())["metadata"] == "not_tested"
-    edit(record, "compute1/agent", r"(?m)^(.*status of 403.*\n)", r"\1\1")
-    record = Analysis.open(record.path).record
-    assert states(Analysis(record).save_diagnosis())["metadata"] == "broken"
-    edit(record, "gw1/underlay", r"(?s)(underlay.ip_link round=2 .*? metadata: .*?RX:[^\n]*\n +\d+ +)", r"\g<1>9")
-    assert states(Analysis.open(record.path).save_diagnosis())["metadata"] == "not_tested"
+# In the real record, Nova has refused two metadata requests from compute1, and some from gw1.
+NONE_REFUSED_ON_GW1 = replaced("gw1", "agent.*", "status of 403", "status of 404")
+TWICE_AS_MANY_ON_COMPUTE1 = replaced("compute1", "agent.*", r"^(.*status of 403.*\n)", r"\1\1")
+GW1_SERVES_REQUESTS = replaced("gw1", "underlay.ip_link", r"(?s)( metadata: .*?RX:[^\n]*\n +\d+ +)", r"\g<1>9", rounds=[2])
 
 
-def metrics(minute: int, received: int, processed: int, dropped: int) -> str:
+@pytest.mark.parametrize(
+    ("edits", "state"),
+    [
+        pytest.param([], "not_tested", id="two refusals"),
+        pytest.param([TWICE_AS_MANY_ON_COMPUTE1], "broken", id="four refusals"),
+        pytest.param([TWICE_AS_MANY_ON_COMPUTE1, GW1_SERVES_REQUESTS], "not_tested", id="four refusals, while gw1 serves requests"),
+    ],
+)
+def test_refusals_on_one_host_break_metadata_only_if_they_are_many_and_no_other_host_serves_it(edits, state, tmp_path):
+    diagnosis = diagnose(real_record("cloud-metadata-secret-differs", tmp_path, NONE_REFUSED_ON_GW1, *edits))
+    assert function_named("metadata", diagnosis)["state"] == state
+
+
+def metrics_at(minute: int, received: int, processed: int, dropped: int) -> str:
+    """Return the lines in which compute1's agent logs its packet counters."""
     counts = {"NetlinkMeter.notifications": received, "worker-0.packetsProcessed": processed, "worker-0.packetsDropped": dropped}
     return "".join(f"2026.12.29 05:{minute}:15.400 compute1 - type=METER, name={name}, count={count}\n" for name, count in counts.items())
 
 
 @pytest.mark.parametrize(
-    ("later", "outcome", "words"),
+    ("received", "processed", "dropped", "outcome", "title"),
     [
-        pytest.param(metrics(42, 600, 500, 0), "faults", ["processed none of the 100"], id="stalled"),
-        pytest.param(metrics(42, 600, 500, 100), "faults", ["drops every new packet"], id="gives-up"),
-        pytest.param(metrics(42, 600, 600, 0), "healthy", [], id="packets-need-no-flow"),
-        pytest.param(metrics(42, 500, 500, 0), "incomplete", [], id="hung-or-idle-until-the-run"),
-        pytest.param(metrics(42, 100, 0, 0), "healthy", [], id="restarted"),
+        pytest.param(600, 500, 0, "faults", "processed none of the 100", id="stalled"),
+        pytest.param(600, 500, 100, "faults", "drops every new packet", id="gives every packet up"),
+        pytest.param(600, 600, 0, "healthy", None, id="the packets need no flow"),
+        pytest.param(500, 500, 0, "incomplete", None, id="hung, or idle until the run"),
+        pytest.param(100, 0, 0, "healthy", None, id="restarted"),
     ],
 )
-def test_the_metrics_decide_where_the_datapath_shows_no_result(later, outcome, words, tmp_path):
-    record = edit(opened("agent-handles-no-packets", tmp_path), "compute1/overlay", " to 33 ", " to 1 ")
-    edit(record, "compute1/agent", r"(?ms)(^==== agent.metrics [^\n]*\n[^\n]*\n).*?(?=^====)", rf"\g<1>{metrics(41, 500, 500, 0)}{later}")
-    diagnosis = Analysis(record).save_diagnosis()
-    assert diagnosis["verdict"]["outcome"] == outcome
-    assert all(expected in cause["title"] for expected, cause in zip(words, diagnosis["causes"], strict=True))
+def test_the_metrics_decide_where_the_datapath_shows_no_result(received, processed, dropped, outcome, title, tmp_path):
+    """A minute before these counters, the agent had received and processed 500 packets."""
+    logged = metrics_at(41, received=500, processed=500, dropped=0) + metrics_at(42, received, processed, dropped)
+    after_first_line = replaced("compute1", "agent.metrics", r"(?s)\A([^\n]*\n).*", rf"\g<1>{logged}")
+    few_tunnel_packets = ChangeOutput(hosts=["compute1"], command="overlay.*", replace=[(" to 33 ", " to 1 ")])
+
+    diagnosis = diagnose(real_record("cloud-agent-handles-no-packets", tmp_path, after_first_line, few_tunnel_packets))
+    assert outcome_of(diagnosis) == outcome
+    assert [title in cause["title"] for cause in diagnosis["causes"]] == ([True] if title else [])
 
 
-def test_compare_passes_on_the_healthy_cloud(tmp_path):
-    comparison = compare_records(opened("healthy-connectivity", tmp_path), opened("healthy", tmp_path))
+@pytest.mark.parametrize("name", ["2015.06-healthy", "healthy"])
+def test_an_edge_without_neutron_must_announce_something_too(name, tmp_path):
+    no_networks = replaced("nsdb1", "topology.*", r"(?s)(### \S+/(?:ad_routes|bgp_networks)\n.*?\n\n)\[.*?\]", r"\1[]")
+    diagnosis = diagnose(real_record(name, tmp_path, no_networks))
+    [cause] = diagnosis["causes"]
+    assert "announces no network" in cause["title"]
+    assert function_named("outside", diagnosis)["state"] == "broken"
+
+
+# ---- comparing two runs
+
+
+@pytest.fixture(scope="module")
+def healthy(tmp_path_factory) -> Record:
+    """Return the healthy cloud, with its findings saved so that each comparison can reuse them."""
+    record = real_record("cloud-healthy", tmp_path_factory.mktemp("healthy"))
+    Analysis(record).save_findings()
+    return record
+
+
+def test_compare_passes_two_runs_of_the_healthy_cloud(healthy, tmp_path):
+    comparison = compare_records(real_record("cloud-healthy-connectivity", tmp_path), healthy)
     assert comparison["verdict"] == {"threshold": "fail", "exceeded": False, "gaps": []}
 
 
-def test_compare_names_the_connections_that_an_announcement_took_along(tmp_path):
-    comparison = compare_records(opened("healthy", tmp_path), opened("nothing-announced", tmp_path))
-    changes = comparison["connections"]["changes"]
-    assert {(change["kind"], "no longer announces 203.0.113.0/24" in change["reason"]) for change in changes} == {("lost", True)}
+def test_compare_names_the_connections_that_are_lost_with_an_announcement(healthy, tmp_path):
+    changes = compare_records(healthy, real_record("cloud-nothing-announced", tmp_path))["connections"]["changes"]
+    assert {change["kind"] for change in changes} == {"lost"}
+    assert all("no longer announces 203.0.113.0/24" in change["reason"] for change in changes)
     assert {"external hosts", "db1"} <= {source["name"] for change in changes for source in change["sources"]}
 
 
-@pytest.mark.parametrize("accepted", [False, True])
-def test_compare_does_not_pass_a_function_that_has_become_unknown(accepted, tmp_path):
-    after = without(opened("healthy-readme", tmp_path, accept_incomplete=accepted), "gw1", "bgp.routes")
-    comparison = compare_records(opened("healthy", tmp_path), after)
-    assert comparison["verdict"]["exceeded"] is not accepted
+@pytest.mark.parametrize(("accept_incomplete", "fails"), [(False, True), (True, False)])
+def test_compare_never_calls_a_function_ok_that_has_become_unknown(accept_incomplete, fails, healthy, tmp_path):
+    after = real_record("cloud-healthy-readme", tmp_path, without_bgp_routes, accept_incomplete=accept_incomplete)
+    comparison = compare_records(healthy, after)
+    assert comparison["verdict"]["exceeded"] is fails
     assert "external connectivity: not tested before, unknown now" in comparison_screen(comparison)
     assert " ok " not in comparison_screen(comparison)
 
 
 def test_compare_does_not_pass_a_topology_that_was_cut_both_times(tmp_path):
-    last_nodes = r"(?m)^.*\n### changes\n(?:\[.*\n)*"
-    sides = (edit(opened(name, tmp_path), "controller/topology", last_nodes, "") for name in ("healthy", "healthy-readme"))
-    verdict = compare_records(*sides)["verdict"]
+    without_last_nodes = replaced("controller", "topology.nsdb", r"^.*\n### changes\n(?:\[.*\n)*", "")
+    before = real_record("cloud-healthy", tmp_path, without_last_nodes)
+    after = real_record("cloud-healthy-readme", tmp_path, without_last_nodes)
+    verdict = compare_records(before, after)["verdict"]
     assert verdict["exceeded"]
     assert any("in the earlier run" in gap for gap in verdict["gaps"])
-
-
-@pytest.mark.parametrize("name", ["2015.06-healthy", "healthy"])
-def test_an_edge_without_neutron_must_announce_something_too(name, tmp_path):
-    record = Record.open(unpack(name, tmp_path))
-    edit(record, "nsdb1/topology", r"(?s)(### \S+/(?:ad_routes|bgp_networks)\n.*?\n\n)\[.*?\]", r"\1[]")
-    diagnosis = Analysis(record).save_diagnosis()
-    assert ["announces no network" in cause["title"] for cause in diagnosis["causes"]] == [True]
-    assert states(diagnosis)["outside"] == "broken"

@@ -1,12 +1,11 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Break each remote probe on the healthy fleet, while the run cannot log in to the probed hosts."""
+"""Our own query of a server fails on the lab's healthy fleet, or the run cannot log in. See also ../scenarios/failed-probes.yml."""
 
 from __future__ import annotations
 
-import shutil
 from pathlib import Path
-from typing import Any
+from typing import NamedTuple
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
@@ -15,147 +14,130 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.planning import plan_probes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
-from tests.cases.test_cases import HERE, Fleets, fleets, write_record  # noqa: F401, a fixture
+from tests.support.analyses import checks_of_causes, diagnose
+from tests.support.edits import ChangeOutput, Edit, Unreachable, replaced
+from tests.support.records import LAB, record_with
 
-WORDS = [f"zookeeper.{word}" for word in ("ruok", "srvr", "mntr", "isro", "cons", "conf")]
-SILENCE = {"regex": [["(?s).+", ""]], "state": "failed", "rc": 1}
+FOUR_LETTER_WORDS = [f"zookeeper.{word}" for word in ("ruok", "srvr", "mntr", "isro", "cons", "conf")]
 AGENTS = ["compute1", "compute2", "compute3", "compute4", "compute5", "compute6", "gw1", "gw2"]
-NOBODY_REACHES_CAS1 = {"hosts": AGENTS, "item": "nsdb.cassandra_connect", "replace": [["1.16 9042 open", "1.16 9042 timeout"]]}
-# By host: the commands to break, the remote probe that follows, and the check. zk2 has no clients.
-PROBES = {
-    "zk2": (WORDS, "zookeeper@172.16.2.12:2181", "zookeeper.ruok"),
-    "cas1": (["cassandra.native_handshake"], "cassandra@172.16.1.16:9042", "cassandra.native_port"),
-    "api1": (["api.http", "topology.rest"], "api@172.16.1.21:8181", "api.http"),
-}
+WRONG_PASSWORD = "sudo: the password is wrong"
 
 
-@pytest.fixture
-def edited(tmp_path: Path, fleets: Fleets) -> Any:  # noqa: F811
-    def write(*edits: dict[str, Any], confirmation_rounds: int = 0) -> Record:
-        write_record(HERE, {"base": "healthy", "looks": confirmation_rounds, "edits": edits}, tmp_path / "record", fleets)
-        return Record.open(tmp_path / "record")
-
-    return write
+class Server(NamedTuple):
+    host: str
+    queries: list[str]  # the commands with which the run queries it on its own host
+    remote_probe: str  # what a client probes if those fail
+    check: str  # which fails if it is down
 
 
-def silenced(host: str, command_ids: list[str]) -> list[dict[str, Any]]:
-    return [{"hosts": [host], "item": command_id, **SILENCE} for command_id in command_ids]
+ZK2 = Server("zk2", FOUR_LETTER_WORDS, "zookeeper@172.16.2.12:2181", "zookeeper.ruok")  # it has no clients
+ZK3 = Server("zk3", FOUR_LETTER_WORDS, "zookeeper@172.16.2.13:2181", "zookeeper.ruok")
+CAS1 = Server("cas1", ["cassandra.native_handshake"], "cassandra@172.16.1.16:9042", "cassandra.native_port")
+API1 = Server("api1", ["api.http", "topology.rest"], "api@172.16.1.21:8181", "api.http")
+each_kind_of_server = pytest.mark.parametrize("server", [ZK2, CAS1, API1], ids=lambda server: server.host)
 
 
-def causes(diagnosis: Any) -> list[str]:
-    return [finding["check"] for cause in diagnosis["causes"] for finding in cause["findings"]]
+def lab_with(directory: Path, *readings: list[Edit]) -> Record:
+    """Return the lab's healthy fleet, with these edits to its first collection and to each confirmation round."""
+    return record_with(directory, *readings, name=LAB)
 
 
-def shut_out(record: Record, host: str, state: Any, reason: str) -> None:
-    shutil.rmtree(record.path / "hosts" / host)
-    record.write_host_output(host, record.planned(host).groups, 1, state, reason, ())
+def no_answer(server: Server) -> Edit:
+    """Return an edit after which our queries of a server fail without any output."""
+    return ChangeOutput(hosts=[server.host], command=server.queries, stdout="", state="failed", exit_code=1)
 
 
-@pytest.mark.parametrize("result", ["served", "failed"])
-@pytest.mark.parametrize("host", PROBES)
-def test_a_client_decides_whether_an_unresponsive_server_is_down(host: str, result: str, edited: Any) -> None:
-    command_ids, target, check = PROBES[host]
-    record = edited(*silenced(host, command_ids))
-    assert plan_probes(Analysis(record)).params["compute1"]["remote_probes"] == [target]
-    record.add_evidence("compute1", [Output("nsdb.remote_probes", 2, exit_code=0, stdout=f"{target} {result}\n")])
-    diagnosis = Analysis.open(record.path).diagnosis
-    assert causes(diagnosis) == ([] if result == "served" else [check])
-    assert ("could not query" in screen(diagnosis, 200)) is (result == "served")
-    assert diagnosis["verdict"]["exceeded"] or host == "cas1"  # nodetool has answered for it
+def remote_probe_of(server: Server, result: str) -> Edit:
+    """Return an edit that adds compute1's probe of a server, with the result "served" or "failed"."""
+    output = Output("nsdb.remote_probes", 2, exit_code=0, stdout=f"{server.remote_probe} {result}\n")
+    return lambda record: record.add_evidence("compute1", [output])
 
 
-def test_a_listening_server_that_refuses_us_is_probed_from_a_client(edited: Any) -> None:
-    record = edited(*({"hosts": ["zk2"], "item": word, "refused": True} for word in WORDS))
-    assert plan_probes(Analysis(record)).params["compute1"]["remote_probes"] == [PROBES["zk2"][1]]
+def planned_remote_probes(record: Record) -> list[str]:
+    return plan_probes(Analysis(record)).params["compute1"]["remote_probes"]
 
 
-def test_a_confirmation_keeps_the_result_of_the_remote_probe(edited: Any) -> None:
-    record = edited(*silenced("zk2", WORDS), confirmation_rounds=1)
-    record.add_evidence("compute1", [Output("nsdb.remote_probes", 2, exit_code=0, stdout=f"{PROBES['zk2'][1]} served\n")])
-    assert causes(Analysis.open(record.path).diagnosis) == []
+# ---- probes from a client
 
 
-def test_a_failed_remote_probe_outweighs_sessions(edited: Any) -> None:
-    record = edited(*silenced("zk3", WORDS))
-    record.add_evidence("compute1", [Output("nsdb.remote_probes", 2, exit_code=0, stdout="zookeeper@172.16.2.13:2181 failed\n")])
-    assert causes(Analysis.open(record.path).diagnosis) == ["zookeeper.ruok"]
+@each_kind_of_server
+def test_a_server_that_does_not_answer_us_is_probed_from_a_client(server: Server, tmp_path: Path) -> None:
+    assert planned_remote_probes(lab_with(tmp_path, [no_answer(server)])) == [server.remote_probe]
 
 
-@pytest.mark.parametrize("mode", ["observer", "read-only"])
-def test_a_later_reply_must_show_a_serving_mode(mode: str, edited: Any) -> None:
-    silence = [{**edit, "rounds": [1]} for edit in silenced("zk2", WORDS)]
-    record = edited(*silence, {"hosts": ["zk2"], "item": "zookeeper.srvr", "replace": [["follower", mode]]})
-    assert bool(Analysis(record).diagnosis["causes"]) is (mode == "read-only")
+def test_a_listening_server_that_refuses_us_is_probed_from_a_client(tmp_path: Path) -> None:
+    refused = ChangeOutput(hosts=["zk2"], command=FOUR_LETTER_WORDS, failure="refused")
+    assert planned_remote_probes(lab_with(tmp_path, [refused])) == [ZK2.remote_probe]
 
 
-def test_nodetool_does_not_speak_for_a_node_that_no_client_can_connect_to(edited: Any) -> None:
-    record = edited(*silenced("cas1", ["cassandra.native_handshake"]), NOBODY_REACHES_CAS1)
-    assert causes(Analysis(record).diagnosis) == ["cassandra.native_port"]
+@each_kind_of_server
+def test_a_server_that_serves_a_client_is_a_gap_and_no_fault(server: Server, tmp_path: Path) -> None:
+    diagnosis = diagnose(lab_with(tmp_path, [no_answer(server), remote_probe_of(server, "served")]))
+    assert diagnosis["causes"] == []
+    assert "could not query" in screen(diagnosis, 200)
+    assert diagnosis["verdict"]["exceeded"] or server is CAS1  # nodetool has answered for it
 
 
-def test_a_lost_tunnel_address_is_not_replaced_by_that_for_management(edited: Any) -> None:
-    record = edited({"hosts": ["compute1"], "item": "underlay.ip_addr", "regex": [["^.*inet 172.16.1.41/.*\n(?: +valid.*\n)?", ""]]})
-    fixes = " ".join(cause["remedy"] for cause in Analysis(record).diagnosis["causes"])
-    assert "address ADDRESS" in fixes
+@each_kind_of_server
+def test_a_server_that_fails_a_client_too_is_down(server: Server, tmp_path: Path) -> None:
+    diagnosis = diagnose(lab_with(tmp_path, [no_answer(server), remote_probe_of(server, "failed")]))
+    assert checks_of_causes(diagnosis) == [server.check]
+    assert "could not query" not in screen(diagnosis, 200)
+    assert diagnosis["verdict"]["exceeded"] or server is CAS1
 
 
-def test_an_api_that_cannot_read_nsdb_is_not_said_to_serve(edited: Any) -> None:
-    error = {"hosts": ["api1"], "item": "topology.rest", "regex": [["(### /hosts\nHTTP/1..) 200 OK", "\\1 503 Service Unavailable"]]}
-    record = edited(*silenced("api1", ["api.http"]), error)
-    record.add_evidence("compute1", [Output("nsdb.remote_probes", 2, exit_code=0, stdout="api@172.16.1.21:8181 served\n")])
-    diagnosis = Analysis.open(record.path).diagnosis
-    assert causes(diagnosis) == ["api.http"]
+def test_a_confirmation_round_without_a_remote_probe_keeps_the_result_of_the_first(tmp_path: Path) -> None:
+    record = lab_with(tmp_path, [no_answer(ZK2), remote_probe_of(ZK2, "served")], [no_answer(ZK2)])
+    assert diagnose(record)["causes"] == []
+
+
+def test_a_zookeeper_that_fails_a_remote_probe_is_down_although_it_has_sessions(tmp_path: Path) -> None:
+    diagnosis = diagnose(lab_with(tmp_path, [no_answer(ZK3), remote_probe_of(ZK3, "failed")]))
+    assert checks_of_causes(diagnosis) == [ZK3.check]
+
+
+def test_an_api_that_cannot_read_nsdb_is_down_although_it_serves_a_client(tmp_path: Path) -> None:
+    no_front_page = no_answer(API1._replace(queries=["api.http"]))
+    cannot_list_hosts = replaced("api1", "topology.rest", r"(### /hosts\nHTTP/1..) 200 OK", r"\1 503 Service Unavailable")
+    diagnosis = diagnose(lab_with(tmp_path, [no_front_page, cannot_list_hosts, remote_probe_of(API1, "served")]))
+    assert checks_of_causes(diagnosis) == ["api.http"]
     assert "could not query" not in screen(diagnosis, 200)
 
 
-def test_nodetool_alone_does_not_make_an_unresponsive_cassandra_healthy(edited: Any) -> None:
-    diagnosis = Analysis(edited(*silenced("cas1", ["cassandra.native_handshake"]))).diagnosis
-    assert not diagnosis["causes"]
+def test_a_cassandra_node_that_only_nodetool_vouches_for_is_reported_as_not_checked(tmp_path: Path) -> None:
+    diagnosis = diagnose(lab_with(tmp_path, [no_answer(CAS1)]))
+    assert diagnosis["causes"] == []
     assert any("could not query Cassandra" in group["reason"] for group in diagnosis["unknown"])
 
 
-@pytest.mark.parametrize(("followers", "expected"), [(2, []), (1, ["zookeeper.ruok"])])
-def test_sessions_do_not_speak_for_a_follower_that_the_leader_has_lost(followers: int, expected: list[str], edited: Any) -> None:
-    elsewhere = {"hosts": ["api1"], "item": "topology.nsdb", "replace": [["172.16.1.11:2181", "172.16.2.12:2181"]]}
-    count = {"hosts": ["zk3"], "item": "zookeeper.mntr", "replace": [["synced_followers\t2", f"synced_followers\t0{followers}"]]}
-    assert causes(Analysis(edited(*silenced("zk1", WORDS), elsewhere, count)).diagnosis) == expected
+# ---- hosts that the run cannot log in to
 
 
-@pytest.mark.parametrize("listens", [True, False])
-def test_vtysh_may_reach_another_daemon(listens: bool, edited: Any) -> None:
-    edits = [{"hosts": ["gw1"], "item": "bgp.summary", "regex": [["(?s)(### \\S+\n).*", "\\1% BGP instance not found\n"]]}]
-    if not listens:
-        edits.append({"hosts": ["gw1"], "item": "underlay.sockets", "regex": [["^.*:179 .*\n", ""]]})
-    diagnosis = Analysis(edited(*edits)).diagnosis
-    assert causes(diagnosis) == ([] if listens else ["bgp.process"])
-    assert ("could not query bgpd" in screen(diagnosis, 200)) is listens
-
-
-def test_each_access_problem_gets_its_reason_and_its_own_advice(edited: Any) -> None:
+def test_each_access_problem_is_shown_with_its_reason_and_its_own_advice_once(tmp_path: Path) -> None:
     # The reasons are from a run against OpenSSH 10.6, sudo and sudo-rs 0.2.15.
-    problems = [
-        ("not_reached", "ops@127.0.0.1: Permission denied (publickey,password).", "--private-key"),
-        ("not_reached", "Host key verification failed.", "compare the fingerprint"),
-        ("failed", "sudo: interactive authentication is required", "ansible_become_exe"),
-        ("failed", "sudo: the password is wrong", "right password with -K"),
-        ("failed", "no response within 35 s", "midonet_host_deadline"),
-    ]
-    record = edited()
-    for number, (state, reason, _advice) in enumerate(problems, start=1):
-        shut_out(record, f"compute{number}", state, reason)
-    text = screen(Analysis.open(record.path).diagnosis, 200)
-    assert [(reason in text, text.count(advice)) for _state, reason, advice in problems] == [(True, 1)] * len(problems)
+    problems_by_advice = {
+        "--private-key": Unreachable(["compute1"], "not_reached", "ops@127.0.0.1: Permission denied (publickey,password)."),
+        "compare the fingerprint": Unreachable(["compute2"], "not_reached", "Host key verification failed."),
+        "ansible_become_exe": Unreachable(["compute3"], "failed", "sudo: interactive authentication is required"),
+        "right password with -K": Unreachable(["compute4"], "failed", WRONG_PASSWORD),
+        "midonet_host_deadline": Unreachable(["compute5"], "failed", "no response within 35 s"),
+    }
+    text = screen(diagnose(lab_with(tmp_path, list(problems_by_advice.values()))), 200)
+    for advice, problem in problems_by_advice.items():
+        assert problem.reason in text
+        assert text.count(advice) == 1
 
 
-@pytest.mark.parametrize("responsive", [0, 13])
-def test_a_run_that_checked_nothing_is_not_offered_exit_code_0(responsive: int, edited: Any) -> None:
-    record = edited()
-    for host in record.hosts()[responsive:]:
-        shut_out(record, host, "failed", "sudo: the password is wrong")
-    assert ("midonet_accept_incomplete" in screen(Analysis.open(record.path).diagnosis)) is bool(responsive)
+@pytest.mark.parametrize(("responsive_count", "is_offered"), [(0, False), (13, True)])
+def test_accepting_an_incomplete_run_is_offered_only_if_something_was_checked(responsive_count: int, is_offered: bool, tmp_path: Path):
+    def refuse_the_other_logins(record: Record) -> None:
+        Unreachable(record.hosts()[responsive_count:], "failed", WRONG_PASSWORD)(record)
+
+    diagnosis = diagnose(lab_with(tmp_path, [refuse_the_other_logins]))
+    assert ("midonet_accept_incomplete" in screen(diagnosis)) is is_offered
 
 
-def test_a_host_that_refuses_the_login_is_not_called_down(edited: Any) -> None:
-    record = edited(NOBODY_REACHES_CAS1)
-    shut_out(record, "cas1", "failed", "sudo: the password is wrong")
-    assert Analysis.open(record.path).diagnosis["causes"][0]["title"].startswith("cas1 is up, but")
+def test_a_host_that_refuses_the_login_is_not_called_down(tmp_path: Path) -> None:
+    no_agent_connects = ChangeOutput(hosts=AGENTS, command="nsdb.cassandra_connect", replace=[("1.16 9042 open", "1.16 9042 timeout")])
+    diagnosis = diagnose(lab_with(tmp_path, [no_agent_connects, Unreachable(["cas1"], "failed", WRONG_PASSWORD)]))
+    assert diagnosis["causes"][0]["title"].startswith("cas1 is up, but")

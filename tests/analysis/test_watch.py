@@ -1,4 +1,6 @@
-"""Intermittent faults in the lab are named with their host and period, and are never called fixed from one sample."""
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Diagnose the records of the playbook watch. ../recorded/watch/NOTES.md says what happened during each."""
 
 from __future__ import annotations
 
@@ -11,83 +13,102 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.collect import outages_so_far
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import previous_causes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis, Diagnosis
 from real_records import extract_recording
 
 from tests.support import RECORDED
-
-RECORDS = RECORDED / "watch"
+from tests.support.analyses import diagnose, outcome_of, path_of_day
 
 
 @pytest.fixture(scope="module")
-def records(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Record]:
+def watches(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Record]:
+    """Return the records by name: healthy, outage, pause and flap."""
     directory = tmp_path_factory.mktemp("watch")
-    for path in RECORDS.glob("*.tar.xz"):
-        extract_recording(path, directory)
+    for archive in (RECORDED / "watch").glob("*.tar.xz"):
+        extract_recording(archive, directory)
     return {path.name: Record.open(path) for path in directory.iterdir()}
 
 
-def roots(diagnosis: dict[str, Any]) -> dict[tuple[str, str], str]:
-    """Return the description of each cause, keyed by the check and host of its first finding."""
-    return {(cause["findings"][0]["check"], cause["findings"][0]["subject"]["host"]): cause["description"] for cause in diagnosis["causes"]}
-
-
-def test_a_healthy_cloud_stays_healthy(records: dict[str, Record]) -> None:
-    diagnosis = Analysis(records["healthy"]).save_diagnosis()
-    assert (diagnosis["verdict"]["outcome"], diagnosis["timeline"]) == ("healthy", [])
+def test_a_watch_of_a_healthy_cloud_checks_its_five_hosts_and_shows_no_outage(watches) -> None:
+    diagnosis = diagnose(watches["healthy"])
+    assert outcome_of(diagnosis) == "healthy"
+    assert diagnosis["timeline"] == []
     assert diagnosis["counts"]["by_check"]["underlay.watch.host"]["pass"] == 5
 
 
 @pytest.mark.parametrize(
-    ("name", "expected"),
+    ("name", "patterns"),
     [
-        ("outage", {("underlay.watch.host", "compute2"): r"for about 3 s, 3[01] s apart"}),
-        ("pause", {("zookeeper.watch.answers", "zk1"): "every 12 s", ("bgp.watch.session", "gw1"): "15 s apart"}),
-        ("flap", {("underlay.watch.link", "compute1"): "eth1 .* 2 s every 7 s.*all pings of compute1", ("bgp.session.stable", "gw1"): ""}),
+        ("outage", {"underlay.watch.host@compute2": r"for about 3 s, 3[01] s apart"}),
+        ("pause", {"zookeeper.watch.answers@zk1": "every 12 s", "bgp.watch.session@gw1": "15 s apart"}),
+        ("flap", {"underlay.watch.link@compute1": "eth1 .* 2 s every 7 s.*all pings of compute1", "bgp.session.stable@gw1": ""}),
     ],
 )
-def test_each_fault_is_one_cause(records: dict[str, Record], name: str, expected: dict[tuple[str, str], str]) -> None:
-    titles = roots(Analysis(records[name]).save_diagnosis())
-    assert titles.keys() == expected.keys()
-    for root, pattern in expected.items():
-        assert re.search(pattern, titles[root])
+def test_each_recurring_fault_is_one_cause_whose_description_gives_its_rhythm(watches, name: str, patterns: dict[str, str]) -> None:
+    descriptions = {}
+    for cause in diagnose(watches[name])["causes"]:
+        root = cause["findings"][0]
+        descriptions[f"{root['check']}@{root['subject']['host']}"] = cause["description"]
+
+    assert descriptions.keys() == patterns.keys()
+    for finding, pattern in patterns.items():
+        assert re.search(pattern, descriptions[finding])
 
 
-def test_the_report_draws_every_outage(records: dict[str, Record]) -> None:
-    record = records["outage"]
-    analysis = Analysis(record)
-    diagnosis = analysis.save_diagnosis()
+def test_the_report_draws_every_outage(watches) -> None:
+    analysis = Analysis(watches["outage"])
+    timeline = analysis.diagnosis["timeline"]
+    assert timeline[0]["label"] == "all pings of compute2"
+    assert len(timeline[0]["outages"]) == 2
+
     assert analysis.write_reports() == []
-    assert (diagnosis["timeline"][0]["label"], len(diagnosis["timeline"][0]["outages"])) == ("all pings of compute2", 2)
-    assert record.read_text("report.html").count('<rect class="bad"') == sum(len(row["outages"]) for row in diagnosis["timeline"])
+    drawn = analysis.record.read_text("report.html").count('<rect class="bad"')
+    assert drawn == sum(len(row["outages"]) for row in timeline)
 
 
-def run_on(day: int, record: Record, directory: Path, **manifest: Any) -> dict[str, Any]:
-    """Diagnose a copy of the record as the run of that day."""
-    copy = Record.open(shutil.copytree(record.path, directory / f"2026-12-{day}T03-00-00", ignore=shutil.ignore_patterns("findings")))
+def test_a_running_watch_prints_one_line_for_each_outage(watches) -> None:
+    assert outages_so_far(watches["healthy"], "zk1") == []
+    lines = [line for line in outages_so_far(watches["pause"], "zk1") if line.endswith(" UTC  ZooKeeper on zk1: silent")]
+    assert len(set(lines)) == len(lines) >= 3
+
+
+# ---- later runs
+
+
+def run_on(day: int, record: Record, directory: Path, **manifest: Any) -> Diagnosis:
+    """Diagnose a copy of the record, with these changes to its manifest, as the run of that day."""
+    copy = Record.open(shutil.copytree(record.path, path_of_day(directory, day), ignore=shutil.ignore_patterns("findings")))
     copy.update_manifest(manifest)
     return Analysis(copy).save_diagnosis()
 
 
-@pytest.mark.parametrize(("turns", "minutes"), [(1, 2), (3, 4), (1000, 120)])
-def test_a_loss_is_watched_for_more_than_two_periods(records: dict[str, Record], turns: int, minutes: int, tmp_path: Path) -> None:
-    command = run_on(10, records["outage"], tmp_path, turns=turns)["next"][0]["action"]
-    assert "diagnostics.troubleshoot" in command and command.endswith(f"-e midonet_minutes={minutes}")
+def pretend_the_watch_sampled_110_seconds(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(previous_causes, "_seconds_sampled", lambda _record, _host: 110)
 
 
-def test_a_loss_stays_open_until_a_long_watch(records: dict[str, Record], tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    title = run_on(10, records["outage"], tmp_path, finished=None)["causes"][0]["title"]  # ended by Ctrl-C
-    healthy = records["healthy"]
+@pytest.mark.parametrize(("turns", "minutes"), [(1, 2), (3, 4), (1000, 120)], ids=["one turn", "three turns", "at most two hours"])
+def test_the_suggested_watch_after_a_fix_covers_more_than_two_periods_in_each_turn(watches, turns, minutes, tmp_path) -> None:
+    """The outage recurs every 30 s. In a large fleet, the hosts take turns in being watched."""
+    command = run_on(10, watches["outage"], tmp_path, turns=turns)["next"][0]["action"]
+    assert "diagnostics.troubleshoot" in command
+    assert command.endswith(f"-e midonet_minutes={minutes}")
+
+
+def test_a_recurring_loss_stays_open_until_a_watch_was_long_enough_to_see_it(watches, tmp_path, monkeypatch) -> None:
+    title = run_on(10, watches["outage"], tmp_path, finished=None)["causes"][0]["title"]  # ended by Ctrl-C
+    healthy = watches["healthy"]
     assert run_on(11, healthy, tmp_path)["history"] == [f"not checked again: {title}; needs a watch with -e midonet_minutes=2"]
     assert run_on(12, healthy, tmp_path, watch_s=120)["history"] == [f"not checked again: {title}; the watch sampled only 24 s"]
-    monkeypatch.setattr(previous_causes, "_seconds_sampled", lambda _record, _host: 110)
+
+    pretend_the_watch_sampled_110_seconds(monkeypatch)
     assert run_on(13, healthy, tmp_path, watch_s=120)["history"] == [f"not seen in 120 s: {title}"]
 
 
-def test_a_loss_that_returns_under_another_check_is_not_fixed(records: dict[str, Record], tmp_path: Path) -> None:
-    run_on(10, records["flap"], tmp_path)
-    earlier = run_on(11, records["pause"], tmp_path)["earlier_causes"]
-    outcomes = {cause["findings"][0]["check"]: cause["outcome"] for cause in earlier}
+def test_a_loss_that_returns_under_another_check_is_replaced_and_not_fixed(watches, tmp_path) -> None:
+    """The resets of gw1's BGP session are bgp.session.stable in the first run, and bgp.watch.session in the second."""
+    run_on(10, watches["flap"], tmp_path)
+    earlier_causes = run_on(11, watches["pause"], tmp_path)["earlier_causes"]
+    outcomes = {cause["findings"][0]["check"]: cause["outcome"] for cause in earlier_causes}
     assert outcomes == {"underlay.watch.link": "unchecked", "bgp.session.stable": "replaced"}
 
 
@@ -99,16 +120,11 @@ def test_a_loss_that_returns_under_another_check_is_not_fixed(records: dict[str,
     ],
     ids=["a counter that stands still", "a pair that was not probed"],
 )
-def test_a_subject_without_a_finding(records, check, subject, outcome, tmp_path, monkeypatch) -> None:
-    diagnosis = run_on(10, records["outage"], tmp_path)
-    root = diagnosis["causes"][0]["findings"][0]
+def test_an_earlier_cause_without_a_new_finding_is_unseen_only_if_it_was_watched(watches, check, subject, outcome, tmp_path, monkeypatch):
+    earlier = run_on(10, watches["outage"], tmp_path)
+    root = earlier["causes"][0]["findings"][0]
     root.update(check=check, subject=root["subject"] | subject)
-    Record.open(tmp_path / "2026-12-10T03-00-00").write_json("diagnosis.json", diagnosis)
-    monkeypatch.setattr(previous_causes, "_seconds_sampled", lambda _record, _host: 110)
-    assert run_on(11, records["healthy"], tmp_path, watch_s=120)["earlier_causes"][0]["outcome"] == outcome
+    Record.open(path_of_day(tmp_path, 10)).write_json("diagnosis.json", earlier)
 
-
-def test_each_outage_is_a_line(records: dict[str, Record]) -> None:
-    assert outages_so_far(records["healthy"], "zk1") == []
-    lines = [line for line in outages_so_far(records["pause"], "zk1") if line.endswith(" UTC  ZooKeeper on zk1: silent")]
-    assert len(set(lines)) == len(lines) >= 3
+    pretend_the_watch_sampled_110_seconds(monkeypatch)
+    assert run_on(11, watches["healthy"], tmp_path, watch_s=120)["earlier_causes"][0]["outcome"] == outcome

@@ -32,6 +32,7 @@ REAL_RECORDS = (
     "cloud-path-mtu-1400",
     "stale-rule-deleted",
 )
+# IDs of testbed/faults.
 FAULTS = ("S13", "C04", "C07", "C15", "S12", "S24", "S26b", "S28", "S29", "S35", "S02", "C02", "S49", "S72", "S78")
 
 
@@ -60,18 +61,17 @@ def result_of(path: Path) -> dict[str, Any]:
 
 
 def result_without_wording(path: Path) -> dict[str, Any]:
+    """Analyse a record while every message and remedy of a check is the same word."""
     with mock.patch.object(Template, "render", lambda _template, _frame: "constant"):
         return result_of(path)
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize("name", REAL_RECORDS)
 def test_a_real_record_has_the_same_result_without_wording(name: str, tmp_path: Path) -> None:
     worded, wordless = (unpack(name, tmp_path / copy) for copy in ("worded", "wordless"))
     assert result_without_wording(wordless) == result_of(worded)
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize("fault", FAULTS)
 def test_a_generated_fault_has_the_same_result_without_wording(fault: str, tmp_path: Path) -> None:
     fleet_state, _expected = generate.fleet(smallest((fault,), "v5"), "v5", 1, (fault,))

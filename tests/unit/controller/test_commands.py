@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from pathlib import Path
 from typing import get_args
 
 import pytest
@@ -17,13 +16,13 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
     with_labels,
 )
 
-ROOT = Path(__file__).resolve().parents[3]
+from tests.support import ROOT
 
-GOOD = """
+TWO_COMMANDS = """
 commands:
-  - {id: underlay.one, describes: Says one., command: echo one, redact: table}
-  - id: underlay.two
-    describes: Says two.
+  - {id: underlay.minimal, describes: Has only the required keys., command: echo one, redact: table}
+  - id: underlay.full
+    describes: Has the optional keys too.
     command: {legacy: echo old, v5: echo new}
     groups: [gateway]
     rounds: [1, 2]
@@ -39,49 +38,73 @@ commands:
 
 @pytest.fixture
 def write(tmp_path):
-    def write(text, role="underlay"):
-        path = tmp_path / role / "commands.yml"
+    """Return a function that writes a text as the commands.yml of the role underlay, and returns its path."""
+
+    def write_file(text):
+        path = tmp_path / "underlay/commands.yml"
         path.parent.mkdir(exist_ok=True)
         path.write_text(text)
         return path
 
-    return write
+    return write_file
 
 
-def test_fields_and_defaults(write):
-    one, two = load_commands([write(GOOD)])
-    assert (one.role, one.commands, one.groups, one.rounds, one.timeout_s, one.cap_bytes) == (
-        "underlay",
-        {"any": "echo one"},
-        GROUPS,
-        (1,),
-        5,
-        65536,
-    )
-    assert (one.lane, one.needs, one.scrub, one.effect) == ("serial", (), (), "reads")
-    assert (two.commands, two.groups, two.rounds, two.lane) == ({"legacy": "echo old", "v5": "echo new"}, ("gateway",), (1, 2), "slow")
-    assert (two.needs, two.scrub, two.effect, two.timeout_s, two.cap_bytes) == (("servers",), ("ini_secrets",), "changes", 7, 10)
+@pytest.fixture(scope="module")
+def builtin_commands():
+    return load_commands(sorted(ROOT.glob("roles/*/commands.yml")))
 
 
-def test_select(write):
-    read_only, changing = load_commands([write(GOOD)])
+def test_a_command_with_only_the_required_keys_gets_the_defaults(write):
+    minimal, _full = load_commands([write(TWO_COMMANDS)])
+    assert minimal.role == "underlay"
+    assert minimal.commands == {"any": "echo one"}
+    assert minimal.groups == GROUPS
+    assert minimal.rounds == (1,)
+    assert minimal.timeout_s == 5
+    assert minimal.cap_bytes == 65536
+    assert minimal.lane == "serial"
+    assert minimal.needs == minimal.scrub == ()
+    assert minimal.effect == "reads"
+    assert minimal.cost == "light"
+
+
+def test_each_optional_key_sets_its_field(write):
+    _minimal, full = load_commands([write(TWO_COMMANDS)])
+    assert full.commands == {"legacy": "echo old", "v5": "echo new"}
+    assert full.groups == ("gateway",)
+    assert full.rounds == (1, 2)
+    assert full.timeout_s == 7
+    assert full.cap_bytes == 10
+    assert full.lane == "slow"
+    assert full.needs == ("servers",)
+    assert full.scrub == ("ini_secrets",)
+    assert full.effect == "changes"
+
+
+@pytest.mark.parametrize(
+    ("groups", "arguments", "selected"),
+    [
+        pytest.param(["gateway"], {"params": {"servers": ["a"]}}, ["underlay.minimal", "underlay.full"], id="all conditions hold"),
+        pytest.param(["gateway"], {}, ["underlay.minimal"], id="a needed parameter is missing"),
+        pytest.param(["gateway"], {"round": 2, "params": {"servers": ["a"]}}, ["underlay.full"], id="round 2"),
+        pytest.param(["gateway"], {"round": 2, "params": {"servers": []}}, [], id="a needed parameter is empty"),
+        pytest.param(["compute"], {"params": {"servers": ["a"]}}, ["underlay.minimal"], id="another group"),
+        pytest.param([], {}, [], id="no group"),
+    ],
+)
+def test_commands_are_selected_by_group_round_and_needed_parameters(write, groups, arguments, selected):
+    commands = load_commands([write(TWO_COMMANDS.replace("effect: changes", "effect: reads"))])
+    assert [command.id for command in select(commands, groups, **arguments)] == selected
+
+
+def test_a_command_that_changes_the_host_is_never_selected_for_a_round(write):
+    read_only, changing = load_commands([write(TWO_COMMANDS)])
     assert select([read_only, changing], ["gateway"], params={"servers": ["a"]}) == [read_only]
-    commands = load_commands([write(GOOD.replace("effect: changes", "effect: reads"))])
-
-    def names(*arguments, **more):
-        return [command.id for command in select(commands, *arguments, **more)]
-
-    assert names(["gateway"]) == ["underlay.one"]
-    assert names(["gateway"], params={"servers": ["a"]}) == ["underlay.one", "underlay.two"]
-    assert names(["gateway"], 2, params={"servers": ["a"]}) == ["underlay.two"]
-    assert names(["gateway"], 2, params={"servers": []}) == []
-    assert names(["compute"], params={"servers": ["a"]}) == ["underlay.one"]
-    assert names([]) == []
 
 
-def test_what_costs_much_is_no_business_of_fleet_rounds(write):
-    light, heavy = load_commands([write(GOOD.replace("effect: changes", "cost: heavy"))])
-    assert (light.cost, heavy.cost) == ("light", "heavy")
+def test_a_heavy_command_is_never_selected_for_a_round(write):
+    light, heavy = load_commands([write(TWO_COMMANDS.replace("effect: changes", "cost: heavy"))])
+    assert heavy.cost == "heavy"
     assert select([light, heavy], ["gateway"], params={"servers": ["a"]}) == [light]
 
 
@@ -111,63 +134,84 @@ def test_what_costs_much_is_no_business_of_fleet_rounds(write):
         ("commands:\n" + "  - {id: a.b, describes: d, redact: table, command: c}\n" * 2, ["a.b", "twice"]),
     ],
 )
-def test_what_is_wrong_is_said_in_one_line(write, text, words):
+def test_an_invalid_file_is_refused_in_one_line_that_names_the_file_and_the_mistake(write, text, words):
     path = write(text)
     with pytest.raises(CommandError) as caught:
         load_commands([path])
     message = str(caught.value)
-    assert "\n" not in message and str(path) in message
+    assert "\n" not in message
+    assert str(path) in message
     for word in words:
         assert word in message
 
 
-def test_files_that_are_not_there_or_not_text(tmp_path):
+def test_a_missing_file_is_refused(tmp_path):
     with pytest.raises(CommandError, match="cannot be read"):
         load_commands([tmp_path / "none.yml"])
+
+
+def test_a_file_that_is_not_text_is_refused(tmp_path):
     (tmp_path / "bytes.yml").write_bytes(b"\xff\xfe\x00")
     with pytest.raises(CommandError):
         load_commands([tmp_path / "bytes.yml"])
 
 
-def test_the_commands_of_the_roles_load():
-    commands = load_commands(sorted(ROOT.glob("roles/*/commands.yml")))
-    assert len({command.id for command in commands}) == len(commands) > 30
-    assert all(command.id.startswith(f"{command.role}.") for command in commands)
-    tools = {"vm.ask", "vm.capture", "vm.debug", "vm.mm_trace", "vm.probe", "vm.undo"}
-    connectivity_test = {command.id for command in commands if command.role == "connectivity"}
-    assert {command.id for command in commands if command.effect != "reads"} == tools | connectivity_test
-
-
-def test_a_script_includes_programs_without_their_comments(write):
+def test_a_script_includes_programs_as_quoted_arguments_without_their_comments(write):
     path = write("commands:\n  - {id: a.b, describes: d, redact: table, script: b.sh}\n")
     files = path.parent / "files"
     files.mkdir()
     (files / "b.sh").write_text('# why\n\n  awk "$(include b.awk)" | python -c "$(include b.py)"\n')
     (files / "b.awk").write_text("# why\n  { print }\n")
     (files / "b.py").write_text('''"""What.\n\nWhy.\n"""\nif True:\n    # why\n    print('b')\n''')
-    (command,) = load_commands([path])
-    assert command.commands == {"any": "awk '{ print }\n' | python -c 'if True:\n print('\\''b'\\'')\n'\n"}
+
+    [command] = load_commands([path])
+    awk_program = "'{ print }\n'"
+    python_program = "'if True:\n print('\\''b'\\'')\n'"  # with its own quotes escaped for the shell
+    assert command.commands == {"any": f"awk {awk_program} | python -c {python_program}\n"}
 
 
-def test_programs_live_in_files_of_their_own_language():
+# ---- the commands of the collection's own roles
+
+
+def test_each_builtin_command_has_a_unique_id_that_begins_with_its_role(builtin_commands):
+    assert len({command.id for command in builtin_commands}) == len(builtin_commands) > 30
+    assert [command.id for command in builtin_commands if not command.id.startswith(f"{command.role}.")] == []
+
+
+def test_only_the_tracing_tools_and_the_connectivity_test_do_more_than_read(builtin_commands):
+    tracing_tools = {"vm.ask", "vm.capture", "vm.debug", "vm.mm_trace", "vm.probe", "vm.undo"}
+    connectivity_test = {command.id for command in builtin_commands if command.role == "connectivity"}
+    assert {command.id for command in builtin_commands if command.effect != "reads"} == tracing_tools | connectivity_test
+
+
+@pytest.fixture(scope="module")
+def inline_commands() -> dict[str, str]:
+    """Return the text of each command that is written in a commands.yml itself, by ID."""
     entries = [entry for path in ROOT.glob("roles/*/commands.yml") for entry in yaml.safe_load(path.read_text())["commands"]]
-    inline = {entry["id"]: str(entry["command"]) for entry in entries if "command" in entry}
-    assert [command_id for command_id, text in inline.items() if text.count("\n") > 10] == []
+    return {entry["id"]: str(entry["command"]) for entry in entries if "command" in entry}
+
+
+def test_a_command_of_more_than_ten_lines_is_a_script_in_its_own_file(inline_commands):
+    assert [command_id for command_id, text in inline_commands.items() if text.count("\n") > 10] == []
+
+
+def test_no_shell_code_has_an_awk_or_python_program_in_quotes(inline_commands):
+    """Such programs are included from files of their own language, where the linters see them."""
     scripts = {path: path.read_text() for path in (*ROOT.glob("plugins/**/*.sh"), *ROOT.glob("roles/*/files/*.sh"))}
     quoted_program = re.compile(r"\bawk(?: -v \S+)* '|python\S* -c '(?!\$)")
-    assert [name for name, text in {**inline, **scripts}.items() if quoted_program.search(text)] == []
+    assert [name for name, text in (inline_commands | scripts).items() if quoted_program.search(text)] == []
 
 
 @pytest.mark.parametrize("kind", get_args(Redaction))
-def test_every_kind_of_redaction_is_documented_and_applied(kind):
+def test_every_kind_of_redaction_is_documented_and_removes_a_password(kind, builtin_commands):
     assert f"\n| `{kind}` |" in (ROOT / "docs/internals/redaction.md").read_text()
-    command = next(command for command in load_commands(ROOT.glob("roles/*/commands.yml")) if command.redact == kind)
-    assert "Canary9x7Q" not in Pseudonymiser(b"k").scrub(Output(command.id, stdout="password=Canary9x7Q\n"), command).stdout
+    command = next(command for command in builtin_commands if command.redact == kind)
+    redacted = Pseudonymiser(b"key").scrub(Output(command.id, stdout="password=Canary9x7Q\n"), command)
+    assert "Canary9x7Q" not in redacted.stdout
 
 
-def test_every_command_has_a_label():
-    command_ids = [command.id for command in load_commands(ROOT.glob("roles/*/commands.yml"))]
-    assert [command_id for command_id in command_ids if with_labels(command_id) == command_id] == []
+def test_every_command_has_a_label_that_replaces_its_id_in_messages(builtin_commands):
+    assert [command.id for command in builtin_commands if with_labels(command.id) == command.id] == []
 
 
 @pytest.mark.parametrize(
@@ -184,14 +228,17 @@ def test_a_reason_names_its_command_by_label(reason, labelled):
 
 
 def test_a_program_and_its_inlined_modules_define_different_names():
+    """A program is sent to a host as one text with the modules that it imports, so a repeated name would replace the other."""
     paths = [*ROOT.glob("roles/*/files/*.py"), ROOT / "plugins/module_utils/_host/topology/nsdb_fields.py"]
     sources = {path.stem: path.read_text() for path in paths}
 
     def with_imports(module):
+        """Return the module, and all our modules that it imports directly or indirectly."""
         imported = sources.keys() & re.findall(r"(?m)^from (\w+) import", sources[module])
         return {module}.union(*map(with_imports, imported))
 
     def defined_names(module):
+        """Return the names of the module's top-level functions, classes and variables."""
         definitions = re.findall(r"(?m)^(?:(?:def|class) (\w+)|(\w[\w, ]*) = )", sources[module])
         return {name for definition in definitions for name in "".join(definition).split(", ")}
 

@@ -31,7 +31,7 @@ def test_valid_data_becomes_the_type() -> None:
 
 
 @pytest.mark.parametrize(
-    ("value", "says"),
+    ("value", "message"),
     [
         (None, "is nothing, not a mapping"),
         ({"link": []}, 'unknown key "link" (did you mean "links"?)'),
@@ -52,10 +52,10 @@ def test_valid_data_becomes_the_type() -> None:
         ({"since": "2026-02-31"}, 'since: "2026-02-31" is not a valid date (a day, YYYY-MM-DD)'),
     ],
 )
-def test_invalid_data_gives_one_line(value: Any, says: str) -> None:
+def test_invalid_data_is_refused_with_the_file_the_place_and_the_mistake(value: Any, message: str) -> None:
     with pytest.raises(FileError) as caught:
         convert(value, Host, "x.yml")
-    assert str(caught.value) == f"x.yml: {says}"
+    assert str(caught.value) == f"x.yml: {message}"
 
 
 @pytest.mark.parametrize("value", [{"\ud800": 1}, {"uses": {"\ud800": "a"}}, {"links": [{"name": "\ud800"}]}])

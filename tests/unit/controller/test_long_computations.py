@@ -9,10 +9,21 @@ from itertools import count
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.progress import shown_by, tracked
 
 
-def test_progress_is_shown_every_five_seconds_and_only_while_somebody_listens():
+def clock_that_ticks_a_second_per_reading():
+    return count().__next__
+
+
+def test_a_computation_of_less_than_five_seconds_shows_no_progress():
     lines = []
-    with shown_by(lines.append, clock=count().__next__):
+    with shown_by(lines.append, clock=clock_that_ticks_a_second_per_reading()):
         assert list(tracked("abcd", "short")) == list("abcd")
+    assert lines == []
+
+
+def test_progress_is_shown_every_five_seconds_and_only_inside_the_block():
+    lines = []
+    with shown_by(lines.append, clock=clock_that_ticks_a_second_per_reading()):
+        list(tracked(range(4), "short"))  # takes the first four seconds
         list(tracked(range(7), "long"))
     list(tracked(range(20), "afterwards"))
     assert lines == ["long: 0 of 7", "long: 5 of 7"]

@@ -19,7 +19,7 @@ class Outer(TypedDict, total=False):
     by_name: Annotated[dict[str, float], "Seconds by name."]
 
 
-def test_a_schema_is_made_from_a_record_type() -> None:
+def test_the_schema_of_a_typed_dict_has_its_fields_their_types_and_their_descriptions() -> None:
     state = {"type": ["string", "null"], "enum": ["up", "down", None], "description": "Its state."}
     inner = {"required": ["state"], "properties": {"state": state}, "description": "A record in a record."}
     assert schema_of(Outer) == {

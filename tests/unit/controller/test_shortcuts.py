@@ -1,4 +1,6 @@
-"""Test the fast paths that parse the usual forms of large outputs with one pattern, against the general parsers."""
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Some parsers have a fast path for the usual form of their input. It never changes their result."""
 
 from __future__ import annotations
 
@@ -8,43 +10,56 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.grep import files
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing import grep
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import logs
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import text
 
-ROOT = Path(__file__).parents[3]
-EVIDENCE = [path.read_text("utf-8", "surrogateescape") for path in sorted(ROOT.glob("tests/inventories/*/hosts/*/*.evidence"))]
+from tests.support import TESTS
+
+NEVER_MATCHES = re.compile("(?!)")
 
 
-def with_damage(texts: list[str]) -> Iterator[str]:
-    rng = random.Random(1)
-    for one in texts:
-        yield one
+def texts_of(paths: Iterator[Path]) -> list[str]:
+    return [path.read_text("utf-8", "surrogateescape") for path in sorted(paths)]
+
+
+def with_damaged_copies(originals: list[str]) -> list[str]:
+    """Return each text, and copies of it in which one random character is removed or replaced."""
+    rng, texts = random.Random(1), []
+    for original in originals:
+        texts.append(original)
         for damage in ("", "\n", " ", "\r", "9", "\n==== stderr\n"):
-            at = rng.randint(0, len(one))
-            yield one[:at] + damage + one[at + 1 :]
+            position = rng.randint(0, len(original))
+            texts.append(original[:position] + damage + original[position + 1 :])
+    return texts
 
 
-@pytest.mark.parametrize(
-    ("module", "pattern", "read", "command_id"),
-    [
-        (text, "_WRITTEN_PREAMBLE", text.load, ""),
-        (logs, "_COMMON_TIMESTAMP", logs.parse.__wrapped__, "zookeeper.log"),
-    ],
-)
-def test_both_read_the_same(monkeypatch: pytest.MonkeyPatch, module, pattern: str, read, command_id: str) -> None:
-    recorded = (
-        [one.stdout for file in EVIDENCE for one in text.load(file).outputs if one.command_id.startswith(command_id)]
-        if command_id
-        else EVIDENCE
-    )
-    assert any(map(getattr(module, pattern).search, recorded)), "real hosts never print the usual form"
-    fixtures = sorted((ROOT / "tests/fixtures" / read.__module__.rpartition(".")[2]).rglob("*.txt"))
-    texts = list(with_damage([*recorded, *(path.read_text("utf-8", "surrogateescape") for path in fixtures)]))
-    quickly = list(map(read, texts))
-    monkeypatch.setattr(module, pattern, re.compile("(?!)"))
-    assert list(map(read, texts)) == quickly
+@pytest.fixture(scope="module")
+def evidence_files() -> list[str]:
+    return texts_of(TESTS.glob("inventories/*/hosts/*/*.evidence"))
 
 
-def test_files_from_grep_keep_their_lines_in_order() -> None:
-    assert files("/a:1\r\n/a:/a:2\n/ab:3\nnoise\n/a:4\n/a:cut") == {"/a": "1\n/a:2\n4\n", "/ab": "3\n"}
+def test_evidence_files_load_the_same_without_the_fast_path(evidence_files: list[str], monkeypatch: pytest.MonkeyPatch) -> None:
+    assert any(map(text._WRITTEN_PREAMBLE.search, evidence_files)), "no real file takes the fast path"
+    files = with_damaged_copies(evidence_files)
+    with_fast_path = list(map(text.load, files))
+
+    monkeypatch.setattr(text, "_WRITTEN_PREAMBLE", NEVER_MATCHES)
+    assert list(map(text.load, files)) == with_fast_path
+
+
+def test_logs_parse_the_same_without_the_fast_path(evidence_files: list[str], monkeypatch: pytest.MonkeyPatch) -> None:
+    outputs = (output for file in evidence_files for output in text.load(file).outputs)
+    real_logs = [output.stdout for output in outputs if output.command_id.startswith("zookeeper.log")]
+    assert any(map(logs._COMMON_TIMESTAMP.search, real_logs)), "no real log takes the fast path"
+    all_logs = with_damaged_copies(real_logs + texts_of((TESTS / "fixtures/logs").rglob("*.txt")))
+    parse_uncached = logs.parse.__wrapped__
+    with_fast_path = list(map(parse_uncached, all_logs))
+
+    monkeypatch.setattr(logs, "_COMMON_TIMESTAMP", NEVER_MATCHES)
+    assert list(map(parse_uncached, all_logs)) == with_fast_path
+
+
+def test_the_output_of_grep_is_split_into_files_with_their_whole_lines_in_order() -> None:
+    output = "/a:1\r\n/a:/a:2\n/ab:3\nnoise\n/a:4\n/a:cut"
+    assert grep.files(output) == {"/a": "1\n/a:2\n4\n", "/ab": "3\n"}

@@ -1,0 +1,193 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The real openstacksdk against a stand-in for Keystone, Nova and Neutron."""
+
+from __future__ import annotations
+
+import json
+import os
+import threading
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import neutron
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import HostOutput, redact
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory import login, nova
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.client import ApiError
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import loaders, nova_lookup
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.options import HostOptions
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
+
+from tests.support import RECORDED
+from tests.support.clouds import recorded_cloud, recorded_nsdb
+from tests.support.runs.nova_stand_in import TOKEN, openstack
+
+PROJECTS = {"a": "Acme", "b": "other"}  # the names by ID
+VMS = [
+    {"id": "s1", "tenant_id": "a", "name": "Shop-1"},
+    {"id": "s2", "tenant_id": "b", "name": "shop-1"},
+    {"id": "s3", "tenant_id": "a", "name": "shop-10"},
+    {"id": "s4", "tenant_id": "a", "name": "büro (c++/x"},
+]
+DEFAULT_CLOUD = ""  # no name from clouds.yaml, so the credentials come from the environment
+TIMEOUT_S = 600
+
+
+@pytest.fixture
+def cloud(monkeypatch):
+    """Start the stand-in, and put its credentials into the environment."""
+    with openstack(PROJECTS, VMS) as stand_in:
+        monkeypatch.setattr(os, "environ", dict(stand_in.environment))
+        yield stand_in
+
+
+def real_response(request: str) -> dict:
+    """Return what a real Nova answered."""
+    return json.loads((RECORDED / "nova/nova-api.json").read_text())[request]
+
+
+# ---- finding VMs by name
+
+
+@pytest.mark.parametrize(
+    ("names", "vm_ids"),
+    [
+        pytest.param(["shop-1"], ["s1", "s2"], id="a whole name in any case and project"),
+        pytest.param(["acme/shop-1"], ["s1"], id="with the project's name"),
+        pytest.param(["b/shop-1"], ["s2"], id="with the project's ID"),
+        pytest.param(["acme/büro (c++/x"], ["s4"], id="with special characters"),
+        pytest.param(None, ["s1", "s2", "s3", "s4"], id="all"),
+    ],
+)
+def test_vms_are_found_by_name_in_all_projects(cloud, names, vm_ids):
+    assert [vm["id"] for vm in nova.find_vms(DEFAULT_CLOUD, names, TIMEOUT_S)] == vm_ids
+
+
+@pytest.mark.parametrize(("path", "status"), [("/v3/auth/tokens", 401), ("/v3/projects", 403), ("/v2.1/servers/detail", 500)])
+def test_an_error_quotes_no_token(cloud, path, status):
+    cloud.failing[path] = status
+    with pytest.raises(ApiError) as raised:
+        nova.find_vms(DEFAULT_CLOUD, ["shop-1"], TIMEOUT_S)
+    assert TOKEN not in str(raised.value)
+
+
+def test_a_login_that_never_ends_is_given_up(monkeypatch):
+    released = threading.Event()
+    monkeypatch.setattr(login, "log_in_to_keystone", lambda *_arguments: released.wait())
+    with pytest.raises(ApiError, match="no response within"):
+        nova.find_vms(DEFAULT_CLOUD, ["shop-1"], 0.01)
+    released.set()
+
+
+# ---- the states of VMs
+
+
+def test_the_states_of_real_vms_are_recorded_without_secrets(cloud, tmp_path):
+    cloud.vms = real_response("servers/detail?all_tenants=1")["servers"][:3]
+    cloud.vms[1]["fault"] = {"message": "cannot reach mysql://nova:invented-secret@db/nova", "details": "a traceback"}
+    record = Record.create(tmp_path / "record", {})
+    nova_lookup.fetch_vm_states(record, ["deleted", *(vm["id"] for vm in cloud.vms)], DEFAULT_CLOUD, pytest.fail)
+
+    states = [(state.status, state.host) for state in record.run.lookup.states.values()]
+    assert states == [("ACTIVE", "gw1"), ("ERROR", ""), ("SHELVED_OFFLOADED", ""), ("DELETED", "")]
+    manifest = record.read_text("manifest.json")
+    assert "cannot reach" in manifest
+    assert "invented-secret" not in manifest
+    assert "traceback" not in manifest
+
+
+def look_up(cloud, tmp_path, vm_ids: list[str], running: list[str]) -> tuple[dict[str, str], list[str]]:
+    """Look VMs up in a Nova that has only the `running` ones, and return the recorded statuses and the notes."""
+    cloud.vms = [{"id": uuid, "status": "ACTIVE", "updated": "2027-01-01T00:00:00Z", "OS-EXT-SRV-ATTR:host": "c1"} for uuid in running]
+    record, notes = Record.create(tmp_path / "record", {}), []
+    nova_lookup.fetch_vm_states(record, vm_ids, DEFAULT_CLOUD, notes.append)
+    return {uuid: state.status for uuid, state in record.run.lookup.states.items()}, notes
+
+
+@pytest.mark.parametrize("listing_status", [200, 403])
+def test_a_vm_that_a_tenant_cannot_see_is_not_taken_for_deleted(cloud, tmp_path, listing_status):
+    cloud.is_administrator = False
+    cloud.failing["/v2.1/servers/detail"] = listing_status
+    statuses, notes = look_up(cloud, tmp_path, ["foreign", "own"], running=["own"])
+    assert statuses == {"own": "ACTIVE"}
+    assert notes == []
+
+
+def test_a_404_that_does_not_come_from_nova_does_not_mean_deleted(cloud, tmp_path):
+    cloud.failing["/v2.1/servers/web"] = 404
+    statuses, notes = look_up(cloud, tmp_path, ["web"], running=["web"])
+    assert statuses == {}
+    assert "could not be queried" in notes[0]
+
+
+def test_deleted_vms_do_not_count_towards_the_limit_of_lookups(cloud, tmp_path, monkeypatch):
+    monkeypatch.setattr(nova_lookup, "_MAX_STATES", 2)
+    deleted, running = ["a", "b", "c", "d"], ["e", "f", "g", "h"]
+    statuses, _notes = look_up(cloud, tmp_path, deleted + running, running=running)
+    assert statuses == dict.fromkeys(deleted, "DELETED") | dict.fromkeys(running[:2], "ACTIVE")
+
+
+def test_an_error_in_the_second_batch_of_lookups_keeps_the_first(cloud, tmp_path, monkeypatch):
+    monkeypatch.setattr(nova_lookup, "_MAX_STATES", 2)  # also the size of a batch
+    cloud.failing["/v2.1/servers/c"] = 500
+    statuses, notes = look_up(cloud, tmp_path, ["a", "b", "c", "d", "e"], running=["another"])
+    assert list(statuses) == ["a", "b"]
+    assert len(notes) == 1
+
+
+# ---- hosts in maintenance
+
+HOST = "compute1.example.org"  # Nova calls it compute1
+
+
+@pytest.mark.parametrize(
+    ("disabled_reason", "groups", "vm_status", "expected"),
+    [
+        pytest.param("maintenance", ["compute"], "SHUTOFF", {"disabled": [HOST], "idle": [HOST]}, id="drained"),
+        pytest.param(None, ["compute"], "ACTIVE", {"disabled": [HOST], "idle": []}, id="still runs a VM"),
+        pytest.param("maintenance", ["compute", "gateway"], "SHUTOFF", {"disabled": [], "idle": [HOST]}, id="also a gateway"),
+        pytest.param("AUTO: Connection to libvirt lost: 1", ["compute"], "SHUTOFF", {"disabled": [], "idle": []}, id="disabled by Nova"),
+    ],
+)
+def test_only_a_compute_host_that_an_operator_has_disabled_is_in_maintenance(cloud, tmp_path, disabled_reason, groups, vm_status, expected):
+    services = real_response("os-services")["services"]  # that of compute1 is disabled
+    cloud.services = [{**service, "disabled_reason": disabled_reason, "state": "up"} for service in services]
+    cloud.vms = [{"status": vm_status, "OS-EXT-SRV-ATTR:host": "compute1"}]
+    record = Record.create(tmp_path / "record", {"hosts": {HOST: {"groups": groups}, "gw1": {"groups": ["compute"]}}})
+
+    nova_lookup.fetch_maintenance_state(Analysis(record), DEFAULT_CLOUD, pytest.fail)
+    assert record.manifest["nova"] == expected
+
+
+# ---- listing Neutron from the controller
+
+
+def list_neutron():
+    return neutron.list_on_controller(next(command for command in loaders.commands() if command.id == "topology.neutron"))
+
+
+def test_a_service_that_the_catalog_lacks_is_named_as_such(cloud):
+    os.environ["OS_INTERFACE"] = "internal"  # the stand-in has only public endpoints
+    assert "catalog has no endpoint" in list_neutron().stderr
+
+
+@pytest.mark.parametrize(
+    ("port", "failing_path", "text", "is_outage"),
+    [
+        pytest.param({"binding:host_id": ""}, "", '### ports\n[{"binding:host_id":""}]', False, id="an administrator"),
+        pytest.param({}, "", "Neutron shows only one project, because the admin role is missing", False, id="a tenant sees no bindings"),
+        pytest.param({}, "/v2.0/ports", "Neutron returned HTTP 500", True, id="Neutron fails"),
+        pytest.param({}, "/v3/auth/tokens", "Keystone at 127.0.0.1", False, id="Keystone fails"),
+    ],
+)
+def test_the_controller_lists_neutron_or_says_why_not(cloud, port, failing_path, text, is_outage):
+    cloud.ports, cloud.failing = [port], {failing_path: 500}
+    output = list_neutron()
+    assert TOKEN not in repr(output)
+
+    [redacted] = redact(HostOutput("complete", outputs=(output,)), loaders.commands(), HostOptions(host_deadline=TIMEOUT_S)).outputs
+    assert text in (redacted.stdout or redacted.stderr)
+
+    nsdb = recorded_nsdb.output_of(recorded_nsdb.recording("5.6.0-neutron-tree"))
+    [listing] = recorded_cloud.from_outputs([nsdb, redacted]).neutron_answers
+    assert listing.is_outage == is_outage

@@ -1,0 +1,21 @@
+causes:
+- certainty: inferred
+  findings:
+  - cassandra.native_port@cas1
+  symptoms:
+    nsdb.cassandra.connect: compute1 compute2 compute3 compute4 compute5 compute6
+      gw1 gw2
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_offered
+  metadata: not_offered
+  outside: not_tested
+  tunnels: not_tested
+not_checked:
+  zk2:
+    zookeeper: latency
+outcome: faults
+vms:
+  fine: 6

@@ -1,0 +1,25 @@
+causes:
+- breaks: connections dhcp metadata outside tunnels
+  certainty: direct evidence
+  findings:
+  - topology.port.bound@gw1#tapea60cddb-3f
+  lost_by_ports:
+    connections dhcp metadata outside tunnels: ea60cddb
+  quotes: agent.log.errors
+  symptoms:
+    vm.tap.name: compute1
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: broken on compute1 gw1
+  dhcp: broken on compute1 gw1
+  metadata: broken on compute1 gw1
+  outside: broken on compute1 gw1
+  tunnels: broken on compute1 gw1
+not_checked:
+  192.0.2.10:
+    api: same_cloud
+outcome: faults
+vms:
+  affected: 1
+  fine: 3

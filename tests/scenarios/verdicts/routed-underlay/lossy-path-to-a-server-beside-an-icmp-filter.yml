@@ -1,0 +1,21 @@
+causes:
+- certainty: inferred
+  findings:
+  - underlay.ping.server@compute5>zk3#172.16.3.13
+  - underlay.ping.server@compute6>zk3#172.16.3.13
+  grouped_by: host
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: seen_working on compute1 compute2 compute3 compute4 compute5 compute6
+not_checked:
+  fleet:
+    topology: sync
+notes: agent.flows.replayed overlay.tunnel.tested
+outcome: faults
+vms:
+  fine: 6

@@ -1,0 +1,25 @@
+exit_code: 0
+functions:
+  balancers: not_tested
+  changes: not_tested
+  connections: not_tested on compute1
+  dhcp: not_tested
+  metadata: not_tested
+  outside: not_tested
+  tunnels: not_tested on compute1
+incomplete_hosts:
+  compute1: partial
+not_checked:
+  compute1:
+    agent: log.files process.midolman process.started process.stopping process.wdog
+    underlay: process.state
+    zookeeper: clients_present
+notes: agent.flows.replayed
+outcome: healthy
+unconfirmed:
+- meta.host.answered@compute1
+vms:
+  fine: 3
+  unknown: 3
+warnings:
+- meta.host.answered@compute1

@@ -1,0 +1,24 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Read the text of metrics.prom as Prometheus does."""
+
+from __future__ import annotations
+
+from prometheus_client.parser import text_string_to_metric_families
+
+
+def values_of(name: str, text: str) -> dict[tuple[str, ...], float]:
+    """Return the values of the metric midonet_diagnosis_NAME, by the values of its labels."""
+    [family] = (family for family in text_string_to_metric_families(text) if family.name == f"midonet_diagnosis_{name}")
+    return {tuple(sample.labels.values()): sample.value for sample in family.samples}
+
+
+def cause_series(text: str) -> dict[tuple[str, ...], float]:
+    """Return the number of affected VMs by the check and host of each cause."""
+    return values_of("cause_affected_vms", text)
+
+
+def outcome_in(text: str) -> str:
+    """Return the one outcome whose series is 1."""
+    [(outcome,)] = (labels for labels, value in values_of("outcome", text).items() if value)
+    return outcome
