@@ -4,21 +4,25 @@ from __future__ import annotations
 
 import json
 import runpy
-from pathlib import Path
 from typing import Any
-from unittest.mock import Mock
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.connectivity.probe_resources import has_test_id, is_test_interface
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import connectivity
 
-OBJECTS = runpy.run_path(str(Path(__file__).parents[4] / "roles/connectivity/files/objects.py"))
-RUN = "0123abc"
+from tests.support import ROOT
+
+OBJECTS = runpy.run_path(str(ROOT / "roles/connectivity/files/objects.py"))
+RUN = "0123abc"  # the ID of a run, which is part of the UUID of each of its objects
+LIFETIME = "60"
+# The program's arguments: a host with the addresses of its two test ports, and where the external port goes.
 HOST = "host1@198.18.0.2@198.19.0.2"
+EXTERNAL_PORT = "host1@bridge@router@203.0.113.5"
 ZONES = {"/tunnel_zones": [{"id": "z", "type": "gre"}], "/tunnel_zones/z/hosts": [{"hostId": "host1", "ipAddress": "192.0.2.11"}]}
 
 
-class ListingApi(OBJECTS["Api"]):
+class FakeApi(OBJECTS["Api"]):
+    """An API that answers GET requests from `lists`, and records all others in `writes`."""
+
     def __init__(self, lists: dict[str, Any]) -> None:
         super().__init__("http://api/midonet-api", "token")
         self.lists = lists
@@ -31,31 +35,43 @@ class ListingApi(OBJECTS["Api"]):
         return 201, ""
 
 
-def chain(run: str, year: int, **changes: str) -> dict[str, str]:
-    return {"id": OBJECTS["object_id"](run, "chain"), "name": f"midonet-diagnostics-{run}-until-{year}0101T000000Z-filter", **changes}
+def chain_of(run: str, *, expires_in_year: int, **changes: str) -> dict[str, str]:
+    """Build the chain by which a run's objects are found."""
+    return {
+        "id": OBJECTS["object_id"](run, "chain"),
+        "name": f"midonet-diagnostics-{run}-until-{expires_in_year}0101T000000Z-filter",
+        **changes,
+    }
 
 
-def test_only_our_own_expired_objects_are_deleted() -> None:
-    lookalike = chain("ccccccc", 2001, id="5a7d6f1e-33c2-4d0e-90a2-17d1e0000001")
-    chains = [chain("aaaaaaa", 2001), chain("bbbbbbb", 2999), lookalike, chain("ddddddd", 2001, name="web")]
-    api = ListingApi({"/chains?tenant_id=midonet-diagnostics": chains, **{f"/chains/{one['id']}": one for one in chains}})
+def test_only_our_own_expired_objects_are_deleted_and_their_chain_last() -> None:
+    expired = chain_of("aaaaaaa", expires_in_year=2001)
+    still_valid = chain_of("bbbbbbb", expires_in_year=2999)
+    foreign_id = chain_of("ccccccc", expires_in_year=2001, id="5a7d6f1e-33c2-4d0e-90a2-17d1e0000001")
+    foreign_name = chain_of("ddddddd", expires_in_year=2001, name="web")
+    chains = [expired, still_valid, foreign_id, foreign_name]
+    api = FakeApi({"/chains?tenant_id=midonet-diagnostics": chains, **{f"/chains/{chain['id']}": chain for chain in chains}})
     OBJECTS["remove_expired"](api)
     deleted = [path for _method, path, _body in api.writes]
-    assert deleted[-1] == f"/chains/{chains[0]['id']}"
-    assert all("d1a67e57-aaaa-4aaa-" in path for path in deleted)
+    uuid_prefix_of_expired_run = "d1a67e57-aaaa-4aaa-"
+    assert all(uuid_prefix_of_expired_run in path for path in deleted)
+    assert deleted[-1] == f"/chains/{expired['id']}"
 
 
-def test_other_checks_recognise_all_that_is_created() -> None:
-    api = ListingApi(ZONES)
-    OBJECTS["create"](api, RUN, "60", "host1@bridge@router@203.0.113.5", HOST, "outside-all-zones@198.18.0.3@198.19.0.3")
-    assert all(has_test_id(f"{path} {body.get('id')} {body.get('portId')}") for _method, path, body in api.writes)
+def test_the_checks_recognise_every_created_object_and_interface_as_part_of_a_test() -> None:
+    api = FakeApi(ZONES)
+    OBJECTS["create"](api, RUN, LIFETIME, EXTERNAL_PORT, HOST, "outside-all-zones@198.18.0.3@198.19.0.3")
+    for _method, path, body in api.writes:
+        assert has_test_id(f"{path} {body.get('id')} {body.get('portId')}")
     interfaces = [body["interfaceName"] for _method, _path, body in api.writes if "interfaceName" in body]
-    assert len(interfaces) == 3 and all(map(is_test_interface, interfaces))
+    assert len(interfaces) == 3  # host1's two test ports and the external port
+    assert all(map(is_test_interface, interfaces))
 
 
 def test_the_filters_of_the_external_port_are_removed_after_it() -> None:
-    api = ListingApi(ZONES | {f"/chains/{chain(RUN, 2999)['id']}": chain(RUN, 2999)})
-    OBJECTS["create"](api, RUN, "60", "host1@bridge@router@203.0.113.5", HOST)
+    chain = chain_of(RUN, expires_in_year=2999)
+    api = FakeApi(ZONES | {f"/chains/{chain['id']}": chain})
+    OBJECTS["create"](api, RUN, LIFETIME, EXTERNAL_PORT, HOST)
     [port] = [body for _method, path, body in api.writes if path == "/bridges/bridge/ports"]
     OBJECTS["remove"](api, RUN)
     deleted = [path.rpartition("/")[2] for method, path, _body in api.writes if method == "DELETE"]
@@ -63,9 +79,11 @@ def test_the_filters_of_the_external_port_are_removed_after_it() -> None:
 
 
 def test_a_link_names_only_its_peer() -> None:
-    api = ListingApi(ZONES)
-    OBJECTS["create"](api, RUN, "60", "none", HOST)
-    assert [list(body) for _method, path, body in api.writes if path.endswith("/link")] == [["peerId"]] * 2
+    """The API returns 500 if the request names both ports."""
+    api = FakeApi(ZONES)
+    OBJECTS["create"](api, RUN, LIFETIME, "none", HOST)
+    keys_of_links = [list(body) for _method, path, body in api.writes if path.endswith("/link")]
+    assert keys_of_links == [["peerId"], ["peerId"]]
 
 
 @pytest.mark.parametrize(
@@ -77,26 +95,8 @@ def test_a_link_names_only_its_peer() -> None:
         ({"/bridges/bridge/ports": [{"id": OBJECTS["object_id"]("aaaaaaa", "external_port")}]}, "another test"),
     ],
 )
-def test_a_refusal_comes_before_anything_is_created(lists: dict[str, Any], reason: str) -> None:
-    api = ListingApi(ZONES | lists)
+def test_nothing_is_created_if_the_api_is_read_only_or_the_external_address_is_in_use(lists: dict[str, Any], reason: str) -> None:
+    api = FakeApi(ZONES | lists)
     with pytest.raises(OBJECTS["Failure"], match=reason):
-        OBJECTS["create"](api, RUN, "60", "host1@bridge@router@203.0.113.5", HOST)
+        OBJECTS["create"](api, RUN, LIFETIME, EXTERNAL_PORT, HOST)
     assert api.writes == []
-
-
-def test_creation_on_the_controller_times_out_and_keeps_its_output(tmp_path, monkeypatch):
-    program = tmp_path / "objects.py"
-    program.write_text("import time; print('creating 1', flush=True); time.sleep(5)")
-    monkeypatch.setattr(connectivity.layers, "role_file", lambda *_: program)
-    run = Mock(options=Mock(host_deadline=1), invocation=Mock(is_replay=False, log_in=lambda: Mock(url="", token="", ca_file="")))
-    output = connectivity._run_on_controller(run, Mock(run="1", agents={}), "create")
-    assert (output.state, output.stdout) == ("timeout", "creating 1\n")
-
-
-def test_creation_on_the_controller_trusts_the_ca_of_the_login(tmp_path, monkeypatch):
-    program = tmp_path / "objects.py"
-    program.write_text("import ssl; print(ssl.get_default_verify_paths().cafile)")
-    monkeypatch.setattr(connectivity.layers, "role_file", lambda *_: program)
-    client = Mock(url="", token="", ca_file=str(program))
-    run = Mock(options=Mock(host_deadline=240), invocation=Mock(is_replay=False, log_in=lambda: client))
-    assert connectivity._run_on_controller(run, Mock(run="1", agents={}), "create").stdout == f"{program}\n"

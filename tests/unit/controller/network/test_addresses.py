@@ -31,7 +31,8 @@ def test_the_unspecified_address_is_an_ipv4_address():
 
 
 def test_a_prefix_drops_the_host_bits():
-    assert ip.prefix(0x0A0001FF, 25) == ip.prefix(0x0A000180, 25) != ip.prefix(0x0A00017F, 25)
+    assert ip.prefix(ip.ipv4("10.0.1.255"), 25) == ip.prefix(ip.ipv4("10.0.1.128"), 25)
+    assert ip.prefix(ip.ipv4("10.0.1.127"), 25) != ip.prefix(ip.ipv4("10.0.1.128"), 25)
 
 
 @pytest.mark.parametrize(("text", "length", "subnet"), [("10.0.1.9", 24, "10.0.1.0/24"), ("10.0.1.9", None, ""), ("zk1", 24, "")])
@@ -60,8 +61,11 @@ def test_a_malformed_address_matches_nothing_on_hosts_and_raises_in_the_topology
         ip.contains(network, address)
 
 
-def test_asking_for_the_family_of_a_prefix_never_raises():
-    assert [ip.is_ipv4(text) for text in ("10.0.0.0/8", "10.0.0.1", "fd00::/64", "zk1", None)] == [True, True, False, False, False]
+@pytest.mark.parametrize(
+    ("text", "expected"), [("10.0.0.0/8", True), ("10.0.0.1", True), ("fd00::/64", False), ("zk1", False), (None, False)]
+)
+def test_anything_can_be_asked_whether_it_is_an_ipv4_address_or_network(text, expected):
+    assert ip.is_ipv4(text) == expected
 
 
 def test_the_narrowest_network_of_the_same_version_is_found():
@@ -75,8 +79,9 @@ def test_the_narrowest_network_of_the_same_version_is_found():
     "text",
     ["10.1", "10.1/16", "1", 1, "010.0.0.1", "10.0.0.1 ", "10.0.0.1%eth0", "10.0.0.0/", "10.0.0.0/ 8", "10.0.0.0/-0", "::/2_4", "1\0"],
 )
-def test_nothing_is_guessed(text):
-    assert (ip.address_or_none(text), ip.network_or_none(text)) == (None, None)
+def test_abbreviated_or_sloppy_notation_is_neither_an_address_nor_a_network(text):
+    assert ip.address_or_none(text) is None
+    assert ip.network_or_none(text) is None
 
 
 def test_zones_and_dotted_masks_are_read():
@@ -101,9 +106,20 @@ def test_a_range_is_split_as_in_the_standard_library(ends):
     assert list(map(ipaddress.ip_network, networks)) == list(ipaddress.summarize_address_range(min(ends), max(ends)))
 
 
-def test_a_range_that_cannot_be_read_decides_nothing():
-    ranges = ["10.0.0.0/29", "10.0.0.1-10.0.0.7", "10.0.0.8-10.0.0.9", "10.0.0.9-10.0.0.1", "::/0", "@trusted", "10.0.0.1-"]
-    assert [ip.is_in_range("10.0.0.7", text) for text in ranges] == [True, True, False, False, False, None, None]
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("10.0.0.0/29", True),
+        ("10.0.0.1-10.0.0.7", True),
+        ("10.0.0.8-10.0.0.9", False),
+        ("10.0.0.9-10.0.0.1", False),
+        ("::/0", False),
+        ("@trusted", None),
+        ("10.0.0.1-", None),
+    ],
+)
+def test_an_address_is_inside_or_outside_a_range_unless_that_cannot_be_read(text, expected):
+    assert ip.is_in_range("10.0.0.7", text) == expected
 
 
 def test_loopback_is_known_as_configurations_and_java_write_it():
@@ -121,7 +137,7 @@ def test_loopback_and_the_wildcard_mean_the_host_itself():
     [
         ("192.168.122.1", "virbr0"),
         ("172.17.0.1", "docker0"),
-        ("172.23.0.1", "mbgp1"),
+        ("172.23.0.1", "mbgp1"),  # the links between an agent and its BGP daemon
         ("172.23.0.5", "bgp-1a2b3c4"),
         ("127.0.0.1", "eth0"),
         ("127.1.1.1", "eth0"),
@@ -132,7 +148,7 @@ def test_loopback_and_the_wildcard_mean_the_host_itself():
         ("junk", "eth0"),
     ],
 )
-def test_an_address_that_any_host_may_have_identifies_none(address, link):
+def test_an_address_that_many_hosts_may_have_is_host_local(address, link):
     assert ip.is_host_local(address, link)
 
 

@@ -8,6 +8,11 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network import endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.ip import MalformedAddress
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import (
+    ARP,
+    ICMP,
+    SCTP,
+    TCP,
+    UDP,
     Flow,
     Packet,
     is_multicast_mac,
@@ -16,28 +21,36 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service, parse_service
 from msgspec.structs import replace
 
-A, B = "fa:16:3e:00:00:0a", "fa:16:3e:00:00:0b"
-SEGMENT = Packet(A, B, "10.0.0.1", "10.0.0.2", 6, 40000, 80)
-PING = Packet(A, B, "10.0.0.1", "10.0.0.2", 1, 8, 0, icmp_id=7)
-ARP_REQUEST = Packet(A, "ff:ff:ff:ff:ff:ff", "10.0.0.1", "10.0.0.2", 1, ether_type=0x0806)
+MAC_A, MAC_B = "fa:16:3e:00:00:0a", "fa:16:3e:00:00:0b"
+GRE = 47
+SEGMENT = Packet(MAC_A, MAC_B, "10.0.0.1", "10.0.0.2", TCP, 40000, 80)
+# ICMP has its type and code in place of the ports, and ARP its operation in place of the protocol.
+PING = Packet(MAC_A, MAC_B, "10.0.0.1", "10.0.0.2", ICMP, source_port=8, destination_port=0, icmp_id=7)
+ARP_REQUEST = Packet(MAC_A, "ff:ff:ff:ff:ff:ff", "10.0.0.1", "10.0.0.2", protocol=1, ether_type=ARP)
 
 
 def test_a_reply_swaps_addresses_and_ports_and_has_a_fresh_ttl():
-    assert replace(SEGMENT, ttl=3).reply() == Packet(B, A, "10.0.0.2", "10.0.0.1", 6, 80, 40000, ttl=64)
+    assert replace(SEGMENT, ttl=3).reply() == Packet(MAC_B, MAC_A, "10.0.0.2", "10.0.0.1", TCP, 80, 40000, ttl=64)
 
 
-def test_the_reply_to_a_ping_keeps_the_identifier():
-    assert PING.reply() == Packet(B, A, "10.0.0.2", "10.0.0.1", 1, 0, 0, icmp_id=7)
+def test_the_reply_to_a_ping_has_type_0_and_keeps_the_identifier():
+    assert PING.reply() == Packet(MAC_B, MAC_A, "10.0.0.2", "10.0.0.1", ICMP, source_port=0, destination_port=0, icmp_id=7)
 
 
 def test_an_arp_reply_comes_from_the_mac_that_was_asked_for():
-    assert ARP_REQUEST.arp_reply(B) == Packet(B, A, "10.0.0.2", "10.0.0.1", 2, ether_type=0x0806)
+    assert ARP_REQUEST.arp_reply(MAC_B) == Packet(MAC_B, MAC_A, "10.0.0.2", "10.0.0.1", protocol=2, ether_type=0x0806)
 
 
-@pytest.mark.parametrize(("packet", "flow"), [(SEGMENT, (6, "10.0.0.1", 40000, "10.0.0.2", 80)), (PING, (1, "10.0.0.1", 7, "10.0.0.2", 7))])
+@pytest.mark.parametrize(
+    ("packet", "flow"),
+    [
+        pytest.param(SEGMENT, Flow(TCP, "10.0.0.1", 40000, "10.0.0.2", 80), id="TCP"),
+        pytest.param(PING, Flow(ICMP, "10.0.0.1", 7, "10.0.0.2", 7), id="a ping's identifier stands for both ports"),
+    ],
+)
 def test_a_reply_has_the_reversed_flow(packet, flow):
-    assert packet.flow == Flow(*flow)
-    assert packet.reply().flow == packet.flow.reversed()
+    assert packet.flow == flow
+    assert packet.reply().flow == flow.reversed()
 
 
 def test_an_arp_request_is_no_icmp_although_both_have_the_number_one():
@@ -45,12 +58,15 @@ def test_an_arp_request_is_no_icmp_although_both_have_the_number_one():
 
 
 def test_an_echo_request_is_icmp_with_type_8_and_code_0():
-    candidates = [PING, PING.reply(), replace(PING, destination_port=1), replace(PING, protocol=17)]
-    assert [packet.is_echo_request for packet in candidates] == [True, False, False, False]
+    assert PING.is_echo_request
+    assert not PING.reply().is_echo_request
+    assert not replace(PING, destination_port=1).is_echo_request
+    assert not replace(PING, protocol=UDP).is_echo_request
 
 
 def test_the_icmp_errors_are_unreachable_time_exceeded_and_parameter_problem():
-    assert [kind for kind in range(20) if replace(PING, source_port=kind).is_icmp_error] == [3, 11, 12]
+    error_types = [icmp_type for icmp_type in range(20) if replace(PING, source_port=icmp_type).is_icmp_error]
+    assert error_types == [3, 11, 12]
     assert not replace(SEGMENT, source_port=3).is_icmp_error
 
 
@@ -77,18 +93,18 @@ def test_a_malformed_mac_raises():
 
 @pytest.mark.parametrize(
     ("service", "text"),
-    [(Service(1), "icmp"), (Service(6, 22), "tcp/22"), (Service(17), "udp"), (Service(132, 9), "sctp/9"), (Service(47), "47")],
+    [(Service(ICMP), "icmp"), (Service(TCP, 22), "tcp/22"), (Service(UDP), "udp"), (Service(SCTP, 9), "sctp/9"), (Service(GRE), "47")],
 )
 def test_a_service_reads_as_users_write_it(service, text):
     assert str(service) == text
 
 
-@pytest.mark.parametrize("service", [Service(17, 514), Service(17), Service(47)])
+@pytest.mark.parametrize("service", [Service(UDP, 514), Service(UDP), Service(GRE)])
 def test_syslog_and_tunnels_may_get_no_reply(service):
     assert service.may_be_one_way
 
 
-@pytest.mark.parametrize("service", [Service(), Service(1), Service(6, 514), Service(17, 53), Service(17, 123), Service(17, 161)])
+@pytest.mark.parametrize("service", [Service(), Service(ICMP), Service(TCP, 514), Service(UDP, 53), Service(UDP, 123), Service(UDP, 161)])
 def test_pings_tcp_dns_ntp_and_snmp_expect_a_reply(service):
     assert not service.may_be_one_way
 

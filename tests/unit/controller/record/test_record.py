@@ -73,19 +73,23 @@ def manifest(*hosts: str) -> dict:
 
 @pytest.fixture
 def record(tmp_path: Path) -> Record:
-    made = Record.create(tmp_path / "records" / "one", manifest("compute1", "compute2"))
+    """Return a record of two hosts. compute1 has answered two commands in round 1, and compute2 has no output."""
+    created = Record.create(tmp_path / "records" / "one", manifest("compute1", "compute2"))
     clock = {"skew_s": 0.5, "skew_error_s": 0.1}
-    made.write_host_output("compute1", ["compute"], 1, "complete", "", [output(), output("agent.config", "x")], clock)
-    return made
+    created.write_host_output("compute1", ["compute"], 1, "complete", "", [output(), output("agent.config", "x")], clock)
+    return created
 
 
-def test_names_are_safe_and_distinct_where_case_does_not_count(tmp_path: Path) -> None:
+def test_hostile_names_become_distinct_directories_even_if_the_file_system_ignores_case(tmp_path: Path) -> None:
     safe = [names.safe_name(name) for name in HOSTILE_NAMES]
     assert len({name.lower() for name in safe}) == len(HOSTILE_NAMES)
     for name in safe:
         assert names.is_safe(name)
         assert (tmp_path / name).parent == tmp_path
         (tmp_path / name).mkdir()
+
+
+def test_an_ordinary_host_name_is_its_own_directory_name() -> None:
     assert names.safe_name("gateway-1.example") == "gateway-1.example"
 
 
@@ -95,29 +99,30 @@ def test_short_names_can_be_read_back(name: str) -> None:
 
 
 @pytest.mark.parametrize("directory", ["", ".", "..", "a/b", "/etc", "a\x00", "A", "ü", ".a", "~a", "x" * 200])
-def test_what_is_no_safe_name(directory: str) -> None:
+def test_paths_hidden_names_capitals_and_long_names_are_no_safe_directory_names(directory: str) -> None:
     assert not names.is_safe(directory)
 
 
-def test_hostile_names_round_trip(tmp_path: Path) -> None:
-    made = Record.create(tmp_path / "record", manifest(*HOSTILE_NAMES))
+@pytest.mark.parametrize("damage", ["nothing", "manifest", "manifest and host.json"])
+def test_hosts_with_hostile_names_are_read_back_even_without_the_files_that_list_them(tmp_path: Path, damage: str) -> None:
+    written = Record.create(tmp_path / "record", manifest(*HOSTILE_NAMES))
     for name in HOSTILE_NAMES:
-        made.write_host_output(name, ["compute"], 1, "complete", "", [output(stdout=name)])
-    for damage in ("nothing", "manifest", "host.json"):
-        if damage == "manifest":
-            (made.path / "manifest.json").write_text('{"hosts": {"comp')
-        if damage == "host.json":
-            for file in made.path.glob("hosts/*/host.json"):
-                file.unlink()
-        read = Record.open(made.path)
-        assert read.hosts() == sorted(HOSTILE_NAMES)
-        for name in HOSTILE_NAMES:
-            assert read.outputs(name)["underlay.ip_link", 1].stdout == name
-            assert read.host(name).state == ("partial" if damage == "host.json" else "complete")
-    assert sorted(path.name for path in tmp_path.iterdir()) == ["record"]
+        written.write_host_output(name, ["compute"], 1, "complete", "", [output(stdout=name)])
+    if "manifest" in damage:
+        (written.path / "manifest.json").write_text('{"hosts": {"comp')
+    if "host.json" in damage:
+        for file in written.path.glob("hosts/*/host.json"):
+            file.unlink()
+
+    read = Record.open(written.path)
+    assert read.hosts() == sorted(HOSTILE_NAMES)
+    for name in HOSTILE_NAMES:
+        assert read.outputs(name)["underlay.ip_link", 1].stdout == name
+        assert read.host(name).state == ("partial" if "host.json" in damage else "complete")
+    assert [path.name for path in tmp_path.iterdir()] == ["record"]
 
 
-def test_the_files_have_their_format(record: Record) -> None:
+def test_the_manifest_and_host_json_have_exactly_these_keys(record: Record) -> None:
     planned = {name: {"groups": ["compute"], "address": "192.0.2.1", "directory": name} for name in ("compute1", "compute2")}
     assert record.read_json("manifest.json") == {**manifest(), "format": 1, "hosts": planned}
     assert record.read_json("hosts/compute1/host.json") == {
@@ -135,7 +140,7 @@ def test_the_files_have_their_format(record: Record) -> None:
     }
 
 
-def test_an_invalid_field_of_a_host_costs_only_itself(record: Record) -> None:
+def test_an_invalid_field_of_a_host_is_reported_and_the_rest_is_read(record: Record) -> None:
     path = "hosts/compute1/host.json"
     record.write_json(path, {**record.read_json(path), "state": 1, "clock": {"skew_s": "x", "skew_error_s": 0.1}})
     entry = record.host("compute1")
@@ -143,20 +148,25 @@ def test_an_invalid_field_of_a_host_costs_only_itself(record: Record) -> None:
     assert record.problems == [f"{path}: clock.skew_s: is text, not a number", f"{path}: state: is a number, not text"]
 
 
-def test_modes(record: Record) -> None:
+def test_only_the_owner_can_read_a_record(record: Record) -> None:
     assert stat.S_IMODE(record.path.stat().st_mode) == 0o700
     for path in record.path.rglob("*"):
         assert stat.S_IMODE(path.stat().st_mode) == (0o700 if path.is_dir() else 0o600), path
 
 
-def test_host_entry(record: Record) -> None:
+def test_a_host_is_read_back_with_its_groups_state_and_clock(record: Record) -> None:
     read = Record.open(record.path)
-    entry = read.host("compute1")
-    assert (entry.groups, entry.state, entry.rounds) == (("compute",), "complete", {1: ""})
-    assert entry.clock == {"skew_s": 0.5, "skew_error_s": 0.1}
-    other = read.host("compute2")
-    assert (other.groups, other.state) == (("compute",), "not_reached")
-    assert "has no output from it" in other.reason
+    host = read.host("compute1")
+    assert (host.groups, host.state, host.rounds) == (("compute",), "complete", {1: ""})
+    assert host.clock == {"skew_s": 0.5, "skew_error_s": 0.1}
+    assert read.problems == []
+
+
+def test_a_planned_host_without_output_was_not_reached(record: Record) -> None:
+    read = Record.open(record.path)
+    host = read.host("compute2")
+    assert (host.groups, host.state) == (("compute",), "not_reached")
+    assert "has no output from it" in host.reason
     assert read.outputs("compute2") == {}
     assert read.problems == []
 
@@ -168,70 +178,95 @@ def test_the_generation_that_the_collector_saw_is_kept(record: Record) -> None:
     assert Record.open(record.path).host("compute1").generation == "v5"
 
 
-def test_earlier_names_of_generations_are_read(record: Record) -> None:
+def test_the_legacy_generation_is_read_back(record: Record) -> None:
     record.write_host_output("compute1", ["compute"], 1, "complete", "", [], generation="legacy")
     assert Record.open(record.path).host("compute1").generation == "legacy"
 
 
-def test_rounds_add_up(record: Record) -> None:
+def test_a_host_that_misses_round_2_is_partial_and_keeps_what_round_1_gave(record: Record) -> None:
     record.write_host_output("compute1", ["compute"], 2, "not_reached", "ssh: timed out", [])
-    entry = record.host("compute1")
-    assert (entry.state, entry.reason, entry.rounds) == ("partial", "round 2: ssh: timed out", {1: ""})
-    assert entry.clock["skew_s"] == 0.5
+    host = record.host("compute1")
+    assert (host.state, host.reason, host.rounds) == ("partial", "round 2: ssh: timed out", {1: ""})
+    assert host.clock["skew_s"] == 0.5
+
+
+def test_a_round_that_is_repeated_successfully_makes_the_host_complete(record: Record) -> None:
+    record.write_host_output("compute1", ["compute"], 2, "not_reached", "ssh: timed out", [])
+    assert record.host("compute1").state == "partial"
     record.write_host_output("compute1", ["compute"], 2, "complete", "", [output(round=2)])
     assert record.host("compute1").state == "complete"
     assert set(record.outputs("compute1")) == {("underlay.ip_link", 1), ("underlay.ip_link", 2), ("agent.config", 1)}
+
+
+def test_a_host_that_fails_in_every_round_has_that_reason_once(record: Record) -> None:
     record.write_host_output("compute2", ["compute"], 1, "failed", "garbage", [])
     record.write_host_output("compute2", ["compute"], 2, "failed", "garbage", [])
     assert (record.host("compute2").state, record.host("compute2").reason) == ("failed", "garbage")
 
 
-def _write(path: Path, number: int) -> None:
+def write_two_rounds(path: Path, number: int) -> None:
     writer = Record.for_writing(path)
     for round in (1, 2):
         writer.write_host_output(f"host{number}", ["compute"], round, "complete", "", [output(stdout=f"{number}\n" * 1000, round=round)])
 
 
-def test_parallel_writers(tmp_path: Path) -> None:
-    made = Record.create(tmp_path / "record", manifest())
-    workers = [multiprocessing.get_context("fork").Process(target=_write, args=(made.path, number)) for number in range(8)]
+def test_several_processes_can_write_their_hosts_at_once(tmp_path: Path) -> None:
+    path = Record.create(tmp_path / "record", manifest()).path
+    workers = [multiprocessing.get_context("fork").Process(target=write_two_rounds, args=(path, number)) for number in range(8)]
     for worker in workers:
         worker.start()
     for worker in workers:
         worker.join()
-    read = Record.open(made.path)
+    read = Record.open(path)
     assert len(read.hosts()) == 8
     assert all(len(read.outputs(host)) == 2 for host in read.hosts())
-    assert not list(made.path.rglob(".*"))
+    assert not list(path.rglob(".*")), "temporary files are left"
 
 
-def test_refusals(tmp_path: Path, record: Record) -> None:
-    def refused(call, path: Path, words: str) -> None:
-        with pytest.raises(RecordError, match=words) as caught:
-            call(path)
-        assert "\n" not in str(caught.value)
+@pytest.fixture
+def other_files(tmp_path: Path) -> Path:
+    """Return a directory with a plain file, and with a directory that is in use for something else."""
+    (tmp_path / "in-use").mkdir()
+    (tmp_path / "in-use/thesis.txt").write_text("mine")
+    (tmp_path / "file").write_text("")
+    return tmp_path
 
-    full = tmp_path / "full"
-    full.mkdir()
-    (full / "thesis.txt").write_text("mine")
-    file = tmp_path / "file"
-    file.write_text("")
-    refused(lambda path: Record.create(path, manifest()), full, "not empty and not a record")
-    refused(lambda path: Record.create(path, manifest()), record.path, "already holds a record")
-    refused(lambda path: Record.create(path, manifest()), file, "cannot be used for a record")
-    refused(lambda path: Record.create(path, manifest()), file / "below", "cannot be used for a record")
-    refused(Record.open, full, "not a record")
-    refused(Record.open, file, "not a directory")
-    refused(Record.open, tmp_path / "missing", "does not exist")
+
+def refused_in_one_line(words: str):
+    return pytest.raises(RecordError, match=rf"\A.*{words}.*\Z")
+
+
+@pytest.mark.parametrize(
+    ("name", "words"),
+    [("in-use", "not empty and not a record"), ("file", "cannot be used for a record"), ("file/below", "cannot be used for a record")],
+)
+def test_a_record_is_not_created_over_other_files(other_files: Path, name: str, words: str) -> None:
+    with refused_in_one_line(words):
+        Record.create(other_files / name, manifest())
+
+
+def test_a_record_is_not_created_over_another(record: Record) -> None:
+    with refused_in_one_line("already holds a record"):
+        Record.create(record.path, manifest())
+
+
+@pytest.mark.parametrize(("name", "words"), [("in-use", "not a record"), ("file", "not a directory"), ("missing", "does not exist")])
+def test_only_a_record_can_be_opened(other_files: Path, name: str, words: str) -> None:
+    with refused_in_one_line(words):
+        Record.open(other_files / name)
+
+
+def test_a_record_of_a_newer_format_is_refused(record: Record) -> None:
     record.write_json("manifest.json", {"format": 99})
-    refused(Record.open, record.path, "format 99")
+    with refused_in_one_line("format 99"):
+        Record.open(record.path)
 
 
 GARBAGE = [b"", b"\xff\xfe", b"[]", b"null", b"{", b'{"hosts": 3, "format": "x"}', b"[" * 100_000, b'{"hosts": {"a": 1}}']
 
 
 @pytest.mark.parametrize("garbage", GARBAGE)
-def test_garbage_instead_of_json(record: Record, garbage: bytes) -> None:
+def test_a_hosts_output_is_read_even_if_the_manifest_and_host_json_are_garbage(record: Record, garbage: bytes) -> None:
     for name in ("manifest.json", "hosts/compute1/host.json"):
         (record.path / name).write_bytes(garbage)
     read = Record.open(record.path)
@@ -241,7 +276,7 @@ def test_garbage_instead_of_json(record: Record, garbage: bytes) -> None:
     assert read.outputs("compute1")["underlay.ip_link", 1].stdout == "1: lo\n"
 
 
-def test_garbage_instead_of_evidence(record: Record) -> None:
+def test_unreadable_evidence_is_reported_and_the_other_files_are_read(record: Record) -> None:
     (record.path / "hosts/compute1/agent.evidence").write_bytes(os.urandom(5000))
     (record.path / "hosts/compute1/bgp.evidence").mkdir()
     read = Record.open(record.path)
@@ -249,7 +284,9 @@ def test_garbage_instead_of_evidence(record: Record) -> None:
     assert any("bgp.evidence" in problem for problem in read.problems)
 
 
-def test_a_malicious_record_cannot_reach_out(tmp_path: Path, record: Record) -> None:
+@pytest.fixture
+def malicious_record(tmp_path: Path, record: Record) -> Record:
+    """Return a record whose links and manifest lead to the directory `secret` beside it, and which has a FIFO for evidence."""
     secret = tmp_path / "secret"
     secret.mkdir()
     (secret / "host.json").write_text('{"name": "compute2", "state": "complete", "groups": ["api"]}')
@@ -261,21 +298,26 @@ def test_a_malicious_record_cannot_reach_out(tmp_path: Path, record: Record) -> 
     changed = json.loads((record.path / "manifest.json").read_text())
     changed["hosts"]["compute3"] = {"directory": "../../secret"}
     (record.path / "manifest.json").write_text(json.dumps(changed))
+    return Record.open(record.path)
 
-    read = Record.open(record.path)
-    assert {command_id for command_id, _ in read.outputs("compute1")} == {"underlay.ip_link", "agent.config"}
+
+def test_a_malicious_record_cannot_make_us_read_outside_it(malicious_record: Record) -> None:
+    assert {command_id for command_id, _round in malicious_record.outputs("compute1")} == {"underlay.ip_link", "agent.config"}
     for host in ("compute2", "compute3"):
-        assert read.outputs(host) == {}
-        assert read.host(host).state == "not_reached"
+        assert malicious_record.outputs(host) == {}
+        assert malicious_record.host(host).state == "not_reached"
+
+
+def test_a_malicious_record_cannot_make_us_write_outside_it(tmp_path: Path, malicious_record: Record) -> None:
     with pytest.raises(RecordError):
-        read.write_text("../outside", "")
+        malicious_record.write_text("../outside", "")
     with pytest.raises(RecordError):
-        read.write_host_output("compute2", [], 1, "complete", "", [output()])
-    assert sorted(path.name for path in secret.iterdir()) == ["agent.evidence", "host.json"]
+        malicious_record.write_host_output("compute2", [], 1, "complete", "", [output()])
+    assert sorted(path.name for path in (tmp_path / "secret").iterdir()) == ["agent.evidence", "host.json"]
     assert sorted(path.name for path in tmp_path.iterdir()) == ["records", "secret"]
 
 
-def test_large_files_are_capped(record: Record, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_evidence_file_above_the_size_limit_is_cut_and_reported(record: Record, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(module, "EVIDENCE_CAP", 120)
     read = Record.open(record.path)
     (record.path / "hosts/compute1/agent.evidence").unlink()
@@ -303,7 +345,7 @@ def test_a_worker_knows_its_host_without_the_manifest(record: Record) -> None:
     assert len(worker.outputs("compute2")) == 1
 
 
-def test_json_is_stable(record: Record) -> None:
+def test_json_is_written_sorted_and_escaped_and_a_missing_file_reads_as_none(record: Record) -> None:
     record.write_json("fleet.json", {"b": 1, "a": "\udcff"})
     assert (record.path / "fleet.json").read_text() == '{\n "a": "\\udcff",\n "b": 1\n}\n'
     assert record.read_json("fleet.json") == {"a": "\udcff", "b": 1}
@@ -311,7 +353,7 @@ def test_json_is_stable(record: Record) -> None:
     assert record.problems == []
 
 
-def test_few_files(record: Record) -> None:
+def test_a_record_has_one_evidence_file_for_each_role_of_a_host(record: Record) -> None:
     assert sorted(str(path.relative_to(record.path)) for path in record.path.rglob("*") if path.is_file()) == [
         "hosts/compute1/agent.evidence",
         "hosts/compute1/host.json",

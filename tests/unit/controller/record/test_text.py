@@ -49,10 +49,10 @@ HOSTILE = [
 
 @pytest.mark.parametrize("stdout", HOSTILE)
 @pytest.mark.parametrize("stderr", HOSTILE)
-def test_any_output_survives(stdout: str, stderr: str) -> None:
-    said = [output(stdout=stdout, stderr=stderr), output(command_id="underlay.routes", stdout=stderr, stderr=stdout)]
-    loaded = text.load(text.append("", said, "compute1"))
-    assert loaded.outputs == tuple(said)
+def test_hostile_output_is_read_back_unchanged(stdout: str, stderr: str) -> None:
+    outputs = [output(stdout=stdout, stderr=stderr), output(command_id="underlay.routes", stdout=stderr, stderr=stdout)]
+    loaded = text.load(text.append("", outputs, "compute1"))
+    assert loaded.outputs == tuple(outputs)
     assert (loaded.host, loaded.problems) == ("compute1", ())
 
 
@@ -72,57 +72,55 @@ def test_any_output_survives(stdout: str, stderr: str) -> None:
     ),
     st.text(),
 )
-def test_round_trip_in_bytes(said: list[Output], host: str) -> None:
-    raw = text.append("", said, host).encode("utf-8", "surrogateescape")
+def test_any_outputs_are_read_back_unchanged_after_encoding_the_file(outputs: list[Output], host: str) -> None:
+    raw = text.append("", outputs, host).encode("utf-8", "surrogateescape")
     loaded = text.load(decode(raw))
-    assert loaded.outputs == tuple(said)
+    assert loaded.outputs == tuple(outputs)
     assert (loaded.host, loaded.problems) == (host, ())
 
 
-def test_rounds_are_appended() -> None:
+def test_a_later_round_is_appended_and_leaves_one_end_line() -> None:
     first, second = output(), output(round=2, stdout="later", exit_code=1, state="failed")
     both = text.append(text.append("", [first], "c"), [second], "c")
     assert text.load(both).outputs == (first, second)
     assert both.count("==== end") == 1
 
 
-def test_written_by_hand() -> None:
+def test_a_file_that_was_written_by_hand_needs_only_the_command_ids() -> None:
     loaded = text.load("# edited by me\n\n==== zookeeper.ruok\nimok\n==== zookeeper.mntr rc=1\n")
-    assert [(one.command_id, one.round, one.state, one.exit_code, one.stdout, one.truncated) for one in loaded.outputs] == [
-        ("zookeeper.ruok", 1, "ok", 0, "imok\n", False),
-        ("zookeeper.mntr", 1, "failed", 1, "", False),
-    ]
+    fields = [(entry.command_id, entry.round, entry.state, entry.exit_code, entry.stdout, entry.truncated) for entry in loaded.outputs]
+    assert fields == [("zookeeper.ruok", 1, "ok", 0, "imok\n", False), ("zookeeper.mntr", 1, "failed", 1, "", False)]
     assert loaded.problems == ()
 
 
-def test_windows_line_ends_in_headers() -> None:
-    (one,) = text.load("==== zookeeper.ruok round=2 state=ok\r\nimok\r\n").outputs
-    assert (one.round, one.stdout) == (2, "imok\r\n")
+def test_a_carriage_return_is_ignored_in_a_header_and_kept_in_the_output() -> None:
+    (entry,) = text.load("==== zookeeper.ruok round=2 state=ok\r\nimok\r\n").outputs
+    assert (entry.round, entry.stdout) == (2, "imok\r\n")
 
 
-def test_cut_off() -> None:
+def test_the_last_output_of_a_truncated_file_is_left_out_and_reported() -> None:
     whole = text.append("", [output(), output(command_id="underlay.routes", stdout="default via 10.0.0.1\n10.0.0.0/8 dev eth0\n")], "c")
     cut = text.load(whole[: whole.index("0/8 dev")])
-    assert [one.command_id for one in cut.outputs] == ["underlay.ip_link"]
+    assert [entry.command_id for entry in cut.outputs] == ["underlay.ip_link"]
     assert cut.problems == ("the end line is missing: the file was cut off; left out: underlay.routes",)
 
 
-def test_every_cut_is_readable() -> None:
+def test_a_file_that_is_truncated_anywhere_loads_without_an_exception() -> None:
     whole = text.append("", [output(stderr="e"), output(command_id="a.b", reason="why\nnot", stdout="====\n")], 'ho"st')
     for length in range(len(whole)):
         text.load(whole[:length])
 
 
-def test_nonsense_is_reported_and_the_rest_read() -> None:
-    loaded = text.load(
-        "what is this\n==== stderr\nlost\n==== a.b round=x state=fine rc=1e9 ms= more words\nkept\n======\nkept too\n==== c.d\nlast"
-    )
-    assert [(one.command_id, one.stdout) for one in loaded.outputs] == [("a.b", "kept\n======\nkept too\n"), ("c.d", "last\n")]
-    assert len(loaded.problems) == 8
+def test_malformed_lines_are_reported_and_the_rest_is_read() -> None:
+    three_stray_lines = "what is this\n==== stderr\nlost\n"
+    header_with_four_bad_values = "==== a.b round=x state=fine rc=1e9 ms= more words\n"
+    loaded = text.load(three_stray_lines + header_with_four_bad_values + "kept\n======\nkept too\n==== c.d\nlast")
+    assert [(entry.command_id, entry.stdout) for entry in loaded.outputs] == [("a.b", "kept\n======\nkept too\n"), ("c.d", "last\n")]
+    assert len(loaded.problems) == 3 + 4 + 1  # the last is "======", which looks like a header
 
 
 @given(st.text(alphabet='=\\ \nabc.#"hostround stderr end 0123456789', max_size=300))
-def test_never_raises(content: str) -> None:
+def test_any_text_loads_without_an_exception(content: str) -> None:
     text.load(content)
     text.load("# midonet.diagnostics evidence 1\n# host " + content)
 

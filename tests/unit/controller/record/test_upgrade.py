@@ -29,7 +29,7 @@ def record(tmp_path: Path) -> Record:
 # ---- manifest.json
 
 
-def test_the_question_comes_from_the_command_line_without_its_time(record: Record) -> None:
+def test_an_old_record_takes_its_question_from_the_command_line_except_for_midonet_since(record: Record) -> None:
     record.update_manifest({"given": {"midonet_vm": "web", "midonet_since": "03:00", "inventory": ["hosts.ini"]}})
     assert record.run.question == {"midonet_vm": "web"}
 
@@ -75,13 +75,13 @@ def test_neutrons_listing_moves_to_round_1(record: Record) -> None:
     assert record.outputs(HOST) == {(NEUTRON, 1): Output(NEUTRON, round=1, stdout="### networks\n[]\n")}
 
 
-def test_neutrons_outage_has_the_current_words(record: Record) -> None:
+def test_an_old_error_message_of_neutron_is_reworded(record: Record) -> None:
     record.add_evidence(HOST, [Output(NEUTRON, stderr="Neutron answered HTTP 503\n")])
     assert record.outputs(HOST)[NEUTRON, 1].stderr == "Neutron returned HTTP 503\n"
 
 
 @pytest.mark.parametrize(("tool", "last_section"), [("vm.probe", "### end\n"), ("vm.debug", "### undone\n")])
-def test_undone_confirms_the_cleanup_of_all_tools_but_debug_logging(tool: str, last_section: str, record: Record) -> None:
+def test_the_old_section_undone_becomes_end_except_after_debug_logging_which_stays_on(tool: str, last_section: str, record: Record) -> None:
     record.add_evidence(HOST, [Output(tool, round=2), Output("vm.undo", round=3, stdout="### undone\n")])
     assert record.outputs(HOST)["vm.undo", 3].stdout == last_section
 
@@ -101,7 +101,7 @@ def test_the_state_of_a_function_is_renamed() -> None:
     assert upgraded(functions=[{"state": "configured"}])["functions"] == [{"state": "not_tested"}]
 
 
-def test_facts_keep_their_names_among_the_values_of_a_finding() -> None:
+def test_of_a_findings_values_only_second_look_is_renamed_and_facts_keep_their_names() -> None:
     finding = {"values": {"server": "zk1", "left": 2, "state": "configured", "second_look": "gone"}}
     values = {"server": "zk1", "left": 2, "state": "configured", "confirmation": "gone"}
     assert upgraded(in_flux=[finding])["provisional"] == [{"values": values}]

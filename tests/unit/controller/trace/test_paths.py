@@ -1,501 +1,534 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Test resolving VMs by any of their identifiers, and locating where their packets are lost, if anywhere."""
+"""Test whole traces between two VMs by their flows and counters. TwoVms describes the healthy state that each test changes."""
 
 from __future__ import annotations
 
-import json
 import re
 from collections.abc import Callable
-from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import nft
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import texts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_filter import host_rule, link_rule
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_filter import host_rule
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding, Subject
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ICMP, TCP, UDP
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, PING, Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import path_html
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import diagnose
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.causes import match_causes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.conclusion import (
     downgrade_silence_without_probes,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.firewall import add_firewall_rule
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import (
-    RenderedResult,
-    TraceResult,
-    render_result,
-)
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (
-    EndpointNotFound,
-    ResolvedEndpoint,
-    inventory_names,
-    resolve_endpoint,
-)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import RenderedResult, render_result
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.loss_reason import LossReason
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import find_attachments
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_plan import plan_tools
 
+from tests.support import RECORDED
 from tests.support.clouds.topology_sketch import built
-from tests.support.traces.two_vms import (
-    TAP,
-    TUNNEL,
-    VM_HOSTS,
-    both,
-    count,
-    flow,
-    flows_of,
-    follow,
-    healthy,
-    port_of,
-    results,
-    topology,
-    under_security_groups,
-)
+from tests.support.traces.flows import ANY_ADDRESS, flow
+from tests.support.traces.layout import HTTP, IP_A, IP_B, IP_C1, IP_C3, OTHER_TAP, TUNNEL_PORT
+from tests.support.traces.measurements import bgp_state, route
+from tests.support.traces.two_vms import EXTERNAL, PORT_A, PORT_B, TAP_PORT, TwoVms, tool_results
+
+SSH = Service(TCP, 22)
+STALE_MAC = "02:00:00:00:00:09"
+SYN_SIZE = 74
 
 
-def verdict(facts: dict[str, Any]) -> TraceResult:
-    sketch = topology()
-    a, b = both(sketch)
-    return diagnose.diagnose_trace(built(sketch), facts, a, b, link_rule=link_rule)
+@pytest.fixture
+def cloud() -> TwoVms:
+    return TwoVms()
 
 
-def traced(facts: dict[str, Any]) -> RenderedResult:
-    return render_result(verdict(facts))
-
-
-def explained(facts: dict[str, Any], ends: list[ResolvedEndpoint], causes: list[Any]) -> tuple[RenderedResult, list[Any]]:
-    amended, fitting = match_causes(verdict(facts), ends, causes)
-    return render_result(amended), fitting
-
-
-def with_tunnel_rule(facts: dict[str, Any], sites: Any, finding: Finding) -> str:
-    return render_result(add_firewall_rule(verdict(facts), sites, [finding], host_rule))["answer"]
-
-
-def test_what_works_is_followed_there_and_back() -> None:
-    path = traced(healthy())
+def test_working_pings_are_followed_there_and_back(cloud: TwoVms) -> None:
+    path = cloud.trace()
     assert path["outcome"] == "works"
     assert path["answer"].startswith("Packets get from 10.0.0.1 to 10.0.0.2 and back as far as tap-c1")
-    assert {hop["seen"] for hop in path["hops"]} == {True}
-    assert list(dict.fromkeys(hop["host"] for hop in path["hops"] if hop["way"] == "there")) == ["c1", "c2"]
+    assert all(hop["seen"] is True for hop in path["hops"])
+    hosts_of_requests = [hop["host"] for hop in path["hops"] if hop["way"] == "there"]
+    assert list(dict.fromkeys(hosts_of_requests)) == ["c1", "c2"]
 
 
-BREAKS: dict[str, tuple[Callable[[Any], object], list[str], str]] = {
-    "no_tap": (lambda facts: facts["c1"].update(links=[]), ["c1"], "c1 has no interface tap-c1"),
-    "not_plugged": (lambda facts: facts["c1"]["datapath"].update(ports=[]), ["c1"], "not in the datapath of c1"),
-    "tap_down": (lambda facts: facts["c1"]["links"][0].update(carrier=False), ["c1"], "no VM behind it"),
-    "silent": (
-        lambda facts: (count(facts, "c1", received=0), flows_of(facts, "c1")[0].update(more=0)),
-        ["c1"],
-        "sends nothing at all",
-    ),
-    "never_left": (lambda facts: flows_of(facts, "c1").clear(), ["c1"], "but none to 10.0.0.2"),
-    "no_answer_to_arp": (lambda facts: flows_of(facts, "c1")[0].update(arp=True, out_ports=[]), ["c1"], "sends ARP requests"),
-    "wrong_address": (lambda facts: flows_of(facts, "c1")[0].update(sources=["10.0.0.7"]), ["c1"], "with the address 10.0.0.7"),
-    "dropped": (lambda facts: flows_of(facts, "c1")[0].update(out_ports=[]), ["c1"], "The agent on c1 drops"),
-    "wrong_host": (
-        lambda facts: flows_of(facts, "c1")[0].update(tunnel_to=["172.16.0.3"]),
-        ["c1"],
-        "to c3.example.org, but 10.0.0.2 is on c2",
-    ),
-    "lost_between": (lambda facts: flows_of(facts, "c2").pop(), ["c1", "c2"], "none comes out at c2"),
-    "too_large": (lambda facts: flows_of(facts, "c1")[0].update(mean_bytes=1400), ["c1", "c2"], "the path MTU is too low"),
-    "lossy": (lambda facts: flows_of(facts, "c1")[0].update(more=10), ["c1", "c2"], "50% of the packets from 10.0.0.1"),
-    "tap_drops": (lambda facts: count(facts, "c2", sent=2), ["c2"], "not delivered through tap-c2"),
-    "wrong_mac": (lambda facts: flows_of(facts, "c1")[0].update(out_ports=[], to_mac="02:00:00:00:00:09"), ["c1"], "02:00:00:00:00:09"),
-    "dropped_there": (lambda facts: flows_of(facts, "c2")[1].update(out_ports=[]), ["c2"], "whose agent drops them"),
-    "wrong_port": (lambda facts: flows_of(facts, "c2")[1].update(out_ports=[9]), ["c2"], "another port"),
-    "no_answer": (lambda facts: (flows_of(facts, "c2").pop(0), count(facts, "c2", sent=5, received=0)), ["c2"], "which does not answer"),
-    "no_answer_seen": (lambda facts: flows_of(facts, "c2").pop(0), ["c2"], "cannot rule out a filter"),
-    "tap_filter": (lambda facts: count(facts, "c1", dropped_in=45), ["c1"], "dropped 45 of 50"),
-    "rejected": (lambda facts: flows_of(facts, "c2")[0].update(mean_bytes=126), ["c2"], "rejects them"),
+class Fault(NamedTuple):
+    """A change to the healthy facts, the hosts that the trace must blame, and words of its answer."""
+
+    apply: Callable[[TwoVms], object]
+    hosts: list[str]
+    words: str
+
+
+def silence_a(cloud: TwoVms) -> None:
+    cloud.set_tap_counters("c1", from_vm=0)
+    cloud.sent_requests["more"] = 0
+
+
+def silence_b(cloud: TwoVms) -> None:
+    """Let b's tap show that all five requests go in, and that nothing comes out."""
+    cloud.remove(cloud.sent_replies)
+    cloud.set_tap_counters("c2", to_vm=5, from_vm=0)
+
+
+# By the kind of loss that the trace must report.
+FAULTS = {
+    "no_tap": Fault(lambda cloud: cloud.facts["c1"].update(links=[]), ["c1"], "c1 has no interface tap-c1"),
+    "not_plugged": Fault(lambda cloud: cloud.facts["c1"]["datapath"].update(ports=[]), ["c1"], "not in the datapath of c1"),
+    "tap_down": Fault(lambda cloud: cloud.tap_on("c1").update(carrier=False), ["c1"], "no VM behind it"),
+    "silent": Fault(silence_a, ["c1"], "sends nothing at all"),
+    "never_left": Fault(lambda cloud: cloud.flows_on("c1").clear(), ["c1"], "but none to 10.0.0.2"),
+    "no_answer_to_arp": Fault(lambda cloud: cloud.sent_requests.update(arp=True, out_ports=[]), ["c1"], "sends ARP requests"),
+    "wrong_address": Fault(lambda cloud: cloud.sent_requests.update(sources=["10.0.0.7"]), ["c1"], "with the address 10.0.0.7"),
+    "dropped": Fault(lambda cloud: cloud.sent_requests.update(out_ports=[]), ["c1"], "The agent on c1 drops"),
+    "wrong_host": Fault(lambda cloud: cloud.sent_requests.update(tunnel_to=[IP_C3]), ["c1"], "to c3.example.org, but 10.0.0.2 is on c2"),
+    "lost_between": Fault(lambda cloud: cloud.remove(cloud.arrived_requests), ["c1", "c2"], "none comes out at c2"),
+    "too_large": Fault(lambda cloud: cloud.sent_requests.update(mean_bytes=1400), ["c1", "c2"], "the path MTU is too low"),
+    "lossy": Fault(lambda cloud: cloud.sent_requests.update(more=10), ["c1", "c2"], "50% of the packets from 10.0.0.1"),
+    "tap_drops": Fault(lambda cloud: cloud.set_tap_counters("c2", to_vm=2), ["c2"], "not delivered through tap-c2"),
+    "wrong_mac": Fault(lambda cloud: cloud.sent_requests.update(out_ports=[], to_mac=STALE_MAC), ["c1"], STALE_MAC),
+    "dropped_there": Fault(lambda cloud: cloud.arrived_requests.update(out_ports=[]), ["c2"], "whose agent drops them"),
+    "wrong_port": Fault(lambda cloud: cloud.arrived_requests.update(out_ports=[OTHER_TAP]), ["c2"], "another port"),
+    "no_answer": Fault(silence_b, ["c2"], "which does not answer"),
+    "no_answer_seen": Fault(lambda cloud: cloud.remove(cloud.sent_replies), ["c2"], "cannot rule out a filter"),
+    "tap_filter": Fault(lambda cloud: cloud.set_tap_counters("c1", dropped_in=45), ["c1"], "dropped 45 of 50"),
+    "rejected": Fault(lambda cloud: cloud.sent_replies.update(mean_bytes=98 + 28), ["c2"], "rejects them"),  # the size of an ICMP error
 }
 
 
-@pytest.mark.parametrize("kind", BREAKS)
-def test_the_place_where_packets_end(kind: str) -> None:
-    breaks, hosts, words = BREAKS[kind]
-    facts = healthy()
-    breaks(facts)
-    path = traced(facts)
-    assert (path["outcome"], path["kind"], path["hosts"]) == ("broken", kind, hosts)
-    assert words in path["answer"]
-    assert path["fix"] and "None" not in path["answer"] + path["fix"]
+@pytest.mark.parametrize("kind", FAULTS)
+def test_each_fault_is_located_explained_and_has_a_fix(cloud: TwoVms, kind: str) -> None:
+    fault = FAULTS[kind]
+    fault.apply(cloud)
+    path = cloud.trace()
+    assert (path["outcome"], path["kind"], path["hosts"]) == ("broken", kind, fault.hosts)
+    assert fault.words in path["answer"]
+    assert path["fix"]
+    assert "None" not in path["answer"] + path["fix"]
 
 
-def test_the_receivers_tap_is_looked_at_when_packets_have_come() -> None:
-    facts = healthy()
-    facts["c2"]["links"][0]["carrier"] = False
-    path = traced(facts)
-    assert (path["kind"], path["hosts"]) == ("tap_down", ["c2"])
-    assert path["answer"] == "Packets from 10.0.0.1 reach c2. tap-c2 of 10.0.0.2 on c2 is down, or has no VM behind it."
+@pytest.mark.parametrize("host", ["c1", "c2"])
+@pytest.mark.parametrize("missing", ["links", "datapath", "path_flows", "everything"])
+def test_missing_facts_may_hide_a_fault_but_never_lead_to_a_wrong_one(host: str, missing: str) -> None:
+    for kind in ["", *FAULTS]:
+        cloud = TwoVms()
+        if kind:
+            FAULTS[kind].apply(cloud)
+        if missing == "everything":
+            del cloud.facts[host]
+        else:
+            cloud.facts[host][missing] = None
+        path = cloud.trace()
+
+        vaguer_kinds = ["", "hidden", "no_replies", *(["some_lost"] if kind == "lossy" else [])]
+        assert path["kind"] in (kind, *vaguer_kinds), kind
+        if path["outcome"] == "works":
+            assert all(hop["seen"] for hop in path["hops"]), kind
+        if kind and path["outcome"] != "broken" and missing != "links":
+            assert any(hop["seen"] is None for hop in path["hops"]), f"{kind} is hidden, but no hop is marked as unchecked"
 
 
-def test_loss_in_the_tunnel_is_named_without_the_state_of_the_taps() -> None:
-    facts = healthy()
-    flows_of(facts, "c2").pop()
-    facts["c1"]["links"] = None
-    assert traced(facts)["kind"] == "lost_between"
-    facts["c1"]["path_flows"] = None
-    assert traced(facts)["kind"] == "hidden"
+def test_every_kind_of_loss_has_an_answer_and_a_fix() -> None:
+    without_own_fix = {"blocked", "detour", "impaired"}
+    kinds = {reason.key for reason in LossReason} - without_own_fix
+    assert kinds <= texts.catalogue()["trace_answer"].keys()
+    assert kinds <= texts.catalogue()["trace_fix"].keys()
 
 
-@pytest.mark.parametrize("gateway", ["172.16.0.9", None])
-def test_a_route_that_bypasses_the_router_in_one_direction(gateway: str | None) -> None:
-    facts = healthy()
-    flows_of(facts, "c2").pop()
-    route = {"destination": "172.16.0.0/16", "type": "unicast", "gateway": None, "link": "eth1", "metric": 0}
-    facts["c1"]["routes"], facts["c2"]["routes"] = [route], [{**route, "gateway": gateway}]
-    assert ("c1 treats c2 as directly connected (172.16.0.0/16 dev eth1)" in traced(facts)["answer"]) == bool(gateway)
+# ---- hosts and ports
 
 
-def test_a_longer_interval_or_offload_is_not_loss() -> None:
-    facts = healthy()
-    for one in flows_of(facts, "c1"):
-        one["more"] = 20
-    assert traced(facts)["outcome"] == "works"
-    for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
-        one["protocol"] = 6
-    flows_of(facts, "c1")[0].update(more=40, mean_bytes=49)
-    assert traced(facts)["outcome"] == "works"
+def test_a_dead_agent_explains_missing_flows(cloud: TwoVms) -> None:
+    cloud.sketch["hosts"][0]["alive"] = False
+    cloud.flows_on("c1").clear()
+    assert cloud.trace()["kind"] == "no_agent"
 
 
-def test_a_vm_is_not_blamed_for_packets_that_are_too_large_for_its_tap() -> None:
-    facts = healthy()
-    flows_of(facts, "c2").pop(0)
-    facts["c2"]["links"][0]["mtu"] = 68
-    assert traced(facts)["kind"] == "tap_mtu"
-
-
-def test_replies_that_a_queue_drops_uncounted_do_not_count_as_delivered() -> None:
-    facts = healthy()
-    count(facts, "c1", sent=0)
-    assert (traced(facts)["kind"], traced(facts)["hosts"]) == ("tap_drops", ["c1"])
-
-
-def test_a_loss_rate_comes_with_its_sample_size() -> None:
-    facts = healthy()
-    flows_of(facts, "c1")[0]["more"] = 14
-    assert "in a sample of 14." in traced(facts)["answer"]
-
-
-@pytest.mark.parametrize(("received", "kind"), [(50, "hidden"), (2, "never_came")])
-def test_pings_unanswered_from_outside_point_to_the_upstream_router(received: int, kind: str) -> None:
-    sketch: Any = topology()
-    sketch["ports"][1]["kind"] = "router"
-    sketch["subnets"][0]["network"] = "10.0.0.0/31"
-    facts = healthy()
-    del flows_of(facts, "c1")[1], flows_of(facts, "c2")[0]
-    count(facts, "c2", received=received)
-    vm = resolve_endpoint(built(sketch), "10.0.0.1")
-    vm["floating"] = ["198.51.100.7"]
-    path = follow(sketch, facts, (vm, "c1"), (resolve_endpoint(built(sketch), "external"), None))
-    assert path["kind"] == kind
-    assert "upstream router" in path["fix"]
-
-
-@pytest.mark.parametrize(
-    ("out", "home", "size", "outcome", "words"),
-    [
-        (20, 20, 82, "works", "This includes probes"),
-        (10, 10, 66, "works", "only probes were seen"),
-        (10, 20, 98, "unknown", "10.0.0.1 does not reply to probes"),
-    ],
-)
-def test_probes_are_distinguished_from_the_senders_own_pings(out: int, home: int, size: int, outcome: str, words: str) -> None:
-    facts, sketch = healthy(), topology()
-    for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
-        one.update(more=out if one["sources"] == ["10.0.0.1"] else home, mean_bytes=size)
-    a, b = both(sketch)
-    path = follow(sketch, facts, a, b, tools={"c1": results("probe", "")})
-    assert (path["outcome"], words in path["answer"]) == (outcome, True)
-
-
-def test_a_vm_that_answers_some_pings() -> None:
-    facts = healthy()
-    flows_of(facts, "c1")[0]["more"] = flows_of(facts, "c2")[1]["more"] = 20
-    assert traced(facts)["kind"] == "few_answers"
-
-
-def test_a_small_loss_of_pings_is_reported_without_a_direction() -> None:
-    facts = healthy()
-    for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
-        one["more"] = 36
-    flows_of(facts, "c1")[0]["more"] = 40
-    assert traced(facts)["kind"] == "some_lost"
-
-
-def test_a_burst_before_the_receivers_first_sample_is_not_lost() -> None:
-    facts = healthy()
-    flows_of(facts, "c2")[1].update(more=0, active=False)
-    assert traced(facts)["outcome"] == "unknown"
-
-
-def test_other_traffic_from_the_receiver_is_not_an_answer() -> None:
-    facts = healthy()
-    flows_of(facts, "c2")[0]["protocol"] = flows_of(facts, "c1")[1]["protocol"] = 17
-    assert traced(facts)["kind"] == "no_answer_seen"
-
-
-@pytest.mark.parametrize(
-    ("hook", "match", "kind", "quoted"),
-    [
-        ('egress device "tap-c2"', "ip saddr 10.0.0.1", "tap_drops", True),
-        ('ingress device "tap-c2"', "ip daddr 10.0.0.1", "tap_filter", True),
-        ('egress device "tap-c2"', "limit rate over 9/second", "no_answer_seen", True),
-        ('egress device "tap-c2"', "ip saddr 10.0.0.9", "no_answer_seen", False),
-        ('egress device "tap-other"', "ip saddr 10.0.0.1", "no_answer_seen", False),
-    ],
-)
-def test_a_rule_on_a_busy_tap(hook: str, match: str, kind: str, quoted: bool) -> None:
-    facts = healthy()
-    flows_of(facts, "c2").pop(0)
-    text = f"table netdev x {{\nchain c {{\ntype filter hook {hook} priority filter; policy accept;\n{match} drop\n}}\n}}\n"
-    facts["c2"]["firewall"] = {"nftables": nft.parse(text).data}
-    path = traced(facts)
-    assert (path["kind"], match in path["answer"]) == (kind, quoted)
-
-
-@pytest.mark.parametrize(("reply", "kind"), [(54, "refused"), (74, "no_handshake"), (200, "")])
-def test_resets_and_unfinished_handshakes_are_not_a_working_service(reply: int, kind: str) -> None:
-    facts, sketch = healthy(), topology()
-    for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
-        one.update(protocol=6, mean_bytes=74 if one["sources"] == ["10.0.0.1"] else reply)
-    a, b = both(sketch)
-    assert follow(sketch, facts, a, b, Service(6, 22))["kind"] == kind
-
-
-def test_an_icmp_error_quotes_only_the_start_of_a_large_packet() -> None:
-    facts = healthy()
-    for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
-        one.update({"protocol": 17, "mean_bytes": 900} if one["sources"] == ["10.0.0.1"] else {"mean_bytes": 590})
-    assert traced(facts)["kind"] == "rejected"
-
-
-@pytest.mark.parametrize(("host", "blamed"), [("c1", True), ("c2", False)])
-def test_a_rule_for_the_servers_port_stops_requests_and_not_replies(host: str, blamed: bool) -> None:
-    sketch, facts = topology(), healthy()
-    for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
-        one["protocol"] = 6
-    del flows_of(facts, host)[0], flows_of(facts, "c2" if host == "c1" else "c1")[1]
-    hook = f'type filter hook ingress device "tap-{host}" priority filter; policy accept;'
-    facts[host]["firewall"] = {"nftables": nft.parse(f"table netdev x {{\nchain c {{\n{hook}\ntcp dport 80 drop\n}}\n}}\n").data}
-    path = follow(sketch, facts, *both(sketch), Service(6, 80), link_rule=link_rule)
-    assert (path["kind"] == "tap_filter") == blamed
-
-
-def test_flows_suffice_when_the_rounds_were_too_close_for_counters() -> None:
-    facts = healthy()
-    facts["c2"]["datapath"]["ports"][0]["delta"] = None
-    assert traced(facts)["outcome"] == "works"
-
-
-def test_every_place_has_an_answer_and_a_fix() -> None:
-    faults = {place.key for place in LossReason} - {"blocked", "detour", "impaired"}
-    assert faults <= texts.catalogue()["trace_answer"].keys() & texts.catalogue()["trace_fix"].keys()
-
-
-def test_a_dead_agent_explains_missing_flows() -> None:
-    sketch, facts = topology(), healthy()
-    assert sketch["hosts"] is not None
-    sketch["hosts"][0]["alive"] = False
-    flows_of(facts, "c1").clear()
-    path = follow(sketch, facts, *((resolve_endpoint(built(sketch), address), host) for address, host in VM_HOSTS.items()))
-    assert path["kind"] == "no_agent"
-
-
-def test_a_host_that_is_not_in_the_inventory() -> None:
-    sketch, facts = topology(), healthy()
-    del facts["c2"]
-    path = follow(sketch, facts, (resolve_endpoint(built(sketch), "10.0.0.1"), "c1"), (resolve_endpoint(built(sketch), "10.0.0.2"), None))
+def test_the_answer_says_so_if_the_receivers_host_is_not_in_the_inventory(cloud: TwoVms) -> None:
+    del cloud.facts["c2"], cloud.inventory[IP_B]
+    path = cloud.trace()
     assert path["outcome"] == "unknown"
     assert "c2.example.org is not among the hosts" in path["answer"]
 
 
-def test_one_service_of_many() -> None:
-    facts = healthy()
-    for host, port in (("c1", TAP), ("c2", TUNNEL)):
-        flows_of(facts, host).append({**flows_of(facts, host)[port == TUNNEL], "protocol": 6, "from_port": 40000, "to_port": 22})
-    sketch = topology()
-    one, other = ((resolve_endpoint(built(sketch), address), host) for address, host in VM_HOSTS.items())
-    assert follow(sketch, facts, one, other)["answer"].startswith("Other traffic gets through, but tcp/22 does not.")
-    assert follow(sketch, facts, one, other, Service(1))["outcome"] == "works"
-    assert follow(sketch, facts, one, other, Service(6, 22))["kind"] == "no_answer_seen"
-    assert follow(sketch, facts, one, other, Service(6, 23))["kind"] == "never_left"
+def test_the_api_shows_an_inactive_port_on_an_unresponsive_host(cloud: TwoVms) -> None:
+    cloud.port_b["active"] = False
+    del cloud.facts["c2"]
+    assert cloud.trace()["kind"] == "inactive"
 
 
-def test_only_the_return_path_is_broken() -> None:
-    facts = healthy()
-    flows_of(facts, "c1").pop()
-    path = traced(facts)
+def test_the_receivers_host_suffices_to_tell_that_it_does_not_answer(cloud: TwoVms) -> None:
+    silence_b(cloud)
+    del cloud.facts["c1"]
+    assert cloud.trace()["kind"] == "no_answer"
+
+
+def test_flows_suffice_when_the_rounds_were_too_close_for_the_datapaths_counters(cloud: TwoVms) -> None:
+    cloud.facts["c2"]["datapath"]["ports"][0]["delta"] = None
+    assert cloud.trace()["outcome"] == "works"
+
+
+def test_a_host_in_no_tunnel_zone_explains_a_drop_and_the_fix_has_its_address_in_the_zones_subnet(cloud: TwoVms) -> None:
+    c1_in_zone, c2_in_zone, _c3_in_zone = cloud.sketch["members"]
+    cloud.sketch["members"].remove(c2_in_zone)
+    c1_in_zone["address"] = "192.0.2.1"
+    cloud.facts["c2"]["addresses"] = [{"address": "203.0.113.2", "prefix_length": 24}, {"address": "192.0.2.77", "prefix_length": 24}]
+    cloud.sent_requests["out_ports"] = []
+    path = cloud.trace()
+    assert "c2 is in no tunnel zone" in path["answer"]
+    assert "address 192.0.2.77`" in path["fix"]
+
+
+@pytest.mark.parametrize("consequence", ["no_answer_to_arp", "silent", "no_answer", "dropped"])
+@pytest.mark.parametrize(("vm", "port", "host"), [(IP_A, PORT_A, "c1"), (IP_B, PORT_B, "c2")], ids=["a", "b"])
+def test_a_disabled_port_is_named_whatever_follows_from_it(cloud: TwoVms, consequence: str, vm: str, port: str, host: str) -> None:
+    disabled = cloud.port_a if port == PORT_A else cloud.port_b
+    disabled["admin_up"] = False
+    FAULTS[consequence].apply(cloud)
+    path = cloud.trace()
+    assert (path["kind"], path["hosts"]) == ("port_down", [host])
+    assert f"The port of {vm} " in path["answer"]
+    uuids_in_fix = re.findall(r"[0-9a-f-]{36}", path["fix"])
+    assert set(uuids_in_fix) == {port}
+
+
+# ---- taps
+
+
+def test_the_answer_about_the_receivers_tap_says_that_the_packets_reach_its_host(cloud: TwoVms) -> None:
+    cloud.tap_on("c2")["carrier"] = False
+    path = cloud.trace()
+    assert (path["kind"], path["hosts"]) == ("tap_down", ["c2"])
+    assert path["answer"] == "Packets from 10.0.0.1 reach c2. tap-c2 of 10.0.0.2 on c2 is down, or has no VM behind it."
+
+
+def test_a_broken_tap_behind_a_dead_tunnel_is_named_as_a_second_fault(cloud: TwoVms) -> None:
+    cloud.flows_on("c2").clear()
+    cloud.tap_on("c2")["carrier"] = False
+    assert re.search("none comes out at c2.*second fault: tap-c2 of 10.0.0.2 on c2 is down", cloud.trace()["answer"])
+
+
+def test_a_vm_is_not_blamed_for_packets_that_are_too_large_for_its_tap(cloud: TwoVms) -> None:
+    cloud.remove(cloud.sent_replies)
+    cloud.tap_on("c2")["mtu"] = 68
+    assert cloud.trace()["kind"] == "tap_mtu"
+
+
+def test_replies_that_the_senders_tap_does_not_count_are_not_delivered(cloud: TwoVms) -> None:
+    cloud.set_tap_counters("c1", to_vm=0)
+    path = cloud.trace()
+    assert (path["kind"], path["hosts"]) == ("tap_drops", ["c1"])
+
+
+@pytest.mark.parametrize(
+    ("missing", "outcome", "words"), [(0, "works", "and back. If"), (5, "broken", "tap-c1"), (20, "unknown", "may be")]
+)
+def test_packets_missing_on_a_busy_tap_are_the_five_replies_only_if_the_number_fits(
+    cloud: TwoVms, missing: int, outcome: str, words: str
+) -> None:
+    cloud.set_flow_totals("c1", from_vm=50, to_vm=50)
+    cloud.set_tap_counters("c1", to_vm=50 - missing)
+    path = cloud.trace()
+    assert path["outcome"] == outcome
+    assert words in path["answer"]
+
+
+def firewall_that_drops(match: str, hook: str, family: str = "netdev") -> dict[str, Any]:
+    """Return the facts of an nftables firewall with one rule."""
+    text = f"table {family} x {{\nchain c {{\ntype filter hook {hook} priority filter; policy accept;\n{match} drop\n}}\n}}\n"
+    return {"nftables": nft.parse(text).data}
+
+
+@pytest.mark.parametrize(
+    ("hook", "match", "kind", "is_quoted"),
+    [
+        pytest.param('egress device "tap-c2"', "ip saddr 10.0.0.1", "tap_drops", True, id="drops the requests"),
+        pytest.param('ingress device "tap-c2"', "ip daddr 10.0.0.1", "tap_filter", True, id="drops the replies"),
+        pytest.param('egress device "tap-c2"', "limit rate over 9/second", "no_answer_seen", True, id="may drop them"),
+        pytest.param('egress device "tap-c2"', "ip saddr 10.0.0.9", "no_answer_seen", False, id="is for another sender"),
+        pytest.param('egress device "tap-other"', "ip saddr 10.0.0.1", "no_answer_seen", False, id="is on another tap"),
+    ],
+)
+def test_a_rule_on_the_receivers_tap_explains_missing_replies_if_it_matches(
+    cloud: TwoVms, hook: str, match: str, kind: str, is_quoted: bool
+) -> None:
+    cloud.remove(cloud.sent_replies)
+    cloud.facts["c2"]["firewall"] = firewall_that_drops(match, hook)
+    path = cloud.trace()
+    assert path["kind"] == kind
+    assert (match in path["answer"]) == is_quoted
+
+
+def test_a_rule_for_the_servers_port_on_the_clients_tap_explains_missing_requests(cloud: TwoVms) -> None:
+    cloud.update_replies(protocol=TCP)
+    cloud.remove(cloud.sent_requests, cloud.arrived_requests)
+    cloud.facts["c1"]["firewall"] = firewall_that_drops("tcp dport 80", 'ingress device "tap-c1"')
+    assert cloud.trace(HTTP)["kind"] == "tap_filter"
+
+
+def test_a_rule_for_the_servers_port_on_its_own_tap_does_not_explain_missing_replies(cloud: TwoVms) -> None:
+    cloud.update_requests(protocol=TCP)
+    cloud.remove(cloud.sent_replies, cloud.arrived_replies)
+    cloud.facts["c2"]["firewall"] = firewall_that_drops("tcp dport 80", 'ingress device "tap-c2"')
+    assert cloud.trace(HTTP)["kind"] != "tap_filter"
+
+
+# ---- addresses
+
+
+def test_replies_that_are_flooded_to_a_stale_mac_address_are_not_delivered(cloud: TwoVms) -> None:
+    cloud.sent_replies["to_mac"] = STALE_MAC
+    path = cloud.trace()
+    assert (path["kind"], path["hosts"]) == ("wrong_mac", ["c2"])
+
+
+@pytest.mark.parametrize("has_filter", [True, False])
+def test_allowing_a_foreign_mac_address_is_only_advised_for_a_port_with_filters(cloud: TwoVms, has_filter: bool) -> None:
+    cloud.port_a["in_filter"] = "chain" if has_filter else None
+    cloud.sent_requests.update(out_ports=[], from_mac=STALE_MAC)
+    path = cloud.trace()
+    assert f"sends from the MAC address {STALE_MAC}" in path["answer"]
+    assert ("--allowed-address" in path["fix"]) == has_filter
+
+
+def allow_address_pair_on_a(cloud: TwoVms, network: str) -> None:
+    cloud.port_a["in_filter"] = "chain"
+    cloud.sketch["neutron_copy"] = {"ports": [{"id": PORT_A, "addresses": [IP_A], "address_pairs": [network]}]}
+
+
+@pytest.mark.parametrize(
+    ("source", "outcome", "words"), [("10.0.0.7", "unknown", "allowed address pair"), ("10.0.0.99", "broken", "does not belong")]
+)
+def test_only_a_source_outside_the_address_pairs_is_a_fault(cloud: TwoVms, source: str, outcome: str, words: str) -> None:
+    allow_address_pair_on_a(cloud, "10.0.0.0/28")
+    cloud.sent_requests["sources"] = [source]
+    path = cloud.trace()
+    assert path["outcome"] == outcome
+    assert words in path["answer"]
+
+
+def test_an_existing_address_pair_is_not_advised_again(cloud: TwoVms) -> None:
+    allow_address_pair_on_a(cloud, "10.0.0.0/28")
+    cloud.sent_requests.update(out_ports=[], from_mac=STALE_MAC)
+    fix = cloud.trace()["fix"]
+    assert "allowed address pair" in fix
+    assert "--allowed-address" not in fix
+
+
+# ---- the tunnel
+
+
+@pytest.mark.parametrize(("missing", "kind"), [(["links"], "lost_between"), (["links", "path_flows"], "hidden")])
+def test_a_dead_tunnel_is_located_without_the_senders_interfaces_but_not_without_its_flows(
+    cloud: TwoVms, missing: list[str], kind: str
+) -> None:
+    cloud.remove(cloud.arrived_requests)
+    cloud.facts["c1"].update(dict.fromkeys(missing))
+    assert cloud.trace()["kind"] == kind
+
+
+def test_the_answer_says_so_if_only_the_return_path_is_broken(cloud: TwoVms) -> None:
+    cloud.remove(cloud.arrived_replies)
+    path = cloud.trace()
     assert path["kind"] == "lost_between"
     assert path["answer"].startswith("Packets from 10.0.0.1 reach 10.0.0.2. Only the return path is broken. c2 sends packets")
 
 
-@pytest.mark.parametrize("host", ["c1", "c2"])
-@pytest.mark.parametrize("lost", ["links", "datapath", "path_flows", "everything"])
-def test_what_was_not_seen_names_no_wrong_place(host: str, lost: str) -> None:
-    for kind, (breaks, _hosts, _words) in {"": (lambda _facts: None, [], ""), **BREAKS}.items():
-        facts = healthy()
-        breaks(facts)
-        if lost == "everything":
-            del facts[host]
-        else:
-            facts[host][lost] = None
-        path = traced(facts)
-        assert path["kind"] in (kind, "hidden", "no_replies", "some_lost" if kind == "lossy" else "", ""), kind
-        assert path["outcome"] != "works" or all(hop["seen"] for hop in path["hops"]), kind
-        assert path["outcome"] == "broken" or kind == "" or any(hop["seen"] is None for hop in path["hops"]) or lost == "links", kind
+@pytest.mark.parametrize(("gateway_of_c2", "is_mentioned"), [("172.16.0.9", True), (None, False)])
+def test_a_direct_route_is_mentioned_if_the_other_host_goes_through_a_router(
+    cloud: TwoVms, gateway_of_c2: str | None, is_mentioned: bool
+) -> None:
+    cloud.remove(cloud.arrived_requests)
+    cloud.facts["c1"]["routes"] = [route("172.16.0.0/16", link="eth1", gateway=None)]
+    cloud.facts["c2"]["routes"] = [route("172.16.0.0/16", link="eth1", gateway=gateway_of_c2)]
+    assert ("c1 treats c2 as directly connected (172.16.0.0/16 dev eth1)" in cloud.trace()["answer"]) == is_mentioned
 
 
-@pytest.mark.parametrize("asked", ["10.0.0.2", port_of("10.0.0.2"), "FA:16:3E:00:00:02", "tap-c2", "vm-c2"])
-def test_a_vm_is_found_by_all_its_names(asked: str) -> None:
-    sketch = topology()
-    end = resolve_endpoint(built(sketch), asked)
-    assert (end["port"], end["host"], end["network_name"]) == (port_of("10.0.0.2"), "c2.example.org", "blue")
-    assert inventory_names(built(sketch), {"c1": None, "c2": "192.0.2.7"})[end["host_id"]] == "c2"
+@pytest.mark.parametrize(("size", "kind"), [(1464, "lost_between"), (1514, "too_large")])
+def test_the_hosts_own_mtu_is_blamed_if_the_lost_frames_exceed_it_in_the_tunnel(cloud: TwoVms, size: int, kind: str) -> None:
+    cloud.remove(cloud.arrived_requests)
+    cloud.sent_requests["mean_bytes"] = size
+    cloud.facts["c1"]["links"].append({"name": "eth1", "mtu": 1500})
+    cloud.facts["c1"]["routes"] = [route("default", gateway="172.16.0.9", link="eth1")]
+    assert cloud.trace()["kind"] == kind
 
 
-def test_causes_that_explain_a_path() -> None:
-    def cause(check: str, host: str, peer: str = "", name: str = "", key: str = "") -> dict[str, Any]:
-        subject = {"kind": "pair" if peer else "host", "host": host, "peer": peer, "name": name, "key": key}
-        return {"title": check, "findings": [{"check": check, "subject": subject}]}
-
-    ends = [end for end, _host in both(topology())]
-    causes = [cause("underlay.ping.quality", "c1", "c2"), cause("underlay.time.sources", "c1"), cause("agent.process.midolman", "c2")]
-    path, why = explained(healthy(), ends, causes)
-    assert (path["outcome"], why) == ("broken", causes[:1])
-    assert "may affect some of them" in path["answer"]
-    assert explained(healthy(), ends, [*causes[1:], cause("underlay.ping.peer", "c1", "c2")])[0]["outcome"] == "works"
-    facts = healthy()
-    flows_of(facts, "c2")[1].update(out_ports=[])
-    assert explained(facts, ends, causes)[1] == causes[2:]
-    flows_of(facts, "c2").pop()
-    firewall = cause("underlay.firewall.ports", "c2", name="tunnel", key="udp/6677")
-    unrelated = [
-        cause("underlay.firewall.ports", "c1", name="tunnel", key="udp/6677"),
-        cause("underlay.firewall.ports", "c1", name="cassandra", key="tcp/9042 out"),
-        cause("underlay.mtu.consistent", "c2"),
-        cause("underlay.ping.peer", "c1", "c3"),
-        cause("overlay.datapath.bound_ports", "c2", name="tap-other"),
-    ]
-    assert explained(facts, ends, [*unrelated, firewall])[1] == [firewall]
-    facts["c2"]["path_flows"] = None
-    path, why = explained(facts, ends, [*causes, firewall])
-    assert (path["outcome"], "probably lost" in path["answer"], why) == ("unknown", True, [firewall])
+def test_a_vm_is_not_blamed_when_only_the_last_fragments_arrive(cloud: TwoVms) -> None:
+    """Eight pings are split into fragments of 1458 and 218 bytes, whose mean is 838."""
+    cloud.remove(cloud.sent_replies)
+    cloud.sent_requests.update(more=16, mean_bytes=838)
+    cloud.arrived_requests.update(more=8, mean_bytes=218)
+    assert cloud.trace()["kind"] == "too_large"
 
 
-@pytest.mark.parametrize(("host", "explains"), [("c1", True), ("c2", False)])
-def test_an_outgoing_rule_explains_a_loss_in_the_tunnel_only_on_the_sending_host(host: str, explains: bool) -> None:
-    facts = healthy()
-    flows_of(facts, "c2").pop()
-    subject = {"kind": "host", "host": host, "peer": "", "name": "tunnel", "key": "udp/6677 out"}
-    cause = {"title": "firewall", "findings": [{"check": "underlay.firewall.ports", "subject": subject}]}
-    assert explained(facts, [end for end, _host in both(topology())], [cause])[1] == ([cause] if explains else [])
+@pytest.mark.parametrize(("network_of_b", "kind"), [("net", "wrong_host"), ("other", "")], ids=["bridged", "routed"])
+def test_only_routed_packets_may_be_tunnelled_to_a_gateway(cloud: TwoVms, network_of_b: str, kind: str) -> None:
+    cloud.sketch["ports"].append({**cloud.port_a, "id": "uplink", "kind": "router", "host_id": "id-c3"})
+    cloud.endpoint_changes[IP_B] = {"network": network_of_b}
+    cloud.sent_requests["tunnel_to"] = [IP_C3]
+    path = cloud.trace()
+    assert path["kind"] == kind
+    assert "c3.example.org" in path["answer"]
 
 
-def test_an_address_outside_is_behind_the_uplink_that_carries_it() -> None:
-    sketch: Any = topology()
-    facts = healthy()
-    sketch["ports"] += [
-        {**sketch["ports"][0], "id": f"uplink-{number}", "kind": "router", "host_id": f"id-c{number}", "interface": f"tap-c{number}"}
-        for number in (2, 3)
-    ]
-    sketch["subnets"][0]["network"] = "10.0.0.0/31"
-    vm, outside = resolve_endpoint(built(sketch), "10.0.0.1"), resolve_endpoint(built(sketch), "external")
-    assert follow(sketch, facts, (vm, "c1"), (outside, None))["outcome"] == "works"
-    # Without a floating IP, a VM's packets leave with a router's address, which the trace does not search for.
-    flows_of(facts, "c2").pop()
-    path = follow(sketch, facts, (vm, "c1"), (outside, None))
-    assert (path["outcome"], path["kind"]) == ("unknown", "")
-    vm["floating"] = ["198.51.100.7"]
-    assert follow(sketch, facts, (vm, "c1"), (outside, None))["kind"] == "lost_between"
+def test_a_host_that_counts_more_in_both_directions_has_only_sampled_longer(cloud: TwoVms) -> None:
+    cloud.sent_requests["more"] = cloud.arrived_replies["more"] = 20
+    assert cloud.trace()["outcome"] == "works"
+
+
+def test_twice_as_many_segments_of_half_the_size_are_offloading_and_no_loss(cloud: TwoVms) -> None:
+    cloud.update_requests(protocol=TCP)
+    cloud.update_replies(protocol=TCP)
+    cloud.arrived_replies["more"] = 20
+    cloud.sent_requests.update(more=2 * 20, mean_bytes=98 // 2)
+    assert cloud.trace()["outcome"] == "works"
+
+
+def test_a_loss_rate_comes_with_its_sample_size(cloud: TwoVms) -> None:
+    cloud.sent_requests["more"] = 14
+    assert "in a sample of 14." in cloud.trace()["answer"]
+
+
+def test_a_small_loss_of_pings_is_reported_without_a_direction(cloud: TwoVms) -> None:
+    cloud.update_replies(more=36)
+    cloud.sent_requests["more"], cloud.arrived_requests["more"] = 40, 36
+    assert cloud.trace()["kind"] == "some_lost"
+
+
+def test_a_burst_before_the_receivers_first_sample_is_not_lost(cloud: TwoVms) -> None:
+    cloud.arrived_requests.update(more=0, active=False)  # its lifetime total still equals the sender's
+    assert cloud.trace()["outcome"] == "unknown"
+
+
+# ---- what the receiver answers
+
+
+def test_a_vm_is_blamed_if_it_answers_only_five_of_twenty_pings(cloud: TwoVms) -> None:
+    cloud.update_requests(more=20)
+    assert cloud.trace()["kind"] == "few_answers"
+
+
+def test_udp_from_the_receiver_is_no_answer_to_pings(cloud: TwoVms) -> None:
+    cloud.update_replies(protocol=UDP)
+    assert cloud.trace()["kind"] == "no_answer_seen"
 
 
 @pytest.mark.parametrize(
-    ("state", "sent", "filters", "kind", "announced"),
+    ("reply_size", "kind"), [(54, "refused"), (SYN_SIZE, "no_handshake"), (200, "")], ids=["resets", "SYN-ACKs", "data"]
+)
+def test_resets_and_unfinished_handshakes_are_not_a_working_service(cloud: TwoVms, reply_size: int, kind: str) -> None:
+    cloud.update_requests(protocol=TCP, mean_bytes=SYN_SIZE)
+    cloud.update_replies(protocol=TCP, mean_bytes=reply_size)
+    assert cloud.trace(SSH)["kind"] == kind
+
+
+def test_an_icmp_error_quotes_only_the_start_of_a_large_packet(cloud: TwoVms) -> None:
+    cloud.update_requests(protocol=UDP, mean_bytes=900)
+    cloud.update_replies(protocol=ICMP, mean_bytes=590)  # the most that RFC 1812 allows
+    assert cloud.trace()["kind"] == "rejected"
+
+
+def test_unanswered_udp_is_a_certain_fault_only_for_a_service_that_needs_replies(cloud: TwoVms) -> None:
+    silence_b(cloud)
+    cloud.update_requests(protocol=UDP)
+    cloud.update_replies(protocol=UDP)
+    path = cloud.trace()
+    assert (path["outcome"], path["kind"]) == ("unknown", "no_answer")
+    assert cloud.trace(Service(UDP, 53))["outcome"] == "broken"
+
+
+def test_working_pings_and_unanswered_ssh_are_told_apart(cloud: TwoVms) -> None:
+    ssh = {"protocol": TCP, "from_port": 40000, "to_port": 22}
+    cloud.flows_on("c1").append(cloud.sent_requests | ssh)
+    cloud.flows_on("c2").append(cloud.arrived_requests | ssh)
+    assert cloud.trace(ANY)["answer"].startswith("Other traffic gets through, but tcp/22 does not.")
+    assert cloud.trace(PING)["outcome"] == "works"
+    assert cloud.trace(SSH)["kind"] == "no_answer_seen"
+    assert cloud.trace(Service(TCP, 23))["kind"] == "never_left"
+
+
+@pytest.mark.parametrize("replies", [5, 10])
+def test_flows_for_any_port_do_not_prove_that_one_port_works(cloud: TwoVms, replies: int) -> None:
+    cloud.update_requests(protocol=TCP, more=10)
+    cloud.update_replies(protocol=TCP, more=replies)
+    assert cloud.trace(Service(TCP))["outcome"] == "works"
+    assert cloud.trace(SSH)["outcome"] == "unknown"
+
+
+@pytest.mark.parametrize(
+    ("is_forwarded", "is_answered", "kind"), [(True, True, ""), (True, False, "no_new_connections"), (False, False, "dropped")]
+)
+def test_an_established_connection_does_not_hide_new_ones_that_fail(
+    cloud: TwoVms, is_forwarded: bool, is_answered: bool, kind: str
+) -> None:
+    cloud.update_requests(protocol=TCP, from_port=30000, to_port=80, more=50, packets=500)
+    cloud.update_replies(protocol=TCP, from_port=80, to_port=30000, more=50, packets=500)
+    just_created = {"packets": 0, "more": 0, "mean_bytes": 0}
+    for port in range(40000, 40004):
+        cloud.flows_on("c1").append(
+            cloud.sent_requests | just_created | {"from_port": port, "out_ports": [TUNNEL_PORT] if is_forwarded else []}
+        )
+        if is_answered:
+            cloud.flows_on("c2").append(cloud.sent_replies | just_created | {"to_port": port})
+    assert cloud.trace(HTTP)["kind"] == kind
+
+
+# ---- probes
+
+
+@pytest.mark.parametrize(
+    ("from_a", "from_b", "size", "outcome", "words"),
     [
-        ("established", 1, False, "never_came", [True]),
-        ("established", 1, True, "never_came", []),
-        ("established", 0, True, "not_announced", [False]),
-        ("active", None, False, "not_announced", [False]),
-        ("idle_admin", None, False, "not_announced", [False]),
+        # Replies to probes have 66 bytes, and ordinary pings 98.
+        pytest.param(20, 20, 82, "works", "This includes probes", id="both kinds"),
+        pytest.param(10, 10, 66, "works", "only probes were seen", id="only probes"),
+        pytest.param(10, 20, 98, "unknown", "10.0.0.1 does not reply to probes", id="a sends only its own pings"),
     ],
 )
-def test_a_floating_address_must_be_announced(state: str, sent: int | None, filters: bool, kind: str, announced: list[bool]) -> None:
-    sketch: Any = topology()
-    sketch["ports"][1]["kind"] = "router"
-    facts = healthy()
-    flows_of(facts, "c2").clear()
-    routes = {"complete": True, "own": [{"network": "198.51.100.0/24", "best": True}]}
-    peer = {"address": "203.0.113.2", "state": state, "prefixes_sent": sent}
-    facts["c2"]["bgp"] = {"routers": [{"routes": routes, "peers": [peer], "filters_out": filters}]}
-    vm = resolve_endpoint(built(sketch), "10.0.0.1")
-    vm["floating"] = ["198.51.100.7"]
-    path = follow(sketch, facts, (resolve_endpoint(built(sketch), "external"), None), (vm, "c1"), Service(6, 22))
-    assert path["kind"] == kind
-    assert ("203.0.113.2 is administratively shut down" in path["answer"]) == (state == "idle_admin")
-    assert ("filters its announcements" in path["answer"]) == filters
-    assert [hop["seen"] for hop in path["hops"] if hop["evidence"] == "bgp.routes"] == announced
+def test_probes_are_distinguished_from_the_senders_own_pings(
+    cloud: TwoVms, from_a: int, from_b: int, size: int, outcome: str, words: str
+) -> None:
+    cloud.update_requests(more=from_a, mean_bytes=size)
+    cloud.update_replies(more=from_b, mean_bytes=size)
+    path = cloud.trace(tools={"c1": tool_results("probe")})
+    assert path["outcome"] == outcome
+    assert words in path["answer"]
 
 
-def test_disagreements_with_neutron() -> None:
-    sketch: Any = topology()
-    port = {
-        "id": port_of("10.0.0.2"),
-        "name": "db",
-        "status": "active",
-        "mac": "fa:16:3e:00:00:02",
-        "addresses": ["10.0.0.2"],
-        "security_groups": None,
-        "kind": "compute:nova",
-    }
-    sketch["neutron"] = {
-        "ports": [port, {**port, "id": "lost", "name": "gone", "mac": None, "addresses": ["10.0.0.9"]}],
-    }
-    assert resolve_endpoint(built(sketch), "db")["troubles"] == []
-    port.update(mac="fa:16:3e:00:00:99", addresses=["10.0.0.3"], status="down")
-    assert [text.split()[0:4] for text in resolve_endpoint(built(sketch), "tap-c2")["troubles"]] == [
-        ["Its", "MAC", "address", "is"],
-        ["Its", "address", "is", "10.0.0.3"],
-    ]
-    with pytest.raises(EndpointNotFound, match=r"10\.0\.0\.9 is port lost in Neutron, but MidoNet has no such port"):
-        resolve_endpoint(built(sketch), "10.0.0.9")
+@pytest.mark.parametrize(("silent_vm", "outcome"), [("a", "unknown"), ("b", "broken")])
+def test_only_the_receiver_has_to_reply_to_probes(cloud: TwoVms, silent_vm: str, outcome: str) -> None:
+    cloud.remove(cloud.sent_requests if silent_vm == "a" else cloud.sent_replies)
+    assert cloud.trace(tools={"c1": tool_results("probe")})["outcome"] == outcome
 
 
-def test_why_a_vm_has_no_network() -> None:
-    sketch: Any = topology()
-    sketch["hosts"][1]["alive"] = False
-    assert resolve_endpoint(built(sketch), "10.0.0.2")["troubles"] == ["The agent on c2.example.org has no session with NSDB"]
-    sketch["ports"][1].update(host_id=None, vif="v", admin_up=False)
-    assert resolve_endpoint(built(sketch), "10.0.0.2")["troubles"] == [
-        "The port is administratively down",
-        "The port is not bound to any host in MidoNet",
-    ]
+def test_silence_proves_nothing_if_probes_could_not_be_sent(cloud: TwoVms) -> None:
+    cloud.flows_on("c1").clear()
+    assert downgrade_silence_without_probes(cloud.diagnose()).outcome == "unknown"
 
 
-def test_what_is_not_found() -> None:
-    sketch = topology()
-    with pytest.raises(EndpointNotFound, match=r"no VM has the address 10\.0\.0\.9 in 10\.0\.0\.0/24"):
-        resolve_endpoint(built(sketch), "10.0.0.9")
-    with pytest.raises(EndpointNotFound, match="no virtual port has vm-9"):
-        resolve_endpoint(built(sketch), "vm-9")
-    assert resolve_endpoint(built(sketch), "198.51.100.7")["port"] == ""
-    assert sketch["leases"] is not None
-    sketch["leases"][0]["address"] = "10.0.0.2"
-    with pytest.raises(EndpointNotFound, match="matches 2 VMs"):
-        resolve_endpoint(built(sketch), "10.0.0.2")
+def attachments_of(cloud: TwoVms, facts: dict[str, Any]) -> list[Any]:
+    return [find_attachments(built(cloud.sketch), facts, cloud.endpoint(vm), host) for vm, host in cloud.inventory.items()]
+
+
+def test_tools_run_only_on_request_and_probe_only_taps(cloud: TwoVms) -> None:
+    cloud.port_b["interface"] = "tnvxlan-overlay"
+    attachments = attachments_of(cloud, facts={})
+    all_off = dict.fromkeys(("probe", "capture", "mm_trace", "debug_minutes"))
+    assert plan_tools(attachments, ANY, all_off) == []
+    [task] = plan_tools(attachments, ANY, all_off | {"probe": True})
+    assert task.params["probe_packets"][0] == "tap-c1"
+
+
+# ---- mm-trace
 
 
 def agent_log(case: str) -> str:
-    return (Path(__file__).parents[3] / f"recorded/midonet-5.6.0/agent/mm-trace.log.{case}").read_text()
+    """Return what a real agent's tracer logged for one packet from a to b."""
+    return (RECORDED / f"midonet-5.6.0/agent/mm-trace.log.{case}").read_text()
 
 
 @pytest.mark.parametrize(
-    ("case", "dropped", "stage"),
+    ("case", "is_dropped", "stage"),
     [
         ("tcp", False, "output: to local port 8"),
         ("ping", False, "flow: none is installed"),
@@ -505,433 +538,142 @@ def agent_log(case: str) -> str:
         ("no-route", True, "router: there is no route to 10.0.0.2"),
     ],
 )
-def test_the_log_of_a_tracer_is_explained(case: str, dropped: bool, stage: str) -> None:
-    foreign = agent_log("filter").replace("cookie:0", "cookie:1").replace("10.0.0.1", "10.0.0.11")
-    found = results("mm_trace", agent_log(case) + foreign)
-    assert bool(found.drop_reason) == dropped
-    assert any(stage in line for _tool, line in found.lines)
+def test_a_real_log_of_mm_trace_is_explained_without_the_packets_of_other_vms(case: str, is_dropped: bool, stage: str) -> None:
+    drop_of_another_vm = agent_log("filter").replace("cookie:0", "cookie:1").replace(IP_A, "10.0.0.11")
+    results = tool_results("mm_trace", agent_log(case) + drop_of_another_vm)
+    assert bool(results.drop_reason) == is_dropped
+    assert any(stage in line for _tool, line in results.lines)
 
 
-@pytest.mark.parametrize(("second", "has_reason"), [("filter", True), ("no-route", False), ("tcp", False)])
-def test_a_tracer_gives_a_reason_only_if_all_packets_are_dropped_for_it(second: str, has_reason: bool) -> None:
-    found = results("mm_trace", agent_log("filter") + agent_log(second).replace("cookie:0", "cookie:1"))
-    assert bool(found.drop_reason) == has_reason
+@pytest.mark.parametrize(("second_packet", "has_reason"), [("filter", True), ("no-route", False), ("tcp", False)])
+def test_mm_trace_gives_a_reason_only_if_all_packets_are_dropped_for_it(second_packet: str, has_reason: bool) -> None:
+    results = tool_results("mm_trace", agent_log("filter") + agent_log(second_packet).replace("cookie:0", "cookie:1"))
+    assert bool(results.drop_reason) == has_reason
 
 
-def test_pings_under_security_groups_leave_no_flow() -> None:
-    sketch: Any = topology()
-    sketch["ports"][1]["out_filter"] = "chain"
-    facts = healthy()
-    for host in facts:
-        flows_of(facts, host).pop(0)
-    a, b = both(sketch)
-    assert follow(sketch, facts, a, b)["outcome"] == "unknown"
-    assert "no route" in follow(sketch, facts, a, b, tools={"c1": results("mm_trace", agent_log("no-route"))})["answer"]
+# ---- security groups
 
 
-@pytest.mark.parametrize(
-    ("own", "neighbour", "reply", "outcome"), [(6, 0, 98, "works"), (9, 0, 98, "unknown"), (5, 5, 98, "unknown"), (5, 0, 126, "broken")]
-)
-def test_tap_counters_stand_in_for_the_flows_of_pings(own: int, neighbour: int, reply: int, outcome: str) -> None:
-    sketch, facts = under_security_groups()
-    count(facts, "c1", received=own)
-    flows_of(facts, "c1")[0]["mean_bytes"] = reply
-    facts["c1"]["datapath"]["ports"].append({"name": "tap-other", "kind": "netdev"})
-    facts["c1"]["path_flows"]["counters"].append({"link": "tap-other", "received": neighbour})
-    assert follow(sketch, facts, *both(sketch))["outcome"] == outcome
-
-
-@pytest.mark.parametrize("protocol", [1, None])
-def test_other_traffic_in_a_shared_flow_is_not_a_ping_reply(protocol: int | None) -> None:
-    sketch, facts = under_security_groups()
-    flows_of(facts, "c2").append(flow("10.0.0.2", "10.0.0.1", TAP, [TUNNEL], tunnel_to=["172.16.0.1"], protocol=17))
-    a, b = both(sketch)
-    assert follow(sketch, facts, a, b, Service(protocol))["outcome"] == "unknown"
-
-
-@pytest.mark.parametrize("protocol", [1, None])
-def test_the_topology_explains_lost_pings_that_left_no_flow(protocol: int | None) -> None:
-    sketch, facts = under_security_groups()
-    sketch["ports"][1]["admin_up"] = False
-    flows_of(facts, "c2").clear()
-    a, b = both(sketch)
-    path = follow(sketch, facts, a, b, Service(protocol))
-    assert (path["kind"], "administratively down" in path["answer"]) == ("port_down", True)
-
-
-@pytest.mark.parametrize(("received", "kind"), [(10, "no_replies"), (5, "no_answer_seen")])
-def test_pings_in_a_shared_flow_do_not_prove_that_a_connection_arrives(received: int, kind: str) -> None:
-    sketch, facts = under_security_groups()
-    flows_of(facts, "c1").append(flow("10.0.0.1", "10.0.0.2", TAP, [TUNNEL], tunnel_to=["172.16.0.2"], protocol=6, mean_bytes=74))
-    count(facts, "c1", received=received)
-    a, b = both(sketch)
-    assert follow(sketch, facts, a, b, Service(6, 80))["kind"] == kind
-
-
-@pytest.mark.parametrize(("size", "kind"), [(1464, "lost_between"), (1514, "too_large")])
-def test_packets_that_outgrow_the_hosts_interface_in_the_tunnel(size: int, kind: str) -> None:
-    facts = healthy()
-    flows_of(facts, "c2").pop()
-    flows_of(facts, "c1")[0]["mean_bytes"] = size
-    facts["c1"]["links"].append({"name": "eth1", "mtu": 1500})
-    route = {"destination": "default", "type": "unicast", "gateway": "172.16.0.9", "link": "eth1", "metric": 0, "linkdown": False}
-    facts["c1"]["routes"] = [route]
-    assert traced(facts)["kind"] == kind
+def test_pings_under_security_groups_leave_no_flow(cloud: TwoVms) -> None:
+    """The missing flow is therefore no fault, and only mm-trace can show a drop."""
+    cloud.port_b["out_filter"] = "chain"
+    cloud.remove(cloud.sent_requests, cloud.sent_replies)
+    assert cloud.trace()["outcome"] == "unknown"
+    assert "no route" in cloud.trace(tools={"c1": tool_results("mm_trace", agent_log("no-route"))})["answer"]
 
 
 @pytest.mark.parametrize(
-    ("match", "words"),
-    [("ip saddr 172.16.0.1", "c2 stops"), ("limit rate over 9/second", "c2 may be stopping"), ("ip saddr 172.16.0.3", "")],
+    ("from_a", "from_other_vm", "reply_size", "outcome"),
+    [
+        pytest.param(6, 0, 98, "works", id="about the five that arrive"),
+        pytest.param(9, 0, 98, "unknown", id="four more than arrive"),
+        pytest.param(5, 5, 98, "unknown", id="another VM may have sent those that arrive"),
+        pytest.param(5, 0, 126, "broken", id="ICMP errors come back"),
+    ],
 )
-def test_a_firewall_rule_is_tried_on_this_pair_of_hosts(match: str, words: str) -> None:
-    facts = healthy()
-    flows_of(facts, "c2").pop()
-    text = f"table inet x {{\nchain c {{\ntype filter hook input priority filter; policy accept;\nudp dport 6677 {match} drop\n}}\n}}\n"
-    facts["c2"]["firewall"] = {"nftables": nft.parse(text).data}
-    finding = Finding("underlay.firewall.ports", Subject("service", "c2", "tunnel", "", "udp/6677"), "info", "underlay", "")
-    sites = [find_attachments(built(topology()), facts, *end) for end in both(topology())]
-    answer = with_tunnel_rule(facts, sites, finding)
-    assert words in answer and (match in answer) == bool(words) and "second fault" not in answer
-    lossy = healthy()
-    lossy["c2"]["firewall"], flows_of(lossy, "c1")[0]["more"] = facts["c2"]["firewall"], 10
-    assert words in with_tunnel_rule(lossy, sites, finding)
-    # If the packets are lost before the tunnel, a rule is only reported if it is certain to match.
-    flows_of(facts, "c1").clear()
-    assert ("c2 stops" in with_tunnel_rule(facts, sites, finding)) == (words == "c2 stops")
+def test_tap_counters_stand_in_for_the_flows_of_pings(
+    cloud: TwoVms, from_a: int, from_other_vm: int, reply_size: int, outcome: str
+) -> None:
+    cloud.use_security_groups()
+    cloud.set_tap_counters("c1", from_vm=from_a)
+    cloud.arrived_replies["mean_bytes"] = reply_size
+    cloud.facts["c1"]["datapath"]["ports"].append({"name": "tap-other", "kind": "netdev"})
+    cloud.sample("c1")["counters"].append({"link": "tap-other", "received": from_other_vm})
+    assert cloud.trace()["outcome"] == outcome
 
 
-@pytest.mark.parametrize(
-    ("out_ports", "answered", "kind"), [([TUNNEL], True, ""), ([TUNNEL], False, "no_new_connections"), ([], False, "dropped")]
-)
-def test_an_established_connection_does_not_hide_new_ones_that_fail(out_ports: list[int], answered: bool, kind: str) -> None:
-    facts, (a, b) = healthy(), both(topology())
-    for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
-        ports = (30000, 80) if one["sources"] == ["10.0.0.1"] else (80, 30000)
-        one.update(protocol=6, from_port=ports[0], to_port=ports[1], more=50, packets=500)
-    for port in range(40000, 40004):
-        new = {"protocol": 6, "packets": 0, "more": 0, "mean_bytes": 0}
-        flows_of(facts, "c1").append(
-            flow("10.0.0.1", "10.0.0.2", TAP, out_ports, tunnel_to=["172.16.0.2"], from_port=port, to_port=80, **new)
-        )
-        if answered:
-            flows_of(facts, "c2").append(
-                flow("10.0.0.2", "10.0.0.1", TAP, [TUNNEL], tunnel_to=["172.16.0.1"], from_port=80, to_port=port, **new)
-            )
-    assert follow(topology(), facts, a, b, Service(6, 80))["kind"] == kind
+@pytest.mark.parametrize("service", [PING, ANY], ids=["ping", "any"])
+def test_udp_from_the_receiver_in_a_shared_flow_is_not_taken_for_ping_replies(cloud: TwoVms, service: Service) -> None:
+    cloud.use_security_groups()
+    cloud.flows_on("c2").append(cloud.sent_replies | {"protocol": UDP})
+    assert cloud.trace(service)["outcome"] == "unknown"
 
 
-@pytest.mark.parametrize(("sent", "outcome", "words"), [(50, "works", "and back. If"), (45, "broken", "tap-c1"), (30, "unknown", "may be")])
-def test_other_flows_are_subtracted_from_a_busy_tap(sent: int, outcome: str, words: str) -> None:
-    facts = healthy()
-    facts["c1"]["path_flows"]["ports"] = [{"number": TAP, "received": 50, "sent": 50}]
-    count(facts, "c1", sent=sent)
-    path = traced(facts)
-    assert (path["outcome"], words in path["answer"]) == (outcome, True)
+@pytest.mark.parametrize("service", [PING, ANY], ids=["ping", "any"])
+def test_the_topology_explains_lost_pings_that_left_no_flow(cloud: TwoVms, service: Service) -> None:
+    cloud.use_security_groups()
+    cloud.port_b["admin_up"] = False
+    cloud.flows_on("c2").clear()
+    path = cloud.trace(service)
+    assert path["kind"] == "port_down"
+    assert "administratively down" in path["answer"]
+
+
+@pytest.mark.parametrize(("pings", "kind"), [(5, "no_replies"), (0, "no_answer_seen")])
+def test_five_arrivals_in_a_shared_flow_are_the_syns_only_if_the_vm_sent_no_pings(cloud: TwoVms, pings: int, kind: str) -> None:
+    cloud.use_security_groups()
+    cloud.flows_on("c1").append(cloud.sent_requests | {"protocol": TCP, "mean_bytes": SYN_SIZE, "more": 5})
+    cloud.set_tap_counters("c1", from_vm=5 + pings)
+    assert cloud.trace(HTTP)["kind"] == kind
 
 
 @pytest.mark.parametrize(("replies", "outcome"), [(9, "works"), (6, "unknown")])
-def test_a_busy_vm_answers_if_every_ping_has_a_reply(replies: int, outcome: str) -> None:
-    sketch, facts = under_security_groups()
-    flows_of(facts, "c2")[0]["more"], flows_of(facts, "c1")[0]["more"] = 9, replies
-    count(facts, "c1", received=9, sent=replies)
-    count(facts, "c2", received=30, sent=30)
-    assert follow(sketch, facts, *both(sketch))["outcome"] == outcome
+def test_a_busy_vm_answers_flowless_pings_if_every_one_has_a_reply(cloud: TwoVms, replies: int, outcome: str) -> None:
+    cloud.use_security_groups()
+    cloud.arrived_requests["more"], cloud.arrived_replies["more"] = 9, replies
+    cloud.set_tap_counters("c1", from_vm=9, to_vm=replies)
+    cloud.set_tap_counters("c2", from_vm=30, to_vm=30)
+    assert cloud.trace()["outcome"] == outcome
 
 
-def test_a_busy_vm_that_ignores_pings_without_a_flow() -> None:
-    sketch, facts = under_security_groups()
-    flows_of(facts, "c1").clear()
-    for host, received in (("c1", 45), ("c2", 40)):
-        facts[host]["path_flows"]["ports"] = [{"number": TAP, "received": 40, "sent": 0}]
-        count(facts, host, received=received)
-    assert follow(sketch, facts, *both(sketch))["kind"] == "no_answer"
+def test_a_busy_vm_ignores_flowless_pings_if_flows_account_for_all_that_it_sends(cloud: TwoVms) -> None:
+    cloud.use_security_groups()
+    cloud.remove(cloud.arrived_replies)
+    cloud.set_flow_totals("c1", from_vm=40, to_vm=0)
+    cloud.set_tap_counters("c1", from_vm=40 + 5)
+    cloud.set_flow_totals("c2", from_vm=40, to_vm=0)
+    cloud.set_tap_counters("c2", from_vm=40)
+    assert cloud.trace()["kind"] == "no_answer"
 
 
-def test_a_second_fault_at_the_receiver_is_named_too() -> None:
-    facts = healthy()
-    flows_of(facts, "c2").clear()
-    facts["c2"]["links"][0]["carrier"] = False
-    assert re.search("none comes out at c2.*second fault: tap-c2 of 10.0.0.2 on c2 is down", traced(facts)["answer"])
+def test_a_drop_flow_shows_a_foreign_address_under_security_groups(cloud: TwoVms) -> None:
+    cloud.use_security_groups()
+    cloud.remove(cloud.arrived_requests, cloud.arrived_replies)
+    cloud.flows_on("c1").append(flow("10.0.0.99", IP_B, in_port=TAP_PORT, out_ports=[]))
+    assert cloud.trace()["kind"] == "wrong_address"
 
 
-def traced_with_address_pair(**foreign: Any) -> Any:
-    sketch: Any = topology()
-    sketch["ports"][0]["in_filter"] = "chain"
-    sketch["neutron_copy"] = {"ports": [{"id": sketch["ports"][0]["id"], "addresses": ["10.0.0.1"], "address_pairs": ["10.0.0.0/28"]}]}
-    facts = healthy()
-    flows_of(facts, "c1")[0].update(foreign)
-    return follow(sketch, facts, *both(sketch))
+def test_large_replies_in_a_shared_flow_are_not_large_requests(cloud: TwoVms) -> None:
+    cloud.use_security_groups()
+    cloud.flows_on("c1").append(cloud.sent_requests | {"protocol": TCP, "mean_bytes": 70})
+    cloud.flows_on("c2").append(cloud.sent_replies | {"protocol": TCP, "mean_bytes": 900})
+    cloud.arrived_requests["mean_bytes"], cloud.arrived_replies["mean_bytes"] = 70, 900
+    assert cloud.trace()["outcome"] == "works"
 
 
-@pytest.mark.parametrize(
-    ("source", "outcome", "words"), [("10.0.0.7", "unknown", "allowed address pair"), ("10.0.0.99", "broken", "does not belong")]
-)
-def test_only_a_source_outside_the_address_pairs_is_a_fault(source: str, outcome: str, words: str) -> None:
-    result = traced_with_address_pair(sources=[source])
-    assert result["outcome"] == outcome
-    assert words in result["answer"]
+# ---- flows out of the tunnel that all VMs of the sending host share
 
 
-def test_an_existing_address_pair_is_not_advised_again() -> None:
-    fix = traced_with_address_pair(out_ports=[], from_mac="02:00:00:00:00:09")["fix"]
-    assert "allowed address pair" in fix
-    assert "--allowed-address" not in fix
+def test_small_frames_in_a_shared_flow_suggest_a_low_mtu_only_while_bytes_are_missing(cloud: TwoVms) -> None:
+    cloud.sent_requests["mean_bytes"] = 1400
+    cloud.arrived_requests.update(ANY_ADDRESS, protocol=None)
+    assert "MTU may be too low" in cloud.trace()["answer"]
+    cloud.arrived_requests["more"] = 200
+    cloud.set_tap_counters("c2", to_vm=200)
+    assert cloud.trace()["outcome"] == "works"
 
 
-def test_a_drop_flow_shows_a_foreign_address_under_security_groups() -> None:
-    sketch, facts = under_security_groups()
-    flows_of(facts, "c2").clear()
-    flows_of(facts, "c1")[:] = [flow("10.0.0.99", "10.0.0.2", TAP, [])]
-    assert follow(sketch, facts, *both(sketch))["kind"] == "wrong_address"
+def test_a_shared_flow_to_another_tap_does_not_count(cloud: TwoVms) -> None:
+    cloud.sent_requests["mean_bytes"] = 1400
+    cloud.arrived_requests.update(ANY_ADDRESS, protocol=None, more=200, out_ports=[OTHER_TAP])
+    cloud.set_tap_counters("c2", to_vm=200)
+    assert cloud.trace()["kind"] == "lost_between"
 
 
-@pytest.mark.parametrize(("dropped", "kind"), [(1, "never_came"), (9, "at_uplink")])
-def test_the_outside_is_not_blamed_while_the_uplink_drops_packets(dropped: int, kind: str) -> None:
-    sketch: Any = topology()
-    sketch["ports"][1]["kind"] = "router"
-    facts = healthy()
-    flows_of(facts, "c2").clear()
-    count(facts, "c2", refused=dropped)
-    assert (
-        follow(
-            sketch,
-            facts,
-            (resolve_endpoint(built(sketch), "external"), None),
-            (resolve_endpoint(built(sketch), "10.0.0.1"), "c1"),
-            Service(17),
-        )["kind"]
-        == kind
-    )
-
-
-def test_the_receivers_host_suffices_to_tell_that_it_does_not_answer() -> None:
-    facts = healthy()
-    BREAKS["no_answer"][0](facts)
-    del facts["c1"]
-    assert traced(facts)["kind"] == "no_answer"
-
-
-def test_a_vm_is_not_blamed_when_only_the_last_fragments_arrive() -> None:
-    facts = healthy()
-    flows_of(facts, "c2").pop(0)
-    flows_of(facts, "c1")[0].update(more=16, mean_bytes=838)
-    flows_of(facts, "c2")[0].update(more=8, mean_bytes=218)
-    assert traced(facts)["kind"] == "too_large"
-
-
-@pytest.mark.parametrize(("network", "kind"), [("net", "wrong_host"), ("other", "")])
-def test_routed_packets_may_pass_a_gateway(network: str, kind: str) -> None:
-    sketch: Any = topology()
-    sketch["ports"].append({**sketch["ports"][0], "id": "uplink", "kind": "router", "host_id": "id-c3"})
-    facts, (a, b) = healthy(), both(sketch)
-    b[0]["network"] = network
-    flows_of(facts, "c1")[0]["tunnel_to"] = ["172.16.0.3"]
-    path = follow(sketch, facts, a, b)
-    assert (path["kind"], "c3.example.org" in path["answer"]) == (kind, True)
-
-
-def test_a_shared_flow_counts_only_for_its_own_port() -> None:
-    facts = healthy()
-    flows_of(facts, "c1")[0].update(mean_bytes=1400)
-    flows_of(facts, "c2")[1].update(sources=[], destinations=[], protocol=None)
-    assert "MTU may be too low" in traced(facts)["answer"]
-    flows_of(facts, "c2")[1].update(more=200)
-    count(facts, "c2", sent=200)
-    assert traced(facts)["outcome"] == "works"
-    flows_of(facts, "c2")[1].update(out_ports=[9])
-    assert traced(facts)["kind"] == "lost_between"
-
-
-def test_tools_run_only_on_request_and_probe_only_taps() -> None:
-    sketch: Any = topology()
-    sketch["ports"][1]["interface"] = "tnvxlan-overlay"
-    ends = [find_attachments(built(sketch), {}, *end) for end in both(sketch)]
-    off = dict.fromkeys(("probe", "capture", "mm_trace", "debug_minutes"))
-    assert plan_tools(ends, Service(), off) == []
-    assert [step.params["probe_packets"][0] for step in plan_tools(ends, Service(), {**off, "probe": True})] == ["tap-c1"]
-
-
-def test_the_drawing_marks_where_packets_end() -> None:
-    facts = healthy()
-    flows_of(facts, "c2").pop()
-    page = path_html([end for end, _host in both(topology())], traced(facts), [], [("c1 capture", "<img>")])
-    assert page.index("<h4>c1") < page.index('class="wire is-fail"') < page.index("<h4>c2")
-    assert "<img>" not in page
-
-
-@pytest.mark.parametrize("replies", [5, 10])
-def test_flows_for_any_port_do_not_prove_that_one_port_works(replies: int) -> None:
-    sketch, facts = topology(), healthy()
-    for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
-        one.update(protocol=6, more=10 if one["sources"] == ["10.0.0.1"] else replies)
-    assert [follow(sketch, facts, *both(sketch), Service(6, port))["outcome"] for port in (None, 22)] == ["works", "unknown"]
-
-
-def test_udp_that_is_delivered_and_not_answered_is_no_certain_fault() -> None:
-    facts = healthy()
-    BREAKS["no_answer"][0](facts)
-    for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
-        one["protocol"] = 17
-    assert (traced(facts)["outcome"], traced(facts)["kind"]) == ("unknown", "no_answer")
-    assert follow(topology(), facts, *both(topology()), Service(17, 53))["outcome"] == "broken"
-
-
-@pytest.mark.parametrize(("host", "outcome"), [("c1", "unknown"), ("c2", "broken")])
-def test_only_the_receiver_has_to_reply_to_probes(host: str, outcome: str) -> None:
-    sketch, facts = topology(), healthy()
-    flows_of(facts, host).pop(0)
-    assert follow(sketch, facts, *both(sketch), tools={"c1": results("probe", "")})["outcome"] == outcome
-
-
-def test_silence_proves_nothing_if_probes_could_not_be_made() -> None:
-    facts = healthy()
-    flows_of(facts, "c1").clear()
-    assert downgrade_silence_without_probes(verdict(facts)).outcome == "unknown"
-
-
-def test_the_api_stands_in_for_an_unresponsive_host() -> None:
-    sketch, facts = topology(), healthy()
-    assert sketch["ports"] is not None
-    sketch["ports"][1]["active"] = False
-    del facts["c2"]
-    assert follow(sketch, facts, *both(sketch))["kind"] == "inactive"
-
-
-def test_large_replies_in_a_shared_flow_are_not_large_requests() -> None:
-    sketch, facts = under_security_groups()
-    for host, (own, other), size in (("c1", ("10.0.0.1", "10.0.0.2"), 70), ("c2", ("10.0.0.2", "10.0.0.1"), 900)):
-        flows_of(facts, host).append(flow(own, other, TAP, [TUNNEL], tunnel_to=[f"172.16.0.{other[-1]}"], protocol=6, mean_bytes=size))
-        flows_of(facts, host)[0]["mean_bytes"] = 970 - size
-    assert follow(sketch, facts, *both(sketch))["outcome"] == "works"
-
-
-def behind_a_gateway(received: int) -> tuple[Any, dict[str, Any]]:
-    """Return a topology and facts in which c2 is a gateway that announces 198.51.100.0/24 and has `received` prefixes from its peer."""
-    sketch, facts = topology(), healthy()
-    assert sketch["ports"] and sketch["subnets"]
-    sketch["ports"][1]["kind"], sketch["subnets"][0]["network"] = "router", "10.0.0.0/31"
-    peer = {"address": "203.0.113.2", "state": "established", "prefixes_sent": 1, "prefixes_received": received}
-    routes = {"complete": True, "own": [{"network": "198.51.100.0/24", "best": True}]}
-    facts["c2"]["bgp"] = {"routers": [{"routes": routes, "peers": [peer], "filters_out": False}]}
-    return sketch, facts
-
-
-@pytest.mark.parametrize(("received", "dropped", "kind"), [(0, 0, "no_prefixes"), (1, 0, "not_out"), (1, 5, "uplink_drops")])
-def test_the_uplink_is_only_blamed_for_drops_that_it_counted(received: int, dropped: int, kind: str) -> None:
-    sketch, facts = behind_a_gateway(received)
-    count(facts, "c2", sent=0, dropped_out=dropped)
-    assert (
-        follow(sketch, facts, (resolve_endpoint(built(sketch), "10.0.0.1"), "c1"), (resolve_endpoint(built(sketch), "external"), None))[
-            "kind"
-        ]
-        == kind
-    )
-
-
-def test_replies_that_are_flooded_to_a_stale_mac_address_are_not_delivered() -> None:
-    facts = healthy()
-    flows_of(facts, "c2")[0]["to_mac"] = "02:00:00:00:00:09"
-    assert (traced(facts)["kind"], traced(facts)["hosts"]) == ("wrong_mac", ["c2"])
-
-
-@pytest.mark.parametrize("chain", ["chain", None])
-def test_allowing_a_foreign_mac_address_is_only_advised_for_a_port_with_filters(chain: str | None) -> None:
-    sketch: Any = topology()
-    sketch["ports"][0]["in_filter"] = chain
-    facts = healthy()
-    flows_of(facts, "c1")[0].update(out_ports=[], from_mac="02:00:00:00:00:09")
-    path = follow(sketch, facts, *both(sketch))
-    assert "sends from the MAC address 02:00:00:00:00:09" in path["answer"]
-    assert ("--allowed-address" in path["fix"]) == bool(chain)
-
-
-@pytest.mark.parametrize("floating", [[], ["198.51.100.7"]])
-def test_only_replies_to_source_nat_need_its_state_on_the_other_gateway(floating: list[str]) -> None:
-    sketch, facts = behind_a_gateway(1)
-    sketch["ports"].append({**sketch["ports"][1], "id": "uplink", "host_id": "id-c3", "interface": "tap-c3"})
-    facts["c3"] = json.loads(json.dumps(facts["c2"]).replace("c2", "c3"))
-    del flows_of(facts, "c1")[1], flows_of(facts, "c2")[0]
-    flows_of(facts, "c3")[:] = [flow("10.0.0.2", "10.0.0.1", TAP, [])]
-    vm = resolve_endpoint(built(sketch), "10.0.0.1")
-    vm["floating"] = floating
-    path = follow(sketch, facts, (vm, "c1"), (resolve_endpoint(built(sketch), "external"), None))
-    assert (path["kind"], path["hosts"]) == ("dropped", ["c3"])
-    assert ("c3 may lack the NAT state" in path["answer"]) == (not floating)
-
-
-def test_a_host_without_a_tunnel_zone_explains_a_drop() -> None:
-    sketch, facts = topology(), healthy()
-    assert sketch["members"]
-    del sketch["members"][1]
-    flows_of(facts, "c1")[0]["out_ports"] = []
-    facts["c2"]["addresses"] = [{"address": "203.0.113.2", "prefix_length": 24}, {"address": "192.0.2.77", "prefix_length": 24}]
-    sketch["members"][0]["address"] = "192.0.2.1"
-    path = follow(sketch, facts, *both(sketch))
-    assert "c2 is in no tunnel zone" in path["answer"]
-    assert "address 192.0.2.77`" in path["fix"]
-
-
-@pytest.mark.parametrize(("carrier", "words"), [(True, "tap-c3 of c3 dropped 9 incoming"), (False, "tap-c3 of c3 is down")])
-def test_the_other_uplink_is_looked_at_before_the_outside_is_blamed(carrier: bool, words: str) -> None:
-    sketch, facts = behind_a_gateway(1)
-    sketch["ports"].append({**sketch["ports"][1], "id": "uplink", "host_id": "id-c3", "interface": "tap-c3"})
-    flows_of(facts, "c2").clear()
-    facts["c3"] = json.loads(json.dumps(facts["c2"]).replace("c2", "c3"))
-    count(facts, "c3", refused=9)
-    facts["c3"]["links"][0]["carrier"] = carrier
-    path = follow(
-        sketch,
-        facts,
-        (resolve_endpoint(built(sketch), "external"), None),
-        (resolve_endpoint(built(sketch), "10.0.0.1"), "c1"),
-        Service(6, 22),
-    )
-    assert words in path["answer"]
-
-
-@pytest.mark.parametrize("consequence", ["no_answer_to_arp", "silent", "no_answer", "dropped"])
-@pytest.mark.parametrize("down", ["10.0.0.1", "10.0.0.2"])
-def test_a_disabled_port_is_named_whatever_follows_from_it(consequence: str, down: str) -> None:
-    sketch: Any = topology()
-    facts = healthy()
-    next(port for port in sketch["ports"] if port["id"] == port_of(down))["admin_up"] = False
-    BREAKS[consequence][0](facts)
-    path = follow(sketch, facts, *both(sketch))
-    assert (path["kind"], path["hosts"]) == ("port_down", [VM_HOSTS[down]])
-    assert f"The port of {down} " in path["answer"]
-    assert set(re.findall(r"[0-9a-f-]{36}", path["fix"])) == {port_of(down)}
-
-
-def silent_vms() -> Any:
-    """Return a topology in which both VMs run on c1 and their MAC table entries have expired."""
-    sketch: Any = topology()
-    sketch["table_entries"] = []
-    sketch["ports"][1]["host_id"] = "id-c1"
-    sketch["hosts"][0]["addresses"] = ["172.16.0.1", "fe80:0:0:0:fc16:3eff:fe00:1", "fe80:0:0:0:fc16:3eff:fe00:2"]
-    return sketch
-
-
-def test_silent_vms_are_found_by_the_mac_addresses_of_their_taps() -> None:
-    sketch = silent_vms()
-    sketch["interfaces"] = [{"host": "id-c1", "name": f"tap-c{number}", "mac": f"fe:16:3e:00:00:0{number}"} for number in (1, 2)]
-    assert [resolve_endpoint(built(sketch), address)["port"] for address in VM_HOSTS] == [port_of(address) for address in VM_HOSTS]
-
-
-def test_a_silent_vm_is_found_on_its_unbound_port() -> None:
-    sketch = silent_vms()
-    sketch["ports"][1].update(host_id=None, interface=None)
-    sketch["interfaces"] = [{"host": "id-c1", "name": "tap00000002-00", "mac": "fe:16:3e:00:00:02"}]
-    sketch["hosts"][0]["addresses"] = []
-    assert resolve_endpoint(built(sketch), "10.0.0.2")["troubles"] == ["The port is not bound to any host in MidoNet"]
-
-
-def test_the_port_of_a_silent_vm_is_never_guessed() -> None:
-    with pytest.raises(EndpointNotFound, match="has a DHCP entry"):
-        resolve_endpoint(built(silent_vms()), "10.0.0.2")
+def share_the_flow_of_replies(cloud: TwoVms, *, sent_to_a: int, arrived: int) -> None:
+    """Let the five replies be part of the packets that c2 sends to a's port, and that one flow counts on c1. VM b sends 1000 in all."""
+    key_of_a, other_key = 77, 78
+    cloud.arrived_replies.update(ANY_ADDRESS, protocol=None, more=arrived)
+    cloud.set_tap_counters("c1", to_vm=arrived)
+    cloud.sent_replies["tunnel_keys"] = [key_of_a]
+    cloud.set_tap_counters("c2", from_vm=1000)
+    cloud.set_flow_totals("c2", from_vm=1000, to_vm=5)
+    cloud.sample("c2")["ports"].append({"number": TUNNEL_PORT, "received": 5, "sent": 1000})
+    cloud.sample("c2")["tunnel_keys"] = [{"key": key_of_a, "sent": sent_to_a}, {"key": other_key, "sent": 1000 - sent_to_a}]
 
 
 @pytest.mark.parametrize(
-    ("sent_with_key", "arrived", "without_flow", "outcome"),
+    ("sent_to_a", "arrived", "flowless", "outcome"),
     [
         (15, 15, 0, "works"),
         (15, 10, 0, "unknown"),  # the shortfall equals the number of traced packets
@@ -939,26 +681,236 @@ def test_the_port_of_a_silent_vm_is_never_guessed() -> None:
         (500, 500, 0, "unknown"),  # the traced packets are too few for their loss to show
     ],
 )
-def test_a_shared_flow_proves_delivery_only_if_the_counts_agree(sent_with_key: int, arrived: int, without_flow: int, outcome: str) -> None:
-    facts = healthy()
-    flows_of(facts, "c1")[1].update(sources=[], destinations=[], protocol=None, more=arrived)
-    count(facts, "c1", sent=arrived)
-    flows_of(facts, "c2")[0]["tunnel_keys"] = [77]
-    sent = 1000  # most of it to other ports
-    count(facts, "c2", received=sent + without_flow)
-    facts["c2"]["path_flows"]["ports"] = [{"number": TAP, "received": sent, "sent": 5}, {"number": TUNNEL, "received": 5, "sent": sent}]
-    facts["c2"]["path_flows"]["tunnel_keys"] = [{"key": 77, "sent": sent_with_key}, {"key": 78, "sent": sent - sent_with_key}]
-    assert traced(facts)["outcome"] == outcome
+def test_a_shared_flow_proves_delivery_only_if_the_counts_agree(
+    cloud: TwoVms, sent_to_a: int, arrived: int, flowless: int, outcome: str
+) -> None:
+    share_the_flow_of_replies(cloud, sent_to_a=sent_to_a, arrived=arrived)
+    cloud.set_tap_counters("c2", from_vm=1000 + flowless)
+    assert cloud.trace()["outcome"] == outcome
 
 
 @pytest.mark.parametrize(("arrived", "outcome"), [(30, "works"), (15, "unknown")])
-def test_the_counts_of_a_shared_flow_are_compared_over_the_same_time(arrived: int, outcome: str) -> None:
-    facts = healthy()
-    facts["c1"]["path_flows"].update(seconds=10.0, window=[100.0, 110.0])  # twice as long as on c2
-    flows_of(facts, "c1")[1].update(sources=[], destinations=[], protocol=None, more=arrived)
-    count(facts, "c1", sent=arrived)
-    flows_of(facts, "c2")[0]["tunnel_keys"] = [77]
-    count(facts, "c2", received=1000)
-    facts["c2"]["path_flows"]["ports"] = [{"number": TAP, "received": 1000, "sent": 5}]
-    facts["c2"]["path_flows"]["tunnel_keys"] = [{"key": 77, "sent": 15}]
-    assert traced(facts)["outcome"] == outcome
+def test_the_counts_of_a_shared_flow_are_compared_over_the_same_time(cloud: TwoVms, arrived: int, outcome: str) -> None:
+    share_the_flow_of_replies(cloud, sent_to_a=15, arrived=arrived)
+    cloud.sample("c1").update(seconds=10.0, window=[100.0, 110.0])  # twice as long as on c2
+    assert cloud.trace()["outcome"] == outcome
+
+
+# ---- external traffic
+
+
+def announce_floating_ips(cloud: TwoVms, **state: Any) -> None:
+    """Give c2 a BGP daemon that has a route for the floating IPs, and the peer 203.0.113.2."""
+    cloud.facts["c2"]["bgp"] = bgp_state(network="198.51.100.0/24", address="203.0.113.2", **state)
+
+
+@pytest.mark.parametrize(("from_outside", "kind"), [(50, "hidden"), (2, "never_came")], ids=["busy uplink", "quiet uplink"])
+def test_pings_unanswered_from_outside_point_to_the_upstream_router(cloud: TwoVms, from_outside: int, kind: str) -> None:
+    cloud.make_c2_a_gateway()
+    cloud.give_floating_ip(IP_A)
+    cloud.remove(cloud.sent_replies, cloud.arrived_replies)
+    cloud.set_tap_counters("c2", from_vm=from_outside)
+    path = cloud.trace(destination=EXTERNAL)
+    assert path["kind"] == kind
+    assert "upstream router" in path["fix"]
+
+
+@pytest.fixture
+def two_uplinks(cloud: TwoVms) -> TwoVms:
+    """Put b's address outside the cloud, and add uplinks on c2, which carries the pings, and on c3, which has not responded."""
+    for host in ("c2", "c3"):
+        cloud.sketch["ports"].append(
+            {**cloud.port_a, "id": f"uplink-{host}", "kind": "router", "host_id": f"id-{host}", "interface": f"tap-{host}"}
+        )
+    cloud.sketch["subnets"][0]["network"] = "10.0.0.0/31"
+    return cloud
+
+
+def test_external_traffic_is_followed_through_the_uplink_that_carries_it(two_uplinks: TwoVms) -> None:
+    assert two_uplinks.trace(destination=EXTERNAL)["outcome"] == "works"
+
+
+def test_a_missing_flow_on_the_gateway_proves_a_loss_only_for_a_vm_with_a_floating_ip(two_uplinks: TwoVms) -> None:
+    """Without one, the VM's packets leave with a router's address, which the trace does not search for."""
+    two_uplinks.remove(two_uplinks.arrived_requests)
+    path = two_uplinks.trace(destination=EXTERNAL)
+    assert (path["outcome"], path["kind"]) == ("unknown", "")
+    two_uplinks.give_floating_ip(IP_A)
+    assert two_uplinks.trace(destination=EXTERNAL)["kind"] == "lost_between"
+
+
+@pytest.mark.parametrize(
+    ("state", "prefixes_sent", "filters_out", "kind", "announcement_seen"),
+    [
+        ("established", 1, False, "never_came", [True]),
+        ("established", 1, True, "never_came", []),  # the filter may hold it back, so there is no hop
+        ("established", 0, True, "not_announced", [False]),
+        ("active", None, False, "not_announced", [False]),
+        ("idle_admin", None, False, "not_announced", [False]),
+    ],
+)
+def test_bgp_is_blamed_for_missing_inbound_packets_if_the_floating_ip_is_not_announced(
+    cloud: TwoVms, state: str, prefixes_sent: int | None, filters_out: bool, kind: str, announcement_seen: list[bool]
+) -> None:
+    cloud.port_b["kind"] = "router"
+    cloud.give_floating_ip(IP_A)
+    cloud.flows_on("c2").clear()
+    announce_floating_ips(cloud, state=state, prefixes_sent=prefixes_sent, filters_out=filters_out)
+    path = cloud.trace(SSH, source=EXTERNAL, destination=IP_A)
+    assert path["kind"] == kind
+    assert ("203.0.113.2 is administratively shut down" in path["answer"]) == (state == "idle_admin")
+    assert ("filters its announcements" in path["answer"]) == filters_out
+    assert [hop["seen"] for hop in path["hops"] if hop["evidence"] == "bgp.routes"] == announcement_seen
+
+
+@pytest.mark.parametrize(("refused", "kind"), [(1, "never_came"), (9, "at_uplink")])
+def test_the_outside_is_not_blamed_while_the_uplink_drops_packets(cloud: TwoVms, refused: int, kind: str) -> None:
+    cloud.port_b["kind"] = "router"
+    cloud.flows_on("c2").clear()
+    cloud.set_tap_counters("c2", refused=refused)
+    assert cloud.trace(Service(UDP), source=EXTERNAL, destination=IP_A)["kind"] == kind
+
+
+@pytest.mark.parametrize(("learnt_routes", "dropped", "kind"), [(0, 0, "no_prefixes"), (1, 0, "not_out"), (1, 5, "uplink_drops")])
+def test_an_uplink_that_sends_nothing_is_only_blamed_for_drops_that_it_counted(
+    cloud: TwoVms, learnt_routes: int, dropped: int, kind: str
+) -> None:
+    cloud.make_c2_a_gateway()
+    announce_floating_ips(cloud, prefixes_received=learnt_routes)
+    cloud.set_tap_counters("c2", to_vm=0, dropped_out=dropped)
+    assert cloud.trace(destination=EXTERNAL)["kind"] == kind
+
+
+@pytest.mark.parametrize("uses_snat", [True, False])
+def test_only_replies_to_snat_need_its_state_on_the_other_gateway(cloud: TwoVms, uses_snat: bool) -> None:
+    cloud.make_c2_a_gateway()
+    announce_floating_ips(cloud)
+    cloud.add_gateway_c3()
+    if not uses_snat:
+        cloud.give_floating_ip(IP_A)
+    # The requests leave through c2. The replies enter at c3, which drops them.
+    cloud.remove(cloud.sent_replies, cloud.arrived_replies)
+    cloud.flows_on("c3")[:] = [flow(IP_B, IP_A, in_port=TAP_PORT, out_ports=[])]
+    path = cloud.trace(destination=EXTERNAL)
+    assert (path["kind"], path["hosts"]) == ("dropped", ["c3"])
+    assert ("c3 may lack the NAT state" in path["answer"]) == uses_snat
+
+
+@pytest.mark.parametrize(("carrier", "words"), [(True, "tap-c3 of c3 dropped 9 incoming"), (False, "tap-c3 of c3 is down")])
+def test_the_other_uplink_is_checked_before_the_outside_is_blamed(cloud: TwoVms, carrier: bool, words: str) -> None:
+    cloud.make_c2_a_gateway()
+    announce_floating_ips(cloud)
+    cloud.flows_on("c2").clear()
+    cloud.add_gateway_c3()
+    cloud.set_tap_counters("c3", refused=9)
+    cloud.tap_on("c3")["carrier"] = carrier
+    assert words in cloud.trace(SSH, source=EXTERNAL, destination=IP_A)["answer"]
+
+
+# ---- the causes of a diagnosis, and firewalls
+
+
+def cause(check: str, host: str, peer: str = "", name: str = "", key: str = "") -> dict[str, Any]:
+    """Build a cause with one finding, about a host or a pair of hosts."""
+    subject = {"kind": "pair" if peer else "host", "host": host, "peer": peer, "name": name, "key": key}
+    return {"title": check, "findings": [{"check": check, "subject": subject}]}
+
+
+LOSSY_UNDERLAY = cause("underlay.ping.quality", "c1", peer="c2")
+NO_TIME_SOURCE = cause("underlay.time.sources", "c1")
+AGENT_DOWN_ON_C2 = cause("agent.process.midolman", "c2")
+C2_BLOCKS_TUNNELS = cause("underlay.firewall.ports", "c2", name="tunnel", key="udp/6677")
+
+
+def trace_with_causes(cloud: TwoVms, *causes: Any) -> tuple[RenderedResult, list[Any]]:
+    """Return the trace as the causes amend it, and the causes that explain it."""
+    amended, matching = match_causes(cloud.diagnose(), cloud.endpoints(), causes)
+    return render_result(amended), matching
+
+
+def test_loss_between_the_two_hosts_impairs_a_path_that_works(cloud: TwoVms) -> None:
+    path, matching = trace_with_causes(cloud, LOSSY_UNDERLAY, NO_TIME_SOURCE, AGENT_DOWN_ON_C2)
+    assert matching == [LOSSY_UNDERLAY]
+    assert path["outcome"] == "broken"
+    assert "may affect some of them" in path["answer"]
+
+
+def test_filtered_underlay_pings_and_faults_of_one_host_do_not_impair_a_path_that_works(cloud: TwoVms) -> None:
+    path, _matching = trace_with_causes(cloud, NO_TIME_SOURCE, AGENT_DOWN_ON_C2, cause("underlay.ping.peer", "c1", peer="c2"))
+    assert path["outcome"] == "works"
+
+
+def test_a_drop_on_the_receivers_host_is_explained_by_its_agent(cloud: TwoVms) -> None:
+    cloud.arrived_requests["out_ports"] = []
+    _path, matching = trace_with_causes(cloud, LOSSY_UNDERLAY, NO_TIME_SOURCE, AGENT_DOWN_ON_C2)
+    assert matching == [AGENT_DOWN_ON_C2]
+
+
+def test_a_dead_tunnel_is_explained_only_by_a_cause_that_stops_its_packets(cloud: TwoVms) -> None:
+    cloud.remove(cloud.arrived_requests)
+    unrelated = [
+        cause("underlay.firewall.ports", "c1", name="tunnel", key="udp/6677"),  # the other direction
+        cause("underlay.firewall.ports", "c1", name="cassandra", key="tcp/9042 out"),
+        cause("underlay.mtu.consistent", "c2"),  # the pings are small
+        cause("underlay.ping.peer", "c1", peer="c3"),
+        cause("overlay.datapath.bound_ports", "c2", name="tap-other"),
+    ]
+    _path, matching = trace_with_causes(cloud, *unrelated, C2_BLOCKS_TUNNELS)
+    assert matching == [C2_BLOCKS_TUNNELS]
+
+
+def test_a_firewall_makes_a_loss_probable_in_a_tunnel_that_could_not_be_checked(cloud: TwoVms) -> None:
+    cloud.facts["c2"]["path_flows"] = None
+    path, matching = trace_with_causes(cloud, LOSSY_UNDERLAY, NO_TIME_SOURCE, AGENT_DOWN_ON_C2, C2_BLOCKS_TUNNELS)
+    assert matching == [C2_BLOCKS_TUNNELS]
+    assert path["outcome"] == "unknown"
+    assert "probably lost" in path["answer"]
+
+
+@pytest.mark.parametrize(("host", "explains"), [("c1", True), ("c2", False)])
+def test_an_outgoing_rule_explains_a_loss_in_the_tunnel_only_on_the_sending_host(cloud: TwoVms, host: str, explains: bool) -> None:
+    cloud.remove(cloud.arrived_requests)
+    outgoing_rule = cause("underlay.firewall.ports", host, name="tunnel", key="udp/6677 out")
+    _path, matching = trace_with_causes(cloud, outgoing_rule)
+    assert matching == ([outgoing_rule] if explains else [])
+
+
+FROM_C1, RATE_LIMIT, FROM_C3 = f"ip saddr {IP_C1}", "limit rate over 9/second", f"ip saddr {IP_C3}"
+
+
+def answer_with_tunnel_rule(cloud: TwoVms, match: str) -> str:
+    """Return the answer of the trace if c2 drops the tunnel packets that match."""
+    cloud.facts["c2"]["firewall"] = firewall_that_drops(f"udp dport 6677 {match}", hook="input", family="inet")
+    finding = Finding("underlay.firewall.ports", Subject("service", "c2", "tunnel", "", "udp/6677"), "info", "underlay", "")
+    return render_result(add_firewall_rule(cloud.diagnose(), attachments_of(cloud, cloud.facts), [finding], host_rule))["answer"]
+
+
+@pytest.mark.parametrize("loss", ["lost_between", "lossy"])
+@pytest.mark.parametrize(("match", "words"), [(FROM_C1, "c2 stops"), (RATE_LIMIT, "c2 may be stopping"), (FROM_C3, "")])
+def test_a_firewall_rule_explains_a_loss_in_the_tunnel_if_it_may_match_this_pair_of_hosts(
+    cloud: TwoVms, loss: str, match: str, words: str
+) -> None:
+    FAULTS[loss].apply(cloud)
+    answer = answer_with_tunnel_rule(cloud, match)
+    assert words in answer
+    assert (match in answer) == (match != FROM_C3)
+    assert "second fault" not in answer
+
+
+@pytest.mark.parametrize(("match", "is_reported"), [(FROM_C1, True), (RATE_LIMIT, False), (FROM_C3, False)])
+def test_only_a_certain_firewall_rule_is_reported_if_the_packets_are_lost_before_the_tunnel(
+    cloud: TwoVms, match: str, is_reported: bool
+) -> None:
+    cloud.flows_on("c1").clear()
+    cloud.remove(cloud.arrived_requests)
+    assert ("c2 stops" in answer_with_tunnel_rule(cloud, match)) == is_reported
+
+
+# ---- the report
+
+
+def test_the_drawing_marks_the_dead_tunnel_and_escapes_the_output_of_tools(cloud: TwoVms) -> None:
+    cloud.remove(cloud.arrived_requests)
+    page = path_html(cloud.endpoints(), cloud.trace(), [], [("c1 capture", "<img>")])
+    assert page.index("<h4>c1") < page.index('class="wire is-fail"') < page.index("<h4>c2")
+    assert "<img>" not in page

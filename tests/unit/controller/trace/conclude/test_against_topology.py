@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import TCP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.comparison import (
@@ -14,137 +15,222 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.loss_reason import AGENT_CHECKS, LossReason
 from msgspec.structs import replace
 
-from tests.support.traces.measurements import HTTP, arrived, expectation, forward, home, marks, phrase_keys, sent, there
+from tests.support.traces.flows import arrived_flow, sent_flow
+from tests.support.traces.layout import HTTP
+from tests.support.traces.measurements import a_to_b, simulation
+from tests.support.traces.results import hop_marks, phrase_keys, reply_hop, request_hop
 
-BLOCKED, BY_RULE, REACHES = expectation("blocked"), expectation("blocked", rule=True), expectation("reaches")
-WORKS = TraceResult("works", "measured", (there("c1"), home("c1")), ("c1", "c2"), checks=("x",))
-UNKNOWN = TraceResult("unknown", "measured", (there("c1"), there("c2", None)), ("c2",))
+# Results of the simulation.
+REACHES, NO_VERDICT, MAY_BLOCK = simulation("reaches"), simulation("unknown"), simulation("depends")
+BLOCKED, BLOCKED_BY_RULE = simulation("blocked"), simulation("blocked", by_rule=True)
+
+# Results of the measurements.
+WORKS = TraceResult("works", "measured", (request_hop("c1"), reply_hop("c1")), ("c1", "c2"), checks=("x",))
+UNKNOWN = TraceResult("unknown", "measured", (request_hop("c1"), request_hop("c2", seen=None)), ("c2",))
+
+TCP_FLOW = sent_flow(protocol=TCP)
 
 
 def broken(reason, hosts=("c2",)):
-    return TraceResult("broken", "measured", (there("c1"), there("c2", False)), hosts, LossReason[reason])
+    """Build a measured result in which the requests pass c1 and are lost on c2, for the reason of this name."""
+    return TraceResult("broken", "measured", (request_hop("c1"), request_hop("c2", seen=False)), hosts, LossReason[reason])
 
 
-def compare(result, expected, *flows, **options):
-    return compare_with_topology(result, forward(*flows, **{"service": HTTP, "expected": expected} | options))
+def compare(measured, simulated, *flows, service=HTTP, **options):
+    """Compare a measured result with a simulation. The other arguments are those of a_to_b()."""
+    return compare_with_topology(measured, a_to_b(*flows, service=service, simulated=simulated, **options))
 
 
-def verdict(*arguments, **options):
-    result = compare(*arguments, **options)
-    return " ".join([result.outcome, *phrase_keys(result.answer)])
+def conclusion(measured, simulated, *flows, **options):
+    """Return the outcome of compare(), and the keys of the sentences that it added: "also" introduces a second fault."""
+    result = compare(measured, simulated, *flows, **options)
+    return result.outcome, phrase_keys(result.answer)
 
 
-def diagnosed(expected, **options):
-    result = diagnose_by_topology(forward(expected=expected, **options))
-    return " ".join([result.outcome, *phrase_keys(result.answer), *phrase_keys(result.fix)])
+def test_a_topology_that_delivers_is_mentioned_unless_the_path_works():
+    assert conclusion(WORKS, REACHES) == ("works", [])
+    assert conclusion(UNKNOWN, REACHES) == ("unknown", ["delivers"])
+    assert conclusion(broken("TAP_DOWN"), REACHES) == ("broken", ["delivers"])
 
 
-def test_a_topology_that_delivers_is_cleared_unless_all_works():
-    assert [verdict(result, REACHES) for result in (WORKS, UNKNOWN, broken("TAP_DOWN"))] == ["works", "unknown delivers", "broken delivers"]
+def test_a_result_gets_the_simulation_attached_and_is_not_compared_twice():
     assert compare(WORKS, REACHES).expected.reaches
-    compared = replace(broken("SENDER_AGENT_DROPS"), expected=REACHES)
-    assert compare(compared, BLOCKED) is compared
+    already_compared = replace(broken("SENDER_AGENT_DROPS"), expected=REACHES)
+    assert compare(already_compared, BLOCKED) is already_compared
 
 
-def test_a_block_replaces_the_hops_that_only_follow_from_it():
+def test_a_block_replaces_a_loss_and_the_hops_that_only_follow_from_it():
     result = compare(broken("VM_DOES_NOT_REPLY"), BLOCKED)
-    assert (result.reason, result.hosts, result.fix, marks(result)) == (LossReason.BLOCKED_BY_TOPOLOGY, ("c1",), "the fix", "+")
-    answers_by_topology = (BLOCKED, expectation("depends"), expectation("depends", fault=True))
-    assert [verdict(UNKNOWN, one) for one in answers_by_topology] == ["broken blocked", "unknown may_block", "broken may_block"]
+    assert result.reason is LossReason.BLOCKED_BY_TOPOLOGY
+    assert (result.hosts, result.fix) == (("c1",), "the fix")
+    assert hop_marks(result) == "+"
 
 
-def test_a_rule_against_assumed_traffic_counts_only_if_nothing_is_forwarded():
-    assert [verdict(UNKNOWN, BY_RULE, service=ANY), verdict(UNKNOWN, BY_RULE), verdict(UNKNOWN, BLOCKED, service=ANY)] == [
-        "broken blocked assumed",
-        "broken blocked",
-        "broken blocked",
-    ]
-    assert (
-        verdict(UNKNOWN, BY_RULE, sent(protocol=TCP), service=ANY)
-        == verdict(UNKNOWN, BY_RULE, arrived(), a_filtered=True, a_received=99, service=ANY)
-        == "unknown"
-    )
-    assert [verdict(WORKS, one, service=ANY) for one in (BY_RULE, BLOCKED)] == ["works", "unknown forwards_anyway"]
-    assert {verdict(UNKNOWN, BY_RULE, service=ANY, b_kind=kind) for kind in ("dhcp", "metadata")} == {"broken blocked"}
+def test_a_block_is_broken_if_it_is_certain_or_a_fault():
+    assert conclusion(UNKNOWN, BLOCKED) == ("broken", ["blocked"])
+    assert conclusion(UNKNOWN, MAY_BLOCK) == ("unknown", ["may_block"])
+    assert conclusion(UNKNOWN, simulation("depends", is_fault=True)) == ("broken", ["may_block"])
 
 
-def test_only_a_whole_round_trip_or_a_forwarding_flow_contradicts_a_block():
-    result = compare(WORKS, BY_RULE)
-    assert (result.outcome, result.answer[0].values["x"], result.fix, result.checks) == ("unknown", "c1", "the fix", ())
-    assert verdict(WORKS, expectation("depends")) == "unknown may_block"
-    flow = sent(protocol=TCP)
-    assert verdict(broken("VM_DOES_NOT_REPLY"), BY_RULE, flow) == "broken forwards_anyway"
-    assert verdict(replace(WORKS, observations=()), BY_RULE, flow) == "unknown forwards_anyway"
-    for result in (
-        replace(WORKS, observations=(there("c1"),)),
-        replace(WORKS, reason=LossReason.REFUSED_BY_RESET),
-        replace(UNKNOWN, observations=(home("c1", None),)),
-    ):
-        assert verdict(result, BLOCKED, flow) == "broken blocked"
-    assert {verdict(broken(reason), BY_RULE, flow) for reason in ("DETOUR_VIA_GATEWAY", "TUNNELLED_TO_WRONG_HOST")} == {"broken blocked"}
-    assert verdict(WORKS, BY_RULE, probed=True) == "broken blocked"
+def test_it_is_pointed_out_if_a_rule_blocks_a_service_that_had_to_be_guessed():
+    assert conclusion(UNKNOWN, BLOCKED_BY_RULE, service=ANY) == ("broken", ["blocked", "assumed"])
+    assert conclusion(UNKNOWN, BLOCKED_BY_RULE, service=HTTP) == ("broken", ["blocked"])
+    assert conclusion(UNKNOWN, BLOCKED, service=ANY) == ("broken", ["blocked"])
 
 
-def test_losses_that_the_topology_cannot_cause_stay_beside_a_block():
-    def reasons(expected_verdict, *arguments, **options):
-        return {reason.name for reason in LossReason if verdict(broken(reason.name), *arguments, **options) == expected_verdict}
+@pytest.mark.parametrize("kind", ["dhcp", "metadata"])
+def test_the_service_of_dhcp_and_metadata_is_no_guess(kind):
+    assert conclusion(UNKNOWN, BLOCKED_BY_RULE, service=ANY, b_kind=kind) == ("broken", ["blocked"])
 
-    of_hosts = {"PORT_UNBOUND", "TAP_MISSING", "TAP_DOWN", "TAP_NOT_IN_DATAPATH", "PORT_INACTIVE", "UPLINK_DOWN", "NOT_ANNOUNCED"}
-    of_hosts |= {"SENDER_AGENT_DOWN", "SENDER_AGENT_DOWN_UNTRACED", "RECEIVER_AGENT_DOWN"}
-    of_hosts |= {"VM_IDLE", "VM_BROKEN"}
-    independent = of_hosts | {"SENDER_TAP_DROPS", "WRONG_SOURCE_IP", "PATH_MTU_EXCEEDED", "SOME_LOST_IN_TUNNEL"}
-    assert reasons("broken also", BLOCKED) == independent
-    assert reasons("broken also", BLOCKED, sent(protocol=TCP)) == independent | {"NOT_ON_WIRE", "ALL_LOST_IN_TUNNEL"}
-    inactive = expectation("blocked", subject="port-b")
-    assert reasons("broken", inactive, b_active=False) == of_hosts
-    assert verdict(broken("TAP_DOWN", ("c1",)), inactive, b_active=False) == "broken also"
-    result = compare(UNKNOWN, inactive, b_active=False)
+
+def test_a_rule_against_a_guessed_service_is_ignored_if_other_traffic_is_forwarded():
+    assert conclusion(UNKNOWN, BLOCKED_BY_RULE, TCP_FLOW, service=ANY) == ("unknown", [])
+    assert conclusion(UNKNOWN, BLOCKED_BY_RULE, arrived_flow(), a_security_groups=True, a_tap_from_vm=99, service=ANY) == (
+        "unknown",
+        [],
+    )  # flowless pings
+    assert conclusion(WORKS, BLOCKED_BY_RULE, service=ANY) == ("works", [])
+
+
+def test_a_block_of_all_services_is_contradicted_by_any_traffic_that_works():
+    assert conclusion(WORKS, BLOCKED, service=ANY) == ("unknown", ["forwards_anyway"])
+
+
+def test_a_working_round_trip_despite_a_block_is_unknown_and_names_the_senders_agent():
+    result = compare(WORKS, BLOCKED_BY_RULE)
+    assert result.outcome == "unknown"
+    assert result.answer[0].values["x"] == "c1"
+    assert (result.fix, result.checks) == ("the fix", ())
+
+
+def test_a_working_round_trip_is_unknown_if_the_topology_may_block_it():
+    assert conclusion(WORKS, MAY_BLOCK) == ("unknown", ["may_block"])
+
+
+def test_a_forwarding_flow_contradicts_a_rule_that_drops_the_request():
+    assert conclusion(broken("VM_DOES_NOT_REPLY"), BLOCKED_BY_RULE, TCP_FLOW) == ("broken", ["forwards_anyway"])
+    assert conclusion(replace(WORKS, observations=()), BLOCKED_BY_RULE, TCP_FLOW) == ("unknown", ["forwards_anyway"])
+
+
+@pytest.mark.parametrize(
+    "measured",
+    [
+        pytest.param(replace(WORKS, observations=(request_hop("c1"),)), id="only requests were seen"),
+        pytest.param(replace(WORKS, reason=LossReason.REFUSED_BY_RESET), id="they were refused"),
+        pytest.param(replace(UNKNOWN, observations=(reply_hop("c1", seen=None),)), id="the replies were not checked"),
+    ],
+)
+def test_only_a_whole_round_trip_contradicts_a_block_that_is_not_a_rule(measured):
+    assert conclusion(measured, BLOCKED, TCP_FLOW) == ("broken", ["blocked"])
+
+
+@pytest.mark.parametrize("reason", ["DETOUR_VIA_GATEWAY", "TUNNELLED_TO_WRONG_HOST"])
+def test_a_flow_that_forwards_elsewhere_does_not_contradict_a_rule(reason):
+    assert conclusion(broken(reason), BLOCKED_BY_RULE, TCP_FLOW) == ("broken", ["blocked"])
+
+
+def test_probes_do_not_contradict_a_rule_because_they_pass_as_replies():
+    assert conclusion(WORKS, BLOCKED_BY_RULE, probed=True) == ("broken", ["blocked"])
+
+
+# The faults of a host that the topology shows as an inactive port or a missing route.
+HOST_FAULTS = {"PORT_UNBOUND", "TAP_MISSING", "TAP_DOWN", "TAP_NOT_IN_DATAPATH", "PORT_INACTIVE", "UPLINK_DOWN", "NOT_ANNOUNCED"}
+HOST_FAULTS |= {"SENDER_AGENT_DOWN", "SENDER_AGENT_DOWN_UNTRACED", "RECEIVER_AGENT_DOWN", "VM_IDLE", "VM_BROKEN"}
+INDEPENDENT_OF_TOPOLOGY = HOST_FAULTS | {"SENDER_TAP_DROPS", "WRONG_SOURCE_IP", "PATH_MTU_EXCEEDED", "SOME_LOST_IN_TUNNEL"}
+PORT_OF_B_IS_INACTIVE = {"simulated": simulation("blocked", blames="port-b"), "b_port_active": False}
+
+
+def reasons_concluded_as(expected, simulated, *flows, **options):
+    """Return the names of all losses for which conclusion() gives this result."""
+    return {reason.name for reason in LossReason if conclusion(broken(reason.name), simulated, *flows, **options) == expected}
+
+
+def test_a_block_is_a_second_fault_beside_a_loss_that_the_topology_cannot_cause():
+    assert reasons_concluded_as(("broken", ["also"]), BLOCKED) == INDEPENDENT_OF_TOPOLOGY
+
+
+def test_a_total_loss_in_the_tunnel_stays_beside_a_block_if_a_flow_forwards_the_packets():
+    assert reasons_concluded_as(("broken", ["also"]), BLOCKED, TCP_FLOW) == INDEPENDENT_OF_TOPOLOGY | {"NOT_ON_WIRE", "ALL_LOST_IN_TUNNEL"}
+
+
+def test_an_inactive_port_is_the_same_fault_as_one_of_its_own_host():
+    assert reasons_concluded_as(("broken", []), **PORT_OF_B_IS_INACTIVE) == HOST_FAULTS
+    assert conclusion(broken("TAP_DOWN", hosts=("c1",)), **PORT_OF_B_IS_INACTIVE) == ("broken", ["also"])
+
+
+def test_an_inactive_port_points_to_the_agent_on_its_host():
+    result = compare(UNKNOWN, **PORT_OF_B_IS_INACTIVE)
     assert (result.hosts, result.checks) == (("c2",), AGENT_CHECKS)
 
 
-def test_probes_do_not_test_security_groups():
-    for options in ({"a_filtered": True}, {"b_filtered": True}):
-        assert verdict(WORKS, None, probed=True, **options) == "unknown filters_untested"
-    assert compare(WORKS, None, probed=True, a_filtered=True).checks == ()
-    assert [
-        verdict(WORKS, None, probed=True),
-        verdict(WORKS, None, a_filtered=True),
-        verdict(broken("TAP_DOWN"), None, probed=True, a_filtered=True),
-    ] == ["works", "works", "broken"]
+@pytest.mark.parametrize("groups", [{"a_security_groups": True}, {"b_security_groups": True}])
+def test_probes_prove_nothing_about_security_groups_that_were_not_simulated(groups):
+    assert conclusion(WORKS, NO_VERDICT, probed=True, **groups) == ("unknown", ["filters_untested"])
+    assert compare(WORKS, NO_VERDICT, probed=True, **groups).checks == ()
 
 
-def test_a_disabled_port_is_named_without_the_simulation():
-    for side, host in (("a", "c1"), ("b", "c2")):
-        result = compare(UNKNOWN, None, **{f"{side}_admin_up": False})
-        assert (result.reason, result.hosts, result.fault[0].values["a"], marks(result)) == (LossReason.PORT_DOWN, (host,), side, "+-")
-    assert verdict(broken("TAP_DOWN"), None, a_admin_up=False) == "broken also"
+def test_a_result_that_does_not_rest_on_probes_through_security_groups_needs_no_simulation():
+    assert conclusion(WORKS, NO_VERDICT, probed=True) == ("works", [])
+    assert conclusion(WORKS, NO_VERDICT, a_security_groups=True) == ("works", [])
+    assert conclusion(broken("TAP_DOWN"), NO_VERDICT, probed=True, a_security_groups=True) == ("broken", [])
 
 
-def test_only_dhcp_is_proven_by_the_topology():
-    assert [diagnosed(REACHES, b_kind="dhcp"), diagnosed(REACHES, b_kind="dhcp", a_links=None)] == [
-        "works dhcp_works",
-        "unknown only_dhcp only_dhcp",
-    ]
-    assert [diagnosed(REACHES, b_kind="metadata"), diagnosed(REACHES, b_kind="address")] == [
-        "unknown only_metadata only_metadata",
-        "unknown only_address",
-    ]
-    assert diagnosed(expectation("reaches", reply=True), b_kind="address") == "unknown only_address only_address"
-    assert [diagnosed(None), diagnosed(BLOCKED)] == ["unknown not_simulated", "broken blocked"]
+@pytest.mark.parametrize(("disabled", "vm", "host"), [({"a_port_admin_up": False}, "a", "c1"), ({"b_port_admin_up": False}, "b", "c2")])
+def test_a_disabled_port_is_named_without_the_simulation(disabled, vm, host):
+    result = compare(UNKNOWN, NO_VERDICT, **disabled)
+    assert (result.reason, result.hosts) == (LossReason.PORT_DOWN, (host,))
+    assert result.fault[0].values["a"] == vm
+    assert hop_marks(result) == "+-"
 
 
-def test_the_senders_tap_and_agent_come_before_the_topology():
-    assert [diagnosed(REACHES, a_alive=False), diagnosed(REACHES, a_alive=False, a_carrier=False)] == [
-        "broken agent_gone agent_gone",
-        "broken tap_down tap_down",
-    ]
-    assert diagnosed(None, a_outside=True, a_carrier=False) == "unknown not_simulated"
-    unplugged = {"a_carrier": False, "a_active": False}
-    assert [diagnosed(one, **unplugged) for one in (BLOCKED, expectation("blocked", subject="port-a"))] == [
-        "broken also tap_down",
-        "broken tap_down tap_down",
-    ]
+def test_a_disabled_port_is_a_second_fault_beside_a_broken_tap():
+    assert conclusion(broken("TAP_DOWN"), NO_VERDICT, a_port_admin_up=False) == ("broken", ["also"])
 
 
-def test_a_diagnosis_by_topology_names_the_senders_host():
-    assert {diagnose_by_topology(forward(expected=REACHES, b_kind="dhcp", a_alive=alive)).hosts for alive in (True, False)} == {("c1",)}
+# ---- destinations to which packets are not followed
+
+
+def conclusion_by_topology(simulated, **options):
+    """Diagnose by the simulation and the sender's host alone, and return the outcome and the keys of the answer and of the fix."""
+    result = diagnose_by_topology(a_to_b(simulated=simulated, **options))
+    return result.outcome, phrase_keys(result.answer), phrase_keys(result.fix)
+
+
+def test_the_topology_proves_dhcp_if_the_senders_tap_was_checked():
+    assert conclusion_by_topology(REACHES, b_kind="dhcp") == ("works", ["dhcp_works"], [])
+    assert conclusion_by_topology(REACHES, b_kind="dhcp", a_links=None) == ("unknown", ["only_dhcp"], ["only_dhcp"])
+
+
+def test_the_topology_does_not_prove_the_metadata_service():
+    assert conclusion_by_topology(REACHES, b_kind="metadata") == ("unknown", ["only_metadata"], ["only_metadata"])
+
+
+def test_checking_an_address_is_advised_unless_a_virtual_router_answers_for_it():
+    delivered_to_a_port = simulation("reaches", has_reply=True)
+    assert conclusion_by_topology(delivered_to_a_port, b_kind="address") == ("unknown", ["only_address"], ["only_address"])
+    assert conclusion_by_topology(REACHES, b_kind="address") == ("unknown", ["only_address"], [])
+
+
+def test_with_a_healthy_sender_the_simulation_decides():
+    assert conclusion_by_topology(NO_VERDICT) == ("unknown", ["not_simulated"], [])
+    assert conclusion_by_topology(BLOCKED) == ("broken", ["blocked"], [])
+
+
+def test_the_senders_tap_and_then_its_agent_come_before_the_topology():
+    assert conclusion_by_topology(REACHES, a_agent_alive=False, a_carrier=False) == ("broken", ["tap_down"], ["tap_down"])
+    assert conclusion_by_topology(REACHES, a_agent_alive=False) == ("broken", ["agent_gone"], ["agent_gone"])
+
+
+def test_the_uplink_of_an_external_sender_is_not_checked():
+    assert conclusion_by_topology(NO_VERDICT, a_external=True, a_carrier=False) == ("unknown", ["not_simulated"], [])
+
+
+def test_a_block_is_a_second_fault_beside_the_senders_tap_unless_it_is_that_taps_port():
+    unplugged = {"a_carrier": False, "a_port_active": False}
+    assert conclusion_by_topology(BLOCKED, **unplugged) == ("broken", ["also"], ["tap_down"])
+    assert conclusion_by_topology(simulation("blocked", blames="port-a"), **unplugged) == ("broken", ["tap_down"], ["tap_down"])
+
+
+@pytest.mark.parametrize("agent_alive", [True, False])
+def test_a_diagnosis_by_topology_names_the_senders_host(agent_alive):
+    assert diagnose_by_topology(a_to_b(simulated=REACHES, b_kind="dhcp", a_agent_alive=agent_alive)).hosts == ("c1",)

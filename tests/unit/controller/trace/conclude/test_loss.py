@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.conclusion import (
     conclude,
@@ -33,275 +34,437 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
 from msgspec.structs import replace
 
-from tests.support.traces.measurements import (
-    C2,
-    DROP,
-    FLOATING,
-    HTTP,
-    LARGE_PINGS_FAIL,
-    Seen,
-    back,
-    expectation,
-    forward,
-    home,
-    phrase_keys,
-    pings,
-    route,
-    sent,
-    there,
+from tests.support.traces.flows import DROPPING, sent_flow
+from tests.support.traces.layout import FLOATING_IP, HTTP, IP_C2
+from tests.support.traces.measurements import LARGE_PINGS_FAIL, a_to_b, b_to_a, route, simulation
+from tests.support.traces.packets import Captured, pings
+from tests.support.traces.results import phrase_keys, reply_hop, request_hop
+
+ALL_LOST, AGENT_DROPS = "ALL_LOST_IN_TUNNEL", "SENDER_AGENT_DROPS"
+MISSED_ON_C9 = (request_hop("c9", seen=False),)
+
+
+def lost(reason, measured=None, hops=MISSED_ON_C9, caveats=(), **loss_fields):
+    """Build a located loss of this name, by default between two healthy VMs."""
+    trace = Trace(measured or a_to_b(), hops, caveats=caveats)
+    return Lost(trace=trace, loss=Loss(LossReason[reason], **loss_fields), observations=hops)
+
+
+def described(reason, measured=None, **options):
+    """Describe the loss that lost() builds from these arguments."""
+    return describe_loss(lost(reason, measured, **options))
+
+
+def placeholders(reason, measured=None, **options):
+    """Return the values with which the main sentence about a loss is filled in."""
+    return described(reason, measured, **options).fault[0].values
+
+
+def hints(reason, measured=None, **options):
+    """Return the keys of the sentences that follow the main one."""
+    return phrase_keys(described(reason, measured, **options).fault[1:])
+
+
+# ---- the main sentence and the fix
+
+
+@pytest.mark.parametrize(
+    ("at_receiver", "expected"),
+    [
+        (False, {"a": "a", "x": "c1", "tap": "tap-a", "port": "port-a", "b": "b", "y": "c2", "other_tap": "tap-b", "other_port": "port-b"}),
+        (True, {"a": "b", "x": "c2", "tap": "tap-b", "port": "port-b", "b": "a", "y": "c1", "other_tap": "tap-a", "other_port": "port-a"}),
+    ],
 )
-
-ALL_LOST, DROPPED = "ALL_LOST_IN_TUNNEL", "SENDER_AGENT_DROPS"
-
-
-def lost(reason, measured=None, observations=None, caveats=(), **loss):
-    observations = observations or (there("c9", False),)
-    trace = Trace(measured or forward(), observations, caveats=caveats)
-    return Lost(trace=trace, loss=Loss(LossReason[reason], **loss), observations=observations)
+def test_the_sentence_is_about_the_sender_unless_the_receivers_tap_is_at_fault(at_receiver, expected):
+    values = placeholders("TAP_DOWN", at_receiver=at_receiver)
+    assert {name: values[name] for name in expected} == expected
 
 
-def described(*arguments, **options):
-    return describe_loss(lost(*arguments, **options))
+def test_only_a_drop_by_the_agent_has_a_default_for_its_reason():
+    assert placeholders(AGENT_DROPS, detail="x")["reason"] == "x"
+    assert placeholders(AGENT_DROPS)["reason"] == phrase("drop.unknown")
+    assert placeholders(ALL_LOST)["reason"] == ""
 
 
-def hints(*arguments, **options):
-    return phrase_keys(described(*arguments, **options).fault[1:])
+def test_the_sentence_can_name_the_last_host_and_the_first_reason_for_an_unchecked_hop():
+    values = placeholders(
+        ALL_LOST,
+        hops=(request_hop("c1"), request_hop("c1", seen=None, why_unchecked="first"), request_hop("c2", seen=None, why_unchecked="second")),
+    )
+    assert (values["last"], values["why"]) == ("c2", "first")
 
 
-def reasons_with(hint, measured, **loss):
-    return {reason.name for reason in LossReason if hint in hints(reason.name, measured, **loss)}
+def test_the_sentence_can_give_the_size_of_the_sample():
+    values = placeholders(ALL_LOST, a_to_b(a_interval_s=9.2), sample=9, answered=2)
+    assert (values["seconds"], values["total"]) == (9, 9)
+    assert values["replies"] == phrase("trace_answer.replies", n=2, total=9)
 
 
-def delivery(*observations, caveats=(), **options):
-    return conclude(delivered(Trace(forward(**options), observations), Trace(back(**options)), list(caveats), "works_busy"))
+def test_a_tunnel_without_a_destination_leads_nowhere():
+    assert placeholders(ALL_LOST)["peers"] == phrase("hop.nowhere")
 
 
-def test_the_sentence_is_about_the_sender_unless_the_receivers_tap_is_at_fault():
-    def values(names, *arguments, **options):
-        found = described(*arguments, **options).fault[0].values
-        return [found[name] for name in names.split()]
-
-    names = "a x tap port b y other_tap other_port"
-    ends = ["a", "c1", "tap-a", "port-a"], ["b", "c2", "tap-b", "port-b"]
-    assert (values(names, "TAP_DOWN"), values(names, "TAP_DOWN", at_receiver=True)) == (ends[0] + ends[1], ends[1] + ends[0])
-    assert [values("reason", DROPPED), values("reason", DROPPED, detail="x"), values("reason", ALL_LOST)] == [
-        [phrase("drop.unknown")],
-        ["x"],
-        [""],
-    ]
-    hops = (there("c1"), there("c1", None, why="first"), there("c2", None, why="second"))
-    assert values("last why seconds peers", ALL_LOST, forward(a_seconds=9.2), hops) == ["c2", "first", 9, phrase("hop.nowhere")]
-    assert values("total replies", ALL_LOST, sample=9, answered=2) == [9, phrase("trace_answer.replies", n=2, total=9)]
+def test_probes_are_suggested_for_a_silent_sender_if_both_ends_are_vms():
+    assert placeholders("VM_SENDS_NOTHING")["option"] == "-e midonet_probe=true"
+    assert placeholders("VM_SENDS_NOTHING", a_to_b(a_external=True))["option"] == ""
+    assert placeholders("VM_SENDS_NOTHING", a_to_b(b_external=True))["option"] == ""
 
 
-def test_a_tool_is_suggested_where_it_would_show_more():
-    def option(reason, measured=None):
-        return described(reason, measured).fault[0].values["option"]
-
-    assert (option("VM_SENDS_NOTHING"), option("UNLOCATED")) == ("-e midonet_probe=true", "-e midonet_capture=true")
-    assert option("VM_SENDS_NOTHING", forward(b_outside=True)) == option("UNLOCATED", forward(Seen([]))) == option(ALL_LOST) == ""
+def test_a_capture_is_suggested_for_an_unlocated_loss_unless_there_was_one():
+    assert placeholders("UNLOCATED")["option"] == "-e midonet_capture=true"
+    assert placeholders("UNLOCATED", a_to_b(Captured([])))["option"] == ""
+    assert placeholders(ALL_LOST)["option"] == ""
 
 
-def test_the_most_exact_fix_is_chosen():
-    reaches, outside = expectation("reaches"), forward(a_outside=True)
-    no_flow = (there("c1", None, why=phrase("unseen.no_flow")),)
-    for key, special, usual in (
-        (
-            "drops_anyway",
-            lost(DROPPED, expected=reaches),
-            [lost(DROPPED, expected=expectation("blocked")), lost(ALL_LOST, expected=reaches)],
-        ),
-        ("maybe_too_large", lost(ALL_LOST, is_large=True), [lost(ALL_LOST), lost("UNLOCATED", is_large=True)]),
-        (
-            "hidden_outside",
-            lost("UNLOCATED", outside, no_flow),
-            [lost("UNLOCATED", outside), lost("UNLOCATED", None, no_flow), lost(ALL_LOST, outside, no_flow)],
-        ),
-        ("no_reply_from_outside", lost("NOTHING_FROM_OUTSIDE", back()), [lost("NOTHING_FROM_OUTSIDE"), lost(ALL_LOST, back())]),
-    ):
-        assert phrase_keys([describe_loss(one).fix for one in (special, *usual)]) == [key, *(one.reason.key for one in usual)]
-    assert described(DROPPED, fix="exact").fix == "exact"
+def fix_key(reason, measured=None, **options):
+    """Return the key of a loss's fix, or "usual" if it is the one that belongs to its reason."""
+    [key] = phrase_keys(described(reason, measured, **options).fix)
+    return "usual" if key == LossReason[reason].key else key
 
 
-def test_the_hosts_to_inspect_follow_from_the_reason():
-    reasons = (ALL_LOST, "WRONG_DESTINATION_MAC", "REFUSED_BY_RESET", "NO_BGP_ROUTES", "RECEIVER_AGENT_DOWN")
-    assert [described(reason, None, (there("c8"), there("c9"))).hosts for reason in reasons] == [
-        ("c1", "c2"),
-        ("c1",),
-        ("c2",),
-        ("c2",),
-        ("c9",),
-    ]
-    assert described(ALL_LOST, forward(b_on="c1")).hosts == ("c1",)
-    result = described(DROPPED, forward(b_outside=True), expected=expectation("blocked", subject="edge"))
+def test_a_drop_that_contradicts_the_topology_has_its_own_fix():
+    assert fix_key(AGENT_DROPS, expected=simulation("reaches")) == "drops_anyway"
+    assert fix_key(AGENT_DROPS, expected=simulation("blocked")) == "usual"
+    assert fix_key(ALL_LOST, expected=simulation("reaches")) == "usual"
+
+
+def test_a_tunnel_that_loses_large_packets_has_its_own_fix():
+    assert fix_key(ALL_LOST, is_large=True) == "maybe_too_large"
+    assert fix_key(ALL_LOST) == "usual"
+    assert fix_key("UNLOCATED", is_large=True) == "usual"
+
+
+def test_an_unlocated_loss_of_flowless_pings_from_outside_has_its_own_fix():
+    from_outside, flowless = a_to_b(a_external=True), (request_hop("c1", seen=None, why_unchecked=phrase("unseen.no_flow")),)
+    assert fix_key("UNLOCATED", from_outside, hops=flowless) == "hidden_outside"
+    assert fix_key("UNLOCATED", from_outside) == "usual"
+    assert fix_key("UNLOCATED", hops=flowless) == "usual"
+    assert fix_key(ALL_LOST, from_outside, hops=flowless) == "usual"
+
+
+def test_missing_replies_from_outside_have_their_own_fix():
+    assert fix_key("NOTHING_FROM_OUTSIDE", b_to_a()) == "no_reply_from_outside"
+    assert fix_key("NOTHING_FROM_OUTSIDE", a_to_b()) == "usual"
+    assert fix_key(ALL_LOST, b_to_a()) == "usual"
+
+
+def test_a_loss_that_brings_its_own_fix_keeps_it_and_needs_no_checks():
+    result = described(AGENT_DROPS, fix="exact")
+    assert (result.fix, result.checks) == ("exact", ())
+
+
+# ---- the hosts to inspect
+
+
+@pytest.mark.parametrize(
+    ("reason", "hosts"),
+    [
+        (ALL_LOST, ("c1", "c2")),
+        ("WRONG_DESTINATION_MAC", ("c1",)),
+        ("REFUSED_BY_RESET", ("c2",)),
+        ("NO_BGP_ROUTES", ("c2",)),
+        ("RECEIVER_AGENT_DOWN", ("c9",)),  # by default, the host of the last hop
+    ],
+)
+def test_the_hosts_to_inspect_follow_from_the_reason(reason, hosts):
+    assert described(reason, hops=(request_hop("c8"), request_hop("c9"))).hosts == hosts
+
+
+def test_a_host_with_both_vms_is_named_once():
+    assert described(ALL_LOST, a_to_b(b_runs_on="c1")).hosts == ("c1",)
+
+
+def test_a_drop_by_the_edge_router_points_to_routing_on_its_gateway():
+    result = described(AGENT_DROPS, a_to_b(b_external=True), expected=simulation("blocked", blames="edge"))
     assert (result.hosts, result.checks) == (("c3",), ROUTING_CHECKS)
 
 
-def test_suspects_are_the_host_of_an_unplugged_port_or_the_gateways():
-    def suspects(subject, **options):
-        return find_suspects(forward(**options), expectation("blocked", subject=subject).explanation)
-
-    assert suspects("port-a", a_active=False) == Suspects(("c1",), AGENT_CHECKS)
-    assert suspects("port-b", b_active=False) == Suspects(("c2",), AGENT_CHECKS)
-    assert suspects("edge", a_outside=True) == suspects("edge", b_outside=True) == Suspects(("c3",), ROUTING_CHECKS)
-    assert suspects("port-a", b_active=False) is suspects("edge") is suspects("net", a_outside=True) is None
-
-
-def test_the_answer_opens_with_how_far_packets_get():
-    def opening(located):
-        result = describe_loss(located)
-        return result.answer[: -len(result.fault)]
-
-    there_only = (there("c2"), home("c2", False))
-    assert opening(lost(ALL_LOST, back(), there_only)) == (phrase("trace_answer.reaches", a="a", b="b"), phrase("trace_answer.way_back"))
-    not_proof = (
-        "NOTHING_FROM_OUTSIDE",
-        "UPLINK_DROPS_INCOMING",
-        "UNLOCATED",
-        "SOME_LOST_IN_TUNNEL",
-        "REPLIES_IGNORED",
-        "PROBES_UNANSWERED",
-    )
-    for reason in not_proof:
-        assert phrase_keys(opening(lost(reason, back(b_outside=True), there_only))) == ["leaves"]
-    hidden = lost(ALL_LOST, back(), (there("c1"), there("c2", None)))
-    assert opening(hidden) == opening(lost(ALL_LOST, back(), there_only[1:])) == opening(lost(ALL_LOST, forward(), there_only)) == ()
-    assert phrase_keys(opening(replace(hidden, forward_works=True))) == ["reaches", "way_back"]
-    assert opening(lost("TAP_DOWN", None, (there("c2"),), at_receiver=True)) == (phrase("trace_answer.reaches", a="a", b="c2"),)
-    for measured, hop in (
-        (forward(b_on="c1"), there("c1")),
-        (None, there("c1")),
-        (None, there("c2", evidence=LINKS)),
-        (None, there("c2", None)),
-    ):
-        assert opening(lost("TAP_DOWN", measured, (hop,), at_receiver=True)) == ()
+@pytest.mark.parametrize(
+    ("blamed", "options", "expected"),
+    [
+        ("port-a", {"a_port_active": False}, Suspects(("c1",), AGENT_CHECKS)),
+        ("port-b", {"b_port_active": False}, Suspects(("c2",), AGENT_CHECKS)),
+        ("port-a", {"b_port_active": False}, None),
+        ("edge", {"a_external": True}, Suspects(("c3",), ROUTING_CHECKS)),
+        ("edge", {"b_external": True}, Suspects(("c3",), ROUTING_CHECKS)),
+        ("edge", {}, None),
+        ("net", {"a_external": True}, None),
+    ],
+)
+def test_a_block_points_to_the_host_of_an_inactive_port_or_to_the_gateways_of_external_traffic(blamed, options, expected):
+    assert find_suspects(a_to_b(**options), simulation("blocked", blames=blamed).explanation) == expected
 
 
-def test_a_drop_is_compared_with_the_topology():
-    blocked = expectation("blocked")
-    assert hints(DROPPED, forward(sent(**DROP)), expected=expectation("reaches")) == ["drops_anyway"]
-    assert [hints(DROPPED, forward(sent(), *more), expected=blocked) for more in ([sent(**DROP)], [])] == [
-        ["drop_flow_agrees"],
-        ["topology_agrees"],
-    ]
-    assert hints(DROPPED) == hints(ALL_LOST, expected=blocked) == []
+# ---- the opening of the answer
+
+ONLY_REPLIES_LOST = (request_hop("c2"), reply_hop("c2", seen=False))
 
 
-def test_each_hint_is_given_only_for_the_losses_that_it_can_explain():
-    assert reasons_with("large", forward(), is_large=True) == {ALL_LOST, "SOME_LOST_IN_TUNNEL"}
-    assert hints(ALL_LOST, forward(a_probes=LARGE_PINGS_FAIL), is_large=True) == hints(ALL_LOST, caveats=("more",), is_large=True) == []
-    assert reasons_with("only_service", forward(service=PING)) == {"NOTHING_SENT_TO_RECEIVER", "NOTHING_FROM_OUTSIDE"}
-    assert hints("NOTHING_FROM_OUTSIDE") == hints("NOTHING_FROM_OUTSIDE", back(service=HTTP)) == []
-    assert reasons_with("static_arp", forward(a_neighbours=[{"address": C2, "state": "PERMANENT"}])) == {ALL_LOST, "NOT_ON_WIRE"}
-    assert reasons_with("rp_filter", forward(b_stack={"delta": {"reverse_path_drops": 1}})) == {ALL_LOST, "LOST_IN_RECEIVER_HOST"}
-    assert reasons_with("nat_state", back(b_outside=True)) == {DROPPED, "LOST_IN_SENDER_HOST"}
+def opening(located):
+    """Return the sentences that come before those about the fault."""
+    result = describe_loss(located)
+    return result.answer[: -len(result.fault)]
 
 
-def test_a_route_that_is_direct_only_on_the_senders_host_is_a_hint():
-    direct, routed = [route()], [route(gateway="192.0.2.1")]
-    pairs = ((direct, routed), (routed, direct), (routed, routed), (direct, direct), (direct, []), ([], routed))
-    assert [hints(ALL_LOST, forward(a_routes=out, b_routes=home)) for out, home in pairs] == [["on_link"], [], [], [], [], []]
+def test_the_answer_about_lost_replies_opens_by_saying_that_the_requests_arrive():
+    expected = (phrase("trace_answer.reaches", a="a", b="b"), phrase("trace_answer.way_back"))
+    assert opening(lost(ALL_LOST, b_to_a(), ONLY_REPLIES_LOST)) == expected
 
 
-def test_nat_state_matters_for_replies_to_snat_through_another_gateway():
-    for measured, hops in (
-        (back(), None),
-        (forward(a_outside=True), None),
-        (back(b_outside=True, a_floating=[FLOATING]), None),
-        (back(b_outside=True), (there("c1"), there("c2"))),
-        (back(b_outside=True), (home("c9"),)),
-    ):
-        assert hints(DROPPED, measured, hops) == []
+@pytest.mark.parametrize(
+    "reason", ["NOTHING_FROM_OUTSIDE", "UPLINK_DROPS_INCOMING", "UNLOCATED", "SOME_LOST_IN_TUNNEL", "REPLIES_IGNORED", "PROBES_UNANSWERED"]
+)
+def test_the_return_path_is_not_called_broken_for_a_loss_that_does_not_prove_it(reason):
+    assert phrase_keys(opening(lost(reason, b_to_a(b_external=True), ONLY_REPLIES_LOST))) == ["leaves"]
 
 
-def test_checks_that_the_trace_has_settled_are_left_out():
-    assert described(DROPPED, fix="exact").checks == ()
-    assert [described("RECEIVER_TAP_DROPS", detail=detail).checks for detail in ("", "a rule")] == [("vm.", "agent.process"), ("vm.",)]
+def test_requests_with_an_unchecked_hop_are_said_to_arrive_only_if_that_is_proven_otherwise():
+    partly_checked = lost(ALL_LOST, b_to_a(), (request_hop("c1"), request_hop("c2", seen=None)))
+    assert opening(partly_checked) == ()
+    assert phrase_keys(opening(replace(partly_checked, forward_works=True))) == ["reaches", "way_back"]
+
+
+def test_requests_are_not_said_to_arrive_without_any_hop_or_if_they_are_what_is_lost():
+    assert opening(lost(ALL_LOST, b_to_a(), (reply_hop("c2", seen=False),))) == ()
+    assert opening(lost(ALL_LOST, a_to_b(), ONLY_REPLIES_LOST)) == ()
+
+
+@pytest.mark.parametrize(
+    ("hop", "options", "expected"),
+    [
+        (request_hop("c2"), {}, (phrase("trace_answer.reaches", a="a", b="c2"),)),
+        (request_hop("c1"), {"b_runs_on": "c1"}, ()),
+        (request_hop("c1"), {}, ()),
+        (request_hop("c2", evidence=LINKS), {}, ()),
+        (request_hop("c2", seen=None), {}, ()),
+    ],
+)
+def test_the_answer_about_the_receivers_tap_says_if_a_flow_saw_the_packets_reach_its_host(hop, options, expected):
+    assert opening(lost("TAP_DOWN", a_to_b(**options), (hop,), at_receiver=True)) == expected
+
+
+# ---- hints
+
+
+def test_a_drop_by_the_agent_is_compared_with_the_simulation():
+    assert hints(AGENT_DROPS, a_to_b(sent_flow(**DROPPING)), expected=simulation("reaches")) == ["drops_anyway"]
+    assert hints(AGENT_DROPS, a_to_b(sent_flow(), sent_flow(**DROPPING)), expected=simulation("blocked")) == ["drop_flow_agrees"]
+    assert hints(AGENT_DROPS, a_to_b(sent_flow()), expected=simulation("blocked")) == ["topology_agrees"]
+
+
+def test_there_is_no_comparison_without_a_simulation_or_for_another_loss():
+    assert hints(AGENT_DROPS) == []
+    assert hints(ALL_LOST, expected=simulation("blocked")) == []
+
+
+@pytest.mark.parametrize(
+    ("hint", "measured", "expected"),
+    [
+        ("only_service", a_to_b(service=PING), {"NOTHING_SENT_TO_RECEIVER", "NOTHING_FROM_OUTSIDE"}),
+        ("static_arp", a_to_b(a_neighbours=[{"address": IP_C2, "state": "PERMANENT"}]), {ALL_LOST, "NOT_ON_WIRE"}),
+        ("rp_filter", a_to_b(b_stack={"delta": {"reverse_path_drops": 1}}), {ALL_LOST, "LOST_IN_RECEIVER_HOST"}),
+        ("nat_state", b_to_a(b_external=True), {AGENT_DROPS, "LOST_IN_SENDER_HOST"}),
+    ],
+)
+def test_each_hint_is_given_only_for_the_losses_that_it_can_explain(hint, measured, expected):
+    assert {reason.name for reason in LossReason if hint in hints(reason.name, measured)} == expected
+
+
+def test_the_size_of_large_packets_is_a_hint_only_for_losses_in_the_tunnel():
+    assert {reason.name for reason in LossReason if "large" in hints(reason.name, is_large=True)} == {ALL_LOST, "SOME_LOST_IN_TUNNEL"}
+
+
+def test_the_size_is_no_hint_if_underlay_pings_or_a_caveat_are_better_evidence():
+    assert hints(ALL_LOST, a_to_b(a_underlay_pings=LARGE_PINGS_FAIL), is_large=True) == []
+    assert hints(ALL_LOST, caveats=("more",), is_large=True) == []
+
+
+def test_the_traced_service_is_no_hint_if_there_is_none_or_replies_are_missing():
+    assert hints("NOTHING_FROM_OUTSIDE") == []
+    assert hints("NOTHING_FROM_OUTSIDE", b_to_a(service=HTTP)) == []
+
+
+DIRECT, ROUTED, NO_ROUTE = [route()], [route(gateway="192.0.2.1")], []
+
+
+@pytest.mark.parametrize(
+    ("on_c1", "on_c2", "expected"),
+    [
+        (DIRECT, ROUTED, ["on_link"]),
+        (ROUTED, DIRECT, []),
+        (ROUTED, ROUTED, []),
+        (DIRECT, DIRECT, []),
+        (DIRECT, NO_ROUTE, []),
+        (NO_ROUTE, ROUTED, []),
+    ],
+)
+def test_a_route_that_is_direct_only_on_the_senders_host_is_a_hint(on_c1, on_c2, expected):
+    assert hints(ALL_LOST, a_to_b(a_routes=on_c1, b_routes=on_c2)) == expected
+
+
+@pytest.mark.parametrize(
+    ("measured", "hops"),
+    [
+        pytest.param(b_to_a(), MISSED_ON_C9, id="replies from a VM"),
+        pytest.param(a_to_b(a_external=True), MISSED_ON_C9, id="requests from outside"),
+        pytest.param(b_to_a(b_external=True, a_floating=[FLOATING_IP]), MISSED_ON_C9, id="a floating IP needs no state"),
+        pytest.param(b_to_a(b_external=True), (request_hop("c1"), request_hop("c2")), id="the requests left by the same gateway"),
+        pytest.param(b_to_a(b_external=True), (reply_hop("c9"),), id="the requests' gateway is unknown"),
+    ],
+)
+def test_nat_state_is_no_hint_except_for_replies_to_snat_through_another_gateway(measured, hops):
+    assert hints(AGENT_DROPS, measured, hops=hops) == []
+
+
+# ---- the checks that can explain a loss
+
+
+def test_a_stopped_agent_may_explain_drops_on_a_tap_unless_their_cause_is_known():
+    assert described("RECEIVER_TAP_DROPS").checks == ("vm.", "agent.process")
+    assert described("RECEIVER_TAP_DROPS", detail="a rule").checks == ("vm.",)
+
+
+def test_no_check_explains_a_vm_that_does_not_reply():
     assert described("VM_DOES_NOT_REPLY").checks == ()
-    hops = (there("c1", True, BGP), there("c1", False, BGP), there("c1"))
-    assert ["bgp." in described("NOT_ANNOUNCED", None, (hop,)).checks for hop in hops] == [False, True, True]
-    results = [described(ALL_LOST), described(ALL_LOST, is_large=True), described(ALL_LOST, forward(lost_packets=pings(1)))]
-    assert [("overlay.tunnel" in one.checks, "overlay.tunnel.udp_port" in one.checks) for one in results] == [
-        (True, True),
-        (False, True),
-        (False, True),
-    ]
 
 
-def test_an_mtu_cannot_explain_the_total_loss_of_small_packets():
-    def may_be_mtu(reason, *flows, **options):
-        return set(MTU_CHECKS) <= set(described(reason, forward(*flows, **options)).checks)
-
-    assert [may_be_mtu(ALL_LOST, sent(1, size)) for size in (0, 499, 500)] == [True, False, True]
-    assert [may_be_mtu(reason, sent()) for reason in ("NOT_ON_WIRE", "SOME_LOST_IN_TUNNEL", DROPPED)] == [False, True, False]
-    assert may_be_mtu(ALL_LOST, sent(), lost_packets=pings(1) + pings(1, size=1400))
-
-
-def test_a_loss_is_broken_unless_no_reply_is_due():
-    changes = ({}, {"only_new_connections": True}, {"only_service": HTTP}, {"may_be_one_way": True})
-    results = [conclude(replace(lost(ALL_LOST), **change)) for change in changes]
-    assert [(one.outcome, phrase_keys(one.answer)[-1]) for one in results] == [
-        ("broken", "lost_between"),
-        ("broken", "only_new"),
-        ("broken", "one_service"),
-        ("unknown", "one_way"),
-    ]
+@pytest.mark.parametrize(
+    ("hop", "expected"),
+    [(request_hop("c1", seen=True, evidence=BGP), False), (request_hop("c1", seen=False, evidence=BGP), True), (request_hop("c1"), True)],
+)
+def test_the_bgp_checks_are_left_out_once_the_announcement_was_seen(hop, expected):
+    assert ("bgp." in described("NOT_ANNOUNCED", hops=(hop,)).checks) == expected
 
 
-def test_the_same_loss_in_the_other_direction_is_one_link():
-    def joined(first, second):
-        return phrase_keys(conclude(replace(first, further_faults=(second,))).answer)
+@pytest.mark.parametrize(
+    ("located", "has_all_tunnel_checks"),
+    [
+        pytest.param(lost(ALL_LOST), True, id="nothing more is known"),
+        pytest.param(lost(ALL_LOST, is_large=True), False, id="the packets are large"),
+        pytest.param(lost(ALL_LOST, a_to_b(lost_packets=pings(1))), False, id="they were captured"),
+    ],
+)
+def test_only_the_check_of_the_udp_port_is_kept_once_a_loss_in_the_tunnel_is_pinpointed(located, has_all_tunnel_checks):
+    checks = describe_loss(located).checks
+    assert "overlay.tunnel.udp_port" in checks
+    assert ("overlay.tunnel" in checks) == has_all_tunnel_checks
 
-    assert joined(lost(ALL_LOST), lost(ALL_LOST, back())) == ["also_back"]
-    assert (
-        joined(lost(ALL_LOST), lost(ALL_LOST))
-        == joined(lost(ALL_LOST), lost("NOT_ON_WIRE", back()))
-        == joined(lost(DROPPED), lost(DROPPED))
-        == ["also"]
+
+def has_mtu_checks(reason, measured):
+    return set(MTU_CHECKS) <= set(described(reason, measured).checks)
+
+
+@pytest.mark.parametrize(("size", "expected"), [(499, False), (500, True), pytest.param(0, True, id="unknown")])
+def test_an_mtu_cannot_explain_the_total_loss_of_packets_below_500_bytes(size, expected):
+    assert has_mtu_checks(ALL_LOST, a_to_b(sent_flow(1, size=size))) == expected
+
+
+@pytest.mark.parametrize(("reason", "expected"), [("NOT_ON_WIRE", False), ("SOME_LOST_IN_TUNNEL", True), (AGENT_DROPS, False)])
+def test_an_mtu_can_explain_the_loss_of_small_packets_only_if_it_is_partial(reason, expected):
+    assert has_mtu_checks(reason, a_to_b(sent_flow(size=98))) == expected
+
+
+def test_one_large_captured_packet_keeps_the_mtu_checks():
+    assert has_mtu_checks(ALL_LOST, a_to_b(sent_flow(size=98), lost_packets=pings(1) + pings(1, size=1400)))
+
+
+# ---- the outcome
+
+
+@pytest.mark.parametrize(
+    ("qualifier", "outcome", "last_sentence"),
+    [
+        ({}, "broken", "lost_between"),
+        ({"only_new_connections": True}, "broken", "only_new"),
+        ({"only_service": HTTP}, "broken", "one_service"),
+        ({"may_be_one_way": True}, "unknown", "one_way"),
+    ],
+)
+def test_a_loss_is_broken_unless_no_reply_is_due(qualifier, outcome, last_sentence):
+    result = conclude(replace(lost(ALL_LOST), **qualifier))
+    assert result.outcome == outcome
+    assert phrase_keys(result.answer)[-1] == last_sentence
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "sentence"),
+    [
+        (lost(ALL_LOST), lost(ALL_LOST, b_to_a()), "also_back"),
+        (lost(ALL_LOST), lost(ALL_LOST), "also"),
+        (lost(ALL_LOST), lost("NOT_ON_WIRE", b_to_a()), "also"),
+        (lost(AGENT_DROPS), lost(AGENT_DROPS), "also"),
+    ],
+)
+def test_the_same_loss_on_the_return_path_is_one_fault_and_any_other_is_a_second(first, second, sentence):
+    assert phrase_keys(conclude(replace(first, further_faults=(second,))).answer) == [sentence]
+
+
+def conclude_delivery(*hops, caveats=(), **options):
+    """Draw the conclusion from a round trip in which no hop missed the packets. Its answer has the key works_busy."""
+    return conclude(delivered(Trace(a_to_b(**options), hops), Trace(b_to_a(**options)), list(caveats), "works_busy"))
+
+
+def test_a_delivery_works_if_every_hop_was_checked():
+    result = conclude_delivery(request_hop("c1"), request_hop("c2"), reply_hop("c1"))
+    assert (result.outcome, result.hosts) == ("works", ("c1", "c2"))
+    assert result.answer == phrase("trace_answer.works_busy", a="a", b="b", tap="tap-a", x="c1")
+
+
+def test_mtu_and_firewall_faults_may_impair_a_working_path_but_filtered_underlay_pings_do_not():
+    checks = set(conclude_delivery(request_hop("c1"), request_hop("c2"), reply_hop("c1")).checks)
+    assert {"underlay.mtu", "underlay.firewall"} <= checks
+    assert "underlay.ping.peer" not in checks
+
+
+def test_a_delivery_from_outside_is_proven_only_inside_the_cloud():
+    assert phrase_keys(conclude_delivery(a_external=True).answer) == ["works_inside"]
+
+
+def test_a_delivery_with_a_caveat_is_unknown():
+    result = conclude_delivery(caveats=["a caveat"])
+    assert (result.outcome, result.answer[1]) == ("unknown", "a caveat")
+
+
+def test_a_delivery_with_unchecked_hops_is_unknown_and_explains_the_first():
+    result = conclude_delivery(
+        request_hop("c1"), request_hop("c2", seen=None, why_unchecked="first"), request_hop("c3", seen=None), caveats=["a caveat"]
     )
+    assert (result.outcome, result.hosts) == ("unknown", ("c2",))
+    assert result.answer == (phrase("trace_answer.unknown", n=2, total=3, why="first"), "a caveat")
 
 
-def test_a_delivery_works_only_if_all_was_checked_without_caveat():
-    result = delivery(there("c1"), there("c2"), home("c1"))
-    assert (result.outcome, result.hosts, result.answer) == (
-        "works",
-        ("c1", "c2"),
-        phrase("trace_answer.works_busy", a="a", b="b", tap="tap-a", x="c1"),
-    )
-    assert ("underlay.ping.peer" in result.checks, {"underlay.mtu", "underlay.firewall"} <= set(result.checks)) == (False, True)
-    assert phrase_keys(delivery(a_outside=True).answer) == ["works_inside"]
-    assert (delivery(caveats=["but"]).outcome, delivery(caveats=["but"]).answer[1]) == ("unknown", "but")
-    partly = delivery(there("c1"), there("c2", None, why="first"), there("c3", None), caveats=["but"])
-    assert (partly.outcome, partly.hosts, partly.answer) == (
-        "unknown",
-        ("c2",),
-        (phrase("trace_answer.unknown", n=2, total=3, why="first"), "but"),
-    )
+@pytest.mark.parametrize("unread", [{"a_flows": None}, {"b_flows": None}])
+def test_a_firewall_on_either_host_may_explain_a_tunnel_whose_flows_were_not_read(unread):
+    result = conclude_delivery(request_hop("c2", seen=None), **unread)
+    assert (result.hosts, result.checks) == (("c1", "c2"), ("underlay.firewall",))
 
 
-def test_a_firewall_may_explain_a_tunnel_that_was_not_checked():
-    for options in ({"a_flows": None}, {"b_flows": None}):
-        result = delivery(there("c2", None), **options)
-        assert (result.hosts, result.checks) == (("c1", "c2"), ("underlay.firewall",))
-    assert delivery(there("c1", None), a_flows=None, b_on="c1").checks == delivery(there("c1", None)).checks == ()
+def test_a_firewall_explains_no_other_unchecked_hop():
+    assert conclude_delivery(request_hop("c1", seen=None), a_flows=None, b_runs_on="c1").checks == ()
+    assert conclude_delivery(request_hop("c1", seen=None)).checks == ()
 
 
-def test_without_the_probes_that_were_asked_for_a_silent_sender_proves_nothing():
-    def downgraded(reason, *observations):
-        result = downgrade_silence_without_probes(TraceResult("broken", "", observations, (), reason, checks=("x",)))
-        return (result.outcome, result.checks) == ("unknown", ())
+def is_downgraded_without_probes(reason, *hops):
+    """Return whether a loss becomes unknown, without checks, when the requested probes could not be sent."""
+    result = downgrade_silence_without_probes(TraceResult("broken", "", hops, (), reason, checks=("x",)))
+    return result.outcome == "unknown" and result.checks == ()
 
-    assert {reason.name for reason in LossReason if downgraded(reason)} == {
-        "VM_SENDS_NOTHING",
-        "NOTHING_SENT_TO_RECEIVER",
-        "NOTHING_FROM_OUTSIDE",
-    }
-    assert not downgraded(LossReason.VM_SENDS_NOTHING, there("c1"), home("c2"))
+
+def test_a_silent_sender_proves_nothing_if_the_requested_probes_were_not_sent():
+    downgraded = {reason.name for reason in LossReason if is_downgraded_without_probes(reason)}
+    assert downgraded == {"VM_SENDS_NOTHING", "NOTHING_SENT_TO_RECEIVER", "NOTHING_FROM_OUTSIDE"}
+
+
+def test_a_silent_receiver_is_still_a_fault_without_the_probes():
+    assert not is_downgraded_without_probes(LossReason.VM_SENDS_NOTHING, request_hop("c1"), reply_hop("c2"))
+
+
+# ---- rendering
 
 
 def test_a_result_is_rendered_field_by_field():
-    result = replace(unknown_result("answer", (replace(there("c1", None, why="why"), packets=3),)), fault="fault", fix="fix", checks=("x",))
-    hop = {"way": "there", "host": "c1", "place": "hop", "seen": None, "packets": 3, "why": "why", "evidence": FLOWS}
+    hop = replace(request_hop("c1", seen=None, why_unchecked="why"), packets=3)
+    result = replace(unknown_result("answer", (hop,)), fault="fault", fix="fix", checks=("x",))
     assert render_result(result) == {
         "outcome": "unknown",
         "kind": "",
@@ -309,24 +472,30 @@ def test_a_result_is_rendered_field_by_field():
         "fault": "fault",
         "fix": "fix",
         "hosts": ["c1"],
-        "hops": [hop],
+        "hops": [{"way": "there", "host": "c1", "place": "hop", "seen": None, "packets": 3, "why": "why", "evidence": FLOWS}],
         "checks": ["x"],
         "simulation": None,
     }
-    shown = [
-        render_expectation(one) for one in (expectation("blocked", fault=True), expectation("depends"), expectation("unknown", fault=True))
-    ]
-    assert [(one["is_fault"], one["fix"], bool(one["decided_by"])) for one in shown] == [
-        (True, "the fix", True),
-        (False, "the fix", True),
-        (False, "", False),
-    ]
 
 
-def test_probes_need_a_vm_as_the_sender_too():
-    assert described("VM_SENDS_NOTHING", forward(a_outside=True)).fault[0].values["option"] == ""
+@pytest.mark.parametrize(
+    ("simulated", "is_fault", "is_explained"),
+    [
+        (simulation("blocked", is_fault=True), True, True),
+        (simulation("depends"), False, True),
+        (simulation("unknown", is_fault=True), False, False),
+    ],
+    ids=["blocked", "depends", "unknown"],
+)
+def test_a_simulation_is_rendered_with_its_explanation_only_if_it_blocks_or_may(simulated, is_fault, is_explained):
+    rendered = render_expectation(simulated)
+    assert rendered["is_fault"] == is_fault
+    assert rendered["fix"] == ("the fix" if is_explained else "")
+    assert bool(rendered["decided_by"]) == is_explained
 
 
 def test_a_loss_is_rendered_with_its_kind_peers_and_simulation():
-    shown = render_result(described("TUNNELLED_TO_WRONG_HOST", peers=("c3", "c4"), expected=expectation("reaches")))
-    assert (shown["kind"], "c3, c4" in shown["answer"], shown["simulation"]["verdict"]) == ("wrong_host", True, "reaches")
+    rendered = render_result(described("TUNNELLED_TO_WRONG_HOST", peers=("c3", "c4"), expected=simulation("reaches")))
+    assert rendered["kind"] == "wrong_host"
+    assert "c3, c4" in rendered["answer"]
+    assert rendered["simulation"]["verdict"] == "reaches"

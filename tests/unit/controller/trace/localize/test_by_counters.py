@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import TCP, UDP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, PING, Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.by_counters import localize_by_counters
@@ -11,271 +12,471 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import Direction
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
 
-from tests.support.traces.measurements import (
-    ANYONE,
-    C1,
-    C3,
-    DROP,
-    HTTP,
-    LARGE_PINGS_FAIL,
-    MAC_OTHER,
-    REMOTE,
-    arrived,
-    back,
-    both_ways,
-    forward,
-    marks,
-    phrase_keys,
-    replied,
-    replies,
-    requests,
-    returned,
-    sent,
-    why,
+from tests.support.traces.flows import (
+    ANY_ADDRESS,
+    DROPPING,
+    arrived_flow,
+    arrived_reply_flow,
+    reply_flows,
+    request_flows,
+    sent_flow,
+    sent_reply_flow,
 )
+from tests.support.traces.layout import FOREIGN_IP, FOREIGN_MAC, HTTP, IP_C1, IP_C3
+from tests.support.traces.measurements import FLOWLESS_PINGS, LARGE_PINGS_FAIL, a_to_b, b_to_a, both_ways
+from tests.support.traces.results import hop_marks, loss_reason, phrase_keys
+
+# Frame sizes in bytes, from which the kind of TCP packet is inferred.
+SYN_SIZE, SYN_SIZE_WITHOUT_TIMESTAMPS, RESET_SIZE, DATA_SIZE = 74, 66, 54, 200
+PROBE_REPLY_SIZE = 66
 
 
-def locate(*evidence, service=ANY, **options):
-    return localize_by_counters(*both_ways(*evidence, **options), service)
+def locate(*flows, service=ANY, **options):
+    """Locate a loss by flows and counters. The arguments are those of a_to_b()."""
+    return localize_by_counters(*both_ways(*flows, **options), service)
 
 
-def reason(*evidence, **options):
-    return why(locate(*evidence, **options))
+def reason_for(*flows, **options):
+    """Return the name of the loss that flows and counters show, or None."""
+    return loss_reason(locate(*flows, **options))
 
 
-def caveats(*evidence, **options):
-    return phrase_keys(locate(*evidence, **options).caveats)
+def caveats_for(*flows, **options):
+    """Return the keys of the warnings that come with a delivery."""
+    return phrase_keys(locate(*flows, **options).caveats)
 
 
-def counts(*four, size=98, **fields):
-    """Build the four flows of a round trip from their packet counts: sent, arrived, replied and returned."""
-    return [place(count, size, **fields) for place, count in zip((sent, arrived, replied, returned), four, strict=True)]
-
-
-def web(out=200, home=200):
-    return [*requests(10, out, protocol=TCP, from_port=40000, to_port=80), *replies(10, home, protocol=TCP, from_port=80, to_port=40000)]
-
-
-def attempts(count, first=41000, **fields):
-    return [sent(1, 74, **{"protocol": TCP, "from_port": port, "to_port": 80} | fields) for port in range(first, first + count)]
-
-
-PINGS = counts(10, 10, 10, 10)
-
-
-def test_the_answer_says_how_far_the_evidence_reaches():
-    assert [locate(*PINGS, **options).answer_key for options in ({}, {"a_sent": 99}, {"b_sent": 99}, {"probed": True})] == [
-        "works",
-        "works_busy",
-        "works",
-        "works_probed",
-    ]
-    assert locate(*counts(10, 10, 10, 10, size=66), probed=True).answer_key == "works_probes_only"
-
-
-def test_a_wrong_mac_explains_requests_that_are_ignored_and_replies_that_go_astray():
-    assert reason(*requests(to_mac=MAC_OTHER)) == "WRONG_DESTINATION_MAC"
-    assert reason(*requests(to_mac=MAC_OTHER), *replies()) is None
-    assert reason(*requests(), *replies(to_mac=MAC_OTHER)) == "WRONG_DESTINATION_MAC"
-    assert reason(*requests(from_mac=MAC_OTHER), *replies(to_mac=MAC_OTHER)) is None
-
-
-def test_each_tap_can_lose_packets_in_each_direction():
-    for options, expected in (
-        ({"b_sent": 0}, ("RECEIVER_TAP_DROPS", True)),
-        ({"a_sent": 0}, ("RECEIVER_TAP_DROPS", False)),
-        ({"a_received": 20, "a_dropped_in": 10}, ("SENDER_TAP_DROPS", True)),
-        ({"b_received": 20, "b_dropped_in": 10}, ("SENDER_TAP_DROPS", False)),
-    ):
-        lost = locate(*PINGS, **options)
-        assert (why(lost), lost.trace.measured.is_forward, lost.observations[0].host, marks(lost)[-1]) == (*expected, "c1", "-")
-
-
-def test_suspects_of_either_direction_are_kept():
-    for side in "ab":
-        assert caveats(*PINGS, **{f"{side}_sent": 99, f"{side}_dropped_out": 10}) == ["maybe_tap"]
-        assert caveats(*PINGS, **{f"{side}_received": 99, f"{side}_dropped_in": 10}) == ["maybe_tap"]
-    assert caveats(*web()[:2], replied(10, 600, protocol=TCP, from_port=80), returned(10, 60, protocol=TCP, from_port=80)) == [
-        "maybe_large"
+def round_trip(*, sent, arrived, replied, returned, **fields):
+    """Build the four flows of a round trip from their packet counts. They carry pings unless a protocol is given."""
+    return [
+        sent_flow(sent, **fields),
+        arrived_flow(arrived, **fields),
+        sent_reply_flow(replied, **fields),
+        arrived_reply_flow(returned, **fields),
     ]
 
 
-def test_replies_clear_a_busy_tap():
-    busy = {"b_sent": 99, "b_dropped_out": 10}
-    assert reason(*requests(), **busy) == "RECEIVER_TAP_DROPS"
-    assert reason(*requests(), replied(), **busy) == "ALL_LOST_IN_TUNNEL"
+def http_requests(size=DATA_SIZE):
+    return request_flows(10, size=size, protocol=TCP, from_port=40000, to_port=80)
 
 
-def test_the_number_of_requests_rules_out_flowless_replies():
-    assert reason(*requests(10, protocol=None), b_filtered=True, b_received=5) == "VM_DOES_NOT_REPLY"
-    assert reason(arrived(10), a_flows=None, a_received=10, b_filtered=True, b_received=5) == "VM_DOES_NOT_REPLY"
+def http_flows(request_size=DATA_SIZE, reply_size=DATA_SIZE):
+    """Build the four flows of a connection to port 80 that loses nothing."""
+    return [*http_requests(request_size), *reply_flows(10, size=reply_size, protocol=TCP, from_port=80, to_port=40000)]
 
 
-def test_icmp_errors_in_place_of_replies_are_a_rejection():
-    rejected = [*requests(10, 100, protocol=UDP), *replies(10, 128)]
-    assert (reason(*rejected), reason(*rejected, b_sent=0)) == ("REJECTED_BY_ICMP", "RECEIVER_TAP_DROPS")
+def connection_attempts(count, first_port=41000, **fields):
+    """Build flows on a's host that have each carried one SYN to port 80."""
+    ports = range(first_port, first_port + count)
+    return [sent_flow(1, size=SYN_SIZE, **{"protocol": TCP, "from_port": port, "to_port": 80} | fields) for port in ports]
+
+
+WORKING_PINGS = [*request_flows(10), *reply_flows(10)]
+
+
+@pytest.mark.parametrize(
+    ("options", "answer"),
+    [
+        pytest.param({}, "works", id="quiet taps"),
+        pytest.param({"a_tap_to_vm": 99}, "works_busy", id="the sender's tap is too busy to confirm the replies"),
+        pytest.param({"b_tap_to_vm": 99}, "works", id="the replies show that a busy receiver got the requests"),
+        pytest.param({"probed": True}, "works_probed", id="with probes"),
+    ],
+)
+def test_the_answer_says_how_far_the_evidence_reaches(options, answer):
+    assert locate(*WORKING_PINGS, **options).answer_key == answer
+
+
+def test_the_answer_says_so_if_all_packets_have_the_size_of_probe_replies():
+    assert (
+        locate(*request_flows(10, size=PROBE_REPLY_SIZE), *reply_flows(10, size=PROBE_REPLY_SIZE), probed=True).answer_key
+        == "works_probes_only"
+    )
+
+
+def test_a_wrong_mac_on_requests_is_blamed_only_if_they_get_no_reply():
+    assert reason_for(*request_flows(to_mac=FOREIGN_MAC)) == "WRONG_DESTINATION_MAC"
+    assert reason_for(*request_flows(to_mac=FOREIGN_MAC), *reply_flows()) is None
+
+
+def test_a_wrong_mac_on_replies_is_blamed_unless_the_sender_uses_it():
+    assert reason_for(*request_flows(), *reply_flows(to_mac=FOREIGN_MAC)) == "WRONG_DESTINATION_MAC"
+    assert reason_for(*request_flows(from_mac=FOREIGN_MAC), *reply_flows(to_mac=FOREIGN_MAC)) is None
+
+
+# ---- taps
+
+
+@pytest.mark.parametrize(
+    ("counters", "reason", "direction"),
+    [
+        ({"b_tap_to_vm": 0}, "RECEIVER_TAP_DROPS", Direction.FORWARD),
+        ({"a_tap_to_vm": 0}, "RECEIVER_TAP_DROPS", Direction.RETURN),
+        ({"a_tap_from_vm": 20, "a_tap_dropped_in": 10}, "SENDER_TAP_DROPS", Direction.FORWARD),
+        ({"b_tap_from_vm": 20, "b_tap_dropped_in": 10}, "SENDER_TAP_DROPS", Direction.RETURN),
+    ],
+)
+def test_each_tap_can_lose_packets_in_each_direction(counters, reason, direction):
+    lost = locate(*WORKING_PINGS, **counters)
+    assert loss_reason(lost) == reason
+    assert lost.trace.measured.direction is direction
+    assert lost.observations[0].host == "c1"  # the hops always begin at a
+    assert hop_marks(lost).endswith("-")
+
+
+@pytest.mark.parametrize(
+    "counters",
+    [
+        {"a_tap_to_vm": 99, "a_tap_dropped_out": 10},
+        {"b_tap_to_vm": 99, "b_tap_dropped_out": 10},
+        {"a_tap_from_vm": 99, "a_tap_dropped_in": 10},
+        {"b_tap_from_vm": 99, "b_tap_dropped_in": 10},
+    ],
+)
+def test_a_few_drops_on_any_busy_tap_are_a_caveat(counters):
+    assert caveats_for(*WORKING_PINGS, **counters) == ["maybe_tap"]
+
+
+def test_replies_that_arrive_much_smaller_than_they_left_are_a_caveat():
+    shrinking_replies = [
+        sent_reply_flow(10, size=600, protocol=TCP, from_port=80),
+        arrived_reply_flow(10, size=60, protocol=TCP, from_port=80),
+    ]
+    assert caveats_for(*http_requests(), *shrinking_replies) == ["maybe_large"]
+
+
+def test_replies_clear_a_busy_tap_that_drops_some_packets():
+    busy_tap = {"b_tap_to_vm": 99, "b_tap_dropped_out": 10}
+    assert reason_for(*request_flows(), **busy_tap) == "RECEIVER_TAP_DROPS"
+    assert reason_for(*request_flows(), sent_reply_flow(), **busy_tap) == "ALL_LOST_IN_TUNNEL"  # on the return path
+    # Under security groups, replies to pings have a flow only where they arrive.
+    assert reason_for(*request_flows(), arrived_reply_flow(), b_security_groups=True, b_tap_from_vm=10, **busy_tap) is None
+
+
+@pytest.mark.parametrize(
+    ("flows", "options"),
+    [
+        pytest.param(request_flows(10, protocol=None), {}, id="counted on both hosts"),
+        pytest.param([arrived_flow(10)], {"a_flows": None, "a_tap_from_vm": 10}, id="counted only on the receiver's host"),
+        pytest.param([sent_flow(10), arrived_flow(10, **ANY_ADDRESS)], {}, id="counted only on the sender's host"),
+    ],
+)
+def test_a_receiver_that_sends_five_packets_has_not_answered_ten_requests_without_a_flow(flows, options):
+    assert reason_for(*flows, b_security_groups=True, b_tap_from_vm=5, **options) == "VM_DOES_NOT_REPLY"
+
+
+def test_icmp_errors_in_place_of_replies_are_a_rejection_unless_the_tap_drops_the_requests():
+    udp_and_errors = [
+        *request_flows(10, size=100, protocol=UDP),
+        *reply_flows(10, size=128),
+    ]  # an error is 28 bytes larger than what it quotes
+    assert reason_for(*udp_and_errors) == "REJECTED_BY_ICMP"
+    assert reason_for(*udp_and_errors, b_tap_to_vm=0) == "RECEIVER_TAP_DROPS"
+
+
+# ---- new connections
 
 
 def test_two_dropped_attempts_on_a_working_port_are_a_loss_of_new_connections():
-    lost = locate(*web(), *attempts(2, **DROP))
-    assert (why(lost), lost.only_new_connections, lost.trace.measured.service, marks(lost)) == ("SENDER_AGENT_DROPS", True, HTTP, "++-")
-    for others in (attempts(1, **DROP), attempts(2), attempts(2, to_port=22, **DROP), attempts(2, mean_bytes=200, **DROP)):
-        assert reason(*web(), *others) is None
+    lost = locate(*http_flows(), *connection_attempts(2, **DROPPING))
+    assert loss_reason(lost) == "SENDER_AGENT_DROPS"
+    assert lost.only_new_connections
+    assert lost.trace.measured.service == HTTP
+    assert hop_marks(lost) == "++-"
 
 
-def test_most_attempts_must_lack_a_return_flow():
-    def ignored(unanswered, answered, *more, **options):
-        idle = [replied(0, active=False, protocol=TCP, from_port=80, to_port=port) for port in range(42000, 42000 + answered)]
-        flows = [*web(), *attempts(unanswered), *attempts(answered, 42000), *idle, *more]
-        return reason(*flows, arrived(unanswered + answered, 74, protocol=TCP, to_port=80), **options) == "NEW_CONNECTIONS_IGNORED"
-
-    assert [ignored(3, 0), ignored(2, 0), ignored(3, 2), ignored(3, 3)] == [True, False, True, False]
-    assert [ignored(3, 0, b_outside=True), ignored(3, 0, b_flows=None), ignored(3, 0, replied(0, active=False))] == [False] * 3
-
-
-def test_a_ping_that_works_hides_no_service_that_fails():
-    lost = locate(*PINGS, sent(3, protocol=TCP, to_port=80, **DROP))
-    assert (why(lost), lost.only_service) == ("SENDER_AGENT_DROPS", HTTP)
-    assert reason(*PINGS, sent(2, protocol=TCP, to_port=80, **DROP)) is None
-    assert locate(*counts(10, 10, 10, 0)[:3], *web()).only_service == PING
-    partial = locate(*counts(10, 10, 5, 5), *web())
-    assert (why(partial), partial.only_service) == ("VM_REPLIES_TO_SOME", None)
+@pytest.mark.parametrize(
+    "attempts",
+    [
+        pytest.param(connection_attempts(1, **DROPPING), id="only one is dropped"),
+        pytest.param(connection_attempts(2), id="they are forwarded"),
+        pytest.param(connection_attempts(2, to_port=22, **DROPPING), id="they are to another port"),
+        pytest.param(connection_attempts(2, mean_bytes=DATA_SIZE, **DROPPING), id="they are no SYNs"),
+    ],
+)
+def test_other_flows_beside_a_working_connection_are_no_loss_of_new_connections(attempts):
+    assert reason_for(*http_flows(), *attempts) is None
 
 
-def test_a_single_service_is_compared_with_what_is_answered():
-    lost = locate(*web()[:2], *replies(protocol=TCP, from_port=22))
-    assert (why(lost), lost.only_service) == ("VM_DOES_NOT_REPLY", HTTP)
-    assert locate(*web(74, 54)).only_service is None
+def new_connections_are_ignored(*other_flows, unanswered, answered, **options):
+    """Return whether b is blamed when SYNs arrive beside a working connection, and only some have a flow for their reply."""
+    attempts = [*connection_attempts(unanswered, first_port=41000), *connection_attempts(answered, first_port=42000)]
+    arrivals = arrived_flow(unanswered + answered, size=SYN_SIZE, protocol=TCP, to_port=80)
+    syn_acks = [sent_reply_flow(0, active=False, protocol=TCP, from_port=80, to_port=port) for port in range(42000, 42000 + answered)]
+    return reason_for(*http_flows(), *attempts, *syn_acks, *other_flows, arrivals, **options) == "NEW_CONNECTIONS_IGNORED"
+
+
+@pytest.mark.parametrize(("unanswered", "answered", "expected"), [(3, 0, True), (2, 0, False), (3, 2, True), (3, 3, False)])
+def test_new_connections_are_ignored_if_at_least_three_and_most_attempts_lack_a_return_flow(unanswered, answered, expected):
+    assert new_connections_are_ignored(unanswered=unanswered, answered=answered) == expected
+
+
+def test_missing_return_flows_prove_nothing_if_the_replies_may_be_elsewhere():
+    flow_for_any_port = sent_reply_flow(0, active=False)
+    assert not new_connections_are_ignored(flow_for_any_port, unanswered=3, answered=0)
+    assert not new_connections_are_ignored(unanswered=3, answered=0, b_external=True)
+    assert not new_connections_are_ignored(unanswered=3, answered=0, b_flows=None)
+
+
+def test_resets_are_a_refusal_only_in_reply_to_syns_or_probes():
+    assert reason_for(*http_flows(SYN_SIZE_WITHOUT_TIMESTAMPS, RESET_SIZE)) == "REFUSED_BY_RESET"
+    assert reason_for(*http_flows(DATA_SIZE, RESET_SIZE), probed=True) == "REFUSED_BY_RESET"
+    assert reason_for(*http_flows(DATA_SIZE, RESET_SIZE)) is None  # plain ACKs have the same size
+    assert reason_for(*http_flows(SYN_SIZE, DATA_SIZE)) is None
+
+
+def test_a_handshake_is_unfinished_if_both_directions_have_only_syns():
+    assert reason_for(*http_flows(SYN_SIZE, SYN_SIZE)) == "HANDSHAKE_UNFINISHED"
+    assert reason_for(*http_flows(DATA_SIZE, SYN_SIZE)) is None
+
+
+# A flow to a's tap that all VMs on c2 share. It proves nothing about b's replies while the other VMs there are busy.
+SHARED_REPLY_FLOW = arrived_reply_flow(99, size=SYN_SIZE, protocol=None, **ANY_ADDRESS)
+
+
+def test_an_unfinished_handshake_is_unlocated_unless_every_hop_saw_the_syn_acks():
+    *other_flows, _arrived_replies = syns_only = http_flows(SYN_SIZE, SYN_SIZE)
+    assert reason_for(*syns_only, a_links=None) == "UNLOCATED"
+    assert reason_for(*other_flows, SHARED_REPLY_FLOW, b_other_vms_sent=99) == "UNLOCATED"
+
+
+@pytest.mark.parametrize(("flows", "has_unchecked_hop"), [(http_flows(), False), (WORKING_PINGS, True)], ids=["TCP data", "pings"])
+def test_only_an_established_connection_proves_that_its_replies_are_in_a_shared_flow(flows, has_unchecked_hop):
+    *other_flows, _arrived_replies = flows
+    result = locate(*other_flows, SHARED_REPLY_FLOW, b_other_vms_sent=99)
+    assert ("?" in hop_marks(result)) == has_unchecked_hop
+
+
+# ---- one service among several
+
+
+def test_working_pings_do_not_hide_a_service_that_loses_three_packets():
+    lost = locate(*WORKING_PINGS, sent_flow(3, protocol=TCP, to_port=80, **DROPPING))
+    assert loss_reason(lost) == "SENDER_AGENT_DROPS"
+    assert lost.only_service == HTTP
+    assert reason_for(*WORKING_PINGS, sent_flow(2, protocol=TCP, to_port=80, **DROPPING)) is None
+
+
+def test_a_working_connection_does_not_hide_pings_whose_replies_are_lost():
+    assert locate(*request_flows(), sent_reply_flow(), *http_flows()).only_service == PING
+
+
+def test_a_partial_loss_is_not_reported_as_the_failure_of_one_service():
+    lost = locate(*request_flows(10), *reply_flows(5), *http_flows())
+    assert loss_reason(lost) == "VM_REPLIES_TO_SOME"
+    assert lost.only_service is None
+
+
+def test_replies_from_another_port_do_not_answer_the_only_service():
+    lost = locate(*http_requests(), *reply_flows(protocol=TCP, from_port=22))
+    assert loss_reason(lost) == "VM_DOES_NOT_REPLY"
+    assert lost.only_service == HTTP
+
+
+def test_a_failing_service_is_not_singled_out_if_there_is_no_other():
+    assert locate(*http_flows(SYN_SIZE, RESET_SIZE)).only_service is None
 
 
 def test_no_reply_is_due_to_icmp_errors():
-    assert reason(*web(200, 100), *requests(5, 128)) is None
-    assert reason(*web(200, 100), *requests(5, 98)) == "VM_DOES_NOT_REPLY"
+    connection = http_flows(reply_size=100)
+    errors_about_its_replies, unanswered_pings = request_flows(5, size=128), request_flows(5, size=98)
+    assert reason_for(*connection, *errors_about_its_replies) is None
+    assert reason_for(*connection, *unanswered_pings) == "VM_DOES_NOT_REPLY"
 
 
-def test_an_uncertain_loss_of_one_service_is_a_caveat():
-    syslog = requests(protocol=UDP, to_port=514)
-    for options in ({}, {"b_received": 99}, {"b_outside": True}):
-        assert caveats(*PINGS, *syslog, **options) == ["maybe_one_way"]
-    assert reason(*PINGS, syslog[0]) == "ALL_LOST_IN_TUNNEL"
-    assert caveats(*PINGS, sent(3, protocol=TCP, to_port=80), a_datapath=None) == ["maybe_service"]
+@pytest.mark.parametrize("options", [{}, {"b_tap_from_vm": 99}, {"b_external": True}], ids=["quiet VM", "busy VM", "outside"])
+def test_unanswered_syslog_beside_working_pings_is_only_a_caveat(options):
+    assert caveats_for(*WORKING_PINGS, *request_flows(protocol=UDP, to_port=514), **options) == ["maybe_one_way"]
 
 
-def test_a_tunnel_is_lossy_from_a_fifth_of_packets_and_bytes_and_five_packets():
-    def lossy(*four, **options):
-        return reason(*counts(*four, protocol=UDP), **options) == "SOME_LOST_IN_TUNNEL"
-
-    assert [lossy(100, 80, 80, 80), lossy(100, 81, 81, 81), lossy(10, 5, 5, 5), lossy(10, 6, 6, 6)] == [True, False, True, False]
-    assert not lossy(100, 50, 50, 100)
-    assert reason(sent(100, 100, protocol=UDP), arrived(50, 200, protocol=UDP), *replies(protocol=UDP)) is None
+def test_syslog_that_does_not_arrive_is_a_loss():
+    assert reason_for(*WORKING_PINGS, sent_flow(protocol=UDP, to_port=514)) == "ALL_LOST_IN_TUNNEL"
 
 
-def test_packets_through_another_gateway_are_not_lost_in_this_tunnel():
-    elsewhere = sent(100, protocol=UDP, tunnel_to=[C3])
-    found = [reason(*counts(100, arriving, 50, 50, protocol=UDP), elsewhere, b_outside=True) for arriving in (100, 50)]
-    assert found == [None, "SOME_LOST_IN_TUNNEL"]
+def test_an_unlocated_loss_of_one_service_is_only_a_caveat():
+    assert caveats_for(*WORKING_PINGS, sent_flow(3, protocol=TCP, to_port=80), a_datapath=None) == ["maybe_service"]
 
 
-def test_the_loss_is_given_for_the_worse_direction():
-    lost = locate(*counts(100, 100, 50, 32, protocol=UDP))
-    assert (lost.loss, lost.trace.measured.is_forward) == (Loss(LossReason.SOME_LOST_IN_TUNNEL, percent=40, sample=50), False)
-    assert [(one.direction, one.host) for one in lost.observations if not one.seen] == [(Direction.RETURN, "c1")]
-    assert locate(*counts(100, 1, 1, 1, protocol=UDP)).loss.percent == 90
-    assert not locate(*counts(100, 50, 50, 60, protocol=UDP), a_seconds=10).trace.measured.is_forward
-    assert reason(*counts(100, 50, 50, 50, protocol=UDP), a_probes=LARGE_PINGS_FAIL) == "PATH_MTU_EXCEEDED"
+def test_reply_flows_that_match_any_port_do_not_prove_that_the_traced_port_answers():
+    from_any_port = reply_flows(protocol=TCP)
+    assert caveats_for(*http_requests(), *from_any_port, service=HTTP) == ["any_port"]
+    assert caveats_for(*http_requests(), *from_any_port, service=Service(TCP)) == []
+    assert caveats_for(*http_flows(), service=HTTP) == []
+    assert caveats_for(*http_requests(RESET_SIZE), *from_any_port, service=HTTP, probed=True) == []  # probes use only that port
 
 
-def test_lost_packets_are_large_if_far_more_bytes_are_missing():
-    def is_large(size, arriving_size):
-        return locate(sent(100, size, protocol=UDP), arrived(50, arriving_size, protocol=UDP), *replies(protocol=UDP)).loss.is_large
+# ---- a lossy tunnel
 
-    assert [is_large(600, 200), is_large(600, 201), is_large(700, 349), is_large(700, 350)] == [True, False, True, False]
+HALF_LOST_IN_TUNNEL = round_trip(sent=100, arrived=50, replied=50, returned=50, protocol=UDP)
 
 
-def test_counts_are_compared_only_over_whole_intervals_and_one_tunnel():
-    lossy = counts(100, 50, 50, 50, protocol=UDP)
-    assert reason(lossy[0], arrived(25, protocol=UDP), arrived(25, protocol=UDP, packets=25), *lossy[2:]) is None
-    assert reason(*lossy[:3], returned(50, protocol=UDP, packets=50)) is None
-    assert reason(*lossy[:2], replied(0, protocol=UDP), lossy[3], b_received=5) is None
-    assert reason(*lossy[:3], returned(0, protocol=UDP)) is None
-    assert why(localize_by_counters([forward(*lossy)], [back(*lossy, b_on="c3")], ANY)) != "SOME_LOST_IN_TUNNEL"
+@pytest.mark.parametrize(("sent", "arrived", "is_lossy"), [(100, 80, True), (100, 81, False), (10, 5, True), (10, 6, False)])
+def test_a_tunnel_is_lossy_if_a_fifth_of_the_packets_and_at_least_five_are_missing(sent, arrived, is_lossy):
+    flows = round_trip(sent=sent, arrived=arrived, replied=arrived, returned=arrived, protocol=UDP)
+    assert (reason_for(*flows) == "SOME_LOST_IN_TUNNEL") == is_lossy
 
 
-def test_pings_are_lost_from_three_and_five_percent():
-    assert [reason(*counts(20, 20, 20, count)) for count in (17, 18)] == ["SOME_PINGS_LOST", None]
-    assert [reason(*counts(100, 100, 100, count)) for count in (95, 96)] == ["SOME_PINGS_LOST", None]
-    assert locate(*counts(100, 99, 98, 90, size=1400)).loss == Loss(LossReason.SOME_PINGS_LOST, is_large=True, sample=100, answered=90)
-    assert reason(*counts(100, 100, 100, 90, protocol=UDP)) is reason(*counts(100, 100, 100, 0)) is None
+def test_a_host_that_counts_half_as_much_in_both_directions_has_only_sampled_for_less_time():
+    assert reason_for(*round_trip(sent=100, arrived=50, replied=50, returned=100, protocol=UDP)) != "SOME_LOST_IN_TUNNEL"
+
+
+def test_fewer_packets_with_as_many_bytes_were_merged_and_not_lost():
+    assert reason_for(sent_flow(100, size=100, protocol=UDP), arrived_flow(50, size=200, protocol=UDP), *reply_flows(protocol=UDP)) is None
+
+
+@pytest.mark.parametrize(("arrived", "expected"), [(100, None), (50, "SOME_LOST_IN_TUNNEL")])
+def test_packets_through_another_gateway_are_not_lost_in_this_tunnel(arrived, expected):
+    through_c2 = round_trip(sent=100, arrived=arrived, replied=50, returned=50, protocol=UDP)
+    through_c3 = sent_flow(100, protocol=UDP, tunnel_to=[IP_C3])
+    assert reason_for(*through_c2, through_c3, b_external=True) == expected
+
+
+def test_the_loss_is_given_for_the_worse_direction_and_rounded_to_tens():
+    lost = locate(*round_trip(sent=100, arrived=100, replied=50, returned=32, protocol=UDP))
+    assert lost.loss == Loss(LossReason.SOME_LOST_IN_TUNNEL, percent=40, sample=50)
+    assert not lost.trace.measured.is_forward
+    [missed] = [hop for hop in lost.observations if not hop.seen]
+    assert (missed.direction, missed.host) == (Direction.RETURN, "c1")
+
+
+def test_a_partial_loss_is_never_rounded_up_to_100_percent():
+    assert locate(*round_trip(sent=100, arrived=1, replied=1, returned=1, protocol=UDP)).loss.percent == 90
+
+
+def test_the_worse_direction_is_chosen_by_packets_per_second():
+    """Host c1 counts twice as long as c2, so all requests arrive, and the replies are what is lost."""
+    lost = locate(*round_trip(sent=100, arrived=50, replied=50, returned=60, protocol=UDP), a_interval_s=10)
+    assert not lost.trace.measured.is_forward
+
+
+def test_failing_large_underlay_pings_explain_a_lossy_tunnel():
+    assert reason_for(*HALF_LOST_IN_TUNNEL, a_underlay_pings=LARGE_PINGS_FAIL) == "PATH_MTU_EXCEEDED"
+
+
+@pytest.mark.parametrize(
+    ("sent_size", "arrived_size", "is_large"),
+    [
+        # The missing packets must have 1000 bytes on average,
+        (600, 200, True),
+        (600, 201, False),
+        # and those that arrive must be less than half as large as those that are sent.
+        (700, 349, True),
+        (700, 350, False),
+    ],
+)
+def test_lost_packets_are_large_if_far_more_bytes_than_packets_are_missing(sent_size, arrived_size, is_large):
+    lost = locate(
+        sent_flow(100, size=sent_size, protocol=UDP), arrived_flow(50, size=arrived_size, protocol=UDP), *reply_flows(protocol=UDP)
+    )
+    assert lost.loss.is_large == is_large
+
+
+def test_counts_are_not_compared_if_a_receiving_flow_is_newer_than_the_first_sample():
+    sent_requests, arrived_requests, sent_replies, arrived_replies = HALF_LOST_IN_TUNNEL
+    old_and_new = [arrived_flow(25, protocol=UDP), arrived_flow(25, protocol=UDP, lifetime_packets=25)]
+    assert reason_for(sent_requests, *old_and_new, sent_replies, arrived_replies) is None
+    assert reason_for(sent_requests, arrived_requests, sent_replies, arrived_reply_flow(50, protocol=UDP, lifetime_packets=50)) is None
+
+
+def test_counts_are_not_compared_if_a_flow_of_the_replies_counted_nothing():
+    assert reason_for(*round_trip(sent=100, arrived=50, replied=0, returned=50, protocol=UDP), b_tap_from_vm=5) is None
+    assert reason_for(*round_trip(sent=100, arrived=50, replied=50, returned=0, protocol=UDP)) is None
+
+
+def test_counts_are_not_compared_if_the_replies_take_another_tunnel():
+    result = localize_by_counters([a_to_b(*HALF_LOST_IN_TUNNEL)], [b_to_a(*HALF_LOST_IN_TUNNEL, b_runs_on="c3")], ANY)
+    assert loss_reason(result) != "SOME_LOST_IN_TUNNEL"
+
+
+# ---- pings
+
+
+@pytest.mark.parametrize(
+    ("sent", "returned", "expected"), [(20, 17, "SOME_PINGS_LOST"), (20, 18, None), (100, 95, "SOME_PINGS_LOST"), (100, 96, None)]
+)
+def test_pings_are_lost_if_five_percent_and_at_least_three_replies_are_missing(sent, returned, expected):
+    assert reason_for(*round_trip(sent=sent, arrived=sent, replied=sent, returned=returned)) == expected
+
+
+def test_lost_pings_are_reported_with_the_counts_and_size_at_the_sender():
+    lost = locate(*round_trip(sent=100, arrived=99, replied=98, returned=90, size=1400))
+    assert lost.loss == Loss(LossReason.SOME_PINGS_LOST, is_large=True, sample=100, answered=90)
+
+
+def test_replies_are_counted_against_requests_only_for_pings_of_which_some_return():
+    assert reason_for(*round_trip(sent=100, arrived=100, replied=100, returned=90, protocol=UDP)) is None
+    assert reason_for(*round_trip(sent=100, arrived=100, replied=100, returned=0)) is None
 
 
 def test_the_receiver_is_blamed_unless_the_path_loses_as_many_pings_again():
-    assert reason(*counts(100, 100, 90, 80)) == "SOME_PINGS_LOST"
-    assert locate(*counts(101, 100, 90, 82)).loss == Loss(LossReason.VM_REPLIES_TO_SOME, sample=100, answered=90)
-    assert reason(*counts(100, 100, 90, 90), b_outside=True) == "LOST_OUTSIDE"
-    assert reason(*counts(10, 10, 5, 5), arrived(50, sources=[REMOTE]), b_sent=55) == "RECEIVER_TAP_DROPS"
+    """The receiver ignores ten pings. The path loses ten in the first case, and nine in the second."""
+    assert reason_for(*round_trip(sent=100, arrived=100, replied=90, returned=80)) == "SOME_PINGS_LOST"
+    lost = locate(*round_trip(sent=101, arrived=100, replied=90, returned=82))
+    assert lost.loss == Loss(LossReason.VM_REPLIES_TO_SOME, sample=100, answered=90)
 
 
-def test_pings_are_compared_only_on_one_host():
-    flows = counts(100, 100, 90, 90)
-    assert why(localize_by_counters([forward(*flows)], [back(*flows, b_on="c3")], ANY)) == "SOME_PINGS_LOST"
-    assert why(localize_by_counters([forward(*flows)], [back(*counts(100, 100, 100, 90), a_on="c3", a_tunnel=[C1])], ANY)) is None
+def test_pings_that_an_external_host_does_not_answer_are_lost_outside():
+    assert reason_for(*request_flows(100), *reply_flows(90), b_external=True) == "LOST_OUTSIDE"
 
 
-def test_resets_are_a_refusal_only_of_attempts_or_probes():
-    assert [reason(*web(66, 54)), reason(*web(200, 54), probed=True), reason(*web(200, 54)), reason(*web(74, 200))] == [
-        "REFUSED_BY_RESET",
-        "REFUSED_BY_RESET",
-        None,
-        None,
-    ]
+def test_a_busy_tap_is_blamed_for_unanswered_pings_if_it_counts_too_few_packets():
+    other_traffic = arrived_flow(50, sources=[FOREIGN_IP])
+    assert reason_for(*request_flows(10), *reply_flows(5), other_traffic, b_tap_to_vm=55) == "RECEIVER_TAP_DROPS"
 
 
-def test_a_handshake_is_unfinished_only_if_every_hop_saw_the_syn_acks():
-    assert [reason(*web(74, 74)), reason(*web(200, 74)), reason(*web(74, 74), a_links=None)] == ["HANDSHAKE_UNFINISHED", None, "UNLOCATED"]
-    assert reason(*web(74, 74)[:3], returned(99, 74, protocol=None, **ANYONE), b_others_received=99) == "UNLOCATED"
+def test_pings_and_replies_are_compared_only_on_a_host_that_both_pass():
+    flows = [*request_flows(100), *reply_flows(90)]
+    replies_from_c3 = b_to_a(*flows, b_runs_on="c3")
+    assert loss_reason(localize_by_counters([a_to_b(*flows)], [replies_from_c3], ANY)) == "SOME_PINGS_LOST"  # by the counts on c1
+    replies_to_c3 = b_to_a(*round_trip(sent=100, arrived=100, replied=100, returned=90), a_runs_on="c3", a_tunnel_addresses=[IP_C1])
+    assert loss_reason(localize_by_counters([a_to_b(*flows)], [replies_to_c3], ANY)) is None  # c2 counts a reply to each
 
 
-def test_an_established_connection_confirms_a_shared_flow():
-    shared = returned(99, 74, protocol=None, **ANYONE)
-    assert "?" not in marks(locate(*web()[:3], shared, b_others_received=99))
-    assert "?" in marks(locate(*PINGS[:3], shared, b_others_received=99))
+@pytest.mark.parametrize("probed", [False, True])
+def test_icmp_that_comes_back_although_none_was_sent_may_be_a_rejection(probed):
+    assert caveats_for(*http_flows(), *reply_flows(5, size=98), probed=probed) == ["maybe_rejected"]
 
 
-def test_replies_from_any_port_do_not_prove_one_port():
-    wide = [*web()[:2], *replies(protocol=TCP)]
-    assert [caveats(*wide, service=HTTP), caveats(*wide, service=Service(TCP)), caveats(*web(), service=HTTP)] == [["any_port"], [], []]
-    assert caveats(*web(54)[:2], *wide[2:], service=HTTP, probed=True) == []
+def test_icmp_replies_are_not_suspicious_if_the_senders_flows_are_unknown():
+    assert caveats_for(arrived_flow(), *reply_flows(), a_flows=None, a_tap_from_vm=5) == []
 
 
-def test_icmp_that_does_not_match_is_a_caveat():
-    assert caveats(*web(), *replies(5, 98)) == ["maybe_rejected"]
-    assert caveats(arrived(), *replies(), a_flows=None, a_received=5) == []
-    assert caveats(arrived(10), *replies(protocol=TCP), a_filtered=True, a_received=10) == ["maybe_no_replies"]
-    assert caveats(arrived(10), *replies(), a_filtered=True, a_received=10) == []
-    assert [caveats(*counts(10, 10, count, count), probed=True) for count in (14, 15)] == [[], ["deaf_sender"]]
-    assert caveats(*counts(10, 10, 15, 15)) == caveats(*web(), *replies(5, 98), probed=True)[1:] == []
+def test_flowless_pings_that_get_only_tcp_back_are_a_caveat():
+    assert caveats_for(arrived_flow(10), *reply_flows(protocol=TCP), **FLOWLESS_PINGS) == ["maybe_no_replies"]
+    assert caveats_for(arrived_flow(10), *reply_flows(), **FLOWLESS_PINGS) == []
+    assert caveats_for(*reply_flows(protocol=TCP), **FLOWLESS_PINGS, b_flows=None) == []  # they are not known to arrive
 
 
-def test_flowless_pings_beside_other_traffic_need_replies_that_are_sent_and_arrive():
-    def fail(pings, sent_back=0, came_back=0, base=10, **options):
-        flows = counts(base, base, base, base + came_back, protocol=UDP, from_port=53, to_port=53)
-        return caveats(*flows, **{"a_filtered": True, "a_received": base + pings, "b_received": base + sent_back} | options) == [
-            "maybe_pings_fail"
-        ]
-
-    assert [fail(4), fail(5), fail(9, base=50), fail(10, base=50), fail(5, a_filtered=False)] == [False, True, False, True, False]
-    assert [fail(10, 8, 8), fail(10, 7, 8), fail(10, 8, 7)] == [False, True, True]
+@pytest.mark.parametrize(("from_b", "probed", "expected"), [(14, True, []), (15, True, ["deaf_sender"]), (15, False, [])])
+def test_a_probed_sender_seems_deaf_if_it_gets_five_more_icmp_packets_than_it_sends(from_b, probed, expected):
+    assert caveats_for(*request_flows(10), *reply_flows(from_b), probed=probed) == expected
 
 
-def test_requests_are_counted_on_the_senders_host_if_they_share_a_flow_later():
-    assert reason(sent(10), arrived(10, **ANYONE), b_filtered=True, b_received=5) == "VM_DOES_NOT_REPLY"
+def flowless_pings_seem_to_fail(*, ping_count, dns_count=10, replied=0, returned=0, security_groups=True):
+    """Return whether a warning is given about pings that only a's tap counts, beside DNS queries that work."""
+    flows = round_trip(
+        sent=dns_count, arrived=dns_count, replied=dns_count, returned=dns_count + returned, protocol=UDP, from_port=53, to_port=53
+    )
+    caveats = caveats_for(
+        *flows, a_security_groups=security_groups, a_tap_from_vm=dns_count + ping_count, b_tap_from_vm=dns_count + replied
+    )
+    return caveats == ["maybe_pings_fail"]
 
 
-def test_replies_that_leave_no_flow_clear_a_busy_tap():
-    assert reason(*requests(), returned(), b_filtered=True, b_received=10, b_sent=99, b_dropped_out=10) is None
+@pytest.mark.parametrize(("ping_count", "dns_count", "expected"), [(4, 10, False), (5, 10, True), (9, 50, False), (10, 50, True)])
+def test_unanswered_flowless_pings_are_noticed_from_five_and_a_fifth_of_the_other_traffic(ping_count, dns_count, expected):
+    assert flowless_pings_seem_to_fail(ping_count=ping_count, dns_count=dns_count) == expected
 
 
-def test_the_flowless_pings_of_the_sender_are_compared_with_its_own_flows():
-    flows = counts(10, 10, 50, 50, protocol=UDP, from_port=53, to_port=53)
-    assert locate(*flows, a_filtered=True, a_received=15).caveats == (phrase("trace_answer.maybe_pings_fail", a="a", b="b"),)
-    assert caveats(*replies(protocol=TCP), a_filtered=True, a_received=10, b_flows=None) == []
+def test_without_security_groups_packets_outside_the_flows_are_not_taken_for_pings():
+    assert not flowless_pings_seem_to_fail(ping_count=5, security_groups=False)
+
+
+@pytest.mark.parametrize(("replied", "returned", "expected"), [(8, 8, False), (7, 8, True), (8, 7, True)])
+def test_ten_flowless_pings_need_eight_replies_that_are_sent_and_arrive(replied, returned, expected):
+    assert flowless_pings_seem_to_fail(ping_count=10, replied=replied, returned=returned) == expected
+
+
+def test_flowless_pings_are_weighed_against_the_senders_flows_and_not_the_receivers():
+    dns = round_trip(sent=10, arrived=10, replied=50, returned=50, protocol=UDP, from_port=53, to_port=53)
+    assert locate(*dns, a_security_groups=True, a_tap_from_vm=15).caveats == (phrase("trace_answer.maybe_pings_fail", a="a", b="b"),)

@@ -4,186 +4,291 @@
 
 from __future__ import annotations
 
+import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import TCP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize import taps
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.trace import NOT_APPLICABLE
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
 
-from tests.support.traces.measurements import (
-    FLOATING,
-    HTTP,
-    REMOTE,
-    A,
-    B,
-    arrived,
-    back,
-    forward,
-    marks,
-    phrase_keys,
-    requests,
-    returned,
-    sent,
-    why,
-)
+from tests.support.traces.flows import arrived_flow, arrived_reply_flow, request_flows, sent_flow
+from tests.support.traces.layout import FLOATING_IP, FOREIGN_IP, HTTP, IP_A, IP_B
+from tests.support.traces.measurements import a_to_b, b_to_a
+from tests.support.traces.results import hop_marks, loss_or_caveats, loss_reason, phrase_keys
 
-DROPS = "RECEIVER_TAP_DROPS"
+# The values of loss_or_caveats() for a tap.
+NO_HINT, SUSPECTED = [], ["maybe_tap"]
+INGRESS_DROPS, EGRESS_DROPS = "SENDER_TAP_DROPS", "RECEIVER_TAP_DROPS"
 
 
-def outcome(hop):
-    return why(hop) or " ".join(phrase_keys(hop.caveats))
+def with_rule(link_rule):
+    """Return the options that give both hosts a firewall. `link_rule` returns the matching rule, and whether it certainly drops."""
+    return {"a_firewall": {"of": "c1"}, "b_firewall": {"of": "c2"}, "link_rule": link_rule}
 
 
-def with_rule(certain):
-    return {"a_firewall": {"of": "c1"}, "b_firewall": {"of": "c2"}, "link_rule": lambda *_: ("drop", certain)}
+CERTAIN_RULE = with_rule(lambda *_: ("drop", True))
+POSSIBLE_RULE = with_rule(lambda *_: ("drop", False))
+NO_RULE = with_rule(lambda *_: ("", False))
 
 
-def packets_tried(check, way=forward, **options):
+def packets_tried(check, direction=a_to_b, **options):
+    """Run the check of a tap's filter, and return each packet that it evaluates, with the firewall and hook."""
     tried = []
 
     def link_rule(firewall, hook, packet):
         tried.append({**firewall, "hook": hook, **packet})
         return "", False
 
-    check(way(**with_rule(False) | {"link_rule": link_rule} | options), True)
+    check(direction(**with_rule(link_rule) | options), all_missing=True)
     return tried
 
 
-def delivery(*evidence, answered=True, way=forward, **options):
-    return outcome(taps.check_delivery(way(*evidence, **options), answered))
+def ingress_outcome(*flows, all_missing, **options):
+    """Check the filter between a's tap and the datapath. `all_missing` means that no traced packet was seen beyond it."""
+    return loss_or_caveats(taps.check_ingress_filter(a_to_b(*flows, **options), all_missing))
 
 
-def test_a_tap_must_be_bound_present_up_and_plugged():
-    for options, expected in (
-        ({}, (None, "++")),
-        ({"a_host_id": None}, ("PORT_UNBOUND", "-")),
-        ({"a_links": None, "a_active": False}, ("PORT_INACTIVE", "-")),
-        ({"a_links": None, "a_active": False, "a_alive": False}, (None, "?")),
-        ({"a_links": None, "a_active": None}, (None, "?")),
-        ({"a_links": []}, ("TAP_MISSING", "-")),
-        ({"a_link_up": False}, ("TAP_DOWN", "-")),
-        ({"a_carrier": False}, ("TAP_DOWN", "-")),
-        ({"a_carrier": None}, (None, "++")),
-        ({"a_carrier": False, "a_outside": True}, ("UPLINK_DOWN", "-")),
-        ({"a_datapath": None}, (None, "+?")),
-        ({"a_datapath": {"exists": True, "ports": None}}, (None, "+?")),
-        ({"a_datapath": {"exists": False, "ports": None}}, ("TAP_NOT_IN_DATAPATH", "+-")),
-        ({"a_datapath": {"exists": True, "ports": []}}, ("TAP_NOT_IN_DATAPATH", "+-")),
-    ):
-        hop = taps.check_sender_tap(forward(**options))
-        assert (why(hop), marks(hop)) == expected, options
+def delivery_outcome(*flows, answered=True, **options):
+    """Check that the requests pass b's tap. `answered` is whether any replies were seen."""
+    return loss_or_caveats(taps.check_delivery(a_to_b(*flows, **options), answered))
 
 
-def test_a_receivers_fault_is_that_of_a_vm():
-    assert taps.find_receiver_fault(forward(b_carrier=False)).loss.at_receiver
-    assert not taps.check_sender_tap(forward(a_carrier=False)).loss.at_receiver
-    assert taps.find_receiver_fault(forward(b_carrier=False, b_outside=True)) is taps.find_receiver_fault(forward(a_carrier=False)) is None
+@pytest.mark.parametrize(
+    ("options", "reason", "hops"),
+    [
+        ({}, None, "++"),
+        ({"a_host_id": None}, "PORT_UNBOUND", "-"),
+        # Without the host's interfaces, MidoNet's state of the port counts, as long as the agent is alive.
+        ({"a_links": None, "a_port_active": False}, "PORT_INACTIVE", "-"),
+        ({"a_links": None, "a_port_active": False, "a_agent_alive": False}, None, "?"),
+        ({"a_links": None, "a_port_active": None}, None, "?"),
+        # The first hop is the interface.
+        ({"a_links": []}, "TAP_MISSING", "-"),
+        ({"a_link_up": False}, "TAP_DOWN", "-"),
+        ({"a_carrier": False}, "TAP_DOWN", "-"),
+        ({"a_carrier": None}, None, "++"),
+        ({"a_carrier": False, "a_external": True}, "UPLINK_DOWN", "-"),
+        # The second hop is its port in the datapath.
+        ({"a_datapath": None}, None, "+?"),
+        ({"a_datapath": {"exists": True, "ports": None}}, None, "+?"),
+        ({"a_datapath": {"exists": False, "ports": None}}, "TAP_NOT_IN_DATAPATH", "+-"),
+        ({"a_datapath": {"exists": True, "ports": []}}, "TAP_NOT_IN_DATAPATH", "+-"),
+    ],
+)
+def test_a_tap_must_be_bound_present_up_and_in_the_datapath(options, reason, hops):
+    result = taps.check_sender_tap(a_to_b(**options))
+    assert loss_reason(result) == reason
+    assert hop_marks(result) == hops
+
+
+def test_a_loss_says_whether_the_broken_tap_is_the_receivers():
+    assert taps.find_receiver_fault(a_to_b(b_carrier=False)).loss.at_receiver
+    assert not taps.check_sender_tap(a_to_b(a_carrier=False)).loss.at_receiver
+
+
+def test_a_broken_uplink_or_senders_tap_is_no_fault_of_the_receiver():
+    assert taps.find_receiver_fault(a_to_b(b_carrier=False, b_external=True)) is None
+    assert taps.find_receiver_fault(a_to_b(a_carrier=False)) is None
+
+
+# ---- firewall rules
 
 
 def test_rules_are_tried_with_the_packet_as_it_is_on_the_tap():
-    packet = {"source": A, "destination": B, "port": 80, "protocol": "tcp"}
+    packet = {"source": IP_A, "destination": IP_B, "port": 80, "protocol": "tcp"}
     assert packets_tried(taps.check_ingress_filter, service=HTTP) == [{"of": "c1", "hook": "ingress", "link": "tap-a", **packet}]
     assert packets_tried(taps.check_egress_filter, service=HTTP) == [{"of": "c2", "hook": "egress", "link": "tap-b", **packet}]
-    assert packets_tried(taps.check_ingress_filter, back, service=HTTP)[0]["port"] is None
+
+
+def test_the_destination_port_of_a_reply_is_left_open():
+    assert packets_tried(taps.check_ingress_filter, b_to_a, service=HTTP)[0]["port"] is None
+
+
+def test_all_four_protocols_are_tried_if_the_service_is_unknown():
     assert len(packets_tried(taps.check_ingress_filter)) == 4
-    assert packets_tried(taps.check_ingress_filter, a_firewall=None) == packets_tried(taps.check_ingress_filter, link_rule=None) == []
 
 
-def test_an_address_is_left_open_where_nat_may_have_changed_it():
-    def addresses(check, **options):
-        packet = packets_tried(check, **options)[0]
-        return packet["source"], packet["destination"]
-
-    assert addresses(taps.check_ingress_filter, b_network="other", b_floating=[FLOATING]) == (A, "")
-    assert addresses(taps.check_ingress_filter, b_outside=True, a_addresses=[A, "10.0.0.7"]) == ("", B)
-    assert addresses(taps.check_egress_filter, b_outside=True, a_floating=[FLOATING]) == (FLOATING, B)
+def test_nothing_is_tried_without_a_firewall_or_a_function_to_evaluate_it():
+    assert packets_tried(taps.check_ingress_filter, a_firewall=None) == []
+    assert packets_tried(taps.check_ingress_filter, link_rule=None) == []
 
 
-def test_a_rule_is_proof_only_if_it_is_certain_for_all_packets():
-    def ingress(all_missing=True, **options):
-        return outcome(taps.check_ingress_filter(forward(**options), all_missing))
-
-    assert [ingress(**with_rule(True)), ingress(False, **with_rule(True)), ingress(**with_rule(False))] == [
-        "SENDER_TAP_DROPS",
-        "maybe_tap",
-        "maybe_tap",
-    ]
-    assert (
-        ingress(
-            a_firewall={"of": "c1"}, link_rule=lambda _firewall, _hook, one: ("drop", True) if one["protocol"] == "udp" else ("", False)
-        )
-        == "maybe_tap"
-    )
-    found = [taps.check_ingress_filter(forward(a_received=9, a_dropped_in=9, **with_rule(certain)), True) for certain in (True, False)]
-    assert phrase_keys([hop.loss.detail for hop in found]) == ["rule", "counted"]
-
-
-def test_incoming_drops_are_a_hint_from_three_and_five_percent_and_proof_from_a_fifth():
-    def ingress(passed, missing, **counters):
-        return outcome(taps.check_ingress_filter(forward(sent(passed), a_received=passed + missing, **counters), False))
-
-    assert [ingress(80, 20, a_dropped_in=count) for count in (3, 4, 19, 20)] == ["", "maybe_tap", "maybe_tap", "SENDER_TAP_DROPS"]
-    assert [ingress(0, 3, a_dropped_in=1, a_clsact=count) for count in (1, 2)] == ["", "SENDER_TAP_DROPS"]
-    assert ingress(10, 2, a_clsact=50) == ingress(10, 50, a_counters=[]) == ""
+@pytest.mark.parametrize(
+    ("check", "options", "source", "destination"),
+    [
+        pytest.param(taps.check_ingress_filter, {"b_network": "other", "b_floating": [FLOATING_IP]}, IP_A, "", id="b may be behind NAT"),
+        pytest.param(
+            taps.check_ingress_filter, {"b_external": True, "a_addresses": [IP_A, "10.0.0.7"]}, "", IP_B, id="a has two addresses"
+        ),
+        pytest.param(
+            taps.check_egress_filter,
+            {"b_external": True, "a_floating": [FLOATING_IP]},
+            FLOATING_IP,
+            IP_B,
+            id="an uplink sees the floating IP",
+        ),
+    ],
+)
+def test_an_address_is_left_open_unless_it_is_certain(check, options, source, destination):
+    packet = packets_tried(check, **options)[0]
+    assert (packet["source"], packet["destination"]) == (source, destination)
 
 
-def test_outgoing_drops_on_a_busy_tap_are_proof_if_they_can_be_all_of_ours():
-    def egress(ours, dropped, all_missing=True, passed=1000):
-        return outcome(taps.check_egress_filter(forward(*requests(ours), b_sent=passed, b_dropped_out=dropped), all_missing))
-
-    assert [egress(10, 10), egress(10, 9), egress(10, 10, False), egress(0, 10), egress(2, 2)] == [
-        DROPS,
-        "maybe_tap",
-        "maybe_tap",
-        "maybe_tap",
-        "",
-    ]
-    assert [egress(10, 10, False, passed) for passed in (40, 41)] == [DROPS, "maybe_tap"]
+def test_a_rule_is_proof_only_if_it_is_certain_and_all_packets_are_missing():
+    assert ingress_outcome(all_missing=True, **CERTAIN_RULE) == INGRESS_DROPS
+    assert ingress_outcome(all_missing=False, **CERTAIN_RULE) == SUSPECTED
+    assert ingress_outcome(all_missing=True, **POSSIBLE_RULE) == SUSPECTED
 
 
-def test_undelivered_packets_count_from_three_and_a_fifth():
-    def count(ours, missing, **options):
-        return taps.count_undelivered(forward(arrived(ours), b_sent=ours - missing, **options))
-
-    assert [count(10, 2), count(10, 3), count(50, 9), count(50, 10), count(10, 9, b_outside=True)] == [0, 3, 0, 10, 0]
-    assert taps.count_undelivered(forward(arrived(sources=[REMOTE]), b_sent=0)) == 0
-    assert taps.describe_undelivered(forward(arrived(10), b_sent=4)) == phrase("drop.counted", n=6, total=10)
-
-
-def test_a_tap_must_count_most_of_what_flows_send_to_it():
-    assert [delivery(arrived(100), b_sent=count) for count in (80, 81)] == [DROPS, ""]
-    assert [delivery(arrived(5), b_sent=count) for count in (2, 3)] == [DROPS, ""]
-    assert [delivery(arrived(100), b_sent=count, b_outside=True) for count in (50, 51)] == [DROPS, ""]
-    assert delivery(arrived(), b_counters=[]) == delivery(arrived(), b_on="c1", b_datapath=None, **with_rule(True)) == ""
+@pytest.mark.parametrize("is_certain", [True, False])
+def test_a_rule_for_one_of_the_possible_protocols_is_quoted_as_a_suspect(is_certain):
+    only_udp = with_rule(lambda _firewall, _hook, packet: ("drop", is_certain) if packet["protocol"] == "udp" else ("", False))
+    result = taps.check_ingress_filter(a_to_b(**only_udp), all_missing=True)
+    assert loss_or_caveats(result) == SUSPECTED
+    assert result.caveats[0].values["reason"] == phrase("drop.rule", rule="drop")
 
 
-def test_on_a_busy_tap_the_missing_packets_are_ours_if_replies_are_missing_or_the_number_fits():
-    busy = [arrived(10), arrived(100, sources=[REMOTE])]
-    assert [delivery(*busy, b_sent=103, answered=answered) for answered in (True, False)] == ["", DROPS]
-    assert delivery(*busy, answered=False) == ""
-    assert [taps.check_delivery(forward(*busy, b_sent=count), False).observations[0].packets for count in (103, 50)] == [3, 0]
-    assert [delivery(returned(10), returned(100, sources=[REMOTE]), a_sent=count, way=back) for count in (97, 96)] == [DROPS, "maybe_tap"]
-
-
-def test_the_taps_filter_is_tried_only_on_packets_that_get_there():
-    assert [delivery(arrived(), **with_rule(True)), delivery(b_on="c1", **with_rule(True)), delivery(**with_rule(True))] == [
-        DROPS,
-        DROPS,
-        "",
-    ]
-    assert [delivery(arrived(), b_sent=999, b_dropped_out=10, answered=answered) for answered in (True, False)] == ["maybe_tap", DROPS]
-    assert phrase_keys(taps.check_delivery(forward(arrived(), b_sent=0, **with_rule(True)), True).loss.detail) == ["rule"]
-    assert phrase_keys(taps.check_delivery(forward(arrived(), b_sent=0, **with_rule(False)), True).caveats) == ["maybe_tap"]
-
-
-def test_the_taps_mtu_explains_missing_frames_that_exceed_it():
-    assert [delivery(*requests(10, size), b_mtu=1000, answered=False) for size in (1018, 1019)] == ["", "TAP_MTU_EXCEEDED"]
-    assert [delivery(*requests(10, 1400), b_mtu=1000, b_sent=count) for count in (10, 0)] == ["", "TAP_MTU_EXCEEDED"]
-    assert [delivery(*requests(10, 9000, protocol=protocol), answered=False) for protocol in (TCP, None)] == ["", ""]
-    assert delivery(*requests(10, 9000), b_mtu=None, answered=False) == ""
+@pytest.mark.parametrize(("rule", "evidence"), [(CERTAIN_RULE, "rule"), (POSSIBLE_RULE, "counted")], ids=["certain", "possible"])
+def test_only_a_certain_rule_is_better_evidence_than_the_drop_counter(rule, evidence):
+    result = taps.check_ingress_filter(a_to_b(a_tap_from_vm=9, a_tap_dropped_in=9, **rule), all_missing=True)
+    assert phrase_keys(result.loss.detail) == [evidence]
 
 
 def test_no_rule_and_no_drops_are_no_evidence():
-    assert taps.check_ingress_filter(forward(**with_rule(False) | {"link_rule": lambda *_: ("", False)}), True) == NOT_APPLICABLE
-    assert taps.check_ingress_filter(forward(a_facts=None), True) == taps.check_delivery(forward(*requests()), True) == NOT_APPLICABLE
-    only_udp = with_rule(False) | {"link_rule": lambda _firewall, _hook, one: ("drop" * (one["protocol"] == "udp"), False)}
-    assert taps.check_ingress_filter(forward(**only_udp), True).caveats[0].values["reason"] == phrase("drop.rule", rule="drop")
+    assert taps.check_ingress_filter(a_to_b(**NO_RULE), all_missing=True) == NOT_APPLICABLE
+    assert taps.check_ingress_filter(a_to_b(a_facts=None), all_missing=True) == NOT_APPLICABLE
+    assert taps.check_delivery(a_to_b(*request_flows()), answered=True) == NOT_APPLICABLE
+
+
+# ---- drop counters
+
+
+@pytest.mark.parametrize(("dropped", "expected"), [(3, NO_HINT), (4, SUSPECTED), (19, SUSPECTED), (20, INGRESS_DROPS)])
+def test_more_drops_on_the_senders_tap_are_stronger_evidence(dropped, expected):
+    """Drops are a hint from 5 % of the 80 packets that pass, and proof from a fifth of all 100."""
+    assert ingress_outcome(sent_flow(80), a_tap_from_vm=100, a_tap_dropped_in=dropped, all_missing=False) == expected
+
+
+@pytest.mark.parametrize(("clsact_drops", "expected"), [(1, NO_HINT), (2, INGRESS_DROPS)])
+def test_the_drops_of_both_qdiscs_add_up_to_the_minimum_of_three(clsact_drops, expected):
+    assert (
+        ingress_outcome(sent_flow(0), a_tap_from_vm=3, a_tap_dropped_in=1, a_tap_clsact_drops=clsact_drops, all_missing=False) == expected
+    )
+
+
+def test_drops_of_clsact_count_only_as_far_as_packets_are_missing_from_the_flows():
+    """That qdisc counts both directions, and here only two packets from the VM are missing."""
+    assert ingress_outcome(sent_flow(10), a_tap_from_vm=12, a_tap_clsact_drops=50, all_missing=False) == NO_HINT
+
+
+def test_a_tap_without_counters_shows_no_drops():
+    assert ingress_outcome(sent_flow(10), a_counters=[], all_missing=False) == NO_HINT
+    assert delivery_outcome(arrived_flow(), b_counters=[]) == NO_HINT
+
+
+@pytest.mark.parametrize(
+    ("traced", "dropped", "all_missing", "expected"),
+    [
+        (10, 10, True, EGRESS_DROPS),
+        (10, 9, True, SUSPECTED),
+        (10, 10, False, SUSPECTED),
+        (0, 10, True, SUSPECTED),
+        (2, 2, True, NO_HINT),  # fewer than three drops never count
+    ],
+)
+def test_drops_on_a_busy_receivers_tap_are_proof_if_they_can_explain_the_loss_of_all_traced_packets(traced, dropped, all_missing, expected):
+    measured = a_to_b(*request_flows(traced), b_tap_to_vm=1000, b_tap_dropped_out=dropped)
+    assert loss_or_caveats(taps.check_egress_filter(measured, all_missing)) == expected
+
+
+@pytest.mark.parametrize(("passed", "expected"), [(40, EGRESS_DROPS), (41, SUSPECTED)])
+def test_drops_on_the_receivers_tap_are_proof_from_a_fifth_of_its_packets(passed, expected):
+    measured = a_to_b(*request_flows(10), b_tap_to_vm=passed, b_tap_dropped_out=10)
+    assert loss_or_caveats(taps.check_egress_filter(measured, all_missing=False)) == expected
+
+
+# ---- flows compared with the counter of the receiver's tap
+
+
+@pytest.mark.parametrize(("in_flows", "missing", "counted"), [(10, 2, 0), (10, 3, 3), (50, 9, 0), (50, 10, 10)])
+def test_undelivered_packets_count_if_they_are_at_least_three_and_a_fifth(in_flows, missing, counted):
+    assert taps.count_undelivered(a_to_b(arrived_flow(in_flows), b_tap_to_vm=in_flows - missing)) == counted
+
+
+def test_undelivered_packets_do_not_count_on_an_uplink_or_without_traced_packets():
+    assert taps.count_undelivered(a_to_b(arrived_flow(10), b_tap_to_vm=1, b_external=True)) == 0
+    assert taps.count_undelivered(a_to_b(arrived_flow(sources=[FOREIGN_IP]), b_tap_to_vm=0)) == 0
+
+
+def test_undelivered_packets_are_described_with_their_total():
+    assert taps.describe_undelivered(a_to_b(arrived_flow(10), b_tap_to_vm=4)) == phrase("drop.counted", n=6, total=10)
+
+
+@pytest.mark.parametrize(
+    ("in_flows", "on_tap", "expected"), [(100, 80, EGRESS_DROPS), (100, 81, NO_HINT), (5, 2, EGRESS_DROPS), (5, 3, NO_HINT)]
+)
+def test_a_tap_drops_packets_if_its_counter_lacks_at_least_three_and_a_fifth(in_flows, on_tap, expected):
+    assert delivery_outcome(arrived_flow(in_flows), b_tap_to_vm=on_tap) == expected
+
+
+@pytest.mark.parametrize(("on_uplink", "expected"), [(50, EGRESS_DROPS), (51, NO_HINT)])
+def test_an_uplinks_counter_must_lack_half_because_it_may_be_updated_late(on_uplink, expected):
+    assert delivery_outcome(arrived_flow(100), b_tap_to_vm=on_uplink, b_external=True) == expected
+
+
+TEN_TRACED_OF_110 = [arrived_flow(10), arrived_flow(100, sources=[FOREIGN_IP])]
+
+
+def test_packets_missing_on_a_busy_tap_are_taken_for_the_requests_only_if_these_get_no_reply():
+    assert delivery_outcome(*TEN_TRACED_OF_110, b_tap_to_vm=103, answered=False) == EGRESS_DROPS
+    assert delivery_outcome(*TEN_TRACED_OF_110, b_tap_to_vm=103, answered=True) == NO_HINT
+    assert delivery_outcome(*TEN_TRACED_OF_110, b_tap_to_vm=110, answered=False) == NO_HINT
+
+
+@pytest.mark.parametrize(("on_tap", "passed"), [(103, 3), (50, 0)])
+def test_the_hop_of_a_busy_tap_assumes_that_the_missing_packets_are_the_traced_ones(on_tap, passed):
+    result = taps.check_delivery(a_to_b(*TEN_TRACED_OF_110, b_tap_to_vm=on_tap), answered=False)
+    assert result.observations[0].packets == passed
+
+
+@pytest.mark.parametrize(("missing", "expected"), [(13, EGRESS_DROPS), (14, SUSPECTED)])
+def test_packets_missing_on_a_busy_tap_are_taken_for_the_ten_replies_if_at_most_three_more_are_missing(missing, expected):
+    measured = b_to_a(arrived_reply_flow(10), arrived_reply_flow(100, sources=[FOREIGN_IP]), a_tap_to_vm=110 - missing)
+    assert loss_or_caveats(taps.check_delivery(measured, answered=True)) == expected
+
+
+def test_a_rule_on_the_receivers_tap_is_tried_only_if_packets_may_get_there():
+    assert delivery_outcome(arrived_flow(), **CERTAIN_RULE) == EGRESS_DROPS
+    assert delivery_outcome(b_runs_on="c1", **CERTAIN_RULE) == EGRESS_DROPS
+    assert delivery_outcome(**CERTAIN_RULE) == NO_HINT
+    assert delivery_outcome(arrived_flow(), b_runs_on="c1", b_datapath=None, **CERTAIN_RULE) == NO_HINT
+
+
+@pytest.mark.parametrize(("answered", "expected"), [(True, SUSPECTED), (False, EGRESS_DROPS)])
+def test_a_few_drops_on_a_busy_tap_are_proof_only_if_the_requests_get_no_reply(answered, expected):
+    assert delivery_outcome(arrived_flow(), b_tap_to_vm=999, b_tap_dropped_out=10, answered=answered) == expected
+
+
+def test_a_rule_is_added_to_a_counted_loss_as_its_reason_or_as_a_caveat():
+    with_certain_rule = taps.check_delivery(a_to_b(arrived_flow(), b_tap_to_vm=0, **CERTAIN_RULE), answered=True)
+    assert phrase_keys(with_certain_rule.loss.detail) == ["rule"]
+    with_possible_rule = taps.check_delivery(a_to_b(arrived_flow(), b_tap_to_vm=0, **POSSIBLE_RULE), answered=True)
+    assert phrase_keys(with_possible_rule.caveats) == SUSPECTED
+
+
+@pytest.mark.parametrize(("size", "expected"), [(1018, NO_HINT), (1019, "TAP_MTU_EXCEEDED")])
+def test_the_taps_mtu_explains_unanswered_frames_that_exceed_it_by_more_than_their_header(size, expected):
+    assert delivery_outcome(*request_flows(10, size=size), b_tap_mtu=1000, answered=False) == expected
+
+
+@pytest.mark.parametrize(("on_tap", "expected"), [(10, NO_HINT), (0, "TAP_MTU_EXCEEDED")])
+def test_the_taps_mtu_is_blamed_only_if_frames_are_missing(on_tap, expected):
+    assert delivery_outcome(*request_flows(10, size=1400), b_tap_mtu=1000, b_tap_to_vm=on_tap) == expected
+
+
+@pytest.mark.parametrize("protocol", [TCP, None])
+def test_the_taps_mtu_is_not_blamed_for_frames_that_may_be_offloaded_tcp(protocol):
+    assert delivery_outcome(*request_flows(10, size=9000, protocol=protocol), answered=False) == NO_HINT
+
+
+def test_an_unknown_mtu_is_not_blamed():
+    assert delivery_outcome(*request_flows(10, size=9000), b_tap_mtu=None, answered=False) == NO_HINT

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.texts import t
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import (
     FROM_VM,
@@ -13,162 +14,247 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
 
 from tests.support.clouds.topology_sketch import built
-from tests.support.traces.measurements import (
-    C2,
-    C3,
-    FLOATING,
-    LARGE_PINGS_FAIL,
-    OTHER_TAP,
-    TAP_A,
-    TUNNEL,
-    A,
-    forward,
-    phrase_keys,
-    returned,
-    route,
-    sent,
-    sketch,
-)
+from tests.support.traces.flows import arrived_reply_flow, sent_flow
+from tests.support.traces.layout import FLOATING_IP, IP_A, IP_C2, IP_C3, OTHER_TAP, TAP_A, TUNNEL_PORT
+from tests.support.traces.measurements import LARGE_PINGS_FAIL, a_to_b, route, sketch
+from tests.support.traces.results import phrase_keys
 
 
-def tap(*flows, **options):
-    return forward(*flows, **{f"a_{name}": value for name, value in options.items()}).sender
+def attachment(*flows, **options):
+    """Build the attachment of VM a. The options are the fields of measurements.End."""
+    return a_to_b(*flows, **{f"a_{name}": value for name, value in options.items()}).sender
 
 
-PEER = forward().receiver
+VM_ON_C2 = a_to_b().receiver
 
 
-def test_names_fall_back_to_what_is_known():
-    assert (tap().name, tap(asked="external").name) == ("a", t("hop.outside"))
-    assert [tap(host="nsdb").host_label, tap(on="", host="nsdb").host_label, tap(on="").host_label] == ["c1", "nsdb", t("hop.unknown_host")]
-    assert tap(floating=[FLOATING]).addresses == {A, FLOATING}
+def test_an_endpoint_is_named_as_it_was_asked_for():
+    assert attachment().name == "a"
+    assert attachment(asked_as="external").name == t("hop.outside")
 
 
-def test_only_a_known_state_counts_against_agent_or_port():
-    assert [tap(alive=alive).has_no_agent for alive in (True, None, False)] == [False, False, True]
-    assert [tap(active=active).is_unplugged for active in (True, None, False)] == [False, False, True]
-    assert [tap(host_id=None, admin_up=up).is_unplugged for up in (True, None, False)] == [True, True, False]
+def test_a_host_has_its_inventory_name_or_else_its_name_in_nsdb():
+    assert attachment(runs_on="c1", nsdb_name="nsdb").host_label == "c1"
+    assert attachment(runs_on="", nsdb_name="nsdb").host_label == "nsdb"
+    assert attachment(runs_on="").host_label == t("hop.unknown_host")
+
+
+def test_the_addresses_include_the_floating_ip():
+    assert attachment(floating=[FLOATING_IP]).addresses == {IP_A, FLOATING_IP}
+
+
+@pytest.mark.parametrize(("state", "is_faulty"), [(True, False), (None, False), (False, True)])
+def test_an_unknown_state_does_not_count_against_the_agent_or_the_port(state, is_faulty):
+    assert attachment(agent_alive=state).has_no_agent == is_faulty
+    assert attachment(port_active=state).is_unplugged == is_faulty
+
+
+@pytest.mark.parametrize(("admin_up", "is_unplugged"), [(True, True), (None, True), (False, False)])
+def test_an_unbound_port_is_unplugged_unless_it_was_disabled(admin_up, is_unplugged):
+    assert attachment(host_id=None, port_admin_up=admin_up).is_unplugged == is_unplugged
 
 
 def test_an_unknown_mtu_is_zero():
-    assert [one.mtu_of("tap-a") for one in (tap(), tap(mtu=None), tap(links=None), tap(facts=None))] == [1450, 0, 0, 0]
-    assert tap().mtu_of("eth9") == 0
+    assert attachment(tap_mtu=1450).mtu_of("tap-a") == 1450
+    assert attachment(tap_mtu=None).mtu_of("tap-a") == 0
+    assert attachment(links=None).mtu_of("tap-a") == 0
+    assert attachment(facts=None).mtu_of("tap-a") == 0
+    assert attachment().mtu_of("eth9") == 0
 
 
-def test_without_its_port_every_local_flow_may_be_from_the_tap():
-    flows = [sent().flow, sent(in_port=OTHER_TAP).flow, returned().flow]
-    assert list(map(tap().is_flow_from_tap, flows)) == [True, False, False]
-    assert list(map(tap(datapath=None).is_flow_from_tap, flows)) == [True, True, False]
-    assert (tap().flows_to_tap(flows), tap(datapath=None).flows_to_tap(flows)) == (flows[2:], [])
-    assert [port["name"] for port in tap().taps] == ["tap-a", "tap-other"]
+FROM_OWN_TAP, FROM_OTHER_TAP, FROM_TUNNEL = FLOWS_ON_C1 = [sent_flow().flow, sent_flow(in_port=OTHER_TAP).flow, arrived_reply_flow().flow]
 
 
-def test_the_window_includes_its_ends_and_needs_both():
-    assert [tap().is_in_window(time) for time in (99.9, 100, 105, 105.1)] == [False, True, True, False]
-    assert tap(window=[100.0]).sampling_window == []
-    assert tap(seconds=0.2).flow_interval_s == 1
+def test_flows_belong_to_a_tap_by_its_datapath_port():
+    assert list(filter(attachment().is_flow_from_tap, FLOWS_ON_C1)) == [FROM_OWN_TAP]
+    assert attachment().flows_to_tap(FLOWS_ON_C1) == [FROM_TUNNEL]
 
 
-def test_flows_of_the_tap_are_counted_by_the_larger_of_list_and_totals():
+def test_without_the_datapath_every_local_flow_may_be_from_the_tap_and_none_is_known_to_lead_to_it():
+    assert list(filter(attachment(datapath=None).is_flow_from_tap, FLOWS_ON_C1)) == [FROM_OWN_TAP, FROM_OTHER_TAP]
+    assert attachment(datapath=None).flows_to_tap(FLOWS_ON_C1) == []
+
+
+def test_the_tunnel_port_is_not_among_a_hosts_taps():
+    assert [port["name"] for port in attachment().taps] == ["tap-a", "tap-other"]
+
+
+@pytest.mark.parametrize(("time", "is_inside"), [(99.9, False), (100, True), (105, True), (105.1, False)])
+def test_the_sampling_window_includes_its_ends(time, is_inside):
+    assert attachment(window=[100.0, 105.0]).is_in_window(time) == is_inside
+
+
+def test_a_sampling_window_without_an_end_is_unknown():
+    assert attachment(window=[100.0]).sampling_window == []
+
+
+def test_the_interval_between_flow_samples_is_at_least_a_second():
+    assert attachment(interval_s=0.2).flow_interval_s == 1
+
+
+def test_a_taps_packets_in_flows_are_the_larger_of_its_traced_flows_and_its_total():
     totals = [{"number": TAP_A, "received": 30, "sent": 2}, {"number": OTHER_TAP, "received": 500, "sent": 500}]
-    busy = tap(sent(10), returned(4), ports=totals, received=35, sent=1)
-    assert (busy.tap_packets_in_flows(FROM_VM), busy.tap_packets_in_flows(TO_VM)) == (30, 4)
-    assert (busy.tap_count_minus_flows(FROM_VM), busy.tap_count_minus_flows(TO_VM)) == (5, -3)
-    assert tap(sent(), datapath=None).tap_packets_in_flows(FROM_VM) == 0
-    assert tap(sent(), counters=[]).tap_count_minus_flows(FROM_VM) == 0
+    vm = attachment(sent_flow(10), arrived_reply_flow(4), port_totals=totals, tap_from_vm=35, tap_to_vm=1)
+    assert vm.tap_packets_in_flows(FROM_VM) == 30
+    assert vm.tap_packets_in_flows(TO_VM) == 4
+    assert vm.tap_count_minus_flows(FROM_VM) == 35 - 30
+    assert vm.tap_count_minus_flows(TO_VM) == 1 - 4
 
 
-def test_flowless_packets_are_scaled_down_to_the_interval_of_the_flows():
-    windows = ([100, 110], [100, 102], [])
-    assert [tap(sent(10), received=40, window=window).estimate_flowless_packets() for window in windows] == [10, 30, 30]
+def test_counts_are_zero_without_the_datapath_or_the_counters():
+    assert attachment(sent_flow(), datapath=None).tap_packets_in_flows(FROM_VM) == 0
+    assert attachment(sent_flow(), counters=[]).tap_count_minus_flows(FROM_VM) == 0
+    assert attachment(counters=[]).received_on_other_taps() == 0
+
+
+@pytest.mark.parametrize(("window", "flowless"), [([100, 110], 40 / 2 - 10), ([100, 102], 40 - 10), ([], 40 - 10)])
+def test_the_taps_counter_is_scaled_down_to_the_interval_of_the_flows_but_never_up(window, flowless):
+    assert attachment(sent_flow(10), interval_s=5, tap_from_vm=40, window=window).estimate_flowless_packets() == flowless
+
+
+def test_the_flowless_packets_of_a_host_are_what_all_taps_counted_beyond_the_flows():
     totals = [{"number": TAP_A, "received": 15, "sent": 99}]
-    assert tap(received=40, others_received=20, window=[100, 110], ports=totals).estimate_flowless_on_host() == 15
-    assert tap(received=1, ports=totals).estimate_flowless_on_host() == 0
-    assert tap(received=40, others_received=20).received_on_other_taps() == 20
+    counted_twice_as_long = attachment(tap_from_vm=40, other_vms_sent=20, interval_s=5, window=[100, 110], port_totals=totals)
+    assert counted_twice_as_long.estimate_flowless_on_host() == (40 + 20) / 2 - 15
+    assert attachment(tap_from_vm=1, port_totals=totals).estimate_flowless_on_host() == 0
+
+
+def test_the_packets_of_other_vms_leave_out_the_vms_own():
+    assert attachment(tap_from_vm=40, other_vms_sent=20).received_on_other_taps() == 20
 
 
 def test_totals_by_tunnel_key_are_preferred_to_those_by_port():
-    flows = [sent(tunnel_keys=[5]).flow]
-    ports = [{"number": TUNNEL, "sent": 70, "received": 1}, {"number": TAP_A, "sent": 9, "received": 1}]
-    keys = [{"key": 5, "sent": 20}, {"key": 6, "sent": 50}]
-    assert tap(ports=ports, tunnel_keys=keys).packets_to_same_virtual_port(flows) == 20
-    assert tap(ports=ports).packets_to_same_virtual_port(flows) == 70
-    assert tap().packets_to_same_virtual_port(flows) is None
+    flows = [sent_flow(tunnel_keys=[5]).flow]
+    by_port = [{"number": TUNNEL_PORT, "sent": 70, "received": 1}, {"number": TAP_A, "sent": 9, "received": 1}]
+    by_key = [{"key": 5, "sent": 20}, {"key": 6, "sent": 50}]
+    assert attachment(port_totals=by_port, key_totals=by_key).packets_to_same_virtual_port(flows) == 20
+    assert attachment(port_totals=by_port).packets_to_same_virtual_port(flows) == 70
+    assert attachment().packets_to_same_virtual_port(flows) is None
 
 
-def test_the_underlay_drops_large_pings_if_small_ones_pass_and_no_large_one_does():
-    def drops(small, large):
-        probes = {kind: [{"peer": peer, "received": n} for peer, n in rows] for kind, rows in (("ping", small), ("ping_full_size", large))}
-        return tap(probes=probes).underlay_drops_large_pings_to(PEER)
+def ping_result(peer, received):
+    return {"peer": peer, "received": received}
 
-    assert drops([(C2, 1), (C2, 0)], [(C2, 0), (C3, 1)])
-    assert not drops([(C2, 0), (C3, 1)], [(C2, 0)])
-    assert not drops([(C2, 1)], [(C3, 0)])
-    assert not drops([(C2, 1)], [(C2, 0), (C2, 1)])
-    assert tap(probes=LARGE_PINGS_FAIL).sent_full_size_pings
-    assert not tap(probes=LARGE_PINGS_FAIL | {"ping_full_size": None}).sent_full_size_pings
+
+@pytest.mark.parametrize(
+    ("small", "large", "expected"),
+    [
+        pytest.param(
+            [ping_result(IP_C2, 1), ping_result(IP_C2, 0)],
+            [ping_result(IP_C2, 0), ping_result(IP_C3, 1)],
+            True,
+            id="only small ones reach c2",
+        ),
+        pytest.param([ping_result(IP_C2, 0), ping_result(IP_C3, 1)], [ping_result(IP_C2, 0)], False, id="small ones fail too"),
+        pytest.param([ping_result(IP_C2, 1)], [ping_result(IP_C3, 0)], False, id="no large ones were sent to c2"),
+        pytest.param([ping_result(IP_C2, 1)], [ping_result(IP_C2, 0), ping_result(IP_C2, 1)], False, id="a large one passes"),
+    ],
+)
+def test_the_underlay_drops_large_pings_if_small_ones_pass_and_no_large_one_does(small, large, expected):
+    vm = attachment(underlay_pings={"ping": small, "ping_full_size": large})
+    assert vm.underlay_drops_large_pings_to(VM_ON_C2) == expected
+
+
+def test_it_is_known_whether_a_host_sent_full_size_pings():
+    assert attachment(underlay_pings=LARGE_PINGS_FAIL).sent_full_size_pings
+    assert not attachment(underlay_pings=LARGE_PINGS_FAIL | {"ping_full_size": None}).sent_full_size_pings
 
 
 def test_the_route_is_the_longest_prefix_with_the_lowest_metric():
-    default, wide, best, costly, other = route("default"), route("172.16.0.0/16"), route(metric=5), route(metric=9), route("10.0.0.0/30")
-    assert tap(routes=[default, wide, costly, best, other]).route_to(PEER) == best
-    assert tap(routes=[other, default], routing_rules=[{"usual": True}]).route_to(PEER) == default
+    default, wide, unrelated = route("default"), route("172.16.0.0/16"), route("10.0.0.0/30")
+    best, costly = route("172.16.0.0/24", metric=5), route("172.16.0.0/24", metric=9)
+    assert attachment(routes=[default, wide, costly, best, unrelated]).route_to(VM_ON_C2) == best
+    assert attachment(routes=[unrelated, default], routing_rules=[{"usual": True}]).route_to(VM_ON_C2) == default
 
 
-def test_no_route_is_named_where_the_choice_is_open():
-    assert tap().route_to(PEER) is None
-    assert tap(routes=[route("default"), route(type="blackhole")]).route_to(PEER) is None
-    assert tap(routes=[route()], routing_rules=[{"usual": True}, {"usual": False}]).route_to(PEER) is None
-    assert tap(routes=[route()]).route_to(tap(tunnel=[C2, C3])) is None
+def test_unknown_routing_rules_are_taken_for_the_usual_ones():
+    assert attachment(routes=[route()], routing_rules=None).route_to(VM_ON_C2) == route()
 
 
-def test_a_permanent_arp_entry_counts_for_the_peer_and_for_a_router_towards_it():
-    routes = [route(gateway="192.0.2.1"), route("10.0.0.0/8", gateway="192.0.2.2")]
-
-    def entry(address, state="PERMANENT"):
-        return tap(routes=routes, neighbours=[{"address": address, "state": state}]).permanent_arp_entry_for(PEER)
-
-    assert [entry(C2), entry("192.0.2.1"), entry("192.0.2.2"), entry(C2, "REACHABLE")] == [C2, "192.0.2.1", "", ""]
+def test_no_route_is_named_if_there_is_no_usable_one():
+    assert attachment().route_to(VM_ON_C2) is None
+    assert attachment(routes=[route("default"), route(type="blackhole")]).route_to(VM_ON_C2) is None
 
 
-def test_reverse_path_drops_count_only_if_they_grew():
-    deltas = (None, {"reverse_path_drops": 0}, {"reverse_path_drops": 1})
-    assert [tap(stack={"delta": delta}).drops_by_reverse_path for delta in deltas] == [False, False, True]
+def test_no_route_is_named_with_policy_routing_or_several_tunnel_addresses():
+    assert attachment(routes=[route()], routing_rules=[{"usual": True}, {"usual": False}]).route_to(VM_ON_C2) is None
+    assert attachment(routes=[route()]).route_to(attachment(tunnel_addresses=[IP_C2, IP_C3])) is None
 
 
-def test_missing_facts_are_explained():
-    silent = (tap(facts=None), tap(facts=None, on="", outside=True), tap(facts=None, on=""), tap(about={"links": {"reason": ""}}))
-    assert phrase_keys([one.why_unknown("links") for one in silent]) == ["silent", "silent", "inventory", "other"]
+@pytest.mark.parametrize(
+    ("address", "state", "expected"),
+    [(IP_C2, "PERMANENT", IP_C2), ("192.0.2.1", "PERMANENT", "192.0.2.1"), ("192.0.2.2", "PERMANENT", ""), (IP_C2, "REACHABLE", "")],
+)
+def test_a_permanent_arp_entry_counts_for_the_peer_and_for_a_router_towards_it(address, state, expected):
+    to_c2, elsewhere = route(gateway="192.0.2.1"), route("10.0.0.0/8", gateway="192.0.2.2")
+    vm = attachment(routes=[to_c2, elsewhere], neighbours=[{"address": address, "state": state}])
+    assert vm.permanent_arp_entry_for(VM_ON_C2) == expected
+
+
+@pytest.mark.parametrize(("delta", "expected"), [(None, False), ({"reverse_path_drops": 0}, False), ({"reverse_path_drops": 1}, True)])
+def test_reverse_path_drops_count_only_if_they_grew(delta, expected):
+    assert attachment(stack={"delta": delta}).drops_by_reverse_path == expected
+
+
+@pytest.mark.parametrize(
+    ("options", "explanation"),
+    [
+        pytest.param({"facts": None}, "silent", id="the host did not respond"),
+        pytest.param({"facts": None, "runs_on": "", "external": True}, "silent", id="a gateway did not respond"),
+        pytest.param({"facts": None, "runs_on": ""}, "inventory", id="the host is not in the inventory"),
+        pytest.param({"about": {"links": {"reason": ""}}}, "other", id="no reason is known"),
+    ],
+)
+def test_missing_facts_are_explained(options, explanation):
+    assert phrase_keys(attachment(**options).why_unknown("links")) == [explanation]
+
+
+def test_missing_flows_are_explained_by_the_error_of_their_collection():
     about = {"datapath": {"reason": "no module"}, "path_flows": {"reason": "too slow", "state": "failed"}}
-    assert tap(datapath=None, about=about).why_no_flows() == "c1: no module"
-    assert tap(unread="too many").why_no_flows() == "c1: too many"
-    assert tap(path_flows=None, about=about).why_no_flows() == "c1: too slow"
-    assert tap(flows=None).why_no_flows() == phrase("unseen.flows", n=7, host="c1")
-    assert phrase_keys(tap(path_flows=None, about={"path_flows": {"state": "not_applicable"}}).why_no_flows()) == ["flows"]
+    assert attachment(datapath=None, about=about).why_no_flows() == "c1: no module"
+    assert attachment(path_flows=None, about=about).why_no_flows() == "c1: too slow"
+    assert attachment(flows_error="too many").why_no_flows() == "c1: too many"
+    assert phrase_keys(attachment(facts=None).why_no_flows()) == ["silent"]
 
 
-def test_the_outside_is_attached_at_each_uplink_of_a_known_host():
+def test_flows_that_were_skipped_are_explained_by_their_number():
+    assert attachment(flows=None).why_no_flows() == phrase("unseen.flows", n=7, host="c1")  # the datapath has seven
+    assert phrase_keys(attachment(path_flows=None, about={"path_flows": {"state": "not_applicable"}}).why_no_flows()) == ["flows"]
+
+
+GATEWAY_FACTS = {"gw": {"agent": {"host_id": "id-c3"}}, "db": {"agent": None}}
+
+
+@pytest.fixture
+def two_uplinks():
+    """Return a topology with one uplink on c3, whose agent is dead, and one on a host that no longer exists."""
     topology = sketch()
     topology["hosts"] = [{"id": f"id-{name}", "name": f"{name}.example.org", "alive": False} for name in ("c2", "c3")]
     topology["ports"].append(topology["ports"][0] | {"id": "other", "host_id": "gone"})
     topology["members"] += [{"zone": "z", "host_id": "id-c3", "address": None}]
-    facts = {"gw": {"agent": {"host_id": "id-c3"}}, "db": {"agent": None}}
-    [uplink] = find_attachments(built(topology), facts, tap(outside=True).endpoint, None)
-    assert (uplink.host, uplink.facts, uplink.interface, uplink.tunnel_addresses) == ("gw", facts["gw"], "eth1", {C3})
-    assert [uplink.endpoint[name] for name in ("port", "host", "alive", "admin_up")] == ["uplink", "c3.example.org", False, True]
-    [unbound] = find_attachments(built(topology), facts, tap(host_id=None).endpoint, None)
+    return built(topology)
+
+
+def test_the_outside_is_attached_at_each_uplink_of_a_known_host(two_uplinks):
+    [uplink] = find_attachments(two_uplinks, GATEWAY_FACTS, attachment(external=True).endpoint, host=None)
+    assert (uplink.host, uplink.facts) == ("gw", GATEWAY_FACTS["gw"])
+    assert (uplink.interface, uplink.tunnel_addresses) == ("eth1", {IP_C3})
+    assert uplink.endpoint.items() >= {"port": "uplink", "host": "c3.example.org", "alive": False, "admin_up": True}.items()
+
+
+def test_an_unbound_port_has_no_host_and_no_tunnel_address(two_uplinks):
+    [unbound] = find_attachments(two_uplinks, GATEWAY_FACTS, attachment(host_id=None).endpoint, host=None)
     assert (unbound.host, unbound.tunnel_addresses) == ("", set())
 
 
-def test_a_host_without_facts_raises_nothing():
-    for one in (tap(facts=None), tap(routes=None, neighbours=None, datapath=None, path_flows=None)):
-        assert (one.datapath_port, one.flows, one.route_to(PEER), one.permanent_arp_entry_for(PEER), one.bgp_routers) == (
-            None,
-            None,
-            None,
-            "",
-            [],
-        )
-        assert (one.drops_by_reverse_path, one.sent_full_size_pings, one.estimate_flowless_packets()) == (False, False, 0)
-    assert phrase_keys(tap(facts=None).why_no_flows()) == ["silent"]
-    assert (tap(counters=[]).received_on_other_taps(), tap(routes=[route()], routing_rules=None).route_to(PEER)) == (0, route())
+@pytest.mark.parametrize("missing", [["facts"], ["routes", "neighbours", "datapath", "path_flows"]], ids=["all", "some"])
+def test_missing_facts_give_empty_values_and_no_exception(missing):
+    vm = attachment(**dict.fromkeys(missing))
+    assert vm.datapath_port is None
+    assert vm.flows is None
+    assert vm.route_to(VM_ON_C2) is None
+    assert vm.permanent_arp_entry_for(VM_ON_C2) == ""
+    assert vm.bgp_routers == []
+    assert vm.drops_by_reverse_path is False
+    assert vm.sent_full_size_pings is False
+    assert vm.estimate_flowless_packets() == 0
