@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Compare the facts, diagnoses and traces of this tree with those of another commit: `make same BASE=COMMIT`.
+"""Compare the facts of real records, and traces, with those of another commit: `make same BASE=COMMIT`.
 
-Both analyse the same records, which this tree makes (inputs.py). Each is observed by its own snapshot.py, so the code in between may be
-restructured freely. Exits with 1 if anything but wording differs. Changes of wording are listed, for a person to read.
-A diagnosis of an older format is upgraded first, as that of an old record would be.
+Diagnoses are left to the pinned verdicts in tests/scenarios/verdicts. Both trees analyse the same records, which this tree writes
+(inputs.py). Each is observed by its own snapshot.py, so the code in between may be restructured freely.
+Exits with 1 if anything but wording differs. Changes of wording are listed, for a person to read.
 """
 
 from __future__ import annotations
@@ -25,15 +25,11 @@ from typing import Any, NamedTuple
 
 ROOT = Path(__file__).resolve().parents[2]
 CACHE = Path(os.environ.get("MIDONET_SAME_CACHE") or ROOT / ".cache/same")
-KINDS = ("records", "faults", "cases", "checks", "traces")
+KINDS = ("records", "traces")
 _MATCH_NOTHING = "(?!)"
 _MAX_SHOWN = 5  # differences of one case
 _PROSE = re.compile(r"[a-z] [a-z]")
 _PLAIN_WORD = re.compile(r"[A-Za-z,;:.'()-]*")
-
-sys.path.insert(0, str(ROOT / ".build"))
-
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.upgrade import upgrade_diagnosis  # noqa: E402
 
 
 class Difference(NamedTuple):
@@ -102,13 +98,6 @@ def load_snapshots(directory: Path, subjects: Sequence[str]) -> Iterator[dict[st
         yield json.loads(gzip.decompress((directory / f"{Path(subject).name}.json.gz").read_bytes()))
 
 
-def with_current_format(results: Any) -> Any:
-    """Return the results of one case with their diagnosis, if they have one, upgraded to this tree's format."""
-    if isinstance(results, dict) and "diagnosis" in results:
-        return {**results, "diagnosis": upgrade_diagnosis(results["diagnosis"])}
-    return results
-
-
 def report(before: Path, after: Path, subjects: Sequence[str], ignored: str = _MATCH_NOTHING) -> int:
     """Print the differences between two directories of snapshots, and return the number of cases that differ in more than wording."""
     reworded: Counter[tuple[str, str]] = Counter()
@@ -116,8 +105,7 @@ def report(before: Path, after: Path, subjects: Sequence[str], ignored: str = _M
     for old, new in zip(load_snapshots(before, subjects), load_snapshots(after, subjects), strict=True):
         unmatched += len(old.keys() ^ new.keys())
         for name in sorted(old.keys() & new.keys()):
-            expected = with_current_format(old[name])
-            found = [difference for difference in differences(expected, new[name]) if not re.search(ignored, difference.where)]
+            found = [difference for difference in differences(old[name], new[name]) if not re.search(ignored, difference.where)]
             edits = [(difference, rewordings(difference)) for difference in found]
             for _difference, phrases in edits:
                 reworded.update(phrases or ())
@@ -136,19 +124,18 @@ def main() -> int:
     """Snapshot both trees, and return 1 if they differ in more than wording."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("base", help="the commit to compare with")
-    parser.add_argument("--only", nargs="+", choices=KINDS, default=KINDS, help="the kinds of cases to compare")
-    parser.add_argument("--match", default="", metavar="REGEX", help="only the records with such a name")
+    parser.add_argument("--only", nargs="+", choices=KINDS, default=KINDS, help="the real records, or the traces of the tests")
+    parser.add_argument("--match", default="", metavar="REGEX", help='only the records with such a name; "traces" selects the tests')
     parser.add_argument(
         "--ignore", default=_MATCH_NOTHING, metavar="REGEX", help=r"places that may differ; '^\.(hosts|fleet)' for all facts"
     )
     arguments = parser.parse_args()
 
     base = checkout(arguments.base)
-    subjects = ["traces"] if "traces" in arguments.only else []
-    if record_kinds := [kind for kind in arguments.only if kind != "traces"]:
-        command = [sys.executable, str(Path(__file__).with_name("inputs.py")), str(CACHE / "inputs"), *record_kinds]
+    subjects = ["traces"] if "traces" in arguments.only and re.search(arguments.match, "traces") else []
+    if "records" in arguments.only:
+        command = [sys.executable, str(Path(__file__).with_name("inputs.py")), str(CACHE / "inputs"), arguments.match]
         subjects += subprocess.check_output(command, text=True).splitlines()
-    subjects = [subject for subject in subjects if re.search(arguments.match, Path(subject).name)]
     ours = Path(tempfile.mkdtemp(dir=CACHE))
     try:
         processes = [start_snapshots(base, base / "snapshots", subjects), start_snapshots(ROOT, ours, subjects)]

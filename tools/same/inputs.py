@@ -1,20 +1,16 @@
 #!/usr/bin/env python3
-"""Write the records that `make same` analyses, and print their paths.
+"""Write the real records that `make same` analyses, and print their paths.
 
-usage: inputs.py DIRECTORY KIND…
+usage: inputs.py DIRECTORY REGEX
 
-records  every record that is kept in the repository, and one for each real tree of NSDB
-faults   the smallest generated fleet with each fault, and healthy ones, of both generations
-cases    the edited records of tests/cases
-checks   the small fleets in which each check fails, warns or cannot decide
-
+There is one for each record that is kept in the repository, and one for each recorded tree of NSDB. REGEX selects them by name.
 The name of a record ends with a digest of what it was made from, so that it and its snapshots can be used again.
 """
 
 from __future__ import annotations
 
 import hashlib
-import json
+import re
 import shutil
 import sys
 import tarfile
@@ -22,27 +18,12 @@ import tempfile
 from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / name) for name in (".build", "testbed", "tests/accuracy", "tests/cases", "tests/recorded", "tools")]
-sys.path += [str(ROOT / "tests/unit" / name) for name in ("controller/causes", "controller/checks", "host/parsers")]
+sys.path[:0] = [str(ROOT / name) for name in (".", ".build", "testbed", "tools")]
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from simulator import generate, healthy, healthy_variants, write
-from simulator.model import Generation
-
-from tests.cases import test_cases
-from tests.support.checks import check_cases
-from tests.support.clouds import (
-    cloud_cases,
-    real_neutron,
-    recorded_cloud,
-    recorded_nsdb,
-)
-from tests.support.fleets.generated import GENERATIONS, faults_of, smallest
-
-_HEALTHY_HOSTS = 14
+from tests.support.clouds import real_neutron, recorded_cloud, recorded_nsdb  # noqa: E402
 
 
 class Input(NamedTuple):
@@ -63,22 +44,19 @@ def digest_of(*sources: Path) -> str:
     return digest.hexdigest()[:8]
 
 
-def generator_digest() -> str:
-    """Hash the sources that generated fleets depend on."""
-    testbed = [ROOT / "testbed" / name for name in ("simulator", "faults", "formats")]
-    return digest_of(*testbed, recorded_nsdb.READER.parent, *sorted(ROOT.glob("roles/*/commands.yml")))
-
-
-def committed_records() -> Iterator[Input]:
-    """Yield the records in the repository, and one for each recorded NSDB tree."""
+def real_records(pattern: str = "") -> Iterator[Input]:
+    """Yield the records in the repository and one for each recorded NSDB tree, if their names match a regular expression."""
     for manifest in sorted(ROOT.glob("tests/inventories/*/manifest.json")):
-        yield Input(manifest.parent.name, digest_of(manifest.parent), partial(shutil.copytree, manifest.parent))
-    for archive in sorted(ROOT.glob("tests/recorded/**/*.tar.xz")):
-        if _holds_record(archive):
-            yield Input(archive.name.removesuffix(".tar.xz"), digest_of(archive), partial(_unpack, archive))
+        if re.search(pattern, manifest.parent.name):
+            yield Input(manifest.parent.name, digest_of(manifest.parent), partial(shutil.copytree, manifest.parent))
+    for archive in [*sorted(ROOT.glob("tests/recorded/**/*.tar.xz")), ROOT / "tests/cases/healthy-fleet.tar.xz"]:
+        name = archive.name.removesuffix(".tar.xz")
+        if re.search(pattern, name) and _holds_record(archive):
+            yield Input(name, digest_of(archive), partial(_unpack, archive))
     for file in sorted(ROOT.glob("tests/recorded/nsdb-and-api/*.json.xz")):
-        name = file.name.removesuffix(".json.xz")
-        yield Input(f"nsdb-{name}", digest_of(file, recorded_nsdb.READER.parent), partial(_write_real_tree, name))
+        tree = file.name.removesuffix(".json.xz")
+        if re.search(pattern, f"nsdb-{tree}"):
+            yield Input(f"nsdb-{tree}", digest_of(file, recorded_nsdb.READER.parent), partial(_write_real_tree, tree))
 
 
 def _write_real_tree(name: str, target: Path) -> None:
@@ -104,83 +82,16 @@ def _unpack(archive: Path, target: Path) -> None:
         shutil.copytree(manifest.parent, target)
 
 
-def generated_fleets() -> Iterator[Input]:
-    """Yield a fleet for each fault and each healthy variant, in both MidoNet generations."""
-    digest = generator_digest()
-    for generation in GENERATIONS:
-        for fault in faults_of(generation):
-            yield Input(f"{fault}-{generation}", digest, partial(_write_faulty, fault, generation))
-        for variant in ("", *healthy_variants.names(generation)):
-            yield Input(f"{variant or 'healthy'}-{generation}", digest, partial(_write_healthy, variant, generation))
-
-
-def _write_faulty(fault: str, generation: Generation, target: Path) -> None:
-    fleet_state, _expected = generate.fleet(smallest((fault,), generation), generation, 1, (fault,))
-    write.write(fleet_state, target)
-
-
-def _write_healthy(variant: str, generation: Generation, target: Path) -> None:
-    fleet_state, _expected = generate.fleet(_HEALTHY_HOSTS, generation, 1, (), variant=variant)
-    write.write(fleet_state, target)
-
-
-def edited_records() -> Iterator[Input]:
-    """Yield the records of the cases in tests/cases."""
-    bases = generator_digest() + digest_of(test_cases.HERE / "healthy-fleet.tar.xz", recorded_cloud.RECORDED)
-    with tempfile.TemporaryDirectory() as scratch:
-        fleets = test_cases.Fleets(Path(scratch))
-        for name in test_cases.NAMES:
-            directory = test_cases.HERE / name
-            case = json.loads((directory / "case.json").read_text("utf-8"))
-            has_record = case["base"] not in ("parser", "shell") and "trace" not in case
-            if not has_record:
-                continue
-            if case["base"] == "cloud":
-                writer = partial(cloud_cases.write_record, case)
-            else:
-                writer = partial(test_cases.write_record, directory, case, fleets=fleets)
-            yield Input(name.replace("/", "-"), bases + digest_of(directory), writer)
-
-
-def check_case_fleets() -> Iterator[Input]:
-    """Yield a small fleet for each test case of a check."""
-    digest = generator_digest()
-    for case in check_cases.CASES:
-        if case.get("host_state", "complete"):  # a record cannot hold a host without a state
-            yield Input(f"{case['check']}-{case['expect']}-{_digest_of_case(case)}", digest, partial(_write_case_of_check, case))
-
-
-def _digest_of_case(case: dict[str, Any]) -> str:
-    return hashlib.sha256(repr(case).encode()).hexdigest()[:6]
-
-
-def _write_case_of_check(case: dict[str, Any], target: Path) -> None:
-    by_host = {name: (healthy.evidence(name), healthy.host(name)) for name in healthy.NAMES} | check_cases.changed_outputs(case)
-    hosts = {name: {"groups": host["groups"], "address": host["address"]} for name, (_evidence, host) in by_host.items()}
-    record = Record.create(target, {"kind": "troubleshoot", "started": "2026-11-22T03:14:07+00:00", "hosts": hosts})
-    for name, (evidence, host) in by_host.items():
-        for number in sorted({output.round for output in evidence.values()} | {1}):
-            outputs = [output for output in evidence.values() if output.round == number]
-            record.write_host_output(name, host["groups"], number, host["state"], host["reason"], outputs, host["clock"])
-
-
-def main(directory: str, *kinds: str) -> None:
-    """Write the records of these kinds that are not cached yet, and print the paths of all."""
-    sources = {
-        "records": committed_records,
-        "faults": generated_fleets,
-        "cases": edited_records,
-        "checks": check_case_fleets,
-    }
+def main(directory: str, pattern: str) -> None:
+    """Write the matching records that are not cached yet, and print the paths of all that match."""
     Path(directory).mkdir(parents=True, exist_ok=True)
-    for kind in kinds:
-        for record in sources[kind]():
-            target = Path(directory) / f"{record.name}@{record.digest}"
-            if not target.exists():
-                with tempfile.TemporaryDirectory(dir=directory) as unfinished:
-                    record.write(Path(unfinished) / "record")
-                    (Path(unfinished) / "record").rename(target)
-            print(target)
+    for record in real_records(pattern):
+        target = Path(directory) / f"{record.name}@{record.digest}"
+        if not target.exists():
+            with tempfile.TemporaryDirectory(dir=directory) as unfinished:
+                record.write(Path(unfinished) / "record")
+                (Path(unfinished) / "record").rename(target)
+        print(target)
 
 
 if __name__ == "__main__":

@@ -3,7 +3,7 @@
 
 usage: snapshot.py DIRECTORY SUBJECT…
 
-A subject is the path of a record, or "traces" for the cases of the unit tests. Each gets DIRECTORY/NAME.json.gz, with its results by the
+A subject is the path of a record, or "traces" for those that the tests make. Each gets DIRECTORY/NAME.json.gz, with its results by the
 name of the case. Keep that format and the order of the random choices when you change this file: other commits are compared with it.
 """
 
@@ -44,7 +44,7 @@ import real_records
 from run_states import state_of
 
 _REAL_RECORDS = real_records.real_records()
-_TRACE_TESTS = "tests/unit/controller/trace"
+_TRACE_TESTS = ("tests/unit/controller/trace", "tests/analysis/trace")
 _VARIANTS_OF_TEST, _VARIANTS_OF_RECORD = 30, 200
 _TRACED_VMS = 2  # of a real record that is no trace itself
 _MEASURED = ("path_flows", "links", "datapath", "probes")  # the facts that variants change
@@ -150,11 +150,11 @@ def _varied_tools(tools: Mapping[str, Any], rng: random.Random) -> dict[str, Any
 
 
 def snapshot_trace_tests() -> dict[str, Any]:
-    """Run the unit tests of trace, and return the recorded results by case name."""
+    """Run the tests of trace, and return the recorded results by case name."""
     recorder = TraceRecorder(_VARIANTS_OF_TEST)
     with recorder.installed():
-        if pytest.main([_TRACE_TESTS, "-p", "no:cacheprovider", "--no-header", "--tb=line", "-qq"], plugins=[recorder]):
-            raise SystemExit(f"{_TRACE_TESTS} do not pass")
+        if pytest.main([*_TRACE_TESTS, "-p", "no:cacheprovider", "--no-header", "--tb=line", "-qq"], plugins=[recorder]):
+            raise SystemExit("the tests of trace do not pass")
     return recorder.results
 
 
@@ -194,14 +194,14 @@ def _with_snapshot_keys(value: Any) -> Any:
 
 
 def snapshot_record(source: Path) -> dict[str, Any]:
-    """Analyse a copy of a record, and return its facts, diagnosis and traces by case name."""
+    """Analyse a copy of a record, and return its facts and traces by case name."""
     name = source.name.partition("@")[0]
     with tempfile.TemporaryDirectory() as directory:
         path = Path(shutil.copytree(source, Path(directory) / "record"))
         analysis = Analysis.open(path)
         facts = {host: facts_of(analysis.record, host) for host in analysis.record.hosts()}  # as parsed, without any corrections
         fleet_facts = fleet.build(facts.values(), analysis.topology)
-        results = {name: {"hosts": facts, "fleet": fleet_facts, "diagnosis": analysis.save_diagnosis()}}
+        results = {name: {"hosts": facts, "fleet": fleet_facts}}
         if name in _REAL_RECORDS or name.startswith("nsdb-"):
             results |= _snapshot_traces(path, name)
         return json.loads(json.dumps(results, default=to_json).replace(directory, ""))  # type: ignore[no-any-return]
@@ -228,7 +228,7 @@ def main(directory: str, *subjects: str) -> None:
         if not target.exists():
             results = snapshot_trace_tests() if subject == "traces" else snapshot_record(Path(subject))
             target.write_bytes(gzip.compress(json.dumps(results).encode(), compresslevel=1))
-            gc.collect()  # the analysis pauses the collector, and a thousand topologies would exhaust the memory
+            gc.collect()  # the analysis pauses the collector, and hundreds of topologies would exhaust the memory
 
 
 if __name__ == "__main__":
