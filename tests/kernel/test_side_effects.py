@@ -7,68 +7,30 @@ from __future__ import annotations
 
 import json
 import re
-import secrets
 import subprocess
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import replace
 from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Command, Output
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.script import compile_script, invocation
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.stream import decode
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 
-from tests.kernel.guest import HOST, KERNEL, ROOT, TOOLS, Guest, boot
+from tests.support import ROOT
+from tests.support.kernel.collecting import READS, SILENT_PEER, collect
+from tests.support.kernel.guest import HOST, NEEDS_GUEST, Guest, boot
 
-pytestmark = [
-    pytest.mark.skipif(not KERNEL.exists(), reason="needs Debian's package user-mode-linux"),
-    pytest.mark.skipif(not TOOLS.exists(), reason="needs the tools that `make kernel` unpacks"),
-]
+pytestmark = NEEDS_GUEST
 
-READS = [command for command in load_commands(sorted(ROOT.glob("roles/*/commands.yml"))) if command.effect == "reads"]
 # reachability_info fails without an API, and runs only commands that topology_info runs too.
 MODULES = ["midonet_facts", *sorted({path.stem for path in ROOT.glob("plugins/modules/*_info.py")} - {"reachability_info"})]
 MODULE_ARGUMENTS = {"midonet_facts": {"gather_subset": ["datapath", "upcalls", "sockets"]}, "ping_info": {"peers": ["192.0.2.12"]}}
 CONTROLLER_ONLY_PLAYBOOKS = {"analyse", "compare", "list_checks", "merge"}
 NO_MODULE = "the openvswitch kernel module is not loaded"
 
-# Nothing answers at this address, so the commands go on to arping and tracepath.
-SILENT_PEER = "192.0.2.99"
-PARAMETERS = {
-    "bgp_prefix": ["0.0.0.0", "0"],
-    "cassandra_servers": "192.0.2.10:9042",
-    "path_dump": "yes",
-    "sample_size": 200,
-    "path_from": "10.0.0.11",
-    "path_peers": "192.0.2.12",
-    "path_to": "10.0.0.12",
-    "probe_peers": SILENT_PEER,
-    "probe_port": 6677,
-    "probe_port_kind": "tunnel",
-    "probe_size": 1500,
-    "probe_token": 1,
-    "test_lifetime": 1,
-    "nova_server": "192.0.2.10:8775",
-    "server_addresses": "192.0.2.10",
-    "server_payload": 1472,
-    "remote_probes": ["zookeeper@127.0.0.1:2181"],
-    "tunnel_address": "192.0.2.11",
-    "tunnel_payload": 1472,
-    "tunnel_peers": SILENT_PEER,
-    "watch_address": "192.0.2.11",
-    "watch_groups": ["api", "cassandra", "gateway", "zookeeper"],
-    "watch_links": "lo",
-    "watch_peers": SILENT_PEER,
-    "watch_seconds": 10,  # a busy guest needs seconds to begin all series
-    "watch_servers": "192.0.2.10",
-    "watch_zookeeper_ports": 2181,
-    "zookeeper_peers": "192.0.2.10:3888",
-    "zookeeper_servers": "192.0.2.10:2181",
-}
+TUNNEL_PORT = 6677  # inside/bare-host listens on it
+AGENTS_FEATURES, PER_CPU_UPCALLS = 1, 8  # bits of the datapath's user_features
 
 
 @pytest.fixture
@@ -91,23 +53,17 @@ def start_agent(guest: Guest) -> None:
     """Create the datapath. This loads only openvswitch and its dependencies."""
     guest.run("/run/inside/start-agent")
     state = guest.state()
-    assert (state.user_features, state.owner_gets_packets) == (1, True)
-
-
-def collect(guest: Guest, commands: list[Command]) -> dict[str, Output]:
-    """Run the collector in the guest, with timeouts so long that a busy machine cuts nothing short."""
-    patient = [replace(command, timeout_s=120) for command in commands]
-    nonce = secrets.token_hex(16)
-    result = guest.run(invocation(nonce), stdin=compile_script(patient, nonce, 500, PARAMETERS))
-    return {output.command_id: output for output in decode(result, nonce, patient).outputs}
+    assert (state.user_features, state.owner_gets_packets) == (AGENTS_FEATURES, True)
 
 
 def facts_of(outputs: dict[str, Output]) -> facts.HostFacts:
+    """Build the guest's facts from outputs of round 1."""
     first_round = {(command_id, 1): output for command_id, output in outputs.items()}
     return facts.build(first_round, {"name": HOST, "groups": ["compute"], "state": "complete"})
 
 
 def run_tasks(guest: Guest, tasks: list[dict[str, object]], work: Path) -> subprocess.CompletedProcess[str]:
+    """Run a play with these tasks on the guest."""
     (work / "tasks.json").write_text(json.dumps([{"hosts": HOST, "gather_facts": False, "tasks": tasks}]))
     return guest.play("tasks.json", work)
 
@@ -123,7 +79,7 @@ def run_playbook(guest: Guest, name: str, work: Path, **variables: str) -> Recor
     return Record.open(path)
 
 
-def test_nothing_loads_a_module_on_a_bare_host(guest: Guest, tmp_path: Path) -> None:
+def test_no_read_only_command_loads_a_kernel_module_on_a_bare_host(guest: Guest, tmp_path: Path) -> None:
     """On a host, the playbooks and modules only run these commands, and flows_info."""
     with kernel_unchanged(guest):
         outputs = collect(guest, READS)
@@ -145,10 +101,11 @@ def test_nothing_loads_a_module_on_a_bare_host(guest: Guest, tmp_path: Path) -> 
     assert found["about"]["upcalls"]["state"] == "not_applicable"
     assert found["firewall"]["rules"] == []
     # The probes run meanwhile, and tracepath has a socket of its own.
-    assert 6677 in [socket["port"] for socket in found["sockets"]]
+    assert TUNNEL_PORT in [socket["port"] for socket in found["sockets"]]
 
 
 def test_guarded_tools_run_once_their_modules_are_loaded(guest: Guest) -> None:
+    """A tool that would load a kernel module is run only if that module is loaded already."""
     start_agent(guest)
     guest.run("modprobe -a nf_tables udp_diag && ip link add br0 type bridge && iptables-legacy -A INPUT -p udp --dport 9 -j REJECT")
     guarded = ("overlay.datapath", "overlay.upcalls", "overlay.open_vswitch", "underlay.firewall", "underlay.sockets")
@@ -158,18 +115,20 @@ def test_guarded_tools_run_once_their_modules_are_loaded(guest: Guest) -> None:
     found = facts_of(outputs)
     assert found["datapath"]["exists"] is True
     assert found["datapath"]["linux_bridges"] == [{"name": "br0", "ports": []}]
-    assert found["upcalls"] == {"user_features": 1, "per_cpu": False}
+    assert found["upcalls"] == {"user_features": AGENTS_FEATURES, "per_cpu": False}
     assert len(found["firewall"]["rules"]) == 1
     assert "# these are all rules" in outputs["underlay.firewall"].stdout
     # The probes run meanwhile, and tracepath has a socket of its own.
-    assert 6677 in [socket["port"] for socket in found["sockets"]]
+    assert TUNNEL_PORT in [socket["port"] for socket in found["sockets"]]
 
 
+# Actions by match: into a tunnel and to a port 9 that does not exist, a drop, and out of a tunnel.
 FLOWS = {
     "in_port(1),eth(),eth_type(0x88b5)": "set(tunnel(tun_id=0x5,src=192.0.2.11,dst=192.0.2.12,ttl=64,flags(key))),0,9",
     "in_port(1),eth(),eth_type(0x88b6)": "",
     "tunnel(tun_id=0x7,src=192.0.2.21,dst=192.0.2.11,ttl=64,flags(key)),in_port(0),eth(),eth_type(0x88b5)": "1",
 }
+# The VM sends three packets of 1400 bytes that match the first flow, and two that match the second.
 SEND = """
 import socket
 vm = socket.socket(socket.AF_PACKET, socket.SOCK_RAW)
@@ -179,7 +138,7 @@ for ether_type, size, count in ((0x88B5, 1400, 3), (0x88B6, 100, 2)):
 """
 
 
-def test_the_kernel_is_read_without_java(guest: Guest) -> None:
+def test_ports_and_counters_of_the_datapath_are_read_without_mm_dpctl(guest: Guest) -> None:
     """Open vSwitch's own tool installs the flows, and is the independent reader of the counters."""
     start_agent(guest)
     for match, actions in FLOWS.items():
@@ -190,6 +149,7 @@ def test_the_kernel_is_read_without_java(guest: Guest) -> None:
 
     _head, *totals = outputs["overlay.datapath"].stdout.partition("### tunnels\n")[2].splitlines()
     without_times = [" ".join(line.split()[:8]) for line in totals]
+    # A tunnel's line begins with its peer, its direction, and its flows, packets and bytes.
     assert without_times == ["192.0.2.12 to 1 3 4200 3 1400 0", "192.0.2.21 from 1 0 0 0 0 0", "port 1 drops 2", "port 9 gone 3"]
     datapath = facts_of(outputs)["datapath"]
     shown = guest.run("ovs-dpctl -s show")
@@ -199,7 +159,8 @@ def test_the_kernel_is_read_without_java(guest: Guest) -> None:
     assert f"RX packets:{datapath['ports'][1]['rx_packets']} " in shown
 
 
-def test_a_trace_reads_flows_without_java(guest: Guest) -> None:
+def test_the_flows_between_two_vms_are_read_without_mm_dpctl(guest: Guest) -> None:
+    """The trace is from 10.0.0.11 to 10.0.0.12 on the host 192.0.2.12, so the flow to 10.0.0.13 is left out."""
     start_agent(guest)
     udp = "in_port(1),eth(),eth_type(0x0800),ipv4(src=10.0.0.11,dst={},proto=17,frag=no),udp(dst=53)"
     flows = {
@@ -216,13 +177,13 @@ def test_a_trace_reads_flows_without_java(guest: Guest) -> None:
     found = facts.build({("overlay.path", 2): output}, {"name": HOST, "groups": ["compute"], "state": "complete"})["path_flows"]
     fields = ("in_port", "arp", "destinations", "to_port", "tunnel_from", "tunnel_to", "tunnel_keys", "out_ports")
     assert sorted([flow[field] for field in fields] for flow in found["flows"] or ()) == [
-        [0, False, [], None, "192.0.2.12", [], [], [1]],
-        [1, False, ["10.0.0.12"], 53, None, ["192.0.2.12"], [5], [0]],
-        [1, True, ["10.0.0.12"], None, None, [], [], []],
+        [0, False, [], None, "192.0.2.12", [], [], [1]],  # out of the tunnel
+        [1, False, ["10.0.0.12"], 53, None, ["192.0.2.12"], [5], [0]],  # UDP, into the tunnel
+        [1, True, ["10.0.0.12"], None, None, [], [], []],  # ARP, dropped
     ], output
 
 
-def test_the_firewall_fallbacks_load_nothing(guest: Guest) -> None:
+def test_the_fallbacks_for_reading_the_firewall_load_no_module(guest: Guest) -> None:
     """Only the legacy nat table is loaded, and the tool that saves legacy tables is missing."""
     firewall = [command for command in READS if command.id == "underlay.firewall"]
     guest.run("iptables-legacy -t nat -L -n && rm /usr/sbin/iptables-legacy-save")
@@ -234,7 +195,7 @@ def test_the_firewall_fallbacks_load_nothing(guest: Guest) -> None:
     assert with_only_iptables["firewall"]["rules"] == []
 
 
-def test_every_module_leaves_the_datapath_alone(guest: Guest, tmp_path: Path) -> None:
+def test_every_ansible_module_leaves_the_datapath_alone(guest: Guest, tmp_path: Path) -> None:
     start_agent(guest)
     tasks = [{f"midonet.diagnostics.{name}": MODULE_ARGUMENTS.get(name, {})} for name in MODULES]
     tasks.append({"midonet.diagnostics.datapath_info": {}, "check_mode": True})
@@ -270,7 +231,7 @@ def test_every_playbook_leaves_the_datapath_alone(guest: Guest, tmp_path: Path) 
 
 def test_control_unguarded_tools_load_modules(guest: Guest) -> None:
     """The tests above can fail: each of these tools is in the guest, and changes a bare kernel."""
-    tools = {
+    module_by_command = {
         "iptables -V": "nfnetlink",
         "iptables-save": "nf_tables",
         "ping -c 1 127.0.0.1": "ipv6",
@@ -278,7 +239,7 @@ def test_control_unguarded_tools_load_modules(guest: Guest) -> None:
         "brctl show": "bridge",
         "mm-dpctl datapath --show midonet || true": "nf_conntrack",
     }
-    for command, module in tools.items():
+    for command, module in module_by_command.items():
         assert module not in guest.run("cat /proc/modules").split()
         guest.run(command)
         assert module in guest.run("cat /proc/modules").split(), command
@@ -289,7 +250,7 @@ def test_control_ovs_dpctl_cuts_the_agent_off(guest: Guest, tmp_path: Path) -> N
     start_agent(guest)
     guest.run("ovs-dpctl show")
     state = guest.state()
-    assert (state.user_features, state.owner_gets_packets) == (9, False)
+    assert (state.user_features, state.owner_gets_packets) == (AGENTS_FEATURES | PER_CPU_UPCALLS, False)
     assert re.search(r"Lost +[1-9]", guest.run("mm-dpctl datapath --show midonet"))
 
     # With fewer commands, the one that matters meets its timeout on a busy machine too.

@@ -1,4 +1,4 @@
-"""Run the commands that tests/kernel/spool.py places in the shared directory. This replaces sshd, which is slow in the guest."""
+"""Run the commands that tests/support/kernel/spool.py places in the shared directory. This replaces sshd, which is slow in the guest."""
 
 import subprocess
 import sys

@@ -43,6 +43,7 @@ class Case(NamedTuple):
 
 
 def on_link(nic: str, rule: str) -> list[str]:
+    """Return the nft rules that apply a rule to the agents' traffic on one NIC of a switch, in both directions."""
     return [f"{side} {nic} {AGENTS} {rule}" for side in ("iifname", "oifname")]
 
 
@@ -73,17 +74,19 @@ LONG = {
 
 
 def lab(*words: str) -> subprocess.CompletedProcess[str]:
+    """Run a command of lab.py."""
     command = [sys.executable, str(ROOT / "testbed" / "lab" / "lab.py"), *words]
     return subprocess.run(command, env=ENVIRONMENT, capture_output=True, text=True, check=False)
 
 
 def in_lab(*words: str) -> None:
+    """Run a command of lab.py, which must succeed."""
     done = lab(*words)
     assert done.returncode == 0, done.stdout + done.stderr
 
 
 class RunningLab:
-    """The lab, which is built anew only when a case needs another fleet."""
+    """The lab, which is built again only when a case needs another fleet."""
 
     fleet = ""
 
@@ -105,6 +108,7 @@ def running() -> Iterator[RunningLab]:
 
 
 def troubleshoot(directory: Path) -> Any:
+    """Run troubleshoot on the lab, and return its diagnosis."""
     inventory = f"/run/midonet-lab/{NAME}/inventory.yml"
     command = [str(Path(sys.executable).with_name("ansible-playbook")), "midonet.diagnostics.troubleshoot", "-i", inventory]
     ended = subprocess.run(command, cwd=directory, env=ENVIRONMENT, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
@@ -112,8 +116,8 @@ def troubleshoot(directory: Path) -> Any:
     return json.loads((directory / "records" / "latest" / "diagnosis.json").read_text("utf-8"))
 
 
-@pytest.mark.parametrize("name", [*IN_GATE, *(pytest.param(name, marks=pytest.mark.slow) for name in LONG)])
-def test_a_fabric_gets_its_causes(name: str, running: RunningLab, tmp_path: Path) -> None:
+@pytest.mark.parametrize("name", [*IN_GATE, *(pytest.param(name, marks=pytest.mark.long) for name in LONG)])
+def test_a_fault_in_the_fabric_is_one_cause_that_names_the_faulty_part(name: str, running: RunningLab, tmp_path: Path) -> None:
     case = {**IN_GATE, **LONG}[name]
     running.use(case.fleet)
     for switch, rules in case.rules.items():
@@ -131,6 +135,7 @@ def test_a_fabric_gets_its_causes(name: str, running: RunningLab, tmp_path: Path
     # A busy machine may give other findings, such as a slow server.
     causes = [cause["description"] for cause in diagnosis["causes"] if cause["findings"][0]["layer"] in ("underlay", "overlay")]
     assert len(causes) == len(case.causes), causes
-    assert all(words in cause for words, cause in zip(case.causes, causes, strict=True)), causes
+    for phrase, cause in zip(case.causes, causes, strict=True):
+        assert phrase in cause, causes
     probes = (tmp_path / "records" / "latest" / "hosts" / "compute1" / "underlay.evidence").read_text("utf-8")
-    assert "size 1550 listen yes" in probes
+    assert "size 1550 listen yes" in probes, "no full-size path probes were sent"

@@ -8,21 +8,22 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import info
 
-from tests.live.fleet.conftest import AnsibleRunner, ansible_bin_dirs
-from tests.live.fleet.ssh_fleet import NETWORK
+from tests.support.live.runner import AnsibleRunner, ansible_bin_dirs
+from tests.support.live.ssh_fleet import NETWORK
 
-WRITES = {"ANSIBLE_CALLBACKS_ENABLED": "junit,tree", "ANSIBLE_LOG_PATH": "ansible.log"}
+LOGGING = {"ANSIBLE_CALLBACKS_ENABLED": "junit,tree", "ANSIBLE_LOG_PATH": "ansible.log"}
 
 
-def writing(ansible: AnsibleRunner) -> dict[str, str]:
-    return {**WRITES, "ANSIBLE_CALLBACK_TREE_DIR": str(ansible.path / "tree"), "JUNIT_OUTPUT_DIR": str(ansible.path / "junit")}
+def all_logs(ansible: AnsibleRunner) -> dict[str, str]:
+    """Return the environment that makes Ansible write results into every kind of log, where a secret could leak."""
+    return {**LOGGING, "ANSIBLE_CALLBACK_TREE_DIR": str(ansible.path / "tree"), "JUNIT_OUTPUT_DIR": str(ansible.path / "junit")}
 
 
 # The host that runs the service that each module queries. The default is compute1.
-FITTING = {"bgp_info": "gateway1", "cassandra_info": "cassandra1", "zookeeper_info": "zookeeper1"}
-FITTING.update(dict.fromkeys(("host_bindings_info", "topology_info", "tunnel_zone_info"), "api1"))
+HOST_OF_SERVICE = {"bgp_info": "gateway1", "cassandra_info": "cassandra1", "zookeeper_info": "zookeeper1"}
+HOST_OF_SERVICE.update(dict.fromkeys(("host_bindings_info", "topology_info", "tunnel_zone_info"), "api1"))
 ARGUMENTS = {"ping_info": {"peers": f"{NETWORK}.31"}}
-KNOWN = {
+EXPECTED_ON_THAT_HOST = {
     "bgp_info": "bgp.routers[0].peers | length > 0",
     "cassandra_info": "cassandra.native_answers",
     "datapath_info": "datapath.hits > 0",
@@ -37,34 +38,38 @@ KNOWN = {
 }
 
 
-def queries(hosts: str) -> dict[str, object]:
+def play_of_all_queries(hosts: str) -> dict[str, object]:
     """Build a play that runs every query on these hosts, asserts the form of each result, and prints its collection status."""
     tasks: list[dict[str, object]] = []
     for name in sorted(info.QUERIES):
-        fits = FITTING.get(name, "compute1")
-        demand = {"that": f"result.{KNOWN[name]}", "success_msg": f"known: {name}", "fail_msg": "got {{ result | to_json }}"}
+        host = HOST_OF_SERVICE.get(name, "compute1")
+        expectation = {
+            "that": f"result.{EXPECTED_ON_THAT_HOST[name]}",
+            "success_msg": f"known: {name}",
+            "fail_msg": "got {{ result | to_json }}",
+        }
         tasks += [
             {f"midonet.diagnostics.{name}": ARGUMENTS.get(name, {}), "register": "result"},
             {
                 "ansible.builtin.assert": {"that": ["not result.changed", "result.about is mapping"]},
                 "name": f"{name} on {{{{ inventory_hostname }}}}",
             },
-            {"ansible.builtin.assert": demand, "when": f"inventory_hostname == '{fits}'"},
+            {"ansible.builtin.assert": expectation, "when": f"inventory_hostname == '{host}'"},
         ]
     return {"hosts": hosts, "gather_facts": False, "tasks": tasks}
 
 
 @pytest.mark.parametrize("bin_dir", ansible_bin_dirs(), ids=lambda path: path.parent.name)
-def test_every_query(ansible: AnsibleRunner, bin_dir: Path) -> None:
-    (ansible.path / "play.yml").write_text(json.dumps([queries("compute1:bare:gateway1:api1:cassandra1:zookeeper1:chatty")]))
-    ended = ansible.run("ansible-playbook", "play.yml", bin_dir=bin_dir, **writing(ansible), ANSIBLE_STDOUT_CALLBACK="default")
+def test_every_info_module_returns_its_facts_and_leaks_no_secret(ansible: AnsibleRunner, bin_dir: Path) -> None:
+    (ansible.path / "play.yml").write_text(json.dumps([play_of_all_queries("compute1:bare:gateway1:api1:cassandra1:zookeeper1:chatty")]))
+    ended = ansible.run("ansible-playbook", "play.yml", bin_dir=bin_dir, **all_logs(ansible), ANSIBLE_STDOUT_CALLBACK="default")
     assert ended.code == 0, ended.output[-3000:]
     for name in info.QUERIES:
         assert f'"msg": "known: {name}"' in ended.output
     assert ansible.leaks() == []
 
 
-def test_check_mode_with_and_without_python(ansible: AnsibleRunner) -> None:
+def test_modules_run_in_check_mode_with_and_without_python(ansible: AnsibleRunner) -> None:
     """Every module runs in check mode with Python and with only busybox, where flows_info explains what to do instead."""
     python, bare = "inventory_hostname == 'compute1'", "inventory_hostname == 'bare'"
     subset = {"gather_subset": ["!datapath", "!agent"]}
@@ -78,7 +83,7 @@ def test_check_mode_with_and_without_python(ansible: AnsibleRunner) -> None:
         {"ansible.builtin.assert": {"that": ["flows is failed", "'needs Python on the host' in flows.msg"]}, "when": bare},
         {"ansible.builtin.debug": {"msg": "through on {{ inventory_hostname }}"}},
     ]
-    plays = [queries("compute1:bare"), {"hosts": "compute1:bare", "gather_facts": False, "tasks": tasks}]
+    plays = [play_of_all_queries("compute1:bare"), {"hosts": "compute1:bare", "gather_facts": False, "tasks": tasks}]
     (ansible.path / "play.yml").write_text(json.dumps(plays))
     ended = ansible.run("ansible-playbook", "play.yml", "--check", ANSIBLE_STDOUT_CALLBACK="default")
     assert ended.code == 0, ended.output[-3000:]
@@ -90,21 +95,24 @@ def test_check_mode_with_and_without_python(ansible: AnsibleRunner) -> None:
 
 @pytest.mark.parametrize("bin_dir", ansible_bin_dirs(), ids=lambda path: path.parent.name)
 @pytest.mark.parametrize(
-    ("module", "hosts", "words"),
+    ("module", "hosts", "key_in_result"),
     [
         ("datapath_info", "compute1:bare:swallowed", '"datapath"'),
         ("midonet_facts", "compute1:gateway1:api1:cassandra1:zookeeper1:chatty:bare", '"zookeeper"'),
     ],
 )
-def test_modules(ansible: AnsibleRunner, bin_dir: Path, module: str, hosts: str, words: str) -> None:
-    ended = ansible.run("ansible", hosts, "-m", f"midonet.diagnostics.{module}", "-vvvv", bin_dir=bin_dir, **writing(ansible))
+def test_an_ad_hoc_command_prints_facts_and_leaks_no_secret(
+    ansible: AnsibleRunner, bin_dir: Path, module: str, hosts: str, key_in_result: str
+) -> None:
+    """Ansible exits with 4 if a host is unreachable, as "swallowed" is."""
+    ended = ansible.run("ansible", hosts, "-m", f"midonet.diagnostics.{module}", "-vvvv", bin_dir=bin_dir, **all_logs(ansible))
     assert ended.code == (4 if "swallowed" in hosts else 0), ended.output[-3000:]
-    assert words in ended.output
+    assert key_in_result in ended.output
     assert ansible.leaks() == []
 
 
 @pytest.mark.parametrize("bin_dir", ansible_bin_dirs(), ids=lambda path: path.parent.name)
-def test_gather_facts(ansible: AnsibleRunner, bin_dir: Path) -> None:
+def test_midonet_facts_leaks_no_secret_as_a_facts_module(ansible: AnsibleRunner, bin_dir: Path) -> None:
     """With gather_facts, the module itself runs on the host, and Ansible prints all of its output.
 
     Ansible then also prints a login shell's own output, for any module, so the host with the noisy shell is left out.
@@ -131,7 +139,7 @@ def test_gather_facts(ansible: AnsibleRunner, bin_dir: Path) -> None:
             ]
         )
     )
-    ended = ansible.run("ansible-playbook", "play.yml", "-vvvv", bin_dir=bin_dir, **writing(ansible), ANSIBLE_STDOUT_CALLBACK="default")
+    ended = ansible.run("ansible-playbook", "play.yml", "-vvvv", bin_dir=bin_dir, **all_logs(ansible), ANSIBLE_STDOUT_CALLBACK="default")
     assert ended.code == 0, ended.output[-3000:]
     assert '"midonet"' in ended.output
     assert ansible.leaks() == []

@@ -17,8 +17,8 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import facts_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 
-from tests.live.fleet.conftest import AnsibleRunner, RunResult, ansible_bin_dirs
-from tests.live.fleet.ssh_fleet import SshFleet
+from tests.support.live.runner import AnsibleRunner, RunResult, ansible_bin_dirs
+from tests.support.live.ssh_fleet import SshFleet
 
 # All hosts share the processors of this machine. On two cores, the healthy ones sometimes miss a deadline of 6 s.
 DEADLINE_S = 15
@@ -44,7 +44,7 @@ STATES = {
 HEALTHY = ("compute1", "bare", "full", "chatty", "gateway1", "zookeeper1", "cassandra1", "api1")
 
 # The facts that these test hosts really cannot provide.
-NOT_HERE = {"time_daemon", "kernel", "clock", "probes", "link_settings", "sockets"}
+UNAVAILABLE = {"time_daemon", "kernel", "clock", "probes", "link_settings", "sockets"}
 
 
 class TroubleshootRun:
@@ -79,7 +79,7 @@ class TroubleshootRun:
     def facts(self, host: str) -> dict:
         return facts_of(Record.open(self.record), host)
 
-    def written(self) -> dict[str, list[str]]:
+    def changed_files(self) -> dict[str, list[str]]:
         """Return the files that were created, deleted or changed since the run began, keyed by host."""
         changed = {}
         for name, before in self.files.items():
@@ -87,7 +87,7 @@ class TroubleshootRun:
             changed[name] = sorted(path for path in {*before, *after} if before.get(path) != after.get(path))
         return {name: paths for name, paths in changed.items() if paths}
 
-    def left(self) -> dict[str, list[str]]:
+    def new_processes(self) -> dict[str, list[str]]:
         """Return the processes that did not exist before the run, keyed by host."""
         found = {name: [f"{pid} {line}" for pid, line in self.fleet.processes_of(name).items() if pid not in self.processes[name]]
                  for name in self.running}  # fmt: skip
@@ -95,10 +95,10 @@ class TroubleshootRun:
         found["mute"] = [line for line in found["mute"] if "/usr/local/bin/mute" not in line and "sleep 100005" not in line]
         return {name: lines for name, lines in found.items() if lines}
 
-    def settles(self, seconds: float) -> dict[str, list[str]]:
+    def new_processes_after(self, seconds: float) -> dict[str, list[str]]:
         """Wait up to `seconds` for leftover processes to exit, and return those that remain."""
         end = time.monotonic() + seconds
-        while (left := self.left()) and time.monotonic() < end:
+        while (left := self.new_processes()) and time.monotonic() < end:
             time.sleep(0.2)
         return left
 
@@ -108,15 +108,18 @@ def first_run(fleet: SshFleet, tmp_path_factory: pytest.TempPathFactory) -> Trou
     return TroubleshootRun(fleet, AnsibleRunner(fleet, tmp_path_factory.mktemp("first_run")))
 
 
-def test_the_verdict_and_every_host(first_run: TroubleshootRun) -> None:
+def test_the_run_reports_faults_and_the_collection_state_of_every_host(first_run: TroubleshootRun) -> None:
     assert first_run.ended.code == 2, first_run.ended.output[-3000:]
     coverage = first_run.diagnosis["coverage"]["hosts"]
-    told = dict.fromkeys(first_run.fleet.hosts, ("complete", ""))
-    told.update({one["host"]: (one["state"], one["reason"]) for one in coverage["incomplete"]})
-    assert set(told) == set(STATES)
-    for host, (state, words) in STATES.items():
-        assert (told[host][0], words in told[host][1]) == (state, True), (host, told[host])
-    assert first_run.diagnosis["tool_errors"] == [] and first_run.diagnosis["crashed"] == []
+    reported = dict.fromkeys(first_run.fleet.hosts, ("complete", ""))
+    reported.update({entry["host"]: (entry["state"], entry["reason"]) for entry in coverage["incomplete"]})
+    assert set(reported) == set(STATES)
+    for host, (expected_state, part_of_reason) in STATES.items():
+        state, reason = reported[host]
+        assert state == expected_state, (host, reason)
+        assert part_of_reason in reason, host
+    assert first_run.diagnosis["tool_errors"] == []
+    assert first_run.diagnosis["crashed"] == []
     assert not (first_run.record / "errors.log").exists()
 
 
@@ -124,7 +127,9 @@ def test_the_verdict_and_every_host(first_run: TroubleshootRun) -> None:
 def test_a_healthy_host_is_fully_checked(first_run: TroubleshootRun, host: str) -> None:
     """All output from a healthy host is parsed, whatever is broken elsewhere."""
     about = first_run.facts(host)["about"]
-    unknown = {name: one["reason"] for name, one in about.items() if one["state"] in ("unknown", "partial") and name not in NOT_HERE}
+    unknown = {
+        name: entry["reason"] for name, entry in about.items() if entry["state"] in ("unknown", "partial") and name not in UNAVAILABLE
+    }
     if host in ("bare", "zookeeper1", "cassandra1"):  # these run no agent
         unknown = {name: reason for name, reason in unknown.items() if name not in ("datapath", "tunnels", "agent")}
     if host == "bare":
@@ -141,16 +146,18 @@ def test_a_healthy_host_is_fully_checked(first_run: TroubleshootRun, host: str) 
     assert unknown == {}
 
 
-def test_the_hung_host_tells_what_it_could(first_run: TroubleshootRun) -> None:
+def test_a_host_whose_ip_command_hangs_still_gives_its_other_facts(first_run: TroubleshootRun) -> None:
     about = first_run.facts("hung")["about"]
-    assert about["links"]["state"] == "unknown" and "time" in about["links"]["reason"]
+    assert about["links"]["state"] == "unknown"
+    assert "time" in about["links"]["reason"]
     assert about["host"]["state"] == "known"
 
 
-def test_the_run_is_bounded(first_run: TroubleshootRun) -> None:
+def test_hanging_hosts_delay_the_run_only_by_their_deadlines(first_run: TroubleshootRun) -> None:
     """Allow two rounds and the analysis. In each round, the host with hung commands gets a second, longer call."""
-    round_s = (DEADLINE_S + 5) + (3 * DEADLINE_S + 5)
-    assert first_run.ended.seconds < 2 * round_s + 25
+    grace_s, analysis_s = 5, 25
+    round_s = (DEADLINE_S + grace_s) + (3 * DEADLINE_S + grace_s)
+    assert first_run.ended.seconds < 2 * round_s + analysis_s
 
 
 def test_only_a_host_that_has_sent_something_gets_more_time(first_run: TroubleshootRun) -> None:
@@ -159,9 +166,9 @@ def test_only_a_host_that_has_sent_something_gets_more_time(first_run: Troublesh
     assert extended.isdisjoint(("mute", "refused", "silent", "swallowed"))
 
 
-def test_nothing_is_left_on_hosts(first_run: TroubleshootRun) -> None:
-    assert first_run.settles(5) == {}
-    assert first_run.written() == {}
+def test_no_process_or_file_is_left_on_the_hosts(first_run: TroubleshootRun) -> None:
+    assert first_run.new_processes_after(seconds=5) == {}
+    assert first_run.changed_files() == {}
 
 
 def test_no_planted_secret_is_seen_or_kept(first_run: TroubleshootRun) -> None:
@@ -171,15 +178,6 @@ def test_no_planted_secret_is_seen_or_kept(first_run: TroubleshootRun) -> None:
     # The redaction markers prove that the secrets were collected.
     evidence = (first_run.record / "hosts" / "compute1" / "agent.evidence").read_text(errors="replace")
     assert evidence.count("***REDACTED") > 5
-
-
-def same_but_for_times(one: Path, other: Path) -> bool:
-    texts = []
-    for path in (one, other):
-        diagnosis = json.loads(path.read_text())
-        assert set(diagnosis.pop("times")) == {"started", "finished", "seconds", "collected"}
-        texts.append(json.dumps(diagnosis))
-    return texts[0] == texts[1]
 
 
 def analyse(ansible: AnsibleRunner, record: Path) -> RunResult:
@@ -202,7 +200,8 @@ def test_analyse_gives_the_same_diagnosis(first_run: TroubleshootRun, ansible: A
 
 
 @pytest.mark.parametrize("cut", ["evidence", "host", "manifest", "half"])
-def test_analyse_checks_what_is_left_of_a_record(first_run: TroubleshootRun, ansible: AnsibleRunner, cut: str) -> None:
+def test_analyse_does_not_crash_on_a_damaged_record(first_run: TroubleshootRun, ansible: AnsibleRunner, cut: str) -> None:
+    """One kind of file is cut in half, or every second file is deleted. Only a damaged manifest may be refused, with exit code 4."""
     copy = ansible.path / "copy"
     shutil.copytree(first_run.record, copy)
     if cut == "evidence":
@@ -219,12 +218,14 @@ def test_analyse_checks_what_is_left_of_a_record(first_run: TroubleshootRun, ans
                 path.unlink()
     ended = analyse(ansible, copy)
     if cut == "manifest":
-        assert ended.code in (2, 4) and "hit an internal error" not in ended.output and "Traceback" not in ended.output, ended.output
+        assert ended.code in (2, 4), ended.output
+        assert "hit an internal error" not in ended.output
+        assert "Traceback" not in ended.output
     else:
         assert ended.code in (0, 2), ended.output
 
 
-def test_killed_half_way(first_run: TroubleshootRun, ansible: AnsibleRunner) -> None:
+def test_a_killed_run_leaves_clean_hosts_and_a_usable_record(first_run: TroubleshootRun, ansible: AnsibleRunner) -> None:
     """If the controller is killed, the hosts' processes exit by themselves, and the record can still be analysed."""
     process = ansible.start("ansible-playbook", "midonet.diagnostics.troubleshoot", *OPTIONS)
     try:
@@ -239,10 +240,11 @@ def test_killed_half_way(first_run: TroubleshootRun, ansible: AnsibleRunner) -> 
     ended = analyse(ansible, record)
     assert ended.code == 2, ended.output
     diagnosis = json.loads((record / "diagnosis.json").read_text())
-    assert diagnosis["coverage"]["hosts"]["total"] == len(STATES) and diagnosis["tool_errors"] == []
+    assert diagnosis["coverage"]["hosts"]["total"] == len(STATES)
+    assert diagnosis["tool_errors"] == []
     assert diagnosis["coverage"]["hosts"]["complete"] + diagnosis["coverage"]["hosts"]["partial"] >= 1
-    assert first_run.settles(DEADLINE_S + 5) == {}
-    assert first_run.written() == {}
+    assert first_run.new_processes_after(DEADLINE_S + 5) == {}
+    assert first_run.changed_files() == {}
 
 
 @pytest.mark.parametrize("bin_dir", ansible_bin_dirs(), ids=lambda path: path.parent.name)

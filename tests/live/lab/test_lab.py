@@ -34,6 +34,7 @@ def command(*words: str) -> list[str]:
 
 
 def lab(*words: str) -> subprocess.CompletedProcess[str]:
+    """Run a command of lab.py."""
     return subprocess.run(command(*words), env=environment(), capture_output=True, text=True, check=False)
 
 
@@ -45,13 +46,14 @@ def environment() -> dict[str, str]:
 @pytest.fixture(scope="module")
 def prepared() -> None:
     """Build the hosts' shared root, or skip these tests with the reason."""
-    made = lab("prepare", *FLEET)
-    if made.returncode:
-        pytest.skip(f"NOT RUN: {made.stderr.strip()}")
+    result = lab("prepare", *FLEET)
+    if result.returncode:
+        pytest.skip(f"NOT RUN: {result.stderr.strip()}")
 
 
 @pytest.fixture
 def clean(prepared: None) -> Iterator[None]:
+    """Take the lab down after the test."""
     yield
     lab("down")
 
@@ -81,12 +83,16 @@ def test_trace_names_a_dropping_rule_while_the_api_is_stopped(clean: None, gener
 
 
 def on_host(host: str, line: str) -> None:
+    """Run a shell command on a host of the lab. It must succeed."""
     done = lab("exec", host, "sh", "-ec", line)
     assert done.returncode == 0, done.stdout + done.stderr
 
 
 def test_vms_that_change_during_a_run_are_no_cause_but_one_outside_the_datapath_is(clean: None, tmp_path: Path) -> None:
-    """The gateway's agent runs in a container, which saves a separate run to show that such a gateway is found healthy."""
+    """VMs boot, stop, migrate and are deleted while troubleshoot runs. Only the tap of VM 104, which is unplugged, may be named.
+
+    The gateway's agent runs in a container, which saves a separate run to show that such a gateway is found healthy.
+    """
     assert lab("up", "--fleet", "container").returncode == 0
     on_host("compute1", "/opt/lab/vm boot 101; /opt/lab/vm boot 102")
     on_host("compute2", "/opt/lab/vm boot 103; /opt/lab/vm boot 104; /opt/lab/plug out tap00000104-00")
@@ -109,9 +115,9 @@ def test_vms_that_change_during_a_run_are_no_cause_but_one_outside_the_datapath_
     assert {finding["subject"]["text"] for cause in causes for finding in cause["findings"]} == {"compute2:tap00000104-00"}, ended.stdout
 
 
-def test_a_dead_session_in_a_container_is_named_and_its_proof_runs(clean: None, tmp_path: Path) -> None:
+def test_a_dead_bgp_session_in_a_container_is_named_and_its_proof_runs(clean: None, tmp_path: Path) -> None:
     assert lab("up", "--fleet", "container").returncode == 0
-    on_host("gw1", 'test -z "$(ip netns list)"')
+    on_host("gw1", 'test -z "$(ip netns list)"')  # the host itself does not see the namespace of the BGP daemon
     on_host("rtr1", "/opt/lab/service frr stop")
     path = f"PATH={Path(sys.executable).parent}:{os.environ['PATH']}"
     options = ["-i", str(STATE / "inventory.yml"), "--limit", "gw1,localhost", "-e", f"midonet_record_dir={tmp_path}"]

@@ -35,12 +35,13 @@ from real_records import ROOT
 from tests.support.edits import Edit, unresponsive
 from tests.support.records import unpack
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.long
 
 MONITORING = ROOT / "docs/examples/monitoring"
 BRIDGED_S = 300  # the rules' range, after which an alert without a series is resolved
 QUIET_S = 15  # many times the intervals of Prometheus and Alertmanager
 DEADLINE_S = 120
+# The causes in the record demo-broken.
 FAULTS = [("topology.port.bound", "gw1"), ("underlay.link.admin_up", "gw1")]
 
 
@@ -110,6 +111,7 @@ class Monitoring:
         assert self.holds("node_textfile_scrape_error == 0")
 
     def holds(self, query: str) -> bool:
+        """Return whether a PromQL query has a result."""
         with build_opener(ProxyHandler({})).open(f"http://{self._prometheus}/api/v1/query?{urlencode({'query': query})}") as response:
             return bool(json.load(response)["data"]["result"])
 
@@ -148,6 +150,7 @@ def monitoring(tmp_path: Path) -> Iterator[Monitoring]:
 
 
 def causes_in(alerts: list[dict[str, Any]], status: str) -> list[tuple[str, str]]:
+    """Assert that all alerts are faults with this status, and return their checks and hosts."""
     assert {(alert["labels"]["alertname"], alert["status"]) for alert in alerts} == {("MidoNetFault", status)}
     return sorted((alert["labels"]["check"], alert["labels"]["host"]) for alert in alerts)
 
@@ -161,9 +164,11 @@ def test_a_fault_notifies_once_and_its_fix_resolves_it(monitoring: Monitoring) -
     assert causes_in(alerts, "firing") == FAULTS
     assert any("underlay.link.admin_up fails on gw1. Affected VMs: 6." in alert["annotations"]["description"] for alert in alerts)
 
+    # The same faults in the next run do not notify again.
     monitoring.publish("demo-broken")
     assert monitoring.notifications(QUIET_S) == []
 
+    # Neither a restart of the exporter nor a run that cannot check the faults resolves them.
     monitoring.exporter_process.terminate()
     wait_until(lambda: monitoring.holds("up == 0"))
     assert monitoring.notifications(QUIET_S) == []

@@ -21,7 +21,7 @@ from typing import Any, NamedTuple
 import pytest
 import yaml
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.long
 
 ROOT = Path(__file__).resolve().parents[3]
 NAME = f"slices{os.getpid()}"
@@ -50,7 +50,7 @@ class Job(NamedTuple):
     artifacts: dict[str, Any]
 
     @property
-    def gist(self) -> tuple[str, list[str]]:
+    def outcome_and_causes(self) -> tuple[str, list[str]]:
         assert self.artifacts, self.output
         return self.artifacts["midonet_outcome"], sorted(cause["title"] for cause in self.artifacts["midonet_causes"])
 
@@ -62,6 +62,7 @@ def lab(*words: str) -> str:
 
 
 def on(host: str, shell: str) -> str:
+    """Run a shell command on a host of the lab, and return its output."""
     return lab("exec", host, "sh", "-c", shell)
 
 
@@ -81,6 +82,7 @@ def inventory(number: int) -> dict[str, Any]:
 
 
 def job(playbook: str, number: int = 0, **variables: str) -> Job:
+    """Run a playbook on an isolated worker, with the inventory of this slice; by default, with the whole inventory."""
     files = {
         "project/job.yml": [{"import_playbook": f"midonet.diagnostics.{playbook}"}],
         "inventory/hosts.yml": inventory(number),
@@ -111,6 +113,7 @@ class Workflow:
         assert not split.failed, split.output
 
     def gather(self, *numbers: int) -> None:
+        """Run gather for these slices, side by side."""
         with ThreadPoolExecutor() as pool:
             for gathered in pool.map(lambda number: job("gather", number, midonet_handover=self.place), numbers):
                 assert not gathered.failed and "Read the topology" not in gathered.output, gathered.output
@@ -118,7 +121,7 @@ class Workflow:
     def merge(self) -> Job:
         merged = job("merge", midonet_handover=self.place)
         print(merged.output)
-        assert all(title in merged.message for title in merged.gist[1])
+        assert all(title in merged.message for title in merged.outcome_and_causes[1])
         assert merged.artifacts["midonet_report"] == f"{self.place}/report.html"
         assert WORKER not in json.dumps(merged.artifacts)
         return merged
@@ -134,33 +137,35 @@ def running_lab() -> Iterator[None]:
 
 
 def assert_same_causes(outcome: str) -> Job:
+    """Assert that a whole run has this outcome, and that a sliced run agrees with it. Return the job that merged the slices."""
     whole = job("troubleshoot")
-    assert whole.gist[0] == outcome, whole.output
+    assert whole.outcome_and_causes[0] == outcome, whole.output
     assert WORKER not in json.dumps(whole.artifacts)
     workflow = Workflow()
     workflow.gather(1, 2, 3)
     merged = workflow.merge()
-    assert merged.gist == whole.gist
+    assert merged.outcome_and_causes == whole.outcome_and_causes
     return merged
 
 
-def test_healthy() -> None:
-    assert "Confirmation round 1" not in assert_same_causes("healthy").output
+def test_slices_of_a_healthy_lab_are_healthy_without_a_confirmation_round() -> None:
+    merged = assert_same_causes("healthy")
+    assert "Confirmation round 1" not in merged.output
 
 
-def test_missing_late_and_repeated_slices() -> None:
+def test_a_merge_is_incomplete_until_the_missing_slice_arrives() -> None:
     on("compute1", "/opt/lab/service overlay talk")
     try:
         workflow = Workflow()
         workflow.gather(1, 2)
-        assert workflow.merge().gist == ("incomplete", [])
-        workflow.gather(3, 1)
-        assert workflow.merge().gist == ("healthy", [])
+        assert workflow.merge().outcome_and_causes == ("incomplete", [])
+        workflow.gather(3, 1)  # a repeated slice does no harm
+        assert workflow.merge().outcome_and_causes == ("healthy", [])
     finally:
         on("compute1", "/opt/lab/service overlay hush")
 
 
-def test_ports_that_are_bound_meanwhile() -> None:
+def test_bindings_that_change_between_the_jobs_are_no_cause() -> None:
     """One VM gets its port between plan and slices, and another loses its port between slices and merge."""
 
     def change(command: str) -> None:
@@ -177,16 +182,18 @@ def test_ports_that_are_bound_meanwhile() -> None:
         merged = workflow.merge()
     finally:
         change("restore")
-    assert merged.gist == ("healthy", []) and "Confirmation round 1" in merged.output
+    assert merged.outcome_and_causes == ("healthy", [])
+    assert "Confirmation round 1" in merged.output
 
 
 def test_a_sliced_connectivity_test_is_refused() -> None:
     for number in range(1, SLICES + 1):
         refused = job("connectivity", number)
-        assert refused.failed and "job slicing 1" in refused.message, refused.output
+        assert refused.failed, refused.output
+        assert "job slicing 1" in refused.message, refused.output
 
 
-def test_a_fault_between_slices() -> None:
+def test_a_fault_between_hosts_of_different_slices_is_named() -> None:
     """compute1 and compute3 are in different slices, and only pings show that the router keeps them apart."""
     rule = "FORWARD -s 172.16.1.41 -d 172.16.2.43 -j DROP"
     on("spine1", f"iptables -I {rule}")
@@ -197,7 +204,7 @@ def test_a_fault_between_slices() -> None:
 
 
 @pytest.mark.parametrize("fault", ["S10", "S29", "S22", "S25", "S34"])
-def test_faults(fault: str) -> None:
+def test_slices_name_the_same_causes_as_a_whole_run(fault: str) -> None:
     lab("inject", fault)
     try:
         assert_same_causes("faults")

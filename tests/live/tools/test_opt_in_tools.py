@@ -36,6 +36,7 @@ DEBUG = {"midonet_debug_minutes": 1}
 ALL_TOOLS = {**TRACE, **DEBUG, "midonet_probe": True, "midonet_capture": True, "midonet_mm_trace": True}
 TOOL_LIMIT_S = 90  # the tools' 60 seconds, plus time to clean up on a busy machine
 CONNECTIVITY_LIMIT_S = 240
+CLEAN_UP_S = 20  # for a tool that was told to stop
 
 PASSWORD = "correct-horse-7"
 LOGINS = {
@@ -65,7 +66,8 @@ ip -d link | grep -o 'promiscuity [0-9]*' | cat -n
 """
 
 Snapshot = set[str]
-slow = pytest.mark.slow
+# make live runs only sudo.
+EVERY_LOGIN = [login if login == "sudo" else pytest.param(login, marks=pytest.mark.long) for login in LOGINS]
 
 
 def lab(*words: str, check: bool = True) -> subprocess.CompletedProcess[str]:
@@ -74,10 +76,12 @@ def lab(*words: str, check: bool = True) -> subprocess.CompletedProcess[str]:
 
 
 def on(host: str, shell: str) -> str:
+    """Run a shell command on a host of the lab, and return its output."""
     return lab("exec", host, "sh", "-c", shell).stdout
 
 
 def snapshot() -> Snapshot:
+    """Return the processes, files, settings and tracers of the sender and the receiver."""
     return {f"{host}: {line}" for host in (SENDER, RECEIVER) for line in on(host, SNAPSHOT).splitlines()}
 
 
@@ -99,6 +103,7 @@ def eventually(condition: Callable[[], object], seconds: float) -> bool:
 
 
 def is_armed(tool: str) -> bool:
+    """Return whether the timer that undoes a tool has started on the sender."""
     pid = (STATE / "hosts" / SENDER / "pid").read_text().strip()
     return any(Path(f"/proc/{pid}/root/run").glob(f"midonet-undo*.{tool}/timer"))
 
@@ -129,6 +134,7 @@ class Controller:
 
 
 def disconnect() -> None:
+    """Close the persistent SSH connections, whose processes would count as leftovers."""
     for connection in (STATE / "ssh/cp").iterdir():
         subprocess.run(["ssh", "-o", f"ControlPath={connection}", "-O", "exit", "lab"], capture_output=True, check=False)
 
@@ -159,8 +165,10 @@ def before() -> Iterator[Snapshot]:
         lab("down")
 
 
-@pytest.mark.parametrize("login", [login if login == "sudo" else pytest.param(login, marks=slow) for login in LOGINS])
-def test_a_run_that_finishes(login: str, before: Snapshot, tmp_path: Path) -> None:
+@pytest.mark.parametrize("login", EVERY_LOGIN)
+def test_a_finished_trace_undoes_every_tool_except_debug_logging_which_can_be_ended_early(
+    login: str, before: Snapshot, tmp_path: Path
+) -> None:
     screen = Controller(login, tmp_path).run("trace", {**ALL_TOOLS, "midonet_debug_minutes": 10})
     assert f"{SENDER} undo: done" in screen and f"{RECEIVER} undo: done" in screen, screen
     assert "failed to start" not in screen, screen
@@ -169,20 +177,22 @@ def test_a_run_that_finishes(login: str, before: Snapshot, tmp_path: Path) -> No
     end_early = re.search(r"to end that early: (touch \S+)", screen)
     assert end_early, screen
     on(SENDER, end_early[1])
-    assert changes_after(20, before) == []
+    assert changes_after(CLEAN_UP_S, before) == []
 
 
-@slow
+@pytest.mark.long
 @pytest.mark.parametrize("tool", ["mm_trace", "probe"], ids=["at the first tool", "at the last tool"])
 @pytest.mark.parametrize("login", LOGINS)
-def test_a_playbook_that_is_killed(login: str, tool: str, before: Snapshot, tmp_path: Path) -> None:
+def test_the_hosts_undo_all_tools_by_themselves_when_the_playbook_is_killed(
+    login: str, tool: str, before: Snapshot, tmp_path: Path
+) -> None:
     Controller(login, tmp_path).kill_trace_at(tool)
     assert changes_after(TOOL_LIMIT_S, before) == []
 
 
-@slow
+@pytest.mark.long
 @pytest.mark.parametrize("login", ["root", "sudo", "su"])
-def test_timers_that_are_killed_with_the_playbook(login: str, before: Snapshot, tmp_path: Path) -> None:
+def test_the_tools_are_undone_even_if_their_timers_are_killed_too(login: str, before: Snapshot, tmp_path: Path) -> None:
     Controller(login, tmp_path).kill_trace_at("probe")
     time.sleep(3)
     kill_on_hosts(" midonet-undo /")
@@ -190,8 +200,9 @@ def test_timers_that_are_killed_with_the_playbook(login: str, before: Snapshot, 
     assert changes_after(TOOL_LIMIT_S, before) == []
 
 
-@slow
-def test_what_lost_every_shell_ends_or_is_named(before: Snapshot, tmp_path: Path) -> None:
+@pytest.mark.long
+def test_tools_whose_shells_were_all_killed_are_reported_with_a_fix_that_works(before: Snapshot, tmp_path: Path) -> None:
+    """The capture and the probe still end by themselves, but nothing is left to undo the rest."""
     controller = Controller("sudo", tmp_path)
     controller.kill_trace_at("probe")
     time.sleep(3)
@@ -209,39 +220,41 @@ def test_what_lost_every_shell_ends_or_is_named(before: Snapshot, tmp_path: Path
     on_sender = {finding["subject"]["name"].rpartition(".")[2] for finding in findings if finding["subject"]["host"] == SENDER}
     assert on_sender == {"debug", "mm_trace", "capture", "probe"}
     for finding in findings:
-        on(finding["subject"]["host"], finding["remedy"].split("`")[1])
-    assert changes_after(20, before) == []
+        fix = finding["remedy"].split("`")[1]
+        on(finding["subject"]["host"], fix)
+    assert changes_after(CLEAN_UP_S, before) == []
 
 
-@slow
+@pytest.mark.long
 @pytest.mark.parametrize("login", ["sudo", "su"])
-def test_a_stale_lock_does_not_block_locate(login: str, before: Snapshot, tmp_path: Path) -> None:
+def test_the_lock_of_a_killed_timer_does_not_block_the_next_locate(login: str, before: Snapshot, tmp_path: Path) -> None:
     controller = Controller(login, tmp_path)
     locate = {"midonet_vm": "10.0.0.41", "midonet_debug_minutes": 10}
     assert "the agent logs at DEBUG" in controller.run("locate", locate)
     kill_on_hosts("^sh -c .* midonet-(undo|tool) ")
     assert "the agent logs at DEBUG" in controller.run("locate", locate)
     on(SENDER, "touch /var/run/midonet-undo.debug/stop")
-    assert changes_after(20, before) == []
+    assert changes_after(CLEAN_UP_S, before) == []
 
 
 def is_test_network_gone(controller: Controller) -> bool:
+    """Return whether smoke no longer mentions the network that the connectivity test creates."""
     return "midonet-diagnostics-" not in controller.run("smoke", {})
 
 
-@pytest.mark.parametrize("login", [login if login == "sudo" else pytest.param(login, marks=slow) for login in LOGINS])
-def test_a_connectivity_test_that_finishes(login: str, before: Snapshot, tmp_path: Path) -> None:
+@pytest.mark.parametrize("login", EVERY_LOGIN)
+def test_a_finished_connectivity_test_leaves_nothing(login: str, before: Snapshot, tmp_path: Path) -> None:
     controller = Controller(login, tmp_path)
     screen = controller.run("smoke", {"midonet_connectivity": True})
     assert "3 host pairs tested" in " ".join(screen.split()) and "connectivity.tunnel" not in screen, screen
     assert is_test_network_gone(controller)
     disconnect()
-    assert changes_after(20, before) == []
+    assert changes_after(CLEAN_UP_S, before) == []
 
 
-@slow
+@pytest.mark.long
 @pytest.mark.parametrize("login", ["root", "sudo"])
-def test_a_connectivity_test_that_is_killed(login: str, before: Snapshot, tmp_path: Path) -> None:
+def test_the_hosts_clean_up_by_themselves_when_a_connectivity_test_is_killed(login: str, before: Snapshot, tmp_path: Path) -> None:
     controller = Controller(login, tmp_path)
     with controller.start("connectivity", {"midonet_host_deadline": 30}) as playbook:
         was_armed = eventually(lambda: is_armed("endpoints"), 120)

@@ -34,7 +34,8 @@ until bridge link show dev tap0 | grep -q forwarding; do sleep 0.1; done
 """
 
 
-def ask(tap: str, default_route: str) -> subprocess.CompletedProcess[str]:
+def send_probes(tap: str, default_route: str) -> subprocess.CompletedProcess[str]:
+    """Start a VM that listens on port 80, and send ARP, pings and connections to ports 80 and 22 into a tap."""
     frames = [build_arp_probe(VM_ADDRESS), build_arp_probe("10.0.1.12")]
     for source in (GATEWAY, OUTSIDE):
         frames += [build_probe_frame(MAC.replace(":", ""), source, VM_ADDRESS, ports) for ports in (None, (PROBE_ID, 80), (PROBE_ID, 22))]
@@ -45,8 +46,9 @@ def ask(tap: str, default_route: str) -> subprocess.CompletedProcess[str]:
 
 
 @pytest.mark.parametrize("default_route", [GATEWAY, NOBODY])
-def test_what_a_vm_answers(default_route):
-    ended = ask("tap0", default_route)
+def test_a_vm_answers_probes_from_outside_only_if_its_default_route_works(default_route):
+    """With a wrong default route, the VM asks in vain for its next hop. An answer of None is silence."""
+    ended = send_probes("tap0", default_route)
     expected = {("0.0.0.0", VM_ADDRESS, "arp"): MAC, ("0.0.0.0", "10.0.1.12", "arp"): None}
     for service, answer in {"icmp": "accepted", "tcp/80": "accepted", "tcp/22": "refused"}.items():
         expected[GATEWAY, VM_ADDRESS, service] = answer
@@ -58,6 +60,6 @@ def test_what_a_vm_answers(default_route):
 
 
 def test_a_missing_tap_is_an_error_and_not_silence():
-    ended = ask("tap1", GATEWAY)
+    ended = send_probes("tap1", GATEWAY)
     assert (ended.returncode, ended.stdout) == (1, "")
     assert ended.stderr.startswith("a tap is missing")

@@ -24,6 +24,7 @@ PASSWORD = "correct-horse-7"
 # Each pytest-xdist worker has its own users.
 NAME = f"mdtest{os.environ.get('PYTEST_XDIST_WORKER', '')}"
 FREE, PASS, TTY_USER, NONE, NOBODY = (f"{NAME}-{word}" for word in ("free", "pass", "tty", "none", "nobody"))
+# sudo lets them in without a password, with one, only on a terminal, and not at all. NOBODY does not exist.
 USERS = (FREE, PASS, TTY_USER, NONE)
 SUDOERS = Path(f"/etc/sudoers.d/{NAME}")
 
@@ -52,17 +53,17 @@ class ActionModule(ActionBase):
         commands = [Command("test." + name, "test", name, {"any": command}, cap_bytes=500000,
                          lane="slow" if name.startswith("slow") else "serial")
                  for name, command in self._task.args["commands"].items()]
-        said = {}
+        outcome = {}
         try:
             collected = Transport(self, task_vars).run(commands, {}, float(self._task.args.get("deadline", 20)))
-            said = dict(complete=collected.complete, reason=collected.reason, clock=collected.clock,
-                        outputs={o.command_id[5:]: [o.state, o.exit_code, o.stdout, o.stderr, o.reason] for o in collected.outputs})
+            outcome = dict(complete=collected.complete, reason=collected.reason, clock=collected.clock,
+                           outputs={o.command_id[5:]: [o.state, o.exit_code, o.stdout, o.stderr, o.reason] for o in collected.outputs})
         except (TransportError, UserError) as error:
-            said = dict(error=type(error).__name__, reason=str(error))
+            outcome = dict(error=type(error).__name__, reason=str(error))
         except Exception:
-            said = dict(error="crash", reason=traceback.format_exc())
+            outcome = dict(error="crash", reason=traceback.format_exc())
         with open(self._task.args["to"], "w") as file:
-            json.dump(said, file)
+            json.dump(outcome, file)
         return result
 """
 
@@ -81,7 +82,8 @@ def _port() -> int:
 
 
 @pytest.fixture(scope="module")
-def lab():
+def sshd():
+    """Start sshd on loopback, add the users, and yield the directory with its keys and its port."""
     # Not one of pytest's directories: other users must be able to enter it, and another pytest run would delete it.
     directory = Path(tempfile.mkdtemp(prefix="mdtest-"))
     directory.chmod(0o755)
@@ -119,6 +121,7 @@ def lab():
         shutil.rmtree(directory, ignore_errors=True)
 
 
+# CANARY-42 appears only in the output, which Ansible must not print. The padding makes the script long.
 COMMANDS = {
     "who": "id -un; echo CAN''ARY-$((40 + 2)) >&2",
     "bytes": "printf 'a\\r\\n\\377\\001\\t b\\n'; exit 3",
@@ -200,8 +203,8 @@ class Controller:
 
 
 @pytest.fixture(scope="module", params=_ansibles(), ids=lambda path: Path(path).parents[1].name)
-def controller(request, lab):
-    return Controller(Path(request.param), *lab)
+def controller(request, sshd):
+    return Controller(Path(request.param), *sshd)
 
 
 BECOME = {"become": True, "environment": {"FLAVOUR": "very vanilla"}}
@@ -215,6 +218,7 @@ TTY = {"ansible_user": TTY_USER}
 SU = {"ansible_become_method": "su", "ansible_become_user": FREE, "ansible_become_password": PASSWORD}
 LOCAL = {"ansible_connection": "local"}
 
+# The host's variables, the task's keywords, and the user who must run the commands.
 WAYS = {
     "ssh": ({}, {"environment": {"FLAVOUR": "very vanilla"}}, FREE),
     "ssh-sudo": ({}, BECOME, "root"),
@@ -240,14 +244,13 @@ def outputs_by_way(request, controller):
 
 
 @pytest.mark.parametrize("way", WAYS)
-def test_way(outputs_by_way, way):
+def test_output_arrives_intact_over_every_connection_and_become_method(outputs_by_way, way):
+    """Each output is a list of state, exit code, standard output, standard error and reason."""
     if way not in outputs_by_way:
         pytest.skip("this ansible-core has no paramiko connection, or paramiko is not installed")
     collected = outputs_by_way[way]
     _host_vars, _task, user = WAYS[way]
-    assert collected.get("complete"), {key: value for key, value in collected.items() if key != "screen"} | {
-        "screen": collected["screen"][-1500:]
-    }
+    assert collected.get("complete"), collected | {"screen": collected["screen"][-1500:]}
     outputs = collected["outputs"]
     assert outputs["who"][:4] == ["ok", 0, f"{user}\n", "CANARY-42\n"]
     assert outputs["bytes"][:3] == ["failed", 3, "a\r\n\udcff\x01\t b\n"]
@@ -259,6 +262,7 @@ def test_way(outputs_by_way, way):
     assert "CANARY-42" not in collected["screen"]
 
 
+# The host's variables, the class of the error, and a part of its reason.
 BLOCKERS = {
     "sudo-wrong-password": ({**SUDO_PASS, "ansible_become_password": "wrong"}, "HostFailed", "sudo: the password is wrong"),
     "sudo-no-password": ({"ansible_user": PASS}, "HostFailed", "sudo: a password is needed and none was given"),
@@ -277,19 +281,22 @@ def outputs_by_blocker(request, controller):
 
 
 @pytest.mark.parametrize("blocker", BLOCKERS)
-def test_what_cannot_be_done_is_said_in_one_line(outputs_by_blocker, blocker):
+def test_a_failed_login_is_reported_in_one_line_without_the_password(outputs_by_blocker, blocker):
     collected = outputs_by_blocker[blocker]
     _host_vars, error, reason = BLOCKERS[blocker]
-    assert (collected.get("error"), reason in collected["reason"]) == (error, True), collected["reason"]
-    assert "\n" not in collected["reason"] and PASSWORD not in collected["reason"]
+    assert collected.get("error") == error, collected["reason"]
+    assert reason in collected["reason"]
+    assert "\n" not in collected["reason"]
+    assert PASSWORD not in collected["reason"]
 
 
-def test_a_host_that_accepts_and_never_responds(controller):
+def test_a_host_that_accepts_and_never_responds_is_given_up_at_the_deadline(controller):
     with socket.socket() as silent:
         silent.bind(("127.0.0.1", 0))
         silent.listen()
         collected = controller.collect(Question({"ansible_port": silent.getsockname()[1]}, deadline=2), ANSIBLE_TIMEOUT="60")
-    assert collected["error"] == "NoUsableOutput" and "no response within 7 s" in collected["reason"]
+    assert collected["error"] == "NoUsableOutput"
+    assert "no response within 7 s" in collected["reason"]  # the deadline, and 5 s of grace
     assert collected["seconds"] < 40  # well before the timeout of SSH, however long Ansible takes to start
 
 
@@ -301,11 +308,14 @@ def test_commands_that_hang_keep_to_the_deadline(controller):
     assert collected["complete"]
 
 
-def test_delegation(controller):
-    assert controller.collect(Question(task={"delegate_to": "other"}))["outputs"]["who"][2] == "root\n"
+def test_a_delegated_task_runs_on_the_other_host(controller):
+    """The host "other" has a local connection, so its user is root and not the one who logs in over SSH."""
+    collected = controller.collect(Question(task={"delegate_to": "other"}))
+    _state, _exit_code, user, *_rest = collected["outputs"]["who"]
+    assert user == "root\n"
 
 
-def test_a_login_shell_that_talks(controller):
+def test_a_login_shell_that_prints_messages_does_not_corrupt_the_output(controller):
     profile = Path(f"/home/{FREE}/.bashrc")
     before = profile.read_bytes() if profile.exists() else b""
     try:
@@ -313,4 +323,6 @@ def test_a_login_shell_that_talks(controller):
         collected = controller.collect(Question(task={"environment": {"FLAVOUR": "x"}}))
     finally:
         profile.write_bytes(before)
-    assert collected["complete"] and collected["outputs"]["who"][2] == f"{FREE}\n"
+    assert collected["complete"]
+    _state, _exit_code, user, *_rest = collected["outputs"]["who"]
+    assert user == f"{FREE}\n"

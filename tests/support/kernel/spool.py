@@ -23,7 +23,7 @@ class Result(NamedTuple):
 
 
 def run(spool: Path, command: str, stdin: bytes = b"") -> Result:
-    """Queue a shell command for inside/serve.py and wait for it."""
+    """Queue a shell command for tests/kernel/inside/serve.py and wait for it."""
     job = Path(tempfile.mkdtemp(dir=spool))
     (job / "command").write_text(command)
     (job / "stdin").write_bytes(stdin)

@@ -12,13 +12,19 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-from tests.kernel import spool
+import pytest
+
+from tests.support import ROOT, TESTS
+from tests.support.kernel import spool
 from tests.support.records import unpack
 
-HERE = Path(__file__).resolve().parent
-ROOT = HERE.parents[1]
+INSIDE = TESTS / "kernel" / "inside"  # the programs that run in the guest
 KERNEL = Path("/usr/bin/linux.uml")
 TOOLS = ROOT / ".cache" / "kernel-tools"
+NEEDS_GUEST = [
+    pytest.mark.skipif(not KERNEL.exists(), reason="needs Debian's package user-mode-linux"),
+    pytest.mark.skipif(not TOOLS.exists(), reason="needs the tools that `make kernel` unpacks"),
+]
 
 # The guest kernel plays this host. The other hosts are replayed from a record of a real cloud.
 HOST = "compute1"
@@ -78,7 +84,7 @@ def _inventory(record: Path) -> dict[str, object]:
     """Build an inventory of the guest and two hosts that are replayed from the record."""
     guest = {
         "ansible_connection": "ssh",
-        "ansible_ssh_executable": str(HERE / "spool.py"),
+        "ansible_ssh_executable": str(Path(spool.__file__).resolve()),
         "ansible_python_interpreter": "/usr/bin/python3",
         "midonet_host_deadline": 300,
     }
@@ -95,7 +101,7 @@ def boot(directory: Path) -> Iterator[Guest]:
     """Boot a guest that is set up by inside/bare-host, and kill it afterwards."""
     (directory / "queue").mkdir()
     machine = ["mem=768M", f"uml_dir={directory}", "con=null", "con0=null,fd:1", "quiet"]
-    files = ["rootfstype=hostfs", "rootflags=/", "ro", f"init={HERE}/inside/init", f"spool={directory}", f"tools={TOOLS}"]
+    files = ["rootfstype=hostfs", "rootflags=/", "ro", f"init={INSIDE}/init", f"spool={directory}", f"tools={TOOLS}"]
     command = [KERNEL, *machine, *files]
     with (directory / "console").open("wb") as console:
         kernel = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=console, stderr=subprocess.STDOUT, start_new_session=True)

@@ -4,12 +4,9 @@ from __future__ import annotations
 
 import itertools
 import os
-from pathlib import Path
 
-from tests.live.fleet.ssh_fleet import LOST, NETWORK, SILENT_PORT, Host
-
-HERE = Path(__file__).resolve().parent
-TESTS = HERE.parents[1]
+from tests.support import TESTS
+from tests.support.live.ssh_fleet import LOST, NETWORK, SILENT_PORT, Host
 
 # No output of a run may contain this, in upper or lower case. The number after it identifies the leaked secret.
 CANARY = "tweety7q"
@@ -35,6 +32,7 @@ def printing_script(text: str, more: str = "") -> str:
 
 
 def midolman_conf() -> str:
+    """Return an agent's configuration, with secrets in many notations."""
     return f"""[zookeeper]
 zookeeper_hosts = {NETWORK}.31:2181
 root_key = /midonet
@@ -56,6 +54,7 @@ endpoint = http://admin:{secret()}@{NETWORK}.9:5000/v2
 
 
 def arguments() -> str:
+    """Return command line arguments, with secrets in many notations."""
     return (
         f"-Dmidonet.password={secret()} -Djavax.net.ssl.keyStorePassword={secret()} --user-password {secret()} --token={secret()}"
         f" -Dsecret={secret()} jdbc:mysql://root:{secret()}@db/neutron"
@@ -68,6 +67,7 @@ def process(line: str) -> str:
 
 
 def agent_files() -> dict[str, str | bytes]:
+    """Return the files and fake tools of a host with an agent."""
     return {
         "usr/share/midolman/midolman.jar": "",
         f"usr/lib/modules/{os.uname().release}/modules.builtin": "kernel/net/openvswitch/openvswitch.ko\n",
@@ -91,6 +91,7 @@ def agent_files() -> dict[str, str | bytes]:
 
 
 def agent(name: str = "java", words: str = "") -> str:
+    """Return shell code that starts a process which looks like the agent."""
     return process(f"{name} -cp /usr/share/midolman/midolman.jar {words} {arguments()} org.midonet.midolman.Midolman")
 
 
@@ -163,6 +164,7 @@ def hung_mount(python: str) -> str:
 
 
 def serve(python: str, kind: str, port: int) -> str:
+    """Return shell code that starts SERVER on a port."""
     return f"{python} /opt/server {kind} {port} </dev/null >/dev/null 2>&1 &\n"
 
 
