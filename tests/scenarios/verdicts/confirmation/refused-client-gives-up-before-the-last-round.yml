@@ -1,0 +1,27 @@
+exit_code: 2
+functions:
+  balancers: not_tested
+  changes: unknown on compute1
+  connections: unknown on compute1
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: seen_working on compute1 gw1
+gaps: 1
+not_checked:
+  compute1:
+    agent: flows.topology
+  controller:
+    underlay: time.offset
+notes: agent.flows.replayed
+outcome: incomplete
+provisional:
+- agent.flows.topology@compute1#tapfa8ea9d7-41
+vms:
+  fine: 6
+  unknown: 1
+warnings:
+- agent.process.uptime@gw1
+- underlay.time.synced@compute1
+- underlay.time.synced@controller
+- underlay.time.synced@gw1

@@ -1,0 +1,40 @@
+causes:
+- certainty: direct evidence
+  findings:
+  - underlay.firewall.ports@zk2#zookeeper
+  symptoms:
+    nsdb.zookeeper.connect: api1 compute01 compute02 compute03 compute04 compute05
+      compute06 gw1 gw2
+- certainty: direct evidence
+  findings:
+  - underlay.firewall.ports@zk3#zookeeper
+  symptoms:
+    nsdb.zookeeper.connect: api1 compute01 compute02 compute03 compute04 compute05
+      compute06 gw1 gw2
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: not_tested
+not_checked:
+  api1 cas2:
+    underlay: time.offset
+  cas3:
+    underlay: access.selinux
+  cas3 compute03:
+    underlay: kernel.log kernel.messages
+  compute01:
+    overlay: flow.drops flow.output_port
+  compute03:
+    overlay: datapath.messages
+    underlay: access.apparmor
+  compute03 compute04:
+    underlay: link.speed
+notes: overlay.tunnel.tested
+outcome: faults
+vms:
+  fine: 33
+  not_running: 1

@@ -1,0 +1,49 @@
+causes:
+- breaks: changes connections dhcp tunnels
+  certainty: direct evidence
+  findings:
+  - underlay.link.carrier@node3#eth1
+  lost_by_ports:
+    changes connections dhcp tunnels: 203244a5 33920586 b853327f
+  quotes: agent.log.errors zookeeper.log.errors
+  symptoms:
+    agent.bindings.port_active: node3
+    agent.process.started: node3
+    agent.process.uptime: node3
+    nsdb.cassandra.connect: node3
+    nsdb.zookeeper.connect: node1 node2 node3
+    nsdb.zookeeper.session: node3
+    overlay.host.alive: node3
+    underlay.link.oper_up: node3
+    underlay.neigh.peers: node1 node3
+    underlay.ping.peer: node2 node3
+    underlay.route.default: node3
+    underlay.route.peers: node3
+    underlay.time.sources: node3
+    zookeeper.followers: fleet
+    zookeeper.log.errors: node1 node2 node3
+    zookeeper.mode: node3
+    zookeeper.peer_ports: node3
+    zookeeper.quorum: fleet
+exit_code: 2
+functions:
+  changes: broken on node3
+  connections: broken on node3
+  dhcp: broken on node3
+  metadata: not_offered
+  outside: not_tested
+  tunnels: broken on node3
+not_checked:
+  node2:
+    overlay: datapath.messages flow.drops flow.output_port
+    underlay: access.selinux kernel.log kernel.messages
+  node3:
+    agent: log.level
+    overlay: datapath.flows tunnel.udp_port
+    underlay: link.speed
+notes: overlay.tunnel.tested
+outcome: faults
+vms:
+  affected: 3
+  fine: 1
+  not_running: 1

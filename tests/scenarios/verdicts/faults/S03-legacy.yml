@@ -1,0 +1,35 @@
+causes:
+- breaks: tunnels
+  certainty: direct evidence
+  findings:
+  - underlay.route.default@node3
+  lost_by_ports:
+    tunnels: 17918749 ef0f1be8
+  quotes: zookeeper.log.errors
+  symptoms:
+    nsdb.zookeeper.connect: node2 node3
+    underlay.ping.peer: node2
+    underlay.route.peers: node3
+    zookeeper.log.errors: node3
+    zookeeper.peer_ports: node2 node3
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: broken on node3
+gaps: 1
+not_checked:
+  node2:
+    overlay: datapath.messages flow.drops flow.output_port
+    underlay: access.selinux kernel.log kernel.messages
+  node3:
+    underlay: link.speed mtu.path mtu.server ping.duplicates ping.peer ping.server
+notes: overlay.tunnel.tested
+outcome: faults
+vms:
+  affected: 2
+  fine: 1
+  not_running: 1

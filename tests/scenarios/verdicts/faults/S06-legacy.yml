@@ -1,0 +1,25 @@
+causes:
+- certainty: direct evidence
+  findings:
+  - underlay.firewall.ports@node3#zookeeper
+  symptoms:
+    nsdb.zookeeper.connect: node1 node2
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: not_tested
+not_checked:
+  node2:
+    overlay: datapath.messages flow.drops flow.output_port
+    underlay: access.selinux kernel.log kernel.messages
+  node3:
+    underlay: link.speed
+notes: overlay.tunnel.tested
+outcome: faults
+vms:
+  fine: 3
+  not_running: 1

@@ -1,0 +1,33 @@
+causes:
+- breaks: changes connections dhcp tunnels
+  certainty: direct evidence
+  findings:
+  - agent.config.files@node3#midolman.conf
+  lost_by_ports:
+    changes connections dhcp tunnels: 17918749 ef0f1be8
+  symptoms:
+    agent.bindings.port_active: node3
+    agent.process.midolman: node3
+    nsdb.zookeeper.session: node3
+    overlay.host.alive: node3
+exit_code: 2
+functions:
+  changes: broken on node3
+  connections: broken on node3
+  dhcp: broken on node3
+  metadata: not_offered
+  outside: not_tested
+  tunnels: broken on node3
+not_checked:
+  node2:
+    overlay: datapath.messages flow.drops flow.output_port
+    underlay: access.selinux kernel.log kernel.messages
+  node3:
+    agent: config.zk_hosts
+    underlay: link.speed
+notes: overlay.tunnel.tested
+outcome: faults
+vms:
+  affected: 2
+  fine: 1
+  not_running: 1

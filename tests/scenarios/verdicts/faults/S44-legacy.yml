@@ -1,0 +1,28 @@
+causes:
+- breaks: outside
+  certainty: direct evidence
+  findings:
+  - bgp.config@node2#mbgp0_ns
+  quotes: bgp.log.errors
+  symptoms:
+    bgp.redundancy: fleet
+    bgp.session: node2
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: broken on node2
+  tunnels: not_tested
+not_checked:
+  node2:
+    overlay: datapath.messages flow.drops flow.output_port
+    underlay: access.selinux kernel.log kernel.messages
+  node3:
+    underlay: link.speed
+notes: overlay.tunnel.tested
+outcome: faults
+vms:
+  fine: 3
+  not_running: 1

@@ -1,0 +1,27 @@
+causes:
+- breaks: outside
+  certainty: direct evidence
+  findings:
+  - bgp.ns.link@node2#bgp-dc4cafe
+  symptoms:
+    bgp.redundancy: fleet
+    bgp.session: node2
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: broken on node2
+  tunnels: not_tested
+not_checked:
+  node2:
+    overlay: datapath.messages flow.drops flow.output_port
+    underlay: access.selinux kernel.log kernel.messages
+  node3:
+    underlay: link.speed
+notes: overlay.tunnel.tested
+outcome: faults
+vms:
+  fine: 4
+  not_running: 1

@@ -1,0 +1,27 @@
+causes:
+- breaks: tunnels
+  certainty: inferred
+  findings:
+  - overlay.tunnel.delivery@compute1>node3#172.16.0.12
+  lost_by_ports:
+    tunnels: 15a6e4c0 203244a5 33920586 71b85d63 7edb3fab 8535bb01 b853327f d42dedac
+      e06089b3
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: broken on compute1 node3
+not_checked:
+  node2:
+    overlay: datapath.messages
+    underlay: access.apparmor kernel.log kernel.messages
+  node3:
+    underlay: link.speed
+outcome: faults
+vms:
+  affected: 9
+  fine: 1
+  not_running: 1

@@ -1,0 +1,26 @@
+causes:
+- breaks: tunnels
+  certainty: direct evidence
+  findings:
+  - overlay.tunnel.destination@compute2>node3#172.16.2.11
+  lost_by_ports:
+    tunnels: 17dc89db 2adfe0a8 3c94392f 8ad28c87 9e4b9193 db4f5c87 dfded20e
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: broken on compute2
+not_checked:
+  compute2:
+    underlay: link.speed
+  node3:
+    overlay: datapath.messages
+    underlay: access.selinux kernel.log kernel.messages
+outcome: faults
+vms:
+  affected: 7
+  fine: 5
+  not_running: 1

@@ -1,0 +1,32 @@
+causes:
+- breaks: connections tunnels
+  certainty: direct evidence
+  findings:
+  - underlay.kernel.conntrack@compute2
+  lost_by_ports:
+    connections tunnels: 37ba5b84 abcd936d f7a0cf6b
+  quotes: underlay.kernel.log
+  symptoms:
+    underlay.ping.quality: compute2 gw1 node2 node3
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: broken on compute2
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: broken on compute2
+not_checked:
+  compute1:
+    overlay: flow.drops flow.output_port
+  compute2:
+    underlay: link.speed
+  node3:
+    overlay: datapath.messages
+    underlay: access.selinux kernel.log kernel.messages
+notes: overlay.tunnel.tested
+outcome: faults
+vms:
+  affected: 3
+  fine: 10
+  not_running: 1

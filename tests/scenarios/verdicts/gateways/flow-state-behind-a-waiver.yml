@@ -1,0 +1,41 @@
+causes:
+- breaks: connections outside
+  certainty: direct evidence
+  findings:
+  - overlay.flow_state.delivery@compute1>gw1
+  - overlay.flow_state.delivery@compute1>gw2
+  grouped_by: host
+  lost_by_ports:
+    connections outside: 4b593387 9941e421 a82677da c25d40f7
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: broken on compute1
+  dhcp: not_tested
+  metadata: not_offered
+  outside: broken on compute1
+  tunnels: seen_working on compute1 gw1 gw2
+ignored_waivers: meta.waiver.exceeded
+incomplete_hosts:
+  192.0.2.31: partial
+  192.0.2.32: partial
+  192.0.2.33: partial
+  gw1: partial
+not_checked:
+  gw1:
+    bgp: listen
+    underlay: port.conflict
+notes: agent.flows.replayed overlay.flow.drops
+outcome: faults
+unconfirmed:
+- meta.host.answered@192.0.2.31
+- meta.host.answered@192.0.2.32
+- meta.host.answered@192.0.2.33
+- meta.host.answered@gw1
+vms:
+  affected: 4
+warnings:
+- meta.host.answered@192.0.2.31
+- meta.host.answered@192.0.2.32
+- meta.host.answered@192.0.2.33
+- meta.host.answered@gw1

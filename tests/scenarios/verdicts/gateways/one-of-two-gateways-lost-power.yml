@@ -1,0 +1,50 @@
+causes:
+- certainty: direct evidence
+  findings:
+  - meta.host.answered@gw1
+  only_capacity: true
+  symptoms:
+    overlay.host.alive: gw1
+    underlay.neigh.peers: compute02 compute05
+    underlay.ping.peer: compute01 compute02 compute03 compute04 compute05 gw2
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: seen_working on compute01 compute02 compute03 compute04 compute05 gw2
+gaps: 1
+incomplete_hosts:
+  gw1: not_reached
+not_checked:
+  fleet:
+    bgp: redundancy uplink.replies
+  gw1:
+    agent: bindings.port_active config.files config.zk_hosts flows.topology host_id.unique
+      jvm.memory log.errors log.files log.level packets.processed process.midolman
+      process.started process.stopping process.uptime process.wdog tools.left version.fleet
+    bgp: config listen log.errors namespace neigh ns.link peer.address prefixes process
+      routes.advertised routes.default session session.stable
+    meta: evidence.age inventory.agent
+    nsdb: events.expired zookeeper.connect zookeeper.session
+    overlay: datapath.base_ports datapath.bound_ports datapath.exists datapath.flows
+      datapath.lost datapath.messages datapath.upcalls flow.drops flow.output_port
+      tunnel.dropped tunnel.errors tunnel.udp_port
+    topology: port.bound
+    underlay: access.apparmor access.selinux addr.mask addr.tunnel_ip addr.unique
+      conflict.datapath conflict.ovs_vswitchd firewall.ports identity.unique ipsec.policy
+      kernel.conntrack kernel.log kernel.messages kernel.ovs_loaded kernel.ovs_matches
+      kernel.reassembly link.admin_up link.aggregation link.bond link.carrier link.drops
+      link.errors link.failover link.flaps link.lro_off link.oper_up link.speed mtu.consistent
+      mtu.headroom mtu.path mtu.uplink name.resolves packets.discarded ping.duplicates
+      ping.peer port.conflict process.state resource.cpu resource.disk resource.iowait
+      resource.load resource.memory resource.usable route.default route.peers route.rp_filter
+      route.unusual time.fleet time.offset time.sources time.synced time.timezone
+    vm: tap.name
+    zookeeper: clients_present
+notes: overlay.tunnel.tested
+outcome: faults
+vms:
+  fine: 29

@@ -1,0 +1,23 @@
+causes:
+- breaks: tunnels
+  certainty: inferred
+  findings:
+  - underlay.ping.quality@compute01>gw1#172.16.2.12
+  - underlay.ping.quality@gw1>compute01#172.16.1.13
+  grouped_by: path
+  lost_by_ports:
+    tunnels: 35ba4785 366bef66 4b1df920 71f34216 93504c56 d24101fc ead5db63
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: broken on compute01
+outcome: faults
+vms:
+  affected: 7
+  fine: 7
+warnings:
+- underlay.link.errors@compute01#eth1

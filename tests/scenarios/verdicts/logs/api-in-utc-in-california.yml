@@ -1,0 +1,19 @@
+causes:
+- breaks: changes
+  certainty: possible
+  findings:
+  - api.log.errors@api1#topology_lock_timeout
+exit_code: 2
+functions:
+  changes: broken on api1
+  connections: not_tested
+  dhcp: not_offered
+  metadata: not_offered
+  outside: not_tested
+  tunnels: not_tested
+not_checked:
+  zk2:
+    zookeeper: latency
+outcome: faults
+vms:
+  fine: 6

@@ -1,0 +1,18 @@
+causes:
+- certainty: possible
+  findings:
+  - cassandra.log.errors@cas1#out_of_files
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_offered
+  metadata: not_offered
+  outside: not_tested
+  tunnels: not_tested
+not_checked:
+  zk2:
+    zookeeper: latency
+outcome: faults
+vms:
+  fine: 6

@@ -1,0 +1,13 @@
+exit_code: 0
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: seen_working on compute01 compute03 compute04 compute05 gw1 gw2
+notes: overlay.tunnel.tested
+out_of_service: compute02
+outcome: healthy
+vms:
+  fine: 25

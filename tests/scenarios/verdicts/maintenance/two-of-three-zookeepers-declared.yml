@@ -1,0 +1,55 @@
+causes:
+- breaks: changes connections dhcp outside tunnels
+  certainty: direct evidence
+  findings:
+  - zookeeper.process@zk1
+  - zookeeper.process@zk2
+  grouped_by: set
+  quotes: agent.log.errors zookeeper.log.errors
+  symptoms:
+    agent.process.started: compute01 compute02 compute03 compute04 compute05 gw1 gw2
+    agent.process.uptime: compute01 compute02 compute03 compute04 compute05 gw1 gw2
+    bgp.process: gw1 gw2
+    bgp.redundancy: fleet
+    nsdb.zookeeper.connect: api1 compute01 compute02 compute03 compute04 compute05
+      gw1 gw2
+    nsdb.zookeeper.session: api1 compute01 compute02 compute03 compute04 compute05
+      gw1 gw2
+    zookeeper.log.errors: zk3
+    zookeeper.mode: zk1 zk2 zk3
+    zookeeper.quorum: fleet
+    zookeeper.ruok: zk1 zk2
+exit_code: 2
+functions:
+  changes: broken on compute01 compute02 compute03 compute04 compute05 gw1 gw2 zk1
+    zk2 zk3
+  connections: broken on compute01 compute02 compute03 compute04 compute05 gw1 gw2
+  dhcp: broken on compute01 compute02 compute03 compute04 compute05 gw1 gw2
+  metadata: not_offered
+  outside: broken on gw1 gw2
+  tunnels: broken on compute01 compute02 compute03 compute04 compute05 gw1 gw2
+gaps: 4
+not_checked:
+  api1:
+    api: auth http same_cloud writable
+  api1 compute01 compute02 compute03 compute04 compute05 gw1 gw2:
+    agent: log.level
+  compute01 compute02 compute03 compute04 compute05:
+    overlay: mtu.dhcp
+  compute01 compute02 compute03 compute04 compute05 gw1 gw2:
+    overlay: datapath.flows host.alive tunnel.udp_port zone.address zone.member zone.shared
+    underlay: addr.tunnel_ip mtu.consistent mtu.headroom route.uplinks
+  fleet:
+    agent: bindings.agree bindings.flaps bindings.port_active bindings.unique trace.left_on
+    bgp: uplink.forwarding uplink.proxy_arp uplink.replies
+    overlay: datapath.bound_ports tunnel.tested vtep.connected zone.exists
+    topology: containers coverage dead_ends disabled load_balancers nodes pools port.admin
+      port.bound port.vm_admin promises router.bgp router.routes router.state sg.chains
+      sg.leftovers translation vpns
+    underlay: conflict.ovs_vswitchd
+    vm: guest.state guest.unique port.leftover tap.datapath tap.name tap.up
+    zookeeper: separate
+  gw1 gw2:
+    bgp: namespace neigh peer.address prefixes session session.stable uplink.plugged
+out_of_service: zk1 zk2
+outcome: faults

@@ -1,0 +1,30 @@
+causes:
+- breaks: tunnels
+  certainty: inferred
+  findings:
+  - underlay.ping.quality@compute02>compute03#172.16.2.14
+  - underlay.ping.quality@compute02>compute04#172.16.0.15
+  - underlay.ping.quality@compute02>gw2#172.16.2.13
+  - underlay.ping.quality@compute03>compute02#172.16.1.14
+  - underlay.ping.quality@compute04>compute02#172.16.1.14
+  - underlay.ping.quality@gw2>compute02#172.16.1.14
+  grouped_by: host
+  lost_by_ports:
+    tunnels: 17081496 58433096 843a6375 cfdf0e9a
+  symptoms:
+    underlay.ping.server: compute02
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: broken on compute02
+outcome: faults
+vms:
+  affected: 4
+  fine: 25
+warnings:
+- underlay.ping.quality@compute02>gw1#172.16.1.13
+- underlay.ping.quality@gw1>compute02#172.16.1.14

@@ -1,0 +1,18 @@
+causes:
+- certainty: inferred
+  findings:
+  - underlay.route.unusual@cas1#172.16.0.12
+  symptoms:
+    cassandra.ring: cas3
+    nsdb.cassandra.connect: compute03 gw2
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: seen_working on compute01 compute02 compute03 compute04 compute05 gw1 gw2
+outcome: faults
+vms:
+  fine: 29

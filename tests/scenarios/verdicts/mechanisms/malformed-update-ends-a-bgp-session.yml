@@ -1,0 +1,18 @@
+causes:
+- certainty: inferred
+  findings:
+  - bgp.session@gw1#203.0.113.1
+  only_capacity: true
+  symptoms:
+    bgp.redundancy: fleet
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: seen_working on compute01 compute02 compute03 compute04 compute05 gw1 gw2
+outcome: faults
+vms:
+  fine: 29

@@ -1,0 +1,25 @@
+causes:
+- breaks: changes connections dhcp tunnels
+  certainty: inferred
+  findings:
+  - underlay.link.drops@compute02#eth1
+  lost_by_ports:
+    changes connections dhcp tunnels: 17081496 58433096 843a6375 cfdf0e9a
+  symptoms:
+    agent.bindings.port_active: compute02
+    agent.process.uptime: compute02
+    nsdb.zookeeper.session: compute02
+    overlay.host.alive: compute02
+    underlay.ping.quality: compute02 compute03 compute04 gw1 gw2
+exit_code: 2
+functions:
+  changes: broken on compute02
+  connections: broken on compute02
+  dhcp: broken on compute02
+  metadata: not_offered
+  outside: not_tested
+  tunnels: broken on compute02
+outcome: faults
+vms:
+  affected: 4
+  fine: 25

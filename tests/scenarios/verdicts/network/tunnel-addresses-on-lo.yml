@@ -1,0 +1,21 @@
+exit_code: 0
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_offered
+  metadata: not_offered
+  outside: not_tested
+  tunnels: not_tested
+not_checked:
+  zk2:
+    zookeeper: latency
+outcome: healthy
+vms:
+  fine: 6
+warnings:
+- overlay.mtu.dhcp@compute1#eth0
+- overlay.mtu.dhcp@compute2#eth0
+- overlay.mtu.dhcp@compute3#eth0
+- overlay.mtu.dhcp@compute4#eth0
+- overlay.mtu.dhcp@compute5#eth0
+- overlay.mtu.dhcp@compute6#eth0

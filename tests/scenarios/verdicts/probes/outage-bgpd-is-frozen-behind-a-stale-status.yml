@@ -1,0 +1,24 @@
+causes:
+- certainty: direct evidence
+  findings:
+  - underlay.process.state@gw1#bgpd
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_offered
+  metadata: not_offered
+  outside: unknown on gw1
+  tunnels: not_tested
+gaps: 3
+not_checked:
+  fleet:
+    bgp: redundancy
+  gw1:
+    bgp: config neigh peer.address prefixes routes.advertised routes.default session
+      session.stable
+  zk2:
+    zookeeper: latency
+outcome: faults
+vms:
+  fine: 6

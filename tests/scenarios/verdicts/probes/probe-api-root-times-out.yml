@@ -1,0 +1,17 @@
+exit_code: 2
+functions:
+  changes: unknown on api1
+  connections: not_tested
+  dhcp: not_offered
+  metadata: not_offered
+  outside: not_tested
+  tunnels: not_tested
+gaps: 1
+not_checked:
+  api1:
+    api: auth http
+  zk2:
+    zookeeper: latency
+outcome: incomplete
+vms:
+  fine: 6

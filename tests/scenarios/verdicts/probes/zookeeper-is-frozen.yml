@@ -1,0 +1,20 @@
+causes:
+- certainty: direct evidence
+  findings:
+  - underlay.process.state@zk2#zookeeper
+  only_capacity: true
+  symptoms:
+    zookeeper.mode: zk2
+    zookeeper.quorum: fleet
+    zookeeper.ruok: zk2
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_offered
+  metadata: not_offered
+  outside: not_tested
+  tunnels: not_tested
+outcome: faults
+vms:
+  fine: 6

@@ -1,0 +1,49 @@
+exit_code: 2
+functions:
+  changes: unknown on nsdb1
+  connections: unknown on nsdb1
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: not_tested on compute1 gw1
+gaps: 5
+not_checked:
+  compute1 gw1:
+    agent: bindings.agree config.zk_hosts
+    zookeeper: clients_present
+  compute1 gw1 nsdb1:
+    underlay: name.resolves
+  fleet:
+    zookeeper: quorum separate
+  nsdb1:
+    agent: log.level
+    api: config.files log.errors process
+    cassandra: config.cluster config.files disk log.errors native_port process ring
+    meta: evidence.age
+    nsdb: events.expired zookeeper.session
+    underlay: access.apparmor access.selinux addr.mask addr.unique firewall.ports
+      identity.unique kernel.conntrack kernel.log kernel.messages kernel.reassembly
+      link.admin_up link.aggregation link.bond link.carrier link.drops link.errors
+      link.failover link.flaps link.oper_up link.speed packets.discarded process.state
+      resource.cpu resource.disk resource.iowait resource.load resource.memory route.default
+      route.rp_filter route.unusual time.offset time.sources time.synced time.timezone
+    zookeeper: access config.ensemble config.files config.purge config.timeout connections
+      disk latency log.errors mode open_files outstanding process replica.data replica.progress
+      ruok
+outcome: faults
+trace:
+  decided_by: 5172582e-709f-4881-a4ef-c09087496e91
+  hops:
+  - there compute1 seen
+  - there compute1 seen
+  - there compute1 seen
+  - there compute1 seen
+  - there compute1 not seen
+  hosts: compute1
+  kind: dropped
+  outcome: broken
+  simulated: blocked
+vms:
+  fine: 4
+warnings:
+- api.auth@nsdb1

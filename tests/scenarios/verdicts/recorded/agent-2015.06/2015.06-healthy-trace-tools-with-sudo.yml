@@ -1,0 +1,62 @@
+exit_code: 2
+functions:
+  changes: unknown on nsdb1
+  connections: unknown on nsdb1
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: not_tested on compute1 gw1
+gaps: 5
+incomplete_hosts:
+  compute1: partial
+not_checked:
+  compute1 gw1:
+    agent: bindings.agree config.zk_hosts
+    zookeeper: clients_present
+  compute1 gw1 nsdb1:
+    underlay: name.resolves
+  fleet:
+    zookeeper: quorum separate sessions
+  nsdb1:
+    agent: log.level
+    api: config.files log.errors process
+    cassandra: config.cluster config.files disk log.errors native_port process ring
+    meta: evidence.age
+    nsdb: events.expired zookeeper.connect zookeeper.session
+    underlay: access.apparmor access.selinux addr.mask addr.unique firewall.ports
+      identity.unique kernel.conntrack kernel.log kernel.messages kernel.reassembly
+      link.admin_up link.aggregation link.bond link.carrier link.drops link.errors
+      link.failover link.flaps link.oper_up link.speed packets.discarded process.state
+      resource.cpu resource.disk resource.iowait resource.load resource.memory route.default
+      route.rp_filter route.unusual time.offset time.sources time.synced time.timezone
+    zookeeper: access config.ensemble config.files config.purge config.timeout connections
+      disk latency log.errors mode open_files outstanding process replica.data replica.progress
+      ruok
+outcome: incomplete
+trace:
+  hops:
+  - there compute1 seen
+  - there compute1 seen
+  - there compute1 seen
+  - there compute1 not checked
+  - there gw1 not checked
+  - there gw1 seen
+  - there gw1 seen
+  - back gw1 seen
+  - back gw1 seen
+  - back gw1 seen
+  - back gw1 not checked
+  - back compute1 not checked
+  - back compute1 seen
+  - back compute1 seen
+  hosts: compute1 gw1
+  outcome: unknown
+  simulated: reaches
+unconfirmed:
+- meta.host.answered@compute1
+vms:
+  fine: 4
+warnings:
+- agent.process.uptime@gw1
+- api.auth@nsdb1
+- meta.host.answered@compute1

@@ -1,0 +1,36 @@
+causes:
+- breaks: changes
+  certainty: direct evidence
+  findings:
+  - api.process@nsdb1
+  symptoms:
+    api.http: nsdb1
+    nsdb.zookeeper.session: nsdb1
+exit_code: 2
+functions:
+  changes: broken on nsdb1
+  connections: unknown
+  dhcp: unknown
+  metadata: not_offered
+  outside: unknown on gw1
+  tunnels: unknown on compute1 gw1
+gaps: 1
+not_checked:
+  compute1 gw1:
+    overlay: host.alive mtu.dhcp zone.address zone.member zone.shared
+    underlay: addr.tunnel_ip mtu.consistent mtu.headroom route.uplinks
+  fleet:
+    agent: bindings.agree bindings.flaps bindings.port_active bindings.unique trace.left_on
+    bgp: uplink.forwarding uplink.proxy_arp uplink.replies
+    overlay: datapath.bound_ports tunnel.tested vtep.connected zone.exists
+    topology: containers coverage dead_ends disabled load_balancers nodes pools port.admin
+      port.bound port.vm_admin promises router.bgp router.routes router.state sg.chains
+      sg.leftovers translation vpns
+    underlay: conflict.ovs_vswitchd
+    vm: guest.unique port.leftover tap.datapath tap.name tap.up
+  gw1:
+    bgp: config namespace routes.advertised uplink.plugged
+  nsdb1:
+    api: same_cloud
+    underlay: kernel.log kernel.messages
+outcome: faults

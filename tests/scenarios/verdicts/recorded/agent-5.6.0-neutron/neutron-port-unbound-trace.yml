@@ -1,0 +1,48 @@
+exit_code: 2
+functions:
+  changes: unknown on db1
+  connections: unknown
+  dhcp: not_tested
+  metadata: not_tested
+  outside: left_out
+  tunnels: left_out
+gaps: 4
+not_checked:
+  db1:
+    agent: log.level
+    api: config.files log.errors process
+    meta: evidence.age
+    nsdb: events.expired zookeeper.session
+    underlay: access.apparmor access.selinux addr.mask addr.unique firewall.ports
+      identity.unique kernel.conntrack kernel.log kernel.messages kernel.reassembly
+      link.admin_up link.aggregation link.bond link.carrier link.drops link.errors
+      link.failover link.flaps link.oper_up link.speed packets.discarded process.state
+      resource.cpu resource.disk resource.iowait resource.load resource.memory route.default
+      route.rp_filter route.unusual time.offset time.sources time.synced time.timezone
+    zookeeper: access config.ensemble config.files config.purge config.timeout connections
+      disk latency log.errors mode open_files outstanding process replica.data replica.progress
+      ruok
+  db1 hv1:
+    underlay: name.resolves
+  fleet:
+    topology: sync
+    zookeeper: quorum separate
+  hv1:
+    agent: config.zk_hosts
+    zookeeper: clients_present
+outcome: faults
+trace:
+  hops:
+  - there hv1 seen
+  - there hv1 seen
+  - there hv1 seen
+  - there hv1 not checked
+  - there an unknown host not seen
+  hosts: an unknown host
+  kind: unbound
+  outcome: broken
+  simulated: unknown
+vms:
+  fine: 2
+warnings:
+- api.auth@db1

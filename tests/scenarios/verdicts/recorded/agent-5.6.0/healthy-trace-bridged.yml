@@ -1,0 +1,63 @@
+exit_code: 0
+functions:
+  changes: unknown on nsdb1
+  connections: unknown
+  dhcp: not_tested
+  metadata: not_offered
+  outside: left_out
+  tunnels: seen_working on compute1 compute2
+gaps: 4
+not_checked:
+  compute1 compute2:
+    agent: config.zk_hosts
+    zookeeper: clients_present
+  compute1 compute2 nsdb1:
+    underlay: name.resolves
+  fleet:
+    zookeeper: quorum separate
+  nsdb1:
+    agent: log.level
+    api: config.files log.errors process
+    meta: evidence.age
+    nsdb: events.expired zookeeper.session
+    underlay: access.apparmor access.selinux addr.mask addr.unique firewall.ports
+      identity.unique kernel.conntrack kernel.log kernel.messages kernel.reassembly
+      link.admin_up link.aggregation link.bond link.carrier link.drops link.errors
+      link.failover link.flaps link.oper_up link.speed packets.discarded process.state
+      resource.cpu resource.disk resource.iowait resource.load resource.memory route.default
+      route.rp_filter route.unusual time.offset time.sources time.synced time.timezone
+    zookeeper: access config.ensemble config.files config.purge config.timeout connections
+      disk latency log.errors mode open_files outstanding process replica.data replica.progress
+      ruok
+outcome: healthy
+trace:
+  hops:
+  - there compute1 seen
+  - there compute1 seen
+  - there compute1 seen
+  - there compute1 seen
+  - there compute1 seen
+  - there compute1 seen
+  - there compute2 seen
+  - there compute2 seen
+  - there compute2 seen
+  - there compute2 seen
+  - there compute2 seen
+  - back compute2 seen
+  - back compute2 seen
+  - back compute2 seen
+  - back compute2 seen
+  - back compute2 seen
+  - back compute2 seen
+  - back compute1 seen
+  - back compute1 seen
+  - back compute1 seen
+  - back compute1 seen
+  - back compute1 seen
+  hosts: compute1 compute2
+  outcome: works
+  simulated: unknown
+vms:
+  fine: 4
+warnings:
+- api.auth@nsdb1

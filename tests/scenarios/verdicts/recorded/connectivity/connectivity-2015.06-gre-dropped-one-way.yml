@@ -1,0 +1,43 @@
+causes:
+- breaks: tunnels
+  certainty: inferred
+  findings:
+  - connectivity.tunnel.delivery@compute1>compute2
+  symptoms:
+    overlay.tunnel.traffic: compute2
+exit_code: 2
+functions:
+  changes: seen_working on compute1 compute2
+  connections: seen_working on compute1 compute2
+  dhcp: seen_working on compute1 compute2
+  metadata: not_offered
+  outside: not_offered
+  tunnels: broken on compute1 compute2
+gaps: 1
+incomplete_hosts:
+  nsdb1: partial
+not_checked:
+  compute1:
+    overlay: tunnel.balance
+  fleet:
+    topology: load_balancers
+  nsdb1:
+    underlay: time.offset
+notes: connectivity.times
+outcome: faults
+unconfirmed:
+- meta.host.answered@nsdb1
+waived:
+- underlay.time.synced@compute1
+- underlay.time.synced@compute2
+- underlay.time.synced@nsdb1
+waived_causes:
+- certainty: inferred
+  findings:
+  - underlay.time.synced@compute1
+  - underlay.time.synced@compute2
+  - underlay.time.synced@nsdb1
+  grouped_by: fleet
+warnings:
+- api.auth@nsdb1
+- meta.host.answered@nsdb1

@@ -1,0 +1,22 @@
+exit_code: 0
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: not_tested on compute1 compute2 compute3 compute4 compute5 compute6 gw1
+    gw2
+not_checked:
+  api1 compute1 compute2 compute3 compute4 compute5 compute6 gw1 gw2:
+    underlay: route.peers
+  compute1 compute2 compute3 compute4 compute5 compute6:
+    overlay: mtu.dhcp
+  compute1 compute2 compute3 compute4 compute5 compute6 gw1 gw2:
+    underlay: mtu.consistent mtu.headroom route.uplinks
+  fleet:
+    topology: sync
+notes: agent.flows.replayed
+outcome: healthy
+vms:
+  fine: 6

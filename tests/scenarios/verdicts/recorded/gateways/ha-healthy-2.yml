@@ -1,0 +1,31 @@
+exit_code: 0
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: seen_working on compute1 gw1 gw2
+incomplete_hosts:
+  192.0.2.31: partial
+  192.0.2.32: partial
+  192.0.2.33: partial
+  gw2: partial
+not_checked:
+  gw2:
+    bgp: listen
+    underlay: port.conflict
+notes: agent.flows.replayed
+outcome: healthy
+unconfirmed:
+- meta.host.answered@192.0.2.31
+- meta.host.answered@192.0.2.32
+- meta.host.answered@192.0.2.33
+- meta.host.answered@gw2
+vms:
+  fine: 4
+warnings:
+- meta.host.answered@192.0.2.31
+- meta.host.answered@192.0.2.32
+- meta.host.answered@192.0.2.33
+- meta.host.answered@gw2

@@ -1,0 +1,47 @@
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: unknown on gw2
+  tunnels: not_tested on compute1
+gaps: 1
+incomplete_hosts:
+  192.0.2.31: partial
+  192.0.2.32: partial
+  192.0.2.33: partial
+  compute1: partial
+  gw1: partial
+  gw2: partial
+not_checked:
+  192.0.2.31 192.0.2.32 192.0.2.33:
+    cassandra: ring
+  compute1:
+    underlay: route.default route.peers
+  compute1 gw1 gw2:
+    underlay: port.conflict
+  gw1:
+    nsdb: zookeeper.session
+  gw1 gw2:
+    bgp: listen
+  gw2:
+    bgp: uplink.delivery
+notes: agent.flows.replayed
+outcome: incomplete
+unconfirmed:
+- meta.host.answered@192.0.2.31
+- meta.host.answered@192.0.2.32
+- meta.host.answered@192.0.2.33
+- meta.host.answered@compute1
+- meta.host.answered@gw1
+- meta.host.answered@gw2
+vms:
+  unknown: 4
+warnings:
+- meta.host.answered@192.0.2.31
+- meta.host.answered@192.0.2.32
+- meta.host.answered@192.0.2.33
+- meta.host.answered@compute1
+- meta.host.answered@gw1
+- meta.host.answered@gw2

@@ -1,0 +1,15 @@
+exit_code: 0
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: not_tested
+notes: agent.flows.replayed overlay.tunnel.tested
+outcome: healthy
+vms:
+  fine: 3
+warnings:
+- api.auth@controller
+- topology.dead_ends@

@@ -1,0 +1,63 @@
+exit_code: 2
+functions:
+  changes: unknown
+  connections: unknown
+  dhcp: unknown
+  metadata: not_tested
+  outside: unknown
+  tunnels: left_out
+gaps: 7
+incomplete_hosts:
+  gw1: partial
+locate:
+  deciding:
+  - gateway
+  - egress
+  - ingress
+  owner: tenant
+  ports:
+    1924901f:
+      address: works
+      agent: works
+      binding: works
+      dhcp: works
+      egress: limited
+      gateway: limited
+      groups: works
+      guest: works
+      ingress: limited
+      tap: works
+      tunnels: skipped
+not_checked:
+  192.0.2.10:
+    agent: log.level
+    api: config.files http log.errors process writable
+    meta: evidence.age
+    nsdb: events.expired zookeeper.connect zookeeper.session
+    underlay: access.apparmor access.selinux addr.mask addr.unique firewall.ports
+      identity.unique kernel.conntrack kernel.log kernel.messages kernel.reassembly
+      link.admin_up link.aggregation link.bond link.carrier link.drops link.errors
+      link.failover link.flaps link.oper_up link.speed packets.discarded process.state
+      resource.cpu resource.disk resource.iowait resource.load resource.memory route.default
+      route.rp_filter route.unusual time.offset time.sources time.synced time.timezone
+    zookeeper: access config.ensemble config.files config.purge config.timeout connections
+      disk latency log.errors mode open_files outstanding process replica.data replica.progress
+      ruok
+  192.0.2.10 gw1:
+    underlay: name.resolves
+  fleet:
+    topology: containers coverage dead_ends disabled load_balancers nodes promises
+      sg.chains sg.leftovers test.left translation vpns
+    zookeeper: quorum separate
+  gw1:
+    agent: bindings.unique config.zk_hosts
+    bgp: listen
+    underlay: port.conflict
+    zookeeper: clients_present
+outcome: incomplete
+unconfirmed:
+- meta.host.answered@gw1
+vms:
+  unknown: 4
+warnings:
+- meta.host.answered@gw1

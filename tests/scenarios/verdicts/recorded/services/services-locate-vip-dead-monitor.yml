@@ -1,0 +1,63 @@
+causes:
+- breaks: connections
+  certainty: direct evidence
+  findings:
+  - underlay.link.admin_up@gw1#eth2
+  lost_by_ports:
+    connections: c4be9286
+  symptoms:
+    underlay.link.oper_up: gw1
+- breaks: connections dhcp metadata outside tunnels
+  certainty: direct evidence
+  findings:
+  - vm.tap.name@gw1#tap09d5a39d-35
+  lost_by_ports:
+    connections dhcp metadata outside tunnels: 09d5a39d
+exit_code: 2
+functions:
+  balancers: unknown
+  changes: unknown on controller
+  connections: broken on gw1
+  dhcp: broken on gw1
+  metadata: broken on gw1
+  outside: broken on gw1
+  tunnels: broken on gw1
+  vpns: unknown
+gaps: 7
+locate:
+  deciding:
+  - services
+  owner: operator
+  ports:
+    none:
+      services: broken
+not_checked:
+  controller:
+    agent: log.level
+    api: config.files http log.errors process writable
+    meta: evidence.age
+    nsdb: events.expired zookeeper.connect zookeeper.session
+    underlay: access.apparmor access.selinux addr.mask addr.unique firewall.ports
+      identity.unique kernel.conntrack kernel.log kernel.messages kernel.reassembly
+      link.admin_up link.aggregation link.bond link.carrier link.drops link.errors
+      link.failover link.flaps link.oper_up link.speed packets.discarded process.state
+      resource.cpu resource.disk resource.iowait resource.load resource.memory route.default
+      route.rp_filter route.unusual time.offset time.sources time.synced time.timezone
+    zookeeper: access config.ensemble config.files config.purge config.timeout connections
+      disk latency log.errors mode open_files outstanding process replica.data replica.progress
+      ruok
+  controller gw1:
+    underlay: name.resolves
+  fleet:
+    topology: containers coverage dead_ends disabled load_balancers nodes promises
+      sg.chains sg.leftovers sync test.left translation vpns
+    zookeeper: quorum separate
+  gw1:
+    agent: bindings.unique config.zk_hosts
+    zookeeper: clients_present
+outcome: faults
+vms:
+  affected: 2
+  unknown: 2
+warnings:
+- underlay.time.synced@gw1

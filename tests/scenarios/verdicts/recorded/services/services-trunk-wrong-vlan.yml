@@ -1,0 +1,27 @@
+exit_code: 0
+functions:
+  balancers: not_tested
+  changes: not_tested
+  connections: seen_working on compute1 gw1
+  dhcp: not_tested
+  metadata: not_offered
+  outside: seen_working on gw1
+  tunnels: seen_working on compute1 gw1
+  vpns: not_tested
+not_checked:
+  controller:
+    underlay: time.offset
+  fleet:
+    topology: sync
+notes: agent.flows.replayed
+outcome: unexplained
+unexplained:
+- agent.log.errors@gw1#flow_create_failed
+- overlay.datapath.messages@gw1
+vms:
+  fine: 6
+warnings:
+- api.auth@controller
+- underlay.time.synced@compute1
+- underlay.time.synced@controller
+- underlay.time.synced@gw1

@@ -1,0 +1,15 @@
+causes:
+- certainty: direct evidence
+  findings:
+  - topology.translation@
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_tested
+  outside: not_tested
+  tunnels: seen_working on compute1 gw1
+outcome: faults
+vms:
+  fine: 7

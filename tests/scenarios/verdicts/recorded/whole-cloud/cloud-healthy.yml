@@ -1,0 +1,11 @@
+exit_code: 0
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_tested
+  outside: not_tested
+  tunnels: seen_working on compute1 gw1
+outcome: healthy
+vms:
+  fine: 7

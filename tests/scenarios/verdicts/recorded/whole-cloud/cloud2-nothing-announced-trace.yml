@@ -1,0 +1,53 @@
+exit_code: 2
+functions:
+  changes: unknown on controller
+  connections: unknown
+  dhcp: not_tested
+  metadata: not_tested
+  outside: not_tested
+  tunnels: seen_working on compute1 gw1
+gaps: 5
+incomplete_hosts:
+  compute1: partial
+  gw1: partial
+not_checked:
+  compute1 controller gw1:
+    underlay: name.resolves
+  compute1 gw1:
+    agent: config.zk_hosts
+    zookeeper: clients_present
+  controller:
+    agent: log.level
+    api: config.files http log.errors process same_cloud writable
+    meta: evidence.age
+    nsdb: events.expired zookeeper.session
+    underlay: access.apparmor access.selinux addr.mask addr.unique firewall.ports
+      identity.unique kernel.conntrack kernel.log kernel.messages kernel.reassembly
+      link.admin_up link.aggregation link.bond link.carrier link.drops link.errors
+      link.failover link.flaps link.oper_up link.speed packets.discarded process.state
+      resource.cpu resource.disk resource.iowait resource.load resource.memory route.default
+      route.rp_filter route.unusual time.offset time.sources time.synced time.timezone
+    zookeeper: access config.ensemble config.files config.purge config.timeout connections
+      disk latency log.errors mode open_files outstanding process replica.data replica.progress
+      ruok
+  fleet:
+    zookeeper: quorum separate
+outcome: faults
+trace:
+  decided_by: 62457e9a-af64-4eda-a5f0-66fe1e5fb68f
+  hops:
+  - there compute1 seen
+  - there compute1 seen
+  - there compute1 seen
+  hosts: gw1
+  kind: blocked
+  outcome: broken
+  simulated: blocked
+unconfirmed:
+- meta.host.answered@compute1
+- meta.host.answered@gw1
+vms:
+  fine: 4
+warnings:
+- meta.host.answered@compute1
+- meta.host.answered@gw1

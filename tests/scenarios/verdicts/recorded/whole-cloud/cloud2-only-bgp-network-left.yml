@@ -1,0 +1,20 @@
+causes:
+- breaks: outside
+  certainty: direct evidence
+  findings:
+  - topology.router.bgp@#edge
+  lost_by_ports:
+    outside: 14e3fa68 bee1d90b de9a0842 f8b888d7
+  symptoms:
+    topology.promises: fleet
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_tested
+  outside: broken
+  tunnels: seen_working on compute1 gw1
+outcome: faults
+vms:
+  affected: 4

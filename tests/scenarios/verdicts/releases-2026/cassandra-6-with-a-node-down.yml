@@ -1,0 +1,22 @@
+causes:
+- certainty: possible
+  findings:
+  - cassandra.ring@cas1#172.16.1.16
+  may_follow_from: ' cassandra.native_port'
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: unknown on cas1
+  dhcp: not_offered
+  metadata: not_offered
+  outside: not_tested
+  tunnels: not_tested
+gaps: 1
+not_checked:
+  cas1:
+    cassandra: native_port
+  zk2:
+    zookeeper: latency
+outcome: faults
+vms:
+  fine: 6

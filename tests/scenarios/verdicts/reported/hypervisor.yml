@@ -1,0 +1,37 @@
+causes:
+- breaks: tunnels
+  certainty: inferred
+  findings:
+  - overlay.tunnel.delivery@compute02>compute01#172.16.0.14
+  - overlay.tunnel.delivery@compute02>compute03#172.16.2.14
+  - overlay.tunnel.delivery@compute02>compute05#172.16.1.15
+  - overlay.tunnel.delivery@compute02>gw1#172.16.1.13
+  grouped_by: host
+  lost_by_ports:
+    tunnels: 17081496 58433096 cfdf0e9a
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: broken on compute02
+not_checked:
+  api1 compute02:
+    underlay: time.offset
+  compute01 compute02 compute03 compute05 gw1:
+    overlay: tunnel.delivery tunnel.destination tunnel.large
+  compute03:
+    underlay: link.speed
+  compute04:
+    overlay: datapath.messages
+    underlay: access.apparmor kernel.log kernel.messages
+  gw2:
+    overlay: flow.drops flow.output_port
+notes: overlay.tunnel.tested
+outcome: faults
+vms:
+  affected: 3
+  fine: 26
+  not_running: 1

@@ -1,0 +1,33 @@
+causes:
+- certainty: direct evidence
+  findings:
+  - cassandra.process@cas3
+  only_capacity: true
+  symptoms:
+    cassandra.native_port: cas3
+    cassandra.ring: cas3
+    nsdb.cassandra.connect: compute01 compute02 compute03 compute04 compute05 gw1
+      gw2
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: not_tested
+not_checked:
+  api1 compute02:
+    underlay: time.offset
+  compute03:
+    underlay: link.speed
+  compute04:
+    overlay: datapath.messages
+    underlay: access.apparmor kernel.log kernel.messages
+  gw2:
+    overlay: flow.drops flow.output_port
+notes: overlay.tunnel.tested
+outcome: faults
+vms:
+  fine: 29
+  not_running: 1

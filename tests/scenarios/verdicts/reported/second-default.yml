@@ -1,0 +1,40 @@
+causes:
+- breaks: tunnels
+  certainty: direct evidence
+  findings:
+  - underlay.route.peers@compute01>compute02#172.16.1.14
+  - underlay.route.peers@compute01>compute03#172.16.2.14
+  - underlay.route.peers@compute01>compute05#172.16.1.15
+  - underlay.route.peers@compute01>gw1#172.16.1.13
+  - underlay.route.peers@compute01>gw2#172.16.2.13
+  grouped_by: host
+  lost_by_ports:
+    tunnels: 35ba4785 366bef66 4b1df920 71f34216 93504c56 d24101fc ead5db63
+  symptoms:
+    nsdb.cassandra.connect: compute01
+    nsdb.zookeeper.connect: compute01
+    underlay.ping.peer: compute01 compute02 compute03 compute05 gw1 gw2
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: broken on compute01
+not_checked:
+  api1 compute02:
+    underlay: time.offset
+  compute03:
+    underlay: link.speed
+  compute04:
+    overlay: datapath.messages
+    underlay: access.apparmor kernel.log kernel.messages
+  gw2:
+    overlay: flow.drops flow.output_port
+notes: overlay.tunnel.tested
+outcome: faults
+vms:
+  affected: 7
+  fine: 22
+  not_running: 1

@@ -1,0 +1,40 @@
+causes:
+- breaks: tunnels
+  certainty: direct evidence
+  findings:
+  - underlay.route.peers@compute04>compute02#172.16.1.14
+  - underlay.route.peers@compute04>compute03#172.16.2.14
+  - underlay.route.peers@compute04>compute05#172.16.1.15
+  - underlay.route.peers@compute04>gw1#172.16.1.13
+  - underlay.route.peers@compute04>gw2#172.16.2.13
+  grouped_by: host
+  lost_by_ports:
+    tunnels: 04889b98 1df40663 35a3d8b1 92ab5649 9997c22a 9e60ea97 f5d5e090
+  symptoms:
+    nsdb.cassandra.connect: compute04
+    nsdb.zookeeper.connect: compute04
+    underlay.ping.peer: compute02 compute03 compute04 compute05 gw1 gw2
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: broken on compute04
+not_checked:
+  api1 compute02:
+    underlay: time.offset
+  compute03:
+    underlay: link.speed
+  compute04:
+    overlay: datapath.messages
+    underlay: access.apparmor kernel.log kernel.messages
+  gw2:
+    overlay: flow.drops flow.output_port
+notes: overlay.tunnel.tested
+outcome: faults
+vms:
+  affected: 7
+  fine: 22
+  not_running: 1

@@ -1,0 +1,24 @@
+causes:
+- certainty: direct evidence
+  findings:
+  - bgp.process@gw1#bgp-b1f0437
+  only_capacity: true
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_offered
+  metadata: not_offered
+  outside: unknown on gw1
+  tunnels: not_tested
+gaps: 1
+not_checked:
+  gw1:
+    bgp: config routes.advertised
+  zk2:
+    zookeeper: latency
+outcome: faults
+vms:
+  fine: 6
+warnings:
+- bgp.redundancy@

@@ -1,0 +1,20 @@
+causes:
+- certainty: inferred
+  findings:
+  - cassandra.native_port@cas2
+  symptoms:
+    cassandra.ring: cas2
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_offered
+  metadata: not_offered
+  outside: not_tested
+  tunnels: not_tested
+not_checked:
+  zk2:
+    zookeeper: latency
+outcome: faults
+vms:
+  fine: 6

@@ -1,0 +1,23 @@
+causes:
+- certainty: direct evidence
+  findings:
+  - cassandra.process@cas2
+  symptoms:
+    cassandra.ring: cas2
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: unknown on cas2
+  dhcp: not_offered
+  metadata: not_offered
+  outside: not_tested
+  tunnels: not_tested
+gaps: 1
+not_checked:
+  cas2:
+    cassandra: native_port
+  zk2:
+    zookeeper: latency
+outcome: faults
+vms:
+  fine: 6

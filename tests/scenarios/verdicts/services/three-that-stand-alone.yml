@@ -1,0 +1,23 @@
+causes:
+- breaks: changes
+  certainty: direct evidence
+  findings:
+  - zookeeper.separate@
+  symptoms:
+    zookeeper.mode: zk1 zk2 zk3
+exit_code: 2
+functions:
+  changes: broken on zk1 zk2 zk3
+  connections: not_tested
+  dhcp: not_offered
+  metadata: not_offered
+  outside: not_tested
+  tunnels: not_tested
+not_checked:
+  zk1 zk2 zk3:
+    zookeeper: connections
+  zk2:
+    zookeeper: latency
+outcome: faults
+vms:
+  fine: 6

@@ -1,0 +1,32 @@
+causes:
+- certainty: inferred
+  findings:
+  - zookeeper.latency@192.0.2.31
+  - zookeeper.latency@192.0.2.32
+  - zookeeper.latency@192.0.2.33
+  grouped_by: all
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: not_tested
+incomplete_hosts:
+  gw1: partial
+  gw2: partial
+not_checked:
+  gw1 gw2:
+    bgp: listen
+    underlay: port.conflict
+notes: agent.flows.replayed
+outcome: faults
+unconfirmed:
+- meta.host.answered@gw1
+- meta.host.answered@gw2
+vms:
+  fine: 4
+warnings:
+- meta.host.answered@gw1
+- meta.host.answered@gw2

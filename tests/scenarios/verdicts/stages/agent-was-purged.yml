@@ -1,0 +1,22 @@
+causes:
+- breaks: changes connections tunnels
+  certainty: direct evidence
+  findings:
+  - agent.process.midolman@compute1
+  lost_by_ports:
+    changes connections tunnels: 0151559b
+exit_code: 2
+functions:
+  changes: broken on compute1
+  connections: broken on compute1
+  dhcp: not_offered
+  metadata: not_offered
+  outside: not_tested
+  tunnels: broken on compute1
+not_checked:
+  zk2:
+    zookeeper: latency
+outcome: faults
+vms:
+  affected: 1
+  fine: 5

@@ -1,0 +1,24 @@
+causes:
+- breaks: outside
+  certainty: possible
+  findings:
+  - bgp.routes.default@gw1#bgp-b1f0437
+  - bgp.routes.default@gw2#bgp-59b26e7
+  grouped_by: all
+  may_follow_from: bgp.prefixes
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_offered
+  metadata: not_offered
+  outside: broken on gw1 gw2
+  tunnels: not_tested
+not_checked:
+  gw1 gw2:
+    bgp: prefixes
+  zk2:
+    zookeeper: latency
+outcome: faults
+vms:
+  fine: 6

@@ -1,0 +1,20 @@
+causes:
+- certainty: possible
+  findings:
+  - cassandra.ring@cas2#172.16.2.17
+  symptoms:
+    cassandra.log.errors: cas1
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_offered
+  metadata: not_offered
+  outside: not_tested
+  tunnels: not_tested
+not_checked:
+  zk2:
+    zookeeper: latency
+outcome: faults
+vms:
+  fine: 6

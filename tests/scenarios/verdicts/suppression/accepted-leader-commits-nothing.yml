@@ -1,0 +1,22 @@
+causes:
+- breaks: changes
+  certainty: inferred
+  findings:
+  - zookeeper.replica.progress@zk3
+  symptoms:
+    zookeeper.outstanding: zk1 zk2 zk3
+exit_code: 2
+functions:
+  changes: broken on zk3
+  connections: not_tested
+  dhcp: not_offered
+  metadata: not_offered
+  outside: not_tested
+  tunnels: not_tested
+ignored_waivers: meta.waiver.exceeded
+not_checked:
+  zk2:
+    zookeeper: latency
+outcome: faults
+vms:
+  fine: 6

@@ -1,0 +1,64 @@
+causes:
+- breaks: outside
+  certainty: direct evidence
+  findings:
+  - agent.process.midolman@gw2
+  symptoms:
+    agent.bindings.port_active: gw2
+    bgp.process: gw2
+    bgp.redundancy: fleet
+    nsdb.zookeeper.session: gw2
+    overlay.host.alive: gw2
+- breaks: outside
+  certainty: direct evidence
+  findings:
+  - meta.host.answered@gw1
+  symptoms:
+    bgp.redundancy: fleet
+    overlay.host.alive: gw1
+    underlay.neigh.peers: compute02 compute05
+    underlay.ping.peer: compute01 compute02 compute03 compute04 compute05 gw2
+exit_code: 2
+functions:
+  changes: unknown on gw1
+  connections: unknown on gw1
+  dhcp: unknown on gw1
+  metadata: not_offered
+  outside: broken on gw1 gw2
+  tunnels: unknown on gw1
+gaps: 2
+ignored_waivers: meta.waiver.exceeded
+incomplete_hosts:
+  gw1: not_reached
+not_checked:
+  fleet:
+    bgp: uplink.replies
+  gw1:
+    agent: bindings.port_active config.files config.zk_hosts flows.topology host_id.unique
+      jvm.memory log.errors log.files log.level packets.processed process.midolman
+      process.started process.stopping process.uptime process.wdog tools.left version.fleet
+    bgp: config listen log.errors namespace ns.link process routes.advertised routes.default
+    meta: evidence.age inventory.agent
+    nsdb: events.expired zookeeper.connect zookeeper.session
+    overlay: datapath.base_ports datapath.bound_ports datapath.exists datapath.flows
+      datapath.lost datapath.messages datapath.upcalls flow.drops flow.output_port
+      tunnel.dropped tunnel.errors tunnel.udp_port
+    topology: port.bound
+    underlay: access.apparmor access.selinux addr.mask addr.tunnel_ip addr.unique
+      conflict.datapath conflict.ovs_vswitchd firewall.ports identity.unique ipsec.policy
+      kernel.conntrack kernel.log kernel.messages kernel.ovs_loaded kernel.ovs_matches
+      kernel.reassembly link.admin_up link.aggregation link.bond link.carrier link.drops
+      link.errors link.failover link.flaps link.lro_off link.oper_up link.speed mtu.consistent
+      mtu.headroom mtu.path mtu.uplink name.resolves packets.discarded ping.duplicates
+      ping.peer port.conflict process.state resource.cpu resource.disk resource.iowait
+      resource.load resource.memory resource.usable route.default route.peers route.rp_filter
+      route.unusual time.fleet time.offset time.sources time.synced time.timezone
+    vm: tap.name
+    zookeeper: clients_present
+  gw1 gw2:
+    bgp: neigh peer.address prefixes session session.stable
+notes: overlay.tunnel.tested
+out_of_service: gw1 gw2
+outcome: faults
+vms:
+  fine: 29

@@ -1,0 +1,85 @@
+causes:
+- breaks: changes connections dhcp tunnels
+  certainty: direct evidence
+  findings:
+  - meta.host.answered@compute03
+  lost_by_ports:
+    changes connections dhcp tunnels: 015a9177 85890064 eef3d6f6
+  symptoms:
+    overlay.host.alive: compute03
+    underlay.neigh.peers: gw2
+    underlay.ping.peer: compute01 compute02 gw1 gw2
+exit_code: 2
+functions:
+  changes: broken on compute03
+  connections: broken on compute03
+  dhcp: broken on compute03
+  metadata: not_offered
+  outside: not_tested
+  tunnels: broken on compute03
+gaps: 1
+incomplete_hosts:
+  compute03: not_reached
+  compute04: not_reached
+  compute05: not_reached
+not_checked:
+  compute03:
+    agent: bindings.port_active config.files config.zk_hosts flows.topology host_id.unique
+      jvm.memory log.errors log.files log.level metadata.nova metadata.proxy packets.processed
+      process.midolman process.started process.stopping process.uptime process.wdog
+      tools.left version.fleet
+    meta: evidence.age inventory.agent
+    nsdb: events.expired zookeeper.connect zookeeper.session
+    overlay: datapath.base_ports datapath.bound_ports datapath.exists datapath.flows
+      datapath.lost datapath.messages datapath.upcalls flow.drops flow.output_port
+      mtu.dhcp tunnel.dropped tunnel.errors tunnel.traffic tunnel.udp_port
+    topology: port.bound
+    underlay: access.apparmor access.selinux addr.mask addr.tunnel_ip addr.unique
+      conflict.datapath conflict.ovs_vswitchd firewall.ports identity.unique ipsec.policy
+      kernel.conntrack kernel.log kernel.messages kernel.ovs_loaded kernel.ovs_matches
+      kernel.reassembly link.admin_up link.aggregation link.bond link.carrier link.drops
+      link.errors link.failover link.flaps link.oper_up link.speed mtu.consistent
+      mtu.headroom mtu.path name.resolves packets.discarded ping.duplicates ping.peer
+      port.conflict process.state resource.cpu resource.disk resource.iowait resource.load
+      resource.memory resource.usable route.default route.peers route.rp_filter route.unusual
+      time.fleet time.offset time.sources time.synced time.timezone
+    vm: guest.state tap.datapath tap.name tap.up
+    zookeeper: clients_present
+notes: overlay.tunnel.tested
+out_of_service: compute04 compute05
+outcome: faults
+vms:
+  affected: 3
+  fine: 11
+  waived: 15
+waived:
+- meta.host.answered@compute04
+- meta.host.answered@compute05
+- overlay.host.alive@compute04
+- overlay.host.alive@compute05
+- underlay.neigh.peers@compute01>compute04#172.16.0.15
+- underlay.neigh.peers@compute02>compute05#172.16.1.15
+- underlay.neigh.peers@gw1>compute05#172.16.1.15
+- underlay.ping.peer@compute01>compute04#172.16.0.15
+- underlay.ping.peer@compute01>compute05#172.16.1.15
+- underlay.ping.peer@compute02>compute04#172.16.0.15
+- underlay.ping.peer@compute02>compute05#172.16.1.15
+- underlay.ping.peer@gw1>compute04#172.16.0.15
+- underlay.ping.peer@gw1>compute05#172.16.1.15
+- underlay.ping.peer@gw2>compute04#172.16.0.15
+- underlay.ping.peer@gw2>compute05#172.16.1.15
+waived_causes:
+- certainty: direct evidence
+  findings:
+  - meta.host.answered@compute05
+  symptoms:
+    overlay.host.alive: compute05
+    underlay.neigh.peers: compute02 gw1
+    underlay.ping.peer: compute01 compute02 gw1 gw2
+- certainty: direct evidence
+  findings:
+  - meta.host.answered@compute04
+  symptoms:
+    overlay.host.alive: compute04
+    underlay.neigh.peers: compute01
+    underlay.ping.peer: compute01 compute02 gw1 gw2

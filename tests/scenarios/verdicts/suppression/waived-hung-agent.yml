@@ -1,0 +1,31 @@
+causes:
+- certainty: inferred
+  findings:
+  - connectivity.agent.arp@compute1
+  only_capacity: true
+exit_code: 2
+functions:
+  changes: seen_working on compute1 compute2 gw1
+  connections: seen_working on compute2 gw1
+  dhcp: seen_working on compute2 gw1
+  metadata: not_offered
+  outside: not_offered
+  tunnels: seen_working on compute2 gw1
+ignored_waivers: meta.waiver.exceeded
+not_checked:
+  fleet:
+    topology: load_balancers
+  nsdb1:
+    underlay: time.offset
+notes: agent.packets.processed connectivity.times overlay.tunnel.tested
+outcome: faults
+unexplained:
+- agent.log.errors@compute1
+- agent.log.errors@compute2
+- agent.log.errors@gw1
+warnings:
+- api.auth@nsdb1
+- underlay.time.synced@compute1
+- underlay.time.synced@compute2
+- underlay.time.synced@gw1
+- underlay.time.synced@nsdb1

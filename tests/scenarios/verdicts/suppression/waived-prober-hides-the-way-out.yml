@@ -1,0 +1,37 @@
+causes:
+- breaks: outside
+  certainty: inferred
+  findings:
+  - connectivity.gateway.outside@compute1
+exit_code: 2
+functions:
+  changes: seen_working on compute1 compute2 gw1
+  connections: seen_working on compute1 compute2 gw1
+  dhcp: seen_working on compute1 compute2 gw1
+  metadata: not_offered
+  outside: broken
+  tunnels: seen_working on compute1 compute2 gw1
+ignored_waivers: meta.waiver.exceeded
+not_checked:
+  fleet:
+    topology: containers load_balancers vpns
+  nsdb1:
+    underlay: time.offset
+notes: connectivity.times
+out_of_service: compute1
+outcome: faults
+unexplained:
+- agent.log.errors@compute2
+- agent.log.errors@gw1
+waived:
+- agent.log.errors@compute1
+- underlay.time.synced@compute1
+waived_causes:
+- certainty: direct evidence
+  findings:
+  - underlay.time.synced@compute1
+warnings:
+- api.auth@nsdb1
+- underlay.time.synced@compute2
+- underlay.time.synced@gw1
+- underlay.time.synced@nsdb1

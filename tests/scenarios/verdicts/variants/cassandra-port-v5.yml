@@ -1,0 +1,25 @@
+exit_code: 0
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: not_tested
+not_checked:
+  api1 compute02:
+    underlay: time.offset
+  compute01 compute02 compute03 compute04 compute05 gw1 gw2:
+    nsdb: cassandra.connect
+  compute03:
+    underlay: link.speed
+  compute04:
+    overlay: datapath.messages
+    underlay: access.apparmor kernel.log kernel.messages
+  gw2:
+    overlay: flow.drops flow.output_port
+notes: overlay.tunnel.tested
+outcome: healthy
+vms:
+  fine: 29
+  not_running: 1
