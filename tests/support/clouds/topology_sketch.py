@@ -13,7 +13,6 @@ from typing import Any
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import model
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.port_roles import assign_roles
-from msgspec.structs import fields
 
 Sketch = dict[str, Any]
 
@@ -65,7 +64,7 @@ def built(sketch: Sketch | Topology, unread: Collection[str] = (), is_whole: boo
 
 
 def _object(model_class: Any, entry: Mapping[str, Any], without: Collection[str] = ()) -> Any:
-    names = {field.name for field in fields(model_class)}
+    names = model_class.__struct_fields__
     given = {name: value for name, value in entry.items() if value is not None and name not in without}
     given |= {name: [nested(**part) for part in given[name]] for name, nested in _NESTED.items() if name in given}
     return model_class(**{f"{name}_id" if f"{name}_id" in names else name: value for name, value in given.items()})
