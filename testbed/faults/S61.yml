@@ -2,7 +2,7 @@
 id: S61
 title: The router between racks drops only pings, which is not a fault
 hosts: {A: compute}
-expect: {outcome: faults, causes: [], cards: 0}
+expect: {outcome: healthy, causes: [], cards: 0}
 simulator:
   - {host: A, routers_drop_pings: true}
 lab:

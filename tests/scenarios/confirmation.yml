@@ -30,7 +30,7 @@ confirmation-catches-a-flapping-port-up:
         31e60610-ec21-47c3-beee-4f9235a3e438: {status: DELETED}
         9ea5663c-c713-45a6-a161-b3df9c79b19b: {status: DELETED}
         ebc25a26-c6af-463a-8f69-4c103105e0f9: {status: DELETED}
-  truth: {outcome: faults, says_any: [db2, 9a56d4f9]}
+  truth: {outcome: healthy, says_any: [db2, 9a56d4f9]}
 
 confirmation-shows-the-agent-dead-beside-a-deletion:
   about: db2 is being deleted, which causes a confirmation round; by then the agent of compute1 has ended, and all its ports are inactive
@@ -92,7 +92,7 @@ flows-of-a-stale-agent-cannot-be-read-again:
       stderr: "OSError: [Errno 105] No buffer space available\n"
       exit_code: 1
       state: failed
-  truth: {outcome: faults}
+  truth: {outcome: incomplete}
 
 gateway-hiccup-costs-a-metadata-request-and-three-upcalls:
   about: one metadata request of app2 on gw1 got a 503, nine seconds before the log was read, and gw1 lost three of 144 upcalls. Neither happens again
@@ -155,7 +155,7 @@ gateway-hiccup-costs-a-metadata-request-and-three-upcalls:
         31e60610-ec21-47c3-beee-4f9235a3e438: {status: ACTIVE, host: gw1, unchanged_s: 2000}
         9ea5663c-c713-45a6-a161-b3df9c79b19b: {status: ACTIVE, host: gw1, unchanged_s: 2000}
         319e855b-29ea-4668-b76d-4165bf58ff3b: {status: ACTIVE, host: gw1, unchanged_s: 2000}
-  truth: {outcome: healthy, causes: [], broken: [], affected_ports: 0}
+  truth: {outcome: unexplained, causes: [], broken: [], affected_ports: 0}
 
 inactive-port-loses-its-tap-in-the-confirmation:
   about: app1 runs with an inactive port; in the confirmations its tap is gone and libvirt is unread, while Nova has the server active and idle
@@ -204,7 +204,7 @@ inactive-port-loses-its-tap-in-the-confirmation:
         31e60610-ec21-47c3-beee-4f9235a3e438: {status: ACTIVE, host: gw1, unchanged_s: 1800}
         9ea5663c-c713-45a6-a161-b3df9c79b19b: {status: ACTIVE, host: gw1, unchanged_s: 1800}
         319e855b-29ea-4668-b76d-4165bf58ff3b: {status: ACTIVE, host: gw1, unchanged_s: 1800}
-  truth: {outcome: faults}
+  truth: {outcome: incomplete}
 
 one-host-has-a-leftover-two-lost-pings-and-a-slow-command:
   about: gw1 has the bound port of app2, deleted long ago; its process list timed out once; it lost two of 20 pings to compute1 once, and its neighbour table had just been flushed of that host. Its agent is alive and makes flows
@@ -239,7 +239,7 @@ one-host-has-a-leftover-two-lost-pings-and-a-slow-command:
         31e60610-ec21-47c3-beee-4f9235a3e438: {status: ACTIVE, host: gw1, unchanged_s: 2000}
         319e855b-29ea-4668-b76d-4165bf58ff3b: {status: ACTIVE, host: gw1, unchanged_s: 2000}
         9ea5663c-c713-45a6-a161-b3df9c79b19b: {status: DELETED}
-  truth: {outcome: healthy, causes: [], broken: [], affected_ports: 0}
+  truth: {outcome: unexplained, causes: [], broken: [], affected_ports: 0}
 
 one-port-recovers-and-its-neighbour-is-unbound:
   about: the port of db1 is inactive at first and then works; in all three confirmations web2, on the same host, runs with an unbound port, and Nova is idle
@@ -360,7 +360,7 @@ refused-client-gives-up-before-the-last-round:
       readings: [2]
       regex: [['^in 7 .* 10\.0\.2\.11 (?:22 drop|5432 tunnel .*)\n', ''], ['\A15 of', 13 of]]
     - {hosts: [compute1], command: overlay.datapath, readings: [2], remove_lines: ^port 7 drops}
-  truth: {outcome: faults}
+  truth: {outcome: incomplete}
 
 session-drops-while-a-port-is-confirmed:
   about: the port of app2 is inactive at first and then active; all three confirmations show the only BGP session down
@@ -421,7 +421,7 @@ stale-agent-whose-traffic-pauses:
   base: stale-rule-deleted
   edits:
     - {hosts: [gw1], command: overlay.flow_sample, readings: [1, 2], remove_lines: '^in .*203\.0\.113\.22 443'}
-  truth: {outcome: faults}
+  truth: {outcome: incomplete}
 
 suspected-vm-was-just-shutting-down:
   about: app2 still runs with an inactive port in the first reading; in the confirmations libvirt and Nova show it shut down

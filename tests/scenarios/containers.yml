@@ -109,4 +109,4 @@ everything-runs-in-containers:
       command: [bgp.namespaces, bgp.links, bgp.addresses, bgp.neighbours, bgp.summary, bgp.config, bgp.sessions, bgp.routes]
       stdout: ''
     - {hosts: [gw1, gw2], command: bgp.log, remove_lines: ^###}
-  truth: {outcome: healthy, causes: [], warnings: []}
+  truth: {outcome: incomplete, not_checked: [cassandra.ring], causes: [], warnings: []}

@@ -130,7 +130,7 @@ black-hole-inbound-only:
   why: gw1's uplink, which receives nothing; at least not green
   guards_against: a gateway keeps its BGP session and loses traffic
   base: {hosts: 14, decoys: false, confirms: false, changes: [{host: gw1, traffic: {upstream_drops_to: gw1}}]}
-  truth: {outcome: faults, causes: [bgp.uplink.delivery@gw1], functions: {outside: [not_tested, unknown, broken]}}
+  truth: {outcome: incomplete, screen_says: [midonet.diagnostics.connectivity], causes: [], functions: {outside: [not_tested, unknown, broken]}}
 
 black-hole-outbound-only:
   about: the upstream router drops what gw2 sends, and still delivers to it; the sample has no handshake counts
@@ -154,7 +154,7 @@ black-hole-stays-thin:
     changes:
       - {host: gw1, traffic: {active_vms: 2, servers: 1, clients: 0, every_s: 20, upstream_drops_from: gw2, upstream_drops_to: gw2}}
   confirmation_rounds: 1
-  truth: {outcome: faults, causes: [bgp.uplink.delivery@gw2], functions: {outside: [not_tested, unknown, broken]}}
+  truth: {outcome: incomplete, screen_says: [midonet.diagnostics.connectivity], causes: [], functions: {outside: [not_tested, unknown, broken]}}
 
 black-hole-with-few-connections:
   about: gw2 is a black hole, and two VMs open three connections a minute to one server
@@ -166,7 +166,7 @@ black-hole-with-few-connections:
     confirms: false
     changes:
       - {host: gw1, traffic: {active_vms: 2, servers: 1, clients: 0, every_s: 20, upstream_drops_from: gw2, upstream_drops_to: gw2}}
-  truth: {outcome: faults, causes: [bgp.uplink.delivery@gw2], functions: {outside: [not_tested, unknown, broken]}}
+  truth: {outcome: incomplete, screen_says: [midonet.diagnostics.connectivity], causes: [], functions: {outside: [not_tested, unknown, broken]}}
 
 dead-member-of-an-upstream-bundle:
   about: one of two bundled links behind gw2's peer is dead, and loses half of the connections that leave by gw2

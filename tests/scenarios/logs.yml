@@ -188,7 +188,7 @@ api-is-scanned:
   base: lab
   edits:
     - {hosts: [api1], command: api.log, append: !file outputs/logs/api-is-scanned-api-log.txt, stderr: ''}
-  truth: {outcome: healthy, causes: [], says: [Illegal character]}
+  truth: {outcome: unexplained, causes: [], says: [Illegal character]}
 
 apparmor-noise-of-qemu:
   about: on Ubuntu 16.04 AppArmor refuses qemu a look at udev's data of a USB device; the VM's tap works, as the record shows
@@ -296,7 +296,7 @@ cassandra-gives-advice:
   base: lab
   edits:
     - {hosts: [cas1], command: cassandra.log, append: !file outputs/logs/cassandra-gives-advice-cassandra-log.txt}
-  truth: {outcome: healthy, causes: []}
+  truth: {outcome: unexplained, causes: []}
 
 cassandra-in-utc-in-darwin:
   about: the hosts are in ACST (+0930), and the cassandra log of cas2 is in UTC+0; its errors go on now
@@ -669,7 +669,7 @@ tap-cannot-be-freed:
         [20944.360000] unregister_netdevice: waiting for tap5e1f0a2b-77 to become free. Usage count = 1
         [20954.360000] unregister_netdevice: waiting for tap5e1f0a2b-77 to become free. Usage count = 1
         [20964.360000] unregister_netdevice: waiting for tap5e1f0a2b-77 to become free. Usage count = 1
-  truth: {outcome: faults, warnings: [], unexplained: [underlay.kernel.log@compute3], says: [unregister_netdevice]}
+  truth: {outcome: unexplained, warnings: [], unexplained: [underlay.kernel.log@compute3], says: [unregister_netdevice]}
 
 uplink-floods-foreign-frames:
   about: the uplink's switch floods frames for other routers

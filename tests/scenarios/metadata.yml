@@ -255,4 +255,4 @@ one-metadata-request-failed:
         31e60610-ec21-47c3-beee-4f9235a3e438: {status: ACTIVE, host: gw1, unchanged_s: 3000}
         9ea5663c-c713-45a6-a161-b3df9c79b19b: {status: ACTIVE, host: gw1, unchanged_s: 3000}
         319e855b-29ea-4668-b76d-4165bf58ff3b: {status: ACTIVE, host: gw1, unchanged_s: 3000}
-  truth: {outcome: healthy, causes: [], broken: []}
+  truth: {outcome: unexplained, causes: [], broken: []}

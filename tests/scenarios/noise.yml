@@ -39,7 +39,7 @@ cassandra-refuses-a-query:
   base: lab
   edits:
     - {hosts: [cas2], command: cassandra.log, append: !file outputs/noise/cassandra-refuses-a-query-cassandra-log.txt}
-  truth: {outcome: healthy, causes: []}
+  truth: {outcome: unexplained, causes: []}
 
 checksum-message-without-loss:
   about: a driver reports checksums wrongly; the kernel checks them itself and delivers the packets. No counter of discards grows
@@ -47,7 +47,7 @@ checksum-message-without-loss:
   base: lab
   edits:
     - {hosts: [compute2], command: underlay.kernel_log, append: !file outputs/noise/checksum-message-without-loss-kernel_log.txt}
-  truth: {outcome: healthy, causes: []}
+  truth: {outcome: unexplained, causes: []}
 
 loop-device-error:
   about: a working Kubernetes master has logged one error of a loop device

@@ -473,7 +473,8 @@ probe-api-root-times-out:
   edits:
     - {hosts: [api1], command: api.http, stdout: '', exit_code: 143, state: timeout}
   truth:
-    outcome: healthy
+    outcome: incomplete
+    not_checked: [api.http]
     causes: []
     broken: []
     no_fix_says: [midonet-cluster restart, restart midonet-cluster, Restart midonet-cluster]
@@ -490,7 +491,8 @@ probe-both-followers-are-silent:
       exit_code: 1
       state: failed
   truth:
-    outcome: healthy
+    outcome: incomplete
+    not_checked: [zookeeper.mode]
     causes: []
     broken: []
     never_says: [no quorum]
@@ -505,7 +507,7 @@ probe-cql-is-refused-everywhere:
       command: cassandra.nodetool_details
       regex: [['^(Native-Transport-Requests +)0( +0 +)0    ', '\g<1>1\g<2>48211']]
     - {hosts: [cas1, cas2], command: cassandra.native_handshake, failure: refused}
-  truth: {outcome: healthy, causes: [], broken: [], no_fix_says: [cassandra restart, restart cassandra, Restart Cassandra]}
+  truth: {outcome: incomplete, not_checked: [cassandra.native_port], causes: [], broken: [], no_fix_says: [cassandra restart, restart cassandra, Restart Cassandra]}
 
 probe-cql-times-out-on-one:
   about: our handshake with cas2 times out; it is up in both views, accepts its connections and is executing a client request
@@ -514,7 +516,7 @@ probe-cql-times-out-on-one:
   edits:
     - {hosts: [cas2], command: cassandra.nodetool_details, regex: [['^(Native-Transport-Requests +)0( +0 +)0    ', '\g<1>1\g<2>48211']]}
     - {hosts: [cas2], command: cassandra.native_handshake, stdout: '', exit_code: 143, state: timeout}
-  truth: {outcome: healthy, causes: [], broken: [], no_fix_says: [cassandra restart, restart cassandra, Restart Cassandra]}
+  truth: {outcome: incomplete, not_checked: [cassandra.native_port], causes: [], broken: [], no_fix_says: [cassandra restart, restart cassandra, Restart Cassandra]}
 
 probe-leader-refuses-our-words:
   about: our words to the leader are refused; both followers follow and advance, and its clients are alive and on no other server
@@ -525,7 +527,8 @@ probe-leader-refuses-our-words:
       command: [zookeeper.ruok, zookeeper.srvr, zookeeper.mntr, zookeeper.isro, zookeeper.cons, zookeeper.conf]
       failure: refused
   truth:
-    outcome: healthy
+    outcome: incomplete
+    not_checked: [zookeeper.mode]
     causes: []
     broken: []
     never_says: [no quorum]
@@ -577,7 +580,7 @@ probe-nodetool-needs-a-login:
         java.lang.SecurityException: Authentication failed! Credentials required
       exit_code: 2
       state: failed
-  truth: {outcome: healthy, causes: [], broken: [], no_fix_says: [cassandra restart, restart cassandra, Restart Cassandra]}
+  truth: {outcome: incomplete, not_checked: [cassandra.ring], causes: [], broken: [], no_fix_says: [cassandra restart, restart cassandra, Restart Cassandra]}
 
 probe-vtysh-finds-no-daemon:
   about: vtysh finds no socket on either gateway; bgpd runs and listens, and NSDB has fresh established sessions and learned routes
@@ -591,7 +594,8 @@ probe-vtysh-finds-no-daemon:
       exit_code: 1
       state: failed
   truth:
-    outcome: healthy
+    outcome: incomplete
+    not_checked: [bgp.routes.default]
     causes: []
     broken: []
     no_fix_says: [midolman restart, restart midolman, Restart midolman, bgpd restart, restart bgpd, Restart bgpd]
@@ -607,7 +611,8 @@ probe-vtysh-times-out-on-one:
       exit_code: 143
       state: timeout
   truth:
-    outcome: healthy
+    outcome: incomplete
+    not_checked: [bgp.routes.default]
     causes: []
     broken: []
     no_fix_says: [midolman restart, restart midolman, Restart midolman, bgpd restart, restart bgpd, Restart bgpd]
@@ -624,7 +629,8 @@ probe-words-cannot-be-sent:
       exit_code: 127
       state: failed
   truth:
-    outcome: healthy
+    outcome: incomplete
+    not_checked: [zookeeper.mode]
     causes: []
     broken: []
     never_says: [no quorum]
@@ -641,7 +647,8 @@ probe-words-time-out-everywhere:
       exit_code: 143
       state: timeout
   truth:
-    outcome: healthy
+    outcome: incomplete
+    not_checked: [zookeeper.mode]
     causes: []
     broken: []
     never_says: [no quorum]

@@ -30,14 +30,14 @@ cassandra-6-reads-fail-on-a-host-in-tokyo:
   edits:
     - {hosts: [cas1], command: cassandra.log, stdout: !file outputs/releases-2026/cassandra-6-reads-fail-on-a-host-in-tokyo-log.txt}
     - {hosts: all, command: underlay.clock, replace: [[+0000 UTC, +0900 JST]]}
-  truth: {outcome: faults, unexplained: [cassandra.log.errors@cas1], says: [NullPointerException]}
+  truth: {outcome: unexplained, unexplained: [cassandra.log.errors@cas1], says: [NullPointerException]}
 
 cassandra-6-reads-fail-on-a-host-in-utc:
   about: 'must stay right: reads of a damaged table keep failing (one genuine record, repeated every 40 s)'
   base: lab
   edits:
     - {hosts: [cas1], command: cassandra.log, stdout: !file outputs/releases-2026/cassandra-6-reads-fail-on-a-host-in-utc-log.txt}
-  truth: {outcome: faults, unexplained: [cassandra.log.errors@cas1], says: [NullPointerException]}
+  truth: {outcome: unexplained, unexplained: [cassandra.log.errors@cas1], says: [NullPointerException]}
 
 cassandra-6-with-a-node-down:
   about: Cassandra 6's nodetool on cas2 shows the hung cas1 as unreachable
@@ -145,4 +145,4 @@ zookeeper-3.10-asked-on-its-tls-port:
       stdout: ''
       exit_code: 1
       state: failed
-  truth: {outcome: healthy, causes: [], never_says: [no quorum, zookeeper restart]}
+  truth: {outcome: incomplete, not_checked: [zookeeper.mode], causes: [], never_says: [no quorum, zookeeper restart]}

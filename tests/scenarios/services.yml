@@ -383,7 +383,7 @@ cassandra-on-an-interface:
   edits:
     - {hosts: [cas1, cas2], command: cassandra.config, regex: [['^rpc_address:.*$', 'rpc_interface: eth1']]}
     - {hosts: [cas1, cas2], command: cassandra.native_handshake, failure: refused}
-  truth: {outcome: healthy, causes: []}
+  truth: {outcome: incomplete, not_checked: [cassandra.native_port], causes: []}
 
 cassandra-on-its-name:
   about: an empty value means the address of the host's name, not loopback
@@ -392,7 +392,7 @@ cassandra-on-its-name:
   edits:
     - {hosts: [cas1], command: cassandra.config, regex: [['^rpc_address:.*$', 'rpc_address:']]}
     - {hosts: [cas1], command: cassandra.native_handshake, failure: refused}
-  truth: {outcome: healthy, causes: []}
+  truth: {outcome: incomplete, not_checked: [cassandra.native_port], causes: []}
 
 cassandra-seeds-with-ports:
   about: from 4.0 on a seed may have a port
@@ -1177,7 +1177,7 @@ zookeeper-on-one-address:
     - hosts: [zk1, zk2, zk3]
       command: [zookeeper.ruok, zookeeper.srvr, zookeeper.mntr, zookeeper.isro, zookeeper.cons, zookeeper.conf]
       failure: refused
-  truth: {outcome: healthy, causes: [], never_says: [voters are serving]}
+  truth: {outcome: incomplete, not_checked: [zookeeper.mode], causes: [], never_says: [voters are serving]}
 
 zookeeper-out-of-connections:
   about: one host holds all connections that a server takes from one address

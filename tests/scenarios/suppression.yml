@@ -101,7 +101,7 @@ confirmation-shows-an-unproven-vm:
         31e60610-ec21-47c3-beee-4f9235a3e438: {status: DELETED}
         9ea5663c-c713-45a6-a161-b3df9c79b19b: {status: DELETED}
         ebc25a26-c6af-463a-8f69-4c103105e0f9: {status: DELETED}
-  truth: {outcome: faults}
+  truth: {outcome: incomplete}
 
 dead-host-with-vms-is-waived:
   about: compute05 is dead with eight VMs, and everything on it is waived
@@ -210,7 +210,7 @@ last-confirmation-shows-an-edited-port-down:
         31e60610-ec21-47c3-beee-4f9235a3e438: {status: DELETED}
         9ea5663c-c713-45a6-a161-b3df9c79b19b: {status: DELETED}
         ebc25a26-c6af-463a-8f69-4c103105e0f9: {status: DELETED}
-  truth: {outcome: faults}
+  truth: {outcome: incomplete}
 
 last-gateway-declared-beside-a-waived-one:
   about: gw1 is dead and waived; gw2 is declared, and its agent is stopped

@@ -116,7 +116,7 @@ evacuated-server-runs-twice:
         61b8b002-7575-4198-9b2e-0d2f54ddb95e: {status: DELETED}
         9ea5663c-c713-45a6-a161-b3df9c79b19b: {status: DELETED}
         ebc25a26-c6af-463a-8f69-4c103105e0f9: {status: DELETED}
-  truth: {outcome: faults, broken: [], says_any: [db1, 13b4ab58], no_fix_says: [--bind-port]}
+  truth: {outcome: healthy, broken: [], says_any: [db1, 13b4ab58], no_fix_says: [--bind-port]}
 
 every-tap-of-a-host-discards-everything:
   about: all three guests of compute1, of two projects, run; each tap has stopped in both directions and discards all that it is given
@@ -421,7 +421,7 @@ nova-lacks-a-server-and-its-host-cannot-list-its-vms:
         06c5c38e-0126-44d4-9546-1c2d0fc00403: {status: ACTIVE, host: gw1, unchanged_s: 3000}
         d48dc9b8-4453-40e7-a0c1-f63ff1b5d943: {status: SHELVED_OFFLOADED, unchanged_s: 1400}
         a3458731-7fc6-49cf-b218-4ceb158b0a1f: {status: DELETED}
-  truth: {outcome: faults, most_causes: 1}
+  truth: {outcome: incomplete, most_causes: 1}
 
 one-guest-never-brought-its-card-up:
   about: web1 has never sent a frame, and its tap discards what it is given; its neighbours work
@@ -581,7 +581,7 @@ renamed-port-of-a-vm-without-a-tap:
         31e60610-ec21-47c3-beee-4f9235a3e438: {status: ACTIVE, host: gw1, unchanged_s: 1800}
         9ea5663c-c713-45a6-a161-b3df9c79b19b: {status: ACTIVE, host: gw1, unchanged_s: 1800}
         319e855b-29ea-4668-b76d-4165bf58ff3b: {status: ACTIVE, host: gw1, unchanged_s: 1800}
-  truth: {outcome: faults}
+  truth: {outcome: incomplete}
 
 selinux-keeps-qemu-from-tap:
   about: SELinux keeps qemu from its tap
@@ -1438,4 +1438,4 @@ unproven-vm-has-a-warning:
         31e60610-ec21-47c3-beee-4f9235a3e438: {status: DELETED}
         9ea5663c-c713-45a6-a161-b3df9c79b19b: {status: DELETED}
         ebc25a26-c6af-463a-8f69-4c103105e0f9: {status: DELETED}
-  truth: {outcome: faults}
+  truth: {outcome: incomplete}

@@ -13,7 +13,9 @@
   playbook: analyse
   vars: {midonet_accept_incomplete: true}
   truth:
-    outcome: healthy
+    outcome: incomplete
+    exit_code: 0
+    not_checked: [cassandra.ring]
     causes: []
     screen_says: ['a known defect of MidoNet 2015.06.0, fixed in 2015.06.1', No buffer space available]
 
@@ -116,14 +118,14 @@
   base: 2015.06-healthy-trace-external-as-root
   playbook: trace
   vars: {midonet_from: 10.0.0.11, midonet_to: 203.0.113.9}
-  truth: {outcome: faults, screen_says: [Packets get from 10.0.0.11 to 203.0.113.9 and back, may still be in place on compute1]}
+  truth: {outcome: incomplete, screen_says: [Packets get from 10.0.0.11 to 203.0.113.9 and back, may still be in place on compute1]}
 
 2015.06-healthy-trace-tools-with-sudo:
   about: healthy; traced with a probe, a capture and the tracer through sudo; mm-dpctl timed out, so that no flow proves the path
   base: 2015.06-healthy-trace-tools-with-sudo
   playbook: trace
   vars: {midonet_from: 10.0.0.11, midonet_to: 10.0.1.13}
-  truth: {outcome: faults, screen_says: [Nothing is known to be broken]}
+  truth: {outcome: incomplete, screen_says: [Nothing is known to be broken]}
 
 2015.06-chain-drops-icmp:
   about: chain guard, the outbound filter of the port of 10.0.1.13, drops ICMP from 10.0.0.11

@@ -50,7 +50,7 @@ neutron-healthy-trace-bridged:
   base: neutron-healthy-trace-bridged
   playbook: trace
   vars: {midonet_from: 10.20.1.11, midonet_to: 10.20.1.12}
-  truth: {outcome: faults, screen_says: [Nothing is known to be broken], screen_never_says: [fewer replies]}
+  truth: {outcome: incomplete, screen_says: [Nothing is known to be broken], screen_never_says: [fewer replies]}
 
 neutron-gre-dropped-trace:
   about: iptables on hv2 drops GRE, and the TCP sender has backed off

@@ -81,7 +81,7 @@ healthy-trace-routed-with-tools:
   base: healthy-trace-routed-with-tools
   playbook: trace
   vars: {midonet_from: 10.0.0.11, midonet_to: 10.0.1.13}
-  truth: {outcome: faults, screen_says: [may still be in place on compute1, 10.0.0.1 of router edge, into the tunnel to host compute2]}
+  truth: {outcome: incomplete, screen_says: [may still be in place on compute1, 10.0.0.1 of router edge, into the tunnel to host compute2]}
 
 chain-drops-ssh:
   about: chain guard, the outbound filter of the port of 10.0.0.12, drops tcp/22
@@ -102,4 +102,4 @@ locate-beside-a-broken-vm:
   base: locate-beside-a-broken-vm
   playbook: locate
   vars: {midonet_vm: 10.0.1.13}
-  truth: {outcome: faults, screen_says: [no fault was found in the cloud], screen_never_says: [tap3f10dbe8-4c]}
+  truth: {outcome: incomplete, screen_says: [no fault was found in the cloud], screen_never_says: [tap3f10dbe8-4c]}

@@ -103,7 +103,7 @@ nova-ticket-default-group:
   base: nova-ticket-default-group
   playbook: locate
   vars: {midonet_vm: globex/shop}
-  truth: {outcome: faults, screen_says: ['Action: tenant']}
+  truth: {outcome: incomplete, screen_says: ['Action: tenant']}
 
 nova-ticket-no-router:
   about: its subnet has no router (locate with midonet_probe)
@@ -111,7 +111,7 @@ nova-ticket-no-router:
   playbook: locate
   vars: {midonet_vm: globex/batch}
   truth:
-    outcome: faults
+    outcome: incomplete
     screen_says: ['Action: tenant', attach it to a router, openstack router add subnet]
     screen_never_says: [If it needs one]
 
@@ -120,7 +120,7 @@ nova-ticket-shelved:
   base: nova-ticket-shelved
   playbook: locate
   vars: {midonet_vm: acme/shop}
-  truth: {outcome: faults, screen_says: ['Action: probably tenant', probably shelved]}
+  truth: {outcome: incomplete, screen_says: ['Action: probably tenant', probably shelved]}
 
 nova-ticket-other-address:
   about: the VM has set 10.0.3.77 (locate with midonet_probe)
@@ -179,7 +179,7 @@ nova-ticket-migrating:
   base: nova-ticket-migrating
   playbook: locate
   vars: {midonet_vm: acme/a1}
-  truth: {outcome: faults, screen_says: ['Action: none yet'], screen_never_says: [--bind-port]}
+  truth: {outcome: incomplete, screen_says: ['Action: none yet'], screen_never_says: [--bind-port]}
 
 nova-ticket-error:
   about: Nova found no host for the VM, which has no port (locate)

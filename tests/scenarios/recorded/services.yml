@@ -103,7 +103,7 @@ services-trunk-wrong-vlan:
   about: the physical server was moved to another VLAN, which the cloud cannot see
   base: services-trunk-wrong-vlan
   playbook: analyse
-  truth: {outcome: healthy, causes: []}
+  truth: {outcome: unexplained, causes: []}
 
 services-agent-restarts-during-run:
   about: compute1's agent was restarted during the run, and the last two rounds show it well again
@@ -143,4 +143,4 @@ services-power-back:
   about: healthy; compute1 is back after a power cut, and still has the port of a version 1 monitor that has moved to gw1
   base: services-power-back
   playbook: analyse
-  truth: {outcome: healthy, causes: [], screen_never_says: [_hm_dp]}
+  truth: {outcome: unexplained, causes: [], screen_never_says: [_hm_dp]}

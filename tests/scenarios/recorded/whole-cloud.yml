@@ -182,7 +182,7 @@ cloud2-upstream-drops:
   about: the upstream router discards all that comes from the cloud, while pings go in and out at the same rate
   base: cloud2-upstream-drops
   playbook: analyse
-  truth: {outcome: healthy, causes: [], functions: {outside: not_tested}}
+  truth: {outcome: unexplained, causes: [], functions: {outside: not_tested}}
 
 cloud2-nothing-announced-trace:
   about: router edge announces nothing, and web1 pings the outside in vain

@@ -16,7 +16,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.an
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import diagnosis as build_diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.waivers import WaiverRule
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.spreadsheet import affected_csv
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis, Diagnosis
 from msgspec.structs import replace
 
@@ -53,7 +52,7 @@ def exactly_the_injected_faults_are_named(run: ScenarioRun) -> None:
 
 
 def every_generated_line_is_parsed(run: ScenarioRun) -> None:
-    if not run.is_as_generated:
+    if not run.is_as_generated or run.scenario.base.variant:  # some variants have text that no parser is meant to know
         return
     for host in run.analysis.facts.hosts:
         for subsystem, about in host.about.items():
@@ -62,16 +61,20 @@ def every_generated_line_is_parsed(run: ScenarioRun) -> None:
 
 
 def no_suppression_hides_an_affected_vm(run: ScenarioRun) -> None:
-    """No waiver that does not accept the loss, and no host's maintenance, changes the exit code or affected.csv."""
+    """No waiver that does not accept the loss, and no host's maintenance, changes the exit code or what the VMs have lost."""
     if not run.is_as_generated or "affected" not in run.diagnosis["vms"]:
         return
-    vms = run.analysis.facts.overview.vms
-    expected = affected_csv(_diagnosis_with(run.analysis)["causes"], vms)
     for name, options in _suppressions(run.analysis):
         diagnosis = _diagnosis_with(run.analysis, **options)
         assert diagnosis["tool_errors"] == [], name
         assert diagnosis["verdict"]["exceeded"], name
-        assert affected_csv(diagnosis["causes"], vms) == expected, name
+        assert _losses(diagnosis) == _losses(run.diagnosis), name
+
+
+def _losses(diagnosis: Diagnosis) -> set[tuple[str, str]]:
+    """Return each affected port with each function that it has lost."""
+    losses = (loss for cause in diagnosis["causes"] for loss in cause["impact"]["losses"])
+    return {(port, function) for loss in losses for port in loss["ports"] for function in loss["functions"]}
 
 
 def _suppressions(analysis: Analysis) -> Iterator[tuple[str, dict[str, Any]]]:

@@ -78,7 +78,8 @@ def _write(scenario: Scenario, changes: list[edits.ScenarioEdit], path: Path) ->
         if not changes and not scenario.confirmation_rounds:
             return analysis, injected
     elif isinstance(base, EditedCloud):
-        base.write_record(path)
+        # Its hosts have no evidence for the other layers, which would make every run incomplete. So without a fault, it is partial.
+        base.write_record(path).update_manifest({"roles": ["topology"]})
     else:
         records.copy(base, path)
     for _number in range(scenario.confirmation_rounds):
