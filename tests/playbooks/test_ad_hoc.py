@@ -1,3 +1,5 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The modules that query one host, run ad hoc, in playbooks, and as their documentation shows."""
 
 from __future__ import annotations
@@ -7,275 +9,284 @@ import json
 import re
 import shlex
 import shutil
-from pathlib import Path
 
 import pytest
-import yaml
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows.source import module_is_loaded
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import info
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from generate_info_modules import SAMPLE_ARGUMENTS, SAMPLE_HOSTS, document
 
-from tests.support.runs.runner import ROOT, AnsibleRunner, RunResult, variants
+from tests.support import ROOT
+from tests.support.edits import replaced
+from tests.support.runs.in_process import InProcess
+from tests.support.runs.replays import HEALTHY_FLEET, HEALTHY_RECORD, fleet_replaying
+from tests.support.runs.runner import DEFAULT_CALLBACK, EXIT_ERROR, EXIT_FAILED, EXIT_OK, AnsibleRunner, RunResult
 
 MODULES = sorted(info.QUERIES)
+GROUP_OF_HOST = {"compute1": "compute", "gw1": "gateway", "zk1": "zookeeper", "cas2": "cassandra", "api1": "api"}
+FLOW_DUMP = ROOT / "tests/golden/data/v5/dump-06.txt"
+FLOWS_IN_DUMP = 200
+WITH_LOCAL_PYTHON = {"ansible_python_interpreter": "{{ ansible_playbook_python }}", "ansible_become": False}
+
+EXAMPLES = ROOT / "docs/examples"
 PAGE = (ROOT / "docs/tasks/one-question.md").read_text()
-DEMO = ROOT / "tests/inventories/demo"
-HEALTHY = ROOT / "tests/inventories/demo-healthy"
-RECORD = ROOT / "tests/inventories/demo-record"
-DUMP = ROOT / "tests" / "golden" / "data" / "v5" / "dump-06.txt"
-GROUPS = {"compute1": "compute", "gw1": "gateway", "zk1": "zookeeper", "cas2": "cassandra", "api1": "api"}
-SHOWN = {"ANSIBLE_STDOUT_CALLBACK": "default", "ANSIBLE_NOCOLOR": "1", "ANSIBLE_GATHERING": "explicit"}
+# The page has two blocks of shell commands.
+QUERY_COMMANDS, FLOW_COMMANDS = (list(map(shlex.split, block.splitlines())) for block in re.findall(r"(?ms)^```sh\n(.*?)^```", PAGE))
 
 
-def demo(ansible: AnsibleRunner, program: str, *arguments: str, record: Path = HEALTHY, **environment: str) -> RunResult:
-    given = [*arguments, "-i", str(DEMO), "-e", f"midonet_replay={record}"]
-    return ansible.run(program, *given, **{**SHOWN, **environment})
+def run_plays(ansible: AnsibleRunner, *plays: dict, **environment: str) -> RunResult:
+    """Run these plays on the healthy test fleet, and assert that no task fails."""
+    ended = ansible.own_playbook(list(plays), *HEALTHY_FLEET, **DEFAULT_CALLBACK, **environment)
+    assert ended.code == EXIT_OK, ended.output[-3000:]
+    return ended
 
 
-def play(ansible: AnsibleRunner, plays: list[dict], *arguments: str, **more) -> RunResult:
-    (ansible.path / "play.yml").write_text(yaml.safe_dump(plays, sort_keys=False))
-    return demo(ansible, "ansible-playbook", "play.yml", *arguments, **more)
+def run_example(ansible: AnsibleRunner, playbook: str, *arguments: str) -> RunResult:
+    """Run a playbook of docs/examples."""
+    return ansible.run("ansible-playbook", str(EXAMPLES / playbook), *arguments, **DEFAULT_CALLBACK)
 
 
-def test_examples(ansible: AnsibleRunner) -> None:
-    """Run every module's examples on suitable hosts, and check that each play reaches its last task."""
+def print_task(message: str) -> dict:
+    return {"ansible.builtin.debug": {"msg": message}}
+
+
+def assert_task(*conditions: str) -> dict:
+    return {"ansible.builtin.assert": {"that": list(conditions)}}
+
+
+def path_with_fake_mm_dpctl(ansible: AnsibleRunner) -> str:
+    """Write an mm-dpctl that prints a genuine dump, and return a PATH that has it."""
+    tool = ansible.path / "bin/mm-dpctl"
+    tool.parent.mkdir()
+    show = FLOW_DUMP.with_name("show-01.txt")
+    tool.write_text(f"#!/bin/sh\ncase $* in\n*--show*) cat {show} ;;\n*--dump*) cat {FLOW_DUMP} ;;\n*) exit 1 ;;\nesac\n")
+    tool.chmod(0o755)
+    return f"{tool.parent}:/usr/bin:/bin"
+
+
+# ---- the examples in the modules' documentation
+
+
+def test_the_examples_of_every_info_module_run_to_their_end(ansible: AnsibleRunner) -> None:
     plays = []
     for name in MODULES:
-        done = {"name": "Done", "ansible.builtin.debug": {"msg": f"done {name} {{{{ result.changed }}}} {{{{ result.about is defined }}}}"}}
-        plays.append(
-            {"name": name, "hosts": GROUPS[SAMPLE_HOSTS[name]], "gather_facts": False, "tasks": [*document(name, "EXAMPLES"), done]}
-        )
-    ended = play(ansible, plays)
-    assert ended.code == 0, ended.output[-3000:]
-    assert re.findall(r"failed=[1-9]|unreachable=[1-9]|rescued=[1-9]|ignored=[1-9]", ended.output) == []
+        last_task = print_task(f"done {name}: " + "changed={{ result.changed }} has_about={{ result.about is defined }}")
+        plays.append({"name": name, "hosts": GROUP_OF_HOST[SAMPLE_HOSTS[name]], "tasks": [*document(name, "EXAMPLES"), last_task]})
+    ended = run_plays(ansible, *plays)
+    assert re.findall(r"(?:failed|unreachable|rescued|ignored)=[1-9]", ended.output) == []
     for name in MODULES:
-        assert f"done {name} False True" in ended.output
+        assert f"done {name}: changed=False has_about=True" in ended.output
 
 
-def test_examples_of_facts(ansible: AnsibleRunner) -> None:
+def test_the_examples_of_midonet_facts_run_to_their_end(ansible: AnsibleRunner) -> None:
     """The last example has Ansible run the module on the host, which is this machine."""
-    tasks = document("midonet_facts", "EXAMPLES")
-    variables = {"ansible_python_interpreter": "{{ ansible_playbook_python }}", "ansible_become": False}
-    last = {"ansible.builtin.debug": {"msg": "done {{ ansible_facts.midonet | length }} {{ ansible_facts.system }}"}}
-    ended = play(ansible, [{"hosts": "compute1", "gather_facts": False, "vars": variables, "tasks": [*tasks, last]}])
-    assert ended.code == 0, ended.output[-3000:]
-    assert re.search(r"done \d\d+ Linux", ended.output)
-
-
-def mm_dpctl(ansible: AnsibleRunner) -> Path:
-    """Write a fake mm-dpctl that prints a genuine dump, and return its path."""
-    tool = ansible.path / "bin" / "mm-dpctl"
-    tool.parent.mkdir()
-    show = DUMP.with_name("show-01.txt")
-    tool.write_text(f"#!/bin/sh\ncase $* in\n*--show*) cat {show} ;;\n*--dump*) cat {DUMP} ;;\n*) exit 1 ;;\nesac\n")
-    tool.chmod(0o755)
-    return tool
+    tasks = [
+        *document("midonet_facts", "EXAMPLES"),
+        print_task("{{ ansible_facts.midonet | length }} subsystems on {{ ansible_facts.system }}"),
+    ]
+    ended = run_plays(ansible, {"hosts": "compute1", "vars": WITH_LOCAL_PYTHON, "tasks": tasks})
+    assert re.search(r"\d\d+ subsystems on Linux", ended.output)
 
 
 @pytest.mark.skipif(not module_is_loaded("openvswitch"), reason="flows_info starts mm-dpctl only if openvswitch is loaded")
-def test_examples_of_flows(ansible: AnsibleRunner) -> None:
-    """flows_info is an ordinary module: it runs on the host (this machine), where a fake mm-dpctl prints a genuine dump."""
-    tool = mm_dpctl(ansible)
-    (ansible.path / "flows.txt.gz").write_bytes(gzip.compress(DUMP.read_bytes()))
-    variables = {"ansible_python_interpreter": "{{ ansible_playbook_python }}", "ansible_become": False}
-    last = {"ansible.builtin.debug": {"msg": "done {{ result.dump.flows }} {{ path.dump.matched }} {{ kept.dump.flows }}"}}
-    keywords = {"hosts": "compute1", "gather_facts": False, "environment": {"PATH": f"{tool.parent}:/usr/bin:/bin"}}
-    tasks = [*document("flows_info", "EXAMPLES"), last]
-    ended = play(ansible, [{**keywords, "vars": variables, "tasks": tasks}])
-    assert ended.code == 0, ended.output[-3000:]
-    assert re.search(r"done 200 [1-9]\d* 200", ended.output), ended.output[-3000:]
+def test_the_examples_of_flows_info_run_to_their_end(ansible: AnsibleRunner) -> None:
+    """flows_info is an ordinary module: it runs on the host, which is this machine."""
+    (ansible.path / "flows.txt.gz").write_bytes(gzip.compress(FLOW_DUMP.read_bytes()))
+    last_task = print_task("live={{ result.dump.flows }} matched={{ path.dump.matched }} saved={{ kept.dump.flows }}")
+    play = {"hosts": "compute1", "vars": WITH_LOCAL_PYTHON, "environment": {"PATH": path_with_fake_mm_dpctl(ansible)}}
+    ended = run_plays(ansible, {**play, "tasks": [*document("flows_info", "EXAMPLES"), last_task]})
+    assert re.search(rf"live={FLOWS_IN_DUMP} matched=[1-9]\d* saved={FLOWS_IN_DUMP}", ended.output), ended.output[-3000:]
 
 
-PLAYBOOKS = sorted(path.name for path in (ROOT / "docs" / "examples").glob("*.yml"))
+# ---- the playbooks and commands of docs/tasks/one-question.md
 
 
-def shown(ansible: AnsibleRunner, playbook: str, *arguments: str, **more) -> RunResult:
-    return demo(ansible, "ansible-playbook", str(ROOT / "docs" / "examples" / playbook), *arguments, **more)
+def test_every_example_playbook_is_linked_and_has_a_test_below() -> None:
+    playbooks = sorted(path.name for path in EXAMPLES.glob("*.yml"))
+    assert playbooks == ["bgp_not_established.yml", "facts.yml", "small_mtu.yml", "zookeeper_leader.yml"]
+    assert all(f"(../examples/{name})" in PAGE for name in playbooks)
 
 
-def test_every_playbook_of_the_page_is_tried() -> None:
-    assert PLAYBOOKS == ["bgp_not_established.yml", "facts.yml", "small_mtu.yml", "zookeeper_leader.yml"]
-    assert all(f"(../examples/{name})" in PAGE for name in PLAYBOOKS)
+@pytest.mark.newest_only
+def test_the_example_playbooks_find_nothing_in_a_healthy_fleet(ansible: AnsibleRunner) -> None:
+    ended = run_example(ansible, "small_mtu.yml", str(EXAMPLES / "bgp_not_established.yml"), *HEALTHY_FLEET)
+    assert ended.code == EXIT_OK, ended.output
+    assert '"msg"' not in ended.output
 
 
-def copy(ansible: AnsibleRunner, host: str, file: str, old: str, new: str) -> Path:
-    """Copy the healthy record, and replace a text in one evidence file."""
-    record = ansible.path / "record"
-    shutil.copytree(HEALTHY, record)
-    evidence = record / "hosts" / host / file
-    text = evidence.read_text()
-    assert old in text
-    evidence.write_text(text.replace(old, new))
-    return record
+@pytest.mark.newest_only
+def test_the_example_small_mtu_lists_the_links_of_only_the_wrong_host(ansible: AnsibleRunner) -> None:
+    record = Record.open(shutil.copytree(HEALTHY_RECORD, ansible.path / "record"))
+    replaced("compute5", "underlay.ip_link", "UP,LOWER_UP> mtu 1500", "UP,LOWER_UP> mtu 1400")(record)
+    ended = run_example(ansible, "small_mtu.yml", *fleet_replaying(record.path))
+    messages_by_host = re.findall(r'ok: \[(\w+)\] => \{ "msg": "([^"]*)"', ended.text)
+    assert (ended.code, messages_by_host) == (EXIT_OK, [("compute5", "eth0, eth1")]), ended.output
 
 
-def test_small_mtu(ansible: AnsibleRunner) -> None:
-    healthy = shown(ansible, "small_mtu.yml")
-    assert healthy.code == 0, healthy.output
-    assert '"msg"' not in healthy.output
-    wrong = copy(ansible, "compute5", "underlay.evidence", "UP,LOWER_UP> mtu 1500", "UP,LOWER_UP> mtu 1400")
-    ended = shown(ansible, "small_mtu.yml", record=wrong)
-    assert ended.code == 0, ended.output
-    assert re.findall(r"ok: \[(\w+)\] => \{\s+\"msg\": \"([^\"]*)\"", ended.output) == [("compute5", "eth0, eth1")]
-
-
-def test_bgp_not_established(ansible: AnsibleRunner) -> None:
-    healthy = shown(ansible, "bgp_not_established.yml")
-    assert healthy.code == 0, healthy.output
-    assert '"msg"' not in healthy.output
-    # The last columns of the summary: time in this state, and the prefixes or the state.
-    record = copy(ansible, "gw1", "bgp.evidence", "", "")
-    evidence = record / "hosts" / "gw1" / "bgp.evidence"
-    text, count = re.subn(r"(?m)^(203\.0\.113\.\d+ .* \d\d:\d\d:\d\d +)2( +\d+)( N/A)?$", r"\g<1>Active\g<2>\g<3>", evidence.read_text())
-    assert count
-    evidence.write_text(text)
-    ended = shown(ansible, "bgp_not_established.yml", record=record)
-    assert ended.code == 0, ended.output
+@pytest.mark.newest_only
+def test_the_example_bgp_not_established_names_the_peer(ansible: AnsibleRunner) -> None:
+    record = Record.open(shutil.copytree(HEALTHY_RECORD, ansible.path / "record"))
+    # After a peer's uptime, the summary shows its number of prefixes, or else the state of its session.
+    replaced("gw1", "bgp.summary", r"^(203\.0\.113\.\d+ .* \d\d:\d\d:\d\d +)2\b", r"\1Active")(record)
+    ended = run_example(ansible, "bgp_not_established.yml", *fleet_replaying(record.path))
+    assert ended.code == EXIT_OK, ended.output
     assert re.search(r'"msg": "bgp-\w+: 203\.0\.113\.\d+ is active"', ended.output), ended.output
 
 
-def test_zookeeper_leader(ansible: AnsibleRunner) -> None:
-    assert shown(ansible, "zookeeper_leader.yml").code == 0
-    leader = next(host for host in ("zk1", "zk2", "zk3") if "Mode: leader" in (HEALTHY / "hosts" / host / "zookeeper.evidence").read_text())
-    ended = shown(ansible, "zookeeper_leader.yml", "--limit", f"zookeeper,!{leader}")
-    assert ended.code == 2, ended.output
+@pytest.mark.newest_only
+def test_the_example_zookeeper_leader_fails_only_without_the_leader(ansible: AnsibleRunner) -> None:
+    assert run_example(ansible, "zookeeper_leader.yml", *HEALTHY_FLEET).code == EXIT_OK
+    [leader] = [file.parent.name for file in HEALTHY_RECORD.glob("hosts/zk*/zookeeper.evidence") if "Mode: leader" in file.read_text()]
+    ended = run_example(ansible, "zookeeper_leader.yml", *HEALTHY_FLEET, "--limit", f"zookeeper,!{leader}")
+    assert ended.code == EXIT_FAILED, ended.output
     assert "The servers are follower, follower" in ended.output
 
 
-@pytest.mark.representative
-def test_facts(ansible: AnsibleRunner) -> None:
-    ended = shown(ansible, "facts.yml", "--limit", "compute1", "-e", "ansible_python_interpreter={{ansible_playbook_python}}")
-    assert ended.code == 0, ended.output
-    assert ended.output.count("ok: [compute1]") == 1 + ('"msg"' in ended.output)
+def test_the_example_facts_gathers_them_in_one_task(ansible: AnsibleRunner) -> None:
+    local_python = ("-e", "ansible_python_interpreter={{ansible_playbook_python}}")
+    ended = run_example(ansible, "facts.yml", *HEALTHY_FLEET, "--limit", "compute1", *local_python)
+    assert ended.code == EXIT_OK, ended.output
+    tasks_that_printed = 1 if '"msg"' in ended.output else 0  # depends on this machine, on which the module runs
+    assert ended.output.count("ok: [compute1]") == 1 + tasks_that_printed
 
 
-COMMANDS = [
-    [shlex.split(line) for line in block.splitlines()] for block in re.findall(r"^```sh\n(.*?)^```", PAGE, re.DOTALL | re.MULTILINE)
-]
-
-
-def test_flows_of_a_host_without_python(ansible: AnsibleRunner) -> None:
-    """The host dumps its flows, and the controller parses them."""
-    ad_hoc, read = COMMANDS[1]
-    assert ad_hoc[-2:] == [">", "flows.txt"]
-    host = [
-        "-i",
-        "compute1,",
-        "-e",
-        '{"ansible_connection": "local", "ansible_become": false, "ansible_python_interpreter": "/nowhere/python3"}',
-    ]
-    found = {"PATH": f"{mm_dpctl(ansible).parent}:/usr/bin:/bin"}
-    ended = ansible.run(ad_hoc[0], *ad_hoc[1:-2], *host, **SHOWN, **found)
-    assert ended.code == 0, ended.output
-    (ansible.path / "flows.txt").write_text(ended.output)
-    ended = ansible.run(read[0], *read[1:], **SHOWN)
-    assert ended.code == 0, ended.output
-    dump = json.loads(ended.output[ended.output.index("{") :])["dump"]
-    shown = dump["matched"] - dump["matched_by_wildcard"]
-    assert (dump["flows"], dump["complete"], shown, dump["unknown_lines"] < 3) == (200, True, 1, True)
-    ended = ansible.run(ad_hoc[0], "compute1", "-m", "midonet.diagnostics.flows_info", *host, **SHOWN, **found)
-    assert ended.code == 2, ended.output
-    assert "flows_info needs Python on the host, and /nowhere/python3 cannot be run there" in ended.output
-
-
-def test_commands_of_the_page(ansible: AnsibleRunner) -> None:
-    assert [len(block) for block in COMMANDS] == [4, 2]
-    commands = COMMANDS[0]
-    for program, *words in commands:
-        ended = demo(ansible, program, *words)
-        assert ended.code == 0, ended.output
+@pytest.mark.newest_only
+def test_the_ad_hoc_commands_of_the_page_succeed(ansible: AnsibleRunner) -> None:
+    assert len(QUERY_COMMANDS) == 4
+    for command in QUERY_COMMANDS:
+        ended = ansible.run(*command, *HEALTHY_FLEET, **DEFAULT_CALLBACK)
+        assert ended.code == EXIT_OK, ended.output
         assert "SUCCESS" in ended.output
         assert "FAILED!" not in ended.output
 
 
+def run_on_host_without_python(ansible: AnsibleRunner, *command: str) -> RunResult:
+    """Run an ad hoc command on compute1, which is this machine with a fake mm-dpctl."""
+    variables = {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": "/nowhere/python3"}
+    return ansible.run(*command, "-i", "compute1,", "-e", json.dumps(variables), **DEFAULT_CALLBACK, PATH=path_with_fake_mm_dpctl(ansible))
+
+
+def test_a_host_without_python_dumps_its_flows_and_the_controller_parses_them(ansible: AnsibleRunner) -> None:
+    dump_command, parse_command = FLOW_COMMANDS
+    assert dump_command[-2:] == [">", "flows.txt"]
+    dumped = run_on_host_without_python(ansible, *dump_command[:-2])
+    assert dumped.code == EXIT_OK, dumped.output
+    ansible.write("flows.txt", dumped.output)
+
+    parsed = ansible.run(*parse_command, **DEFAULT_CALLBACK)
+    assert parsed.code == EXIT_OK, parsed.output
+    dump = json.loads(parsed.output[parsed.output.index("{") :])["dump"]
+    assert (dump["flows"], dump["complete"]) == (FLOWS_IN_DUMP, True)
+    assert dump["matched"] - dump["matched_by_wildcard"] == 1
+    assert dump["unknown_lines"] < 3  # Ansible adds lines of its own
+
+
+def test_flows_info_explains_that_the_host_lacks_python(ansible: AnsibleRunner) -> None:
+    ended = run_on_host_without_python(ansible, "ansible", "compute1", "-m", "midonet.diagnostics.flows_info")
+    assert ended.code == EXIT_FAILED, ended.output
+    assert "flows_info needs Python on the host, and /nowhere/python3 cannot be run there" in ended.output
+
+
+# ---- mistakes, and Ansible's own features
+
+
 @pytest.mark.parametrize(
-    ("module", "arguments", "words"),
-    variants(
-        [
-            ("datapath_info", "host=compute1", "host is not an option of datapath_info"),
-            ("midonet_facts", "gather_subsets=all", 'gather_subsets is not an option of midonet_facts (did you mean "gather_subset"?)'),
-            ("midonet_facts", "gather_subset=lnks", "gather_subset: lnks is not a subset; did you mean links?"),
-            ("ping_info", "", "ping_info: missing required arguments: peers"),
-            ("ping_info", "peers=gw1", "ping_info: peers: 'gw1' is not an IPv4 address"),
-            ("midonet_facts", "gather_timeout=long", "midonet_facts: argument 'gather_timeout'"),
-        ]
-    ),
+    ("module", "arguments", "message"),
+    [
+        ("datapath_info", {"host": "compute1"}, "host is not an option of datapath_info"),
+        ("midonet_facts", {"gather_subsets": "all"}, 'gather_subsets is not an option of midonet_facts (did you mean "gather_subset"?)'),
+        ("midonet_facts", {"gather_subset": "lnks"}, "gather_subset: lnks is not a subset; did you mean links?"),
+        ("ping_info", {}, "ping_info: missing required arguments: peers"),
+        ("ping_info", {"peers": "gw1"}, "ping_info: peers: 'gw1' is not an IPv4 address"),
+        ("midonet_facts", {"gather_timeout": "long"}, "midonet_facts: argument 'gather_timeout'"),
+    ],
 )
-def test_a_mistake_is_one_clear_line(ansible: AnsibleRunner, module: str, arguments: str, words: str) -> None:
-    ended = demo(ansible, "ansible", "compute1", "-m", f"midonet.diagnostics.{module}", "-a", arguments)
-    assert ended.code == 2, ended.output
+def test_a_wrong_argument_fails_the_task_with_a_short_message(in_process: InProcess, module: str, arguments: dict, message: str) -> None:
+    result = in_process.module(module, "compute1", arguments, *HEALTHY_FLEET)
+    assert result["failed"]
+    assert result["msg"].startswith(message)
+    assert len(result["msg"]) < 300
+
+
+def test_ansible_shows_a_wrong_argument_as_a_failed_task(ansible: AnsibleRunner) -> None:
+    module = ("-m", "midonet.diagnostics.midonet_facts", "-a", "gather_timeout=long")
+    ended = ansible.run("ansible", "compute1", *module, *HEALTHY_FLEET, **DEFAULT_CALLBACK)
+    assert ended.code == EXIT_FAILED, ended.output
     assert "compute1 | FAILED!" in ended.output
-    (message,) = map(json.loads, re.findall(r'"msg": (".*")', ended.output))
-    assert message.startswith(words)
-    assert len(message) < 300
+    [message] = re.findall(r'"msg": "(.*)"', ended.output)
+    assert message.startswith("midonet_facts: argument 'gather_timeout'")
 
 
-def test_a_host_that_is_not_reached(ansible: AnsibleRunner) -> None:
-    given = ["-i", "nobody,", "-e", "ansible_host=127.0.0.1 ansible_port=1 ansible_ssh_common_args='-F /dev/null'"]
-    ended = ansible.run("ansible", "nobody", "-m", "midonet.diagnostics.datapath_info", *given, **SHOWN)
-    assert ended.code == 4, ended.output
+def test_a_host_that_refuses_ssh_is_unreachable(ansible: AnsibleRunner) -> None:
+    closed_port = ("-i", "nobody,", "-e", "ansible_host=127.0.0.1 ansible_port=1 ansible_ssh_common_args='-F /dev/null'")
+    ended = ansible.run("ansible", "nobody", "-m", "midonet.diagnostics.datapath_info", *closed_port, **DEFAULT_CALLBACK)
+    assert ended.code == EXIT_ERROR, ended.output
     assert "nobody | UNREACHABLE!" in ended.output
-    (message,) = re.findall(r'"msg": "(.*)"', ended.output)
+    [message] = re.findall(r'"msg": "(.*)"', ended.output)
     assert "refused" in message
 
 
-def test_all_modules_on_this_host_without_a_group_or_python(ansible: AnsibleRunner) -> None:
+def test_all_modules_work_on_a_host_without_a_group_or_python(ansible: AnsibleRunner) -> None:
     """This machine is queried over the local connection. It has interfaces, but no MidoNet."""
     tasks = []
     for name in MODULES:
-        told = f"told {name} {{{{ result.about.state | default('several') }}}} {{{{ result | length > 3 }}}}"
         tasks += [
             {f"midonet.diagnostics.{name}": SAMPLE_ARGUMENTS.get(name), "register": "result"},
-            {"ansible.builtin.debug": {"msg": told}},
+            assert_task("result | length > 3", "result.about.state | default('known') in ['known', 'partial', 'unknown']"),
         ]
     tasks += [
         {"midonet.diagnostics.midonet_facts": {"gather_subset": "links"}},
-        {"ansible.builtin.assert": {"that": "'lo' in ansible_facts.midonet.links | map(attribute='name')"}},
+        assert_task("'lo' in ansible_facts.midonet.links | map(attribute='name')"),
         {"midonet.diagnostics.datapath_info": None, "register": "result"},
-        {"ansible.builtin.assert": {"that": ["result.datapath is none", "'command not found' in result.about.datapath.reason"]}},
+        assert_task("result.datapath is none", "'command not found' in result.about.datapath.reason"),
+        print_task("all modules have run"),
     ]
-    (ansible.path / "play.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]))
-    given = ["-i", "somehost,", "-e", '{"ansible_connection": "local", "ansible_python_interpreter": "/nonexistent"}', "--check"]
-    ended = ansible.run("ansible-playbook", "play.yml", *given, **SHOWN, PATH="/usr/sbin:/usr/bin:/sbin:/bin")
-    assert ended.code == 0, ended.output[-3000:]
-    assert re.findall(r"told (\w+) (?:known|partial|unknown|several) True", ended.output) == MODULES
+    host = ("-i", "somehost,", "-e", "ansible_connection=local ansible_python_interpreter=/nonexistent")
+    ended = ansible.own_playbook(
+        [{"hosts": "all", "tasks": tasks}], *host, "--check", **DEFAULT_CALLBACK, PATH="/usr/sbin:/usr/bin:/sbin:/bin"
+    )
+    assert ended.code == EXIT_OK, ended.output[-3000:]
+    assert "all modules have run" in ended.output
 
 
 def test_a_subset_keeps_the_other_subsystems_of_a_cached_fact(ansible: AnsibleRunner) -> None:
     cache = {"ANSIBLE_CACHE_PLUGIN": "jsonfile", "ANSIBLE_CACHE_PLUGIN_CONNECTION": str(ansible.path / "facts")}
-    first = demo(ansible, "ansible", "compute1:gw1", "-m", "midonet.diagnostics.midonet_facts", "-a", "gather_subset=links", **cache)
-    assert first.code == 0, first.output[-3000:]
-    expected = [
-        "ansible_facts.midonet.keys() | sort == ['about', 'clock', 'links']",
-        "ansible_facts.midonet.about.keys() | sort == ['clock', 'links']",
-        "hostvars.gw1.ansible_facts.midonet.keys() | sort == ['about', 'links', 'routes']",
-    ]
+    gather_links = ("-m", "midonet.diagnostics.midonet_facts", "-a", "gather_subset=links")
+    cached = ansible.run("ansible", "compute1:gw1", *gather_links, *HEALTHY_FLEET, **DEFAULT_CALLBACK, **cache)
+    assert cached.code == EXIT_OK, cached.output[-3000:]
     tasks = [
         {"midonet.diagnostics.midonet_facts": {"gather_subset": "clock"}},
         {"midonet.diagnostics.midonet_facts": {"gather_subset": "routes"}, "delegate_to": "gw1", "delegate_facts": True},
-        {"ansible.builtin.assert": {"that": expected}},
+        assert_task(
+            "ansible_facts.midonet.keys() | sort == ['about', 'clock', 'links']",
+            "ansible_facts.midonet.about.keys() | sort == ['clock', 'links']",
+            "hostvars.gw1.ansible_facts.midonet.keys() | sort == ['about', 'links', 'routes']",
+        ),
     ]
-    ended = play(ansible, [{"hosts": "compute1", "gather_facts": False, "tasks": tasks}], **cache)
-    assert ended.code == 0, ended.output[-3000:]
+    run_plays(ansible, {"hosts": "compute1", "tasks": tasks}, **cache)
 
 
-def test_defaults_of_one_module_are_not_those_of_another(ansible: AnsibleRunner) -> None:
-    defaults = {
-        "midonet.diagnostics.midonet_facts": {"gather_subset": ["clock"]},
-        "midonet.diagnostics.datapath_info": {"nonsense": 1},
-    }
-    tasks = [
+def test_module_defaults_reach_only_their_module_or_its_group(ansible: AnsibleRunner) -> None:
+    """Each play has its own host, so that it cannot pass with the facts of an earlier one."""
+    only_clock = {"gather_subset": ["clock"]}
+    gathers_only_clock = [
         {"midonet.diagnostics.midonet_facts": None},
-        {"ansible.builtin.assert": {"that": "ansible_facts.midonet.keys() | sort == ['about', 'clock']"}},
-        {"midonet.diagnostics.firewall_info": None},
-        {"midonet.diagnostics.datapath_info": None, "register": "result", "ignore_errors": True},
-        {"ansible.builtin.assert": {"that": "'nonsense' in result.msg"}},
+        assert_task("ansible_facts.midonet.keys() | sort == ['about', 'clock']"),
     ]
-    ended = play(ansible, [{"hosts": "compute1", "gather_facts": False, "module_defaults": defaults, "tasks": tasks}])
-    assert ended.code == 0, ended.output[-3000:]
-    group = {"group/midonet.diagnostics.info": {"gather_subset": ["clock"]}}
-    ended = play(ansible, [{"hosts": "compute1", "gather_facts": False, "module_defaults": group, "tasks": tasks[:2]}])
-    assert ended.code == 0, ended.output[-3000:]
-    short = [{"datapath_info": None, "register": "result"}, {"ansible.builtin.assert": {"that": "result.datapath.exists"}}]
-    ended = play(ansible, [{"hosts": "compute1", "gather_facts": False, "collections": ["midonet.diagnostics"], "tasks": short}])
-    assert ended.code == 0, ended.output[-3000:]
+    by_module = {
+        "hosts": "compute1",
+        "module_defaults": {"midonet.diagnostics.midonet_facts": only_clock, "midonet.diagnostics.datapath_info": {"nonsense": 1}},
+        "tasks": [
+            *gathers_only_clock,
+            {"midonet.diagnostics.firewall_info": None},
+            {"midonet.diagnostics.datapath_info": None, "register": "result", "ignore_errors": True},
+            assert_task("'nonsense' in result.msg"),
+        ],
+    }
+    by_group = {"hosts": "compute2", "module_defaults": {"group/midonet.diagnostics.info": only_clock}, "tasks": gathers_only_clock}
+    run_plays(ansible, by_module, by_group)
+
+
+def test_a_play_that_lists_the_collection_can_use_short_names(ansible: AnsibleRunner) -> None:
+    tasks = [{"datapath_info": None, "register": "result"}, assert_task("result.datapath.exists")]
+    run_plays(ansible, {"hosts": "compute1", "collections": ["midonet.diagnostics"], "tasks": tasks})

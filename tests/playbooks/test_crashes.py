@@ -1,26 +1,40 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """A crash anywhere in our own code gives exit code 4 and a one-line message, and the rest of the report is still written."""
 
 from __future__ import annotations
 
-import json
 import re
 import shutil
 import subprocess
 import sys
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import script, sources
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import causes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, plan, verdict
 
-from tests.support.runs.runner import COLLECTIONS, ROOT, variants
+from tests.support import ROOT
+from tests.support.runs.in_process import InProcess
+from tests.support.runs.replays import HEALTHY_FLEET
+from tests.support.runs.runner import COLLECTIONS, EXIT_ERROR, EXIT_FAILED, VERDICT_CODES, AnsibleRunner, RunResult
 
 # One host and one layer are enough to reach every crash site.
-LITTLE = ("--limit", "c1", "--tags", "midonet_underlay")
+ONE_HOST_AND_LAYER = (*HEALTHY_FLEET, "--limit", "compute1", "--tags", "midonet_underlay")
 
 COLLECTION = "ansible_collections/midonet/diagnostics"
-CRASH = 'raise RuntimeError("planted")\n'
+CONTROLLER = "plugin_utils/_controller"
+AT_IMPORT = None
+newest_only = pytest.mark.newest_only
+
+PlantCrash = Callable[[str, str | None], None]
 
 
 @pytest.fixture(scope="module")
-def collections(tmp_path_factory):
+def collections(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Return a collections path that contains a copy of this collection."""
     path = tmp_path_factory.mktemp("collections")
     (path / COLLECTION).mkdir(parents=True)
@@ -31,114 +45,124 @@ def collections(tmp_path_factory):
 
 
 @pytest.fixture
-def edit(ansible, collections):
-    """Yield a function that edits a file under plugins/ in the copy, for the duration of one test."""
+def plant_crash(ansible: AnsibleRunner, collections: Path) -> Iterator[PlantCrash]:
+    """Let Ansible use the copy, and yield a function that makes one of its files under plugins/ raise in a function, or AT_IMPORT."""
     ansible.collections = collections
     originals = {}
 
-    def change(path, changed):
+    def plant(path: str, function: str | None) -> None:
         file = collections / COLLECTION / "plugins" / path
         originals[file] = file.read_text()
-        file.write_text(changed(originals[file]))
+        file.write_text(with_crash(originals[file], function))
 
-    yield change
+    yield plant
     for file, text in originals.items():
         file.write_text(text)
 
 
-def crashing(after=None):
-    """Return an edit that plants a crash in the function that begins with `after`, or by default at import time."""
-
-    def plant(text):
-        if after is None:
-            return text.replace("from __future__ import annotations\n", "from __future__ import annotations\n" + CRASH, 1)
-        start = text.index(after)
-        line = text.index(":\n", start) + 2
-        indent = " " * (4 + start - text.rindex("\n", 0, start) - 1)
-        return text[:line] + indent + CRASH + text[line:]
-
-    return plant
+def with_crash(source: str, function: str | None) -> str:
+    """Insert a raise statement at the beginning of a function, or of the module."""
+    crash = 'raise RuntimeError("planted")\n'
+    if function is AT_IMPORT:
+        return source.replace("from __future__ import annotations\n", f"from __future__ import annotations\n{crash}", 1)
+    return re.sub(rf"(?ms)^( *)def {function}\(.*?:\n", rf"\g<0>\1    {crash}", source, count=1)
 
 
-# Crash sites that still allow a report.
-GOES_ON = [
-    ("plugin_utils/_controller/actions/collect.py", "def act("),
-    ("plugin_utils/_controller/actions/collect.py", None),
-    ("plugin_utils/_controller/actions/transport.py", None),
-    ("plugin_utils/_controller/actions/check.py", "def act("),
-    ("plugin_utils/_controller/actions/check.py", None),
-    ("plugin_utils/_controller/causes/root_causes.py", "def find("),
-]
-
-# Crash sites that prevent a report.
-ENDS = [
-    ("plugin_utils/_controller/actions/plan.py", "def act("),
-    ("plugin_utils/_controller/actions/plan.py", None),
-    ("plugin_utils/_controller/run/steps/report.py", "def diagnose("),
-    ("plugin_utils/_controller/run/steps/report.py", None),
-    ("plugin_utils/_controller/actions/verdict.py", "def act("),
-    ("plugin_utils/_controller/actions/verdict.py", None),
-    ("module_utils/_host/facts.py", None),
-]
-
-
-@pytest.mark.parametrize(("path", "after"), variants(GOES_ON))
-def test_the_report_is_still_written(ansible, edit, path, after):
-    edit(path, crashing(after))
-    ended = ansible.play("smoke", *LITTLE)
-    assert ended.code == 4, ended.output
-    assert "midonet.diagnostics hit an internal error" in ended.output
-    assert "planted" in ended.output
-    assert "Traceback" not in ended.output
-    (record,) = ansible.records()
-    assert json.loads((record / "diagnosis.json").read_text())["verdict"]["tool_failed"] is True
-    if path.endswith("check.py"):
-        assert "Traceback" in (record / "errors.log").read_text()
-
-
-@pytest.mark.parametrize(("path", "after"), variants(ENDS))
-def test_it_ends_with_one_line(ansible, edit, path, after):
-    edit(path, crashing(after))
-    ended = ansible.play("smoke", *LITTLE)
-    assert ended.code == 4, ended.output
+def assert_internal_error(ended: RunResult) -> None:
+    """Assert that the run has failed and names the planted error, without a traceback."""
+    assert ended.code == EXIT_ERROR, ended.output
     assert "midonet.diagnostics hit an internal error" in ended.output
     assert "planted" in ended.output
     assert "Traceback" not in ended.output
 
 
-def test_a_guard_does_not_pass_after_a_crash(ansible, edit):
-    edit("plugin_utils/_controller/fleet/underlay/filesystems.py", crashing("def build_used_filesystems("))
+@pytest.mark.parametrize(
+    ("owner", "function"), [(collect.ActionModule, "act"), (causes, "find")], ids=["while collecting", "while finding causes"]
+)
+def test_a_crash_in_one_part_still_leaves_a_report(in_process: InProcess, monkeypatch, owner: object, function: str) -> None:
+    monkeypatch.setattr(owner, function, Mock(side_effect=RuntimeError("planted")))
+    assert_internal_error(in_process.playbook("smoke", *ONE_HOST_AND_LAYER))
+    assert in_process.last_diagnosis()["verdict"]["tool_failed"] is True
+
+
+@pytest.mark.parametrize(
+    "path", [f"{CONTROLLER}/actions/collect.py", pytest.param(f"{CONTROLLER}/actions/transport.py", marks=newest_only)]
+)
+def test_collecting_code_that_cannot_be_imported_still_leaves_a_report(ansible: AnsibleRunner, plant_crash: PlantCrash, path: str) -> None:
+    plant_crash(path, AT_IMPORT)
+    assert_internal_error(ansible.playbook("smoke", *ONE_HOST_AND_LAYER))
+    assert ansible.last_diagnosis()["verdict"]["tool_failed"] is True
+
+
+@newest_only
+@pytest.mark.parametrize("function", ["act", AT_IMPORT], ids=["when it runs", "at import"])
+def test_a_crash_in_a_layers_task_leaves_a_report_and_a_traceback(ansible: AnsibleRunner, plant_crash: PlantCrash, function) -> None:
+    plant_crash(f"{CONTROLLER}/actions/check.py", function)
+    assert_internal_error(ansible.playbook("smoke", *ONE_HOST_AND_LAYER))
+    assert ansible.last_diagnosis()["verdict"]["tool_failed"] is True
+    assert "Traceback" in (ansible.records()[0] / "errors.log").read_text()
+
+
+@pytest.mark.parametrize("action", [plan, verdict], ids=["plan", "verdict"])
+def test_a_crash_in_an_action_that_leads_the_run_ends_it_with_one_line(in_process: InProcess, monkeypatch, action) -> None:
+    monkeypatch.setattr(action.ActionModule, "act", Mock(side_effect=RuntimeError("planted")))
+    assert_internal_error(in_process.playbook("smoke", *ONE_HOST_AND_LAYER))
+
+
+@pytest.mark.parametrize(
+    ("path", "function"),
+    [
+        (f"{CONTROLLER}/actions/plan.py", AT_IMPORT),
+        pytest.param(f"{CONTROLLER}/run/steps/report.py", "diagnose", marks=newest_only),
+        pytest.param(f"{CONTROLLER}/run/steps/report.py", AT_IMPORT, marks=newest_only),
+        pytest.param(f"{CONTROLLER}/actions/verdict.py", AT_IMPORT, marks=newest_only),
+        pytest.param("module_utils/_host/facts.py", AT_IMPORT, marks=newest_only),
+    ],
+)
+def test_a_crash_that_prevents_the_report_ends_the_run_with_one_line(
+    ansible: AnsibleRunner, plant_crash: PlantCrash, path, function
+) -> None:
+    plant_crash(path, function)
+    assert_internal_error(ansible.playbook("smoke", *ONE_HOST_AND_LAYER))
+
+
+def test_a_role_does_not_pass_a_healthy_host_after_a_crash(ansible: AnsibleRunner, plant_crash: PlantCrash) -> None:
+    plant_crash(f"{CONTROLLER}/fleet/underlay/filesystems.py", "build_used_filesystems")
     role = {"role": "midonet.diagnostics.zookeeper", "vars": {"zookeeper_fail_on": "fail"}}
-    (ansible.path / "guard.yml").write_text(json.dumps([{"hosts": "zookeeper", "gather_facts": False, "roles": [role]}]))
-    healthy = f"midonet_replay={ROOT / 'tests/inventories/demo-healthy'}"
-    ended = ansible.run("ansible-playbook", "-i", str(ROOT / "tests/inventories/demo"), "-e", healthy, "guard.yml")
-    assert ended.code == 2, ended.output
-    assert re.search("hit an internal error.*planted", ended.output, re.DOTALL)
+    ended = ansible.own_playbook([{"hosts": "zookeeper", "roles": [role]}], *HEALTHY_FLEET)
+    assert ended.code == EXIT_FAILED, ended.output
+    assert re.search("hit an internal error.*planted", ended.text)
 
 
-def test_the_steps_are_not_imported_by_what_reports_their_crash():
-    """load_action() imports the steps, like the facts above, so a crash during their import is handled in the same way."""
+def test_the_plugins_that_report_a_crash_do_not_import_the_analysis() -> None:
+    """Only load_action() may import it, because it survives a crash at import time."""
     plugins = "ansible_collections.midonet.diagnostics.plugins"
     program = f"import sys, {plugins}.action.verdict, {plugins}.callback.quiet, {plugins}.callback.screen; print(*sys.modules)"
     loaded = subprocess.run([sys.executable, "-c", program], cwd=COLLECTIONS, capture_output=True, text=True, check=True).stdout
-    private = set(re.findall(r"\._(?:controller|host)\.(\S+)", loaded))
-    assert "actions.verdict" in private
-    assert not private & {"run.options", "analysis.analysis", "checks.evaluate", "report.screen"}
+    our_modules = set(re.findall(r"\._(?:controller|host)\.(\S+)", loaded))
+    assert "actions.verdict" in our_modules
+    assert not our_modules & {"run.options", "analysis.analysis", "checks.evaluate", "report.screen"}
 
 
 @pytest.mark.parametrize(
     "path",
-    [*(f"action/{name}.py" for name in ("plan", "collect", "check", "verdict")), "plugin_utils/_controller/actions/base.py"],
+    [
+        "action/plan.py",
+        "action/collect.py",
+        pytest.param("action/check.py", marks=newest_only),
+        pytest.param("action/verdict.py", marks=newest_only),
+        pytest.param(f"{CONTROLLER}/actions/base.py", marks=newest_only),
+    ],
 )
-def test_not_even_an_action_that_cannot_be_imported_looks_like_a_finding(ansible, edit, path):
-    edit(path, crashing())
-    assert ansible.play("smoke", *LITTLE).code not in (0, 2)
+def test_an_action_plugin_that_ansible_cannot_import_gives_no_verdict(ansible: AnsibleRunner, plant_crash: PlantCrash, path: str) -> None:
+    plant_crash(path, AT_IMPORT)
+    assert ansible.playbook("smoke", *ONE_HOST_AND_LAYER).code not in VERDICT_CODES
 
 
 @pytest.mark.parametrize("playbook", ["smoke", "gather"])
-@pytest.mark.newest_only
-def test_a_collector_that_runs_nowhere_is_not_blamed_on_hosts(ansible, edit, playbook):
-    edit("module_utils/_host/collector/shell/core.sh", lambda text: text.replace("umask 077\n", "exit 3\n"))
-    ended = ansible.play(playbook, *LITTLE)
-    assert ended.code == 4, ended.output
+def test_a_collector_that_runs_nowhere_is_not_blamed_on_hosts(in_process: InProcess, monkeypatch, playbook: str) -> None:
+    exiting_at_once = {name: code.replace("umask 077\n", "exit 3\n") for name, code in sources.sections().items()}
+    monkeypatch.setattr(script, "sections", lambda: exiting_at_once)
+    ended = in_process.play(playbook, "--limit", "c1", "--tags", "midonet_underlay")
+    assert ended.code == EXIT_ERROR, ended.output
     assert "the collector does not run on the controller either" in ended.output

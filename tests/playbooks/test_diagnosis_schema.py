@@ -11,11 +11,14 @@ from typing import Any
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from jsonschema import Draft202012Validator
-from real_records import ROOT
 
+from tests.support import ROOT
 from tests.support.records import unpack
+from tests.support.runs.runner import read_json
 
-SCHEMA = json.loads((ROOT / "docs/reference/diagnosis.schema.json").read_text("utf-8"))
+pytestmark = [pytest.mark.newest_only]
+
+SCHEMA = read_json(ROOT / "docs/reference/diagnosis.schema.json")
 # The published schema allows further fields, which would hide one that it does not describe.
 STRICT_SCHEMA = {**SCHEMA, "$defs": {name: {**entry, "additionalProperties": False} for name, entry in SCHEMA["$defs"].items()}}
 

@@ -1,49 +1,67 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """With midonet_dry_run, nothing contacts a host or prints a verdict."""
 
 from __future__ import annotations
 
-import json
-
 import pytest
 
+from tests.support import ROOT
 from tests.support.runs.in_process import InProcess
-from tests.support.runs.runner import ROOT, AnsibleRunner
+from tests.support.runs.runner import EXIT_ERROR, EXIT_OK, AnsibleRunner, RunResult
 
-DRY = ("-e", "midonet_dry_run=true")
+DRY_RUN = ("-e", "midonet_dry_run=true")
+WITHOUT_IP_LINK = ("-e", "midonet_skip_evidence=underlay.ip_link")
 SUPPORTED = {"troubleshoot", "smoke", "watch", "gather"}
-OTHERS = sorted({path.stem for path in ROOT.glob("playbooks/[a-z]*.yml")} - SUPPORTED)
+UNSUPPORTED = sorted({path.stem for path in ROOT.glob("playbooks/[a-z]*.yml")} - SUPPORTED)
 
 
-@pytest.mark.parametrize("playbook", [pytest.param("troubleshoot", marks=pytest.mark.representative), "smoke", "watch", "gather"])
-def test_it_only_writes_the_scripts(ansible: AnsibleRunner, playbook: str) -> None:
-    ended = ansible.play(playbook, *DRY, "-e", "midonet_skip_evidence=underlay.ip_link")
-    assert ended.code == 0 and ended.lines[-1].startswith("Nothing was run"), ended.output
-    (record,) = ansible.records()
+def assert_only_scripts_were_written(runner: AnsibleRunner, ended: RunResult) -> None:
+    """Assert that the record has nothing but the scripts, that each is listed, and that none runs `ip link`."""
+    assert ended.code == EXIT_OK and ended.lines[-1].startswith("Nothing was run"), ended.output
+    [record] = runner.records()
     assert {path.name for path in record.iterdir()} == {"manifest.json", "plan"}
-    scripts = sorted((record / "plan").glob("*.sh"))
-    assert len(scripts) == len(ended.lines) - 1
+    scripts = list(record.glob("plan/*.sh"))
+    assert len(scripts) == len(ended.lines[:-1])
     assert not any("ip -s link" in script.read_text() for script in scripts)
-    assert (record / "plan/watch.sh").exists() == (playbook == "watch")
+
+
+@pytest.mark.parametrize("playbook", ["troubleshoot", "smoke", "gather"])
+def test_a_dry_run_only_writes_the_scripts(in_process: InProcess, playbook: str) -> None:
+    ended = in_process.play(playbook, *DRY_RUN, *WITHOUT_IP_LINK)
+    assert_only_scripts_were_written(in_process, ended)
+    assert not (in_process.records()[0] / "plan/watch.sh").exists()
+
+
+@pytest.mark.representative
+def test_a_dry_run_of_watch_also_writes_the_script_that_watches(ansible: AnsibleRunner) -> None:
+    ended = ansible.play("watch", *DRY_RUN, *WITHOUT_IP_LINK)
+    assert_only_scripts_were_written(ansible, ended)
+    assert (ansible.records()[0] / "plan/watch.sh").exists()
+
+
+@pytest.mark.parametrize("arguments", [*UNSUPPORTED, "gather -e midonet_handover=a1:/srv"])
+def test_other_playbooks_refuse_a_dry_run(in_process: InProcess, arguments: str) -> None:
+    ended = in_process.play(*arguments.split(), *DRY_RUN)
+    [message] = ended.lines
+    assert ended.code == EXIT_ERROR and "midonet_dry_run" in message
+    assert in_process.records() == []
+
+
+def test_a_role_refuses_a_dry_run(in_process: InProcess) -> None:
+    assert "midonet_dry_run only works" in in_process.refusal("role", {"midonet_dry_run": True}, role="connectivity")
 
 
 @pytest.mark.newest_only
-@pytest.mark.parametrize("arguments", [*OTHERS, "gather -e midonet_handover=a1:/srv"])
-def test_other_playbooks_refuse_it(in_process: InProcess, arguments: str) -> None:
-    ended = in_process.play(*arguments.split(), *DRY)
-    assert (ended.code, len(ended.lines), in_process.records()) == (4, 1, []), ended.output
-    assert "midonet_dry_run" in ended.output
+def test_a_module_refuses_a_dry_run(ansible: AnsibleRunner) -> None:
+    play = {"hosts": "all", "vars": {"midonet_dry_run": True}, "tasks": [{"midonet.diagnostics.flows_info": {}}]}
+    ended = ansible.own_playbook([play], "-i", "fleet.yml")
+    assert ended.code != EXIT_OK and "midonet_dry_run only works" in ended.output, ended.output
+    assert ansible.records() == []
 
 
-@pytest.mark.newest_only
-@pytest.mark.parametrize("work", [{"roles": ["midonet.diagnostics.connectivity"]}, {"tasks": [{"midonet.diagnostics.flows_info": {}}]}])
-def test_roles_and_modules_refuse_it(ansible: AnsibleRunner, work: dict) -> None:
-    (ansible.path / "own.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "vars": {"midonet_dry_run": True}, **work}]))
-    ended = ansible.run("ansible-playbook", "own.yml", "-i", "fleet.yml")
-    assert ended.code != 0 and "midonet_dry_run only works" in ended.output and not ansible.records(), ended.output
-
-
-@pytest.mark.newest_only
-def test_it_is_refused_for_a_part_of_the_fleet(ansible: AnsibleRunner) -> None:
-    (ansible.path / "more.yml").write_text("compute: {hosts: {c2: {midonet_dry_run: true}}}")
-    ended = ansible.play("troubleshoot", "-i", "more.yml")
-    assert ended.code == 4 and "only some hosts" in ended.output and not ansible.records(), ended.output
+def test_a_dry_run_of_only_some_hosts_is_refused(in_process: InProcess) -> None:
+    in_process.write("more.yml", "compute: {hosts: {c2: {midonet_dry_run: true}}}")
+    ended = in_process.play("troubleshoot", "-i", "more.yml")
+    assert ended.code == EXIT_ERROR and "only some hosts" in ended.output, ended.output
+    assert in_process.records() == []

@@ -1,9 +1,10 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """A run that ends early says why, and leaves no green JUnit report. test_planner.py covers signals and killed processes."""
 
 from __future__ import annotations
 
 import errno
-import json
 import os
 from pathlib import Path
 from unittest.mock import Mock
@@ -11,16 +12,21 @@ from unittest.mock import Mock
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import reports
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.files import Directory
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.delivery import unfinished
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.outcome import Outcome
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import collect
 from junitparser import JUnitXml
 
-from tests.support.runs.runner import ROOT
+from tests.support.runs.in_process import InProcess
+from tests.support.runs.replays import HEALTHY_FLEET, HEALTHY_RECORD
+from tests.support.runs.runner import EXIT_ERROR, EXIT_OK, RunResult
 
-HEALTHY = ROOT / "tests/inventories/demo-healthy"
-SMOKE = ("ansible-playbook", "midonet.diagnostics.smoke", "-i", str(ROOT / "tests/inventories/demo"), "--limit", "zookeeper")
-OPTIONS = ("-e", f"midonet_replay={HEALTHY} midonet_layers=zookeeper midonet_accept_incomplete=true")
+
+def short_smoke(in_process: InProcess, *options: str) -> RunResult:
+    """Run smoke on the healthy ZooKeeper servers. It passes unless something ends it early."""
+    only_zookeeper = ("--limit", "zookeeper", "-e", "midonet_layers=zookeeper midonet_accept_incomplete=true")
+    return in_process.playbook("smoke", *HEALTHY_FLEET, *only_zookeeper, *options)
 
 
 @pytest.fixture
@@ -32,7 +38,7 @@ def latest(tmp_path):
     return link
 
 
-def errors_in(record: Path) -> list[str]:
+def junit_errors(record: Path) -> list[str]:
     report = JUnitXml.fromfile(str(record / "junit.xml"))
     return [result.message for suite in report for case in suite for result in case.result if case.is_error]
 
@@ -54,26 +60,33 @@ def fill_temporary_disk(monkeypatch: pytest.MonkeyPatch, writes_left: int) -> No
 @pytest.mark.parametrize("writes_left", [5, 8], ids=["while assigning jobs", "while saving results"])
 def test_a_full_temporary_disk_is_named(in_process, latest, monkeypatch, writes_left):
     fill_temporary_disk(monkeypatch, writes_left)
-    ended = in_process.run(*SMOKE, *OPTIONS)
+    ended = short_smoke(in_process)
     (record,) = in_process.records()
-    assert ended.code == 4 and "cannot be written: No space left on device" in ended.lines[-1], ended.output
+    assert ended.code == EXIT_ERROR and "cannot be written: No space left on device" in ended.lines[-1], ended.output
     assert f"midonet.diagnostics.analyse -i localhost, -e midonet_record=records/{record.name} " in ended.lines[-1]
-    assert errors_in(latest) == [ended.lines[-1].removeprefix("ERROR: ")]
+    assert junit_errors(latest) == [ended.lines[-1].removeprefix("ERROR: ")]
 
 
 def test_a_temporary_disk_that_is_full_from_the_start_is_named(in_process, latest, monkeypatch):
-    fill_temporary_disk(monkeypatch, 0)
-    ended = in_process.run(*SMOKE, *OPTIONS)
-    assert ended.code == 4 and "No space left on device" in ended.output and "analyse" not in ended.output, ended.output
+    fill_temporary_disk(monkeypatch, writes_left=0)
+    ended = short_smoke(in_process)
+    assert ended.code == EXIT_ERROR and "No space left on device" in ended.output and "analyse" not in ended.output, ended.output
     assert not latest.is_symlink()
 
 
 @pytest.mark.parametrize(
-    ("playbook", "options", "is_kept"), [("smoke", {}, False), ("smoke", {"midonet_dry_run": True}, True), ("analyse", {}, True)]
+    ("playbook", "options", "keeps_link"),
+    [
+        pytest.param("smoke", {}, False, id="smoke"),
+        pytest.param("smoke", {"midonet_dry_run": True}, True, id="a dry run writes no report"),
+        pytest.param("analyse", {}, True, id="analyse makes no new record"),
+    ],
 )
-def test_a_refused_run_leaves_no_earlier_report_in_place_of_its_own(in_process, latest, playbook, options, is_kept):
-    in_process.refusal(playbook, {"midonet_require": "metadata", **options})
-    assert latest.is_symlink() == is_kept
+def test_a_refused_run_removes_the_link_latest_if_it_would_have_moved_it(in_process, latest, playbook, options, keeps_link):
+    """Otherwise a pipeline would publish the earlier run's report as that of this run."""
+    impossible_option = {"midonet_require": "metadata"}
+    in_process.refusal(playbook, impossible_option | options)
+    assert latest.is_symlink() == keeps_link
 
 
 def test_the_latest_report_fails_until_the_run_has_written_its_own(in_process, latest, monkeypatch):
@@ -81,39 +94,35 @@ def test_the_latest_report_fails_until_the_run_has_written_its_own(in_process, l
     round_1_jobs = collect.round_1_jobs
 
     def observe(*arguments, **options):
-        while_running.extend(errors_in(latest))
+        while_running.extend(junit_errors(latest))
         return round_1_jobs(*arguments, **options)
 
     monkeypatch.setattr(collect, "round_1_jobs", observe)
-    assert in_process.run(*SMOKE, *OPTIONS).code == 0
-    assert "was killed" in while_running[0] and errors_in(latest) == []
+    assert short_smoke(in_process).code == EXIT_OK
+    assert "was killed" in while_running[0] and junit_errors(latest) == []
 
 
 def test_the_latest_record_can_be_replayed(in_process, latest):
     latest.unlink()
-    latest.symlink_to(HEALTHY)
-    ended = in_process.run(*SMOKE, *OPTIONS, "-e", "midonet_replay=records/latest")
-    assert all(host["state"] == "complete" for host in states_of(latest)), ended.output
+    latest.symlink_to(HEALTHY_RECORD)
+    ended = short_smoke(in_process, "-e", "midonet_replay=records/latest")
+    assert [Record.open(latest).host(host).state for host in ("zk1", "zk2", "zk3")] == ["complete"] * 3, ended.output
     assert latest.resolve() == in_process.records()[0]
 
 
-def states_of(record: Path) -> list[dict]:
-    return [json.loads((record / "hosts" / host / "host.json").read_text()) for host in ("zk1", "zk2", "zk3")]
-
-
 def test_a_crash_after_the_junit_report_is_added_to_it(in_process, latest, monkeypatch):
-    monkeypatch.setattr(reports, "markdown", lambda *_given: 1 / 0)
-    ended = in_process.run(*SMOKE, *OPTIONS)
-    assert ended.code == 4 and "ZeroDivisionError" in errors_in(latest)[0], ended.output
+    monkeypatch.setattr(reports, "markdown", Mock(side_effect=ZeroDivisionError))
+    ended = short_smoke(in_process)
+    assert ended.code == EXIT_ERROR and "ZeroDivisionError" in junit_errors(latest)[0], ended.output
     assert "functions" in [suite.name for suite in JUnitXml.fromfile(str(latest / "junit.xml"))]
 
 
-@pytest.mark.parametrize("has_results", [False, True])
-def test_a_full_disk_keeps_only_a_report_that_fails(tmp_path, monkeypatch, has_results):
+@pytest.mark.parametrize(("has_results", "is_kept"), [(False, True), (True, False)], ids=["the failing placeholder", "a finished report"])
+def test_a_junit_report_that_cannot_be_marked_as_failed_is_kept_only_if_it_fails_already(tmp_path, monkeypatch, has_results, is_kept):
     outcome = Outcome(record=str(tmp_path))
     unfinished.write_placeholder(outcome)
     if has_results:
         (tmp_path / "junit.xml").write_text('<testsuites><testsuite name="functions"/></testsuites>')
     monkeypatch.setattr(Directory, "write", Mock(side_effect=OSError(errno.ENOSPC, "full")))
     unfinished.mark_failed(outcome, "interrupted")
-    assert (tmp_path / "junit.xml").exists() != has_results
+    assert (tmp_path / "junit.xml").exists() == is_kept

@@ -20,10 +20,11 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from junitparser import JUnitXml
 
-from tests.support.runs.runner import ROOT, AnsibleRunner
+from tests.support.runs.replays import BROKEN_FLEET, BROKEN_RECORD, HEALTHY_RECORD, fleet_replaying
+from tests.support.runs.runner import DEFAULT_CALLBACK, EXIT_ERROR, EXIT_FAILED, EXIT_OK, PATIENCE_S, AnsibleRunner
 
-DEMO = ("-i", str(ROOT / "tests/inventories/demo"), "--limit", "compute1,compute2")
-PATIENCE_S = 240  # only a failing test waits so long
+TWO_HOSTS = (*BROKEN_FLEET, "--limit", "compute1,compute2")
+THEIR_FAULT = "eth1 has no carrier"
 
 # Ansible loads a callback before it forks, so that its patches reach the planner.
 CALLBACK = """
@@ -38,10 +39,12 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ac
 class CallbackModule(CallbackBase):
     CALLBACK_VERSION, CALLBACK_TYPE, CALLBACK_NAME = 2.0, "aggregate", "patches"
 """
+# The patches. Without NEVER_VERIFIES, the planner's child could end before a test has seen it.
 VERIFIES_IN_BACKGROUND = "intent_verification.LARGE_CLOUD_PORTS = 0"
 NEVER_VERIFIES = f"{VERIFIES_IN_BACKGROUND}; verification.verify = lambda topology: signal.pause()"
-HANGS = "planning.plan_probes = lambda analysis, servers, say: (say(f'planner {os.getpid()}'), signal.pause())"
+HANGS_IN_PLANNING = "planning.plan_probes = lambda analysis, servers, say: (say(f'planner {os.getpid()}'), signal.pause())"
 HANGS_IN_REPORT = "report._set_outcome = lambda run, *given: (run.say('writing'), signal.pause())"
+# smoke collects from compute1 12 more times and from compute2 once more, and then its time is up.
 WAITS_13_TIMES = """
 attempts = iter([["compute1"]] * 12 + [["compute2"]])
 waiting.hosts_to_collect = lambda record, diagnosis: next(attempts, ["compute2"])
@@ -57,7 +60,7 @@ def started(
     """Start a playbook with patches to our code, and assert afterwards that all its processes exit."""
     (ansible.path / "patches.py").write_text("\n".join([CALLBACK, *patches]))
     with ansible.start(
-        "ansible-playbook", f"midonet.diagnostics.{playbook}", *DEMO, *options, ANSIBLE_CALLBACK_PLUGINS=".", **environment
+        "ansible-playbook", f"midonet.diagnostics.{playbook}", *TWO_HOSTS, *options, ANSIBLE_CALLBACK_PLUGINS=".", **environment
     ) as process:
         try:
             yield process
@@ -84,10 +87,10 @@ def processes_of(ansible: AnsibleRunner) -> list[int]:
 def read_until(process: subprocess.Popen[bytes], pattern: bytes) -> re.Match[bytes]:
     """Wait for a line of the planner. It must come through the pipe while the task is still running."""
     output = b""
-    while not (said := re.search(pattern, output)):
+    while not (match := re.search(pattern, output)):
         assert select.select([process.stdout], [], [], PATIENCE_S)[0] and process.poll() is None, output
         output += process.stdout.read1()
-    return said
+    return match
 
 
 def hanging_planner(ansible: AnsibleRunner, process: subprocess.Popen[bytes]) -> int:
@@ -99,13 +102,16 @@ def hanging_planner(ansible: AnsibleRunner, process: subprocess.Popen[bytes]) ->
 
 
 def output_of(process: subprocess.Popen[bytes]) -> str:
+    """Wait for the run to end, and return the rest of its output."""
     return process.communicate(timeout=PATIENCE_S)[0].decode()
 
 
+@pytest.mark.newest_only
 def test_no_process_outlives_a_run(ansible):
+    """started() asserts it, here for the planner and its child."""
     with started(ansible, "troubleshoot", VERIFIES_IN_BACKGROUND) as process:
         output = output_of(process)
-        assert process.returncode == 2 and "eth1 has no carrier" in output, output
+        assert process.returncode == EXIT_FAILED and THEIR_FAULT in output, output
 
 
 def assert_ended_early(ansible: AnsibleRunner) -> None:
@@ -115,57 +121,62 @@ def assert_ended_early(ansible: AnsibleRunner) -> None:
     assert not list(ansible.path.glob(".ansible/tmp/ansible-local-*"))
 
 
-@pytest.mark.representative
 def test_a_killed_planner_leaves_a_record_and_the_command_that_analyses_it(ansible):
-    with started(ansible, "troubleshoot", NEVER_VERIFIES, HANGS) as process:
+    with started(ansible, "troubleshoot", NEVER_VERIFIES, HANGS_IN_PLANNING) as process:
         os.kill(hanging_planner(ansible, process), signal.SIGKILL)
         output = output_of(process)
-        assert process.returncode == 4 and "the process that plans the run has ended in the stage plan_round_2" in output, output
+        assert process.returncode == EXIT_ERROR and "the process that plans the run has ended in the stage plan_round_2" in output, output
     assert_ended_early(ansible)
     (ansible.path / "patches.py").unlink()
     analysed = ansible.run(*shlex.split(output.partition("To analyse what was collected, run:")[2]))
-    assert analysed.code == 2 and "eth1 has no carrier" in analysed.output, analysed.output
+    assert analysed.code == EXIT_FAILED and THEIR_FAULT in analysed.output, analysed.output
 
 
+@pytest.mark.newest_only
 def test_a_hanging_planner_is_stopped(ansible):
     """The watchdog's decision is planted, so that the test needs no clock. test_watchdog.py covers it."""
     impatient = "watchdog.POLL_S = 0.05; watchdog.Watchdog.poll = lambda self, record: 'planted' if os.path.exists('hangs') else ''"
-    with started(ansible, "troubleshoot", NEVER_VERIFIES, HANGS, impatient) as process:
+    with started(ansible, "troubleshoot", NEVER_VERIFIES, HANGS_IN_PLANNING, impatient) as process:
         os.kill(hanging_planner(ansible, process), signal.SIGSTOP)
         (ansible.path / "hangs").touch()
         output = output_of(process)
-        assert process.returncode == 4 and "hung in the stage plan_round_2, and was stopped: planted. To analyse" in output, output
+        assert process.returncode == EXIT_ERROR and "hung in the stage plan_round_2, and was stopped: planted. To analyse" in output, output
     assert_ended_early(ansible)
 
 
 @pytest.mark.parametrize(
-    ("number", "callback"), [(signal.SIGINT, "midonet.diagnostics.quiet"), (signal.SIGTERM, "default")], ids=["Ctrl-C", "SIGTERM"]
+    ("signal_number", "callback"),
+    [
+        pytest.param(signal.SIGINT, "midonet.diagnostics.quiet", id="Ctrl-C"),
+        pytest.param(signal.SIGTERM, "default", id="SIGTERM", marks=pytest.mark.newest_only),
+    ],
 )
-def test_an_interrupted_run_is_diagnosed(ansible, number, callback):
-    with started(ansible, "troubleshoot", NEVER_VERIFIES, HANGS, ANSIBLE_STDOUT_CALLBACK=callback) as process:
+def test_an_interrupted_run_is_diagnosed(ansible, signal_number, callback):
+    with started(ansible, "troubleshoot", NEVER_VERIFIES, HANGS_IN_PLANNING, ANSIBLE_STDOUT_CALLBACK=callback) as process:
         hanging_planner(ansible, process)
         (ansible.path / "patches.py").unlink()  # the analysis that follows must not hang
-        os.killpg(process.pid, number)
+        os.killpg(process.pid, signal_number)
         output = output_of(process)
-        assert process.returncode == 2 and "eth1 has no carrier" in output.partition("interrupted by")[2], output
+        assert process.returncode == EXIT_FAILED and THEIR_FAULT in output.partition("interrupted by")[2], output
         assert "Traceback" not in output and (ansible.path / "records/latest/report.html").exists()
     assert not list(ansible.path.glob(".ansible/tmp/ansible-local-*"))
 
 
 def test_a_run_that_is_interrupted_after_its_last_collection_has_failed(ansible):
     """Its record is complete, so an analysis could end with 0."""
-    options = ("-e", f"midonet_replay={ROOT}/tests/inventories/demo-healthy")
+    options = ("-e", f"midonet_replay={HEALTHY_RECORD}")
     with started(ansible, "smoke", HANGS_IN_REPORT, options=options, ANSIBLE_STDOUT_CALLBACK="midonet.diagnostics.json") as process:
         read_until(process, rb"writing\n")
         process.terminate()
         document = json.loads(output_of(process).splitlines()[-1])
-    assert (process.returncode, document["outcome"], document["record"]) == (4, "error", str(ansible.records()[0]))
+    assert (process.returncode, document["outcome"], document["record"]) == (EXIT_ERROR, "error", str(ansible.records()[0]))
     assert document["error"].startswith("interrupted by SIGTERM. To analyse")
     assert_ended_early(ansible)
 
 
+@pytest.mark.newest_only
 def test_no_process_outlives_a_killed_ansible(ansible):
-    with started(ansible, "troubleshoot", NEVER_VERIFIES, HANGS) as process:
+    with started(ansible, "troubleshoot", NEVER_VERIFIES, HANGS_IN_PLANNING) as process:
         hanging_planner(ansible, process)
         process.kill()
         process.wait()
@@ -175,52 +186,56 @@ def test_no_process_outlives_a_killed_ansible(ansible):
 def test_a_run_may_have_more_steps_than_there_are_plays(ansible):
     with started(ansible, "smoke", WAITS_13_TIMES, options=("-vv", "--tags", "midonet_underlay", "-e", "midonet_wait=7200")) as process:
         output = output_of(process)
-    assert process.returncode == 2 and "eth1 has no carrier" in output.partition("Diagnosis")[2], output
-    assert [output.count(f"ok: {host}: Run the host's job") for host in ("compute1", "compute2")] == [13, 2], output
-
-
-@pytest.mark.parametrize("options", [(), ("--limit", "compute")], ids=["all", "as the first host of a limit"])
-def test_a_host_name_may_have_a_space(ansible, options):
-    inventory = ansible.path / "fleet.yml"
-    inventory.write_text(json.dumps({"compute": {"hosts": {"rack 1": None}, "vars": {"ansible_connection": "local"}}}))
-    ended = ansible.play("gather", *options)
-    assert ended.code == 0, ended.output
-    assert sorted(Record.open(ansible.records()[0]).host("rack 1").rounds) == [1, 2]
-
-
-def test_each_batch_of_a_role_has_a_run_of_its_own(ansible):
-    """The other members are reached by delegation. The cloud breaks after the first batch."""
-    play = {
-        "hosts": "zookeeper",
-        "serial": 1,
-        "gather_facts": False,
-        "roles": [{"role": "midonet.diagnostics.zookeeper", "vars": {"zookeeper_fail_on": "fail"}}],
-        "tasks": [{"ansible.builtin.raw": f"ln -sfn {ROOT}/tests/inventories/demo-record {ansible.path}/cloud"}],
-    }
-    (ansible.path / "cloud").symlink_to(ROOT / "tests/inventories/demo-healthy")
-    (ansible.path / "guard.yml").write_text(json.dumps([play]))
-    ended = ansible.run(
-        "ansible-playbook", "guard.yml", "-i", str(ROOT / "tests/inventories/demo"), "-e", f"midonet_replay={ansible.path}/cloud"
-    )
-    assert ended.code == 2 and "zookeeper.disk" in ended.output, ended.output
-    assert [len(list(record.glob("hosts/zk*"))) for record in ansible.records()] == [3, 3]
+    assert process.returncode == EXIT_FAILED and THEIR_FAULT in output.partition("Diagnosis")[2], output
+    jobs_run = {host: output.count(f"ok: {host}: Run the host's job") for host in ("compute1", "compute2")}
+    assert jobs_run == {"compute1": 13, "compute2": 2}, output
 
 
 @pytest.mark.parametrize(
-    ("condition", "strategy", "said"), [("inventory_hostname == 'zk2'", "linear", "not with `when`"), (True, "free", "strategy: linear")]
+    "options", [pytest.param((), id="all", marks=pytest.mark.newest_only), pytest.param(("--limit", "compute"), id="first host of a limit")]
 )
-def test_a_role_that_cannot_run_once_for_its_hosts_does_not_pass(ansible, condition, strategy, said):
-    """In particular, the role does not inherit the outcome of the previous role."""
-    guard = {"role": "midonet.diagnostics.zookeeper", "zookeeper_fail_on": "fail", "when": condition}
-    play = {"hosts": "zookeeper", "gather_facts": False, "strategy": strategy, "roles": ["midonet.diagnostics.cassandra", guard]}
-    (ansible.path / "guard.yml").write_text(json.dumps([play]))
-    ended = ansible.run("ansible-playbook", "guard.yml", "-i", str(ROOT / "tests/inventories/demo"), ANSIBLE_STDOUT_CALLBACK="default")
-    assert ended.code == 2 and said in ended.output, ended.output
-    assert ("Run the host's job" in ended.output) == (strategy == "linear")
+def test_a_host_whose_name_has_a_space_is_collected_in_both_rounds(ansible, options):
+    ansible.write("fleet.yml", {"compute": {"hosts": {"rack 1": None}, "vars": {"ansible_connection": "local"}}})
+    ended = ansible.play("gather", *options)
+    assert ended.code == EXIT_OK, ended.output
+    assert sorted(Record.open(ansible.records()[0]).host("rack 1").rounds) == [1, 2]
 
 
-def test_an_info_task_prints_one_table_if_hosts_do_not_wait_for_each_other(ansible):
-    play = {"hosts": "zookeeper", "gather_facts": False, "strategy": "host_pinned", "tasks": [{"midonet.diagnostics.zookeeper_info": {}}]}
-    (ansible.path / "info.yml").write_text(json.dumps([play]))
-    ended = ansible.run("ansible-playbook", "info.yml", "-i", str(ROOT / "tests/inventories/demo"), "--forks", "1")
-    assert (ended.code, ended.output.count("followers synced")) == (0, 1), ended.output
+def test_each_batch_of_a_role_collects_from_the_whole_group_again(ansible):
+    """The other members are reached by delegation. The cloud breaks after the first batch, so the second one must fail."""
+    cloud = ansible.path / "cloud"
+    cloud.symlink_to(HEALTHY_RECORD)
+    play = {
+        "hosts": "zookeeper",
+        "serial": 1,
+        "roles": [{"role": "midonet.diagnostics.zookeeper", "vars": {"zookeeper_fail_on": "fail"}}],
+        "tasks": [{"name": "Break the cloud", "ansible.builtin.raw": f"ln -sfn {BROKEN_RECORD} {cloud}"}],
+    }
+    ended = ansible.own_playbook([play], *fleet_replaying(cloud))
+    assert ended.code == EXIT_FAILED and "zookeeper.disk" in ended.output, ended.output
+    servers_in_each_record = [len(list(record.glob("hosts/zk*"))) for record in ansible.records()]
+    assert servers_in_each_record == [3, 3]
+
+
+def test_a_role_that_a_condition_skips_on_the_first_host_does_not_pass(ansible):
+    """In particular, it does not inherit the outcome of the role before it."""
+    guard = {"role": "midonet.diagnostics.zookeeper", "zookeeper_fail_on": "fail", "when": "inventory_hostname == 'zk2'"}
+    ended = ansible.own_playbook(
+        [{"hosts": "zookeeper", "roles": ["midonet.diagnostics.cassandra", guard]}], *BROKEN_FLEET, **DEFAULT_CALLBACK
+    )
+    assert ended.code == EXIT_FAILED and "not with `when`" in ended.output, ended.output
+    assert "Run the host's job" in ended.output, "the first role has run"
+
+
+def test_roles_refuse_the_strategy_free_before_they_collect(ansible):
+    roles = ["midonet.diagnostics.cassandra", {"role": "midonet.diagnostics.zookeeper", "zookeeper_fail_on": "fail"}]
+    ended = ansible.own_playbook([{"hosts": "zookeeper", "strategy": "free", "roles": roles}], *BROKEN_FLEET, **DEFAULT_CALLBACK)
+    assert ended.code == EXIT_FAILED and "strategy: linear" in ended.output, ended.output
+    assert "Run the host's job" not in ended.output
+
+
+def test_an_info_task_prints_one_table_even_if_hosts_do_not_wait_for_each_other(ansible):
+    play = {"hosts": "zookeeper", "strategy": "host_pinned", "tasks": [{"midonet.diagnostics.zookeeper_info": {}}]}
+    ended = ansible.own_playbook([play], *BROKEN_FLEET, "--forks", "1")
+    table_heading = "followers synced"
+    assert (ended.code, ended.output.count(table_heading)) == (EXIT_OK, 1), ended.output

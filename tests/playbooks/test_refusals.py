@@ -1,3 +1,5 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """A user error gives a one-line message before any host is contacted, and never the exit code for faults.
 
 The messages are tested without Ansible. With it, there is one test for each path that a refusal takes through the playbooks.
@@ -5,19 +7,15 @@ The messages are tested without Ansible. With it, there is one test for each pat
 
 from __future__ import annotations
 
-import json
-import subprocess
 import sys
 
 import pytest
 
-from tests.support.runs.runner import ROOT, AnsibleRunner
-
-NO_GROUPS = "all: {children: {web: {hosts: {w1: }}}}"
+from tests.support.runs.runner import CLONE_CONFIG, EXIT_ERROR, VERDICT_CODES, AnsibleRunner
 
 
 @pytest.mark.parametrize(
-    ("name", "value", "said"),
+    ("name", "value", "message"),
     [
         ("midonet_host_deadlin", "5", 'midonet_host_deadlin is not an option of this collection (did you mean "midonet_host_deadline"?)'),
         ("midonet_host_deadline", "abc", "midonet_host_deadline=abc is not a number of seconds from 1 to 3600"),
@@ -40,46 +38,47 @@ NO_GROUPS = "all: {children: {web: {hosts: {w1: }}}}"
         ("overlay_tunnel_drop_fail_ratio", "much", "overlay_tunnel_drop_fail_ratio"),
     ],
 )
-def test_options(in_process, name, value, said):
-    assert said in in_process.refusal("troubleshoot", {name: value})
+def test_a_wrong_option_is_refused_with_a_hint(in_process, name, value, message):
+    assert message in in_process.refusal("troubleshoot", {name: value})
 
 
-@pytest.mark.parametrize(
-    ("playbook", "option", "said"),
-    [
-        ("troubleshoot", "midonet_host_deadlin=5", 'did you mean "midonet_host_deadline"?'),
-        ("watch", "midonet_compute_group=nova", "the group nova is not in the inventory"),
-    ],
-)
-def test_a_wrong_option_ends_the_playbook_with_one_line(ansible, playbook, option, said):
-    ended = ansible.play(playbook, "-e", option)
-    assert (ended.code, len(ended.lines)) == (4, 1), ended.output
-    assert ended.lines[0].startswith("ERROR: ")
-    assert said in ended.lines[0]
+def test_ansible_shows_a_refusal_as_one_line(ansible):
+    ended = ansible.play("troubleshoot", "-e", "midonet_host_deadlin=5")
+    assert (ended.code, len(ended.lines)) == (EXIT_ERROR, 1), ended.output
+    assert ended.lines[0].startswith("ERROR: ") and 'did you mean "midonet_host_deadline"?' in ended.lines[0]
     assert not ansible.records()
 
 
-@pytest.mark.parametrize(("inventory", "arguments"), [("all: {hosts: {}}", []), (NO_GROUPS, ["--limit", "w1"])])
-def test_inventories(ansible, inventory, arguments):
-    (ansible.path / "fleet.yml").write_text(inventory)
-    ended = ansible.play("troubleshoot", *arguments)
-    assert ended.code == 4, ended.output
-    assert "no host in any of the groups" in ended.output
+def test_watch_refuses_a_wrong_option_too(in_process):
+    assert "the group nova is not in the inventory" in in_process.refusal("watch", {"midonet_compute_group": "nova"})
 
 
-def test_a_limit_that_leaves_no_host_of_ours(ansible):
+def test_an_empty_inventory_is_refused(ansible):
+    ansible.write("fleet.yml", "all: {hosts: {}}")
+    ended = ansible.play("troubleshoot")
+    assert ended.code == EXIT_ERROR and "no host in any of the groups" in ended.output, ended.output
+
+
+def test_an_inventory_without_any_of_our_groups_is_refused(in_process):
+    in_process.write("fleet.yml", "all: {children: {web: {hosts: {w1: }}}}")
+    ended = in_process.play("troubleshoot", "--limit", "w1")
+    assert ended.code == EXIT_ERROR and "no host in any of the groups" in ended.output, ended.output
+
+
+def test_a_limit_that_excludes_all_our_groups_is_refused(ansible):
     (ansible.path / "fleet.yml").write_text("all: {children: {web: {hosts: {w1: }}, compute: {hosts: {c1: }}}}")
     ended = ansible.play("troubleshoot", "--limit", "w1")
-    assert ended.code == 4
+    assert ended.code == EXIT_ERROR
     assert "--limit w1 matches no host in the groups" in ended.output
 
 
-def test_a_limit_that_matches_nothing(ansible):
+@pytest.mark.newest_only
+def test_a_limit_that_matches_no_host_is_ansibles_own_error(ansible):
     assert ansible.play("troubleshoot", "--limit", "nosuch").code == 1
 
 
 @pytest.mark.parametrize(
-    ("text", "said"),
+    ("text", "message"),
     [
         ("checks: [", "invalid YAML"),
         ("checks:\n- {id: own.test}\n", "own.test"),
@@ -95,21 +94,21 @@ def test_a_limit_that_matches_nothing(ansible):
         ),
     ],
 )
-def test_checks_of_ones_own(in_process, text, said):
+def test_a_mistake_in_a_file_of_site_checks_is_refused_with_the_files_name(in_process, text, message):
     (in_process.path / "own.yml").write_text(text)
     line = in_process.refusal("troubleshoot", {"midonet_check_paths": "own.yml"})
     assert "own.yml" in line
-    assert said in line
+    assert message in line
 
 
-def test_a_waiver_of_a_check_that_does_not_exist(in_process):
+def test_a_waiver_of_a_check_that_does_not_exist_is_refused(in_process):
     (in_process.path / "waivers.yml").write_text("- {check: underlay.link.carier, reason: known, until: 2099-01-01}\n")
     line = in_process.refusal("troubleshoot", {"midonet_waivers": "waivers.yml"})
     assert 'waivers.yml: waiver 1: there is no check underlay.link.carier (did you mean "underlay.link.carrier"?)' in line
 
 
 @pytest.mark.parametrize(
-    ("playbook", "variables", "said"),
+    ("playbook", "variables", "message"),
     [
         ("analyse", {}, "there is no record in records"),
         ("analyse", {"midonet_record": "nowhere"}, "nowhere does not exist"),
@@ -123,43 +122,37 @@ def test_a_waiver_of_a_check_that_does_not_exist(in_process):
         ("merge", {"midonet_records": "text"}, "text is neither a directory nor a readable archive"),
     ],
 )
-def test_records(in_process, playbook, variables, said):
+def test_an_unusable_record_or_an_option_of_another_playbook_is_refused(in_process, playbook, variables, message):
     (in_process.path / "text").write_text("nonsense")
-    assert said in in_process.refusal(playbook, variables)
+    assert message in in_process.refusal(playbook, variables)
 
 
-def test_a_missing_record_ends_the_playbook_with_a_json_document(ansible):
-    command = ("ansible-playbook", "midonet.diagnostics.analyse", "-v")
-    with ansible.start(*command, stderr=subprocess.PIPE, ANSIBLE_STDOUT_CALLBACK="midonet.diagnostics.json") as process:
-        stdout, stderr = process.communicate(timeout=240)
-    document = json.loads(stdout)
-    assert (process.returncode, document["failed"], document["outcome"]) == (4, True, "error"), stderr
-    assert "there is no record in records" in document["error"] and document["error"] in stderr.decode()
+def test_a_refusal_is_also_a_json_document(ansible):
+    ended, document = ansible.run_with_json_callback("ansible-playbook", "midonet.diagnostics.analyse", "-v")
+    assert (ended.code, document["failed"], document["outcome"]) == (EXIT_ERROR, True, "error"), ended.output
+    assert "there is no record in records" in document["error"] and document["error"] in ended.output
 
 
 @pytest.mark.parametrize(
-    ("name", "said"),
+    ("name", "message"),
     [
         ("midonet_before", "nowhere does not exist"),
         ("midonet_after", "midonet_before is missing"),
         ("midonet_befor", 'midonet_befor is not an option of this collection (did you mean "midonet_before"?)'),
     ],
 )
-def test_records_to_compare(in_process, name, said):
-    assert said in in_process.refusal("compare", {name: "nowhere"})
+def test_compare_refuses_to_run_without_an_earlier_record(in_process, name, message):
+    assert message in in_process.refusal("compare", {name: "nowhere"})
+
+
+@pytest.mark.newest_only
+def test_compare_gives_no_verdict_if_ansible_cannot_start_it(ansible):
+    ended = ansible.playbook("compare", "-e", "ansible_connection=nosuch")
+    assert ended.code not in VERDICT_CODES and "nosuch" in ended.output, ended.output
 
 
 @pytest.mark.parametrize(
-    ("option", "said"), [("midonet_before=nowhere", "nowhere does not exist"), ("ansible_connection=nosuch", "nosuch")]
-)
-def test_what_cannot_be_compared_is_no_finding(ansible, option, said):
-    ended = ansible.run("ansible-playbook", "midonet.diagnostics.compare", "-e", option)
-    assert ended.code not in (0, 2), ended.output
-    assert said in ended.output
-
-
-@pytest.mark.parametrize(
-    ("name", "value", "said"),
+    ("name", "value", "message"),
     [
         ("midonet_fail_on", "fial", 'did you mean "fail"?'),
         ("zookeeper_fail_on", "fial", "zookeeper_fail_on=fial is not one of fail, warn, never"),
@@ -168,23 +161,23 @@ def test_what_cannot_be_compared_is_no_finding(ansible, option, said):
         ("zookeeper_latency_fail_ms", [1], "is not a number"),
     ],
 )
-def test_options_of_a_role_alone(in_process, name, value, said):
-    assert said in in_process.refusal("role", {name: value}, role="zookeeper")
+def test_a_role_refuses_a_wrong_option(in_process, name, value, message):
+    assert message in in_process.refusal("role", {name: value}, role="zookeeper")
 
 
-@pytest.mark.slow
-def test_debug_is_refused(tmp_path):
-    ansible = AnsibleRunner(tmp_path)  # Ansible prints from its first import on
+@pytest.mark.newest_only
+def test_ansible_debug_is_refused_because_it_would_print_secrets(tmp_path):
+    ansible = AnsibleRunner(tmp_path)  # without a fork server, which would print from its first import on
     ended = ansible.play("troubleshoot", ANSIBLE_DEBUG="1")
-    assert ended.code == 4
+    assert ended.code == EXIT_ERROR
     assert "ANSIBLE_DEBUG prints host output" in ended.output
     assert not ansible.records()
 
 
-def test_what_ansible_cannot_do_is_no_finding(ansible):
+def test_an_unknown_connection_plugin_gives_no_verdict(ansible):
     """The task that opens the record fails before our code runs, for which Ansible would normally exit with 2."""
     ended = ansible.play("troubleshoot", "-e", "ansible_connection=nosuch")
-    assert ended.code not in (0, 2), ended.output
+    assert ended.code not in VERDICT_CODES, ended.output
     assert "nosuch" in ended.output
     assert not ansible.records()
 
@@ -194,33 +187,39 @@ def test_what_ansible_cannot_do_is_no_finding(ansible):
     [
         ("troubleshoot", "ansible_become_method=nosuch"),
         ("smoke", "ansible_host={{ nothing_of_this_name }}"),
-        ("gather", "ansible_become_method=nosuch"),
+        pytest.param("gather", "ansible_become_method=nosuch", marks=pytest.mark.newest_only),
     ],
 )
-def test_a_fleet_of_which_no_host_can_be_reached_is_no_finding(ansible, playbook, option):
+def test_a_setting_that_keeps_ansible_from_every_host_gives_no_verdict(ansible, playbook, option):
     ended = ansible.play(playbook, "--become", "-e", option)
-    assert ended.code not in (0, 2), ended.output
+    assert ended.code not in VERDICT_CODES, ended.output
     assert "Ansible could not query any host: " in ended.output
 
 
-@pytest.mark.parametrize("more", [[], ["--tags", "midonet_overlay"]])
-def test_without_a_record_nothing_is_checked(ansible, more):
-    ended = ansible.play("smoke", "--skip-tags", "always", *more)
-    assert ended.code not in (0, 2), ended.output
+@pytest.mark.parametrize("tags", ["all", pytest.param("midonet_overlay", marks=pytest.mark.newest_only)])
+def test_skipping_the_tag_always_gives_no_verdict(ansible, tags):
+    ended = ansible.play("smoke", "--skip-tags", "always", "--tags", tags)
+    assert ended.code not in VERDICT_CODES, ended.output
     assert "no record was opened" in ended.output
 
 
-def test_half_an_inventory_is_refused(ansible):
+def test_the_clones_configuration_refuses_an_inventory_that_is_only_partly_parsed(ansible):
     (ansible.path / "broken.yml").write_text("all: {children: {compute: {hosts: {c3: }}")
-    ended = ansible.play("gather", "-i", "broken.yml", ANSIBLE_CONFIG=str(ROOT / "ansible.cfg"))
-    assert ended.code not in (0, 2), ended.output
+    ended = ansible.play("gather", "-i", "broken.yml", **CLONE_CONFIG)
+    assert ended.code not in VERDICT_CODES, ended.output
     assert "broken.yml" in ended.output
     assert not ansible.records()
 
 
-@pytest.mark.parametrize("task", ["Show the results of its checks", "End the play", "Set the exit code"])
-def test_nothing_is_begun_in_the_middle(ansible, task):
+@pytest.mark.parametrize(
+    "task",
+    [
+        "Show the results of its checks",
+        *(pytest.param(task, marks=pytest.mark.newest_only) for task in ("End the play", "Set the exit code")),
+    ],
+)
+def test_starting_at_a_later_task_gives_no_verdict(ansible, task):
     """Ansible gathers facts if it starts at the first task of a play, so the host needs a Python."""
     ended = ansible.play("troubleshoot", "--start-at-task", task, "--limit", "c1", "-e", f"ansible_python_interpreter={sys.executable}")
-    assert ended.code not in (0, 2), ended.output
+    assert ended.code not in VERDICT_CODES, ended.output
     assert "record" in ended.output

@@ -15,11 +15,13 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import requirements
 
-from tests.support.runs.runner import COLLECTIONS, ROOT
+from tests.support import ROOT
+from tests.support.runs.replays import BROKEN_FLEET
+from tests.support.runs.runner import COLLECTIONS, EXIT_ERROR
 
-LINES = re.findall(r"(?m)^[^#\n].*", (ROOT / "meta/requirements.txt").read_text())
-NAMES = tuple(line.partition(">=")[0] for line in LINES)
-PLAYBOOK = ("playbook", "midonet.diagnostics.troubleshoot", "-i", str(ROOT / "tests/inventories/demo"))
+REQUIREMENTS = re.findall(r"(?m)^[^#\n].*", (ROOT / "meta/requirements.txt").read_text())
+PACKAGES = tuple(line.partition(">=")[0] for line in REQUIREMENTS)
+PLAYBOOK = ("playbook", "midonet.diagnostics.troubleshoot", *BROKEN_FLEET)
 AD_HOC = ("adhoc", "localhost", "-m")
 
 
@@ -30,33 +32,31 @@ def bare_python(tmp_path_factory):
     venv.create(directory, symlinks=True)
     [packages] = directory.glob("lib/*/site-packages")
     for installed in Path(sysconfig.get_path("purelib")).iterdir():
-        if not installed.name.replace("_", "-").startswith((*NAMES, "openstack")):
+        if not installed.name.replace("_", "-").startswith((*PACKAGES, "openstack")):
             (packages / installed.name).symlink_to(installed)
     return directory / "bin/python"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "callback"),
     [
-        (PLAYBOOK, "default"),
-        (PLAYBOOK, "midonet.diagnostics.quiet"),
-        ((*AD_HOC, "midonet.diagnostics.bgp_info"), "default"),
-        ((*AD_HOC, "midonet.diagnostics.flows_info"), "default"),
-        (("inventory", "--list", "-i", str(ROOT / "inventories/cloud.midonet.yml")), "default"),
+        pytest.param(PLAYBOOK, "default", id="action", marks=pytest.mark.newest_only),
+        pytest.param(PLAYBOOK, "midonet.diagnostics.quiet", id="callback"),
+        pytest.param((*AD_HOC, "midonet.diagnostics.bgp_info"), "default", id="info"),
+        pytest.param((*AD_HOC, "midonet.diagnostics.flows_info"), "default", id="flows", marks=pytest.mark.newest_only),
+        pytest.param(("inventory", "--list", "-i", str(ROOT / "inventories/cloud.midonet.yml")), "default", id="inventory"),
     ],
-    ids=["action", "callback", "info", "flows", "inventory"],
 )
-def test_missing_packages_are_one_line(bare_python, tmp_path, command, callback):
+def test_missing_packages_are_named_in_one_line_with_the_command_that_installs_them(bare_python, tmp_path, command, callback):
     settings = {"ANSIBLE_COLLECTIONS_PATH": str(COLLECTIONS), "ANSIBLE_STDOUT_CALLBACK": callback, "ANSIBLE_HOME": str(tmp_path)}
     environment = {"PATH": os.environ["PATH"], "LC_ALL": "C.UTF-8", **settings}
     ended = subprocess.run(
         [bare_python, "-m", "ansible", *command], cwd=tmp_path, env=environment, input="", capture_output=True, text=True, check=False
     )
     output = ended.stdout + ended.stderr
-    assert ended.returncode == 4, output
+    assert ended.returncode == EXIT_ERROR, output
     line = next(line for line in output.splitlines() if f"{bare_python} -m pip install -r {ROOT}/meta/requirements.txt" in line)
-    assert all(name in line for name in NAMES)
+    assert all(name in line for name in PACKAGES)
     assert "Traceback" not in output and "internal error" not in output
     if callback != "default":
         assert output.strip() == line
@@ -83,7 +83,8 @@ UV_VENV = {"pyvenv.cfg": "home = /usr/bin\nimplementation = CPython\nuv = 0.14.0
         pytest.param({**UV_VENV, "pipx_metadata.json": "{}"}, False, "pipx inject --force ansible 'oxidd>=0.13,<0.14'", id="pipx"),
     ],
 )
-def test_the_command_suits_the_environment(monkeypatch, tmp_path, files, has_pip, command):
+def test_the_install_command_suits_the_kind_of_python_environment(monkeypatch, tmp_path, files, has_pip, command):
+    """`files` are those by which the kind is recognised. The package oxidd is too old."""
     prefix = tmp_path / "ansible"
     prefix.mkdir()
     for name, text in files.items():
@@ -97,4 +98,4 @@ def test_the_command_suits_the_environment(monkeypatch, tmp_path, files, has_pip
 
 
 def test_every_package_is_locked():
-    assert set(NAMES) <= set(re.findall(r"(?m)^([\w-]+)==", (ROOT / "requirements/base.txt").read_text()))
+    assert set(PACKAGES) <= set(re.findall(r"(?m)^([\w-]+)==", (ROOT / "requirements/base.txt").read_text()))

@@ -1,3 +1,5 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The documented examples for CI pipelines, chat and site-specific rules work as shown."""
 
 from __future__ import annotations
@@ -13,36 +15,46 @@ from pathlib import Path
 
 import pytest
 import yaml
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 
-from tests.support.runs.runner import ROOT, AnsibleRunner, ForkServers
+from tests.support import ROOT
+from tests.support.runs.in_process import InProcess
+from tests.support.runs.replays import BROKEN_RECORD
+from tests.support.runs.runner import EXIT_FAILED, read_json
 
-pytestmark = pytest.mark.newest_only
+pytestmark = [pytest.mark.newest_only]
 
 EXAMPLES = ROOT / "docs" / "examples"
 CI = EXAMPLES / "ci"
-OLDER = "/0/diagnosis.json"  # records/2*/diagnosis.json also matches earlier runs
+EARLIER_DIAGNOSIS = "/0/diagnosis.json"  # records/2*/diagnosis.json also matches earlier runs
 
 
 @pytest.fixture(scope="module")
-def record(tmp_path_factory: pytest.TempPathFactory, fork_servers: ForkServers) -> Path:
-    """Return the demo record, analysed with all the example rules."""
-    ansible = AnsibleRunner(tmp_path_factory.mktemp("results"), fork_servers)
-    shutil.copytree(ROOT / "tests/inventories/demo-record", ansible.path / "record")
+def record(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Return the broken test fleet's record, analysed with the example waivers, checks and thresholds."""
+    runner = InProcess(tmp_path_factory.mktemp("results"))
+    shutil.copytree(BROKEN_RECORD, runner.path / "record")
     rules = EXAMPLES / "rules"
-    given = [f"midonet_waivers={rules / 'waivers.yml'}", f"midonet_check_paths={rules / 'site-checks.yml'}", f"@{rules / 'thresholds.yml'}"]
-    options = [word for one in ("midonet_record=record", *given) for word in ("-e", one)]
-    ended = ansible.run("ansible-playbook", "midonet.diagnostics.analyse", *options)
-    assert ended.code == 2, ended.output
-    return ansible.path / "record"
+    options = f"midonet_record=record midonet_waivers={rules}/waivers.yml midonet_check_paths={rules}/site-checks.yml"
+    ended = runner.playbook("analyse", "-e", options, "-e", f"@{rules}/thresholds.yml")
+    assert ended.code == EXIT_FAILED, ended.output
+    return runner.path / "record"
 
 
-def test_own_rules(record: Path) -> None:
-    diagnosis = json.loads((record / "diagnosis.json").read_text())
-    assert any("zookeeper.disk on zk2" in note["message"] for note in diagnosis["ignored_waivers"])  # the server has stopped
-    assert diagnosis["counts"]["by_check"]["site.mtu"]["fail"] == 14
-    assert "site.backup" in {group["check"] for cause in diagnosis["causes"] for group in cause["symptoms"]}
-    assert any("eth1 has an MTU of 1500, not 9000" in one["message"] for cause in diagnosis["causes"] for one in cause["findings"])
-    assert json.loads((record / "manifest.json").read_text())["judged_by"]["limits"]["underlay_time_offset_fail_s"] == 0.2
+def test_the_example_waiver_of_a_full_disk_is_ignored_because_the_server_has_stopped(record: Path) -> None:
+    assert any("zookeeper.disk on zk2" in note["message"] for note in read_json(record / "diagnosis.json")["ignored_waivers"])
+
+
+def test_the_example_site_checks_become_causes_and_symptoms(record: Path) -> None:
+    diagnosis = read_json(record / "diagnosis.json")
+    causes = diagnosis["causes"]
+    assert diagnosis["counts"]["by_check"]["site.mtu"]["fail"] == len(Record.open(record).hosts())
+    assert any("eth1 has an MTU of 1500, not 9000" in finding["message"] for cause in causes for finding in cause["findings"])
+    assert "site.backup" in {group["check"] for cause in causes for group in cause["symptoms"]}
+
+
+def test_the_example_threshold_is_kept_in_the_record(record: Path) -> None:
+    assert read_json(record / "manifest.json")["judged_by"]["limits"]["underlay_time_offset_fail_s"] == 0.2
 
 
 def test_the_confirm_command_finds_a_record_outside_the_record_directory(record: Path) -> None:
@@ -51,7 +63,7 @@ def test_the_confirm_command_finds_a_record_outside_the_record_directory(record:
     assert (record.parent / options["record_dir"] / record.name).resolve() == record.resolve()
 
 
-def steps(name: str) -> list[str]:
+def shell_steps(name: str) -> list[str]:
     """Return a CI pipeline's shell commands, in order."""
     text = (CI / name).read_text()
     if name == "Jenkinsfile":
@@ -62,30 +74,40 @@ def steps(name: str) -> list[str]:
     return [step["run"] for step in data["jobs"]["diagnose"]["steps"] if "run" in step]
 
 
-@pytest.mark.parametrize("name", ["gitlab-ci.yml", "github-actions.yml", "Jenkinsfile"])
-def test_pipelines(name: str, record: Path, tmp_path: Path) -> None:
-    """Each step runs in a real shell. A stub for our run leaves a record and exits with 2, and the job must exit with 2 too."""
-    programs = tmp_path / ".venv/bin"
+def install_stubs(directory: Path, record: Path) -> dict[str, str]:
+    """Write stubs of the programs that a pipeline runs, and return its environment.
+
+    ansible-playbook saves its arguments in the file "arguments", leaves a copy of the record, and exits with 2.
+    """
+    programs = directory / ".venv/bin"
     programs.mkdir(parents=True)
-    playbook = f'printf "%s\\n" "$@" >{tmp_path}/given; mkdir records; cp -r {record} records/2; echo "faults: 2 causes"; exit 2'
-    for program, does in {"python3": "", "pip": "", "ansible-galaxy": "", "ansible-playbook": playbook}.items():
-        (programs / program).write_text(f"#!/bin/sh\n{does}\n")
+    playbook = f'printf "%s\\n" "$@" >{directory}/arguments; mkdir records; cp -r {record} records/2; echo "faults: 2 causes"; exit 2'
+    for program, script in {"python3": "", "pip": "", "ansible-galaxy": "", "ansible-playbook": playbook}.items():
+        (programs / program).write_text(f"#!/bin/sh\n{script}\n")
         (programs / program).chmod(0o755)
-    (tmp_path / "key").touch()
-    environment = {"PATH": f"{programs}:/usr/bin:/bin", "SSH_KEY": "key", "GITHUB_STEP_SUMMARY": "summary.md"}
-    environment |= {"HOME": str(tmp_path), "SSH_KNOWN_HOSTS": "key"}
-    ended = [subprocess.run(["sh", "-ec", step], cwd=tmp_path, env=environment, capture_output=True, check=False) for step in steps(name)]
-    assert [one.returncode for one in ended if one.returncode] == [2]
-    assert b"faults" in b"".join(one.stdout for one in ended)
-    given = (tmp_path / "given").read_text().split("\n")
-    assert given[:4] == ["midonet.diagnostics.smoke", "-i", "inventory", "--become"]
-    assert "midonet_wait=300" in given
-    assert "midonet_record_dir=records" in given
+    (directory / "key").touch()
+    secrets = {"SSH_KEY": "key", "SSH_KNOWN_HOSTS": "key"}
+    return {"PATH": f"{programs}:/usr/bin:/bin", "HOME": str(directory), "GITHUB_STEP_SUMMARY": "summary.md", **secrets}
+
+
+@pytest.mark.parametrize("name", ["gitlab-ci.yml", "github-actions.yml", "Jenkinsfile"])
+def test_an_example_pipeline_runs_smoke_and_fails_with_its_exit_code(name: str, record: Path, tmp_path: Path) -> None:
+    environment = install_stubs(tmp_path, record)
+    steps = [
+        subprocess.run(["sh", "-ec", step], cwd=tmp_path, env=environment, capture_output=True, check=False) for step in shell_steps(name)
+    ]
+
+    assert [step.returncode for step in steps if step.returncode] == [EXIT_FAILED]
+    assert any(b"faults" in step.stdout for step in steps)
+    arguments = (tmp_path / "arguments").read_text().splitlines()
+    assert arguments[:4] == ["midonet.diagnostics.smoke", "-i", "inventory", "--become"]
+    assert {"midonet_wait=300", "midonet_record_dir=records"} <= set(arguments)
     assert list(tmp_path.glob("records/2*/junit.xml"))
-    assert name != "github-actions.yml" or "## Diagnosis" in (tmp_path / "summary.md").read_text()
+    if name == "github-actions.yml":
+        assert "## Diagnosis" in (tmp_path / "summary.md").read_text()
 
 
-def chat_message(record: Path, teams: list[str]) -> str:
+def chat_message(record: Path, chat: str = "slack") -> str:
     """Run webhook.py, and return the text that it posts."""
     posted = []
 
@@ -105,25 +127,25 @@ def chat_message(record: Path, teams: list[str]) -> str:
             sys.executable,
             str(CI / "webhook.py"),
             f"http://127.0.0.1:{server.server_port}",
-            OLDER,
+            EARLIER_DIAGNOSIS,
             str(record / "diagnosis.json"),
-            *teams,
+            *(["teams"] if chat == "teams" else []),
         ]
         subprocess.run(program, check=True, timeout=60, env={})
         thread.join()
-    return posted[0]["attachments"][0]["content"]["body"][0]["text"] if teams else posted[0]["text"]
+    return posted[0]["attachments"][0]["content"]["body"][0]["text"] if chat == "teams" else posted[0]["text"]
 
 
-@pytest.mark.parametrize("teams", [[], ["teams"]])
-def test_webhook(record: Path, teams: list[str]) -> None:
-    text = chat_message(record, teams)
+@pytest.mark.parametrize("chat", ["slack", "teams"])
+def test_the_example_webhook_posts_the_outcome_and_the_causes(record: Path, chat: str) -> None:
+    text = chat_message(record, chat)
     assert text.startswith("MidoNet: faults\n\n1. ")
     assert "eth1 has no carrier" in text
 
 
-def test_a_partial_run_gives_no_all_clear(record: Path, tmp_path: Path) -> None:
+def test_the_example_webhook_says_that_a_healthy_run_was_only_partial(record: Path, tmp_path: Path) -> None:
     diagnosis = json.loads((record / "diagnosis.json").read_text())
     diagnosis["verdict"].update(outcome="healthy", scope="partial run: only bgp.*")
     file = tmp_path / "diagnosis.json"
     file.write_text(json.dumps({**diagnosis, "selection": {"patterns": ["bgp.*"]}}))
-    assert chat_message(tmp_path, []).startswith("MidoNet: healthy; partial run")
+    assert chat_message(tmp_path).startswith("MidoNet: healthy; partial run")

@@ -1,4 +1,6 @@
-"""Normal runs: their records, exit codes and repeatability."""
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Normal runs: their records, exit codes and repeatability. test_roles.py has the roles in an operator's own play."""
 
 from __future__ import annotations
 
@@ -6,292 +8,219 @@ import json
 import re
 import shlex
 import shutil
+import sys
 from pathlib import Path
+from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 
-from tests.support.runs.runner import ROOT, AnsibleRunner
+from tests.support.records import unpack
+from tests.support.runs.in_process import InProcess
+from tests.support.runs.replays import BROKEN_FLEET, BROKEN_RECORD, HEALTHY_FLEET, HEALTHY_RECORD, fleet_replaying
+from tests.support.runs.runner import DEFAULT_CALLBACK, EXIT_FAILED, EXIT_OK, PATIENCE_S, VERDICT_CODES, AnsibleRunner, read_json
 
-DERIVED = ("diagnosis.json", "findings", "report.html", "report.md", "affected.csv", "junit.xml", "metrics.prom", "screen.txt")
-
-ROLE = """
-- hosts: web
-  gather_facts: false
-  roles:
-    - role: midonet.diagnostics.zookeeper
-  post_tasks:
-    - name: Show them
-      ansible.builtin.copy:
-        content: "{{ zookeeper_findings | to_json }}"
-        dest: findings.json
-      vars: {ansible_python_interpreter: "{{ ansible_playbook_python }}"}
-"""
+DERIVED_FILES = ("diagnosis.json", "report.html", "report.md", "affected.csv", "junit.xml", "metrics.prom", "screen.txt")
+MAC_OR_IPV6_ADDRESS = r"\b[0-9a-f]{1,4}(?:(?::[0-9a-f]{1,4}){5,7}|(?::[0-9a-f]{1,4})*::[0-9a-f]{1,4}(?::[0-9a-f]{1,4})*)\b"
 
 
 @pytest.fixture(scope="module")
-def faulty_run(tmp_path_factory):
-    """Return the records directory of a run that finds faults, because no ZooKeeper runs here.
+def records_of_live_run(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Run troubleshoot on this machine, and return its directory of records. It finds faults, because no MidoNet runs here.
 
     The run uses its own Python process, so that sets are ordered differently in the runs that read its record.
     """
     ansible = AnsibleRunner(tmp_path_factory.mktemp("run"))
     ended = ansible.play("troubleshoot")
-    assert ended.code == 2, ended.output
+    assert ended.code == EXIT_FAILED, ended.output
     return ansible.path / "records"
 
 
 @pytest.fixture
-def existing_record(tmp_path, faulty_run):
-    shutil.copytree(faulty_run, tmp_path / "records", symlinks=True)
+def live_record(tmp_path: Path, records_of_live_run: Path) -> Path:
+    """Copy the live run's record into the test's directory of records, and return its path."""
+    [record] = shutil.copytree(records_of_live_run, tmp_path / "records", symlinks=True).glob("2*")
+    return record
 
 
-@pytest.mark.slow
-@pytest.mark.newest_only
-def test_analysing_again_gives_the_same_result(in_process, existing_record):
-    (record,) = in_process.records()
-    before = (record / "diagnosis.json").read_bytes()
-    for name in DERIVED:
-        shutil.rmtree(record / name) if (record / name).is_dir() else (record / name).unlink()
-    ended = in_process.run("ansible-playbook", "midonet.diagnostics.analyse", "-e", f"midonet_record={record}")
-    assert ended.code == 2, ended.output
-    assert (record / "diagnosis.json").read_bytes() == before
+def first_checks_of_causes(record: Path) -> list[str]:
+    return [cause["findings"][0]["check"] for cause in read_json(record / "diagnosis.json")["causes"]]
 
 
-def test_nobody_has_to_read_to_the_end(ansible, existing_record):
-    """`… | head -1`: the run goes on without its reader, and its exit code is the verdict."""
-    (record,) = ansible.records()
-    analyse = ("ansible-playbook", "midonet.diagnostics.analyse", "-vv", "-e", f"midonet_record={record}")
-    with ansible.start(*analyse) as process:
+def test_analysing_a_record_again_gives_the_same_diagnosis_byte_for_byte(in_process: InProcess, live_record: Path) -> None:
+    original = (live_record / "diagnosis.json").read_bytes()
+    shutil.rmtree(live_record / "findings")
+    for name in DERIVED_FILES:
+        (live_record / name).unlink()
+    ended = in_process.playbook("analyse", "-e", f"midonet_record={live_record}")
+    assert ended.code == EXIT_FAILED, ended.output
+    assert (live_record / "diagnosis.json").read_bytes() == original
+
+
+def test_analyse_uses_the_threshold_that_is_given_now(in_process: InProcess, live_record: Path) -> None:
+    ended = in_process.playbook("analyse", "-e", f"midonet_record={live_record} midonet_fail_on=never")
+    assert ended.code == EXIT_OK, ended.output
+
+
+def test_an_anonymised_record_has_the_same_causes_and_no_host_name(in_process: InProcess, live_record: Path) -> None:
+    ended = in_process.playbook("analyse", "-e", f"midonet_record={live_record} midonet_anonymise=true")
+    assert ended.code == EXIT_FAILED, ended.output
+    anonymised = live_record.with_name(f"{live_record.name}-anonymised")
+    assert first_checks_of_causes(anonymised) == first_checks_of_causes(live_record)
+
+    host_names = set(Record.open(live_record).hosts())
+    names_by_alias = read_json(anonymised.with_name(f"{anonymised.name}.aliases.json"))
+    assert host_names <= set(names_by_alias.values())
+
+    content = "".join(f"{path.relative_to(anonymised)}\n{path.read_text()}" for path in anonymised.rglob("*") if path.is_file())
+    content = re.sub(MAC_OR_IPV6_ADDRESS, "", content)  # a part of one may happen to be "a1" or "c2"
+    assert host_names.isdisjoint(re.findall(r"[\w-]+", content))
+    assert str(live_record.parent) not in content
+
+
+def test_compare_fails_only_for_causes_that_the_earlier_record_lacks(in_process: InProcess, live_record: Path) -> None:
+    later = shutil.copytree(live_record, live_record.with_name("later"))
+    # This machine has no virtual topology, so the comparison is incomplete.
+    options = f"midonet_before={live_record} midonet_after={later} midonet_accept_incomplete=true"
+
+    unchanged = in_process.playbook("compare", "-e", options)
+    assert unchanged.code == EXIT_OK, unchanged.output
+    causes = read_json(later / "comparison.json")["causes"]
+    assert causes["still"] and not causes["new"]
+    assert not (live_record / "comparison.json").exists()
+
+    shutil.rmtree(live_record / "hosts/z1")  # which makes the causes on z1 new
+    changed = in_process.playbook("compare", "-e", options)
+    assert changed.code == EXIT_FAILED, changed.output
+    assert re.search(r"(?m)^\d+ new causes? since", changed.output)  # how many depends on this machine
+
+
+def write_slice(record: Path, hosts: tuple[str, ...], path: Path) -> None:
+    """Write a record that has only these hosts of another one."""
+    manifest = read_json(record / "manifest.json")
+    for host in hosts:
+        shutil.copytree(record / "hosts" / host, path / "hosts" / host)
+    (path / "manifest.json").write_text(json.dumps({**manifest, "hosts": {host: manifest["hosts"][host] for host in hosts}}))
+
+
+def test_merging_two_halves_of_a_record_gives_the_diagnosis_of_the_whole(in_process: InProcess, live_record: Path) -> None:
+    def diagnosis_without_name(record: Path) -> dict[str, Any]:
+        return json.loads((record / "diagnosis.json").read_text().replace(record.name, "NAME"))
+
+    write_slice(live_record, ("c1", "c2"), in_process.path / "first")
+    write_slice(live_record, ("g1", "z1", "a1"), in_process.path / "second")
+    shutil.make_archive("second", "gztar", in_process.path, "second")
+
+    ended = in_process.playbook("merge", "-e", "midonet_records=first,second.tar.gz")
+
+    assert ended.code == EXIT_FAILED, ended.output
+    [merged] = set(in_process.records()) - {live_record}
+    expected = diagnosis_without_name(live_record)
+    for cause in expected["causes"]:
+        cause["since"] = expected["times"]["started"]  # to the merged record, the whole one is an earlier run
+    assert diagnosis_without_name(merged) == expected
+
+
+def test_a_replay_records_the_same_evidence_as_its_source(in_process: InProcess, live_record: Path) -> None:
+    def evidence_of(host: str, record: Path) -> dict[str, list[str]]:
+        """Return the outputs in each file, sorted: a replay may try the sources of the topology in another order."""
+        return {path.name: sorted(path.read_text().split("\n==== ")) for path in record.glob(f"hosts/{host}/*.evidence")}
+
+    fleet = yaml.safe_load((in_process.path / "fleet.yml").read_text())
+    fleet["all"]["vars"] = {"midonet_replay": str(live_record)}
+    in_process.write("fleet.yml", fleet)
+    ended = in_process.play("troubleshoot")
+    assert ended.code == EXIT_FAILED, ended.output
+    for host in ("c1", "z1"):
+        assert evidence_of(host, in_process.records()[-1]) == evidence_of(host, live_record) != {}
+
+
+def test_the_printed_command_keeps_the_options_and_confirms_a_fix(in_process: InProcess) -> None:
+    cloud = shutil.copytree(BROKEN_RECORD, in_process.path / "cloud")
+    options = "midonet_record_dir=elsewhere underlay_time_offset_fail_s=0.9"
+    broken = in_process.playbook("troubleshoot", *fleet_replaying(cloud), "-e", options, "-v")
+    [command] = re.findall(r"(?m)^next    after each fix: (.*)$", broken.output)
+    assert "-e underlay_time_offset_fail_s=0.9" in command
+
+    shutil.rmtree(cloud)
+    shutil.copytree(HEALTHY_RECORD, cloud)
+    fixed = in_process.run(*shlex.split(command))
+    assert fixed.code == EXIT_OK and "not checked again" not in fixed.output, fixed.output
+    assert "fixed: zk2: ZooKeeper's data disk /var/lib/zookeeper" in fixed.output
+
+
+def test_a_record_of_one_layer_is_analysed_for_that_layer(in_process: InProcess) -> None:
+    collected = in_process.playbook("troubleshoot", *BROKEN_FLEET, "-e", "midonet_layers=zookeeper")
+    [record] = in_process.records()
+    assert "underlay.kernel_log" not in (record / "hosts/zk1/underlay.evidence").read_text()
+    analysed = in_process.playbook("analyse", "-e", f"midonet_record={record}")
+    assert (analysed.code, analysed.lines[-1]) == (EXIT_FAILED, collected.lines[-1]), analysed.output
+
+
+# ---- what only Ansible can show
+
+
+def analysis_with_faults(ansible: AnsibleRunner) -> tuple[str, ...]:
+    """Return a command that analyses a record with faults."""
+    return "ansible-playbook", "midonet.diagnostics.analyse", "-e", f"midonet_record={unpack('demo-broken', ansible.path)}"
+
+
+def test_a_closed_pipe_does_not_change_the_exit_code(ansible: AnsibleRunner) -> None:
+    """As with `… | head -1`."""
+    with ansible.start(*analysis_with_faults(ansible), "-vv") as process:
         assert process.stdout.readline()
         process.stdout.close()
-        assert process.wait(120) == 2
-    with Path("/dev/full").open("wb") as full, ansible.start(*analyse, stdout=full) as process:
-        assert process.wait(120) == 2
-
-
-@pytest.mark.slow
-@pytest.mark.newest_only
-def test_a_threshold_given_anew_counts(in_process, existing_record):
-    (record,) = in_process.records()
-    ended = in_process.run(
-        "ansible-playbook", "midonet.diagnostics.analyse", "-e", f"midonet_record={record}", "-e", "midonet_fail_on=never"
-    )
-    assert ended.code == 0, ended.output
-
-
-@pytest.mark.slow
-@pytest.mark.newest_only
-def test_a_record_to_give_away(in_process, existing_record):
-    """An anonymised record gets the same verdict and contains no host names, and its aliases can be translated back."""
-    (record,) = in_process.records()
-    ended = in_process.run(
-        "ansible-playbook", "midonet.diagnostics.analyse", "-e", f"midonet_record={record}", "-e", "midonet_anonymise=true"
-    )
-    assert ended.code == 2, ended.output
-    copy = record.with_name(f"{record.name}-anonymised")
-    before, after = (json.loads((path / "diagnosis.json").read_text()) for path in (record, copy))
-    assert [cause["findings"][0]["check"] for cause in after["causes"]] == [cause["findings"][0]["check"] for cause in before["causes"]]
-    names = set(json.loads((record / "manifest.json").read_text())["hosts"])
-    assert names <= set(json.loads(copy.with_name(f"{copy.name}.aliases.json").read_text()).values())
-    said = "".join(f"{path.relative_to(copy)}\n{path.read_text()}" for path in copy.rglob("*") if path.is_file())
-    # A group of a MAC address or of a random IPv6 alias may be "a1" or "c2" too.
-    said = re.sub(r"\b[0-9a-f]{1,4}(?:(?::[0-9a-f]{1,4}){5,7}|(?::[0-9a-f]{1,4})*::[0-9a-f]{1,4}(?::[0-9a-f]{1,4})*)\b", "", said)
-    assert not names.intersection(re.findall(r"[\w-]+", said)) and str(record.parent) not in said
-
-
-@pytest.mark.representative
-def test_two_records(ansible, existing_record):
-    """An unchanged fleet has no new causes, while a new fault is reported with exit code 2."""
-    (record,) = ansible.records()
-    later = record.parent / "later"
-    shutil.copytree(record, later)
-    compare = ("ansible-playbook", "midonet.diagnostics.compare", "-e", f"midonet_before={record}", "-e", f"midonet_after={later}")
-    compare += ("-e", "midonet_accept_incomplete=true")  # this fleet's records have no rules
-    ended = ansible.run(*compare)
-    assert ended.code == 0, ended.output
-    told = json.loads((later / "comparison.json").read_text())
-    assert told["causes"]["still"]
-    assert not told["causes"]["new"]
-    assert not (record / "comparison.json").exists()
-    shutil.rmtree(record / "hosts" / "z1")
-    ended = ansible.run(*compare)
-    assert ended.code == 2, ended.output
-    assert re.search(r"(?m)^\d+ new causes? since", ended.output)  # how many depends on the machine that plays the hosts
+        assert process.wait(PATIENCE_S) == EXIT_FAILED
 
 
 @pytest.mark.newest_only
-def test_the_printed_command_confirms_a_fix(in_process):
-    cloud = in_process.path / "cloud"
-    shutil.copytree(ROOT / "tests/inventories/demo-record", cloud)
-    options = f"midonet_replay={cloud} midonet_record_dir=elsewhere underlay_time_offset_fail_s=0.9"
-    ended = in_process.run(
-        "ansible-playbook", "midonet.diagnostics.troubleshoot", "-i", str(ROOT / "tests/inventories/demo"), "-e", options, "-v"
-    )
-    (again,) = re.findall(r"^next    after each fix: (.*)$", ended.output, re.MULTILINE)
-    assert "-e underlay_time_offset_fail_s=0.9" in again
-    shutil.rmtree(cloud)
-    shutil.copytree(ROOT / "tests/inventories/demo-healthy", cloud)
-    ended = in_process.run(*shlex.split(again))
-    assert ended.code == 0 and "not checked again" not in ended.output, ended.output
-    assert "fixed: zk2: ZooKeeper's data disk /var/lib/zookeeper" in ended.output
+def test_a_full_disk_for_the_output_does_not_change_the_exit_code(ansible: AnsibleRunner) -> None:
+    with Path("/dev/full").open("wb") as full, ansible.start(*analysis_with_faults(ansible), "-vv", stdout=full) as process:
+        assert process.wait(PATIENCE_S) == EXIT_FAILED
 
 
-def test_slices_of_a_run(ansible, existing_record):
-    """Two halves of a record, one of them as an archive, give the diagnosis of the whole."""
-    (record,) = ansible.records()
-    halves = [ansible.path / name for name in ("first", "second")]
-    manifest = json.loads((record / "manifest.json").read_text())
-    for half, mine in zip(halves, (("c1", "c2"), ("g1", "z1", "a1")), strict=True):
-        (half / "hosts").mkdir(parents=True)
-        (half / "manifest.json").write_text(json.dumps({**manifest, "hosts": {host: manifest["hosts"][host] for host in mine}}))
-        for host in mine:
-            shutil.copytree(record / "hosts" / host, half / "hosts" / host)
-    shutil.make_archive(str(halves[1]), "gztar", ansible.path, "second")
-    ended = ansible.run("ansible-playbook", "midonet.diagnostics.merge", "-e", "midonet_records=first,second.tar.gz")
-    assert ended.code == 2, ended.output
-    merged = next(path for path in ansible.records() if path != record)
-    whole, mine = (json.loads((path / "diagnosis.json").read_text().replace(path.name, "NAME")) for path in (record, merged))
-    assert mine == {**whole, "causes": [{**cause, "since": whole["times"]["started"]} for cause in whole["causes"]]}
-
-
-def test_the_screen_comes_again_after_the_recap(ansible, existing_record):
-    (record,) = ansible.records()
-    ended = ansible.run(
-        "ansible-playbook",
-        "midonet.diagnostics.analyse",
-        "-e",
-        f"midonet_record={record}",
-        ANSIBLE_STDOUT_CALLBACK="default",
-        ANSIBLE_CALLBACKS_ENABLED="midonet.diagnostics.screen",
-    )
+def test_the_callback_screen_repeats_the_diagnosis_after_the_recap(ansible: AnsibleRunner) -> None:
+    ended = ansible.run(*analysis_with_faults(ansible), **DEFAULT_CALLBACK, ANSIBLE_CALLBACKS_ENABLED="midonet.diagnostics.screen")
     assert "Diagnosis" in ended.output.partition("PLAY RECAP")[2]
 
 
-def test_a_limit_and_tags(ansible):
-    """Only a host that the verdict concerns is marked as failed."""
-    replayed = ("-e", f"midonet_replay={ROOT / 'tests/inventories/demo-record'}", "-i", str(ROOT / "tests/inventories/demo"))
-    limit = ("--limit", "compute1,compute2,compute3", "--tags", "midonet_underlay", "-v")
-    ended = ansible.run(
-        "ansible-playbook", "midonet.diagnostics.smoke", *replayed, *limit, ANSIBLE_STDOUT_CALLBACK="default", ANSIBLE_NOCOLOR="1"
-    )
-    assert ended.code == 2
-    assert re.findall(r"^(\w+) .*(?:failed|unreachable)=1", ended.output, re.MULTILINE) == ["compute2"], ended.output
-    assert re.search(r"^underlay +3 hosts .* passed$", ended.output, re.MULTILINE), ended.output
-    (record,) = ansible.records()
-    manifest = json.loads((record / "manifest.json").read_text())
+def test_a_run_with_a_limit_and_a_tag_marks_only_the_faulty_host_as_failed(ansible: AnsibleRunner) -> None:
+    selection = ("--limit", "compute1,compute2,compute3", "--tags", "midonet_underlay")
+    ended = ansible.playbook("smoke", *BROKEN_FLEET, *selection, "-v", **DEFAULT_CALLBACK)
+    assert ended.code == EXIT_FAILED
+    failed_in_recap = re.findall(r"(?m)^(\w+) .*(?:failed|unreachable)=1", ended.output)
+    assert failed_in_recap == ["compute2"], ended.output
+    assert re.search(r"(?m)^underlay +3 hosts .* passed$", ended.output), ended.output
+    manifest = read_json(ansible.records()[0] / "manifest.json")
     assert list(manifest["hosts"]) == ["compute1", "compute2", "compute3"]
     assert manifest["roles"] == ["underlay", "report"]
     assert manifest["finished"]
 
 
-def test_a_host_in_two_groups_is_collected_once(ansible):
+def test_gather_collects_from_a_host_in_two_groups_once_in_each_round(ansible: AnsibleRunner) -> None:
     ended = ansible.play("gather", "-vv", "--limit", "z1")
-    assert ended.code == 0, ended.output
-    collected = [line for line in ended.lines if line.startswith("ok: z1: Run the host's job")]
-    assert len(collected) == 2, "once in each round"
-    (record,) = ansible.records()
+    assert ended.code == EXIT_OK, ended.output
+    assert len(re.findall(r"(?m)^ok: z1: Run the host's job", ended.output)) == 2
+    [record] = ansible.records()
     assert not (record / "diagnosis.json").exists()
-    assert json.loads((record / "manifest.json").read_text())["hosts"]["z1"]["groups"] == ["zookeeper", "cassandra"]
+    assert read_json(record / "manifest.json")["hosts"]["z1"]["groups"] == ["zookeeper", "cassandra"]
 
 
-@pytest.mark.newest_only
-def test_a_recorded_fleet(in_process, existing_record):
-    (source,) = in_process.records()
-    fleet = yaml.safe_load((in_process.path / "fleet.yml").read_text())
-    fleet["all"]["vars"] = {"ansible_connection": "nosuch", "midonet_replay": str(source)}
-    (in_process.path / "fleet.yml").write_text(yaml.safe_dump({**fleet, "all": {**fleet["all"], "vars": {"midonet_replay": str(source)}}}))
-    ended = in_process.play("troubleshoot")
-    assert ended.code == 2, ended.output
-    record = in_process.records()[-1]
-
-    def evidence(directory):
-        """Return the outputs in each file, sorted: a replay may try the sources of the topology in another order."""
-        return {path.name: sorted(path.read_text().split("\n==== ")) for path in directory.glob("*.evidence")}
-
-    for name in ("c1", "z1"):
-        assert evidence(source / "hosts" / name)
-        assert evidence(record / "hosts" / name) == evidence(source / "hosts" / name)
+def test_a_host_with_an_undefined_variable_is_recorded_as_not_reached(ansible: AnsibleRunner) -> None:
+    ansible.write("more.yml", {"compute": {"hosts": {"compute2": {"ansible_host": "{{ nothing_of_this_name }}"}}}})
+    ended = ansible.playbook("smoke", *HEALTHY_FLEET, "-i", "more.yml", "--limit", "compute1,compute2", "--tags", "midonet_underlay")
+    assert ended.code in VERDICT_CODES, ended.output
+    host = Record.open(ansible.records()[0]).host("compute2")
+    assert host.state == "not_reached" and "nothing_of_this_name" in host.reason
 
 
-def test_a_host_that_ansible_cannot_collect_from(ansible):
-    fleet = yaml.safe_load((ansible.path / "fleet.yml").read_text())
-    fleet["all"]["children"]["compute"]["hosts"]["c2"] = {"ansible_host": "{{ nothing_of_this_name }}"}
-    (ansible.path / "fleet.yml").write_text(yaml.safe_dump(fleet))
-    ended = ansible.play("smoke", "--limit", "c1,c2", "--tags", "midonet_underlay")
-    assert ended.code in (0, 2), ended.output
-    (record,) = ansible.records()
-    told = json.loads((record / "hosts" / "c2" / "host.json").read_text())
-    assert told["state"] == "not_reached"
-    assert "nothing_of_this_name" in told["reason"]
-
-
-@pytest.mark.representative
-def test_a_role_alone(ansible):
-    (ansible.path / "role.yml").write_text(ROLE)
-    hosts = {"zk2": {"midonet_replay": str(ROOT / "tests/inventories/demo-record")}}
-    (ansible.path / "web.yml").write_text(
-        json.dumps({"all": {"children": {"web": {"hosts": hosts}}, "vars": {"ansible_connection": "local"}}})
-    )
-    ended = ansible.run("ansible-playbook", "-i", "web.yml", "role.yml")
-    assert ended.code == 0, ended.output
-    findings = json.loads((ansible.path / "findings.json").read_text())
-    assert {finding["host"] for finding in findings} == {"zk2", ""}
-    assert any(finding["status"] == "fail" for finding in findings)
-    assert re.search(r"(?ms)^ 1  possible cause: zk2: [^\n]*/var/lib/zookeeper.*\n    fix +Free space on", ended.output), ended.output
-    assert "could explain it (underlay)" in ended.output
-    ended = ansible.run("ansible-playbook", "-i", "web.yml", "role.yml", "-e", "zookeeper_fail_on=fail")
-    assert ended.code == 2, ended.output
-    assert "; fix: " in ended.output
-
-
-def test_a_role_prints_commands_with_the_login_of_its_play(ansible):
-    play = {"hosts": "zk2", "gather_facts": False, "become": True, "remote_user": "ops", "roles": ["midonet.diagnostics.zookeeper"]}
-    (ansible.path / "guard.yml").write_text(json.dumps([play]))
-    variables = {"ansible_connection": "local", "midonet_replay": str(ROOT / "tests/inventories/demo-record")}
-    (ansible.path / "servers.yml").write_text(json.dumps({"zookeeper": {"hosts": {"zk2": None}, "vars": variables}}))
-    ended = ansible.run("ansible-playbook", "-i", "servers.yml", "guard.yml")
-    assert "ansible zk2 -i servers.yml --user ops --become -m" in ended.output, ended.output
-
-
-@pytest.mark.newest_only
-def test_a_guard_does_not_count_on_a_member_in_maintenance(ansible):
-    play = {"hosts": "zookeeper", "gather_facts": False, "roles": ["midonet.diagnostics.zookeeper"]}
-    (ansible.path / "guard.yml").write_text(json.dumps([play]))
-    groups = {"zookeeper": {"hosts": dict.fromkeys(["zk1", "zk2", "zk3"])}, "repair": {"hosts": {"zk3": None}}}
-    variables = {"ansible_connection": "local", "midonet_replay": str(ROOT / "tests/inventories/demo-healthy")}
-    (ansible.path / "servers.yml").write_text(json.dumps({"all": {"children": groups, "vars": variables}}))
-    ended = ansible.run("ansible-playbook", "-i", "servers.yml", "guard.yml", "-e", "zookeeper_fail_on=fail midonet_maintenance=repair,zk9")
-    assert ended.code == 2, ended.output
-    assert set(re.findall(r"zk3 \(in the same group as (\w+)\) is out of service", ended.output)) == {"zk1", "zk2"}, ended.output
-    assert "no host of the inventory matches zk9" in ended.output
-
-
-def test_a_wrong_option_of_a_role_alone(ansible):
-    (ansible.path / "role.yml").write_text(ROLE)
-    (ansible.path / "web.yml").write_text("all: {children: {web: {hosts: {w1: }}}, vars: {ansible_connection: local}}")
-    ended = ansible.run("ansible-playbook", "-i", "web.yml", "role.yml", "-e", "zookeeper_fail_on=fial")
-    assert ended.code == 2, ended.output
-    assert "zookeeper_fail_on=fial is not one of fail, warn, never" in ended.output
-
-
-def test_facts_among_those_of_ansible(ansible):
-    (ansible.path / "facts.yml").write_text(
-        "- hosts: c1\n"
-        "  vars:\n"
-        "    ansible_facts_modules: [midonet.diagnostics.midonet_facts]\n"
-        "    ansible_python_interpreter: '{{ ansible_playbook_python }}'\n"
-        "  tasks:\n"
-        "    - ansible.builtin.assert: {that: \"'lo' in ansible_facts.midonet.links | map(attribute='name')\"}\n"
-    )
-    ended = ansible.run("ansible-playbook", "-i", "fleet.yml", "facts.yml")
-    assert ended.code == 0, ended.output
-
-
-def test_a_record_of_one_layer_is_analysed_for_that_layer(in_process):
-    demo = ("-i", str(ROOT / "tests/inventories/demo"), "-e", "midonet_layers=zookeeper")
-    first = in_process.run("ansible-playbook", "midonet.diagnostics.troubleshoot", *demo)
-    (record,) = in_process.records()
-    assert "underlay.kernel_log" not in (record / "hosts/zk1/underlay.evidence").read_text()
-    again = in_process.run("ansible-playbook", "midonet.diagnostics.analyse", "-e", f"midonet_record={record}")
-    assert (again.code, again.lines[-1]) == (2, first.lines[-1]), again.output
+def test_midonet_facts_can_replace_ansibles_own_fact_gathering(ansible: AnsibleRunner) -> None:
+    play = {
+        "hosts": "c1",
+        "gather_facts": True,
+        "vars": {"ansible_facts_modules": ["midonet.diagnostics.midonet_facts"], "ansible_python_interpreter": sys.executable},
+        "tasks": [{"ansible.builtin.assert": {"that": "'lo' in ansible_facts.midonet.links | map(attribute='name')"}}],
+    }
+    ended = ansible.own_playbook([play], "-i", "fleet.yml")
+    assert ended.code == EXIT_OK, ended.output

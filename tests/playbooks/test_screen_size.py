@@ -8,16 +8,19 @@ import contextlib
 import math
 import os
 import re
-import shutil
+from collections.abc import Callable
 
 import pytest
-from real_records import unpack_demo
 from rich.text import Text
 
-from tests.support.runs.runner import PROGRAMS, ROOT, AnsibleRunner
+from tests.support import ROOT
+from tests.support.runs.in_process import InProcess
+from tests.support.runs.replays import set_up_clone
+from tests.support.runs.runner import CLONE_CONFIG, EXIT_OK, PROGRAMS, AnsibleRunner
 
 COLUMNS = 100
 ERASE_LINE = "\r\x1b[K"
+STATUS_THAT_STAYS = re.compile(r"\x1b\[\?7h(?!\r\x1b\[K)")  # the end of a status line, without ERASE_LINE after it
 SIGN_OF_LIFE = re.compile(r"round \d: \d+ of \d+ responded")  # a log gets it only if this machine is slow
 
 
@@ -28,43 +31,42 @@ def rows(output: str) -> int:
     return sum(max(1, math.ceil(width / COLUMNS)) for width in widths)
 
 
-def set_up_demo(runner: AnsibleRunner) -> None:
-    unpack_demo(runner.path / "records/demo")
-    shutil.copytree(ROOT / "inventories", runner.path / "inventories")
-    (runner.path / ".venv").symlink_to(PROGRAMS.parent)
-
-
-@pytest.mark.parametrize("open_output", [pytest.param(os.pipe, marks=pytest.mark.newest_only), os.openpty])
-def test_the_demo_takes_at_most_35_rows(ansible: AnsibleRunner, open_output) -> None:
-    set_up_demo(ansible)
+def run_demo(ansible: AnsibleRunner, open_output: Callable[[], tuple[int, int]]) -> str:
+    """Run the script of `make demo` with its output on a pipe or a terminal, and return that output."""
+    set_up_clone(ansible)
+    (ansible.path / ".venv").symlink_to(PROGRAMS.parent)
     reading, writing = open_output()
-    environment = {"ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "COLUMNS": str(COLUMNS), "TERM": "xterm"}
     received = b""
-    with ansible.start(str(ROOT / "tools/demo.sh"), stdout=writing, **environment) as process:
+    with ansible.start(str(ROOT / "tools/demo.sh"), stdout=writing, **CLONE_CONFIG, TERM="xterm") as process:
         os.close(writing)
         with contextlib.suppress(OSError):  # a closed terminal gives an error instead of the end of the file
             while chunk := os.read(reading, 4096):
                 received += chunk
     os.close(reading)
-    output = received.decode()
-    assert process.returncode == 0, output
+    assert process.returncode == EXIT_OK, received
+    return received.decode()
+
+
+@pytest.mark.parametrize("is_terminal", [pytest.param(False, marks=pytest.mark.newest_only, id="log"), pytest.param(True, id="terminal")])
+def test_the_demo_shows_both_causes_in_at_most_35_rows(ansible: AnsibleRunner, is_terminal: bool) -> None:
+    output = run_demo(ansible, os.openpty if is_terminal else os.pipe)
     assert rows(output) <= 35, output
-    assert [output.count(label) for label in ("found   gw1", "    impact ", "    prove ", "    fix ")] == [1, 2, 2, 2], output
-    assert (ERASE_LINE in output) == (open_output is os.openpty)
-    assert not re.search(r"\x1b\[\?7h(?!\r\x1b\[K)", output), "a status was not erased"
+    assert output.count("found   gw1") == 1, output
+    for label_of_each_cause in ("impact", "prove", "fix"):
+        assert output.count(f"    {label_of_each_cause} ") == 2, output
+    assert (ERASE_LINE in output) == is_terminal
+    assert not STATUS_THAT_STAYS.search(output)
 
 
-@pytest.mark.slow
-@pytest.mark.newest_only
 @pytest.mark.parametrize("playbook", ["troubleshoot", "smoke"])
 @pytest.mark.parametrize(
     ("inventory", "record"),
     [("inventories/real.yml", "records/demo/before"), (f"{ROOT}/tests/inventories/demo", f"{ROOT}/tests/inventories/demo-healthy")],
     ids=["real", "test fleet"],
 )
-def test_a_healthy_run_takes_at_most_12_rows(in_process: AnsibleRunner, playbook: str, inventory: str, record: str) -> None:
-    set_up_demo(in_process)
-    ended = in_process.run("ansible-playbook", playbook, "-i", inventory, "-e", f"midonet_replay={in_process.path / record}")
+def test_a_healthy_run_takes_at_most_12_rows(in_process: InProcess, playbook: str, inventory: str, record: str) -> None:
+    set_up_clone(in_process)
+    ended = in_process.playbook(playbook, "-i", inventory, "-e", f"midonet_replay={in_process.path / record}")
     assert ended.lines[-1].startswith("healthy: "), ended.output
     assert ("; one round of checks" in ended.lines[-1]) == (playbook == "smoke")
     heading_rows = 1  # the callback's, in a log

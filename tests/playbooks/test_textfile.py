@@ -18,10 +18,9 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import host
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.delivery import textfile
 
+from tests.support import ROOT
 from tests.support.runs.in_process import InProcess
-from tests.support.runs.runner import ROOT, AnsibleRunner
-
-pytestmark = pytest.mark.newest_only
+from tests.support.runs.runner import EXIT_ERROR, EXIT_FAILED
 
 SERVICE = (ROOT / "docs/examples/monitoring/midonet-diagnostics.service").read_text().replace("\\\n", "")
 PUBLISH = ("-e", "midonet_textfile_dir=textfiles")
@@ -60,7 +59,8 @@ def service_arguments(**overrides: str) -> list[str]:
 def test_the_service_replaces_the_file_atomically_and_prunes_records(in_process: InProcess, published: Path) -> None:
     arguments = service_arguments(INVENTORY="fleet.yml", TEXTFILE_DIR="textfiles", KEEP_RECORDS="1")
     with published.open() as scrape_in_progress:
-        assert [in_process.run("ansible-playbook", *arguments).code for _ in range(2)] == [2, 2]
+        for _run in range(2):
+            assert in_process.run("ansible-playbook", *arguments).code == EXIT_FAILED
         assert scrape_in_progress.read() == "earlier"
     [record] = in_process.records()
     assert published.read_text() == (record / "metrics.prom").read_text()
@@ -71,10 +71,10 @@ def test_the_service_replaces_the_file_atomically_and_prunes_records(in_process:
 
 @pytest.mark.usefixtures("unreachable")
 @pytest.mark.parametrize("arguments", [(), ("--limit", "all"), ("-e", "midonet_skip_evidence=cassandra.*")])
-def test_smoke_of_all_hosts_publishes_and_suggests_no_command_that_does(
+def test_smoke_of_all_hosts_publishes_but_the_commands_that_it_suggests_do_not(
     in_process: InProcess, published: Path, arguments: tuple[str, ...]
 ) -> None:
-    assert in_process.play("smoke", *PUBLISH, *arguments).code == 2
+    assert in_process.play("smoke", *PUBLISH, *arguments).code == EXIT_FAILED
     assert "midonet_diagnosis_outcome" in published.read_text()
     diagnosis = (in_process.records()[0] / "diagnosis.json").read_text()
     assert "ansible-playbook" in diagnosis and "textfile" not in diagnosis
@@ -84,7 +84,7 @@ def test_smoke_of_all_hosts_publishes_and_suggests_no_command_that_does(
 def test_a_full_disk_is_reported_and_leaves_the_verdict(in_process: InProcess, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(textfile, "write", Mock(side_effect=OSError(errno.ENOSPC, "No space left on device")))
     ended = in_process.play("smoke", *PUBLISH)
-    assert ended.code == 2
+    assert ended.code == EXIT_FAILED
     assert "the metrics in textfiles were not updated: No space left on device" in ended.output
 
 
@@ -95,6 +95,7 @@ def test_a_full_disk_is_reported_and_leaves_the_verdict(in_process: InProcess, m
         ("troubleshoot", ("--limit", "compute"), "needs a run of the whole cloud"),
         ("watch", ("-e", "midonet_layers=bgp"), "needs a run of the whole cloud"),
         ("smoke", ("-e", "midonet_checks=bgp.*"), "needs a run of the whole cloud"),
+        ("smoke", ("--skip-tags", "midonet_bgp"), "needs a run of the whole cloud"),
         ("smoke", ("--check",), "does not work with --check"),
         ("smoke", ("-e", "midonet_textfile_dir=missing"), "=missing is not a directory"),
         ("smoke", ("-e", "midonet_textfile_dir=/bin/sh"), "=/bin/sh is not a directory"),
@@ -103,13 +104,9 @@ def test_a_full_disk_is_reported_and_leaves_the_verdict(in_process: InProcess, m
         ("merge", (), "only works with troubleshoot, smoke and watch"),
     ],
 )
-def test_refusals(in_process: InProcess, published: Path, playbook: str, arguments: tuple[str, ...], reason: str) -> None:
+def test_other_runs_refuse_to_publish_and_leave_the_file_alone(
+    in_process: InProcess, published: Path, playbook: str, arguments: tuple[str, ...], reason: str
+) -> None:
     ended = in_process.play(playbook, *PUBLISH, *arguments)
-    assert (ended.code, in_process.records(), published.read_text()) == (4, [], "earlier")
+    assert (ended.code, in_process.records(), published.read_text()) == (EXIT_ERROR, [], "earlier")
     assert reason in ended.output
-
-
-def test_tags_are_refused(ansible: AnsibleRunner, published: Path) -> None:
-    ended = ansible.play("smoke", *PUBLISH, "--skip-tags", "midonet_bgp")
-    assert (ended.code, published.read_text()) == (4, "earlier")
-    assert "needs a run of the whole cloud" in ended.output

@@ -1,3 +1,5 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The topology comes from the first host that can read NSDB. Here that is zk1, and only its snapshot has a disabled router."""
 
 from __future__ import annotations
@@ -10,17 +12,12 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import facts_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 
-from tests.support.records import unpack
-from tests.support.runs.runner import ROOT
+from tests.support.runs.replays import HEALTHY_RECORD, fleet_replaying, replay
+from tests.support.runs.runner import EXIT_ERROR, EXIT_FAILED
 
 NSDB = "topology.nsdb"
 ROUTER = "0df2aaaa-0000-4000-8000-000000000001"
 PORT = "0df2aaaa-0000-4000-8000-000000000002"
-ROLE = """
-- hosts: api
-  gather_facts: false
-  roles: [midonet.diagnostics.topology]
-"""
 
 
 def snapshot(gateway_id: str) -> str:
@@ -38,69 +35,60 @@ def snapshot(gateway_id: str) -> str:
 @pytest.fixture
 def cloud(tmp_path) -> tuple[str, ...]:
     """Write a record in which zk1 has the snapshot, and return the arguments that replay it."""
-    record = Record.open(shutil.copytree(ROOT / "tests/inventories/demo-healthy", tmp_path / "cloud"))
+    record = Record.open(shutil.copytree(HEALTHY_RECORD, tmp_path / "cloud"))
     record.add_evidence("api1", [Output(NSDB, state="failed", exit_code=69, stderr="no Python\n")])
-    record.add_evidence("zk1", [Output(NSDB, state="ok", exit_code=0, stdout=snapshot(facts_of(record, "gw1")["agent"]["host_id"]))])
-    return ("-i", str(ROOT / "tests/inventories/demo"), "-e", f"midonet_replay={record.path}")
+    gateway_id = facts_of(record, "gw1")["agent"]["host_id"]
+    record.add_evidence("zk1", [Output(NSDB, state="ok", exit_code=0, stdout=snapshot(gateway_id))])
+    return fleet_replaying(record.path)
 
 
-def disabled_router(record_path) -> dict:
-    diagnosis = json.loads((record_path / "diagnosis.json").read_text())
+@pytest.mark.parametrize("limit", ["all", "!api"], ids=["the API host cannot", "the API host is excluded"])
+def test_another_host_reads_nsdb_in_place_of_the_api_host(in_process, cloud, limit):
+    ended = in_process.playbook("troubleshoot", *cloud, "--limit", limit, "-e", "midonet_layers=topology")
+    assert ended.code == EXIT_FAILED and "only-in-nsdb" in ended.output, ended.output
+    diagnosis = in_process.last_diagnosis()
     assert not diagnosis["coverage"]["hosts"]["incomplete"]
-    findings = (finding for cause in diagnosis["causes"] for finding in cause["findings"])
-    return next(finding for finding in findings if finding["check"] == "topology.router.state")
+    findings = {finding["check"]: finding for cause in diagnosis["causes"] for finding in cause["findings"]}
+    assert ("zk1", NSDB) in [(source["host"], source["command_id"]) for source in findings["topology.router.state"]["evidence"]]
 
 
-@pytest.mark.newest_only
-@pytest.mark.slow
-@pytest.mark.parametrize("limit", ["all", "!api"])
-def test_another_host_stands_in_for_the_api_host(in_process, cloud, limit):
-    ended = in_process.run(
-        "ansible-playbook", "midonet.diagnostics.troubleshoot", *cloud, "--limit", limit, "-e", "midonet_layers=topology"
-    )
-    assert ended.code == 2 and "only-in-nsdb" in ended.output, ended.output
-    evidence = disabled_router(in_process.records()[0])["evidence"]
-    assert ("zk1", NSDB) in [(source["host"], source["command_id"]) for source in evidence]
-
-
-@pytest.mark.newest_only
-@pytest.mark.slow
-def test_a_router_that_is_not_read_again_is_not_fixed(in_process, cloud):
-    in_process.run("ansible-playbook", "midonet.diagnostics.troubleshoot", *cloud, "-e", "midonet_layers=topology")
+def test_a_disabled_router_is_not_called_fixed_when_nsdb_can_no_longer_be_read(in_process, cloud):
+    in_process.playbook("troubleshoot", *cloud, "-e", "midonet_layers=topology")
     Record.open(in_process.path / "cloud").forget_outputs("zk1", [NSDB])
-    ended = in_process.run("ansible-playbook", "midonet.diagnostics.troubleshoot", *cloud, "-e", "midonet_layers=topology")
-    assert not json.loads((in_process.records()[1] / "diagnosis.json").read_text())["causes"], ended.output
+    ended = in_process.playbook("troubleshoot", *cloud, "-e", "midonet_layers=topology")
+    assert not in_process.last_diagnosis()["causes"], ended.output
     assert "not checked again" in ended.output and "fixed: " not in ended.output, ended.output
 
 
-def test_a_role_reads_nsdb_too(ansible, cloud):
-    (ansible.path / "role.yml").write_text(ROLE)
-    ended = ansible.run("ansible-playbook", "role.yml", *cloud, "-e", "topology_fail_on=fail")
+@pytest.mark.newest_only
+def test_a_role_on_the_api_host_delegates_reading_nsdb_to_another_host(ansible, cloud):
+    ended = ansible.own_playbook([{"hosts": "api", "roles": ["midonet.diagnostics.topology"]}], *cloud, "-e", "topology_fail_on=fail")
     assert "only-in-nsdb" in ended.output, ended.output
 
 
 @pytest.mark.parametrize(("host", "source"), [("zk1", "nsdb"), ("api1", "api")])
-def test_a_module_queries_the_api_only_if_nsdb_fails(ansible, cloud, host, source):
-    module = ("-m", "midonet.diagnostics.topology_info", "-a", "query=topology.origin.source")
-    ended = ansible.run("ansible", host, *cloud, *module)
-    assert f'"result": "{source}"' in ended.output and "about" not in ended.output, ended.output
+def test_topology_info_queries_the_api_only_if_its_host_cannot_read_nsdb(in_process, cloud, host, source):
+    result = in_process.module("topology_info", host, {"query": "topology.origin.source"}, *cloud)
+    assert result == {"changed": False, "result": source}
 
 
-@pytest.mark.newest_only
-@pytest.mark.parametrize(
-    ("runner", "arguments", "code", "words"),
-    [
-        ("ansible", ["compare"], 2, "Only the virtual topology was compared"),
-        ("in_process", ["compare", "-e", "midonet_since=2h"], 4, "The oldest possible time is 16:14:"),
-        ("in_process", ["trace", "-e", "midonet_from=external midonet_to=203.0.113.22"], 4, "let icmp from an external host to web2 pass"),
-    ],
-)
-@pytest.mark.slow
-def test_a_time_takes_the_place_of_the_earlier_record(request, runner, arguments, code, words):
-    ansible = request.getfixturevalue(runner)
-    record = unpack("past-five-faults", ansible.path)
-    inventory = {group: {"hosts": dict.fromkeys(Record.open(record).hosts_in(group))} for group in ("api", "zookeeper", "compute")}
-    (ansible.path / "fleet.yml").write_text(json.dumps(inventory))
-    playbook, *more = arguments
-    ended = ansible.play(playbook, "-e", f"midonet_replay={record} midonet_since=12m", *more)
-    assert ended.code == code and words in " ".join(ended.output.split()), ended.output
+# ---- midonet_since, on a real record whose ZooKeeper logs reach back to 16:14 and include five faults
+
+
+@pytest.mark.representative
+def test_compare_can_take_the_earlier_topology_from_zookeepers_logs(ansible):
+    replay(ansible, "past-five-faults")
+    ended = ansible.play("compare", "-e", "midonet_since=12m")
+    assert ended.code == EXIT_FAILED and "Only the virtual topology was compared" in ended.text, ended.output
+
+
+def test_a_time_before_the_oldest_log_is_refused(in_process):
+    replay(in_process, "past-five-faults")
+    ended = in_process.play("compare", "-e", "midonet_since=2h")
+    assert ended.code == EXIT_ERROR and "The oldest possible time is 16:14:" in ended.text, ended.output
+
+
+def test_a_trace_to_a_floating_ip_that_is_gone_says_that_it_worked_at_that_time(in_process):
+    replay(in_process, "past-five-faults")
+    ended = in_process.play("trace", "-e", "midonet_since=12m midonet_from=external midonet_to=203.0.113.22")
+    assert ended.code == EXIT_ERROR and "let icmp from an external host to web2 pass" in ended.text, ended.output

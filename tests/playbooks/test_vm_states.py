@@ -24,13 +24,15 @@ from tests.support.nova_edits import (
 )
 from tests.support.records import record_with
 from tests.support.runs.in_process import InProcess
-
-pytestmark = pytest.mark.newest_only
+from tests.support.runs.runner import EXIT_ERROR, EXIT_FAILED
 
 NOWHERE = [UNBOUND, INACTIVE, no_tap(), NO_DOMAIN]
-MIGRATING = [ON_GW1, written(20), in_nova("MIGRATING", "migrating")]
+MIGRATING = [ON_GW1, written(age_s=20), in_nova("MIGRATING", "migrating")]
 OPERATOR, TENANT, NOBODY_YET, NO_FAULT = "operator", "tenant", "none yet", "not known yet; no fault"
 
+UNKNOWN_VM = "f4711d87-a6e7-4955-82f7-1bed6bf90235"  # no port has this ID
+
+# The edits that put the VM into a state, who has to act, and a part of the explanation.
 STATES = {
     "building": ([*NOWHERE, in_nova("BUILD", "spawning")], NOBODY_YET, "is starting"),
     "stuck": ([*NOWHERE, in_nova("BUILD", "spawning", unchanged_s=900)], OPERATOR, "starting for 15 min"),
@@ -38,7 +40,7 @@ STATES = {
     "resized": ([in_nova("VERIFY_RESIZE")], NO_FAULT, "VERIFY_RESIZE"),
     "paused": ([in_libvirt('"status":"paused","reason":"user"'), in_nova("PAUSED")], TENANT, "server unpause"),
     "stopped": ([STOPPED, no_tap(), INACTIVE, in_nova("SHUTOFF")], TENANT, "server start"),
-    "stopped and plugged again": ([STOPPED, NO_CARRIER, written(100), in_nova("SHUTOFF")], TENANT, "server start"),
+    "stopped and plugged again": ([STOPPED, NO_CARRIER, written(age_s=100), in_nova("SHUTOFF")], TENANT, "server start"),
     "killed": ([CRASHED, no_tap(), INACTIVE, in_nova("SHUTOFF")], OPERATOR, "has crashed"),
     "shelved": ([*NOWHERE, in_nova("SHELVED_OFFLOADED")], TENANT, "server unshelve"),
     "deleted": ([no_tap(), NO_DOMAIN, INACTIVE, in_nova("DELETED", host="")], OPERATOR, "port was left behind"),
@@ -49,38 +51,42 @@ STATES = {
 }
 
 
-def answer(in_process: InProcess, edits: list, playbook: str, **variables: str) -> str:
+def screen_after(in_process: InProcess, edits: list, playbook: str, **variables: str) -> str:
+    """Run a playbook on the real record with these edits, assert that it does not pass, and return its screen."""
     ended = in_process.read_record(playbook, {"midonet_record": str(record_with(in_process.path, edits).path), **variables})
-    assert ended.code == 2, ended.output
-    return " ".join(ended.output.split())
+    assert ended.code == EXIT_FAILED, ended.output
+    return ended.text
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize("state", STATES)
-def test_the_verdict_names_who_has_to_act(state: str, in_process: InProcess) -> None:
+def test_locate_names_who_has_to_act_in_each_state(state: str, in_process: InProcess) -> None:
     edits, owner, words = STATES[state]
-    screen = answer(in_process, edits, "locate", midonet_vm=VM_ID)
+    screen = screen_after(in_process, edits, "locate", midonet_vm=VM_ID)
     assert f"Action: {owner}" in screen and words in screen
-    assert ("--bind-port" in screen) == (words == "--bind-port")
-    assert not ("Nova shows" in screen and "openstack server show" in screen)
+    assert ("--bind-port" in screen) == (words == "--bind-port"), "only an unbound port is to be bound"
+    assert not ("Nova shows" in screen and "openstack server show" in screen), "it asks for a state that it knows"
 
 
-def test_a_vm_in_error_has_no_port(in_process: InProcess) -> None:
-    vm_id = "f4711d87-a6e7-4955-82f7-1bed6bf90235"
-    screen = answer(in_process, [in_nova("ERROR", fault="No valid host was found", vm_id=vm_id)], "locate", midonet_vm=vm_id)
+def test_locate_gives_novas_error_for_a_vm_that_never_got_a_port(in_process: InProcess) -> None:
+    screen = screen_after(
+        in_process, [in_nova("ERROR", fault="No valid host was found", vm_id=UNKNOWN_VM)], "locate", midonet_vm=UNKNOWN_VM
+    )
     assert f"Action: {OPERATOR}" in screen and "No valid host" in screen
 
 
-def test_a_uuid_that_nova_does_not_know_is_not_a_vm(in_process: InProcess) -> None:
-    vm_id = "f4711d87-a6e7-4955-82f7-1bed6bf90235"
-    record = record_with(in_process.path, [in_nova("DELETED", host="", vm_id=vm_id)])
-    assert in_process.read_record("locate", {"midonet_record": str(record.path), "midonet_vm": vm_id}).code == 4
+def test_locate_refuses_a_uuid_that_neither_nova_nor_neutron_knows(in_process: InProcess) -> None:
+    record = record_with(in_process.path, [in_nova("DELETED", host="", vm_id=UNKNOWN_VM)])
+    assert in_process.read_record("locate", {"midonet_record": str(record.path), "midonet_vm": UNKNOWN_VM}).code == EXIT_ERROR
 
 
-@pytest.mark.parametrize(("edits", "binds"), [(MIGRATING, False), ([ON_GW1], True)])
-def test_a_trace_leaves_a_migrating_port_alone(edits: list, binds: bool, in_process: InProcess) -> None:
-    screen = answer(in_process, edits, "trace", midonet_from="10.0.1.12", midonet_to=VM_ID)
-    assert ("--bind-port" in screen, "no network until it resumes" in screen) == (binds, not binds)
+@pytest.mark.parametrize(
+    ("edits", "shown", "not_shown"),
+    [(MIGRATING, "no network until it resumes", "--bind-port"), ([ON_GW1], "--bind-port", "no network until it resumes")],
+    ids=["migrating", "not migrating"],
+)
+def test_trace_advises_to_bind_a_port_on_the_wrong_host_unless_its_vm_is_migrating(edits, shown, not_shown, in_process: InProcess) -> None:
+    screen = screen_after(in_process, edits, "trace", midonet_from="10.0.1.12", midonet_to=VM_ID)
+    assert shown in screen and not_shown not in screen
 
 
 @pytest.mark.parametrize(
@@ -94,20 +100,20 @@ def test_a_trace_leaves_a_migrating_port_alone(edits: list, binds: bool, in_proc
     ],
 )
 def test_a_fix_asks_for_novas_state_only_if_it_is_unknown(nova, words: str, in_process: InProcess) -> None:
-    screen = answer(in_process, [UNBOUND, nova], "locate", midonet_vm=VM_ID)
+    screen = screen_after(in_process, [UNBOUND, nova], "locate", midonet_vm=VM_ID)
     assert words in screen
     assert ("openstack server show" in screen) == (words == "openstack server show")
 
 
-def test_a_trace_gives_novas_state(in_process: InProcess) -> None:
+def test_trace_gives_novas_state_for_an_unbound_port(in_process: InProcess) -> None:
     edits = [UNBOUND, NO_DOMAIN, no_tap(), in_nova("SHELVED_OFFLOADED", host="")]
-    screen = answer(in_process, edits, "trace", midonet_from="10.0.1.12", midonet_to=VM_ID)
+    screen = screen_after(in_process, edits, "trace", midonet_from="10.0.1.12", midonet_to=VM_ID)
     assert "Nova shows the VM as SHELVED_OFFLOADED" in screen
     assert "openstack server show" not in screen
 
 
 def test_a_trace_gives_novas_state_for_a_missing_tap(in_process: InProcess) -> None:
-    answer(in_process, [NO_DOMAIN, no_tap(), in_nova("ACTIVE", host="gw1")], "trace", midonet_from="10.0.1.12", midonet_to=VM_ID)
+    screen_after(in_process, [NO_DOMAIN, no_tap(), in_nova("ACTIVE", host="gw1")], "trace", midonet_from="10.0.1.12", midonet_to=VM_ID)
     verdict = in_process.result["verdict"]
     assert verdict["kind"] == "no_tap"
     assert "Nova shows the VM as ACTIVE on gw1" in verdict["fix"]

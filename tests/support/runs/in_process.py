@@ -6,16 +6,19 @@ Ansible takes seconds for a run. Tests of our own logic use this, and each path 
 from __future__ import annotations
 
 import argparse
+import importlib
 import json
 import os
 import tempfile
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
+from pathlib import Path
 from types import ModuleType, SimpleNamespace
 from typing import Any
 from unittest import mock
 
 import pytest
+import yaml
 from ansible import constants
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
@@ -35,11 +38,12 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ac
     load_outcome,
     save_outcome,
 )
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import UserError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.jobs import LAYER_PLAYS, Result, Step
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.playbooks import steps_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.state import Invocation, RunState
 
-from tests.support.runs.runner import AnsibleRunner, RunResult
+from tests.support.runs.runner import EXIT_ERROR, EXIT_FAILED, EXIT_OK, AnsibleRunner, RunResult
 
 _SMALL_INVENTORY = "[compute]\nc1\n[zookeeper]\nz1\n[empty]\n"
 
@@ -70,7 +74,13 @@ class InProcess(AnsibleRunner):
             result = executor.run_role(role, host)
             findings = load_outcome().guard.get("findings")
         self.result = findings
-        return RunResult(2 if result.get("failed") else 0, result["msg"])
+        return RunResult(EXIT_FAILED if result.get("failed") else EXIT_OK, result["msg"])
+
+    def module(self, name: str, host: str, arguments: Mapping[str, Any], *options: str, **environment: str) -> dict[str, Any]:
+        """Run one of our modules on a host, as the command `ansible` does with these options, and return the task's result."""
+        action = importlib.import_module(f"ansible_collections.midonet.diagnostics.plugins.action.{name}")
+        with self._executor([name, *options], environment) as executor:
+            return executor.run_module(action, host, arguments)
 
     def refusal(self, playbook: str, variables: Mapping[str, Any], **arguments: str) -> str:
         """Return the message with which a run refuses these variables, and assert that it created no record.
@@ -104,7 +114,8 @@ class InProcess(AnsibleRunner):
             patch.setattr(display, "_COLOURED", False)
             patch.setattr(Display(), "verbosity", given.verbosity)
             yield executor
-            self.result = load_outcome().result
+            with suppress(UserError):  # a module begins no run
+                self.result = load_outcome().result
             self.state = planner.run
 
 
@@ -118,8 +129,15 @@ def _parse(arguments: Sequence[str]) -> argparse.Namespace:
     parser.add_argument("--tags", default="all")
     parser.add_argument("--skip-tags", default="")
     parser.add_argument("--check", action="store_true")
-    parser.add_argument("--become", action="store_true")
+    parser.add_argument("-b", "--become", action="store_true")
     return parser.parse_args(arguments)
+
+
+def _extra_vars(text: str) -> dict[str, Any]:
+    """Parse the value of -e."""
+    if text.startswith("@"):
+        return yaml.safe_load(Path(text[1:]).read_text("utf-8"))
+    return json.loads(text) if text.startswith("{") else parse_kv(text)
 
 
 class _Planner:
@@ -150,7 +168,7 @@ class _Executor:
         self.printed: list[str] = []
         self.extra_vars: dict[str, Any] = {}
         for text in given.extra_vars:
-            self.extra_vars |= json.loads(text) if text.startswith("{") else parse_kv(text)
+            self.extra_vars |= _extra_vars(text)
         self._given = given
         self._loader = DataLoader()
         self._inventory = InventoryManager(self._loader, given.inventory, parse=bool(given.inventory))
@@ -181,6 +199,9 @@ class _Executor:
         self._run_steps(own, role=role)
         return self._call(verdict, own, role=role)
 
+    def run_module(self, action: ModuleType, host: str, arguments: Mapping[str, Any]) -> dict[str, Any]:
+        return self._call(action, self._variables_of(host), **arguments)
+
     def _run_steps(self, own: dict[str, Any], **arguments: str) -> None:
         planned = self._call(plan, own, playbook=self._given.playbook, **arguments)
         while not (planned.get("is_final") or planned.get("unreachable")):
@@ -194,13 +215,13 @@ class _Executor:
     def ended(self, result: Mapping[str, Any], last_line: str) -> RunResult:
         output = "\n".join([*self.printed, last_line])
         if result.get("unreachable"):
-            return RunResult(4, output)
-        return RunResult(2 if result["failed"] else 0, output)
+            return RunResult(EXIT_ERROR, output)
+        return RunResult(EXIT_FAILED if result["failed"] else EXIT_OK, output)
 
     def _variables_of(self, host: str) -> dict[str, Any]:
         return {**self._variables.get_vars(host=self._inventory.get_host(host)), **self._play_vars, **self.extra_vars}
 
-    def _call(self, module: ModuleType, variables: dict[str, Any], **arguments: Any) -> dict[str, Any]:
+    def _call(self, module: ModuleType, variables: dict[str, Any], /, **arguments: Any) -> dict[str, Any]:
         task = Task(block=Block(play=Play()))
         task.action, task.args, task.check_mode, task.diff = module.__name__, arguments, self._given.check, False
         context = PlayContext()

@@ -12,12 +12,22 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-import pytest
-
 from tests.support import ROOT
 
 COLLECTIONS = ROOT / ".build"
 PROGRAMS = Path(sys.executable).parent
+PATIENCE_S = 240  # only a failing test waits so long
+
+# The exit codes of ansible and ansible-playbook.
+EXIT_OK = 0
+EXIT_FAILED = 2  # faults, an incomplete diagnosis, or a failed task
+EXIT_ERROR = 4  # the run was refused, has crashed, or could not reach its host
+VERDICT_CODES = (EXIT_OK, EXIT_FAILED)  # a run without a verdict must never end with one of these
+
+# Settings for a run with Ansible's own output. Tests share them, because each combination of settings needs a fork server.
+DEFAULT_CALLBACK = {"ANSIBLE_STDOUT_CALLBACK": "default", "ANSIBLE_NOCOLOR": "1", "ANSIBLE_GATHERING": "explicit"}
+CLONE_CONFIG = {"ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "COLUMNS": "100"}
+
 _READ_AT_IMPORT = ("ANSIBLE_", "LC_", "COLUMNS")  # prefixes of variables
 
 FLEET = """
@@ -45,6 +55,11 @@ class RunResult:
     def lines(self) -> list[str]:
         """The output, without blank lines and Ansible's own warnings."""
         return [line for line in self.output.splitlines() if line.strip() and not line.startswith("[WARNING]")]
+
+    @property
+    def text(self) -> str:
+        """The output as one line, in which a phrase is found wherever the screen has wrapped it."""
+        return " ".join(self.output.split())
 
 
 class ForkServers:
@@ -94,10 +109,10 @@ class AnsibleRunner:
     def run(self, program: str, *arguments: str, **environment: str) -> RunResult:
         """Run an Ansible program, isolated from the caller's environment."""
         if self.servers:
-            return self.servers.run([str(PROGRAMS / program), *arguments], self.path, self._environment(environment))
+            return self.servers.run([str(PROGRAMS / program), *arguments], self.path, self._environment({"COLUMNS": "400", **environment}))
         with self.start(program, *arguments, **environment) as process:
             try:
-                output, _ = process.communicate(timeout=240)
+                output, _ = process.communicate(timeout=PATIENCE_S)
             except subprocess.TimeoutExpired:
                 os.killpg(process.pid, signal.SIGKILL)
                 raise
@@ -117,6 +132,13 @@ class AnsibleRunner:
             start_new_session=True,
         )
 
+    def run_with_json_callback(self, program: str, *arguments: str, **environment: str) -> tuple[RunResult, dict[str, Any]]:
+        """Run an Ansible program with the callback json. Return its exit code and screen, and the document that it printed."""
+        environment["ANSIBLE_STDOUT_CALLBACK"] = "midonet.diagnostics.json"
+        with self.start(program, *arguments, stderr=subprocess.PIPE, **environment) as process:
+            document, screen = process.communicate(timeout=PATIENCE_S)
+        return RunResult(process.returncode, screen.decode()), json.loads(document)
+
     def _environment(self, more: dict[str, str]) -> dict[str, str]:
         return {
             "HOME": str(self.path),
@@ -130,14 +152,30 @@ class AnsibleRunner:
         }
 
     def play(self, name: str, *arguments: str, **environment: str) -> RunResult:
-        """Run one of our playbooks on the fleet."""
-        return self.run("ansible-playbook", f"midonet.diagnostics.{name}", "-i", "fleet.yml", *arguments, **environment)
+        """Run one of our playbooks on the inventory fleet.yml."""
+        return self.playbook(name, "-i", "fleet.yml", *arguments, **environment)
+
+    def playbook(self, name: str, *arguments: str, **environment: str) -> RunResult:
+        """Run one of our playbooks, with no inventory but those among the arguments."""
+        return self.run("ansible-playbook", f"midonet.diagnostics.{name}", *arguments, **environment)
+
+    def own_playbook(self, plays: list[dict[str, Any]], *arguments: str, **environment: str) -> RunResult:
+        """Run an operator's own playbook. Its plays gather no facts unless they say so."""
+        self.write("own.yml", [{"gather_facts": False, **play} if "hosts" in play else play for play in plays])
+        return self.run("ansible-playbook", "own.yml", *arguments, **environment)
+
+    def write(self, name: str, content: Any) -> None:
+        """Write a file into the working directory. Anything but a text is written as JSON, which is also YAML."""
+        (self.path / name).write_text(content if isinstance(content, str) else json.dumps(content))
+
+    def last_diagnosis(self) -> dict[str, Any]:
+        """Return the diagnosis.json of the newest record."""
+        return read_json(self.records()[-1] / "diagnosis.json")
 
     def records(self) -> list[Path]:
         """Return the records that this runner has created, oldest first."""
         return sorted((self.path / "records").glob("2*"))
 
 
-def variants(cases: list[tuple[Any, ...]]) -> list[Any]:
-    """Mark parameter sets that take the same path through Ansible, so that the oldest ansible-core runs only the first and last."""
-    return [cases[0], *(pytest.param(*case, marks=pytest.mark.newest_only) for case in cases[1:-1]), cases[-1]]
+def read_json(file: Path) -> Any:
+    return json.loads(file.read_text("utf-8"))
