@@ -17,7 +17,9 @@ from msgspec import UNSET, UnsetType, convert
 
 Node = dict[str, Any]
 CommandResult = tuple[str, str, int]  # standard output, standard error, exit code
+LinkCounter = Literal["rx_bytes", "rx_packets", "rx_errors", "rx_dropped", "tx_bytes", "tx_packets", "tx_errors", "tx_dropped"]
 
+_LINK_COLUMNS = ("bytes", "packets", "errors", "dropped")
 _FAILURES: dict[str, dict[str, Any]] = {
     "refused": {"state": "failed", "exit_code": 1, "stdout": "", "stderr": "bash: connect: Connection refused\n"},
     "timeout": {"state": "timeout", "exit_code": 143, "stdout": "", "stderr": "", "reason": "still running after 5 s"},
@@ -62,6 +64,10 @@ class OutputEdit(Strict, frozen=True, kw_only=True):
     replace: list[tuple[str, str]] = []  # pairs of an old and a new text
     remove_lines: str = ""  # a regular expression: the lines in which it is found are removed
     regex: list[tuple[str, str]] = []  # pairs of a regular expression (^ and $ match at each line) and its replacement
+    remove_link: str = ""  # the name of an interface to remove from the output of ip link or ip addr
+    link_counters: dict[str, dict[LinkCounter, int]] = {}  # in the output of ip link: by interface, its new counters
+    port_counters: dict[str, dict[str, int]] = {}  # in the listing of the datapath: by port, its new counters, such as rxPackets
+    lost_pings: dict[str, int] = {}  # in the output of ping: by address, how many got no reply, where all had one
     nodes: list[NodeEdit] = []
     append: str = ""
     stderr: str | UnsetType = UNSET
@@ -95,9 +101,48 @@ class OutputEdit(Strict, frozen=True, kw_only=True):
             text = "".join(line for line in text.splitlines(keepends=True) if not re.search(self.remove_lines, line))
         for pattern, new in self.regex:
             text = re.sub(pattern, new, text, flags=re.MULTILINE)
+        if self.remove_link:
+            text = re.sub(rf"(?m)^\d+: {re.escape(self.remove_link)}[:@].*\n(?: .*\n)*", "", text)
+        for link, counters in self.link_counters.items():
+            text = _with_link_counters(text, link, counters)
+        for port, counters in self.port_counters.items():
+            text = _with_port_counters(text, port, counters)
+        for address, lost in self.lost_pings.items():
+            text = _with_lost_pings(text, address, lost)
         if self.nodes:
             text = with_nodes(text, self.nodes)
         return text + self.append
+
+
+def _with_link_counters(text: str, link: str, counters: Mapping[LinkCounter, int]) -> str:
+    for name, value in counters.items():
+        direction, _underscore, column = name.partition("_")
+        heading = rf"^\d+: {re.escape(link)}[:@].*\n(?: .*\n)*?    {direction.upper()}: +bytes.*\n"
+        earlier_columns = r" *\d+ +" * _LINK_COLUMNS.index(column)
+        text = _replaced_once(rf"({heading}{earlier_columns} *)\d+", rf"\g<1>{value}", text)
+    return text
+
+
+def _with_port_counters(text: str, port: str, counters: Mapping[str, int]) -> str:
+    for name, value in counters.items():
+        text = _replaced_once(rf"({re.escape(port)}.*\b{name}=)\d+", rf"\g<1>{value}", text)
+    return text
+
+
+def _with_lost_pings(text: str, address: str, lost: int) -> str:
+    def with_loss(match: re.Match[str]) -> str:
+        sent = int(match["sent"])
+        return f"{match['heading']}{sent} packets transmitted, {sent - lost} received, {100 * lost / sent:g}%"
+
+    heading = rf"(?P<heading>--- {re.escape(address)} ping statistics ---\n)"
+    return re.sub(rf"{heading}(?P<sent>\d+) packets transmitted, (?P=sent) received, 0%", with_loss, text)
+
+
+def _replaced_once(pattern: str, new: str, text: str) -> str:
+    text, count = re.subn(pattern, new, text, count=1, flags=re.MULTILINE)
+    if not count:
+        raise LookupError(f"nothing matches {pattern}")
+    return text
 
 
 def with_nodes(text: str, edits: Iterable[NodeEdit | Mapping[str, Any]]) -> str:

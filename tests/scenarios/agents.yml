@@ -47,34 +47,19 @@ a-few-upcalls-are-lost-in-every-round:
       readings: [3]
       rounds: [2]
       regex: [['Lost   \d+', Lost   85], ['Misses \d+', Misses 2545]]
-    - hosts: [compute1]
-      command: underlay.ip_link
-      readings: [0]
-      rounds: [2]
-      regex:
-        - ['^(\d+: tnvxlan-overlay[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      \g<2> \g<3> \g<4> 1']
+    - {hosts: [compute1], command: underlay.ip_link, readings: [0], rounds: [2], link_counters: {tnvxlan-overlay: {tx_dropped: 1}}}
     - hosts: [compute1]
       command: overlay.datapath
       readings: [0]
       rounds: [2]
       regex: [['(''tnvxlan-overlay''.*txDropped=)\d+', '\g<1>1']]
-    - hosts: [compute1]
-      command: underlay.ip_link
-      readings: [1, 2, 3]
-      rounds: [1]
-      regex:
-        - ['^(\d+: tnvxlan-overlay[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      \g<2> \g<3> \g<4> 1']
+    - {hosts: [compute1], command: underlay.ip_link, readings: [1, 2, 3], rounds: [1], link_counters: {tnvxlan-overlay: {tx_dropped: 1}}}
     - hosts: [compute1]
       command: overlay.datapath
       readings: [1, 2, 3]
       rounds: [1]
       regex: [['(''tnvxlan-overlay''.*txDropped=)\d+', '\g<1>1']]
-    - hosts: [compute1]
-      command: underlay.ip_link
-      readings: [1, 2, 3]
-      rounds: [2]
-      regex:
-        - ['^(\d+: tnvxlan-overlay[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      \g<2> \g<3> \g<4> 1']
+    - {hosts: [compute1], command: underlay.ip_link, readings: [1, 2, 3], rounds: [2], link_counters: {tnvxlan-overlay: {tx_dropped: 1}}}
     - hosts: [compute1]
       command: overlay.datapath
       readings: [1, 2, 3]

@@ -181,10 +181,7 @@ inactive-port-loses-its-tap-in-the-confirmation:
       readings: [1, 2, 3]
       nodes: [{kind: PortActive, id: 458a3563-3de0-40ba-b0fa-c319ed39cf96, remove: true}]
     - {hosts: [compute1], command: overlay.datapath, readings: [1, 2, 3], remove_lines: '^Port #\d+ ''tap458a3563-3d'''}
-    - hosts: [compute1]
-      command: [underlay.ip_link, underlay.ip_addr]
-      readings: [1, 2, 3]
-      regex: [['^\d+: tap458a3563-3d:.*\n(?: .*\n)*', '']]
+    - {hosts: [compute1], command: [underlay.ip_link, underlay.ip_addr], readings: [1, 2, 3], remove_link: tap458a3563-3d}
     - hosts: [controller]
       command: topology.nsdb
       readings: [1, 2, 3]
@@ -212,7 +209,7 @@ one-host-has-a-leftover-two-lost-pings-and-a-slow-command:
   base: demo-healthy
   confirmation_rounds: 3
   edits:
-    - {hosts: [gw1], command: [underlay.ip_link, underlay.ip_addr], regex: [['^\d+: tapc9d32325-ac:.*\n(?: .*\n)*', '']]}
+    - {hosts: [gw1], command: [underlay.ip_link, underlay.ip_addr], remove_link: tapc9d32325-ac}
     - {hosts: [gw1], command: [underlay.resources, underlay.activity], remove_lines: ^/.*/tapc9d32325-ac/}
     - {hosts: [gw1], command: underlay.queues, regex: [['^qdisc .* dev tapc9d32325-ac .*\n(?: .*\n)*', '']]}
     - {hosts: [gw1], command: underlay.ip_neigh, remove_lines: ' fa:16:3e:51:df:9e '}
@@ -224,12 +221,7 @@ one-host-has-a-leftover-two-lost-pings-and-a-slow-command:
       command: topology.nsdb
       regex: [['\{"name": ?"tapc9d32325-ac"[^{}]*\}, ?|, ?\{"name": ?"tapc9d32325-ac"[^{}]*\}(?=\])', '']]
       nodes: [{kind: PortActive, id: c9d32325, remove: true}, {kind: changes, id: c9d32325, set: {mtime: 1781066051}}]
-    - hosts: [gw1]
-      command: underlay.ping
-      readings: [0]
-      regex:
-        - - '(--- 192\.0\.2\.11 ping statistics ---\n)20 packets transmitted, 20 received, 0%'
-          - '\g<1>20 packets transmitted, 18 received, 10%'
+    - {hosts: [gw1], command: underlay.ping, readings: [0], lost_pings: {192.0.2.11: 2}}
     - {hosts: [gw1], command: agent.processes, readings: [0], stdout: '', exit_code: 143, state: timeout}
     - {hosts: [gw1], command: underlay.ip_neigh, readings: [0], remove_lines: '^192\.0\.2\.11 dev '}
     - nova:
@@ -447,10 +439,7 @@ suspected-vm-was-just-shutting-down:
       readings: [1, 2, 3]
       nodes: [{kind: PortActive, id: c9d32325-acd0-4222-aafc-fc70218063b0, remove: true}]
     - {hosts: [gw1], command: overlay.datapath, readings: [1, 2, 3], remove_lines: '^Port #\d+ ''tapc9d32325-ac'''}
-    - hosts: [gw1]
-      command: [underlay.ip_link, underlay.ip_addr]
-      readings: [1, 2, 3]
-      regex: [['^\d+: tapc9d32325-ac:.*\n(?: .*\n)*', '']]
+    - {hosts: [gw1], command: [underlay.ip_link, underlay.ip_addr], readings: [1, 2, 3], remove_link: tapc9d32325-ac}
     - hosts: [controller]
       command: topology.nsdb
       readings: [1, 2, 3]

@@ -7,7 +7,7 @@ vm-boots-after-collection:
   base: nova-healthy
   confirmation_rounds: 1
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, readings: [0], regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, readings: [0], remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: vm.libvirt, readings: [0], remove_lines: 93a69c96}  # libvirt does not have the VM
   truth: {outcome: healthy, causes: []}
 
@@ -16,7 +16,7 @@ tap-stays-missing:
   base: nova-healthy
   confirmation_rounds: 1
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: vm.libvirt, remove_lines: 93a69c96}  # libvirt does not have the VM
   truth: {outcome: faults, causes: [vm.tap.name@*]}
 
@@ -25,7 +25,7 @@ new-vm-stays-out-of-the-datapath:
   base: nova-healthy
   confirmation_rounds: 2
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, readings: [0], regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, readings: [0], remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: vm.libvirt, readings: [0], remove_lines: 93a69c96}  # libvirt does not have the VM
     - {hosts: [compute1], command: overlay.datapath, readings: [1, 2], remove_lines: tapea60cddb-3f}
   truth: {outcome: faults, causes: [overlay.datapath.bound_ports@*]}
@@ -516,7 +516,7 @@ no-rounds-tap-appears-in-round-2:
   about: in a record without confirmation rounds, a tap that round 1 lacks exists in round 2
   base: nova-healthy
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, rounds: [1], regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, rounds: [1], remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: vm.libvirt, remove_lines: 93a69c96}  # libvirt does not have the VM
   truth: {outcome: healthy, causes: []}
 
@@ -524,7 +524,7 @@ no-rounds-tap-appears-outside-the-datapath:
   about: in a record without confirmation rounds, a tap appears in round 2, but not in the datapath
   base: nova-healthy
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, rounds: [1], regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, rounds: [1], remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: vm.libvirt, remove_lines: 93a69c96}  # libvirt does not have the VM
     # the tap is not attached to the datapath
     - {hosts: [compute1], command: underlay.ip_link, regex: [['(tapea60cddb-3f: .*) master midonet', \1]]}
@@ -537,7 +537,7 @@ no-rounds-vm-stops-after-round-1:
   base: nova-healthy
   edits:
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
-    - {hosts: [compute1], command: underlay.ip_link, rounds: [2], regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, rounds: [2], remove_link: tapea60cddb-3f}
   truth: {outcome: healthy, causes: []}
 
 no-rounds-write-by-neutron-excuses-nothing:

@@ -1477,16 +1477,8 @@ swamped-guest-on-the-only-gateway:
   base: demo-healthy
   confirmation_rounds: 3
   edits:
-    - hosts: [gw1]
-      command: underlay.ip_link
-      rounds: [1]
-      regex:
-        - ['^(\d+: tap13b4ab58-fa[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>    \g<2> 912000 \g<4> 88100']
-    - hosts: [gw1]
-      command: underlay.ip_link
-      rounds: [2]
-      regex:
-        - ['^(\d+: tap13b4ab58-fa[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>    \g<2> 923000 \g<4> 95100']
+    - {hosts: [gw1], command: underlay.ip_link, rounds: [1], link_counters: {tap13b4ab58-fa: {tx_packets: 912000, tx_dropped: 88100}}}
+    - {hosts: [gw1], command: underlay.ip_link, rounds: [2], link_counters: {tap13b4ab58-fa: {tx_packets: 923000, tx_dropped: 95100}}}
     - hosts: [gw1]
       command: overlay.datapath
       rounds: [1]

@@ -7,7 +7,7 @@ deleted:
   base: nova-healthy
   confirmation_rounds: 1
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -36,7 +36,7 @@ deleted-in-another-availability-zone:
   base: nova-healthy
   confirmation_rounds: 1
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -51,7 +51,7 @@ stopped:
   base: nova-healthy
   confirmation_rounds: 1
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -65,7 +65,7 @@ stopped-and-libvirt-is-in-a-container:
   base: nova-healthy
   confirmation_rounds: 1
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -79,7 +79,7 @@ shelved:
   base: nova-healthy
   confirmation_rounds: 1
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -93,7 +93,7 @@ soft-deleted-after-a-crash:
   base: nova-healthy
   confirmation_rounds: 1
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -107,7 +107,7 @@ stuck-deleting:
   base: nova-healthy
   confirmation_rounds: 1
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -121,7 +121,7 @@ stuck-deleting-and-unbound:
   base: nova-healthy
   confirmation_rounds: 1
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -139,7 +139,7 @@ stuck-powering-off:
   base: nova-healthy
   confirmation_rounds: 1
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -157,7 +157,7 @@ crashed-a-day-ago:
   base: nova-healthy
   confirmation_rounds: 1
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -171,7 +171,7 @@ failed-to-start-a-day-ago:
   base: nova-healthy
   confirmation_rounds: 1
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -185,7 +185,7 @@ in-error-for-a-day:
   base: nova-healthy
   confirmation_rounds: 1
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -199,7 +199,7 @@ building-for-a-day:
   base: nova-healthy
   confirmation_rounds: 1
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -213,7 +213,7 @@ active-for-a-week:
   base: nova-healthy
   confirmation_rounds: 2
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -227,7 +227,7 @@ nova-was-asked-only-about-other-vms:
   base: nova-healthy
   confirmation_rounds: 2
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -241,7 +241,7 @@ nova-cannot-reach-its-cell:
   base: nova-healthy
   confirmation_rounds: 2
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -255,7 +255,7 @@ not-found-but-a-containers-port:
   base: nova-healthy
   confirmation_rounds: 2
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -270,7 +270,7 @@ not-found-but-a-trunks-port:
   base: nova-healthy
   confirmation_rounds: 2
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -285,7 +285,7 @@ not-found-but-running:
   base: nova-healthy
   confirmation_rounds: 2
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -298,7 +298,7 @@ not-found-but-defined:
   base: nova-healthy
   confirmation_rounds: 2
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -312,7 +312,7 @@ not-found-and-libvirt-is-in-a-container:
   base: nova-healthy
   confirmation_rounds: 2
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -326,7 +326,7 @@ stopped-but-running-on-another-host:
   base: nova-healthy
   confirmation_rounds: 2
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -364,7 +364,7 @@ crashed-today:
   base: nova-healthy
   confirmation_rounds: 2
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -378,7 +378,7 @@ crashed-at-an-unknown-time:
   base: nova-healthy
   confirmation_rounds: 2
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -392,7 +392,7 @@ crashed-but-active-for-a-week:
   base: nova-healthy
   confirmation_rounds: 2
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -406,7 +406,7 @@ in-error-for-an-hour:
   base: nova-healthy
   confirmation_rounds: 2
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -420,7 +420,7 @@ powering-on-for-an-hour:
   base: nova-healthy
   confirmation_rounds: 2
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -434,7 +434,7 @@ host-does-not-list-its-vms:
   base: nova-healthy
   confirmation_rounds: 1
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago
@@ -449,7 +449,7 @@ later-rounds-do-not-forget-a-leftover:
   base: nova-healthy
   confirmation_rounds: 3
   edits:
-    - {hosts: [compute1], command: underlay.ip_link, regex: [['\d+: tapea60cddb-3f:.*\n( .*\n)*', '']]}  # no tap
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
     # the port was written 9000 s ago

@@ -80,14 +80,8 @@ active-member-drops-beside-a-standby:
         Link Failure Count: 0
         Permanent HW addr: 02:6d:02:00:00:2b
         Slave queue ID: 0
-    - hosts: [compute3]
-      command: underlay.ip_link
-      rounds: [1]
-      regex: [['^(\d+: bond0[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>    \g<2> 629516 \g<4> 628000']]
-    - hosts: [compute3]
-      command: underlay.ip_link
-      rounds: [2]
-      regex: [['^(\d+: bond0[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>    \g<2> 629796 \g<4> 628740']]
+    - {hosts: [compute3], command: underlay.ip_link, rounds: [1], link_counters: {bond0: {rx_packets: 629516, rx_dropped: 628000}}}
+    - {hosts: [compute3], command: underlay.ip_link, rounds: [2], link_counters: {bond0: {rx_packets: 629796, rx_dropped: 628740}}}
   truth: {outcome: faults, causes: [underlay.link.drops@compute3], says: [500 incoming]}
 
 agents-are-banned:
@@ -180,56 +174,29 @@ both-gateways-have-one-mac-address:
       replace: [['52:54:00:00:00:22', '52:54:00:00:00:21']]
     - hosts: [gw1]
       command: underlay.ping
-      regex:
-        - - '(--- 192\.0\.2\.22 ping statistics ---\n)20 packets transmitted, 20 received, 0%'
-          - '\g<1>20 packets transmitted, 0 received, 100%'
-        - ['(--- 192\.0\.2\.22 ping statistics ---\n.*\n)rtt.*\nrc=0', '\g<1>\nrc=1']
+      regex: [['(--- 192\.0\.2\.22 ping statistics ---\n.*\n)rtt.*\nrc=0', '\g<1>\nrc=1']]
+      lost_pings: {192.0.2.22: 20}
     - hosts: [gw1]
       command: underlay.ping_full_size
       regex:
-        - - '(--- 192\.0\.2\.22 ping statistics ---\n)2 packets transmitted, 2 received, 0%'
-          - '\g<1>2 packets transmitted, 0 received, 100%'
         - ['(--- 192\.0\.2\.22 ping statistics ---\n.*\n)rtt.*\nrc=0', '\g<1>\nrc=1']
         - ['^1480 bytes from 192\.0\.2\.22: icmp_seq=. .*\n', '']
+      lost_pings: {192.0.2.22: 2}
     - hosts: [gw2]
       command: underlay.ping
-      regex:
-        - - '(--- 192\.0\.2\.21 ping statistics ---\n)20 packets transmitted, 20 received, 0%'
-          - '\g<1>20 packets transmitted, 0 received, 100%'
-        - ['(--- 192\.0\.2\.21 ping statistics ---\n.*\n)rtt.*\nrc=0', '\g<1>\nrc=1']
+      regex: [['(--- 192\.0\.2\.21 ping statistics ---\n.*\n)rtt.*\nrc=0', '\g<1>\nrc=1']]
+      lost_pings: {192.0.2.21: 20}
     - hosts: [gw2]
       command: underlay.ping_full_size
       regex:
-        - - '(--- 192\.0\.2\.21 ping statistics ---\n)2 packets transmitted, 2 received, 0%'
-          - '\g<1>2 packets transmitted, 0 received, 100%'
         - ['(--- 192\.0\.2\.21 ping statistics ---\n.*\n)rtt.*\nrc=0', '\g<1>\nrc=1']
         - ['^1480 bytes from 192\.0\.2\.21: icmp_seq=. .*\n', '']
-    - hosts: [gw1]
-      command: underlay.ping
-      regex:
-        - - '(--- 192\.0\.2\.11 ping statistics ---\n)20 packets transmitted, 20 received, 0%'
-          - '\g<1>20 packets transmitted, 13 received, 35%'
-    - hosts: [gw2]
-      command: underlay.ping
-      regex:
-        - - '(--- 192\.0\.2\.11 ping statistics ---\n)20 packets transmitted, 20 received, 0%'
-          - '\g<1>20 packets transmitted, 8 received, 60%'
-    - hosts: [compute1]
-      command: underlay.ping
-      regex:
-        - - '(--- 192\.0\.2\.21 ping statistics ---\n)20 packets transmitted, 20 received, 0%'
-          - '\g<1>20 packets transmitted, 12 received, 40%'
-    - hosts: [compute1]
-      command: underlay.ping
-      regex:
-        - - '(--- 192\.0\.2\.22 ping statistics ---\n)20 packets transmitted, 20 received, 0%'
-          - '\g<1>20 packets transmitted, 7 received, 65%'
-    - hosts: [compute1]
-      command: underlay.ping_servers
-      readings: [0]
-      regex:
-        - - '(--- 192\.0\.2\.33 ping statistics ---\n)20 packets transmitted, 20 received, 0%'
-          - '\g<1>20 packets transmitted, 19 received, 5%'
+      lost_pings: {192.0.2.21: 2}
+    - {hosts: [gw1], command: underlay.ping, lost_pings: {192.0.2.11: 7}}
+    - {hosts: [gw2], command: underlay.ping, lost_pings: {192.0.2.11: 12}}
+    - {hosts: [compute1], command: underlay.ping, lost_pings: {192.0.2.21: 8}}
+    - {hosts: [compute1], command: underlay.ping, lost_pings: {192.0.2.22: 13}}
+    - {hosts: [compute1], command: underlay.ping_servers, readings: [0], lost_pings: {192.0.2.33: 1}}
   truth: {outcome: faults, first_cause: underlay.addr.unique@*, says: ['52:54:00:00:00:21'], never_says: ['addr show to 52:54']}
 
 both-protocols-in-one:
@@ -423,30 +390,15 @@ gre-port-dropped-two-packets-once:
   base: neutron-healthy
   confirmation_rounds: 3
   edits:
-    - hosts: [hv2]
-      command: underlay.ip_link
-      readings: [0]
-      rounds: [2]
-      regex:
-        - ['^(\d+: tngre-overlay[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      \g<2> \g<3> \g<4> 14']
+    - {hosts: [hv2], command: underlay.ip_link, readings: [0], rounds: [2], link_counters: {tngre-overlay: {tx_dropped: 14}}}
     - {hosts: [hv2], command: overlay.datapath, readings: [0], rounds: [2], regex: [['(''tngre-overlay''.*txDropped=)\d+', '\g<1>14']]}
-    - hosts: [hv2]
-      command: underlay.ip_link
-      readings: [1, 2, 3]
-      rounds: [1]
-      regex:
-        - ['^(\d+: tngre-overlay[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      \g<2> \g<3> \g<4> 14']
+    - {hosts: [hv2], command: underlay.ip_link, readings: [1, 2, 3], rounds: [1], link_counters: {tngre-overlay: {tx_dropped: 14}}}
     - hosts: [hv2]
       command: overlay.datapath
       readings: [1, 2, 3]
       rounds: [1]
       regex: [['(''tngre-overlay''.*txDropped=)\d+', '\g<1>14']]
-    - hosts: [hv2]
-      command: underlay.ip_link
-      readings: [1, 2, 3]
-      rounds: [2]
-      regex:
-        - ['^(\d+: tngre-overlay[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      \g<2> \g<3> \g<4> 14']
+    - {hosts: [hv2], command: underlay.ip_link, readings: [1, 2, 3], rounds: [2], link_counters: {tngre-overlay: {tx_dropped: 14}}}
     - hosts: [hv2]
       command: overlay.datapath
       readings: [1, 2, 3]
@@ -836,16 +788,8 @@ one-path-keeps-losing-a-tenth:
   base: ha2-healthy-one-way
   confirmation_rounds: 3
   edits:
-    - hosts: [compute1]
-      command: underlay.ping
-      regex:
-        - - '(--- 192\.0\.2\.22 ping statistics ---\n)20 packets transmitted, 20 received, 0%'
-          - '\g<1>20 packets transmitted, 18 received, 10%'
-    - hosts: [gw2]
-      command: underlay.ping
-      regex:
-        - - '(--- 192\.0\.2\.11 ping statistics ---\n)20 packets transmitted, 20 received, 0%'
-          - '\g<1>20 packets transmitted, 18 received, 10%'
+    - {hosts: [compute1], command: underlay.ping, lost_pings: {192.0.2.22: 2}}
+    - {hosts: [gw2], command: underlay.ping, lost_pings: {192.0.2.11: 2}}
   truth: {outcome: faults, first_cause: underlay.ping.*}
 
 openntpd:
@@ -1013,14 +957,8 @@ standby-member-drops-broadcasts:
         Link Failure Count: 0
         Permanent HW addr: 02:6d:02:00:00:2b
         Slave queue ID: 0
-    - hosts: [compute3]
-      command: underlay.ip_link
-      rounds: [1]
-      regex: [['^(\d+: bond0[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>    \g<2> 629516 \g<4> 628000']]
-    - hosts: [compute3]
-      command: underlay.ip_link
-      rounds: [2]
-      regex: [['^(\d+: bond0[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>    \g<2> 629796 \g<4> 628240']]
+    - {hosts: [compute3], command: underlay.ip_link, rounds: [1], link_counters: {bond0: {rx_packets: 629516, rx_dropped: 628000}}}
+    - {hosts: [compute3], command: underlay.ip_link, rounds: [2], link_counters: {bond0: {rx_packets: 629796, rx_dropped: 628240}}}
   truth: {outcome: healthy, causes: [], warnings: []}
 
 standby-member-of-a-team:
@@ -1071,14 +1009,8 @@ standby-member-of-a-team:
             56541600 628240 0 628240 0 0
             TX:  bytes packets errors dropped carrier collsns
             0 0 0 0 0 0
-    - hosts: [compute3]
-      command: underlay.ip_link
-      rounds: [1]
-      regex: [['^(\d+: team0[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>    \g<2> 629516 \g<4> 628000']]
-    - hosts: [compute3]
-      command: underlay.ip_link
-      rounds: [2]
-      regex: [['^(\d+: team0[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>    \g<2> 629796 \g<4> 628240']]
+    - {hosts: [compute3], command: underlay.ip_link, rounds: [1], link_counters: {team0: {rx_packets: 629516, rx_dropped: 628000}}}
+    - {hosts: [compute3], command: underlay.ip_link, rounds: [2], link_counters: {team0: {rx_packets: 629796, rx_dropped: 628240}}}
   truth: {outcome: healthy, causes: [], warnings: []}
 
 stray-pings-to-servers-are-lost:
@@ -1088,24 +1020,9 @@ stray-pings-to-servers-are-lost:
   base: ha-healthy
   confirmation_rounds: 3
   edits:
-    - hosts: [gw2]
-      command: underlay.ping_servers
-      readings: [0]
-      regex:
-        - - '(--- 192\.0\.2\.32 ping statistics ---\n)20 packets transmitted, 20 received, 0%'
-          - '\g<1>20 packets transmitted, 18 received, 10%'
-    - hosts: [compute1]
-      command: underlay.ping_servers
-      readings: [0]
-      regex:
-        - - '(--- 192\.0\.2\.31 ping statistics ---\n)20 packets transmitted, 20 received, 0%'
-          - '\g<1>20 packets transmitted, 19 received, 5%'
-    - hosts: [gw1]
-      command: underlay.ping
-      readings: [1]
-      regex:
-        - - '(--- 192\.0\.2\.11 ping statistics ---\n)20 packets transmitted, 20 received, 0%'
-          - '\g<1>20 packets transmitted, 19 received, 5%'
+    - {hosts: [gw2], command: underlay.ping_servers, readings: [0], lost_pings: {192.0.2.32: 2}}
+    - {hosts: [compute1], command: underlay.ping_servers, readings: [0], lost_pings: {192.0.2.31: 1}}
+    - {hosts: [gw1], command: underlay.ping, readings: [1], lost_pings: {192.0.2.11: 1}}
   truth: {outcome: healthy, causes: [], broken: [], affected_ports: 0}
 
 synproxy:
@@ -1172,14 +1089,8 @@ tunnel-link-damages-frames:
   guards_against: the functions do not follow the VMs that are hurt
   base: demo-healthy
   edits:
-    - hosts: [compute1]
-      command: underlay.ip_link
-      rounds: [1]
-      regex: [['^(\d+: eth0[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>    \g<2> \g<3> 6100 \g<5>']]
-    - hosts: [compute1]
-      command: underlay.ip_link
-      rounds: [2]
-      regex: [['^(\d+: eth0[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>    \g<2> \g<3> 6160 \g<5>']]
+    - {hosts: [compute1], command: underlay.ip_link, rounds: [1], link_counters: {eth0: {rx_errors: 6100}}}
+    - {hosts: [compute1], command: underlay.ip_link, rounds: [2], link_counters: {eth0: {rx_errors: 6160}}}
     - {hosts: [compute1, gw1], command: underlay.ping, replace: [['20 received, 0%', '17 received, 15%']]}
   truth: {outcome: faults, first_cause: '*@compute1', affected_ports: [fa8ea9d7, 9a56d4f9, 458a3563], functions: {tunnels: broken}}
 
@@ -1195,36 +1106,12 @@ two-hosts-have-one-mac-address:
     - hosts: [192.0.2.31, 192.0.2.32, 192.0.2.33, compute1, controller, gw1]
       command: underlay.ip_neigh
       replace: [['52:54:00:00:00:22', '52:54:00:00:00:11']]
-    - hosts: [gw1]
-      command: underlay.ping
-      regex:
-        - - '(--- 192\.0\.2\.11 ping statistics ---\n)20 packets transmitted, 20 received, 0%'
-          - '\g<1>20 packets transmitted, 11 received, 45%'
-    - hosts: [gw1]
-      command: underlay.ping
-      regex:
-        - - '(--- 192\.0\.2\.22 ping statistics ---\n)20 packets transmitted, 20 received, 0%'
-          - '\g<1>20 packets transmitted, 9 received, 55%'
-    - hosts: [compute1]
-      command: underlay.ping
-      regex:
-        - - '(--- 192\.0\.2\.21 ping statistics ---\n)20 packets transmitted, 20 received, 0%'
-          - '\g<1>20 packets transmitted, 12 received, 40%'
-    - hosts: [gw2]
-      command: underlay.ping
-      regex:
-        - - '(--- 192\.0\.2\.21 ping statistics ---\n)20 packets transmitted, 20 received, 0%'
-          - '\g<1>20 packets transmitted, 10 received, 50%'
-    - hosts: [compute1]
-      command: underlay.ping
-      regex:
-        - - '(--- 192\.0\.2\.22 ping statistics ---\n)20 packets transmitted, 20 received, 0%'
-          - '\g<1>20 packets transmitted, 0 received, 100%'
-    - hosts: [gw2]
-      command: underlay.ping
-      regex:
-        - - '(--- 192\.0\.2\.11 ping statistics ---\n)20 packets transmitted, 20 received, 0%'
-          - '\g<1>20 packets transmitted, 0 received, 100%'
+    - {hosts: [gw1], command: underlay.ping, lost_pings: {192.0.2.11: 9}}
+    - {hosts: [gw1], command: underlay.ping, lost_pings: {192.0.2.22: 11}}
+    - {hosts: [compute1], command: underlay.ping, lost_pings: {192.0.2.21: 8}}
+    - {hosts: [gw2], command: underlay.ping, lost_pings: {192.0.2.21: 10}}
+    - {hosts: [compute1], command: underlay.ping, lost_pings: {192.0.2.22: 20}}
+    - {hosts: [gw2], command: underlay.ping, lost_pings: {192.0.2.11: 20}}
   truth: {outcome: faults, most_causes: 1, says: ['52:54:00:00:00:11'], never_says: ['addr show to 52:54']}
 
 two-pings-lost-once:
@@ -1235,12 +1122,7 @@ two-pings-lost-once:
   base: ha2-healthy-one-way
   confirmation_rounds: 3
   edits:
-    - hosts: [compute1]
-      command: underlay.ping
-      readings: [0]
-      regex:
-        - - '(--- 192\.0\.2\.22 ping statistics ---\n)20 packets transmitted, 20 received, 0%'
-          - '\g<1>20 packets transmitted, 18 received, 10%'
+    - {hosts: [compute1], command: underlay.ping, readings: [0], lost_pings: {192.0.2.22: 2}}
   truth: {outcome: healthy, causes: [], broken: []}
 
 ufw-6677-closed:

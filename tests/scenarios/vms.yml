@@ -8,16 +8,8 @@ busy-guest-drops-at-its-tap:
   source: vexxhost/atmosphere 3889
   base: demo-healthy
   edits:
-    - hosts: [compute1]
-      command: underlay.ip_link
-      rounds: [1]
-      regex:
-        - ['^(\d+: tapfa8ea9d7-41[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>    \g<2> 912000 \g<4> 88100']
-    - hosts: [compute1]
-      command: underlay.ip_link
-      rounds: [2]
-      regex:
-        - ['^(\d+: tapfa8ea9d7-41[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>    \g<2> 923000 \g<4> 89300']
+    - {hosts: [compute1], command: underlay.ip_link, rounds: [1], link_counters: {tapfa8ea9d7-41: {tx_packets: 912000, tx_dropped: 88100}}}
+    - {hosts: [compute1], command: underlay.ip_link, rounds: [2], link_counters: {tapfa8ea9d7-41: {tx_packets: 923000, tx_dropped: 89300}}}
     - hosts: [compute1]
       command: overlay.datapath
       rounds: [1]
@@ -35,7 +27,7 @@ deleted-and-shelved-servers-left-their-bindings:
   base: nova-healthy
   confirmation_rounds: 3
   edits:
-    - {hosts: [compute1], command: [underlay.ip_link, underlay.ip_addr], regex: [['^\d+: tapf7730318-f8:.*\n(?: .*\n)*', '']]}
+    - {hosts: [compute1], command: [underlay.ip_link, underlay.ip_addr], remove_link: tapf7730318-f8}
     - {hosts: [compute1], command: [underlay.resources, underlay.activity], remove_lines: ^/.*/tapf7730318-f8/}
     - {hosts: [compute1], command: underlay.queues, regex: [['^qdisc .* dev tapf7730318-f8 .*\n(?: .*\n)*', '']]}
     - {hosts: [compute1], command: underlay.ip_neigh, remove_lines: ' fa:16:3e:82:7c:36 '}
@@ -46,7 +38,7 @@ deleted-and-shelved-servers-left-their-bindings:
       command: topology.nsdb
       regex: [['\{"name": ?"tapf7730318-f8"[^{}]*\}, ?|, ?\{"name": ?"tapf7730318-f8"[^{}]*\}(?=\])', '']]
       nodes: [{kind: PortActive, id: f7730318, remove: true}, {kind: changes, id: f7730318, set: {mtime: 1790477523}}]
-    - {hosts: [gw1], command: [underlay.ip_link, underlay.ip_addr], regex: [['^\d+: tap5498e110-63:.*\n(?: .*\n)*', '']]}
+    - {hosts: [gw1], command: [underlay.ip_link, underlay.ip_addr], remove_link: tap5498e110-63}
     - {hosts: [gw1], command: [underlay.resources, underlay.activity], remove_lines: ^/.*/tap5498e110-63/}
     - {hosts: [gw1], command: underlay.queues, regex: [['^qdisc .* dev tap5498e110-63 .*\n(?: .*\n)*', '']]}
     - {hosts: [gw1], command: underlay.ip_neigh, remove_lines: ' fa:16:3e:90:c7:fb '}
@@ -70,7 +62,7 @@ domain-vanished-while-nova-says-active:
   base: demo-healthy
   confirmation_rounds: 3
   edits:
-    - {hosts: [compute1], command: [underlay.ip_link, underlay.ip_addr], regex: [['^\d+: tap9a56d4f9-e1:.*\n(?: .*\n)*', '']]}
+    - {hosts: [compute1], command: [underlay.ip_link, underlay.ip_addr], remove_link: tap9a56d4f9-e1}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tap9a56d4f9-e1'''}
     - {hosts: [controller], command: topology.nsdb, nodes: [{kind: PortActive, id: 9a56d4f9, remove: true}]}
     - hosts: [controller]
@@ -129,57 +121,39 @@ every-tap-of-a-host-discards-everything:
     - hosts: [compute1]
       command: underlay.ip_link
       rounds: [2]
-      regex: [['^(\d+: tapfa8ea9d7-41[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      127534 1737 0 0']]
+      link_counters: {tapfa8ea9d7-41: {rx_bytes: 127534, rx_packets: 1737, rx_errors: 0, rx_dropped: 0}}
     - hosts: [compute1]
       command: underlay.ip_link
       rounds: [2]
-      regex: [['^(\d+: tapfa8ea9d7-41[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      127316 1806 0 150']]
+      link_counters: {tapfa8ea9d7-41: {tx_bytes: 127316, tx_packets: 1806, tx_errors: 0, tx_dropped: 150}}
     - hosts: [compute1]
       command: overlay.datapath
       rounds: [2]
-      regex:
-        - ['(''tapfa8ea9d7-41''.*rxPackets=)\d+', '\g<1>1764']
-        - ['(''tapfa8ea9d7-41''.*rxBytes=)\d+', '\g<1>129463']
-        - ['(''tapfa8ea9d7-41''.*rxErrors=)\d+', '\g<1>0']
-        - ['(''tapfa8ea9d7-41''.*txPackets=)\d+', '\g<1>1833']
-        - ['(''tapfa8ea9d7-41''.*txBytes=)\d+', '\g<1>129226']
-        - ['(''tapfa8ea9d7-41''.*txDropped=)\d+', '\g<1>150']
+      port_counters: {tapfa8ea9d7-41: {rxPackets: 1764, rxBytes: 129463, rxErrors: 0, txPackets: 1833, txBytes: 129226, txDropped: 150}}
     - hosts: [compute1]
       command: underlay.ip_link
       rounds: [2]
-      regex: [['^(\d+: tap9a56d4f9-e1[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      57017 833 0 0']]
+      link_counters: {tap9a56d4f9-e1: {rx_bytes: 57017, rx_packets: 833, rx_errors: 0, rx_dropped: 0}}
     - hosts: [compute1]
       command: underlay.ip_link
       rounds: [2]
-      regex: [['^(\d+: tap9a56d4f9-e1[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      61901 780 0 150']]
+      link_counters: {tap9a56d4f9-e1: {tx_bytes: 61901, tx_packets: 780, tx_errors: 0, tx_dropped: 150}}
     - hosts: [compute1]
       command: overlay.datapath
       rounds: [2]
-      regex:
-        - ['(''tap9a56d4f9-e1''.*rxPackets=)\d+', '\g<1>838']
-        - ['(''tap9a56d4f9-e1''.*rxBytes=)\d+', '\g<1>57355']
-        - ['(''tap9a56d4f9-e1''.*rxErrors=)\d+', '\g<1>0']
-        - ['(''tap9a56d4f9-e1''.*txPackets=)\d+', '\g<1>785']
-        - ['(''tap9a56d4f9-e1''.*txBytes=)\d+', '\g<1>62306']
-        - ['(''tap9a56d4f9-e1''.*txDropped=)\d+', '\g<1>150']
+      port_counters: {tap9a56d4f9-e1: {rxPackets: 838, rxBytes: 57355, rxErrors: 0, txPackets: 785, txBytes: 62306, txDropped: 150}}
     - hosts: [compute1]
       command: underlay.ip_link
       rounds: [2]
-      regex: [['^(\d+: tap458a3563-3d[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      46667 576 0 0']]
+      link_counters: {tap458a3563-3d: {rx_bytes: 46667, rx_packets: 576, rx_errors: 0, rx_dropped: 0}}
     - hosts: [compute1]
       command: underlay.ip_link
       rounds: [2]
-      regex: [['^(\d+: tap458a3563-3d[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      39841 486 0 150']]
+      link_counters: {tap458a3563-3d: {tx_bytes: 39841, tx_packets: 486, tx_errors: 0, tx_dropped: 150}}
     - hosts: [compute1]
       command: overlay.datapath
       rounds: [2]
-      regex:
-        - ['(''tap458a3563-3d''.*rxPackets=)\d+', '\g<1>583']
-        - ['(''tap458a3563-3d''.*rxBytes=)\d+', '\g<1>47177']
-        - ['(''tap458a3563-3d''.*rxErrors=)\d+', '\g<1>0']
-        - ['(''tap458a3563-3d''.*txPackets=)\d+', '\g<1>493']
-        - ['(''tap458a3563-3d''.*txBytes=)\d+', '\g<1>40379']
-        - ['(''tap458a3563-3d''.*txDropped=)\d+', '\g<1>150']
+      port_counters: {tap458a3563-3d: {rxPackets: 583, rxBytes: 47177, rxErrors: 0, txPackets: 493, txBytes: 40379, txDropped: 150}}
     - hosts: [compute1]
       command: overlay.flow_sample
       remove_lines: '^in .*(?:ttl \d+ fa:16:3e:af:95:d2|ttl \d+ fa:16:3e:ee:19:75|ttl \d+ fa:16:3e:59:15:c7)'
@@ -187,7 +161,7 @@ every-tap-of-a-host-discards-everything:
     - hosts: [compute1]
       command: underlay.ip_link
       rounds: [2]
-      regex: [['^(\d+: tnvxlan-overlay[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      265556 3206 0 0']]
+      link_counters: {tnvxlan-overlay: {tx_bytes: 265556, tx_packets: 3206, tx_errors: 0, tx_dropped: 0}}
     - hosts: [compute1]
       command: overlay.datapath
       rounds: [2]
@@ -198,7 +172,7 @@ every-tap-of-a-host-discards-everything:
     - hosts: [gw1]
       command: underlay.ip_link
       rounds: [2]
-      regex: [['^(\d+: tnvxlan-overlay[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      145345 1770 0 0']]
+      link_counters: {tnvxlan-overlay: {rx_bytes: 145345, rx_packets: 1770, rx_errors: 0, rx_dropped: 0}}
     - hosts: [gw1]
       command: overlay.datapath
       rounds: [2]
@@ -226,57 +200,39 @@ every-tap-of-a-host-loses-half:
     - hosts: [compute1]
       command: underlay.ip_link
       rounds: [2]
-      regex: [['^(\d+: tapfa8ea9d7-41[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      141034 1887 0 0']]
+      link_counters: {tapfa8ea9d7-41: {rx_bytes: 141034, rx_packets: 1887, rx_errors: 0, rx_dropped: 0}}
     - hosts: [compute1]
       command: underlay.ip_link
       rounds: [2]
-      regex: [['^(\d+: tapfa8ea9d7-41[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      140816 1956 0 150']]
+      link_counters: {tapfa8ea9d7-41: {tx_bytes: 140816, tx_packets: 1956, tx_errors: 0, tx_dropped: 150}}
     - hosts: [compute1]
       command: overlay.datapath
       rounds: [2]
-      regex:
-        - ['(''tapfa8ea9d7-41''.*rxPackets=)\d+', '\g<1>1914']
-        - ['(''tapfa8ea9d7-41''.*rxBytes=)\d+', '\g<1>142963']
-        - ['(''tapfa8ea9d7-41''.*rxErrors=)\d+', '\g<1>0']
-        - ['(''tapfa8ea9d7-41''.*txPackets=)\d+', '\g<1>1983']
-        - ['(''tapfa8ea9d7-41''.*txBytes=)\d+', '\g<1>142726']
-        - ['(''tapfa8ea9d7-41''.*txDropped=)\d+', '\g<1>150']
+      port_counters: {tapfa8ea9d7-41: {rxPackets: 1914, rxBytes: 142963, rxErrors: 0, txPackets: 1983, txBytes: 142726, txDropped: 150}}
     - hosts: [compute1]
       command: underlay.ip_link
       rounds: [2]
-      regex: [['^(\d+: tap9a56d4f9-e1[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      70517 983 0 0']]
+      link_counters: {tap9a56d4f9-e1: {rx_bytes: 70517, rx_packets: 983, rx_errors: 0, rx_dropped: 0}}
     - hosts: [compute1]
       command: underlay.ip_link
       rounds: [2]
-      regex: [['^(\d+: tap9a56d4f9-e1[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      75401 930 0 150']]
+      link_counters: {tap9a56d4f9-e1: {tx_bytes: 75401, tx_packets: 930, tx_errors: 0, tx_dropped: 150}}
     - hosts: [compute1]
       command: overlay.datapath
       rounds: [2]
-      regex:
-        - ['(''tap9a56d4f9-e1''.*rxPackets=)\d+', '\g<1>988']
-        - ['(''tap9a56d4f9-e1''.*rxBytes=)\d+', '\g<1>70855']
-        - ['(''tap9a56d4f9-e1''.*rxErrors=)\d+', '\g<1>0']
-        - ['(''tap9a56d4f9-e1''.*txPackets=)\d+', '\g<1>935']
-        - ['(''tap9a56d4f9-e1''.*txBytes=)\d+', '\g<1>75806']
-        - ['(''tap9a56d4f9-e1''.*txDropped=)\d+', '\g<1>150']
+      port_counters: {tap9a56d4f9-e1: {rxPackets: 988, rxBytes: 70855, rxErrors: 0, txPackets: 935, txBytes: 75806, txDropped: 150}}
     - hosts: [compute1]
       command: underlay.ip_link
       rounds: [2]
-      regex: [['^(\d+: tap458a3563-3d[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      60167 726 0 0']]
+      link_counters: {tap458a3563-3d: {rx_bytes: 60167, rx_packets: 726, rx_errors: 0, rx_dropped: 0}}
     - hosts: [compute1]
       command: underlay.ip_link
       rounds: [2]
-      regex: [['^(\d+: tap458a3563-3d[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      53341 636 0 150']]
+      link_counters: {tap458a3563-3d: {tx_bytes: 53341, tx_packets: 636, tx_errors: 0, tx_dropped: 150}}
     - hosts: [compute1]
       command: overlay.datapath
       rounds: [2]
-      regex:
-        - ['(''tap458a3563-3d''.*rxPackets=)\d+', '\g<1>733']
-        - ['(''tap458a3563-3d''.*rxBytes=)\d+', '\g<1>60677']
-        - ['(''tap458a3563-3d''.*rxErrors=)\d+', '\g<1>0']
-        - ['(''tap458a3563-3d''.*txPackets=)\d+', '\g<1>643']
-        - ['(''tap458a3563-3d''.*txBytes=)\d+', '\g<1>53879']
-        - ['(''tap458a3563-3d''.*txDropped=)\d+', '\g<1>150']
+      port_counters: {tap458a3563-3d: {rxPackets: 733, rxBytes: 60677, rxErrors: 0, txPackets: 643, txBytes: 53879, txDropped: 150}}
     - nova:
         1e5d8624-edb6-4552-b108-b60b2b50dc71: {status: ACTIVE, host: compute1, unchanged_s: 3000}
         61b8b002-7575-4198-9b2e-0d2f54ddb95e: {status: ACTIVE, host: compute1, unchanged_s: 3000}
@@ -293,7 +249,7 @@ hard-reboot-failed-four-days-ago:
   base: demo-healthy
   confirmation_rounds: 3
   edits:
-    - {hosts: [gw1], command: [underlay.ip_link, underlay.ip_addr], regex: [['^\d+: tap13b4ab58-fa:.*\n(?: .*\n)*', '']]}
+    - {hosts: [gw1], command: [underlay.ip_link, underlay.ip_addr], remove_link: tap13b4ab58-fa}
     - {hosts: [gw1], command: [underlay.resources, underlay.activity], remove_lines: ^/.*/tap13b4ab58-fa/}
     - {hosts: [gw1], command: underlay.queues, regex: [['^qdisc .* dev tap13b4ab58-fa .*\n(?: .*\n)*', '']]}
     - {hosts: [gw1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tap13b4ab58-fa''', regex: [['^port 8 drops.*\n', '']]}
@@ -358,7 +314,7 @@ nova-does-not-know-a-server-that-runs-unbound:
   base: nova-healthy
   confirmation_rounds: 3
   edits:
-    - {hosts: [gw1], command: [underlay.ip_link, underlay.ip_addr], regex: [['^\d+: tap5498e110-63:.*\n(?: .*\n)*', '']]}
+    - {hosts: [gw1], command: [underlay.ip_link, underlay.ip_addr], remove_link: tap5498e110-63}
     - {hosts: [gw1], command: [underlay.resources, underlay.activity], remove_lines: ^/.*/tap5498e110-63/}
     - {hosts: [gw1], command: underlay.queues, regex: [['^qdisc .* dev tap5498e110-63 .*\n(?: .*\n)*', '']]}
     - {hosts: [gw1], command: underlay.ip_neigh, remove_lines: ' fa:16:3e:90:c7:fb '}
@@ -394,7 +350,7 @@ nova-lacks-a-server-and-its-host-cannot-list-its-vms:
   base: nova-healthy-with-flows
   confirmation_rounds: 3
   edits:
-    - {hosts: [gw1], command: [underlay.ip_link, underlay.ip_addr], regex: [['^\d+: tap1924901f-81:.*\n(?: .*\n)*', '']]}
+    - {hosts: [gw1], command: [underlay.ip_link, underlay.ip_addr], remove_link: tap1924901f-81}
     - {hosts: [gw1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tap1924901f-81'''}
     - {hosts: [gw1], command: underlay.queues, regex: [['^qdisc .* dev tap1924901f-81 .*\n Sent.*\n', '']]}
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: 1924901f, remove: true}]}
@@ -403,12 +359,7 @@ nova-lacks-a-server-and-its-host-cannot-list-its-vms:
       regex: [['\{"name": ?"tap1924901f-81"[^{}]*\}, ?|, ?\{"name": ?"tap1924901f-81"[^{}]*\}(?=\])', '']]
     - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: changes, id: 1924901f, set: {mtime: 1798428770}}]}
     - {hosts: [gw1], command: vm.libvirt, stdout: '', exit_code: 143, state: timeout}
-    - hosts: [compute1]
-      command: underlay.ping
-      readings: [0]
-      regex:
-        - - '(--- 192\.0\.2\.21 ping statistics ---\n)20 packets transmitted, 20 received, 0%'
-          - '\g<1>20 packets transmitted, 18 received, 10%'
+    - {hosts: [compute1], command: underlay.ping, readings: [0], lost_pings: {192.0.2.21: 2}}
     - nova:
         93a69c96-95e1-4694-b2df-8776033e6f4e: {status: ACTIVE, host: compute1, unchanged_s: 3000}
         ff07f526-2a18-4887-abc1-93133a275a13: {status: ACTIVE, host: compute1, unchanged_s: 3000}
@@ -437,29 +388,20 @@ one-guest-never-brought-its-card-up:
     - hosts: [compute1]
       command: underlay.ip_link
       rounds: [1]
-      regex: [['^(\d+: tapfa8ea9d7-41[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      0 0 0 0']]
+      link_counters: {tapfa8ea9d7-41: {rx_bytes: 0, rx_packets: 0, rx_errors: 0, rx_dropped: 0}}
     - hosts: [compute1]
       command: underlay.ip_link
       rounds: [2]
-      regex: [['^(\d+: tapfa8ea9d7-41[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      0 0 0 0']]
+      link_counters: {tapfa8ea9d7-41: {rx_bytes: 0, rx_packets: 0, rx_errors: 0, rx_dropped: 0}}
     - hosts: [compute1]
       command: underlay.ip_link
       rounds: [2]
-      regex: [['^(\d+: tapfa8ea9d7-41[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      127316 1806 0 240']]
-    - hosts: [compute1]
-      command: overlay.datapath
-      rounds: [1]
-      regex: [['(''tapfa8ea9d7-41''.*rxPackets=)\d+', '\g<1>0'], ['(''tapfa8ea9d7-41''.*rxBytes=)\d+', '\g<1>0']]
+      link_counters: {tapfa8ea9d7-41: {tx_bytes: 127316, tx_packets: 1806, tx_errors: 0, tx_dropped: 240}}
+    - {hosts: [compute1], command: overlay.datapath, rounds: [1], port_counters: {tapfa8ea9d7-41: {rxPackets: 0, rxBytes: 0}}}
     - hosts: [compute1]
       command: overlay.datapath
       rounds: [2]
-      regex:
-        - ['(''tapfa8ea9d7-41''.*rxPackets=)\d+', '\g<1>0']
-        - ['(''tapfa8ea9d7-41''.*rxBytes=)\d+', '\g<1>0']
-        - ['(''tapfa8ea9d7-41''.*rxErrors=)\d+', '\g<1>0']
-        - ['(''tapfa8ea9d7-41''.*txPackets=)\d+', '\g<1>1833']
-        - ['(''tapfa8ea9d7-41''.*txBytes=)\d+', '\g<1>129226']
-        - ['(''tapfa8ea9d7-41''.*txDropped=)\d+', '\g<1>240']
+      port_counters: {tapfa8ea9d7-41: {rxPackets: 0, rxBytes: 0, rxErrors: 0, txPackets: 1833, txBytes: 129226, txDropped: 240}}
     - nova:
         1e5d8624-edb6-4552-b108-b60b2b50dc71: {status: ACTIVE, host: compute1, unchanged_s: 3000}
         61b8b002-7575-4198-9b2e-0d2f54ddb95e: {status: ACTIVE, host: compute1, unchanged_s: 3000}
@@ -502,7 +444,7 @@ owner-stopped-a-vm-with-a-floating-ip:
   edits:
     - {hosts: [controller], command: topology.nsdb, nodes: [{kind: PortActive, id: 458a3563-3de0-40ba-b0fa-c319ed39cf96, remove: true}]}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tap458a3563-3d'''}
-    - {hosts: [compute1], command: [underlay.ip_link, underlay.ip_addr], regex: [['^\d+: tap458a3563-3d:.*\n(?: .*\n)*', '']]}
+    - {hosts: [compute1], command: [underlay.ip_link, underlay.ip_addr], remove_link: tap458a3563-3d}
     - hosts: [controller]
       command: topology.nsdb
       regex: [['\{"name":"tap458a3563-3d"[^{}]*\},|,\{"name":"tap458a3563-3d"[^{}]*\}(?=\])', '']]
@@ -530,7 +472,7 @@ port-of-a-deleted-server-stayed-bound:
   base: demo-healthy
   confirmation_rounds: 3
   edits:
-    - {hosts: [compute1], command: [underlay.ip_link, underlay.ip_addr], regex: [['^\d+: tap9a56d4f9-e1:.*\n(?: .*\n)*', '']]}
+    - {hosts: [compute1], command: [underlay.ip_link, underlay.ip_addr], remove_link: tap9a56d4f9-e1}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tap9a56d4f9-e1'''}
     - {hosts: [controller], command: topology.nsdb, nodes: [{kind: PortActive, id: 9a56d4f9, remove: true}]}
     - hosts: [controller]
@@ -558,7 +500,7 @@ renamed-port-of-a-vm-without-a-tap:
   edits:
     - {hosts: [controller], command: topology.nsdb, nodes: [{kind: PortActive, id: 489150ca-683a-43cf-89bb-29ec05f5f17b, remove: true}]}
     - {hosts: [gw1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tap489150ca-68'''}
-    - {hosts: [gw1], command: [underlay.ip_link, underlay.ip_addr], regex: [['^\d+: tap489150ca-68:.*\n(?: .*\n)*', '']]}
+    - {hosts: [gw1], command: [underlay.ip_link, underlay.ip_addr], remove_link: tap489150ca-68}
     - hosts: [controller]
       command: topology.nsdb
       regex: [['\{"name":"tap489150ca-68"[^{}]*\},|,\{"name":"tap489150ca-68"[^{}]*\}(?=\])', '']]
@@ -601,7 +543,7 @@ server-crashed-last-week:
   base: demo-healthy
   confirmation_rounds: 3
   edits:
-    - {hosts: [compute1], command: [underlay.ip_link, underlay.ip_addr], regex: [['^\d+: tap9a56d4f9-e1:.*\n(?: .*\n)*', '']]}
+    - {hosts: [compute1], command: [underlay.ip_link, underlay.ip_addr], remove_link: tap9a56d4f9-e1}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tap9a56d4f9-e1'''}
     - {hosts: [controller], command: topology.nsdb, nodes: [{kind: PortActive, id: 9a56d4f9, remove: true}]}
     - hosts: [controller]
@@ -663,7 +605,7 @@ server-with-a-floating-ip-crashed-27-hours-ago:
   base: nova-healthy
   confirmation_rounds: 3
   edits:
-    - {hosts: [gw1], command: [underlay.ip_link, underlay.ip_addr], regex: [['^\d+: tap4904bb54-19:.*\n(?: .*\n)*', '']]}
+    - {hosts: [gw1], command: [underlay.ip_link, underlay.ip_addr], remove_link: tap4904bb54-19}
     - {hosts: [gw1], command: [underlay.resources, underlay.activity], remove_lines: ^/.*/tap4904bb54-19/}
     - {hosts: [gw1], command: underlay.queues, regex: [['^qdisc .* dev tap4904bb54-19 .*\n(?: .*\n)*', '']]}
     - {hosts: [gw1], command: underlay.ip_neigh, remove_lines: ' fa:16:3e:93:bd:80 '}
@@ -720,7 +662,7 @@ stopped-server-has-no-domain:
   base: demo-healthy
   confirmation_rounds: 3
   edits:
-    - {hosts: [gw1], command: [underlay.ip_link, underlay.ip_addr], regex: [['^\d+: tapc9d32325-ac:.*\n(?: .*\n)*', '']]}
+    - {hosts: [gw1], command: [underlay.ip_link, underlay.ip_addr], remove_link: tapc9d32325-ac}
     - {hosts: [gw1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tapc9d32325-ac'''}
     - {hosts: [controller], command: topology.nsdb, nodes: [{kind: PortActive, id: c9d32325, remove: true}]}
     - hosts: [controller]
@@ -754,7 +696,7 @@ two-fresh-crashes-beside-an-old-one:
   base: demo-healthy
   confirmation_rounds: 3
   edits:
-    - {hosts: [gw1], command: [underlay.ip_link, underlay.ip_addr], regex: [['^\d+: tapc9d32325-ac:.*\n(?: .*\n)*', '']]}
+    - {hosts: [gw1], command: [underlay.ip_link, underlay.ip_addr], remove_link: tapc9d32325-ac}
     - {hosts: [gw1], command: [underlay.resources, underlay.activity], remove_lines: ^/.*/tapc9d32325-ac/}
     - {hosts: [gw1], command: underlay.queues, regex: [['^qdisc .* dev tapc9d32325-ac .*\n(?: .*\n)*', '']]}
     - {hosts: [gw1], command: underlay.ip_neigh, remove_lines: ' fa:16:3e:51:df:9e '}
@@ -770,7 +712,7 @@ two-fresh-crashes-beside-an-old-one:
       command: topology.nsdb
       regex: [['\{"name": ?"tapc9d32325-ac"[^{}]*\}, ?|, ?\{"name": ?"tapc9d32325-ac"[^{}]*\}(?=\])', '']]
       nodes: [{kind: PortActive, id: c9d32325, remove: true}, {kind: changes, id: c9d32325, set: {mtime: 1797309251}}]
-    - {hosts: [gw1], command: [underlay.ip_link, underlay.ip_addr], regex: [['^\d+: tap13b4ab58-fa:.*\n(?: .*\n)*', '']]}
+    - {hosts: [gw1], command: [underlay.ip_link, underlay.ip_addr], remove_link: tap13b4ab58-fa}
     - {hosts: [gw1], command: [underlay.resources, underlay.activity], remove_lines: ^/.*/tap13b4ab58-fa/}
     - {hosts: [gw1], command: underlay.queues, regex: [['^qdisc .* dev tap13b4ab58-fa .*\n(?: .*\n)*', '']]}
     - {hosts: [gw1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tap13b4ab58-fa''', regex: [['^port 8 drops.*\n', '']]}
@@ -785,7 +727,7 @@ two-fresh-crashes-beside-an-old-one:
       command: topology.nsdb
       regex: [['\{"name": ?"tap13b4ab58-fa"[^{}]*\}, ?|, ?\{"name": ?"tap13b4ab58-fa"[^{}]*\}(?=\])', '']]
       nodes: [{kind: PortActive, id: 13b4ab58, remove: true}, {kind: changes, id: 13b4ab58, set: {mtime: 1798328051}}]
-    - {hosts: [compute1], command: [underlay.ip_link, underlay.ip_addr], regex: [['^\d+: tap458a3563-3d:.*\n(?: .*\n)*', '']]}
+    - {hosts: [compute1], command: [underlay.ip_link, underlay.ip_addr], remove_link: tap458a3563-3d}
     - {hosts: [compute1], command: [underlay.resources, underlay.activity], remove_lines: ^/.*/tap458a3563-3d/}
     - {hosts: [compute1], command: underlay.queues, regex: [['^qdisc .* dev tap458a3563-3d .*\n(?: .*\n)*', '']]}
     - {hosts: [compute1], command: underlay.ip_neigh, remove_lines: ' fa:16:3e:59:15:c7 '}
@@ -821,532 +763,364 @@ two-taps-discard-everything-and-the-third-half:
       command: underlay.ip_link
       readings: [0]
       rounds: [1]
-      regex:
-        - ['^(\d+: tap489150ca-68[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      145719 1938 \g<4> \g<5>']
+      link_counters: {tap489150ca-68: {rx_bytes: 145719, rx_packets: 1938}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [0]
       rounds: [1]
-      regex:
-        - ['^(\d+: tap489150ca-68[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      154528 2248 \g<4> 630']
+      link_counters: {tap489150ca-68: {tx_bytes: 154528, tx_packets: 2248, tx_dropped: 630}}
     - hosts: [gw1]
       command: overlay.datapath
       readings: [0]
       rounds: [1]
-      regex:
-        - ['(''tap489150ca-68''.*rxPackets=)\d+', '\g<1>1938']
-        - ['(''tap489150ca-68''.*txPackets=)\d+', '\g<1>2248']
-        - ['(''tap489150ca-68''.*rxBytes=)\d+', '\g<1>145719']
-        - ['(''tap489150ca-68''.*txBytes=)\d+', '\g<1>154528']
-        - ['(''tap489150ca-68''.*txDropped=)\d+', '\g<1>630']
+      port_counters: {tap489150ca-68: {rxPackets: 1938, txPackets: 2248, rxBytes: 145719, txBytes: 154528, txDropped: 630}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [0]
       rounds: [2]
-      regex:
-        - ['^(\d+: tap489150ca-68[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      145719 1938 \g<4> \g<5>']
+      link_counters: {tap489150ca-68: {rx_bytes: 145719, rx_packets: 1938}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [0]
       rounds: [2]
-      regex:
-        - ['^(\d+: tap489150ca-68[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      154528 2248 \g<4> 840']
+      link_counters: {tap489150ca-68: {tx_bytes: 154528, tx_packets: 2248, tx_dropped: 840}}
     - hosts: [gw1]
       command: overlay.datapath
       readings: [0]
       rounds: [2]
-      regex:
-        - ['(''tap489150ca-68''.*rxPackets=)\d+', '\g<1>1938']
-        - ['(''tap489150ca-68''.*txPackets=)\d+', '\g<1>2248']
-        - ['(''tap489150ca-68''.*rxBytes=)\d+', '\g<1>145719']
-        - ['(''tap489150ca-68''.*txBytes=)\d+', '\g<1>154528']
-        - ['(''tap489150ca-68''.*txDropped=)\d+', '\g<1>840']
+      port_counters: {tap489150ca-68: {rxPackets: 1938, txPackets: 2248, rxBytes: 145719, txBytes: 154528, txDropped: 840}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [1]
       rounds: [1]
-      regex:
-        - ['^(\d+: tap489150ca-68[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      145719 1938 \g<4> \g<5>']
+      link_counters: {tap489150ca-68: {rx_bytes: 145719, rx_packets: 1938}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [1]
       rounds: [1]
-      regex:
-        - ['^(\d+: tap489150ca-68[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      154528 2248 \g<4> 1050']
+      link_counters: {tap489150ca-68: {tx_bytes: 154528, tx_packets: 2248, tx_dropped: 1050}}
     - hosts: [gw1]
       command: overlay.datapath
       readings: [1]
       rounds: [1]
-      regex:
-        - ['(''tap489150ca-68''.*rxPackets=)\d+', '\g<1>1938']
-        - ['(''tap489150ca-68''.*txPackets=)\d+', '\g<1>2248']
-        - ['(''tap489150ca-68''.*rxBytes=)\d+', '\g<1>145719']
-        - ['(''tap489150ca-68''.*txBytes=)\d+', '\g<1>154528']
-        - ['(''tap489150ca-68''.*txDropped=)\d+', '\g<1>1050']
+      port_counters: {tap489150ca-68: {rxPackets: 1938, txPackets: 2248, rxBytes: 145719, txBytes: 154528, txDropped: 1050}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [1]
       rounds: [2]
-      regex:
-        - ['^(\d+: tap489150ca-68[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      145719 1938 \g<4> \g<5>']
+      link_counters: {tap489150ca-68: {rx_bytes: 145719, rx_packets: 1938}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [1]
       rounds: [2]
-      regex:
-        - ['^(\d+: tap489150ca-68[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      154528 2248 \g<4> 1260']
+      link_counters: {tap489150ca-68: {tx_bytes: 154528, tx_packets: 2248, tx_dropped: 1260}}
     - hosts: [gw1]
       command: overlay.datapath
       readings: [1]
       rounds: [2]
-      regex:
-        - ['(''tap489150ca-68''.*rxPackets=)\d+', '\g<1>1938']
-        - ['(''tap489150ca-68''.*txPackets=)\d+', '\g<1>2248']
-        - ['(''tap489150ca-68''.*rxBytes=)\d+', '\g<1>145719']
-        - ['(''tap489150ca-68''.*txBytes=)\d+', '\g<1>154528']
-        - ['(''tap489150ca-68''.*txDropped=)\d+', '\g<1>1260']
+      port_counters: {tap489150ca-68: {rxPackets: 1938, txPackets: 2248, rxBytes: 145719, txBytes: 154528, txDropped: 1260}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [2]
       rounds: [1]
-      regex:
-        - ['^(\d+: tap489150ca-68[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      145719 1938 \g<4> \g<5>']
+      link_counters: {tap489150ca-68: {rx_bytes: 145719, rx_packets: 1938}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [2]
       rounds: [1]
-      regex:
-        - ['^(\d+: tap489150ca-68[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      154528 2248 \g<4> 1470']
+      link_counters: {tap489150ca-68: {tx_bytes: 154528, tx_packets: 2248, tx_dropped: 1470}}
     - hosts: [gw1]
       command: overlay.datapath
       readings: [2]
       rounds: [1]
-      regex:
-        - ['(''tap489150ca-68''.*rxPackets=)\d+', '\g<1>1938']
-        - ['(''tap489150ca-68''.*txPackets=)\d+', '\g<1>2248']
-        - ['(''tap489150ca-68''.*rxBytes=)\d+', '\g<1>145719']
-        - ['(''tap489150ca-68''.*txBytes=)\d+', '\g<1>154528']
-        - ['(''tap489150ca-68''.*txDropped=)\d+', '\g<1>1470']
+      port_counters: {tap489150ca-68: {rxPackets: 1938, txPackets: 2248, rxBytes: 145719, txBytes: 154528, txDropped: 1470}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [2]
       rounds: [2]
-      regex:
-        - ['^(\d+: tap489150ca-68[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      145719 1938 \g<4> \g<5>']
+      link_counters: {tap489150ca-68: {rx_bytes: 145719, rx_packets: 1938}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [2]
       rounds: [2]
-      regex:
-        - ['^(\d+: tap489150ca-68[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      154528 2248 \g<4> 1680']
+      link_counters: {tap489150ca-68: {tx_bytes: 154528, tx_packets: 2248, tx_dropped: 1680}}
     - hosts: [gw1]
       command: overlay.datapath
       readings: [2]
       rounds: [2]
-      regex:
-        - ['(''tap489150ca-68''.*rxPackets=)\d+', '\g<1>1938']
-        - ['(''tap489150ca-68''.*txPackets=)\d+', '\g<1>2248']
-        - ['(''tap489150ca-68''.*rxBytes=)\d+', '\g<1>145719']
-        - ['(''tap489150ca-68''.*txBytes=)\d+', '\g<1>154528']
-        - ['(''tap489150ca-68''.*txDropped=)\d+', '\g<1>1680']
+      port_counters: {tap489150ca-68: {rxPackets: 1938, txPackets: 2248, rxBytes: 145719, txBytes: 154528, txDropped: 1680}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [3]
       rounds: [1]
-      regex:
-        - ['^(\d+: tap489150ca-68[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      145719 1938 \g<4> \g<5>']
+      link_counters: {tap489150ca-68: {rx_bytes: 145719, rx_packets: 1938}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [3]
       rounds: [1]
-      regex:
-        - ['^(\d+: tap489150ca-68[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      154528 2248 \g<4> 1890']
+      link_counters: {tap489150ca-68: {tx_bytes: 154528, tx_packets: 2248, tx_dropped: 1890}}
     - hosts: [gw1]
       command: overlay.datapath
       readings: [3]
       rounds: [1]
-      regex:
-        - ['(''tap489150ca-68''.*rxPackets=)\d+', '\g<1>1938']
-        - ['(''tap489150ca-68''.*txPackets=)\d+', '\g<1>2248']
-        - ['(''tap489150ca-68''.*rxBytes=)\d+', '\g<1>145719']
-        - ['(''tap489150ca-68''.*txBytes=)\d+', '\g<1>154528']
-        - ['(''tap489150ca-68''.*txDropped=)\d+', '\g<1>1890']
+      port_counters: {tap489150ca-68: {rxPackets: 1938, txPackets: 2248, rxBytes: 145719, txBytes: 154528, txDropped: 1890}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [3]
       rounds: [2]
-      regex:
-        - ['^(\d+: tap489150ca-68[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      145719 1938 \g<4> \g<5>']
+      link_counters: {tap489150ca-68: {rx_bytes: 145719, rx_packets: 1938}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [3]
       rounds: [2]
-      regex:
-        - ['^(\d+: tap489150ca-68[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      154528 2248 \g<4> 2100']
+      link_counters: {tap489150ca-68: {tx_bytes: 154528, tx_packets: 2248, tx_dropped: 2100}}
     - hosts: [gw1]
       command: overlay.datapath
       readings: [3]
       rounds: [2]
-      regex:
-        - ['(''tap489150ca-68''.*rxPackets=)\d+', '\g<1>1938']
-        - ['(''tap489150ca-68''.*txPackets=)\d+', '\g<1>2248']
-        - ['(''tap489150ca-68''.*rxBytes=)\d+', '\g<1>145719']
-        - ['(''tap489150ca-68''.*txBytes=)\d+', '\g<1>154528']
-        - ['(''tap489150ca-68''.*txDropped=)\d+', '\g<1>2100']
+      port_counters: {tap489150ca-68: {rxPackets: 1938, txPackets: 2248, rxBytes: 145719, txBytes: 154528, txDropped: 2100}}
     - {hosts: [gw1], command: overlay.flow_sample, remove_lines: '^in 10 ', regex: [['\A\d+ of', 14 of]]}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [0]
       rounds: [1]
-      regex:
-        - ['^(\d+: tap13b4ab58-fa[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      55803 694 \g<4> \g<5>']
+      link_counters: {tap13b4ab58-fa: {rx_bytes: 55803, rx_packets: 694}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [0]
       rounds: [1]
-      regex:
-        - ['^(\d+: tap13b4ab58-fa[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      56449 751 \g<4> 360']
+      link_counters: {tap13b4ab58-fa: {tx_bytes: 56449, tx_packets: 751, tx_dropped: 360}}
     - hosts: [gw1]
       command: overlay.datapath
       readings: [0]
       rounds: [1]
-      regex:
-        - ['(''tap13b4ab58-fa''.*rxPackets=)\d+', '\g<1>694']
-        - ['(''tap13b4ab58-fa''.*txPackets=)\d+', '\g<1>751']
-        - ['(''tap13b4ab58-fa''.*rxBytes=)\d+', '\g<1>55803']
-        - ['(''tap13b4ab58-fa''.*txBytes=)\d+', '\g<1>56449']
-        - ['(''tap13b4ab58-fa''.*txDropped=)\d+', '\g<1>360']
+      port_counters: {tap13b4ab58-fa: {rxPackets: 694, txPackets: 751, rxBytes: 55803, txBytes: 56449, txDropped: 360}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [0]
       rounds: [2]
-      regex:
-        - ['^(\d+: tap13b4ab58-fa[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      55803 694 \g<4> \g<5>']
+      link_counters: {tap13b4ab58-fa: {rx_bytes: 55803, rx_packets: 694}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [0]
       rounds: [2]
-      regex:
-        - ['^(\d+: tap13b4ab58-fa[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      56449 751 \g<4> 480']
+      link_counters: {tap13b4ab58-fa: {tx_bytes: 56449, tx_packets: 751, tx_dropped: 480}}
     - hosts: [gw1]
       command: overlay.datapath
       readings: [0]
       rounds: [2]
-      regex:
-        - ['(''tap13b4ab58-fa''.*rxPackets=)\d+', '\g<1>694']
-        - ['(''tap13b4ab58-fa''.*txPackets=)\d+', '\g<1>751']
-        - ['(''tap13b4ab58-fa''.*rxBytes=)\d+', '\g<1>55803']
-        - ['(''tap13b4ab58-fa''.*txBytes=)\d+', '\g<1>56449']
-        - ['(''tap13b4ab58-fa''.*txDropped=)\d+', '\g<1>480']
+      port_counters: {tap13b4ab58-fa: {rxPackets: 694, txPackets: 751, rxBytes: 55803, txBytes: 56449, txDropped: 480}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [1]
       rounds: [1]
-      regex:
-        - ['^(\d+: tap13b4ab58-fa[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      55803 694 \g<4> \g<5>']
+      link_counters: {tap13b4ab58-fa: {rx_bytes: 55803, rx_packets: 694}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [1]
       rounds: [1]
-      regex:
-        - ['^(\d+: tap13b4ab58-fa[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      56449 751 \g<4> 600']
+      link_counters: {tap13b4ab58-fa: {tx_bytes: 56449, tx_packets: 751, tx_dropped: 600}}
     - hosts: [gw1]
       command: overlay.datapath
       readings: [1]
       rounds: [1]
-      regex:
-        - ['(''tap13b4ab58-fa''.*rxPackets=)\d+', '\g<1>694']
-        - ['(''tap13b4ab58-fa''.*txPackets=)\d+', '\g<1>751']
-        - ['(''tap13b4ab58-fa''.*rxBytes=)\d+', '\g<1>55803']
-        - ['(''tap13b4ab58-fa''.*txBytes=)\d+', '\g<1>56449']
-        - ['(''tap13b4ab58-fa''.*txDropped=)\d+', '\g<1>600']
+      port_counters: {tap13b4ab58-fa: {rxPackets: 694, txPackets: 751, rxBytes: 55803, txBytes: 56449, txDropped: 600}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [1]
       rounds: [2]
-      regex:
-        - ['^(\d+: tap13b4ab58-fa[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      55803 694 \g<4> \g<5>']
+      link_counters: {tap13b4ab58-fa: {rx_bytes: 55803, rx_packets: 694}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [1]
       rounds: [2]
-      regex:
-        - ['^(\d+: tap13b4ab58-fa[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      56449 751 \g<4> 720']
+      link_counters: {tap13b4ab58-fa: {tx_bytes: 56449, tx_packets: 751, tx_dropped: 720}}
     - hosts: [gw1]
       command: overlay.datapath
       readings: [1]
       rounds: [2]
-      regex:
-        - ['(''tap13b4ab58-fa''.*rxPackets=)\d+', '\g<1>694']
-        - ['(''tap13b4ab58-fa''.*txPackets=)\d+', '\g<1>751']
-        - ['(''tap13b4ab58-fa''.*rxBytes=)\d+', '\g<1>55803']
-        - ['(''tap13b4ab58-fa''.*txBytes=)\d+', '\g<1>56449']
-        - ['(''tap13b4ab58-fa''.*txDropped=)\d+', '\g<1>720']
+      port_counters: {tap13b4ab58-fa: {rxPackets: 694, txPackets: 751, rxBytes: 55803, txBytes: 56449, txDropped: 720}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [2]
       rounds: [1]
-      regex:
-        - ['^(\d+: tap13b4ab58-fa[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      55803 694 \g<4> \g<5>']
+      link_counters: {tap13b4ab58-fa: {rx_bytes: 55803, rx_packets: 694}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [2]
       rounds: [1]
-      regex:
-        - ['^(\d+: tap13b4ab58-fa[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      56449 751 \g<4> 840']
+      link_counters: {tap13b4ab58-fa: {tx_bytes: 56449, tx_packets: 751, tx_dropped: 840}}
     - hosts: [gw1]
       command: overlay.datapath
       readings: [2]
       rounds: [1]
-      regex:
-        - ['(''tap13b4ab58-fa''.*rxPackets=)\d+', '\g<1>694']
-        - ['(''tap13b4ab58-fa''.*txPackets=)\d+', '\g<1>751']
-        - ['(''tap13b4ab58-fa''.*rxBytes=)\d+', '\g<1>55803']
-        - ['(''tap13b4ab58-fa''.*txBytes=)\d+', '\g<1>56449']
-        - ['(''tap13b4ab58-fa''.*txDropped=)\d+', '\g<1>840']
+      port_counters: {tap13b4ab58-fa: {rxPackets: 694, txPackets: 751, rxBytes: 55803, txBytes: 56449, txDropped: 840}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [2]
       rounds: [2]
-      regex:
-        - ['^(\d+: tap13b4ab58-fa[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      55803 694 \g<4> \g<5>']
+      link_counters: {tap13b4ab58-fa: {rx_bytes: 55803, rx_packets: 694}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [2]
       rounds: [2]
-      regex:
-        - ['^(\d+: tap13b4ab58-fa[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      56449 751 \g<4> 960']
+      link_counters: {tap13b4ab58-fa: {tx_bytes: 56449, tx_packets: 751, tx_dropped: 960}}
     - hosts: [gw1]
       command: overlay.datapath
       readings: [2]
       rounds: [2]
-      regex:
-        - ['(''tap13b4ab58-fa''.*rxPackets=)\d+', '\g<1>694']
-        - ['(''tap13b4ab58-fa''.*txPackets=)\d+', '\g<1>751']
-        - ['(''tap13b4ab58-fa''.*rxBytes=)\d+', '\g<1>55803']
-        - ['(''tap13b4ab58-fa''.*txBytes=)\d+', '\g<1>56449']
-        - ['(''tap13b4ab58-fa''.*txDropped=)\d+', '\g<1>960']
+      port_counters: {tap13b4ab58-fa: {rxPackets: 694, txPackets: 751, rxBytes: 55803, txBytes: 56449, txDropped: 960}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [3]
       rounds: [1]
-      regex:
-        - ['^(\d+: tap13b4ab58-fa[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      55803 694 \g<4> \g<5>']
+      link_counters: {tap13b4ab58-fa: {rx_bytes: 55803, rx_packets: 694}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [3]
       rounds: [1]
-      regex:
-        - ['^(\d+: tap13b4ab58-fa[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      56449 751 \g<4> 1080']
+      link_counters: {tap13b4ab58-fa: {tx_bytes: 56449, tx_packets: 751, tx_dropped: 1080}}
     - hosts: [gw1]
       command: overlay.datapath
       readings: [3]
       rounds: [1]
-      regex:
-        - ['(''tap13b4ab58-fa''.*rxPackets=)\d+', '\g<1>694']
-        - ['(''tap13b4ab58-fa''.*txPackets=)\d+', '\g<1>751']
-        - ['(''tap13b4ab58-fa''.*rxBytes=)\d+', '\g<1>55803']
-        - ['(''tap13b4ab58-fa''.*txBytes=)\d+', '\g<1>56449']
-        - ['(''tap13b4ab58-fa''.*txDropped=)\d+', '\g<1>1080']
+      port_counters: {tap13b4ab58-fa: {rxPackets: 694, txPackets: 751, rxBytes: 55803, txBytes: 56449, txDropped: 1080}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [3]
       rounds: [2]
-      regex:
-        - ['^(\d+: tap13b4ab58-fa[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      55803 694 \g<4> \g<5>']
+      link_counters: {tap13b4ab58-fa: {rx_bytes: 55803, rx_packets: 694}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [3]
       rounds: [2]
-      regex:
-        - ['^(\d+: tap13b4ab58-fa[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      56449 751 \g<4> 1200']
+      link_counters: {tap13b4ab58-fa: {tx_bytes: 56449, tx_packets: 751, tx_dropped: 1200}}
     - hosts: [gw1]
       command: overlay.datapath
       readings: [3]
       rounds: [2]
-      regex:
-        - ['(''tap13b4ab58-fa''.*rxPackets=)\d+', '\g<1>694']
-        - ['(''tap13b4ab58-fa''.*txPackets=)\d+', '\g<1>751']
-        - ['(''tap13b4ab58-fa''.*rxBytes=)\d+', '\g<1>55803']
-        - ['(''tap13b4ab58-fa''.*txBytes=)\d+', '\g<1>56449']
-        - ['(''tap13b4ab58-fa''.*txDropped=)\d+', '\g<1>1200']
+      port_counters: {tap13b4ab58-fa: {rxPackets: 694, txPackets: 751, rxBytes: 55803, txBytes: 56449, txDropped: 1200}}
     - {hosts: [gw1], command: overlay.flow_sample, remove_lines: '^in 8 ', regex: [['\A\d+ of', 12 of]]}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [0]
       rounds: [1]
-      regex:
-        - ['^(\d+: tapc9d32325-ac[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      78036 514 \g<4> \g<5>']
+      link_counters: {tapc9d32325-ac: {rx_bytes: 78036, rx_packets: 514}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [0]
       rounds: [1]
-      regex:
-        - ['^(\d+: tapc9d32325-ac[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      21306 257 \g<4> 330']
+      link_counters: {tapc9d32325-ac: {tx_bytes: 21306, tx_packets: 257, tx_dropped: 330}}
     - hosts: [gw1]
       command: overlay.datapath
       readings: [0]
       rounds: [1]
-      regex:
-        - ['(''tapc9d32325-ac''.*rxPackets=)\d+', '\g<1>514']
-        - ['(''tapc9d32325-ac''.*txPackets=)\d+', '\g<1>257']
-        - ['(''tapc9d32325-ac''.*rxBytes=)\d+', '\g<1>78036']
-        - ['(''tapc9d32325-ac''.*txBytes=)\d+', '\g<1>21306']
-        - ['(''tapc9d32325-ac''.*txDropped=)\d+', '\g<1>330']
+      port_counters: {tapc9d32325-ac: {rxPackets: 514, txPackets: 257, rxBytes: 78036, txBytes: 21306, txDropped: 330}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [0]
       rounds: [2]
-      regex:
-        - ['^(\d+: tapc9d32325-ac[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      86836 624 \g<4> \g<5>']
+      link_counters: {tapc9d32325-ac: {rx_bytes: 86836, rx_packets: 624}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [0]
       rounds: [2]
-      regex:
-        - ['^(\d+: tapc9d32325-ac[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      30106 367 \g<4> 440']
+      link_counters: {tapc9d32325-ac: {tx_bytes: 30106, tx_packets: 367, tx_dropped: 440}}
     - hosts: [gw1]
       command: overlay.datapath
       readings: [0]
       rounds: [2]
-      regex:
-        - ['(''tapc9d32325-ac''.*rxPackets=)\d+', '\g<1>624']
-        - ['(''tapc9d32325-ac''.*txPackets=)\d+', '\g<1>367']
-        - ['(''tapc9d32325-ac''.*rxBytes=)\d+', '\g<1>86836']
-        - ['(''tapc9d32325-ac''.*txBytes=)\d+', '\g<1>30106']
-        - ['(''tapc9d32325-ac''.*txDropped=)\d+', '\g<1>440']
+      port_counters: {tapc9d32325-ac: {rxPackets: 624, txPackets: 367, rxBytes: 86836, txBytes: 30106, txDropped: 440}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [1]
       rounds: [1]
-      regex:
-        - ['^(\d+: tapc9d32325-ac[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      95636 734 \g<4> \g<5>']
+      link_counters: {tapc9d32325-ac: {rx_bytes: 95636, rx_packets: 734}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [1]
       rounds: [1]
-      regex:
-        - ['^(\d+: tapc9d32325-ac[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      38906 477 \g<4> 550']
+      link_counters: {tapc9d32325-ac: {tx_bytes: 38906, tx_packets: 477, tx_dropped: 550}}
     - hosts: [gw1]
       command: overlay.datapath
       readings: [1]
       rounds: [1]
-      regex:
-        - ['(''tapc9d32325-ac''.*rxPackets=)\d+', '\g<1>734']
-        - ['(''tapc9d32325-ac''.*txPackets=)\d+', '\g<1>477']
-        - ['(''tapc9d32325-ac''.*rxBytes=)\d+', '\g<1>95636']
-        - ['(''tapc9d32325-ac''.*txBytes=)\d+', '\g<1>38906']
-        - ['(''tapc9d32325-ac''.*txDropped=)\d+', '\g<1>550']
+      port_counters: {tapc9d32325-ac: {rxPackets: 734, txPackets: 477, rxBytes: 95636, txBytes: 38906, txDropped: 550}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [1]
       rounds: [2]
-      regex:
-        - ['^(\d+: tapc9d32325-ac[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      104436 844 \g<4> \g<5>']
+      link_counters: {tapc9d32325-ac: {rx_bytes: 104436, rx_packets: 844}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [1]
       rounds: [2]
-      regex:
-        - ['^(\d+: tapc9d32325-ac[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      47706 587 \g<4> 660']
+      link_counters: {tapc9d32325-ac: {tx_bytes: 47706, tx_packets: 587, tx_dropped: 660}}
     - hosts: [gw1]
       command: overlay.datapath
       readings: [1]
       rounds: [2]
-      regex:
-        - ['(''tapc9d32325-ac''.*rxPackets=)\d+', '\g<1>844']
-        - ['(''tapc9d32325-ac''.*txPackets=)\d+', '\g<1>587']
-        - ['(''tapc9d32325-ac''.*rxBytes=)\d+', '\g<1>104436']
-        - ['(''tapc9d32325-ac''.*txBytes=)\d+', '\g<1>47706']
-        - ['(''tapc9d32325-ac''.*txDropped=)\d+', '\g<1>660']
+      port_counters: {tapc9d32325-ac: {rxPackets: 844, txPackets: 587, rxBytes: 104436, txBytes: 47706, txDropped: 660}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [2]
       rounds: [1]
-      regex:
-        - ['^(\d+: tapc9d32325-ac[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      113236 954 \g<4> \g<5>']
+      link_counters: {tapc9d32325-ac: {rx_bytes: 113236, rx_packets: 954}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [2]
       rounds: [1]
-      regex:
-        - ['^(\d+: tapc9d32325-ac[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      56506 697 \g<4> 770']
+      link_counters: {tapc9d32325-ac: {tx_bytes: 56506, tx_packets: 697, tx_dropped: 770}}
     - hosts: [gw1]
       command: overlay.datapath
       readings: [2]
       rounds: [1]
-      regex:
-        - ['(''tapc9d32325-ac''.*rxPackets=)\d+', '\g<1>954']
-        - ['(''tapc9d32325-ac''.*txPackets=)\d+', '\g<1>697']
-        - ['(''tapc9d32325-ac''.*rxBytes=)\d+', '\g<1>113236']
-        - ['(''tapc9d32325-ac''.*txBytes=)\d+', '\g<1>56506']
-        - ['(''tapc9d32325-ac''.*txDropped=)\d+', '\g<1>770']
+      port_counters: {tapc9d32325-ac: {rxPackets: 954, txPackets: 697, rxBytes: 113236, txBytes: 56506, txDropped: 770}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [2]
       rounds: [2]
-      regex:
-        - ['^(\d+: tapc9d32325-ac[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      122036 1064 \g<4> \g<5>']
+      link_counters: {tapc9d32325-ac: {rx_bytes: 122036, rx_packets: 1064}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [2]
       rounds: [2]
-      regex:
-        - ['^(\d+: tapc9d32325-ac[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      65306 807 \g<4> 880']
+      link_counters: {tapc9d32325-ac: {tx_bytes: 65306, tx_packets: 807, tx_dropped: 880}}
     - hosts: [gw1]
       command: overlay.datapath
       readings: [2]
       rounds: [2]
-      regex:
-        - ['(''tapc9d32325-ac''.*rxPackets=)\d+', '\g<1>1064']
-        - ['(''tapc9d32325-ac''.*txPackets=)\d+', '\g<1>807']
-        - ['(''tapc9d32325-ac''.*rxBytes=)\d+', '\g<1>122036']
-        - ['(''tapc9d32325-ac''.*txBytes=)\d+', '\g<1>65306']
-        - ['(''tapc9d32325-ac''.*txDropped=)\d+', '\g<1>880']
+      port_counters: {tapc9d32325-ac: {rxPackets: 1064, txPackets: 807, rxBytes: 122036, txBytes: 65306, txDropped: 880}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [3]
       rounds: [1]
-      regex:
-        - ['^(\d+: tapc9d32325-ac[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      130836 1174 \g<4> \g<5>']
+      link_counters: {tapc9d32325-ac: {rx_bytes: 130836, rx_packets: 1174}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [3]
       rounds: [1]
-      regex:
-        - ['^(\d+: tapc9d32325-ac[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      74106 917 \g<4> 990']
+      link_counters: {tapc9d32325-ac: {tx_bytes: 74106, tx_packets: 917, tx_dropped: 990}}
     - hosts: [gw1]
       command: overlay.datapath
       readings: [3]
       rounds: [1]
-      regex:
-        - ['(''tapc9d32325-ac''.*rxPackets=)\d+', '\g<1>1174']
-        - ['(''tapc9d32325-ac''.*txPackets=)\d+', '\g<1>917']
-        - ['(''tapc9d32325-ac''.*rxBytes=)\d+', '\g<1>130836']
-        - ['(''tapc9d32325-ac''.*txBytes=)\d+', '\g<1>74106']
-        - ['(''tapc9d32325-ac''.*txDropped=)\d+', '\g<1>990']
+      port_counters: {tapc9d32325-ac: {rxPackets: 1174, txPackets: 917, rxBytes: 130836, txBytes: 74106, txDropped: 990}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [3]
       rounds: [2]
-      regex:
-        - ['^(\d+: tapc9d32325-ac[:@].*\n(?: .*\n)*?    RX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      139636 1284 \g<4> \g<5>']
+      link_counters: {tapc9d32325-ac: {rx_bytes: 139636, rx_packets: 1284}}
     - hosts: [gw1]
       command: underlay.ip_link
       readings: [3]
       rounds: [2]
-      regex:
-        - ['^(\d+: tapc9d32325-ac[:@].*\n(?: .*\n)*?    TX:  bytes.*\n) *(\d+) +(\d+) +(\d+) +(\d+)', '\g<1>      82906 1027 \g<4> 1100']
+      link_counters: {tapc9d32325-ac: {tx_bytes: 82906, tx_packets: 1027, tx_dropped: 1100}}
     - hosts: [gw1]
       command: overlay.datapath
       readings: [3]
       rounds: [2]
-      regex:
-        - ['(''tapc9d32325-ac''.*rxPackets=)\d+', '\g<1>1284']
-        - ['(''tapc9d32325-ac''.*txPackets=)\d+', '\g<1>1027']
-        - ['(''tapc9d32325-ac''.*rxBytes=)\d+', '\g<1>139636']
-        - ['(''tapc9d32325-ac''.*txBytes=)\d+', '\g<1>82906']
-        - ['(''tapc9d32325-ac''.*txDropped=)\d+', '\g<1>1100']
+      port_counters: {tapc9d32325-ac: {rxPackets: 1284, txPackets: 1027, rxBytes: 139636, txBytes: 82906, txDropped: 1100}}
     - nova:
         1e5d8624-edb6-4552-b108-b60b2b50dc71: {status: ACTIVE, host: compute1, unchanged_s: 2000}
         61b8b002-7575-4198-9b2e-0d2f54ddb95e: {status: ACTIVE, host: compute1, unchanged_s: 2000}
@@ -1379,7 +1153,7 @@ unbound-server-beside-a-leftover-port:
   base: demo-healthy
   confirmation_rounds: 3
   edits:
-    - {hosts: [compute1], command: [underlay.ip_link, underlay.ip_addr], regex: [['^\d+: tap9a56d4f9-e1:.*\n(?: .*\n)*', '']]}
+    - {hosts: [compute1], command: [underlay.ip_link, underlay.ip_addr], remove_link: tap9a56d4f9-e1}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tap9a56d4f9-e1'''}
     - {hosts: [controller], command: topology.nsdb, nodes: [{kind: PortActive, id: 9a56d4f9, remove: true}]}
     - hosts: [controller]
@@ -1423,7 +1197,7 @@ unproven-vm-has-a-warning:
         ls: cannot open directory /run/libvirt/qemu: Permission denied
       exit_code: 1
       state: failed
-    - {hosts: [compute1], command: [underlay.ip_link, underlay.ip_addr], regex: [['^\d+: tap9a56d4f9-e1:.*\n(?: .*\n)*', '']]}
+    - {hosts: [compute1], command: [underlay.ip_link, underlay.ip_addr], remove_link: tap9a56d4f9-e1}
     - {hosts: [compute1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tap9a56d4f9-e1'''}
     - {hosts: [controller], command: topology.nsdb, nodes: [{kind: PortActive, id: 9a56d4f9, remove: true}]}
     - {hosts: [compute1], command: overlay.flow_sample, remove_lines: '^in .*(?:ee:19:75)', regex: [['\A\d+ of', 7 of]]}
