@@ -50,7 +50,7 @@ def flow(rng: random.Random) -> dict[str, Any]:
     kind = rng.choice((0x0800,) * 8 + (0x86DD, 0x0806, 0x88CC))
     if kind == 0x86DD and protocol == 1:
         protocol = 58
-    made: dict[str, Any] = {
+    flow_values: dict[str, Any] = {
         "in_port": rng.randrange(1, 240),
         "tunnel": tunnel(rng, sent=False) if rng.randrange(3) == 0 else None,
         "src_mac": mac(rng),
@@ -78,38 +78,38 @@ def flow(rng: random.Random) -> dict[str, Any]:
         "used": 0,
     }
     if kind in (0x0800, 0x0806):
-        made["src"], made["dst"] = ipv4(rng), ipv4(rng)
+        flow_values["src"], flow_values["dst"] = ipv4(rng), ipv4(rng)
     elif kind == 0x86DD:
-        made["src"], made["dst"] = ipv6(rng), ipv6(rng)
+        flow_values["src"], flow_values["dst"] = ipv6(rng), ipv6(rng)
     if rng.randrange(8):
-        made["packets"] = rng.randrange(1, 10 ** rng.randrange(1, 9))
-        made["bytes"] = made["packets"] * rng.randrange(42, 1500)
-        made["used"] = rng.randrange(1, 1 << 40)
-    return made
+        flow_values["packets"] = rng.randrange(1, 10 ** rng.randrange(1, 9))
+        flow_values["bytes"] = flow_values["packets"] * rng.randrange(42, 1500)
+        flow_values["used"] = rng.randrange(1, 1 << 40)
+    return flow_values
 
 
 def actions(rng: random.Random) -> list[tuple]:
     """Return a random list of actions. An empty list means drop."""
-    some: list[tuple] = []
+    chosen: list[tuple] = []
     kind = rng.randrange(12)
     if kind == 0:
-        return some
+        return chosen
     if kind == 1:
         return [("user", rng.randrange(1 << 31))]
     if kind in (2, 3):
-        some.append(("set_mac", mac(rng), mac(rng)))
-        some.append(("set_ipv4", ipv4(rng), ipv4(rng), rng.choice((6, 17)), 63))
+        chosen.append(("set_mac", mac(rng), mac(rng)))
+        chosen.append(("set_ipv4", ipv4(rng), ipv4(rng), rng.choice((6, 17)), 63))
     if kind == 4:
-        some.append(("set_ports", rng.choice(("TCP", "UDP")), rng.randrange(1, 65536), rng.randrange(1, 65536)))
+        chosen.append(("set_ports", rng.choice(("TCP", "UDP")), rng.randrange(1, 65536), rng.randrange(1, 65536)))
     if kind == 5:
-        some.append(("pop_vlan",))
+        chosen.append(("pop_vlan",))
     if kind == 6:
-        some.append(("push_vlan", rng.randrange(1, 4095), rng.randrange(8)))
+        chosen.append(("push_vlan", rng.randrange(1, 4095), rng.randrange(8)))
     for _copy in range(rng.choice((1, 1, 1, 1, 2, 3))):
         if rng.randrange(3) == 0:
-            some.append(("set_tunnel", tunnel(rng, sent=True)))
-        some.append(("output", rng.randrange(1, 240)))
-    return some
+            chosen.append(("set_tunnel", tunnel(rng, sent=True)))
+        chosen.append(("output", rng.randrange(1, 240)))
+    return chosen
 
 
 # --- mm-dpctl --------------------------------------------------------------------------------------------------------------------
@@ -119,42 +119,57 @@ def key(kind: str, **fields: Any) -> dict[str, Any]:
     return {"key": kind, **fields}
 
 
-def tunnel_key(one: dict[str, Any]) -> dict[str, Any]:
-    return key("Tunnel", tun_id=one["key"], ipv4_src=one["src"], ipv4_dst=one["dst"], tun_flag=0, ipv4_tos=one["tos"], ipv4_ttl=one["ttl"])
+def tunnel_key(tunnel: dict[str, Any]) -> dict[str, Any]:
+    return key(
+        "Tunnel",
+        tun_id=tunnel["key"],
+        ipv4_src=tunnel["src"],
+        ipv4_dst=tunnel["dst"],
+        tun_flag=0,
+        ipv4_tos=tunnel["tos"],
+        ipv4_ttl=tunnel["ttl"],
+    )
 
 
-def keys_of(made: dict[str, Any]) -> list[dict[str, Any]]:
+def keys_of(flow_values: dict[str, Any]) -> list[dict[str, Any]]:
     """List the flow's keys in the kernel's order."""
-    keys = [key("Priority", priority=0), *([tunnel_key(made["tunnel"])] if made["tunnel"] else [])]
-    keys += [key("InPort", port=made["in_port"]), key("Ethernet", src=made["src_mac"], dst=made["dst_mac"])]
-    inner = [key("EtherType", type=made["ethertype"]), *network_keys(made)]
-    if made["vlan"] is None:
+    keys = [key("Priority", priority=0), *([tunnel_key(flow_values["tunnel"])] if flow_values["tunnel"] else [])]
+    keys += [key("InPort", port=flow_values["in_port"]), key("Ethernet", src=flow_values["src_mac"], dst=flow_values["dst_mac"])]
+    inner = [key("EtherType", type=flow_values["ethertype"]), *network_keys(flow_values)]
+    if flow_values["vlan"] is None:
         return keys + inner
-    return [*keys, key("EtherType", type=0x8100), key("VLAN", tci=made["vlan"] | made["pcp"] << 13), key("Encap", keys=inner)]
+    return [*keys, key("EtherType", type=0x8100), key("VLAN", tci=flow_values["vlan"] | flow_values["pcp"] << 13), key("Encap", keys=inner)]
 
 
-def network_keys(made: dict[str, Any]) -> Iterator[dict[str, Any]]:
-    kind, protocol = made["ethertype"], made["protocol"]
+def network_keys(flow_values: dict[str, Any]) -> Iterator[dict[str, Any]]:
+    kind, protocol = flow_values["ethertype"], flow_values["protocol"]
     if kind == 0x0806:
-        yield key("ARP", sip=made["src"], tip=made["dst"], op=made["arp"], sha=made["src_mac"], tha="00:00:00:00:00:00")
+        yield key(
+            "ARP",
+            sip=flow_values["src"],
+            tip=flow_values["dst"],
+            op=flow_values["arp"],
+            sha=flow_values["src_mac"],
+            tha="00:00:00:00:00:00",
+        )
     if kind not in (0x0800, 0x86DD):
         return
-    common = {"src": made["src"], "dst": made["dst"], "proto": protocol, "frag": made["fragment"]}
+    common = {"src": flow_values["src"], "dst": flow_values["dst"], "proto": protocol, "frag": flow_values["fragment"]}
     if kind == 0x0800:
-        yield key("IPv4", **common, tos=made["tos"], ttl=made["ttl"])
+        yield key("IPv4", **common, tos=flow_values["tos"], ttl=flow_values["ttl"])
     else:
-        yield key("IPv6", **common, label=made["label"], tclass=made["tos"], hlimit=made["ttl"])
+        yield key("IPv6", **common, label=flow_values["label"], tclass=flow_values["tos"], hlimit=flow_values["ttl"])
     if protocol in PORTS:
-        yield key(PORTS[protocol], src=made["src_port"], dst=made["dst_port"])
+        yield key(PORTS[protocol], src=flow_values["src_port"], dst=flow_values["dst_port"])
     if protocol == 6:
-        yield key("TCPFlags", names=mm_dpctl.flag_names(made["flags"]))
+        yield key("TCPFlags", names=mm_dpctl.flag_names(flow_values["flags"]))
     if protocol in (1, 58):
-        yield key("ICMP" if protocol == 1 else "ICMPv6", type=made["icmp_type"], code=made["icmp_code"])
+        yield key("ICMP" if protocol == 1 else "ICMPv6", type=flow_values["icmp_type"], code=flow_values["icmp_code"])
 
 
-def mask_of(one: dict[str, Any], exact: bool) -> dict[str, Any]:
+def mask_of(flow_key: dict[str, Any], exact: bool) -> dict[str, Any]:
     """Return a key's mask. Unless `exact`, it matches only the network part of IPv4 addresses and ignores other values."""
-    ones = 0xFFFF if one["key"] in PORTS.values() else 0xFF if one["key"] == "ICMPv6" else -1
+    ones = 0xFFFF if flow_key["key"] in PORTS.values() else 0xFF if flow_key["key"] == "ICMPv6" else -1
 
     def bits(value: Any) -> Any:
         if isinstance(value, list):
@@ -163,28 +178,28 @@ def mask_of(one: dict[str, Any], exact: bool) -> dict[str, Any]:
             return ones if exact else 0
         return f"255.255.255.{255 * exact}" if "." in value else re.sub(r"\w", "f" if exact else "0", value)
 
-    return {name: value if name == "key" else bits(value) for name, value in one.items()}
+    return {name: value if name == "key" else bits(value) for name, value in flow_key.items()}
 
 
-def match_of(made: dict[str, Any], before_5_2: bool) -> dict[str, Any]:
+def match_of(flow_values: dict[str, Any], before_5_2: bool) -> dict[str, Any]:
     """Return the flow's 5.x FlowMatch. Before 5.2 it lacks the tunnel's TOS and TTL, and the packet's TTL is signed."""
-    fields = {"InputPortNumber": made["in_port"]}
-    if one := made["tunnel"]:
-        fields.update(TunnelKey=one["key"], TunnelSrc=one["src"], TunnelDst=one["dst"])
-        fields.update({} if before_5_2 else {"TunnelTOS": one["tos"], "TunnelTTL": one["ttl"]})
-    fields.update(EthSrc=made["src_mac"], EthDst=made["dst_mac"], EtherType=made["ethertype"])
-    if made["vlan"] is not None:
-        fields.update(VlanId=[made["vlan"] | made["pcp"] << 13])
-    if made["ethertype"] == 0x0806:
-        fields.update(NetworkSrc=made["src"], NetworkDst=made["dst"], NetworkProto=made["arp"])
-    elif made["src"]:
-        fields.update(NetworkSrc=made["src"], NetworkDst=made["dst"], NetworkProto=made["protocol"])
-        ttl = mm_dpctl.signed(made["ttl"], 8) if before_5_2 else made["ttl"]
-        fields.update(NetworkTTL=ttl, NetworkTOS=made["tos"], FragmentType=FRAGMENTS[made["fragment"]])
-        if made["protocol"] in (6, 17):
-            fields.update(SrcPort=made["src_port"], DstPort=made["dst_port"])
-        elif made["protocol"] == 1:
-            fields.update(SrcPort=made["icmp_type"], DstPort=made["icmp_code"])
+    fields = {"InputPortNumber": flow_values["in_port"]}
+    if metadata := flow_values["tunnel"]:
+        fields.update(TunnelKey=metadata["key"], TunnelSrc=metadata["src"], TunnelDst=metadata["dst"])
+        fields.update({} if before_5_2 else {"TunnelTOS": metadata["tos"], "TunnelTTL": metadata["ttl"]})
+    fields.update(EthSrc=flow_values["src_mac"], EthDst=flow_values["dst_mac"], EtherType=flow_values["ethertype"])
+    if flow_values["vlan"] is not None:
+        fields.update(VlanId=[flow_values["vlan"] | flow_values["pcp"] << 13])
+    if flow_values["ethertype"] == 0x0806:
+        fields.update(NetworkSrc=flow_values["src"], NetworkDst=flow_values["dst"], NetworkProto=flow_values["arp"])
+    elif flow_values["src"]:
+        fields.update(NetworkSrc=flow_values["src"], NetworkDst=flow_values["dst"], NetworkProto=flow_values["protocol"])
+        ttl = mm_dpctl.signed(flow_values["ttl"], 8) if before_5_2 else flow_values["ttl"]
+        fields.update(NetworkTTL=ttl, NetworkTOS=flow_values["tos"], FragmentType=FRAGMENTS[flow_values["fragment"]])
+        if flow_values["protocol"] in (6, 17):
+            fields.update(SrcPort=flow_values["src_port"], DstPort=flow_values["dst_port"])
+        elif flow_values["protocol"] == 1:
+            fields.update(SrcPort=flow_values["icmp_type"], DstPort=flow_values["icmp_code"])
     return fields
 
 
@@ -193,24 +208,24 @@ ACTIONS = {
     "user": lambda socket: {"action": "ToUserspace", "socket": socket, "data": None},
     "pop_vlan": lambda: {"action": "PopVLAN"},
     "push_vlan": lambda vlan, pcp: {"action": "PushVLAN", "tpid": 0x8100, "tci": vlan | 0x1000 | pcp << 13},
-    "set_tunnel": lambda one: {"action": "SetKey", "key": tunnel_key(one)},
+    "set_tunnel": lambda tunnel: {"action": "SetKey", "key": tunnel_key(tunnel)},
     "set_mac": lambda src, dst: {"action": "SetKey", "key": key("Ethernet", src=src, dst=dst)},
     "set_ipv4": lambda src, dst, ip, ttl: {"action": "SetKey", "key": key("IPv4", src=src, dst=dst, proto=ip, tos=0, ttl=ttl, frag=0)},
     "set_ports": lambda kind, src, dst: {"action": "SetKey", "key": key(kind, src=src, dst=dst)},
 }
 
 
-def midonet(made: dict[str, Any], layout: str) -> str:
+def midonet(flow_values: dict[str, Any], layout: str) -> str:
     """Format the flow as mm-dpctl prints it."""
-    keys = keys_of(made)
-    masks = [None if layout == OLD else mask_of(one, bool(made["wild"] & 1)) for one in keys]
-    flags = mm_dpctl.flag_names(made["flags"] if made["protocol"] == 6 and made["packets"] else 0)
-    rest = {"packets": made["packets"], "bytes": made["bytes"], "tcp_flag_names": flags, "last_used_ms": made["used"]}
+    keys = keys_of(flow_values)
+    masks = [None if layout == OLD else mask_of(item, bool(flow_values["wild"] & 1)) for item in keys]
+    flags = mm_dpctl.flag_names(flow_values["flags"] if flow_values["protocol"] == 6 and flow_values["packets"] else 0)
+    rest = {"packets": flow_values["packets"], "bytes": flow_values["bytes"], "tcp_flag_names": flags, "last_used_ms": flow_values["used"]}
     if layout == OLD:  # it prints no zeros
         rest = {name: value or None for name, value in rest.items()}
-    rest["actions"] = [ACTIONS[kind](*values) for kind, *values in made["actions"]]
+    rest["actions"] = [ACTIONS[kind](*values) for kind, *values in flow_values["actions"]]
     if layout == NEW:
-        return mm_dpctl.flow_b({"match": match_of(made, bool(made["wild"] & 2)), "mask": masks, **rest})
+        return mm_dpctl.flow_b({"match": match_of(flow_values, bool(flow_values["wild"] & 2)), "mask": masks, **rest})
     return mm_dpctl.flow_a({"keys": keys, "masks_per_key": masks, **rest})
 
 
@@ -221,28 +236,28 @@ def dump(flows: list[dict[str, Any]], layout: str, announced: int | None = None)
     """Format a complete dump. `announced` overrides the flow count in its header."""
     number = len(flows) if announced is None else announced
     word = "flow" if layout == NEW and number == 1 else "flows"
-    return (f"{number} {word}\n" + "".join(midonet(one, layout) for one in flows)).encode()
+    return (f"{number} {word}\n" + "".join(midonet(flow_values, layout) for flow_values in flows)).encode()
 
 
 # --- truth -----------------------------------------------------------------------------------------------------------------------
 
 
-def shown(made: dict[str, Any], layout: str) -> dict[str, set]:
+def shown(flow_values: dict[str, Any], layout: str) -> dict[str, set]:
     """Return the flow's searchable values in this layout, by filter criterion."""
-    tunnels = [one[1] for one in made["actions"] if one[0] == "set_tunnel"]
-    has_ports = made["ethertype"] in (0x0800, 0x86DD) and made["protocol"] in PORTS
+    tunnels = [item[1] for item in flow_values["actions"] if item[0] == "set_tunnel"]
+    has_ports = flow_values["ethertype"] in (0x0800, 0x86DD) and flow_values["protocol"] in PORTS
     # FlowMatch has no ports of SCTP.
-    has_ports = has_ports and not (layout == NEW and made["protocol"] == 132)
+    has_ports = has_ports and not (layout == NEW and flow_values["protocol"] == 132)
     found = {
-        "src": {made["src"]} - {None},
-        "dst": {made["dst"]} - {None},
-        "src_mac": {made["src_mac"]},
-        "dst_mac": {made["dst_mac"]},
-        "src_port": {made["src_port"]} if has_ports else set(),
-        "dst_port": {made["dst_port"]} if has_ports else set(),
-        "tunnel_key": {one["key"] for one in [*tunnels, *([made["tunnel"]] if made["tunnel"] else [])]},
-        "in_port": {made["in_port"]},
-        "out_port": {one[1] for one in made["actions"] if one[0] == "output"},
+        "src": {flow_values["src"]} - {None},
+        "dst": {flow_values["dst"]} - {None},
+        "src_mac": {flow_values["src_mac"]},
+        "dst_mac": {flow_values["dst_mac"]},
+        "src_port": {flow_values["src_port"]} if has_ports else set(),
+        "dst_port": {flow_values["dst_port"]} if has_ports else set(),
+        "tunnel_key": {item["key"] for item in [*tunnels, *([flow_values["tunnel"]] if flow_values["tunnel"] else [])]},
+        "in_port": {flow_values["in_port"]},
+        "out_port": {item[1] for item in flow_values["actions"] if item[0] == "output"},
     }
     found["address"] = found["src"] | found["dst"]
     found["mac"] = found["src_mac"] | found["dst_mac"]
@@ -254,27 +269,27 @@ def sums(flows: list[dict[str, Any]], layout: str) -> dict[str, Any]:
     """Return the flows' totals under the keys that the reducer uses."""
     tables: dict[str, dict] = {name: {} for name in ("in_ports", "out_ports", "tunnel_peers", "ethertypes", "drops")}
 
-    def add(table: str, name: object, made: dict[str, Any]) -> None:
+    def add(table: str, name: object, flow_values: dict[str, Any]) -> None:
         entry = tables[table].setdefault(name, [0, 0, 0])
-        for at, value in enumerate((1, made["packets"], made["bytes"])):
+        for at, value in enumerate((1, flow_values["packets"], flow_values["bytes"])):
             entry[at] += value
 
-    for made in flows:
-        add("in_ports", made["in_port"], made)
-        any_ethertype = layout != OLD and not made["wild"] & 1
-        add("ethertypes", None if any_ethertype else f"0x{made['ethertype']:04x}", made)
-        for port in {one[1] for one in made["actions"] if one[0] == "output"}:
-            add("out_ports", port, made)
-        for peer in {one[1]["dst"] for one in made["actions"] if one[0] == "set_tunnel"}:
-            add("tunnel_peers", (peer, "to"), made)
-        if made["tunnel"]:
-            add("tunnel_peers", (made["tunnel"]["src"], "from"), made)
-        if not made["actions"]:
-            add("drops", made["in_port"], made)
+    for flow_values in flows:
+        add("in_ports", flow_values["in_port"], flow_values)
+        any_ethertype = layout != OLD and not flow_values["wild"] & 1
+        add("ethertypes", None if any_ethertype else f"0x{flow_values['ethertype']:04x}", flow_values)
+        for port in {action[1] for action in flow_values["actions"] if action[0] == "output"}:
+            add("out_ports", port, flow_values)
+        for peer in {action[1]["dst"] for action in flow_values["actions"] if action[0] == "set_tunnel"}:
+            add("tunnel_peers", (peer, "to"), flow_values)
+        if flow_values["tunnel"]:
+            add("tunnel_peers", (flow_values["tunnel"]["src"], "from"), flow_values)
+        if not flow_values["actions"]:
+            add("drops", flow_values["in_port"], flow_values)
     return {
         "flows": len(flows),
-        "packets": sum(made["packets"] for made in flows),
-        "bytes": sum(made["bytes"] for made in flows),
-        "never_used": sum(made["used"] == 0 for made in flows),
+        "packets": sum(flow_values["packets"] for flow_values in flows),
+        "bytes": sum(flow_values["bytes"] for flow_values in flows),
+        "never_used": sum(flow_values["used"] == 0 for flow_values in flows),
         **tables,
     }

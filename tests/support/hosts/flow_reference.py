@@ -1,3 +1,5 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """A simple line-by-line summary of a flow dump, which the reducer must agree with on any input.
 
 It is written for clarity and shares only the rules with the reducer: which lines belong to a flow, and which values are summed.
@@ -170,10 +172,10 @@ def match(flow: Flow, text: str) -> bool:
     found: dict[str, str] = {}
     while inside:
         # Any 17 characters count as a MAC address.
-        one = re.match(r"(Eth(?:Src|Dst))=(.{17})(?:, |\Z)", inside) or re.match(r"([A-Za-z]+)=(\[[^\]]*\]|[^,\]]*)(?:, |\Z)", inside)
-        if not one:
+        pair = re.match(r"(Eth(?:Src|Dst))=(.{17})(?:, |\Z)", inside) or re.match(r"([A-Za-z]+)=(\[[^\]]*\]|[^,\]]*)(?:, |\Z)", inside)
+        if not pair:
             return False
-        name, value = one[1], one[2]
+        name, value = pair[1], pair[2]
         form = {"InputPortNumber": PORT, "TunnelSrc": ADDRESS, "EtherType": "[0-9A-Fa-f]{4}"}.get(name)
         if form is None and name not in OTHER_FIELDS:
             return False
@@ -181,7 +183,7 @@ def match(flow: Flow, text: str) -> bool:
             return False
         found.setdefault(name, value)
         # Nothing that is summed follows the EtherType.
-        inside = "" if name == "EtherType" else inside[one.end() :]
+        inside = "" if name == "EtherType" else inside[pair.end() :]
     if "InputPortNumber" in found:
         flow.in_port = int(found["InputPortNumber"])
     if "EtherType" in found:
@@ -220,5 +222,5 @@ def sums(flows: list[Flow], announced: int | None, unknown: list[str]) -> dict:
         "top": sorted((flow.bytes for flow in flows if flow.bytes > 0), reverse=True)[:10],
         "unknown_lines": len(unknown),
         "unknown_flows": sum(flow.unknown for flow in flows),
-        **{name: {one: dict(entry) for one, entry in table.items()} for name, table in tables.items()},
+        **{name: {row: dict(entry) for row, entry in table.items()} for name, table in tables.items()},
     }

@@ -1,3 +1,5 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Build one host's facts from command output, and check them against their declared types."""
 
 from __future__ import annotations
@@ -18,23 +20,26 @@ FIXTURES = TESTS / "fixtures"
 VALIDATOR = Draft202012Validator(schema_of(facts.HostFacts))
 
 
-def fixture(tool: str, name: str) -> str:
+def fixture_text(tool: str, name: str) -> str:
+    """Return the text of tests/fixtures/TOOL/NAME.txt."""
     return (FIXTURES / tool / f"{name}.txt").read_text(encoding="utf-8")
 
 
-def printed(stdout: str = "", stderr: str = "", exit_code: int | None = 0, **fields: Any) -> command.Output:
+def command_output(stdout: str = "", stderr: str = "", exit_code: int | None = 0, **fields: Any) -> command.Output:
     """Build a command's output as the collector would return it."""
     defaults = {"state": "failed" if exit_code else "ok", "duration_ms": 3, "started": "2026-11-22T03:14:07Z"}
     return command.Output("", stdout=stdout, stderr=stderr, exit_code=exit_code, **{**defaults, **fields})
 
 
-def built(group: str, **evidence: str | command.Output) -> dict[str, Any]:
+def build_facts(group: str, **evidence: str | command.Output) -> dict[str, Any]:
     """Build the facts of a host in this group.
 
     Each keyword is a command ID with "__" for the dot. Append "_2" for the second round.
     """
     outputs = {
-        (name.removesuffix("_2").replace("__", "."), 2 if name.endswith("_2") else 1): printed(text) if isinstance(text, str) else text
+        (name.removesuffix("_2").replace("__", "."), 2 if name.endswith("_2") else 1): command_output(text)
+        if isinstance(text, str)
+        else text
         for name, text in evidence.items()
     }
     host = {"name": "h", "groups": [group], "state": "complete", "reason": "", "clock": {}}

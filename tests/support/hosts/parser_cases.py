@@ -66,7 +66,7 @@ def functions(tool: str) -> dict[str, Parse]:
     return {name: function for (owner, name), function in FUNCTIONS.items() if owner == tool}
 
 
-def work(function: Callable[..., Any], *arguments: Any) -> int:
+def count_calls(function: Callable[..., Any], *arguments: Any) -> int:
     """Count function calls, including built-ins. Unlike time, the count does not depend on the machine's load.
 
     What one call of a regular expression costs is not seen; `make bench NAME=parser_scaling` measures that.
@@ -86,18 +86,18 @@ def work(function: Callable[..., Any], *arguments: Any) -> int:
     return calls
 
 
-def agrees(expected: Any, actual: Any, where: str = "data") -> None:
+def assert_matches(expected: Any, actual: Any, where: str = "data") -> None:
     """Assert that the data matches. An expected dict may omit keys, but an expected list must be complete."""
     if isinstance(expected, dict):
         assert isinstance(actual, dict), where
         for key, value in expected.items():
             assert key in actual, f"{where}.{key}"
-            agrees(value, actual[key], f"{where}.{key}")
+            assert_matches(value, actual[key], f"{where}.{key}")
     elif isinstance(expected, list):
         assert isinstance(actual, list), where
         assert len(actual) == len(expected), f"{where}: {actual}"
-        for number, (one, other) in enumerate(zip(expected, actual, strict=True)):
-            agrees(one, other, f"{where}[{number}]")
+        for number, (expected_item, actual_item) in enumerate(zip(expected, actual, strict=True)):
+            assert_matches(expected_item, actual_item, f"{where}[{number}]")
     elif isinstance(expected, float):
         assert actual == pytest.approx(expected), where
     else:

@@ -55,9 +55,9 @@ def response(release: str, path: str) -> tuple[int, str, bytes]:
 def _ports_2(release: str) -> bytes:
     """Return version 2 of the port list, joined from the lists that were recorded for each router and bridge."""
     lists = [
-        json.loads(one.read_bytes().partition(b"\r\n\r\n")[2]) for one in sorted((RECORDED / release / "rest").glob("*__ports.v2.http"))
+        json.loads(file.read_bytes().partition(b"\r\n\r\n")[2]) for file in sorted((RECORDED / release / "rest").glob("*__ports.v2.http"))
     ]
-    return json.dumps([port for one in lists for port in one], separators=(",", ":")).encode()
+    return json.dumps([port for listing in lists for port in listing], separators=(",", ":")).encode()
 
 
 def served(release: str, path: str) -> tuple[str, ...]:
@@ -96,9 +96,9 @@ class _Handler(http.server.BaseHTTPRequestHandler):
             return
         status, kind, body = response(release, path)
         # 5.x compares the whole header with each type that it serves; 2015.06 negotiates.
-        wanted = [accept] if release == "midonet-5.6.0" else [one.split(";")[0].strip() for one in accept.split(",")]
-        types = [f"application/vnd.org.midonet.{one}+json" for one in served(release, path)]
-        chosen = next((one for one in types if one in wanted), None)
+        wanted = [accept] if release == "midonet-5.6.0" else [item.split(";")[0].strip() for item in accept.split(",")]
+        types = [f"application/vnd.org.midonet.{name}+json" for name in served(release, path)]
+        chosen = next((media_type for media_type in types if media_type in wanted), None)
         if status == 200 and chosen is None and "*/*" not in wanted:
             self._send(406, "", b"")
             return
@@ -151,3 +151,13 @@ def api(release: str, home: Path, tls: ssl.SSLContext | None = None) -> Iterator
     finally:
         server.shutdown()
         server.server_close()
+
+
+@contextmanager
+def serving_listings(home: Path, bodies: dict[str, object], request_s: float = 0) -> Iterator[list[tuple[str, str, str]]]:
+    """Serve these JSON bodies, by path, as the API of 5.6.0. Yields the list in which the server records its requests."""
+    with api("midonet-5.6.0", home) as server:
+        server.request_s = request_s
+        for path, body in bodies.items():
+            server.responses[path] = (200, "application/json", json.dumps(body, separators=(",", ":")).encode())
+        yield server.requests

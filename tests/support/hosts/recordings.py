@@ -1,3 +1,5 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Split recorded files into the outputs of single commands, and choose the parser for each.
 
 A file's command is in the `.meta` file next to it, or else in its name (`gw1_show_ip_bgp_summary.txt`). Command sequences (`a; b; c`) and
@@ -191,7 +193,7 @@ class RecordedOutput(NamedTuple):
 
 def kind(command: str) -> Kind:
     """Return the first entry of KINDS that matches the command."""
-    return next(one for one in KINDS if one.command.match(command.strip()))
+    return next(entry for entry in KINDS if entry.command.match(command.strip()))
 
 
 def command_of(path: Path) -> str:
@@ -210,13 +212,15 @@ def pieces(path: Path) -> Iterator[RecordedOutput]:
     text = path.read_text(encoding="utf-8", errors="surrogateescape")
     command = command_of(path)
     if text.startswith("$ ") and "\n[rc=" in text:
-        said = [(found.group(1), found.group(2)) for found in _MARKED.finditer(text)]
+        outputs = [(found.group(1), found.group(2)) for found in _MARKED.finditer(text)]
     else:
-        said = list(_in_a_row([one.strip() for one in command.split(";")], text))
-    for one, words in said:
-        parse = kind(one).parse
+        outputs = list(_in_a_row([single_command.strip() for single_command in command.split(";")], text))
+    for single_command, output in outputs:
+        parse = kind(single_command).parse
         if parse is not None:
-            yield RecordedOutput(path, path.stem if one == command else f"{path.stem}: {one}", one, words, parse)
+            yield RecordedOutput(
+                path, path.stem if single_command == command else f"{path.stem}: {single_command}", single_command, output, parse
+            )
 
 
 def _in_a_row(commands: list[str], text: str) -> Iterator[tuple[str, str]]:
@@ -225,18 +229,18 @@ def _in_a_row(commands: list[str], text: str) -> Iterator[tuple[str, str]]:
         yield commands[0], text
         return
     at = -1
-    said: list[str] = []
+    lines: list[str] = []
     for line in text.splitlines(keepends=True):
         later = next((number for number in range(at + 1, len(commands)) if _begins(commands[number], line)), None)
         # A line of the current command may look like the first line of a much later one.
         if later is not None and (later == at + 1 or at < 0 or not _begins(commands[at], line)):
             if at >= 0:
-                yield commands[at], "".join(said)
+                yield commands[at], "".join(lines)
             yield from ((commands[silent], "") for silent in range(at + 1, later))
-            at, said = later, []
-        said.append(line)
-    if said and at >= 0:
-        yield commands[at], "".join(said)
+            at, lines = later, []
+        lines.append(line)
+    if lines and at >= 0:
+        yield commands[at], "".join(lines)
 
 
 def _begins(command: str, line: str) -> bool:

@@ -30,5 +30,6 @@ MAP = "neighbor 203.0.113.2 route-map M out\n"
         (MAP + "route-map M deny 10\n match community C\nroute-map M permit 20", None),
     ],
 )
-def test_find_denying_filter(config: str, denying_filter: str | None) -> None:
+def test_a_filter_is_named_only_if_it_certainly_denies_the_announcement(config: str, denying_filter: str | None) -> None:
+    """The router announces 198.51.100.0/24 to 203.0.113.2, a member of the peer group UP. LIST and MAP only attach a filter."""
     assert RouteFilters(config).find_denying_filter(("203.0.113.2", "UP"), "out", "198.51.100.0/24") == denying_filter

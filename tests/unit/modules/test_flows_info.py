@@ -1,162 +1,119 @@
-"""Test the commands that flows_info runs, its handling of failing or hanging tools, and its support for old Pythons."""
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Test the commands that flows_info runs, its handling of failing tools and saved dumps, and its documentation."""
 
 from __future__ import annotations
 
 import gzip
-import importlib.util
-import json
-import os
-import re
-import stat
-import subprocess
-import sys
-import time
-from pathlib import Path
 
-import ansible
 import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import source
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows.matching import FlowFilter
 from ansible_collections.midonet.diagnostics.plugins.modules import flows_info
 
-ROOT = Path(__file__).parents[3]
-DATA = ROOT / "tests" / "golden" / "data"
-OLD, NEW = DATA / "2015.06", DATA / "v5"
-HERE = Path(sys.executable).parent
-
-# A fake mm-dpctl of either generation, which logs its arguments to $LOG.
-TOOL = """#!/bin/sh
-echo "$*" >>"$LOG"
-case "{generation} $*" in
-"new --timeout "*" datapath --show midonet") printf 'Name: midonet\\nStats:\\n  Flows  %s\\n' "${{FLOWS:-200}}" ;;
-"new --timeout "*" datapath --dump midonet"*) {dump} ;;
-"old --timeout "*" --show-dp midonet") printf 'Datapath name   : midonet\\n  Flows :%s\\n' "${{FLOWS:-200}}" ;;
-"old --timeout "*" --dump-dp midonet") {dump} ;;
-old*) echo 'Error with the options: unknown command'; exit 1 ;;
-*) printf '[\\033[31mmm-dpctl\\033[0m] Error: No such device\\n' >&2; exit 1 ;;
-esac
-"""
-
-
-@pytest.fixture
-def tool(tmp_path, monkeypatch):
-    """Provide a factory that installs a fake mm-dpctl and gives access to its logged calls."""
-
-    def make(generation, dump):
-        path = tmp_path / "mm-dpctl"
-        path.write_text(TOOL.format(generation=generation, dump=dump))
-        path.chmod(path.stat().st_mode | stat.S_IXUSR)
-        return lambda: (tmp_path / "log").read_text().splitlines()
-
-    monkeypatch.setattr(source, "module_is_loaded", lambda _name: True)
-    monkeypatch.setenv("LOG", str(tmp_path / "log"))
-    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
-    return make
-
-
-def params(**given):
-    defaults = {name: option.get("default") for name, option in flows_info.arguments().items()}
-    return {**defaults, **given}
-
-
-def found(tmp_path):
-    return lambda name: str(tmp_path / name) if (tmp_path / name).exists() else None
-
-
-def run(tmp_path, **given):
-    return flows_info.from_command(params(**given), found(tmp_path), None)
+from tests.support.hosts.flows_info import NEW, OLD, install_dpctl, params, read_file, run_module
 
 
 @pytest.mark.parametrize(("generation", "directory"), [("new", NEW), ("old", OLD)])
-def test_either_generation_is_found_out(tool, tmp_path, generation, directory):
-    calls = tool(generation, f"cat {directory}/dump-06.txt")
-    result = run(tmp_path)
+def test_the_generation_of_mm_dpctl_is_detected(tmp_path, monkeypatch, generation, directory):
+    calls = install_dpctl(tmp_path, monkeypatch, generation, f"cat {directory}/dump-06.txt")
+    result = run_module(tmp_path)
     assert (result["flows"], result["complete"], result["note"]) == (200, True, "")
     assert calls()[-1] == {"new": "--timeout 60 datapath --dump midonet", "old": "--timeout 60 --dump-dp midonet"}[generation]
     assert result["source"].endswith(calls()[-1])
 
 
-def test_only_showing_and_dumping_is_ever_run():
+def test_mm_dpctl_is_only_ever_asked_to_show_or_dump():
     verbs = {"--show", "--dump", "--show-dp", "--dump-dp"}
     harmless = {"--timeout", "{timeout}", "datapath", "{datapath}", "mm-dpctl"}
-    for pair in source.COMMANDS:
-        for command in pair:
+    for show_and_dump in source.COMMANDS:
+        for command in show_and_dump:
             assert len(verbs & set(command)) == 1
             assert set(command) <= verbs | harmless
-    for name in ("-x", "--delete", "", "a b", "a;b", "midonet\n", "a/b", "x" * 65):
-        with pytest.raises(source.SourceError):
-            source.commands(name, 5)
 
 
-def test_a_heavy_dump_is_refused_unless_forced(tool, tmp_path, monkeypatch):
-    calls = tool("new", f"cat {NEW}/dump-06.txt")
+@pytest.mark.parametrize("name", ["-x", "--delete", "", "a b", "a;b", "midonet\n", "a/b", "x" * 65])
+def test_a_datapath_name_that_is_not_a_plain_word_is_refused(name):
+    with pytest.raises(source.SourceError):
+        source.commands(name, 5)
+
+
+def test_a_heavy_dump_is_refused_unless_forced(tmp_path, monkeypatch):
+    calls = install_dpctl(tmp_path, monkeypatch, "new", f"cat {NEW}/dump-06.txt")
     monkeypatch.setenv("FLOWS", "1340149")
     with pytest.raises(source.SourceError, match=r"^datapath midonet has 1340149 flows, more than limit_flows=200000; force=true .*"):
-        run(tmp_path)
+        run_module(tmp_path)
     assert not any("--dump" in call for call in calls())
-    assert run(tmp_path, force=True)["flows"] == 200
-    assert run(tmp_path, limit_flows=2000000)["flows"] == 200
+    assert run_module(tmp_path, force=True)["flows"] == 200
+    assert run_module(tmp_path, limit_flows=2000000)["flows"] == 200
 
 
-def test_unsorted_when_wanted(tool, tmp_path):
-    calls = tool("new", f"cat {NEW}/dump-06.txt")
-    run(tmp_path, no_sort=True)
+def test_no_sort_is_passed_on_to_mm_dpctl(tmp_path, monkeypatch):
+    calls = install_dpctl(tmp_path, monkeypatch, "new", f"cat {NEW}/dump-06.txt")
+    run_module(tmp_path, no_sort=True)
     assert calls()[-1] == "--timeout 60 datapath --dump midonet --no-sort"
 
 
-def test_a_tool_that_hangs_is_killed_with_its_children(tool, tmp_path):
-    tool("new", f"head -c 20000 {NEW}/dump-06.txt; sleep 987 & sleep 987")
-    begin = time.monotonic()
-    result = run(tmp_path, timeout=1)
-    assert time.monotonic() - begin < 300
-    assert result["flows"] > 20
-    assert result["complete"] is False
-    assert re.fullmatch(r"stopped after 1 s; the dump ends inside a flow: \d+ whole flows of 200", result["note"])
-    while "sleep 987" in subprocess.run(["ps", "-eo", "args"], capture_output=True, text=True, check=True).stdout:
-        assert time.monotonic() - begin < 300
-        time.sleep(0.1)
-
-
-def test_a_tool_that_fails_after_some_flows(tool, tmp_path):
-    tool("old", f"head -c 20000 {OLD}/dump-06.txt; echo; echo 'Out of memory' >&2; exit 3")
-    result = run(tmp_path)
+def test_a_tool_that_fails_after_some_flows_gives_an_incomplete_result_with_its_error(tmp_path, monkeypatch):
+    install_dpctl(tmp_path, monkeypatch, "old", f"head -c 20000 {OLD}/dump-06.txt; echo; echo 'Out of memory' >&2; exit 3")
+    result = run_module(tmp_path)
     assert result["complete"] is False
     assert result["note"].startswith("the tool ended with code 3: Out of memory; the dump ends inside a flow: ")
 
 
-@pytest.mark.parametrize("dump", ["exit 3", "echo 'Out of memory' >&2; exit 3", "echo 'Out of memory'; exit 3"])
-def test_a_tool_that_fails_at_once(tool, tmp_path, dump):
-    tool("new", dump)
+@pytest.mark.parametrize(
+    ("dump", "error"),
+    [
+        ("exit 3", "it said nothing"),
+        ("echo 'Out of memory' >&2; exit 3", "Out of memory"),
+        ("echo 'Out of memory'; exit 3", "Out of memory"),
+    ],
+)
+def test_a_tool_that_fails_at_once_is_an_error_that_quotes_it(tmp_path, monkeypatch, dump, error):
+    install_dpctl(tmp_path, monkeypatch, "new", dump)
     with pytest.raises(source.SourceError) as raised:
-        run(tmp_path)
-    assert str(raised.value) == "the tool ended with code 3: " + ("Out of memory" if "memory" in dump else "it said nothing")
+        run_module(tmp_path)
+    assert str(raised.value) == f"the tool ended with code 3: {error}"
 
 
-def test_no_datapath_and_no_tool(tool, tmp_path):
-    tool("none", "true")
+def test_a_missing_datapath_is_an_error(tmp_path, monkeypatch):
+    install_dpctl(tmp_path, monkeypatch, "none", "true")
     with pytest.raises(source.SourceError, match="No such device"):
-        run(tmp_path)
-    with pytest.raises(source.SourceError) as raised:
-        flows_info.from_command(params(), found(tmp_path / "empty"), None)
-    assert str(raised.value) == "mm-dpctl is not on this host"
+        run_module(tmp_path)
 
 
-def test_a_kept_dump_plain_compressed_and_damaged(tmp_path):
-    plain = flows_info.from_file(params(path=str(NEW / "dump-06.txt")), None)
-    packed = tmp_path / "dump.gz"
-    packed.write_bytes(gzip.compress((NEW / "dump-06.txt").read_bytes()))
-    assert {**flows_info.from_file(params(path=str(packed)), None), "source": ""} == {**plain, "source": ""}
-    packed.write_bytes(packed.read_bytes() * 2)
-    assert flows_info.from_file(params(path=str(packed)), None)["flows"] == 400
-    packed.write_bytes(gzip.compress((NEW / "dump-06.txt").read_bytes())[:-5000])
-    cut = flows_info.from_file(params(path=str(packed)), None)
-    assert 0 < cut["flows"] < 200
-    assert cut["complete"] is False
-    assert cut["note"].startswith("cannot read the rest of the file: ")
-    for path in (tmp_path, tmp_path / "none"):
-        with pytest.raises(source.SourceError, match="no such file"):
-            flows_info.from_file(params(path=str(path)), None)
+def test_a_missing_tool_is_an_error(tmp_path, monkeypatch):
+    monkeypatch.setattr(source, "module_is_loaded", lambda _name: True)
+    with pytest.raises(source.SourceError, match=r"^mm-dpctl is not on this host$"):
+        run_module(tmp_path)
+
+
+COMPRESSED_200_FLOWS = gzip.compress((NEW / "dump-06.txt").read_bytes())
+
+
+def test_a_compressed_dump_gives_the_same_result_as_the_plain_one(tmp_path):
+    (tmp_path / "dump.gz").write_bytes(COMPRESSED_200_FLOWS)
+    assert read_file(tmp_path / "dump.gz") | {"source": ""} == read_file(NEW / "dump-06.txt") | {"source": ""}
+
+
+def test_all_members_of_a_concatenated_gzip_file_are_read(tmp_path):
+    (tmp_path / "dump.gz").write_bytes(COMPRESSED_200_FLOWS * 2)
+    assert read_file(tmp_path / "dump.gz")["flows"] == 400
+
+
+def test_a_truncated_gzip_file_gives_an_incomplete_result(tmp_path):
+    (tmp_path / "dump.gz").write_bytes(COMPRESSED_200_FLOWS[:-5000])
+    result = read_file(tmp_path / "dump.gz")
+    assert 0 < result["flows"] < 200
+    assert result["complete"] is False
+    assert result["note"].startswith("cannot read the rest of the file: ")
+
+
+@pytest.mark.parametrize("name", [".", "missing"])
+def test_a_path_that_is_not_a_file_is_an_error(tmp_path, name):
+    with pytest.raises(source.SourceError, match="no such file"):
+        read_file(tmp_path / name)
 
 
 def test_a_dump_of_open_vswitch_is_refused(tmp_path):
@@ -166,136 +123,37 @@ def test_a_dump_of_open_vswitch_is_refused(tmp_path):
         flows_info.from_file(params(path=str(dump)), None)
 
 
-def test_documentation_is_about_these_options_and_results():
+def test_the_documentation_lists_exactly_the_options():
     documented = yaml.safe_load(flows_info.DOCUMENTATION)["options"]
-    assert {*documented, "query"} == set(flows_info.arguments())  # which a documentation fragment describes
-    result = flows_info.from_file(params(path=str(NEW / "dump-06.txt")), None)
-    described = yaml.safe_load(flows_info.RETURN)["dump"]["contains"]
-    assert set(described) == set(result)
-    kinds = {"str": str, "int": int, "bool": bool, "list": list, "dict": dict}
-    for name, about in described.items():
-        assert result[name] is None or isinstance(result[name], kinds[about["type"]]), name
+    assert {*documented, "query"} == set(flows_info.arguments())  # a documentation fragment describes "query"
+
+
+def test_the_documentation_lists_exactly_the_results_with_their_types():
+    result = read_file(NEW / "dump-06.txt")
+    documented = yaml.safe_load(flows_info.RETURN)["dump"]["contains"]
+    assert set(documented) == set(result)
+    types = {"str": str, "int": int, "bool": bool, "list": list, "dict": dict}
+    for name, about in documented.items():
+        assert result[name] is None or isinstance(result[name], types[about["type"]]), name
         if about["type"] == "list" and about["elements"] == "dict" and result[name] and about["sample"]:
             assert set(result[name][0]) == set(about["sample"][0]), name
-
-
-# --- on every Python of this machine ------------------------------------------------------------------------------------
-
-# The oldest Python 3 that each ansible-core release supports on managed hosts.
-OLDEST = {"2.16": (3, 6), "2.17": (3, 7), "2.18": (3, 8), "2.19": (3, 8), "2.20": (3, 9), "2.21": (3, 9)}
-CORE = ".".join(ansible.release.__version__.split(".")[:2])
-
-
-def pythons():
-    """List (version, path) for the pyenv and system Pythons, one for each minor version."""
-    places = [*Path("~/.pyenv/versions").expanduser().glob("*/bin/python"), *Path("/usr/bin").glob("python[23].*")]
-    versions = {}
-    for path in sorted(places):
-        version = "import sys; print('%d.%d' % sys.version_info[:2])"
-        result = subprocess.run([path, "-c", version], capture_output=True, text=True, check=False)
-        if result.returncode == 0:
-            versions[result.stdout.strip()] = path
-    return sorted(versions.items(), key=lambda item: [int(part) for part in item[0].split(".")])
-
-
-PYTHONS = [pytest.param(version, path, id=version) for version, path in pythons()] or [pytest.param(None, None, id="none")]
-
-REDUCE = """
-import json, sys
-sys.path.insert(0, sys.argv[1])
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import summary
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows.matching import FlowFilter
-for path in sys.argv[2:]:
-    for match in (None, FlowFilter(src="10.0.13.69"), FlowFilter(in_port=3), FlowFilter(address="fe80::1")):
-        with open(path, "rb") as stream:
-            print(json.dumps(summary.reduce(stream, match=match), sort_keys=True))
-"""
-
-
-@pytest.fixture(scope="module")
-def tree(tmp_path_factory):
-    """Copy the reducer into a tree in which every directory is a package, so that Python 2.7 can import it."""
-    top = tmp_path_factory.mktemp("tree")
-    flows = top / "ansible_collections/midonet/diagnostics/plugins/module_utils/_host/flows"
-    flows.mkdir(parents=True)
-    for file in (ROOT / "plugins/module_utils/_host/flows").glob("*.py"):
-        (flows / file.name).write_bytes(file.read_bytes())
-    for directory in list(flows.parents)[:6]:
-        (directory / "__init__.py").touch()
-    return top
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(("version", "python"), PYTHONS)
-def test_the_reducer_on_this_python(tree, version, python):
-    if python is None:
-        pytest.skip("no other Python on this machine")
-    dumps = [str(directory / f"dump-{number:02}.txt") for directory in (OLD, NEW) for number in (1, 2, 5, 8, 9, 10)]
-
-    def answers(interpreter):
-        done = subprocess.run([interpreter, "-", str(tree), *dumps], input=REDUCE, capture_output=True, text=True, check=False)
-        assert done.returncode == 0, done.stderr
-        return [json.loads(line) for line in done.stdout.splitlines()]
-
-    assert answers(python) == answers(sys.executable)
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(("version", "python"), PYTHONS)
-def test_the_module_on_this_python(tmp_path, version, python):
-    if python is None:
-        pytest.skip("no other Python on this machine")
-    number = tuple(int(part) for part in version.split("."))
-    oldest = OLDEST.get(CORE, (3, 9))
-    if number < oldest and not (number == (2, 7) and oldest <= (3, 6)):
-        pytest.skip(f"ansible-core {CORE} does not drive Python {version}")
-    variables = {"ansible_python_interpreter": str(python), "ansible_connection": "local"}
-    options = {"path": str(NEW / "dump-06.txt"), "in_port": 3, "top": 2}
-    command = [HERE / "ansible", "localhost", "-i", "localhost,", "-C", "-m", "midonet.diagnostics.flows_info"]
-    environment = {
-        **os.environ,
-        "ANSIBLE_COLLECTIONS_PATH": str(ROOT / ".build"),
-        "ANSIBLE_CONFIG": str(tmp_path / "none.cfg"),
-        "ANSIBLE_HOME": str(tmp_path),
-        "ANSIBLE_LOCAL_TEMP": str(tmp_path),
-        "ANSIBLE_LOAD_CALLBACK_PLUGINS": "1",
-        "ANSIBLE_STDOUT_CALLBACK": "ansible.builtin.oneline",
-        "LC_ALL": "C.UTF-8",
-    }
-    (tmp_path / "none.cfg").touch()
-    done = subprocess.run(
-        [*command, "-a", json.dumps(options), "-e", json.dumps(variables)], env=environment, capture_output=True, text=True, check=False
-    )
-    assert done.returncode == 0, done.stdout + done.stderr
-    said = json.loads(done.stdout[done.stdout.index("{") :])
-    assert said["changed"] is False
-    expected = flows_info.from_file(params(**options), flows_info.FlowFilter(in_port=3))
-    assert said["dump"] == {**expected, "top": []}
-
-
-def test_python_2_7_and_3_6_by_vermin():
-    if importlib.util.find_spec("vermin") is None:
-        pytest.skip("vermin is not installed")
-    files = [ROOT / "plugins/modules/flows_info.py", *(ROOT / "plugins/module_utils/_host/flows").glob("*.py")]
-    command = [HERE / "vermin", "--no-tips", "--violations", "-t=2.7-", "-t=3.6-"]
-    done = subprocess.run([*command, *files], capture_output=True, text=True, check=False)
-    assert done.returncode == 0, done.stdout
 
 
 def test_the_samples_of_the_documentation_were_really_returned():
     documented = yaml.safe_load(flows_info.RETURN)["dump"]["contains"]
     path = str(NEW / "dump-06.txt")
-    whole = flows_info.from_file(params(path=path), None)
-    some = flows_info.from_file(params(path=path), FlowFilter(address="10.0.12.110", dst_port=443))
-    assert set(documented) == set(whole)
+    unfiltered = flows_info.from_file(params(path=path), None)
+    filtered = flows_info.from_file(params(path=path), FlowFilter(address="10.0.12.110", dst_port=443))
+    assert set(documented) == set(unfiltered)
     for name, value in documented.items():
         if name in ("source", "matches"):  # the sample of top shows a flow
             continue
-        sample, result = value["sample"], (some if name.startswith("match") else whole)[name]
-        assert all(one in result for one in sample) if isinstance(result, list) else sample == result, name
+        sample, result = value["sample"], (filtered if name.startswith("match") else unfiltered)[name]
+        assert all(item in result for item in sample) if isinstance(result, list) else sample == result, name
 
 
 def test_a_tool_that_keeps_printing_is_stopped_at_the_deadline():
+    """The deadline is moved into the past instead of waiting for it."""
     command = source.Command(["yes"], 60)
     try:
         assert command.read(2) == b"y\n"

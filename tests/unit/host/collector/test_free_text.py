@@ -1,3 +1,5 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Test that redaction removes word-like passwords from logs and comments, and keeps the text that the diagnosis needs."""
 
 from __future__ import annotations
@@ -15,23 +17,24 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fl
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.unit.host.collector.test_allowlists import COMMANDS
-from tests.unit.host.collector.test_scrub import NAMES, WORDS
+from tests.support import TESTS
+from tests.support.hosts.commands import COMMANDS
+from tests.support.hosts.secrets import AWKWARD_NAMES, JSON_KEYS, shape_of
 
-TESTS = Path(__file__).parents[3]
 FORMS = [line for line in Path(__file__).with_name("secret_forms.txt").read_text().splitlines() if not line.startswith("#")]
 
 
-def scrubbed(text: str, command_id: str = "agent.log", other: str = "") -> str:
-    outputs = [Output(command_id, stdout=text), Output("underlay.system", stdout=other)]
+def scrubbed(text: str, command_id: str = "agent.log", other_output: str = "") -> str:
+    """Redact a command's text. `other_output` is what another command printed on the same host."""
+    outputs = [Output(command_id, stdout=text), Output("underlay.system", stdout=other_output)]
     return Pseudonymiser(b"k").scrub_all(outputs, COMMANDS.values(), 30)[0].stdout
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize("secret", ["marmalade", "Winter2024", "snoopy", "Master1", "LetMeIn", "M1d@n3t"])
-def test_a_word_is_removed_from_a_log_whatever_surrounds_it(secret: str) -> None:
-    forms = [*FORMS, "Retrying with (mido, @)", "line 40: @: command not found"]
-    assert [form for form in forms if secret in scrubbed(form.replace("@", secret, 1).replace("\\n", "\n"))] == []
+def test_a_word_like_password_is_removed_from_a_log_whatever_surrounds_it(secret: str) -> None:
+    """In a form, the first @ stands for the password."""
+    for form in [*FORMS, "Retrying with (mido, @)", "line 40: @: command not found"]:
+        assert secret not in scrubbed(form.replace("@", secret, 1).replace("\\n", "\n")), form
 
 
 @pytest.mark.parametrize(
@@ -56,36 +59,46 @@ def test_a_word_is_removed_from_a_log_whatever_surrounds_it(secret: str) -> None
     ],
 )
 def test_free_text_loses_even_ordinary_words_and_numbers(command_id: str, form: str) -> None:
+    """In a form, § marks a place where users can write anything."""
     for secret in ("marmalade", "master", "cisco123", "73920184"):
         assert scrubbed(form.replace("§", secret), command_id) == form.replace("§", "***")
 
 
-def test_errors_keep_only_known_words() -> None:
+def test_an_error_message_keeps_only_known_words() -> None:
     text = "sh: line 41: marmalade: command not found"
     failed = Output("underlay.ip_link", state="failed", stderr=text, reason=text)
     clean = Pseudonymiser(b"k").scrub(failed, COMMANDS[failed.command_id])
     assert clean.stderr == clean.reason == text.replace("marmalade", "***")
 
 
-def test_our_own_messages_and_the_names_of_tools_survive() -> None:
-    shell = "\n".join([*script.sections().values(), *(text for one in COMMANDS.values() for text in one.commands.values())])
-    messages = [re.sub(r"\$\w+", "/root/.midonetrc", text) for _quote, text in re.findall(r"""echo (['"])(.*?)\1 >&2""", shell)]
-    messages += [f"sh: {tool}: not found" for tool in re.findall(r"command -v ([\w-]+)", shell)]
-    assert [text for text in messages if scrubbed(text) != text] == []
+def all_shell_code() -> str:
+    """Return the collector's shell functions and all commands as one text."""
+    return "\n".join([*script.sections().values(), *(text for command in COMMANDS.values() for text in command.commands.values())])
 
 
-@pytest.mark.slow
-@given(st.recursive(NAMES | st.integers() | st.none(), lambda one: st.dictionaries(WORDS | NAMES, one) | st.lists(one), max_leaves=10))
-def test_an_api_response_keeps_its_structure(value: object) -> None:
-    def shape(one: object) -> object:
-        if isinstance(one, dict):
-            return {key: shape(inner) for key, inner in one.items()}
-        return [shape(inner) for inner in one] if isinstance(one, list) else None
+def test_the_collectors_own_error_messages_survive() -> None:
+    for _quote, template in re.findall(r"""echo (['"])(.*?)\1 >&2""", all_shell_code()):
+        message = re.sub(r"\$\w+", "/root/.midonetrc", template)  # a sample value for each variable
+        assert scrubbed(message) == message
 
-    rows = [{"id": value, "other": "marmalade", "name": "x" * 2000}]
+
+def test_the_name_of_a_missing_tool_survives() -> None:
+    for tool in set(re.findall(r"command -v ([\w-]+)", all_shell_code())):
+        assert scrubbed(f"sh: {tool}: not found") == f"sh: {tool}: not found"
+
+
+@given(
+    st.recursive(
+        AWKWARD_NAMES | st.integers() | st.none(),
+        lambda inner: st.dictionaries(JSON_KEYS | AWKWARD_NAMES, inner) | st.lists(inner),
+        max_leaves=10,
+    )
+)
+def test_an_api_response_keeps_its_structure_but_loses_unknown_text(value: object) -> None:
+    rows = [{"id": value, "other": "marmalade", "name": "x" * 2000}]  # long lists take a faster path
     for text in (json.dumps(rows, indent=2), json.dumps(rows), json.dumps(rows, separators=(",", ":"))):
         clean = scrubbed(text, "topology.rest")
-        assert shape(json.loads(clean)) == shape(rows)
+        assert shape_of(json.loads(clean)) == shape_of(rows)
         assert "marmalade" not in clean
 
 
@@ -137,14 +150,16 @@ def test_the_name_that_a_message_is_about_survives(line: str) -> None:
         "Keyspace midonet: §",
     ],
 )
-def test_a_fixed_message_keeps_nothing_but_the_name(form: str) -> None:
+def test_a_password_in_place_of_the_name_in_a_known_message_is_masked(form: str) -> None:
+    """In a form, § stands for the password."""
     for secret in ("marmalade", "Winter2024", "cisco123", "M1d0n3t"):
         assert secret not in scrubbed(form.replace("§", secret))
 
 
-def from_kernel(message: str, other: str = "") -> str:
+def scrubbed_kernel_message(message: str, other_output: str = "") -> str:
+    """Redact a message as a line of the kernel's log, and return it without the time."""
     time = "[   12.000000] "
-    return scrubbed(time + message, "underlay.kernel_log", other)[len(time) :]
+    return scrubbed(time + message, "underlay.kernel_log", other_output)[len(time) :]
 
 
 @pytest.mark.parametrize(
@@ -159,7 +174,7 @@ def from_kernel(message: str, other: str = "") -> str:
     ],
 )
 def test_an_unknown_kernel_message_keeps_its_subject(message: str) -> None:
-    assert from_kernel(message) == message
+    assert scrubbed_kernel_message(message) == message
 
 
 @pytest.mark.parametrize(
@@ -180,54 +195,59 @@ def test_an_unknown_message_keeps_its_subject(message: str) -> None:
 
 @pytest.mark.parametrize("form", ["§() failed", "§ GC in 5ms", "******* § /192.0.2.5:1", "§ failed", "bcache: §: error", "§+0x1a/0x30"])
 def test_a_password_in_the_place_of_a_subject_is_masked(form: str) -> None:
+    """In a form, § stands where a function, class or driver would be named."""
     for secret in ("marmalade", "goodbye", "Winter2024", "cisco123", "plum_marmalade", "plumMarmalade", "MarmaladeRule"):
         assert secret not in scrubbed(form.replace("§", secret))
-        assert secret not in from_kernel(form.replace("§", secret))
+        assert secret not in scrubbed_kernel_message(form.replace("§", secret))
 
 
 @pytest.mark.parametrize("secret", ["Marmalade", "cisco123", "abc123", "marmalade1", "k3x9q7w2"])
 def test_a_typical_password_is_not_taken_for_a_driver(secret: str) -> None:
-    assert from_kernel(f"{secret}: error") == "***: error"
+    assert scrubbed_kernel_message(f"{secret}: error") == "***: error"
 
 
-def test_only_the_kernel_has_drivers_and_their_words() -> None:
-    assert scrubbed("[   12.000000] marmalade: doorbell") == "[   12.000000] ***: ***"
+def test_driver_names_and_kernel_words_are_masked_outside_the_kernels_log() -> None:
+    assert scrubbed("[   12.000000] marmalade: doorbell", "agent.log") == "[   12.000000] ***: ***"
 
 
 @pytest.mark.parametrize("form", ["§: bad login", "§: invalid key", "§: command not found", "x=§", "got '§'", "tool -a §", "joe:§"])
 def test_a_value_that_looks_like_a_subject_is_masked(form: str) -> None:
+    """These words pass as a message's subject, but § puts them where a password could be."""
     for secret in ("doorbell", "MasterRule", "ParNew", "open_marmalade"):
-        assert secret not in from_kernel(form.replace("§", secret))
+        assert secret not in scrubbed_kernel_message(form.replace("§", secret))
 
 
 def test_a_subject_is_masked_if_it_is_a_secret_elsewhere() -> None:
-    assert from_kernel("gandalf: error", other="password = gandalf") == "***: error"
+    assert scrubbed_kernel_message("gandalf: error", other_output="password = gandalf") == "***: error"
 
 
 def test_a_name_in_a_fixed_message_is_masked_if_it_is_a_secret_elsewhere() -> None:
-    assert scrubbed("Keyspace 'gandalf' does not exist", other="password = gandalf") == "Keyspace '***' does not exist"
+    assert scrubbed("Keyspace 'gandalf' does not exist", other_output="password = gandalf") == "Keyspace '***' does not exist"
 
 
-def test_the_words_that_the_collector_searches_logs_for_survive() -> None:
-    commands = [text for one in COMMANDS.values() if one.redact.endswith("log") for text in one.commands.values()]
-    patterns = [pattern for text in commands for pattern in re.findall(r"""(?:-e |words=|log_records \d+ )['"](.*?)['"]""", text)]
-    phrases = {phrase for pattern in patterns for phrase in pattern.split("|") if re.fullmatch(r"[\w -]+", phrase)}
-    assert len(phrases) > 30
-    assert sorted(phrase for phrase in phrases if scrubbed(phrase) != phrase) == []
+def test_the_phrases_that_the_collector_searches_logs_for_survive() -> None:
+    log_commands = [text for command in COMMANDS.values() if command.redact.endswith("log") for text in command.commands.values()]
+    quoted_search_pattern = re.compile(r"""(?:-e |words=|log_records \d+ )['"](.*?)['"]""")
+    alternatives = "|".join(pattern for text in log_commands for pattern in quoted_search_pattern.findall(text)).split("|")
+    plain_phrases = {phrase for phrase in alternatives if re.fullmatch(r"[\w -]+", phrase)}
+    assert len(plain_phrases) > 30
+    for phrase in plain_phrases:
+        assert scrubbed(phrase) == phrase
 
 
 def test_other_output_decides_what_is_a_name_and_what_a_secret() -> None:
-    assert scrubbed("gandalf refused the key with window", other="gandalf\npassword = window") == "gandalf refused the key with ***"
+    """Elsewhere on the host, "gandalf" appears openly and "window" as a password. Without that, only "window" is a known word."""
+    assert scrubbed("gandalf refused the key with window", other_output="gandalf\npassword = window") == "gandalf refused the key with ***"
     assert scrubbed("gandalf refused the key with window") == "*** refused the key with window"
 
 
 @pytest.mark.parametrize(
     "path", sorted([*TESTS.glob("fixtures/logs/*.txt"), *TESTS.glob("recorded/*/*/mido*.log.*")]), ids=lambda p: p.name
 )
-def test_real_logs_mean_the_same(path: Path) -> None:
+def test_a_redacted_real_log_gives_the_same_records_and_remedies(path: Path) -> None:
     def meaning(text: str) -> list[object]:
         records = logs.parse(text).data["records"]
-        return [{**one, "message": remedy_for(one["message"]), "stack": remedy_for(str(one["stack"]))} for one in records]
+        return [{**record, "message": remedy_for(record["message"]), "stack": remedy_for(str(record["stack"]))} for record in records]
 
     assert meaning(scrubbed(path.read_text())) == meaning(path.read_text())
 

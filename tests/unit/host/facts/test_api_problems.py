@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import re
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -14,7 +13,8 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.agent im
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import DEADLINE_PASSED, Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import logs
 
-RECORDED = Path(__file__).resolve().parents[3] / "recorded"
+from tests.support import RECORDED
+
 JAVA = "  54 1 02:20 java -cp /usr/share/midonet-cluster/midonet-cluster.jar org.midonet.cluster.ClusterNode\n"
 # The clock of the host, a minute after the last line of the logs; they are in UTC.
 CLOCKS = {
@@ -28,13 +28,15 @@ def recorded(name: str) -> str:
     return (RECORDED / name).read_bytes().decode()
 
 
-def log(name: str) -> str:
+def recorded_log(name: str) -> str:
+    """Return a recorded log as the collector prints it."""
     return f"{CLOCKS[name]}### /var/log/x.log\n{recorded(name)}"
 
 
-def api(**said: str | Output) -> dict[str, Any]:
+def api_facts(**evidence: str | Output) -> dict[str, Any]:
+    """Build the facts of an API server that runs. Each keyword is a command ID with "__" for the dot."""
     outputs = {}
-    for name, text in {"agent__processes": JAVA, **said}.items():
+    for name, text in {"agent__processes": JAVA, **evidence}.items():
         command_id = name.replace("__", ".")
         outputs[command_id, 1] = Output(command_id, stdout=text, exit_code=0) if isinstance(text, str) else text
     found = facts.build(outputs, {"name": "api1", "groups": ["api"], "state": "complete"})
@@ -42,29 +44,35 @@ def api(**said: str | Output) -> dict[str, Any]:
     return found["api"]
 
 
-SILENT = Output("api.http", state="failed", exit_code=1)
+NO_RESPONSE = Output("api.http", state="failed", exit_code=1)
 
 
 @pytest.mark.parametrize(
-    ("said", "trouble"),
+    ("outputs", "trouble"),
     [
         ({"api__http": recorded("midonet-5.6.0/errors/ks-root-anonymous.txt")}, None),
         ({"api__http": recorded("midonet-2015.06/errors/zk-dead-root.http")}, "responds, but cannot read the network state database"),
         (
             {
                 "api__http": recorded("midonet-2015.06/errors/application-not-started-root.http"),
-                "api__log": log("midonet-2015.06/api/catalina.out.application-not-started"),
+                "api__log": recorded_log("midonet-2015.06/api/catalina.out.application-not-started"),
             },
             "has not started, although its server is running: Error in custom provider, java.lang.UnsupportedOperationException: "
             "Auth provider does not exist: org.midonet.api.auth.keystone.v2_0.Keysto",
         ),
-        ({"api__http": SILENT}, "accepts requests but does not respond to them"),
-        *(({"api__http": SILENT, "api__log": log(name)}, "is waiting for ZooKeeper") for name in CLOCKS if "without-zookeeper" in name),
+        ({"api__http": NO_RESPONSE}, "accepts requests but does not respond to them"),
+        *(
+            ({"api__http": NO_RESPONSE, "api__log": recorded_log(name)}, "is waiting for ZooKeeper")
+            for name in CLOCKS
+            if "without-zookeeper" in name
+        ),
     ],
 )
-def test_api_problems(said: dict[str, str | Output], trouble: str | None) -> None:
-    found = api(**said)["trouble"]
-    assert found == trouble or (trouble is not None and found.startswith(trouble))
+def test_the_trouble_of_a_running_api_server_follows_from_its_response_and_log(
+    outputs: dict[str, str | Output], trouble: str | None
+) -> None:
+    found = api_facts(**outputs)["trouble"]
+    assert found is None if trouble is None else found.startswith(trouble)
 
 
 @pytest.mark.parametrize(
@@ -79,8 +87,8 @@ def test_api_problems(said: dict[str, str | Output], trouble: str | None) -> Non
         ("midonet-2015.06/errors/ks-unknown-token-hosts.http", "token"),
     ],
 )
-def test_who_is_to_blame_for_a_refusal(name: str, blamed: str) -> None:
-    login = api(topology__rest="### login\n" + recorded(name).replace("\r", ""))["login"]
+def test_the_text_of_a_401_shows_whether_keystone_the_password_or_the_token_is_at_fault(name: str, blamed: str) -> None:
+    login = api_facts(topology__rest="### login\n" + recorded(name).replace("\r", ""))["login"]
     assert login == {"http_status": 401, "accepted": False, "blamed": blamed}
 
 
@@ -93,25 +101,27 @@ def test_who_is_to_blame_for_a_refusal(name: str, blamed: str) -> None:
         ("code=401, message=The request you have made requires authentication., title=Unauthorized", "own_credentials"),
     ],
 )
-def test_a_token_that_is_refused_after_the_login(keystone: str, blamed: str) -> None:
+def test_keystones_error_shows_whether_our_token_or_the_apis_own_account_is_refused(keystone: str, blamed: str) -> None:
+    """The API quotes Keystone's error as {error={...}}. That part of a recorded refusal is replaced."""
     refusal = re.sub("(?<={error={)[^}]*", keystone, recorded("midonet-5.6.0/errors/ks-hosts-bogus-token.txt"))
-    login = api(topology__rest=f"### login\nHTTP/1.1 200 OK\n### /hosts\n{refusal}".replace("\r", ""))["login"]
+    login = api_facts(topology__rest=f"### login\nHTTP/1.1 200 OK\n### /hosts\n{refusal}".replace("\r", ""))["login"]
     assert login == {"http_status": 401, "accepted": False, "blamed": blamed}
 
 
-def test_a_database_that_cannot_be_read() -> None:
+def test_an_api_that_fails_to_list_hosts_cannot_read_its_database() -> None:
     hosts = recorded("midonet-5.6.0/errors/zk-frozen-hosts.txt").replace("\r", "")
-    found = api(
+    found = api_facts(
         api__http=recorded("midonet-5.6.0/errors/ks-root-anonymous.txt"), topology__rest=f"### login\nHTTP/1.1 200 OK\n### /hosts\n{hosts}"
     )
     assert (found["reads_database"], found["trouble"]) == (False, "responds, but cannot read the network state database")
 
 
 def test_our_own_requests_do_not_count_as_api_errors() -> None:
-    said = recorded("midonet-2015.06/api/midonet-api.log.keystone")
-    records = logs.parse(f"### /var/log/tomcat7/midonet-api.log\n{said}").data["records"]
-    bad = [one for one in records if one["level"] == "error" and not one["benign"]]
-    assert [one["message"] for one in bad if "auth" in one["message"].lower()] == []
+    """The API logs an authentication error for each request without a token, such as our probe."""
+    text = recorded("midonet-2015.06/api/midonet-api.log.keystone")
+    records = logs.parse(f"### /var/log/tomcat7/midonet-api.log\n{text}").data["records"]
+    errors = [record["message"] for record in records if record["level"] == "error" and not record["benign"]]
+    assert [message for message in errors if "auth" in message.lower()] == []
 
 
 @pytest.mark.parametrize(
@@ -126,23 +136,23 @@ def test_our_own_requests_do_not_count_as_api_errors() -> None:
         ("midonet-2015.06/wdog-silent.txt", [("unresponsive", None), ("died", 137)]),
     ],
 )
-def test_restarts_by_a_signal(name: str, events: list[tuple[str, int | None]]) -> None:
+def test_the_watchdogs_log_shows_each_death_of_the_agent_with_its_exit_status(name: str, events: list[tuple[str, int | None]]) -> None:
     found = watchdog_log.parse("1797612211 2026-12-18 16:54:00 +0000\n" + recorded(name)).data["events"]
-    assert [(one["event"], one["status"]) for one in found] == events
+    assert [(event["event"], event["status"]) for event in found] == events
 
 
 @pytest.mark.parametrize(
     ("name", "signature"),
     [("midolman.log.no-openvswitch-module", "kernel_module_missing"), ("midolman.log.no-zookeeper", "zookeeper_unreachable")],
 )
-def test_failed_starts_of_the_agent(name: str, signature: str) -> None:
+def test_the_log_of_a_failed_start_has_the_signature_of_its_cause(name: str, signature: str) -> None:
     records = logs.parse("### /var/log/midolman/midolman.log\n" + recorded(f"midonet-5.6.0/agent/{name}")).data["records"]
-    assert signature in {one["signature"] for one in records}
+    assert signature in {record["signature"] for record in records}
 
 
-def test_a_datapath_without_its_kernel_module() -> None:
-    said = Output("overlay.datapath", state="failed", exit_code=1, stderr=recorded("midonet-5.6.0/agent/dpctl-show.err"))
-    found = facts.build({("overlay.datapath", 1): said}, {"name": "gw1", "groups": ["gateway"], "state": "complete"})
+def test_without_the_kernel_module_the_datapath_does_not_exist() -> None:
+    output = Output("overlay.datapath", state="failed", exit_code=1, stderr=recorded("midonet-5.6.0/agent/dpctl-show.err"))
+    found = facts.build({("overlay.datapath", 1): output}, {"name": "gw1", "groups": ["gateway"], "state": "complete"})
     assert found["datapath"]["exists"] is False
     assert "the openvswitch kernel module is not loaded" in found["about"]["datapath"]["reason"]
 
@@ -158,5 +168,6 @@ def test_a_datapath_without_its_kernel_module() -> None:
     ],
 )
 def test_a_missing_response_counts_unless_it_was_cut_off(ending: dict[str, Any], reads_database: bool | None) -> None:
+    """The login worked, but nothing follows the request for /hosts. That is the API's fault unless we stopped listening."""
     output = Output("topology.rest", stdout="### login\nHTTP/1.1 200 OK\n### /hosts\n", **ending)
-    assert api(topology__rest=output)["reads_database"] is reads_database
+    assert api_facts(topology__rest=output)["reads_database"] is reads_database

@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -13,14 +11,15 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.evidence
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import shell_variables
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import as_data
 
-from tests.support.hosts.host_facts import FIXTURES, built, fixture, printed
+from tests.support import RECORDED
+from tests.support.hosts.host_facts import FIXTURES, build_facts, command_output, fixture_text
 
 CLOCK = "1795353042 2026-11-22 22:10:42 +0900\n"
 
 
 # --- files
 
-LISTED = (
+FILE_LISTING = (
     CLOCK
     + "1795349442 100 644 root /etc/midolman/midolman.conf\n1795353041 9 644 root /var/log/midolman/midolman.log\n"
     + "1795353041 9 644 root /etc/midonet_host_id.properties\n1795353041 9 600 root /var/log/midolman/java_pid1.hprof\n"
@@ -29,15 +28,15 @@ LISTED = (
 
 
 def test_files_are_sorted_by_service_and_kind() -> None:
-    found = built("compute", agent__files=LISTED)["files"]
-    assert [(one["service"], one["kind"], one["age_s"]) for one in found["found"]] == [
+    found = build_facts("compute", agent__files=FILE_LISTING)["files"]
+    assert [(file["service"], file["kind"], file["age_s"]) for file in found["found"]] == [
         ("agent", "config", 3600),
         ("agent", "log", 1),
         ("agent", "identity", 1),
         ("agent", "heap_dump", 1),
         ("bgp", "log", 1),
     ]
-    assert {one["name"]: one["exists"] for one in found["needed"]} == {
+    assert {file["name"]: file["exists"] for file in found["needed"]} == {
         "midolman.conf": True,
         "midolman-env.sh": False,
         "logback.xml": False,
@@ -45,22 +44,23 @@ def test_files_are_sorted_by_service_and_kind() -> None:
 
 
 @pytest.mark.parametrize("path", ["/usr/share/midonet-api/WEB-INF/web.xml", "/etc/midonet/midonet.conf"])
-def test_an_api_server_of_either_generation_has_its_file(path: str) -> None:
-    found = built("api", agent__files=CLOCK + f"1 2 644 root {path}\n")["files"]
+def test_an_api_server_needs_either_web_xml_or_midonet_conf(path: str) -> None:
+    found = build_facts("api", agent__files=CLOCK + f"1 2 644 root {path}\n")["files"]
     assert found["needed"] == [{"service": "api", "name": "web.xml or midonet.conf", "exists": True}]
-    assert built("api", agent__files=CLOCK)["files"]["needed"][0]["exists"] is False
+    assert build_facts("api", agent__files=CLOCK)["files"]["needed"][0]["exists"] is False
 
 
 def test_files_that_could_not_be_listed_are_not_missing() -> None:
-    assert built("compute", agent__files="")["files"] is None
-    assert built("compute", agent__files=printed("", "stat: not found\n", 127))["files"] is None
+    assert build_facts("compute", agent__files="")["files"] is None
+    assert build_facts("compute", agent__files=command_output("", "stat: not found\n", 127))["files"] is None
 
 
 def test_an_inaccessible_file_is_not_missing() -> None:
-    found = built(
-        "compute", agent__files=printed(CLOCK + "1795349442 100 644 root /etc/midolman/midolman.conf\n", "/root: Permission denied\n")
+    found = build_facts(
+        "compute",
+        agent__files=command_output(CLOCK + "1795349442 100 644 root /etc/midolman/midolman.conf\n", "/root: Permission denied\n"),
     )
-    assert [one["exists"] for one in found["files"]["needed"]] == [True, None, None]
+    assert [file["exists"] for file in found["files"]["needed"]] == [True, None, None]
     assert (found["about"]["files"]["state"], found["about"]["files"]["reason"]) == ("partial", "agent.files: /root: Permission denied")
 
 
@@ -68,22 +68,25 @@ def test_an_inaccessible_file_is_not_missing() -> None:
 
 CONFIG = (
     "### /etc/midolman/midolman.conf\n[zookeeper]\nzookeeper_hosts = 10.0.0.1:2181\n[datapath]\nmax_flow_count = 20000\n\n"
-    "### /etc/midolman/midolman-env.sh\n" + fixture("shell_variables", "agent_environment") + "\n"
-    "### /etc/midolman/logback.xml\n" + fixture("logback_xml", "agent")
+    "### /etc/midolman/midolman-env.sh\n" + fixture_text("shell_variables", "agent_environment") + "\n"
+    "### /etc/midolman/logback.xml\n" + fixture_text("logback_xml", "agent")
 )
 
 
-def test_the_agents_files_together() -> None:
-    config = built("compute", agent__config=CONFIG)["agent"]["config"]
-    assert (config["zookeeper_servers"], config["max_flow_count"], config["log_level"]) == (["10.0.0.1:2181"], 20000, "DEBUG")
-    assert (config["max_heap_bytes"], config["watchdog_disabled"]) == (2048 * 1024**2, False)
+def test_the_agents_configuration_combines_its_three_files() -> None:
+    config = build_facts("compute", agent__config=CONFIG)["agent"]["config"]
+    assert config.items() >= {"zookeeper_servers": ["10.0.0.1:2181"], "max_flow_count": 20000, "log_level": "DEBUG"}.items()
+    assert config.items() >= {"max_heap_bytes": 2048 * 1024**2, "watchdog_disabled": False}.items()
+
+
+def test_the_start_script_overrides_the_servers_and_can_disable_the_watchdog() -> None:
     changed = CONFIG.replace("#WATCHDOG_DISABLE=", "WATCHDOG_DISABLE=yes\nMIDO_ZOOKEEPER_HOSTS=10.0.0.9")
-    config = built("compute", agent__config=changed)["agent"]["config"]
-    assert (config["zookeeper_servers"], config["watchdog_disabled"]) == (["10.0.0.9:2181"], True)
+    config = build_facts("compute", agent__config=changed)["agent"]["config"]
+    assert config.items() >= {"zookeeper_servers": ["10.0.0.9:2181"], "watchdog_disabled": True}.items()
 
 
 def test_a_start_script_alone_is_no_configuration() -> None:
-    found = built("compute", agent__config="### /etc/midolman/midolman-env.sh\nMAX_HEAP_SIZE=6144M\n")
+    found = build_facts("compute", agent__config="### /etc/midolman/midolman-env.sh\nMAX_HEAP_SIZE=6144M\n")
     assert found["agent"]["config"]["zookeeper_servers"] is None
     assert "midolman.conf and midonet.conf are both missing" in found["about"]["agent"]["reason"]
 
@@ -101,28 +104,28 @@ cassandra { servers="" }
 """
 
 
-def test_settings_in_force() -> None:
-    settings = built("compute", agent__settings=SETTINGS)["agent"]["settings"]
+def test_the_effective_settings_are_read_from_mn_conf() -> None:
+    settings = build_facts("compute", agent__settings=SETTINGS)["agent"]["settings"]
     assert (settings["of_host"], settings["log_level"], settings["dhcp_mtu_bytes"]) == (True, "DEBUG", 1450)
     assert (settings["max_flow_count"], settings["cassandra_servers"], settings["vxlan_vtep_udp_port"]) == (1500000, [], None)
 
 
 @pytest.mark.parametrize(
-    ("said", "reason"),
+    ("output", "reason"),
     [
-        (printed("", "", 127), ""),
-        (printed("### local\n", "[mn-conf] Could not connect to zookeeper at '10.0.0.1:2181'\n", 1), "Could not connect"),
+        (command_output("", "", 127), ""),
+        (command_output("### local\n", "[mn-conf] Could not connect to zookeeper at '10.0.0.1:2181'\n", 1), "Could not connect"),
     ],
 )
-def test_settings_that_were_not_told(said: Any, reason: str) -> None:
-    found = built("compute", agent__settings=said, agent__config=CONFIG)
+def test_the_settings_are_unknown_if_mn_conf_is_missing_or_fails(output: Any, reason: str) -> None:
+    found = build_facts("compute", agent__settings=output, agent__config=CONFIG)
     assert found["agent"]["settings"] is None
     assert reason in found["about"]["agent"]["reason"]
 
 
 # --- logs
 
-LOG = CLOCK + "### /var/log/midolman/midolman.log\n" + fixture("logs", "midolman_both_generations").split("\n", 1)[1]
+LOG = CLOCK + "### /var/log/midolman/midolman.log\n" + fixture_text("logs", "midolman_both_generations").split("\n", 1)[1]
 EVENTS = (
     "### /var/log/midolman/midolman.event.log\n"
     "2026.11.22 20:00:00.000 c1 ERROR org.midonet.event.agent.Nsdb - CONN_EXPIRE Connection to the NSDB cluster was expired. \n"
@@ -132,8 +135,9 @@ EVENTS = (
 )
 
 
-def test_the_agents_logs() -> None:
-    found = built("compute", agent__log=LOG + EVENTS)
+def test_the_log_gives_counts_of_errors_and_the_event_log_starts_and_disconnects() -> None:
+    """The clock shows 22:10:42. So the expiry at 20:00 is older than an hour, and the last CONNECT is 522 s old."""
+    found = build_facts("compute", agent__log=LOG + EVENTS)
     log = found["agent"]["log"]
     assert (log["errors"], log["warnings"], log["errors_last_hour"]) == (2, 2, 2)
     assert found["agent"]["starts_last_hour"] == 1
@@ -143,24 +147,24 @@ def test_the_agents_logs() -> None:
 
 
 def test_without_an_event_log_nothing_is_known_of_events() -> None:
-    found = built("compute", agent__log=LOG)
+    found = build_facts("compute", agent__log=LOG)
     assert (found["nsdb"], found["agent"]["starts_last_hour"]) == (None, None)
-    sessions = printed('ESTAB 0 0 10.0.0.1:45212 10.0.0.11:2181 users:(("java",pid=1234,fd=45))\n')
-    assert built("compute", agent__log=LOG, nsdb__sessions=sessions)["nsdb"]["event_log"] is False
-    closed = printed(CLOCK, "/var/log/midolman/midolman.event.log: Permission denied\n")
-    assert built("compute", agent__log=closed, nsdb__sessions=sessions)["nsdb"]["event_log"] is None
+    sessions = command_output('ESTAB 0 0 10.0.0.1:45212 10.0.0.11:2181 users:(("java",pid=1234,fd=45))\n')
+    assert build_facts("compute", agent__log=LOG, nsdb__sessions=sessions)["nsdb"]["event_log"] is False
+    unreadable = command_output(CLOCK, "/var/log/midolman/midolman.event.log: Permission denied\n")
+    assert build_facts("compute", agent__log=unreadable, nsdb__sessions=sessions)["nsdb"]["event_log"] is None
 
 
-def test_a_log_that_is_not_there_or_not_readable_is_no_quiet_log() -> None:
+def test_a_missing_or_unreadable_log_is_unknown_and_an_empty_one_has_no_errors() -> None:
     for complaint in ("no log: /var/log/midolman/midolman.log\n", "/var/log/midolman/midolman.log: Permission denied\n"):
-        found = built("compute", agent__log=printed(CLOCK, complaint), agent__host_id=fixture("host_id", "properties"))
+        found = build_facts("compute", agent__log=command_output(CLOCK, complaint), agent__host_id=fixture_text("host_id", "properties"))
         assert found["agent"]["log"] is None
         assert complaint.strip()[:40] in found["about"]["agent"]["reason"]
-    assert built("compute", agent__log=CLOCK + "### /var/log/midolman/midolman.log\n")["agent"]["log"]["errors"] == 0
+    assert build_facts("compute", agent__log=CLOCK + "### /var/log/midolman/midolman.log\n")["agent"]["log"]["errors"] == 0
 
 
 @pytest.mark.parametrize(
-    ("since", "reaches_back_s", "lost"),
+    ("heading_suffix", "reaches_back_s", "session_lost"),
     [
         ("", None, False),
         (" from 2026-11-22 20:00:00", 7842.0, False),
@@ -169,18 +173,21 @@ def test_a_log_that_is_not_there_or_not_readable_is_no_quiet_log() -> None:
         (" from ?", 574.877, None),
     ],
 )
-def test_a_log_tells_how_far_back_it_was_read(since: str, reaches_back_s: float | None, lost: bool | None) -> None:
+def test_a_lost_session_is_ruled_out_only_if_the_log_covers_the_last_hour(
+    heading_suffix: str, reaches_back_s: float | None, session_lost: bool | None
+) -> None:
     record = "2026.11.22 22:01:07.123 ERROR [main] connection -  no\n"
-    found = built("compute", agent__log=CLOCK + f"### /var/log/midolman/midolman.log{since}\n{record}", agent__metrics=CLOCK)
+    found = build_facts("compute", agent__log=CLOCK + f"### /var/log/midolman/midolman.log{heading_suffix}\n{record}", agent__metrics=CLOCK)
     agent = found["agent"]
-    assert (agent["log"]["reaches_back_s"], agent["session_lost"]) == (reaches_back_s, lost)
-    assert ("agent.log covers only the last 10 minutes" in found["about"]["agent"]["reason"]) is (lost is None)
+    assert (agent["log"]["reaches_back_s"], agent["session_lost"]) == (reaches_back_s, session_lost)
+    assert ("agent.log covers only the last 10 minutes" in found["about"]["agent"]["reason"]) is (session_lost is None)
 
 
 def test_a_record_in_two_files_counts_once() -> None:
+    """The same two lines are in both files, which makes two errors and not four."""
     line = "2026.11.22 22:01:07.123 ERROR ClusterNode -  Failure in Cluster startup\n"
-    said = CLOCK + f"### /var/log/tomcat7/midonet-api.log\n{line}{line}### /var/log/tomcat7/catalina.out\n{line}{line}"
-    log = built("api", api__log=said)["api"]["log"]
+    output = CLOCK + f"### /var/log/tomcat7/midonet-api.log\n{line}{line}### /var/log/tomcat7/catalina.out\n{line}{line}"
+    log = build_facts("api", api__log=output)["api"]["log"]
     assert (log["errors"], log["signatures"][0]["signature"], log["signatures"][0]["count"]) == (2, "cluster_start_failed", 2)
 
 
@@ -210,77 +217,87 @@ def test_a_record_in_two_files_counts_once() -> None:
         ),
     ],
 )
-def test_logs_of_servers(group: str, command_id: str, file: str, line: str, signature: str) -> None:
+def test_a_known_message_in_a_servers_log_gets_its_signature_and_age(
+    group: str, command_id: str, file: str, line: str, signature: str
+) -> None:
     subsystem = "bgp" if group == "gateway" else group
-    others = {"bgp__namespaces": "bgp-1 (id: 0)\nqdhcp-2\n### bgp-1\n12 /usr/lib/frr/bgpd\n"} if group == "gateway" else {}
-    log = built(group, **{command_id: f"{CLOCK}### {file}\n{line}"}, **others)[subsystem]["log"]
-    assert [(one["signature"], one["age_s"]) for one in log["signatures"]] in ([(signature, 574.877)], [(signature, 575.0)])
+    other_outputs = {"bgp__namespaces": "bgp-1 (id: 0)\nqdhcp-2\n### bgp-1\n12 /usr/lib/frr/bgpd\n"} if group == "gateway" else {}
+    log = build_facts(group, **{command_id: f"{CLOCK}### {file}\n{line}"}, **other_outputs)[subsystem]["log"]
+    [entry] = log["signatures"]
+    assert entry["signature"] == signature
+    assert entry["age_s"] == (575 if group == "gateway" else 574.877)  # from 22:01:07 to 22:10:42; bgpd logs no milliseconds
     assert log["newest"][0]["file"] == file
-    assert built(group, **others)[subsystem] is None or built(group, **others)[subsystem]["log"] is None
+    without_log = build_facts(group, **other_outputs)[subsystem]
+    assert without_log is None or without_log["log"] is None
 
 
 # --- the rest
 
 
 def test_namespaces_of_others_are_listed_too() -> None:
-    found = built("gateway", bgp__namespaces="bgp-1 (id: 0)\nqdhcp-2\n### bgp-1\n12 /usr/lib/frr/bgpd\n")["bgp"]
+    found = build_facts("gateway", bgp__namespaces="bgp-1 (id: 0)\nqdhcp-2\n### bgp-1\n12 /usr/lib/frr/bgpd\n")["bgp"]
     assert (found["namespaces"], [router["namespace"] for router in found["routers"]]) == (["bgp-1", "qdhcp-2"], ["bgp-1"])
-    assert built("gateway", bgp__namespaces="### bgp-1\n12 bgpd\n")["bgp"]["namespaces"] is None
+    assert build_facts("gateway", bgp__namespaces="### bgp-1\n12 bgpd\n")["bgp"]["namespaces"] is None
 
 
-def test_files_of_the_routing_daemons() -> None:
-    said = "### /etc/quagga/daemons\nzebra=yes\nbgpd=no\n### /etc/quagga/debian.conf\nvtysh_enable=yes\n### /etc/quagga/bgpd.conf\n"
-    found = built("gateway", bgp__namespaces="", bgp__files=said + "password ***REDACTED(default)***\n")["bgp"]["files"]
+def test_quaggas_files_show_the_enabled_daemons_and_a_default_password() -> None:
+    output = "### /etc/quagga/daemons\nzebra=yes\nbgpd=no\n### /etc/quagga/debian.conf\nvtysh_enable=yes\n### /etc/quagga/bgpd.conf\n"
+    found = build_facts("gateway", bgp__namespaces="", bgp__files=output + "password ***REDACTED(default)***\n")["bgp"]["files"]
     assert (found["daemons"], found["vtysh_enable"], found["default_password"]) == (["zebra"], True, True)
 
 
-def test_queues_of_the_agent() -> None:
-    found = built("compute", agent__metrics=fixture("metrics_log", "agent_5.4"))["agent"]["pipeline"]
+def test_the_agents_queues_come_from_its_metrics_log() -> None:
+    found = build_facts("compute", agent__metrics=fixture_text("metrics_log", "agent_5.4"))["agent"]["pipeline"]
     assert found == {"age_s": 41.875, "packets_on_hold": 3.0, "queue_overflows_per_s": None, "htb_drops_per_s": 0.2, "throughput": None}
-    assert built("compute", agent__metrics=CLOCK, agent__log=LOG)["agent"]["pipeline"] is None
+    assert build_facts("compute", agent__metrics=CLOCK, agent__log=LOG)["agent"]["pipeline"] is None
 
 
-def test_tracers_and_meters() -> None:
+def test_tracers_and_meters_are_listed_and_no_output_means_none() -> None:
     tracer = "mm-trace --debug --limit 7 --ip-src 10.0.0.1\n"
-    found = built("compute", agent__tracers=tracer, agent__meters="meters:user:x\n")["agent"]
-    assert ([one["limit"] for one in found["tracers"]], [one["id"] for one in found["meters"]]) == ([7], ["x"])
-    assert built("compute", agent__tracers="", agent__meters="")["agent"]["tracers"] == []
+    found = build_facts("compute", agent__tracers=tracer, agent__meters="meters:user:x\n")["agent"]
+    assert ([entry["limit"] for entry in found["tracers"]], [entry["id"] for entry in found["meters"]]) == ([7], ["x"])
+    assert build_facts("compute", agent__tracers="", agent__meters="")["agent"]["tracers"] == []
 
 
-def test_a_tool_that_failed_does_not_hide_what_the_other_said() -> None:
+def test_tracers_and_meters_are_unknown_independently_if_their_tool_fails() -> None:
     """Releases before 2015.01 have tracers but no mm-meter."""
-    missing = printed("", "/bin/sh: 1: eval: mm-meter: not found\n", 127)
-    found = built("compute", agent__tracers="", agent__meters=missing, agent__log=LOG)
+    missing = command_output("", "/bin/sh: 1: eval: mm-meter: not found\n", 127)
+    found = build_facts("compute", agent__tracers="", agent__meters=missing, agent__log=LOG)
     assert (found["agent"]["tracers"], found["agent"]["meters"]) == ([], None)
     assert "agent.meters: command not found: mm-meter" in found["about"]["agent"]["reason"]
-    failed = printed("", "[mm-trace] Failed: no agent\n", 1)
-    assert built("compute", agent__tracers=failed, agent__log=LOG)["agent"]["tracers"] is None
-    assert built("compute", agent__tracers=printed("", "[mm-trace] Failed: no agent\n"), agent__log=LOG)["agent"]["tracers"] is None
+    failed = command_output("", "[mm-trace] Failed: no agent\n", 1)
+    assert build_facts("compute", agent__tracers=failed, agent__log=LOG)["agent"]["tracers"] is None
+    assert (
+        build_facts("compute", agent__tracers=command_output("", "[mm-trace] Failed: no agent\n"), agent__log=LOG)["agent"]["tracers"]
+        is None
+    )
 
 
-def test_cassandra_with_its_start_script_and_compactions() -> None:
+def test_cassandras_heap_size_and_pending_compactions_are_read() -> None:
     text = 'cluster_name: midonet\n\n### environment\nMAX_HEAP_SIZE="4G"\n'
-    compactions = fixture("nodetool_compactionstats", "2.0")
-    found = built("cassandra", cassandra__config=text, cassandra__compactions=compactions)["cassandra"]
+    compactions = fixture_text("nodetool_compactionstats", "2.0")
+    found = build_facts("cassandra", cassandra__config=text, cassandra__compactions=compactions)["cassandra"]
     assert (found["config"]["cluster_name"], found["config"]["max_heap_bytes"]) == ("midonet", 4 * 1024**3)
     assert found["compactions"]["pending"] == 2
 
 
-def test_requests_that_wait_are_counted_twice() -> None:
-    first = (Path(__file__).resolve().parents[3] / "recorded/data/zookeeper/healthy/zk1_srvr.txt").read_text()
-    found = built("zookeeper", zookeeper__srvr=first, zookeeper__srvr_2=first.replace("Outstanding: 0", "Outstanding: 33"))["zookeeper"]
+def test_zookeepers_outstanding_requests_are_kept_for_both_rounds() -> None:
+    first = (RECORDED / "data/zookeeper/healthy/zk1_srvr.txt").read_text()
+    found = build_facts("zookeeper", zookeeper__srvr=first, zookeeper__srvr_2=first.replace("Outstanding: 0", "Outstanding: 33"))[
+        "zookeeper"
+    ]
     assert (found["outstanding"], found["outstanding_again"]) == (0, 33)
 
 
-def test_files_of_the_api_server() -> None:
-    said = (
+def test_the_apis_configuration_combines_web_xml_logback_and_midonetrc() -> None:
+    output = (
         "### /usr/share/midonet-api/WEB-INF/web.xml\n"
-        + fixture("web_xml", "api_2015")
+        + fixture_text("web_xml", "api_2015")
         + "\n### /etc/midonet-cluster/logback.xml\n"
-        + fixture("logback_xml", "level_element")
+        + fixture_text("logback_xml", "level_element")
         + "\n### /root/.midonetrc\n[cli]\napi_url = http://api1:8080/midonet-api\n"
     )
-    config = built("api", api__config=said)["api"]["config"]
+    config = build_facts("api", api__config=output)["api"]["config"]
     assert (config["auth_provider"], config["zookeeper_servers"]) == ("KeystoneService", ["10.0.0.11:2181", "10.0.0.12:2181"])
     assert (config["log_level"], config["client_api_url"]) == ("WARN", "http://api1:8080/midonet-api")
 
@@ -293,6 +310,7 @@ ROUTER = "5a7d6f1e-33c2-4d0e-90a2-17d1e0000001"
 
 
 def http_response(path: str, name: str) -> str:
+    """Format a fixture as the collector prints the API's response for this path."""
     return f"### {path}\n{OK_HEAD}{(FIXTURES / name).read_text()}\n"
 
 
@@ -312,94 +330,129 @@ REST = LOGIN + "".join(
 NOT_FOUND = '### /traces\nHTTP/1.1 404 Not Found\n\n{"message":"no","code":404}\n'
 
 
-def test_the_topology_by_rest() -> None:
-    found = built("api", topology__rest=REST + NOT_FOUND)
-    topology, api = as_data(found["topology"]), found["api"]
-    port = topology["ports"][0]
-    [router] = topology["routers"]
-    assert (port["kind"], port["host_id"], port["active"]) == ("router", "2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a00", True)
+@pytest.fixture(scope="module")
+def rest_facts() -> dict[str, Any]:
+    """Build the facts of an API that lists one router and three ports, and has no /traces."""
+    return build_facts("api", topology__rest=REST + NOT_FOUND)
+
+
+def test_a_router_port_from_the_api_has_its_host_and_bgp_session(rest_facts: dict[str, Any]) -> None:
+    port = as_data(rest_facts["topology"])["ports"][0]
+    assert port.items() >= {"kind": "router", "host_id": "2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a00", "active": True}.items()
     assert port["bgp_sessions"] == [{"address": "192.168.1.254", "state": "established"}]
-    assert [one["name"] for one in topology["routers"]] == ["MidoNet Provider Router"]
-    assert (router["bgp_peers"][0]["remote_as"], router["bgp_networks"][0]["network"]) == (64513, "203.0.113.0/24")
-    assert (router["routes"][0]["destination"], topology["traces"], topology["chains"][0]["rules"]) == ("0.0.0.0/0", None, None)
-    assert (api["login"], api["system_state"]["writable"]) == ({"http_status": 200, "accepted": True, "blamed": None}, True)
-    assert "traces" not in found["about"]["topology"]["reason"]
 
 
-def test_details_by_rest() -> None:
-    bridge = "b1f0c21f-6b3a-4f5e-8a1b-1c2d3e4f5000"
-    said = LOGIN + http_response("/hosts", "rest_hosts/v5.2.txt") + http_response("/hosts/x/interfaces", "rest_hosts/interfaces_v5.2.txt")
-    said += http_response("/tunnel_zones", "_rest/tunnel_zones_v5.2.txt")
-    said += http_response("/tunnel_zones/y/hosts", "_rest/tunnel_zones_members_v5.2.txt")
-    said += f'### /bridges/{bridge}/dhcp\n{OK_HEAD}[{{"subnetPrefix":"10.1.0.0","subnetLength":24}}]\n'
-    said += f'### /bridges/{bridge}/dhcp/10.1.0.0_24/hosts\n{OK_HEAD}[{{"macAddr":"fa:16:3e:00:00:01","ipAddr":"10.1.0.5"}}]\n'
-    found = built("api", topology__rest_details=said)["topology"]
-    assert [(one["name"], one["alive"]) for one in as_data(found.hosts)] == [("gateway1", True), ("compute1", True), ("compute2", False)]
-    assert [one["address"] for one in as_data(found.zone_members.known)] == ["172.16.0.11", "172.16.0.12", "172.16.0.13"]
-    assert (as_data(found.leases.known), len(found.hosts.resolve("x").interfaces.all())) == (
-        [{"mac": "fa:16:3e:00:00:01", "address": "10.1.0.5", "name": None, "options": []}],
-        3,
-    )
-    for one in range(100):
-        said += f"### /bridges/{one}/mac_table\n{OK_HEAD}[]\n"
-    reason = built("api", topology__rest_details=said)["about"]["topology"]["reason"]
+def test_a_router_from_the_api_has_its_peers_networks_and_routes(rest_facts: dict[str, Any]) -> None:
+    [router] = as_data(rest_facts["topology"])["routers"]
+    assert router["name"] == "MidoNet Provider Router"
+    assert router["bgp_peers"][0]["remote_as"] == 64513
+    assert router["bgp_networks"][0]["network"] == "203.0.113.0/24"
+    assert router["routes"][0]["destination"] == "0.0.0.0/0"
+
+
+def test_lists_that_were_not_requested_or_do_not_exist_are_null_but_no_gap(rest_facts: dict[str, Any]) -> None:
+    topology = as_data(rest_facts["topology"])
+    assert topology["chains"][0]["rules"] is None
+    assert topology["traces"] is None
+    assert "traces" not in rest_facts["about"]["topology"]["reason"]
+
+
+def test_the_login_and_the_system_state_are_facts_of_the_api(rest_facts: dict[str, Any]) -> None:
+    assert rest_facts["api"]["login"] == {"http_status": 200, "accepted": True, "blamed": None}
+    assert rest_facts["api"]["system_state"]["writable"] is True
+
+
+DHCP = "/bridges/b1f0c21f-6b3a-4f5e-8a1b-1c2d3e4f5000/dhcp"
+DETAILS = (
+    LOGIN
+    + http_response("/hosts", "rest_hosts/v5.2.txt")
+    + http_response("/hosts/x/interfaces", "rest_hosts/interfaces_v5.2.txt")
+    + http_response("/tunnel_zones", "_rest/tunnel_zones_v5.2.txt")
+    + http_response("/tunnel_zones/y/hosts", "_rest/tunnel_zones_members_v5.2.txt")
+    + f'### {DHCP}\n{OK_HEAD}[{{"subnetPrefix":"10.1.0.0","subnetLength":24}}]\n'
+    + f'### {DHCP}/10.1.0.0_24/hosts\n{OK_HEAD}[{{"macAddr":"fa:16:3e:00:00:01","ipAddr":"10.1.0.5"}}]\n'
+)
+
+
+def test_the_details_have_hosts_interfaces_zone_members_and_leases() -> None:
+    topology = build_facts("api", topology__rest_details=DETAILS)["topology"]
+    assert [(host["name"], host["alive"]) for host in as_data(topology.hosts)] == [
+        ("gateway1", True),
+        ("compute1", True),
+        ("compute2", False),
+    ]
+    assert len(topology.hosts.resolve("x").interfaces.all()) == 3
+    assert [member["address"] for member in as_data(topology.zone_members.known)] == ["172.16.0.11", "172.16.0.12", "172.16.0.13"]
+    assert as_data(topology.leases.known) == [{"mac": "fa:16:3e:00:00:01", "address": "10.1.0.5", "name": None, "options": []}]
+
+
+def test_details_of_100_bridges_are_reported_as_having_reached_the_limit() -> None:
+    mac_tables = "".join(f"### /bridges/{number}/mac_table\n{OK_HEAD}[]\n" for number in range(100))
+    reason = build_facts("api", topology__rest_details=DETAILS + mac_tables)["about"]["topology"]["reason"]
     assert "topology.rest_details is limited to 100 bridges" in reason
 
 
 @pytest.mark.parametrize(
-    ("said", "reason"),
+    ("output", "reason"),
     [
-        (printed("### login\nHTTP/1.1 401 Unauthorized\n", "", 1), "login failed (401)"),
-        (printed("", "rest_login: /root/.midonetrc cannot be read, which tells where the API is\n", 1), "cannot be read"),
-        (printed("### login\n\n", "curl: (7) Failed to connect to 10.0.0.5 port 8181: Connection refused\n", 1), "refused"),
-        (printed(LOGIN + '### /ports\nHTTP/1.1 500 Server Error\n\n{"message":"no quorum","code":500}\n'), "500: no quorum"),
-        (printed(LOGIN + "### /ports\n\n"), "no response"),
+        (command_output("### login\nHTTP/1.1 401 Unauthorized\n", "", 1), "login failed (401)"),
+        (command_output("", "rest_login: /root/.midonetrc cannot be read, which tells where the API is\n", 1), "cannot be read"),
+        (command_output("### login\n\n", "curl: (7) Failed to connect to 10.0.0.5 port 8181: Connection refused\n", 1), "refused"),
+        (command_output(LOGIN + '### /ports\nHTTP/1.1 500 Server Error\n\n{"message":"no quorum","code":500}\n'), "500: no quorum"),
+        (command_output(LOGIN + "### /ports\n\n"), "no response"),
     ],
 )
-def test_an_api_that_does_not_respond_is_no_empty_topology(said: Any, reason: str) -> None:
-    found = built("api", topology__rest=said)
+def test_a_failing_api_gives_an_unknown_topology_with_a_reason(output: Any, reason: str) -> None:
+    found = build_facts("api", topology__rest=output)
     assert found["topology"] is None
     assert reason in found["about"]["topology"]["reason"]
 
 
 def test_an_empty_list_is_known() -> None:
-    assert built("api", topology__rest=LOGIN + f"### /ports\n{OK_HEAD}[]\n")["topology"].ports.all() == []
+    assert build_facts("api", topology__rest=LOGIN + f"### /ports\n{OK_HEAD}[]\n")["topology"].ports.all() == []
 
 
-def test_a_list_that_was_cut_is_known_in_part() -> None:
-    found = built("api", topology__rest=REST.split("### /bridges")[0][:-900])
+def test_a_truncated_list_is_partly_known() -> None:
+    up_to_the_three_ports = REST.partition("### /bridges")[0]
+    found = build_facts("api", topology__rest=up_to_the_three_ports[:-900])
     assert 0 < len(found["topology"].ports) < 3
     assert found["about"]["topology"]["state"] == "partial"
 
 
 NEUTRON = (
-    "### networks\n[]\n### routers\n### ports\n" + fixture("neutron_list", "ports")
-    + "### security_groups\n[]\n### agents\n" + fixture("neutron_list", "agents")
+    "### networks\n[]\n### routers\n### ports\n" + fixture_text("neutron_list", "ports")
+    + "### security_groups\n[]\n### agents\n" + fixture_text("neutron_list", "agents")
 )  # fmt: skip
 
 
-def test_what_neutron_lists() -> None:
-    said = printed(NEUTRON, "Unable to establish connection to http://api1:9696/v2.0/routers\n", 1)
-    found = built("api", topology__neutron=said)
-    [response] = as_data(found["topology"].neutron_answers)
+def test_neutrons_lists_are_kept_although_one_of_them_failed() -> None:
+    output = command_output(NEUTRON, stderr="Unable to establish connection to http://api1:9696/v2.0/routers\n", exit_code=1)
+    [response] = as_data(build_facts("api", topology__neutron=output)["topology"].neutron_answers)
     neutron = response["objects"]
-    assert (neutron["networks"], neutron["routers"], neutron["security_groups"]) == ([], None, [])
-    assert [(one["status"], one["addresses"]) for one in neutron["ports"]] == [("active", ["10.0.0.3", "2001:db8::3"]), ("down", [])]
-    assert [(one["host"], one["alive"]) for one in response["agents"]] == [("compute1", True), ("net1", False)]
+    assert neutron.items() >= {"networks": [], "routers": None, "security_groups": []}.items()
+    assert [(port["status"], port["addresses"]) for port in neutron["ports"]] == [("active", ["10.0.0.3", "2001:db8::3"]), ("down", [])]
+    assert [(agent["host"], agent["alive"]) for agent in response["agents"]] == [("compute1", True), ("net1", False)]
     assert response["error"].startswith("Unable to establish connection")
-    # These lists were added to the command later, so this output lacks them.
-    assert (neutron["security_group_rules"], neutron["floating_ips"]) == (None, None)
+
+
+def test_neutron_lists_that_an_older_record_lacks_are_null_but_no_gap() -> None:
+    output = command_output(NEUTRON, stderr="Unable to establish connection to http://api1:9696/v2.0/routers\n", exit_code=1)
+    found = build_facts("api", topology__neutron=output)
+    [response] = as_data(found["topology"].neutron_answers)
+    assert response["objects"].items() >= {"security_group_rules": None, "floating_ips": None}.items()
     assert "rules" not in found["about"]["topology"]["reason"]
-    rules = '### security_group_rules\n[{"id": "a", "port_range": "22:22", "security_group_id": "g"}]\n### floating_ips\n'
-    later = built("api", topology__neutron=NEUTRON + rules)
-    assert [(one["group"], one["ports"]) for one in as_data(later["topology"].neutron_api_objects)["security_group_rules"]] == [
-        ("g", "22:22")
-    ]
-    assert as_data(later["topology"].neutron_api_objects)["floating_ips"] is None
 
 
-def test_a_host_without_a_client_of_neutron() -> None:
-    found = built("api", topology__neutron=printed("", "", 127), topology__rest=REST)
+def test_security_group_rules_are_read_and_a_section_without_output_is_null() -> None:
+    sections = '### security_group_rules\n[{"id": "a", "port_range": "22:22", "security_group_id": "g"}]\n### floating_ips\n'
+    neutron = as_data(build_facts("api", topology__neutron=NEUTRON + sections)["topology"].neutron_api_objects)
+    [rule] = neutron["security_group_rules"]
+    assert (rule["group"], rule["ports"]) == ("g", "22:22")
+    assert neutron["floating_ips"] is None
+
+
+def test_a_missing_neutron_client_is_no_gap() -> None:
+    found = build_facts("api", topology__neutron=command_output("", "", 127), topology__rest=REST)
     assert found["topology"].neutron_answers == []
     assert "neutron" not in found["about"]["topology"]["reason"]
 
@@ -407,32 +460,40 @@ def test_a_host_without_a_client_of_neutron() -> None:
 # --- routes, rules, packet filters and probes from alternative tools
 
 
-def test_rules_beside_the_routes() -> None:
-    table = "default via 10.0.0.1 dev eth0\n10.0.0.0/24 dev eth0 scope link src 10.0.0.5\n"
-    usual = "0:\tfrom all lookup local\n32766:\tfrom all lookup main\n32767:\tfrom all lookup default\n"
-    one_more = usual.replace("32766", "100: from 10.9.0.0/16 lookup 100\n32766")
-    found = built("compute", underlay__ip_route=f"{table}### rules\n{one_more}")
-    assert [one["destination"] for one in found["routes"]] == ["default", "10.0.0.0/24"]
-    assert [(one["priority"], one["table"], one["usual"]) for one in found["routing_rules"]] == [
+ROUTES = "default via 10.0.0.1 dev eth0\n10.0.0.0/24 dev eth0 scope link src 10.0.0.5\n"
+
+
+def test_routing_rules_follow_the_routes_and_only_the_kernels_own_are_usual() -> None:
+    rules = "0:\tfrom all lookup local\n100: from 10.9.0.0/16 lookup 100\n32766:\tfrom all lookup main\n32767:\tfrom all lookup default\n"
+    found = build_facts("compute", underlay__ip_route=f"{ROUTES}### rules\n{rules}")
+    assert [route["destination"] for route in found["routes"]] == ["default", "10.0.0.0/24"]
+    assert [(rule["priority"], rule["table"], rule["usual"]) for rule in found["routing_rules"]] == [
         (0, "local", True),
         (100, "100", False),
         (32766, "main", True),
         (32767, "default", True),
     ]
-    old = built("compute", underlay__ip_route=table)
-    assert (len(old["routes"]), old["routing_rules"]) == (2, None)
-    assert built("compute", underlay__ip_route=printed("", "ip: not found\n", 127))["routes"] is None
-    assert built("compute", underlay__ip_route=printed("### rules\n", "", 0))["routes"] == []
 
 
-def test_routes_by_netstat() -> None:
-    found = built("compute", underlay__ip_route=fixture("netstat_routes", "net-tools-1.60") + "### rules\n")
+def test_an_older_record_has_routes_but_no_routing_rules() -> None:
+    found = build_facts("compute", underlay__ip_route=ROUTES)
+    assert len(found["routes"]) == 2
+    assert found["routing_rules"] is None
+
+
+def test_the_routes_are_unknown_without_ip_and_empty_if_it_prints_none() -> None:
+    assert build_facts("compute", underlay__ip_route=command_output(stderr="ip: not found\n", exit_code=127))["routes"] is None
+    assert build_facts("compute", underlay__ip_route="### rules\n")["routes"] == []
+
+
+def test_netstat_gives_routes_but_no_routing_rules() -> None:
+    found = build_facts("compute", underlay__ip_route=fixture_text("netstat_routes", "net-tools-1.60") + "### rules\n")
     assert found["routes"] and found["routing_rules"] is None
 
 
-def test_a_packet_filter_by_iptables_list() -> None:
-    text = fixture("iptables_list", sorted(path.stem for path in (FIXTURES / "iptables_list").glob("*.txt"))[0])
-    found = built("compute", underlay__firewall=text + "### nft\n# nf_tables is not loaded\n")["firewall"]
+def test_the_firewall_can_be_read_from_iptables_list() -> None:
+    text = fixture_text("iptables_list", sorted(path.stem for path in (FIXTURES / "iptables_list").glob("*.txt"))[0])
+    found = build_facts("compute", underlay__firewall=text + "### nft\n# nf_tables is not loaded\n")["firewall"]
     assert found["chains"] and found["loaded"] is True
 
 
@@ -443,30 +504,32 @@ ARPING = (
 )
 
 
-def test_who_answers_arp_where_nobody_answers_ping() -> None:
-    nobody = built("compute", underlay__ping_2=printed(LOST + ARPING.format(replies="", count=0, code=1), "", 1))["probes"]
-    assert [(one["peer"], one["received"]) for one in nobody["ping"]] == [("10.0.0.9", 0)]
-    assert nobody["arping"] == [{"peer": "10.0.0.9", "link": "eth0", "sent": 2, "received": 0, "macs": []}]
-    replies = "".join(f"Unicast reply from 10.0.0.9 [02:21:00:00:00:0{one}]  0.620ms\n" for one in "AB")
-    two = built("compute", underlay__ping_2=LOST + ARPING.format(replies=replies, count=2, code=0))["probes"]
-    assert len(two["arping"][0]["macs"]) == 2
-    assert built("compute", underlay__ping_2=LOST)["probes"]["arping"] == []
+def test_arping_after_a_lost_ping_lists_the_macs_that_replied() -> None:
+    without_replies = build_facts("compute", underlay__ping_2=command_output(LOST + ARPING.format(replies="", count=0, code=1), "", 1))[
+        "probes"
+    ]
+    assert [(ping["peer"], ping["received"]) for ping in without_replies["ping"]] == [("10.0.0.9", 0)]
+    assert without_replies["arping"] == [{"peer": "10.0.0.9", "link": "eth0", "sent": 2, "received": 0, "macs": []}]
+    replies = "".join(f"Unicast reply from 10.0.0.9 [02:21:00:00:00:0{last_digit}]  0.620ms\n" for last_digit in "AB")
+    with_two_replies = build_facts("compute", underlay__ping_2=LOST + ARPING.format(replies=replies, count=2, code=0))["probes"]
+    assert len(with_two_replies["arping"][0]["macs"]) == 2
+    assert build_facts("compute", underlay__ping_2=LOST)["probes"]["arping"] == []
 
 
-def test_the_way_where_large_packets_get_lost() -> None:
+def test_tracepath_after_a_lost_full_size_ping_gives_the_hops() -> None:
     ping = "### 10.0.0.9\nPING 10.0.0.9 (10.0.0.9) 1472(1500) bytes of data.\n\n"
     ping += "2 packets transmitted, 0 received, 100% packet loss, time 1001ms\nrc=1\n"
-    way = fixture("tracepath", sorted(path.stem for path in (FIXTURES / "tracepath").glob("*.txt"))[0])
-    found = built("compute", underlay__ping_full_size_2=f"{ping}### 10.0.0.9 tracepath\n{way}rc=0\n")["probes"]
-    assert [one["peer"] for one in found["ping_full_size"]] == ["10.0.0.9"]
+    tracepath = fixture_text("tracepath", sorted(path.stem for path in (FIXTURES / "tracepath").glob("*.txt"))[0])
+    found = build_facts("compute", underlay__ping_full_size_2=f"{ping}### 10.0.0.9 tracepath\n{tracepath}rc=0\n")["probes"]
+    assert [ping["peer"] for ping in found["ping_full_size"]] == ["10.0.0.9"]
     assert (found["paths"][0]["peer"], len(found["paths"][0]["hops"]) > 0) == ("10.0.0.9", True)
 
 
-def test_hosts_by_mm_ctl() -> None:
+def test_mm_ctl_lists_hosts_with_their_bindings_and_no_output_is_unknown() -> None:
     text = (FIXTURES.parent / "golden/data/2015.03/mm-ctl-list-hosts.reconstructed.txt").read_text()
-    found = built("compute", agent__hosts=text, agent__log=LOG)["agent"]["hosts"]
-    assert any(one["local"] for one in found) and any(one["bindings"] for one in found)
-    assert built("compute", agent__hosts="", agent__log=LOG)["agent"]["hosts"] is None
+    found = build_facts("compute", agent__hosts=text, agent__log=LOG)["agent"]["hosts"]
+    assert any(host["local"] for host in found) and any(host["bindings"] for host in found)
+    assert build_facts("compute", agent__hosts="", agent__log=LOG)["agent"]["hosts"] is None
 
 
 # --- processes
@@ -486,8 +549,8 @@ PROCESSES = """\
 
 
 def test_processes_are_identified_by_file_or_class() -> None:
-    found = built("compute", agent__processes=PROCESSES)["processes"]
-    assert [(one["pid"], one["program"]) for one in found] == [
+    found = build_facts("compute", agent__processes=PROCESSES)["processes"]
+    assert [(process["pid"], process["program"]) for process in found] == [
         (10, "watchdog"),
         (11, "agent"),
         (12, "agent_minions"),
@@ -498,37 +561,47 @@ def test_processes_are_identified_by_file_or_class() -> None:
         (18, "tomcat"),
     ]
     assert found[0]["age_s"] == 7865
-    assert built("compute", agent__processes=printed("", "", 1))["processes"] == []
-    assert built("compute", agent__processes=printed("", "ps: unknown option\n", 1))["processes"] is None
+    assert build_facts("compute", agent__processes=command_output("", "", 1))["processes"] == []
+    assert build_facts("compute", agent__processes=command_output("", "ps: unknown option\n", 1))["processes"] is None
 
 
-def test_a_log_without_its_end_tells_nothing_of_the_last_hour() -> None:
-    """The newest records are missing, so neither the last hour's counts nor its silence can be trusted."""
-    head = CLOCK + "### /var/log/midolman/midolman.log\n2026.11.22 22:01:07.123 ERROR [main] boot -  no room\n"
-    events = "### /var/log/midolman/midolman.event.log\n2026.11.22 22:01:08.000 compute1 INFO  org.midonet.event.agent.Service - START \n"
-    watchdog = CLOCK + "[wdog] 2026-11-22 22:00:07 Child died with status 1\n"
-    whole = built("compute", agent__log=head + events, agent__watchdog_log=watchdog)["agent"]
-    assert (whole["log"]["errors_last_hour"], whole["log"]["warnings_last_hour"], whole["starts_last_hour"]) == (1, 0, 1)
-    assert (whole["session_lost"], whole["restarts_last_hour"]) == (False, 1)
-    ended = {"state": "timeout", "exit_code": None, "reason": "5 s"}
-    for log, dog in (
-        (printed(head + events + "2026.11.22 22:01:09.0"), printed(watchdog + "[wdog] 2026-11-22 22:0")),
-        (SimpleNamespace(**{**vars(printed(head + events)), **ended}), SimpleNamespace(**{**vars(printed(watchdog)), **ended})),
-    ):
-        found = built("compute", agent__log=log, agent__watchdog_log=dog)
-        agent = found["agent"]
-        assert (agent["log"]["errors_last_hour"], agent["log"]["warnings_last_hour"], agent["starts_last_hour"]) == (None, None, None)
-        assert (agent["session_lost"], agent["restarts_last_hour"]) == (None, None)
-        assert (agent["log"]["errors"], agent["last_exit_code"]) == (1, 1)
-        assert "agent.log" in found["about"]["agent"]["reason"] and "agent.watchdog_log" in found["about"]["agent"]["reason"]
-    lost = head + "2026.11.22 22:01:09.000 ERROR [zk] ZkConnection - have been disconnected for 30000 milliseconds, so exiting\n"
-    assert built("compute", agent__log=printed(lost + "2026"))["agent"]["session_lost"] is True
+ONE_ERROR = CLOCK + "### /var/log/midolman/midolman.log\n2026.11.22 22:01:07.123 ERROR [main] boot -  no room\n"
+ONE_START = "### /var/log/midolman/midolman.event.log\n2026.11.22 22:01:08.000 compute1 INFO  org.midonet.event.agent.Service - START \n"
+ONE_DEATH = CLOCK + "[wdog] 2026-11-22 22:00:07 Child died with status 1\n"
+TIMED_OUT = {"state": "timeout", "exit_code": None, "reason": "5 s"}
+
+
+def test_whole_logs_give_the_counts_of_the_last_hour() -> None:
+    agent = build_facts("compute", agent__log=ONE_ERROR + ONE_START, agent__watchdog_log=ONE_DEATH)["agent"]
+    assert agent["log"].items() >= {"errors_last_hour": 1, "warnings_last_hour": 0}.items()
+    assert agent.items() >= {"starts_last_hour": 1, "session_lost": False, "restarts_last_hour": 1}.items()
+
+
+@pytest.mark.parametrize(
+    ("log", "watchdog_log"),
+    [
+        pytest.param(ONE_ERROR + ONE_START + "2026.11.22 22:01:09.0", ONE_DEATH + "[wdog] 2026-11-22 22:0", id="cut inside a line"),
+        pytest.param(command_output(ONE_ERROR + ONE_START, **TIMED_OUT), command_output(ONE_DEATH, **TIMED_OUT), id="timed out"),
+    ],
+)
+def test_logs_without_their_end_leave_the_last_hour_unknown(log: Any, watchdog_log: Any) -> None:
+    """The newest records are missing, so neither the last hour's counts nor its silence can be trusted. What was read still counts."""
+    found = build_facts("compute", agent__log=log, agent__watchdog_log=watchdog_log)
+    agent, reason = found["agent"], found["about"]["agent"]["reason"]
+    assert agent["log"].items() >= {"errors_last_hour": None, "warnings_last_hour": None, "errors": 1}.items()
+    assert agent.items() >= {"starts_last_hour": None, "session_lost": None, "restarts_last_hour": None, "last_exit_code": 1}.items()
+    assert "agent.log" in reason and "agent.watchdog_log" in reason
+
+
+def test_a_lost_session_counts_even_in_a_log_without_its_end() -> None:
+    lost = "2026.11.22 22:01:09.000 ERROR [zk] ZkConnection - have been disconnected for 30000 milliseconds, so exiting\n"
+    assert build_facts("compute", agent__log=ONE_ERROR + lost + "2026")["agent"]["session_lost"] is True
 
 
 def test_sessions_of_a_log_without_its_end_are_unknown() -> None:
     text = CLOCK + "### /var/log/midolman/midolman.event.log\n2026.11.22 22:01:08.000 c1 INFO  org.midonet.event.topology.Nsdb - CONNECT \n"
-    assert built("compute", agent__log=text)["nsdb"]["events"]["disconnects_last_hour"] == 0
-    cut = built("compute", agent__log=text + "2026.11.22 22:0")["nsdb"]["events"]
+    assert build_facts("compute", agent__log=text)["nsdb"]["events"]["disconnects_last_hour"] == 0
+    cut = build_facts("compute", agent__log=text + "2026.11.22 22:0")["nsdb"]["events"]
     assert (cut["disconnects_last_hour"], cut["expirations_last_hour"], cut["last"], cut["last_age_s"]) == (None, None, None, None)
 
 
@@ -537,8 +610,8 @@ def test_a_last_line_without_a_newline_is_cut_only_if_its_quote_is_open():
     assert not shell_variables.parse("MAX_HEAP_SIZE='2").data
 
 
-def test_a_command_without_a_second_round_remains_a_source() -> None:
-    evidence = Evidence({("agent.log", 1): printed(LOG)}, {})
+def test_evidence_lists_a_command_as_a_source_if_any_of_its_rounds_was_collected() -> None:
+    evidence = Evidence({("agent.log", 1): command_output(LOG)}, {})
     assert evidence.was_collected("agent.log")
     assert not evidence.was_collected("agent.log", 2)
     assert not evidence.was_collected("api.log")
@@ -547,21 +620,24 @@ def test_a_command_without_a_second_round_remains_a_source() -> None:
 
 @pytest.mark.parametrize(("time", "stopping_s"), [("22:00:40", None), ("22:00:44", None), ("22:01:02", 580)])
 def test_only_the_running_agents_shutdown_counts(time: str, stopping_s: int | None) -> None:
+    """An expired session makes the agent shut down. An entry from before or around its start belongs to its predecessor."""
     processes = "  54 1 10:00 java -cp /usr/share/midolman/midolman.jar org.midonet.midolman.Midolman\n"  # started at 22:00:42
     log = f"{CLOCK}### /var/log/midolman/midolman.log\n2026.11.22 {time}.000 WARN  [zk] ZkConnection - KeeperState is Expired\n"
-    assert built("compute", agent__processes=processes, agent__log=log)["agent"]["stopping_s"] == stopping_s
+    assert build_facts("compute", agent__processes=processes, agent__log=log)["agent"]["stopping_s"] == stopping_s
 
 
 def test_the_newest_error_may_be_in_an_earlier_file() -> None:
+    """The first file's error is ten minutes old, and the five in the second file are ten hours old."""
     error = "2026.11.22 {}:00:42.000 ERROR [main] Midolman - java.lang.OutOfMemoryError: Java heap space\n"
     text = f"{CLOCK}### /var/log/midolman/midolman.log\n{error.format(22)}### /var/log/midolman/upstart-stderr.log\n{error.format(12) * 5}"
-    log = built("compute", agent__log=text)["agent"]["log"]
+    log = build_facts("compute", agent__log=text)["agent"]["log"]
     assert (log["newest"][-1]["age_s"], log["signatures"][0]["age_s"]) == (600, 600)
 
 
 def test_the_last_session_event_is_the_newest_of_all_event_logs() -> None:
+    """The agent connected at 22:02:00, 522 s ago, and the API server an hour earlier."""
     older = "### /var/log/tomcat7/midonet-api.event.log\n2026.11.22 21:00:00.000 c1 INFO  org.midonet.event.api.Nsdb - CONNECT \n"
-    assert built("compute", agent__log=CLOCK + EVENTS, api__log=CLOCK + older)["nsdb"]["events"]["last_age_s"] == 522
+    assert build_facts("compute", agent__log=CLOCK + EVENTS, api__log=CLOCK + older)["nsdb"]["events"]["last_age_s"] == 522
 
 
 def test_a_shell_comment_starts_only_after_the_value() -> None:

@@ -6,14 +6,16 @@ from __future__ import annotations
 
 import pytest
 
-from tests.support.hosts.host_facts import built
+from tests.support.hosts.host_facts import build_facts
 
 
 def srvr(average: int, received: int) -> str:
+    """Return the reply to srvr, with the average latency in ms and the number of requests since the server's start."""
     return f"Zookeeper version: 3.4.8\nLatency min/avg/max: 0/{average}/1596\nReceived: {received}\nMode: follower\n"
 
 
 def cons(*latest_ms: int) -> str:
+    """Return the reply to cons, with each client's latest latency."""
     return "".join(f" /192.0.2.1:5000[1](queued=0,sid=0x1,llat={latency},maxlat=1596)\n" for latency in latest_ms)
 
 
@@ -33,6 +35,7 @@ def cons(*latest_ms: int) -> str:
         pytest.param({"srvr": srvr(1, 9000), "srvr_2": srvr(900, 50)}, None, id="restart between the samples"),
     ],
 )
-def test_current_latency(outputs: dict[str, str], expected: int | None) -> None:
-    facts = built("zookeeper", **{f"zookeeper.{name}": text for name, text in outputs.items()})
+def test_the_current_latency_comes_from_a_timed_request_the_clients_or_two_averages(outputs: dict[str, str], expected: int | None) -> None:
+    """The output "request" is our own timed request. Two averages give a lower bound, because ZooKeeper rounds them down."""
+    facts = build_facts("zookeeper", **{f"zookeeper.{name}": text for name, text in outputs.items()})
     assert facts["zookeeper"]["current_latency_ms"] == expected

@@ -21,6 +21,7 @@ MONITORS = ["/bin/sh /opt/monitor.sh", "pgrep -f", "sudo java -Xmx1g", "java -ja
 
 
 def facts_of(processes: str) -> dict:
+    """Build the facts of a host in all groups from this output of ps, after redaction."""
     output = Output("agent.processes", exit_code=0, stdout=allowlists.filter_arguments(processes, []))
     return facts.build(
         {(output.command_id, 1): output}, {"name": "h", "groups": ["compute", "api", "cassandra", "zookeeper"], "state": "complete"}
@@ -28,8 +29,8 @@ def facts_of(processes: str) -> dict:
 
 
 @pytest.mark.parametrize(("service", "main_class"), CLASSES)
-def test_only_the_main_class_counts(service: str, main_class: str) -> None:
-    running = [start for start in LAUNCHERS + MONITORS if facts_of(f"7 1 10:00 {start} {main_class}\n")[service]["running"]]
+def test_a_service_runs_only_if_java_has_its_class_as_the_main_class(service: str, main_class: str) -> None:
+    running = [command for command in LAUNCHERS + MONITORS if facts_of(f"7 1 10:00 {command} {main_class}\n")[service]["running"]]
     assert running == LAUNCHERS
 
 

@@ -9,13 +9,14 @@ from typing import Any
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 
-from tests.support.hosts.host_facts import printed
+from tests.support.hosts.host_facts import command_output
 
 START = 1798269300
 
 
 def series_of(runs: str, **host: Any) -> dict[str, Any]:
-    outputs = {("underlay.watch", 1): printed(f"start {START}\n{runs}\n")}
+    """Return a watch's series by kind. A run is "PROBE TARGET FROM TO SAMPLES STATE", with times in hundredths of a second."""
+    outputs = {("underlay.watch", 1): command_output(f"start {START}\n{runs}\n")}
     found = facts.build(outputs, {"name": "zk1", "groups": ["zookeeper"], "state": "complete", "reason": "", **host})
     return {series["kind"]: series for series in found["watch"]}
 

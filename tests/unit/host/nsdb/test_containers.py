@@ -23,6 +23,7 @@ def tree():
 
 
 def vpn_in(tree):
+    """Read the tree, and return the VPN's container."""
     return next(container for container in as_data(recorded_nsdb.topology_of(tree).containers) if container["id"] == VPN)
 
 
@@ -45,6 +46,7 @@ def test_a_container_that_its_host_does_not_report_is_stopped(tree):
 
 
 def test_a_snapshot_of_an_older_release_is_still_whole(tree):
+    """Our older releases did not read containers, so both their sections and their counts in the header are removed."""
     output = recorded_nsdb.output_of(tree)
     older = re.sub(r'### (ServiceContainer|ContainerStatus)\n.*\n|"(ServiceContainer|ContainerStatus)": 3, ', "", output.stdout)
     topology = recorded_cloud.from_outputs(recorded_nsdb.redacted(dataclasses.replace(output, stdout=older)))

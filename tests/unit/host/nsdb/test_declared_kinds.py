@@ -54,6 +54,7 @@ class ExtendedTopology(Topology):
 
 @pytest.fixture
 def model_has_the_kind(monkeypatch):
+    """Make the controller use the model with the new kind."""
     monkeypatch.setattr(sources, "Topology", ExtendedTopology)
     monkeypatch.setattr(sources.nsdb, "Topology", ExtendedTopology)
 
@@ -126,6 +127,7 @@ def test_a_malformed_object_of_a_declared_kind_is_reported(tree):
 
 @pytest.fixture(params=["an older record", "2015.06", "the API", "a partial read"])
 def topology_without_the_kind(request, model_has_the_kind, tree):
+    """Provide a topology from each source that cannot have read the new kind."""
     if request.param == "an older record":
         return recorded_nsdb.topology_of(tree)
     request.getfixturevalue("reader_has_the_kind")

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import itertools
 import re
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import read_program
@@ -19,15 +20,16 @@ def classes_by_object() -> dict[str, list[list[str]]]:
     return {name.strip(): [re.findall(r"`(\w+)`", cell) for cell in cells] for name, *cells in rows}
 
 
-def test_each_field_is_in_exactly_one_class() -> None:
-    lines = (RECORDED / "topology-fields.txt").read_text("utf-8").splitlines()[1:]
-    fields = {name: sorted(names) for name, *names in map(str.split, lines)}
-    assert {name: sorted(field for fields in classes for field in fields) for name, classes in classes_by_object().items()} == fields
+def test_the_manual_lists_each_field_of_midonets_model_exactly_once() -> None:
+    _heading, *lines = (RECORDED / "topology-fields.txt").read_text("utf-8").splitlines()
+    in_midonet = {name: sorted(fields) for name, *fields in map(str.split, lines)}
+    in_manual = {name: sorted(itertools.chain(*classes)) for name, classes in classes_by_object().items()}
+    assert in_manual == in_midonet
 
 
-def test_the_modelled_fields_are_read() -> None:
+def test_the_reader_reads_every_field_that_the_manual_calls_modelled() -> None:
     reader: dict = {"__name__": "read_nsdb"}
     exec(read_program(READER), reader)
-    modelled = {name: classes[0] for name, classes in classes_by_object().items() if classes[0]}
-    unread = [f"{name}.{field}" for name, fields in modelled.items() for field in fields if field not in reader["V5_BY_NAME"][name].fields]
-    assert unread == []
+    for name, (modelled, *_other_classes) in classes_by_object().items():
+        for field in modelled:
+            assert field in reader["V5_BY_NAME"][name].fields, name

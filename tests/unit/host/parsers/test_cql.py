@@ -1,22 +1,26 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Parse CQL frames that were reconstructed from the protocol specification, not recorded from a server."""
 
 from __future__ import annotations
 
 import struct
-from pathlib import Path
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.cassandra import cql
 from hypothesis import given
 from hypothesis import strategies as st
 
-FIXTURES = Path(__file__).resolve().parents[3] / "fixtures" / "cql"
+from tests.support import TESTS
+
+FIXTURES = TESTS / "fixtures" / "cql"
 
 
 def text_of(case: str) -> str:
+    """Return a binary fixture as the collector passes it on."""
     return (FIXTURES / f"{case}.bin").read_bytes().decode("utf-8", "surrogateescape")
 
 
-def test_supported() -> None:
+def test_a_supported_frame_lists_the_protocol_versions() -> None:
     parsed = cql.parse_frame(text_of("supported_3.11"))
     assert (parsed.state, parsed.unparsed) == ("ok", [])
     assert parsed.data == {"native_answers": True, "native_versions": [3, 4, 5]}
@@ -28,7 +32,7 @@ def test_an_older_server_refuses_the_version_and_thereby_responds() -> None:
     assert (newer.state, newer.data["native_answers"], newer.data["native_versions"]) == ("ok", True, [1, 2, 3])
 
 
-def test_a_cut_frame_is_still_a_response() -> None:
+def test_a_frame_that_is_cut_after_its_nine_byte_header_is_still_a_response() -> None:
     text = text_of("supported_3.11")
     for at in range(9, len(text)):
         parsed = cql.parse_frame(text[:at])
@@ -42,7 +46,7 @@ def test_other_protocols_are_no_response() -> None:
 
 
 @given(st.integers(3, 5), st.dictionaries(st.text(max_size=8), st.lists(st.text(max_size=8), max_size=3), max_size=4))
-def test_any_multimap(version: int, values: dict[str, list[str]]) -> None:
+def test_the_protocol_versions_are_found_among_any_other_options(version: int, values: dict[str, list[str]]) -> None:
     def string(text: str) -> bytes:
         raw = text.encode()
         return struct.pack(">H", len(raw)) + raw
@@ -51,6 +55,7 @@ def test_any_multimap(version: int, values: dict[str, list[str]]) -> None:
     body = struct.pack(">H", len(values))
     for name, entries in values.items():
         body += string(name) + struct.pack(">H", len(entries)) + b"".join(map(string, entries))
-    raw = struct.pack(">BBhBI", 0x80 | version, 0, 0, 6, len(body)) + body
+    is_response, flags, stream, supported = 0x80, 0, 0, 6
+    raw = struct.pack(">BBhBI", is_response | version, flags, stream, supported, len(body)) + body
     parsed = cql.parse_frame(raw.decode("utf-8", "surrogateescape"))
     assert (parsed.state, parsed.data["native_versions"]) == ("ok", [4])

@@ -1,3 +1,5 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Parse a port's BGP status as midonet-cli shows it (GOLDEN_DIR/cli; see test_golden.py). `rest/` holds the API's responses."""
 
 from __future__ import annotations
@@ -19,21 +21,21 @@ def text_of(path: Path) -> str:
     return path.read_text(encoding="utf-8", errors="surrogateescape")
 
 
-def code_of(path: Path) -> int:
+def exit_code_of(path: Path) -> int:
     file = path.with_suffix(".rc")
     return int(file.read_text()) if file.is_file() else 0
 
 
-BGP = [path for path in sorted(CLI.glob("*.cmd")) if path.read_text().strip().endswith("show bgp-status") and code_of(path) == 0]
+BGP = [path for path in sorted(CLI.glob("*.cmd")) if path.read_text().strip().endswith("show bgp-status") and exit_code_of(path) == 0]
 
 
 @pytest.mark.parametrize("path", BGP, ids=lambda path: path.stem)
-def test_the_bgp_status_is_what_bgpd_said(path: Path) -> None:
+def test_a_ports_bgp_status_is_the_apis_text_and_parses_as_one_neighbour(path: Path) -> None:
     text = text_of(path.with_suffix(".txt"))
-    [identifier] = re.findall(r"port (\S+) show", path.read_text())
-    body = json.loads((CLI / "rest" / f"ports__{identifier}.json").read_text(encoding="utf-8"))
+    [port_id] = re.findall(r"port (\S+) show", path.read_text())
+    body = json.loads((CLI / "rest" / f"ports__{port_id}.json").read_text(encoding="utf-8"))
     assert text.rstrip("\n") == body["bgpStatus"].rstrip("\n")
     parsed = vtysh_neighbors.parse(text)
     assert parsed.unparsed == []
-    [address] = [one["address"] for one in parsed.data]
+    [address] = [neighbour["address"] for neighbour in parsed.data]
     assert f"BGP neighbor is {address}," in text

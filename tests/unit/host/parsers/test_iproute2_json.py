@@ -20,7 +20,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay
     routing_rules,
 )
 
-from tests.support.hosts.parser_cases import FIXTURES, TESTS, agrees
+from tests.support.hosts.parser_cases import FIXTURES, TESTS, assert_matches
 
 FORMS = TESTS / "recorded" / "data" / "host" / "many_forms"
 
@@ -32,6 +32,7 @@ def _text(tool: str, name: str) -> str:
 
 
 def link_of(link: Entry) -> Iterator[Entry]:
+    """Convert a link of `ip -j` to the fields that our parser returns. The functions below do the same for other objects."""
     yield {
         "name": link["ifname"],
         "index": link["ifindex"],
@@ -98,7 +99,7 @@ def neighbour_of(entry: Entry) -> Iterator[Entry]:
     yield {"address": entry["dst"], "link": entry["dev"], "mac": entry.get("lladdr"), "state": entry.get("state", [None])[-1]}
 
 
-def expected(convert: Any, document: str) -> list[Entry]:
+def expected_records(convert: Any, document: str) -> list[Entry]:
     """Convert the tool's JSON to the records that our text parser must return.
 
     If a key appears twice, the first value wins: a second "dst" is a tunnel's remote end.
@@ -121,11 +122,11 @@ def expected(convert: Any, document: str) -> list[Entry]:
         (ip_neigh.parse, neighbour_of, "s_neigh", "j_s_neigh"),
     ],
 )
-def test_recorded_text_says_what_the_json_says(parser: Any, convert: Any, name: str, json_name: str) -> None:
+def test_recorded_text_parses_to_what_the_same_command_prints_as_json(parser: Any, convert: Any, name: str, json_name: str) -> None:
     text, document = ((FORMS / f"h_ip_{stem}.txt").read_text() for stem in (name, json_name))
     parsed = parser(text)
     assert len(parsed.data) > 2
-    agrees(expected(convert, document), parsed.data)
+    assert_matches(expected_records(convert, document), parsed.data)
 
 
 @pytest.mark.skipif(shutil.which("ip") is None, reason="there is no ip on this machine")
@@ -139,44 +140,44 @@ def test_recorded_text_says_what_the_json_says(parser: Any, convert: Any, name: 
         (routing_rules.parse_ip_rule, rule_of, "rule show"),
     ],
 )
-def test_the_ip_of_this_machine(parser: Any, convert: Any, arguments: str) -> None:
+def test_the_text_of_this_machines_ip_parses_to_what_it_prints_as_json(parser: Any, convert: Any, arguments: str) -> None:
     text, document = (subprocess.check_output(["ip", *option, *arguments.split()], text=True) for option in ([], ["-j"]))
     parsed = parser(text)
     assert parsed.unparsed == []
-    agrees(expected(convert, document), parsed.data)
+    assert_matches(expected_records(convert, document), parsed.data)
 
 
 def test_nftables_has_the_chains_and_verdicts_of_its_json() -> None:
     ruleset = nft.parse((FORMS / "h_nft_list_ruleset.txt").read_text()).data
     objects = json.loads((FORMS / "h_nft_j_list_ruleset.txt").read_text())["nftables"]
     chains, rules = ([entry[kind] for entry in objects if kind in entry] for kind in ("chain", "rule"))
-    agrees([{"name": "{family} {table} {name}".format(**chain), "hook": chain.get("hook")} for chain in chains], ruleset["chains"])
+    assert_matches([{"name": "{family} {table} {name}".format(**chain), "hook": chain.get("hook")} for chain in chains], ruleset["chains"])
 
-    ours = iter([(rule["chain"], rule["target"]) for rule in ruleset["rules"]])
-    verdicts = [(rule, name) for rule in rules for name in rule["expr"][-1] if name in ("accept", "drop", "return", "reject")]
-    assert len(verdicts) > 5
-    # In the same order. We have further rules in between, one for each entry of a verdict map.
-    assert all(("{family} {table} {chain}".format(**rule), name.upper()) in ours for rule, name in verdicts)
+    expected_verdicts = [
+        ("{family} {table} {chain}".format(**rule), verdict.upper())
+        for rule in rules
+        for verdict in rule["expr"][-1]
+        if verdict in ("accept", "drop", "return", "reject")
+    ]
+    assert len(expected_verdicts) > 5
+    # Searching an iterator consumes it, which checks the order. We have more rules in between, one for each entry of a verdict map.
+    remaining_verdicts = iter([(rule["chain"], rule["target"]) for rule in ruleset["rules"]])
+    for verdict in expected_verdicts:
+        assert verdict in remaining_verdicts
 
 
-def test_all_links_of_a_recorded_host() -> None:
+def test_the_links_of_a_recorded_host_have_their_kind_state_and_counters() -> None:
     links = {link["name"]: link for link in ip_link.parse(_text("ip_link", "iproute2-6.1_compute")).data}
     assert list(links) == ["lo", "eth0", "eth1", "ovs-netdev", "br-phy", "br-int", "tapvm1"]
-    assert (links["eth1"]["kind"], links["eth1"]["mtu"], links["eth1"]["rx_bytes"], links["eth1"]["tx_packets"]) == (
-        "veth",
-        1500,
-        329213,
-        1054,
-    )
-    assert (links["ovs-netdev"]["admin_up"], links["ovs-netdev"]["carrier"], links["ovs-netdev"]["kind"]) == (False, None, "tun")
+    assert links["eth1"].items() >= {"kind": "veth", "mtu": 1500, "rx_bytes": 329213, "tx_packets": 1054}.items()
+    assert links["ovs-netdev"].items() >= {"admin_up": False, "carrier": None, "kind": "tun"}.items()
     # The other end is in another namespace: "if2" is no interface here.
     assert links["tapvm1"]["parent"] is None
 
 
-def test_a_nic_that_was_set_down() -> None:
+def test_a_nic_that_was_set_down_is_down_in_both_states() -> None:
     links = {link["name"]: link for link in ip_link.parse(_text("ip_link", "iproute2-6.1_nic_down")).data}
-    assert [(link["name"], link["oper_state"]) for link in links.values() if link["name"] == "eth1"] == [("eth1", "DOWN")]
-    assert links["eth1"]["admin_up"] is False
+    assert links["eth1"].items() >= {"oper_state": "DOWN", "admin_up": False}.items()
 
 
 def test_without_details_the_kind_is_not_guessed() -> None:
@@ -184,14 +185,14 @@ def test_without_details_the_kind_is_not_guessed() -> None:
     assert (links["lo"]["kind"], links["eth1"]["kind"]) == ("loopback", None)
 
 
-def test_a_line_that_was_cut_is_not_believed() -> None:
+def test_an_address_whose_line_was_cut_is_reported_as_unparsed() -> None:
     text = "1: lo: <UP> mtu 65536\n    inet 10.0.0.1/8 scope global lo\n    inet 10.0.0.2/2"
     parsed = ip_addr.parse(text)
     assert [address["address"] for address in parsed.data] == ["10.0.0.1"]
     assert [(line.line, line.column) for line in parsed.unparsed] == [(3, 5)]
 
 
-def test_names_that_look_like_words_of_the_tool() -> None:
+def test_interfaces_may_be_named_like_the_keywords_of_ip() -> None:
     text = "7: mtu@state: <BROADCAST,UP,LOWER_UP> mtu 1500 qdisc mq master state state UP mode DEFAULT group default qlen 1000\n"
     [link] = ip_link.parse(text).data
     assert (link["name"], link["parent"], link["mtu"], link["master"], link["oper_state"]) == ("mtu", "state", 1500, "state", "UP")

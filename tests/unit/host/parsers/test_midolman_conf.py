@@ -7,7 +7,7 @@ from __future__ import annotations
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.agent import midolman_conf
 
 
-def test_blocks_that_never_close_do_not_make_names_without_end() -> None:
+def test_settings_that_are_nested_too_deeply_are_unparsed_instead_of_getting_endless_names() -> None:
     parsed = midolman_conf.parse("a {\nx = 1\n" * 1000)
     assert parsed.state == "partial"
     assert len(parsed.data) + len(parsed.unparsed) == 1000
@@ -18,4 +18,4 @@ def test_blocks_that_never_close_do_not_make_names_without_end() -> None:
 def test_what_follows_deep_blocks_is_read() -> None:
     parsed = midolman_conf.parse("a {\n" * 50 + "x = 1\n" + "}\n" * 50 + "zookeeper.root_key = /midonet\n")
     assert parsed.data == {"zookeeper.root_key": "/midonet"}
-    assert [(one.line, one.text) for one in parsed.unparsed] == [(51, "x = 1")]
+    assert [(entry.line, entry.text) for entry in parsed.unparsed] == [(51, "x = 1")]

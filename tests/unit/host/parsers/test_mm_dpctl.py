@@ -1,3 +1,5 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """mm-dpctl output that no golden file has: random datapaths and flows in every layout, text from the guide, and errors."""
 
 from __future__ import annotations
@@ -96,11 +98,15 @@ seen_flags = flag_names.map(lambda names: [name for name in names if name != "NS
 rest = {"actions": st.lists(any_action, max_size=4), "packets": s64, "bytes": s64, "tcp_flag_names": seen_flags, "last_used_ms": s64}
 pairs = st.lists(st.tuples(any_key, any_key), max_size=4)
 old_flow = st.builds(
-    lambda found, more: {**more, "keys": [one for one, _ in found], "masks_per_key": [other for _, other in found]},
+    lambda keys_and_masks, other_fields: {
+        **other_fields,
+        "keys": [flow_key for flow_key, _ in keys_and_masks],
+        "masks_per_key": [mask for _, mask in keys_and_masks],
+    },
     pairs,
     st.fixed_dictionaries(rest),
 )
-any_mask = st.lists(any_key, max_size=4).map(lambda keys: sorted(keys, key=lambda one: printer.MASK_ORDER.index(one["key"])))
+any_mask = st.lists(any_key, max_size=4).map(lambda keys: sorted(keys, key=lambda flow_key: printer.MASK_ORDER.index(flow_key["key"])))
 new_flow = st.fixed_dictionaries({"match": any_match, "mask": any_mask, **rest})
 # The kernel takes any bytes in a name but white space and "/"; Open vSwitch takes those, too.
 port_names = st.text(
@@ -122,29 +128,32 @@ datapath = st.fixed_dictionaries(
         "index": st.integers(0, 2**31 - 1),
         "supports_megaflows": st.booleans(),
         "stats": st.fixed_dictionaries(dict.fromkeys(("flows", "hits", "lost", "misses"), s64)),
-        "ports": st.lists(port, max_size=5).map(lambda ports: sorted(ports, key=lambda one: one["no"])),
+        "ports": st.lists(port, max_size=5).map(lambda ports: sorted(ports, key=lambda entry: entry["no"])),
     }
 )
 
 
-def completed(flow: dict[str, Any]) -> dict[str, Any]:
+def as_parsed(flow: dict[str, Any]) -> dict[str, Any]:
+    """Return what the parser must return for a random flow."""
     names = flow["tcp_flag_names"]
     empty = dict.fromkeys(("keys", "masks_per_key", "match", "mask"))
     return {**empty, **flow, "unknown": [], "tcp_flags": None if names is None else _values.flag_bits(names)}
 
 
 @given(st.lists(old_flow, max_size=4))
-def test_dump_of_2015(flows: list[dict[str, Any]]) -> None:
-    assert flow_parser.flows(printer.dump_a(flows)) == [completed(flow) for flow in flows]
+def test_a_dump_of_2015_survives_printing_and_parsing(flows: list[dict[str, Any]]) -> None:
+    assert flow_parser.flows(printer.dump_a(flows)) == [as_parsed(flow) for flow in flows]
 
 
 @given(st.lists(new_flow, max_size=4))
-def test_dump_of_5(flows: list[dict[str, Any]]) -> None:
-    assert flow_parser.flows(printer.dump_b(flows)) == [completed(flow) for flow in flows]
+def test_a_dump_of_5x_survives_printing_and_parsing(flows: list[dict[str, Any]]) -> None:
+    assert flow_parser.flows(printer.dump_b(flows)) == [as_parsed(flow) for flow in flows]
 
 
 @given(st.lists(old_flow, max_size=4), st.randoms(use_true_random=False), st.booleans())
-def test_dump_with_lines_left_out(flows: list[dict[str, Any]], rng: random.Random, masks: bool) -> None:
+def test_a_dump_without_masks_or_counters_survives_printing_and_parsing(
+    flows: list[dict[str, Any]], rng: random.Random, has_masks: bool
+) -> None:
     """2014.11 has no masks; it and 2015.01 leave out what they do not know."""
     for flow in flows:
         if rng.random() < 0.5:
@@ -155,17 +164,18 @@ def test_dump_with_lines_left_out(flows: list[dict[str, Any]], rng: random.Rando
             flow["last_used_ms"] = None
     if flows:
         flows[-1]["last_used_ms"] = None if all(flow["last_used_ms"] is None for flow in flows[:-1]) else 7
-    if not masks:
+    if not has_masks:
         for flow in flows:
             flow["masks_per_key"] = [None] * len(flow["keys"])
-    assert flow_parser.flows(printer.dump_a(flows)) == [completed(flow) for flow in flows]
+    assert flow_parser.flows(printer.dump_a(flows)) == [as_parsed(flow) for flow in flows]
 
 
 @given(datapath, st.sampled_from(["old", "new"]), st.data())
-def test_show(truth: dict[str, Any], layout: str, data: st.DataObject) -> None:
+def test_a_datapath_survives_printing_and_parsing(truth: dict[str, Any], layout: str, data: st.DataObject) -> None:
+    """5.x may print a port without counters."""
     if layout == "new":
-        for one in truth["ports"]:
-            one["stats"] = data.draw(st.none() | st.just(one["stats"]))
+        for printed_port in truth["ports"]:
+            printed_port["stats"] = data.draw(st.none() | st.just(printed_port["stats"]))
     parsed = mm_dpctl.parse_show(SHOW[layout](truth))
     assert (parsed.state, parsed.unparsed) == ("ok", [])
     assert parsed.data == printer.as_parsed(truth)
@@ -211,11 +221,11 @@ Port #0 'midonet' Internal Stats{rxPackets=0, txPackets=0, rxBytes=0, txBytes=0,
 """
 
 
-def test_the_printed_guide() -> None:
+def test_the_sample_in_midonets_guide_is_parsed_despite_its_wrapped_lines() -> None:
     parsed = mm_dpctl.parse_show(GUIDE)
     assert (parsed.state, parsed.unparsed) == ("ok", [])
     assert parsed.data.items() >= {"flows": 1340149, "hits": 17074, "lost": 0, "misses": 17}.items()
-    assert [(one["number"], one["name"], one["kind"]) for one in parsed.data["ports"]] == [
+    assert [(row["number"], row["name"], row["kind"]) for row in parsed.data["ports"]] == [
         (0, "midonet", "internal"),
         (2, "tnvxlan-overlay", "vxlan"),
     ]
@@ -224,7 +234,7 @@ def test_the_printed_guide() -> None:
     )
 
 
-def test_the_mixture_of_the_guide_of_5() -> None:
+def test_the_sample_in_the_guide_of_5x_is_parsed_although_it_mixes_both_layouts() -> None:
     parsed = mm_dpctl.parse_show(MIXTURE)
     assert (parsed.state, parsed.unparsed) == ("ok", [])
     assert parsed.data.items() >= {"flows": 10, "hits": 20, "lost": 0, "misses": 30}.items()
@@ -250,7 +260,7 @@ java.util.concurrent.ExecutionException: org.midonet.netlink.exceptions.NetlinkE
         "Error with the options: Unrecognized option: --show\n",
     ],
 )
-def test_errors_of_the_tool(text: str) -> None:
+def test_an_error_message_of_mm_dpctl_is_a_tool_error(text: str) -> None:
     parsed = mm_dpctl.parse_show(text)
     assert parsed.state == "tool_error"
     assert parsed.error
@@ -263,13 +273,13 @@ def test_an_unknown_flow_key_is_named() -> None:
     assert (flow["keys"], flow["actions"]) == ([{"key": "InPort", "port": 3}], [])
 
 
-def test_actions_that_were_not_understood_are_no_drop_flow() -> None:
+def test_actions_that_are_not_understood_are_null_and_not_a_drop() -> None:
     (flow,) = flow_parser.flows("1 flows\n  Flow:\n    match keys: empty\n    actions: none\n    lastUsedTime: 4\n")
     assert flow["actions"] is None
 
 
 @pytest.mark.parametrize(
-    ("text", "wanted"),
+    ("text", "expected"),
     [
         ("ICMPEcho{type=0x8, code=0, id=4097}", {"key": "ICMPEcho", "type": 8, "code": 0, "id": 4097}),
         ("ICMPError{type=0x3, code=-1, data=[69, 0, -1, 127]}", {"key": "ICMPError", "type": 3, "code": 255, "data": [69, 0, 255, 127]}),
@@ -278,5 +288,5 @@ def test_actions_that_were_not_understood_are_no_drop_flow() -> None:
         ("VLAN{-1}", {"key": "VLAN", "tci": 65535}),
     ],
 )
-def test_classes_that_no_dump_holds(text: str, wanted: dict[str, Any]) -> None:
-    assert flow_parser.parse_key(text) == wanted
+def test_keys_that_no_golden_dump_has_are_parsed_with_unsigned_values(text: str, expected: dict[str, Any]) -> None:
+    assert flow_parser.parse_key(text) == expected

@@ -9,7 +9,6 @@ import inspect
 from functools import cache
 from pathlib import Path
 
-import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts import SUBSYSTEMS
 
@@ -37,8 +36,8 @@ def names_used_by(path: Path) -> set[tuple[Path, str]]:
     return {(file, name) for file, name in used if file.is_file()}
 
 
-@pytest.mark.slow
 def test_every_parser_is_reached_from_a_command() -> None:
+    """Starting at the builders of collected facts and the topology's sources, follow every name that a file uses."""
     files = TESTS.parent.glob("roles/*/commands.yml")
     collected = {command["id"] for file in files for command in yaml.load(file.read_text(), yaml.CSafeLoader)["commands"]}
     pending = [Path(inspect.getfile(part.build)).resolve() for part in SUBSYSTEMS.values() if collected.intersection(part.commands)]

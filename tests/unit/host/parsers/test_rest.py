@@ -5,28 +5,38 @@
 from __future__ import annotations
 
 import json
-from pathlib import Path
 
+import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.api import rest
 
-from tests.support.hosts.parser_cases import work
+from tests.support import TESTS
+from tests.support.hosts.parser_cases import count_calls
 
-FIXTURES = Path(__file__).resolve().parents[3] / "fixtures"
+FIXTURES = TESTS / "fixtures"
 
 
 def fixture(name: str) -> str:
     return (FIXTURES / name).read_text(encoding="utf-8")
 
 
-def test_errors_are_not_data() -> None:
-    for said in ('{"message":"not found","code":404,"violations":[]}', '{"code":500,"message":"x"}'):
-        parsed = rest.parse_rest_hosts(said)
-        assert (parsed.state, parsed.data) == ("tool_error", [])
-        assert parsed.error
-    assert rest.parse_rest_hosts("curl: (7) Failed to connect: Connection refused\n").state == "tool_error"
-    assert rest.parse_rest_hosts("<html>502</html>").state == "not_understood"
-    assert rest.parse_rest_hosts("[]").state == "ok"
-    assert rest.parse_rest_hosts("").state == "empty"
+@pytest.mark.parametrize("body", ['{"message":"not found","code":404,"violations":[]}', '{"code":500,"message":"x"}'])
+def test_an_error_object_of_the_api_is_a_tool_error(body: str) -> None:
+    parsed = rest.parse_rest_hosts(body)
+    assert (parsed.state, parsed.data) == ("tool_error", [])
+    assert parsed.error
+
+
+@pytest.mark.parametrize(
+    ("text", "state"),
+    [
+        ("curl: (7) Failed to connect: Connection refused\n", "tool_error"),
+        ("<html>502</html>", "not_understood"),
+        ("[]", "ok"),
+        ("", "empty"),
+    ],
+)
+def test_only_an_empty_list_means_that_there_are_no_hosts(text: str, state: str) -> None:
+    assert rest.parse_rest_hosts(text).state == state
 
 
 def test_a_truncated_response_keeps_its_complete_objects() -> None:
@@ -39,14 +49,14 @@ def test_a_truncated_response_keeps_its_complete_objects() -> None:
         assert len(parsed.unparsed) == 1
 
 
-def test_an_object_of_another_kind_is_reported() -> None:
+def test_an_object_that_is_not_a_host_is_reported_as_unparsed() -> None:
     parsed = rest.parse_rest_hosts('[\n {"id": "x"},\n {"id":"y","alive":true}]')
     assert (parsed.state, parsed.data) == ("partial", ["y"])
-    assert [(one.line, one.column) for one in parsed.unparsed] == [(2, 2)]
+    assert [(entry.line, entry.column) for entry in parsed.unparsed] == [(2, 2)]
 
 
 def test_a_long_list_on_one_line_takes_linear_work() -> None:
-    one = json.loads(fixture("rest_hosts/v5.2.txt"))[0]
-    small, large = (json.dumps([one] * count) for count in (200, 800))
+    host = json.loads(fixture("rest_hosts/v5.2.txt"))[0]
+    small, large = (json.dumps([host] * count) for count in (200, 800))
     assert len(rest.parse_rest_hosts(large).data) == 800
-    assert work(rest.parse_rest_hosts, large) < 4.5 * work(rest.parse_rest_hosts, small)
+    assert count_calls(rest.parse_rest_hosts, large) < 4.5 * count_calls(rest.parse_rest_hosts, small)

@@ -6,12 +6,12 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import filesystems
 
 
-def test_parts_with_their_first_lines() -> None:
+def test_a_section_has_its_name_the_number_of_its_first_line_and_its_text() -> None:
     text = "before\n### inodes\ninside\n### empty\n"
     assert sections(text) == [Section("", 1, "before\n"), Section("inodes", 3, "inside\n"), Section("empty", 5, "")]
 
 
-def test_nothing() -> None:
+def test_empty_text_has_no_section_and_a_lone_heading_an_empty_one() -> None:
     assert sections("") == []
     assert sections("### x") == [Section("x", 2, "")]
 

@@ -16,7 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.
 from tests.support.hosts.parser_cases import FIXTURES, FUNCTIONS, NAMES
 
 # Errors that shells, libc, interpreters and runtimes print instead of a tool's output, each with the line that gives the reason.
-COMPLAINTS = {
+ERROR_MESSAGES = {
     "dash": "sh: 1: TOOL: not found\n",
     "bash": "bash: TOOL: command not found\n",
     "bash, login shell": "-bash: TOOL: command not found\n",
@@ -99,20 +99,20 @@ FOREIGN = {
 
 @pytest.mark.parametrize("name", NAMES, ids=".".join)
 def test_an_error_message_is_a_tool_error(name: tuple[str, str]) -> None:
-    for what, text in COMPLAINTS.items():
+    for label, text in ERROR_MESSAGES.items():
         parsed = FUNCTIONS[name](text.replace("TOOL", name[0].split("_", maxsplit=1)[0]))
-        assert parsed.state == TOOL_ERROR, what
-        assert parsed.error, what
+        assert parsed.state == TOOL_ERROR, label
+        assert parsed.error, label
     parsed = FUNCTIONS[name](TRACEBACK)
     assert (parsed.state, parsed.error) == (TOOL_ERROR, "ImportError: No module named readline")
 
 
 @pytest.mark.parametrize("name", NAMES, ids=".".join)
 def test_unrelated_text_is_reported_as_unparsed(name: tuple[str, str]) -> None:
-    for what, text in FOREIGN.items():
+    for label, text in FOREIGN.items():
         parsed = FUNCTIONS[name](text)
-        assert (parsed.state, parsed.error) == (NOT_UNDERSTOOD, None), what
-        assert parsed.unparsed[0].line == 1, what
+        assert (parsed.state, parsed.error) == (NOT_UNDERSTOOD, None), label
+        assert parsed.unparsed[0].line == 1, label
 
 
 @pytest.mark.parametrize("name", NAMES, ids=".".join)
@@ -122,12 +122,21 @@ def test_white_space_is_empty_output(name: tuple[str, str]) -> None:
         assert (parsed.state, parsed.unparsed, parsed.error) == (EMPTY, [], None)
 
 
-def test_the_line_that_explains_an_error() -> None:
-    assert error_message("\n\nsh: 1: ip: not found\nmore\n") == "sh: 1: ip: not found"
-    assert error_message("one two three\nsh: 1: ip: not found\n") is None
-    assert error_message("2: eth0: <UP> mtu 1500\n") is None
-    assert error_message(" \n") is None
-    assert len(error_message("bash: " + "x" * 1000) or "") == 300
+@pytest.mark.parametrize(
+    ("text", "message"),
+    [
+        ("\n\nsh: 1: ip: not found\nmore\n", "sh: 1: ip: not found"),
+        ("one two three\nsh: 1: ip: not found\n", None),
+        ("2: eth0: <UP> mtu 1500\n", None),
+        (" \n", None),
+    ],
+)
+def test_only_the_first_non_blank_line_can_be_an_error_message(text: str, message: str | None) -> None:
+    assert error_message(text) == message
+
+
+def test_an_error_message_is_shortened_to_300_characters() -> None:
+    assert len(error_message("bash: " + "x" * 1000)) == 300
 
 
 LOGS = ("logs", "watchdog_log", "kernel_log", "metrics_log", "access_denials")
@@ -139,12 +148,13 @@ def test_a_log_that_ends_in_the_middle_of_a_line_is_not_whole(path: Path) -> Non
     parse, text = FUNCTIONS[path.parent.name, "parse"], path.read_text(errors="surrogateescape")
     if parse(text).state != "ok":
         pytest.skip("an error of the tool")
-    start = text.index("\n") + 1 if text.count("\n") > 1 else 1
-    tried = range(start, len(text) - 1, 1 + len(text) // 150)
+    after_first_line = text.index("\n") + 1 if text.count("\n") > 1 else 1
+    last_line_by_cut = {cut: text[:cut].rpartition("\n")[2] for cut in range(after_first_line, len(text) - 1, 1 + len(text) // 150)}
     # Skip cuts in journalctl's own "-- " lines, which still look valid when truncated.
-    cuts = [at for at in tried if text[:at].split("\n")[-1].strip() and not text[:at].split("\n")[-1].startswith("-- ")]
+    cuts = [cut for cut, last_line in last_line_by_cut.items() if last_line.strip() and not last_line.startswith("-- ")]
     assert cuts
-    assert [at for at in cuts if parse(text[:at]).state == "ok"] == []
+    for cut in cuts:
+        assert parse(text[:cut]).state != "ok", f"cut at {cut}"
 
 
 @pytest.mark.parametrize("line", ["open: Vorgang nicht zulässig", "open: Die Operation ist nicht erlaubt"])

@@ -1,3 +1,5 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """A table of sessions printed in each daemon's layout. Quagga's text is reconstructed; FRR's is compared in tests/recorded too."""
 
 from __future__ import annotations
@@ -8,6 +10,9 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.bgp import vtysh, vtysh_config, vtysh_neighbors
 from hypothesis import given
 from hypothesis import strategies as st
+
+from tests.support.hosts.parser_cases import assert_matches
+from tests.support.hosts.vtysh_format import clock
 
 STATES = {
     "idle": "Idle",
@@ -31,43 +36,44 @@ peer = st.fixed_dictionaries(
 )
 
 
-def clock(seconds: int | None) -> str:
-    return "never" if seconds is None else f"{seconds // 3600:02}:{seconds // 60 % 60:02}:{seconds % 60:02}"
-
-
-def last(one: dict[str, Any]) -> str:
-    return str(one["prefixes_received"]) if one["state"] == "established" else STATES[one["state"]]
+def state_column(session: dict[str, Any]) -> str:
+    """Return the column State/PfxRcd, which shows a count for an established session."""
+    return str(session["prefixes_received"]) if session["state"] == "established" else STATES[session["state"]]
 
 
 def quagga(peers: list[dict[str, Any]]) -> str:
     out = "BGP router identifier 10.0.0.1, local AS number 64512\nRIB entries 3, using 336 bytes of memory\n"
     out += f"Peers {len(peers)}, using 4560 bytes of memory\n\n"
     out += "Neighbor        V    AS MsgRcvd MsgSent   TblVer  InQ OutQ Up/Down  State/PfxRcd\n"
-    for one in peers:
-        name = one["address"].ljust(16) if len(one["address"]) < 16 else one["address"] + "\n" + " " * 16
-        out += f"{name}4 {one['remote_as']:5d} {1:7d} {2:7d} {0:8d} {0:4d} {0:4d} {clock(one['uptime_s']):>8} {last(one):>8}\n"
+    for session in peers:
+        name = session["address"].ljust(16) if len(session["address"]) < 16 else session["address"] + "\n" + " " * 16
+        out += f"{name}4 {session['remote_as']:5d} {1:7d} {2:7d} {0:8d} {0:4d} {0:4d} "
+        out += f"{clock(session['uptime_s']):>8} {state_column(session):>8}\n"
     return out + f"\nTotal number of neighbors {len(peers)}\n"
 
 
 def frr(peers: list[dict[str, Any]]) -> str:
-    width = max([16, *(len(one["address"]) + 1 for one in peers)])
+    width = max([16, *(len(session["address"]) + 1 for session in peers)])
     out = "\nIPv4 Unicast Summary (VRF default):\nBGP router identifier 10.0.0.1, local AS number 64512 vrf-id 0\nBGP table version 2\n"
     out += "RIB entries 4, using 768 bytes of memory\nPeers 1, using 724 KiB of memory\n\n"
     out += "Neighbor".ljust(width) + "V         AS   MsgRcvd   MsgSent   TblVer  InQ OutQ  Up/Down State/PfxRcd   PfxSnt Desc\n"
-    for one in peers:
-        out += f"{one['address']:{width}}4 {one['remote_as']:10d} {15:9d} {14:9d} {0:8d} {0:4d} {0:4d} {clock(one['uptime_s']):>8} "
-        out += f"{last(one):>12} {2:8d} N/A\n"
+    for session in peers:
+        out += f"{session['address']:{width}}4 {session['remote_as']:10d} {15:9d} {14:9d} {0:8d} {0:4d} {0:4d} "
+        out += f"{clock(session['uptime_s']):>8} "
+        out += f"{state_column(session):>12} {2:8d} N/A\n"
     return out + f"\nTotal number of neighbors {len(peers)}\n"
 
 
-@given(st.lists(peer, max_size=5, unique_by=lambda one: one["address"]))
-def test_the_same_table_in_every_layout(peers: list[dict[str, Any]]) -> None:
-    wanted = [{**one, "prefixes_received": one["prefixes_received"] if one["state"] == "established" else None} for one in peers]
+@given(st.lists(peer, max_size=5, unique_by=lambda session: session["address"]))
+def test_a_summary_parses_to_the_same_peers_in_the_layouts_of_quagga_and_frr(peers: list[dict[str, Any]]) -> None:
+    expected = [
+        {**session, "prefixes_received": session["prefixes_received"] if session["state"] == "established" else None} for session in peers
+    ]
     for text, software in ((quagga(peers), "quagga"), (frr(peers), "frr")):
         parsed = vtysh.parse_summary(text)
         assert (parsed.state, parsed.unparsed, parsed.data["software"]) == ("ok", [], software)
         assert (parsed.data["router_id"], parsed.data["local_as"]) == ("10.0.0.1", 64512)
-        assert [{name: row[name] for name in peer.wrapped_strategy.mapping} for row in parsed.data["peers"]] == wanted
+        assert_matches(expected, parsed.data["peers"])
 
 
 def test_an_unknown_session_state_is_null() -> None:
@@ -81,10 +87,10 @@ def test_a_configuration_without_its_end_is_partial() -> None:
     text = "Current configuration:\n!\nrouter bgp 64512\n neighbor 10.0.0.2 remote-as 64513\n neighbor 10.0.0.3 remote-as 6451"
     parsed = vtysh_config.parse_running_config(text)
     assert parsed.state == "partial"
-    assert [one["address"] for one in parsed.data["routers"][0]["neighbours"]] == ["10.0.0.2"]
+    assert [neighbour["address"] for neighbour in parsed.data["routers"][0]["neighbours"]] == ["10.0.0.2"]
 
 
-def test_a_neighbour_of_an_interface_whose_number_is_not_known_yet() -> None:
+def test_neighbours_on_an_interface_or_with_an_unknown_as_are_parsed() -> None:
     """With `remote-as auto` (FRR 10 and later), the AS is unknown until the peer responds."""
     text = (
         "BGP neighbor on eth0: (unspec), remote AS Unspecified, local AS 64513, unspecified link\n"
@@ -97,7 +103,7 @@ def test_a_neighbour_of_an_interface_whose_number_is_not_known_yet() -> None:
     )
     parsed = vtysh_neighbors.parse(text)
     assert (parsed.state, parsed.unparsed) == ("ok", [])
-    assert [(one["address"], one["local_as"], one["state"]) for one in parsed.data] == [
+    assert [(neighbour["address"], neighbour["local_as"], neighbour["state"]) for neighbour in parsed.data] == [
         ("eth0", 64513, "idle"),
         ("203.0.113.9", 64513, "active"),
     ]
@@ -112,7 +118,7 @@ def test_a_neighbour_of_an_interface_whose_number_is_not_known_yet() -> None:
         "% No BGP neighbors found in VRF default\n",
     ],
 )
-def test_that_there_is_no_neighbour_is_a_valid_result(text: str) -> None:
+def test_having_no_neighbours_is_a_valid_result(text: str) -> None:
     parsed = vtysh.parse_summary(text)
     assert (parsed.state, parsed.unparsed, parsed.data["peers"]) == ("ok", [], [])
 
@@ -132,3 +138,14 @@ def test_neighbours_inherit_from_their_peer_group() -> None:
 def test_a_description_may_be_in_any_language(description: str, state: str) -> None:
     text = f"router bgp 64512\n neighbor 10.0.0.2 remote-as 64513\n neighbor 10.0.0.2 description {description}\nend\n"
     assert vtysh_config.parse_running_config(text).state == state
+
+
+def test_a_shutdown_that_depends_on_the_round_trip_time_does_not_shut_the_neighbour_down() -> None:
+    text = (
+        "Building configuration...\n\nCurrent configuration:\n!\nfrr version 10.2.4\nfrr defaults traditional\nhostname gw\n!\n"
+        "router bgp 64513\n bgp router-id 192.0.2.1\n neighbor 203.0.113.1 remote-as 64512\n"
+        " neighbor 203.0.113.1 shutdown rtt 150 count 5\n"
+        " !\n address-family ipv4 unicast\n  network 192.0.2.0/24\n exit-address-family\nexit\n!\nend\n"
+    )
+    [router] = vtysh_config.parse_running_config(text).data["routers"]
+    assert router["neighbours"] == [{"address": "203.0.113.1", "remote_as": 64512, "shutdown": False}]
