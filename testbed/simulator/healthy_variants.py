@@ -43,11 +43,12 @@ def lay(fleet: Fleet, name: str) -> None:
         if change["hosts"] == "fleet":
             setattr(fleet, change["set"], change["to"])
             continue
-        for host in _hosts(fleet, change["hosts"]):
+        for host in hosts_in(fleet, change["hosts"]):
             inject.apply(fleet, {**change, "host": "H"}, {"H": host}, rng)
 
 
-def _hosts(fleet: Fleet, group: str) -> Iterable[Host]:
+def hosts_in(fleet: Fleet, group: str) -> Iterable[Host]:
+    """Return the hosts that the key `hosts` of a change names."""
     if group in fleet.hosts:
         return [fleet.hosts[group]]
     return list(fleet.hosts.values()) if group == "all" else fleet.agents if group == "agent" else fleet.of(group)

@@ -33,6 +33,10 @@ class Verdict:
         certain: The findings of causes that are certain, whether direct or inferred.
         possible: The findings of causes that may be symptoms of something that was not checked.
         warned: The warnings that were reported in addition to the causes.
+        roots: The causes that the fault files expect.
+        warns: The warnings that they expect.
+        never: The checks that they forbid as causes.
+        cards: The number of reported causes, after grouping.
     """
 
     case: GeneratedFleet
@@ -62,17 +66,17 @@ class Verdict:
     @property
     def noise(self) -> frozenset[str]:
         """The unexpected warnings."""
-        return frozenset(one for one in self.warned if not _fits(one, self.warns))
+        return frozenset(name for name in self.warned if not _fits(name, self.warns))
 
     @property
     def missed(self) -> frozenset[str]:
         """The expected root causes and warnings that were not reported, not even as possible."""
         found = {**dict.fromkeys(self.roots, self.certain | self.possible), **dict.fromkeys(self.warns, self.warned)}
-        return frozenset(root for root, names in found.items() if not any(_fits(one, {root}) for one in names))
+        return frozenset(root for root, names in found.items() if not any(_fits(name, {root}) for name in names))
 
     @property
     def forbidden(self) -> frozenset[str]:
-        return frozenset(one for one in self.certain if one.partition("@")[0] in self.never)
+        return frozenset(name for name in self.certain if name.partition("@")[0] in self.never)
 
     @property
     def exact(self) -> bool:
@@ -84,24 +88,25 @@ class Verdict:
 
         If evidence was removed, only wrong or forbidden root causes and tool errors count.
         """
-        problems = [f"wrong root {one}" for one in sorted(self.wrong)] + [f"forbidden root {one}" for one in sorted(self.forbidden)]
-        problems += [f"the tool failed: {one}" for one in self.tool_errors]
+        problems = [f"wrong root {name}" for name in sorted(self.wrong)] + [f"forbidden root {name}" for name in sorted(self.forbidden)]
+        problems += [f"the tool failed: {error}" for error in self.tool_errors]
         if self.case.lose:
             return problems
-        problems += [f"only possible: {one}" for one in sorted(self.possible)]
-        problems += [f"root not named: {one}" for one in sorted(self.missed)]
+        problems += [f"only possible: {name}" for name in sorted(self.possible)]
+        problems += [f"root not named: {name}" for name in sorted(self.missed)]
         if self.cards_wanted not in (None, self.cards):
             problems.append(f"{self.cards} causes at fail, not {self.cards_wanted}")
         if not self.case.faults:
-            problems += [f"warning {one}" for one in sorted(self.noise)]
+            problems += [f"warning {name}" for name in sorted(self.noise)]
             problems += [f"the run is {self.outcome}"] if self.outcome != "healthy" else []
         return problems
 
     def _right(self, names: frozenset[str]) -> frozenset[str]:
-        return frozenset(one for one in names if _fits(one, self.roots))
+        return frozenset(name for name in names if _fits(name, self.roots))
 
 
 def _fits(found: str, wanted: set[str] | frozenset[str]) -> bool:
+    """Return whether check@host is among the wanted findings, where check@* stands for any host."""
     return found in wanted or f"{found.partition('@')[0]}@*" in wanted
 
 
@@ -131,23 +136,24 @@ def examine(case: GeneratedFleet) -> Verdict:
 
 def compare(case: GeneratedFleet, expected: Expected, diagnosis: Diagnosis, seconds: float = 0.0) -> Verdict:
     """Compare the causes and warnings of a diagnosis with those that the fleet's fault files expect."""
-    named: dict[bool, set[str]] = {True: set(), False: set()}
+    certain: set[str] = set()
+    possible: set[str] = set()
     cards = 0
     for cause in diagnosis["causes"]:
-        names = {f"{one['check']}@{one['subject']['host']}" for one in cause["findings"]}
+        names = {f"{finding['check']}@{finding['subject']['host']}" for finding in cause["findings"]}
         # Do not count findings about evidence that was removed on purpose, or substitutes for a cause that no check detects.
         counted = {name for name in names if _fits(name, expected.roots) or not (case.lose and name.startswith(ABOUT_THE_RUN))}
         counted -= {name for name in counted if _fits(name, expected.meanwhile)}
-        named[cause["certainty"] == "possible"] |= counted
+        (possible if cause["certainty"] == "possible" else certain).update(counted)
         cards += bool(counted)
-    warned = {f"{one['check']}@{host}" for one in diagnosis["warnings"] for host in one["hosts"] or [""]}
+    warned = {f"{warning['check']}@{host}" for warning in diagnosis["warnings"] for host in warning["hosts"] or [""]}
     warned -= {name for name in warned if _fits(name, expected.meanwhile)}
-    subjects = [one["subject"] for cause in diagnosis["causes"] for one in cause["findings"]]
+    subjects = [finding["subject"] for cause in diagnosis["causes"] for finding in cause["findings"]]
     hosts = {root.partition("@")[2] for root in expected.roots | expected.waits}
-    right_host = {one["host"] for one in subjects} == hosts if hosts and not hosts & {"*", ""} else None
-    right_link = expected.links <= {f"{one['host']}#{one['name']}" for one in subjects} if expected.links else None
+    right_host = {subject["host"] for subject in subjects} == hosts if hosts and not hosts & {"*", ""} else None
+    right_link = expected.links <= {f"{subject['host']}#{subject['name']}" for subject in subjects} if expected.links else None
     return Verdict(
-        case, frozenset(named[False]), frozenset(named[True] - named[False]), frozenset(warned),
+        case, frozenset(certain), frozenset(possible - certain), frozenset(warned),
         frozenset(expected.roots), frozenset(expected.warns), frozenset(expected.never), cards, expected.cards,
         tuple(diagnosis["tool_errors"]),
         diagnosis["verdict"]["outcome"], frozenset(expected.waits), right_host, right_link, seconds,

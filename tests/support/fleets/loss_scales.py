@@ -45,6 +45,8 @@ class Scale(NamedTuple):
 
 
 class Step(NamedTuple):
+    """The result of one share of loss. `causes` and `noticed_by` are IDs of checks."""
+
     share: float
     outcome: str
     affected_ports: set[str]
@@ -82,6 +84,8 @@ def milder_steps(steps: list[Step]) -> list[str]:
 
 
 def _generated(change: Change, *checks: str, hosts: int = 12, is_idle: bool = False) -> Scale:
+    """Return a scale on a generated fleet, whose model `change` makes lose a share of packets."""
+
     def analyse(share: float, directory: Path) -> Analysis:
         def finish(model: Fleet) -> None:
             model.quiet_tunnels = is_idle
@@ -93,6 +97,7 @@ def _generated(change: Change, *checks: str, hosts: int = 12, is_idle: bool = Fa
 
 
 def _victim(model: Fleet) -> Host:
+    """Return the compute host with the most VMs."""
     return max(model.of("compute"), key=lambda host: len(host.vms))
 
 

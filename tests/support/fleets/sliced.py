@@ -17,6 +17,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis impor
 from simulator.simulate import FleetState
 from simulator.write import pings
 
+_TUNNEL_PINGS = ("underlay.ping", "underlay.ping_full_size")
+_IP_AND_ICMP_HEADER_BYTES = 28
 # Strategies for assigning hosts to slices: (the manifest's hosts, slice index, number of slices) → host names.
 WAYS = {
     "ours": lambda hosts, index, count: list(slice_of(hosts, index + 1, count)),
@@ -37,11 +39,10 @@ def merged(fleet_state: FleetState, whole: Record, way: str, count: int, with_pl
         params = plan_probes(Analysis(record), Analysis(slices["plan"]) if with_plan else None).params
         for name in record.hosts():
             host_params, outputs = params.get(name, {}), whole.outputs(name).values()
-            second = [one for one in outputs if one.round == 2 and one.command_id not in ("underlay.ping", "underlay.ping_full_size")]
+            second = [output for output in outputs if output.round == 2 and output.command_id not in _TUNNEL_PINGS]
             if second and "tunnel_payload" in host_params:
-                second += pings(
-                    fleet_state, name, host_params["tunnel_address"], host_params["tunnel_peers"], int(host_params["tunnel_payload"]) + 28
-                )
+                size = int(host_params["tunnel_payload"]) + _IP_AND_ICMP_HEADER_BYTES
+                second += pings(fleet_state, name, host_params["tunnel_address"], host_params["tunnel_peers"], size)
             if second:
                 record.write_host_output(name, hosts[name].groups, 2, "complete", "", second)
     record, notes = merge(slices, directory / "merged")
@@ -49,9 +50,10 @@ def merged(fleet_state: FleetState, whole: Record, way: str, count: int, with_pl
 
 
 def _round_one(whole: Record, names: Iterable[str], path: Path) -> Record:
+    """Write a record with the first round of only these hosts."""
     record = Record.create(path, {**whole.manifest, "kind": "gather", "hosts": {name: whole.manifest["hosts"][name] for name in names}})
     for host in map(whole.host, record.hosts()):
-        first = [one for one in whole.outputs(host.name).values() if one.round == 1]
+        first = [output for output in whole.outputs(host.name).values() if output.round == 1]
         record.write_host_output(host.name, host.groups, 1, host.state, host.reason, first, host.clock)
     return record
 
@@ -61,5 +63,5 @@ def gist(diagnosis: dict[str, Any]) -> tuple[str, list[tuple[str, str]]]:
 
     The host pairs that revealed a cause are left out, because they depend on the sample.
     """
-    causes = [(one["findings"][0]["check"], one["group"] or one["findings"][0]["subject"]["text"]) for one in diagnosis["causes"]]
+    causes = [(cause["findings"][0]["check"], cause["group"] or cause["findings"][0]["subject"]["text"]) for cause in diagnosis["causes"]]
     return diagnosis["verdict"]["outcome"], sorted(causes)

@@ -33,6 +33,7 @@ def cloud() -> Fleet:
 
 
 def vms_of(fleet: Fleet) -> list[tuple[Host, Vm]]:
+    """Return every VM with its host."""
     return [(host, vm) for host in fleet.agents for vm in host.vms]
 
 
@@ -59,6 +60,7 @@ def assert_found_alone(way: str, number: int, path: Path) -> None:
 
 
 def _cut(fleet: Fleet, host: Host, vm: Vm, way: str) -> None:
+    """Cut a running VM off in one of the WAYS."""
     vm.guest = "running"
     vm.rx.more_packets = vm.tx.more_packets = 0
     if way in _FIELDS_OF_VM:

@@ -13,13 +13,14 @@ from lab.commands import LabError
 from lab.fleet import DEFAULTS, KINDS, known, load
 from lab.fleet_schema import FleetFile, Hosts
 
-GOOD: dict[str, Any] = {"name": "x", "generation": "v5", "hosts": {"zookeeper": [1], "compute": [1, 1], "time": [1, 1]}}
+DEFAULT_NEIGHBOUR_LIMIT = 1024  # gc_thresh3, which all network namespaces share
+VALID: dict[str, Any] = {"name": "x", "generation": "v5", "hosts": {"zookeeper": [1], "compute": [1, 1], "time": [1, 1]}}
 
 
 def load_error(directory: Path, **changed: Any) -> str:
     """Load a fleet file with these overrides, and return the error without its path, or "" if the file is valid."""
     path = directory / "fleet.yml"
-    path.write_text(yaml.safe_dump({**GOOD, **changed}), "utf-8")
+    path.write_text(yaml.safe_dump({**VALID, **changed}), "utf-8")
     try:
         load(str(path))
     except LabError as error:
@@ -30,16 +31,16 @@ def load_error(directory: Path, **changed: Any) -> str:
 
 @pytest.mark.parametrize("generation", ["legacy", "v5"])
 @pytest.mark.parametrize("name", known())
-def test_each_fleet_of_ours_can_be_built_of_either_generation(name: str, generation: str) -> None:
+def test_each_fleet_file_loads_in_either_generation_with_unique_host_numbers(name: str, generation: str) -> None:
     fleet = load(name, generation)
     assert fleet.name == name
     assert len({host.number for host in fleet.hosts.values()}) == len(fleet.hosts)
 
 
 @pytest.mark.parametrize("name", known())
-def test_each_fleet_of_ours_fits_the_neighbour_table_that_a_kernel_has_by_default(name: str) -> None:
+def test_each_fleet_fits_the_kernels_default_neighbour_table(name: str) -> None:
     # Leave some neighbour entries for the machine's other workloads.
-    assert load(name).neighbours() < 1024 * 0.7
+    assert load(name).neighbours() < 0.7 * DEFAULT_NEIGHBOUR_LIMIT
 
 
 def test_the_same_file_makes_the_same_fleet() -> None:
@@ -70,40 +71,41 @@ def test_the_same_file_makes_the_same_fleet() -> None:
         ({"upstream": {"advertise": ["all"]}}, 'upstream.advertise[1]: "all" does not look like a network such as 198.51.100.0/24'),
     ],
 )
-def test_what_is_wrong_is_reported_in_one_line(tmp_path: Path, changed: dict[str, Any], message: str) -> None:
+def test_a_mistake_in_a_fleet_file_is_reported_in_one_line(tmp_path: Path, changed: dict[str, Any], message: str) -> None:
     assert load_error(tmp_path, **changed) == message
 
 
 @pytest.mark.parametrize("text", ["", "[", "- one", "\xff"])
-def test_what_is_no_fleet_file_at_all(tmp_path: Path, text: str) -> None:
+def test_a_file_without_a_yaml_mapping_is_refused_with_its_path(tmp_path: Path, text: str) -> None:
     path = tmp_path / "fleet.yml"
     path.write_bytes(text.encode("latin-1"))
     with pytest.raises(LabError, match=str(path)):
         load(str(path))
 
 
-def test_a_file_that_is_not_there() -> None:
+def test_an_unknown_fleet_name_is_refused_with_the_known_names() -> None:
     with pytest.raises(LabError, match=r"there is no fleet file nope; .*default.* can be given by name"):
         load("nope")
 
 
-def test_what_a_file_leaves_out_is_the_default(tmp_path: Path) -> None:
+def test_omitted_keys_get_their_defaults_also_inside_a_section(tmp_path: Path) -> None:
     path = tmp_path / "fleet.yml"
-    path.write_text(yaml.safe_dump({**GOOD, "tunnel_zone": {"type": "gre"}, "upstream": {"asn": 65000}}), "utf-8")
+    path.write_text(yaml.safe_dump({**VALID, "tunnel_zone": {"type": "gre"}, "upstream": {"asn": 65000}}), "utf-8")
     fleet = load(str(path))
     assert fleet.zone == {**DEFAULTS["tunnel_zone"], "type": "gre"}
     assert fleet.upstream == {**DEFAULTS["upstream"], "asn": 65000}
     assert fleet.provider == DEFAULTS["provider_router"]
-    assert (fleet.tunnels, len(fleet.racks)) == ("kernel", 2)
+    assert fleet.tunnels == "kernel"
+    assert len(fleet.racks) == 2
 
 
-def test_a_version_belongs_to_its_generation(tmp_path: Path) -> None:
+def test_overriding_the_generation_replaces_the_files_version(tmp_path: Path) -> None:
     path = tmp_path / "fleet.yml"
-    path.write_text(yaml.safe_dump({**GOOD, "version": "5.0"}), "utf-8")
+    path.write_text(yaml.safe_dump({**VALID, "version": "5.0"}), "utf-8")
     assert load(str(path)).version == "5.0"
     assert load(str(path), "legacy").version == "2015.06.1"
 
 
-def test_the_schema_knows_the_kinds_and_says_nothing_that_is_not_looked_at() -> None:
+def test_the_schema_has_exactly_the_keys_that_the_loader_reads() -> None:
     assert set(Hosts.__struct_fields__) == set(KINDS) - {"router", "upstream"}
     assert set(FleetFile.__struct_fields__) == {"name", "generation", "version", "hosts", *DEFAULTS}

@@ -11,13 +11,13 @@ from lab import lifecycle
 from lab.commands import LabError
 
 
-@pytest.mark.parametrize("lacking", list(lifecycle.TRIALS))
-def test_a_missing_kernel_feature_is_reported_in_one_line(monkeypatch: pytest.MonkeyPatch, lacking: str) -> None:
-    def run(*command: str, check: bool = True) -> subprocess.CompletedProcess[str]:
-        fails = command == lifecycle.TRIALS[lacking]
+@pytest.mark.parametrize("feature", list(lifecycle.TRIALS))
+def test_a_missing_kernel_feature_is_reported_in_one_line(monkeypatch: pytest.MonkeyPatch, feature: str) -> None:
+    def run_failing_for_the_feature(*command: str, check: bool = True) -> subprocess.CompletedProcess[str]:
+        fails = command == lifecycle.TRIALS[feature]
         return subprocess.CompletedProcess(command, int(fails), "", "Error: Unknown\ndevice type.\n" if fails else "")
 
-    monkeypatch.setattr(lifecycle, "run", run)
-    with pytest.raises(LabError) as told:
+    monkeypatch.setattr(lifecycle, "run", run_failing_for_the_feature)
+    with pytest.raises(LabError) as refused:
         lifecycle._check_kernel_features()
-    assert str(told.value) == f"this machine cannot have a lab: its kernel gives no {lacking}: Error: Unknown device type."
+    assert str(refused.value) == f"this machine cannot have a lab: its kernel gives no {feature}: Error: Unknown device type."

@@ -5,20 +5,34 @@
 from __future__ import annotations
 
 import json
-from pathlib import Path
+from typing import Any
 
 import pytest
 from lab.fleet import load
 from standin import datapath, policy
 from standin.tenant import Tenant
 
-RECORDED = Path(__file__).resolve().parents[2] / "recorded" / "midonet-5.6.0" / "neutron-copy.txt"
+from tests.support import RECORDED
+
+NEUTRON_COPY = RECORDED / "midonet-5.6.0" / "neutron-copy.txt"
 
 
-def test_a_rule_has_a_direction_a_service_and_a_prefix() -> None:
-    assert list(policy.parse("in:tcp/22").values()) == ["ingress", "tcp", 22, 22, None]
-    assert list(policy.parse("out:udp/5-9:10.0.0.4").values()) == ["egress", "udp", 5, 9, "10.0.0.4/32"]
-    assert list(policy.parse("in:any:10.0.0.0/24").values()) == ["ingress", None, None, None, "10.0.0.0/24"]
+@pytest.mark.parametrize(
+    ("word", "direction", "protocol", "ports", "prefix"),
+    [
+        ("in:tcp/22", "ingress", "tcp", (22, 22), None),
+        ("out:udp/5-9:10.0.0.4", "egress", "udp", (5, 9), "10.0.0.4/32"),
+        ("in:any:10.0.0.0/24", "ingress", None, (None, None), "10.0.0.0/24"),
+    ],
+)
+def test_a_rule_is_parsed_into_neutrons_fields(word: str, direction: str, protocol: str | None, ports: tuple, prefix: str | None) -> None:
+    assert policy.parse(word) == {
+        "direction": direction,
+        "protocol": protocol,
+        "port_range_min": ports[0],
+        "port_range_max": ports[1],
+        "remote_ip_prefix": prefix,
+    }
 
 
 @pytest.mark.parametrize("word", ["tcp/22", "in:icmp/8", "in:tcp/9-5", "in:tcp/70000", "in:any:10.0.0"])
@@ -35,45 +49,63 @@ def test_the_default_topology_refuses_nothing() -> None:
 def test_egress_is_filtered_on_the_host_of_the_vm_and_ingress_on_every_host() -> None:
     fleet = load("default")
     topology = fleet.topology()
-    vm = topology["vm_ports"][-1]
+    vm = topology["vm_ports"][-1]  # on compute4
     vm.update(policy.group(["in:tcp/22"]))
-    own, other = (policy.chains(topology, fleet.hosts[name].host_id) for name in ("compute4", "gw1"))
-    assert own["sender"]
-    assert not other["sender"]
-    assert own["receiver"] == other["receiver"] != []
+    on_own_host, on_gateway = (policy.chains(topology, fleet.hosts[name].host_id) for name in ("compute4", "gw1"))
+    assert on_own_host["sender"]
+    assert not on_gateway["sender"]
+    assert on_own_host["receiver"] == on_gateway["receiver"] != []
 
 
-def test_groups_are_served_with_the_fields_of_the_real_api() -> None:
-    real = next(json.loads(line) for line in RECORDED.read_text().splitlines() if "security_group_rules" in line)[0]
+def test_a_security_group_is_served_with_the_fields_of_the_real_api() -> None:
+    real_groups = next(json.loads(line) for line in NEUTRON_COPY.read_text().splitlines() if "security_group_rules" in line)
+    topology = load("default").topology()
+    topology["vm_ports"][0].update(policy.group(["in:tcp/22"]))
+    neutron = Tenant(topology).neutron()
+    [group] = neutron["security_groups"]
+    assert group.keys() == real_groups[0].keys()
+    assert group["security_group_rules"][0].keys() == real_groups[0]["security_group_rules"][0].keys()
+    assert neutron["ports"][0]["security_groups"] == [group["id"]]
+
+
+def test_a_vm_can_be_served_without_a_floating_ip() -> None:
     topology = load("default").topology()
     vm = topology["vm_ports"][0]
-    vm.update(policy.group(["in:tcp/22"]), floating="none")
-    copy = Tenant(topology).neutron()
-    [group] = copy["security_groups"]
-    assert set(group) == set(real)
-    assert set(group["security_group_rules"][0]) == set(real["security_group_rules"][0])
-    assert copy["ports"][0]["security_groups"] == [group["id"]]
-    assert vm["port"] not in [one["port_id"] for one in copy["floating_ips"]]
+    vm.update(floating="none")
+    assert vm["port"] not in [floating_ip["port_id"] for floating_ip in Tenant(topology).neutron()["floating_ips"]]
 
 
-def test_a_lost_rule_is_neither_served_nor_enforced_and_a_stale_one_only_enforced() -> None:
-    fleet = load("default")
-    topology, host = fleet.topology(), fleet.hosts["gw1"].host_id
+def places_with_the_ssh_rule(topology: dict[str, Any]) -> set[str]:
+    """Return which of Neutron's copy, MidoNet's rules and the firewall that the agents enforce has a rule for port 22."""
+    objects = Tenant(topology).objects()
+    has_rule = {
+        "neutron": "'port_range_min': 22" in str(objects["neutron"]),
+        "midonet": "'start': 22" in str(objects["rules"]),
+        "agents": ">= 22" in policy.script(topology, load("default").hosts["gw1"].host_id),
+    }
+    return {place for place, is_there in has_rule.items() if is_there}
+
+
+def test_a_lost_rule_stays_only_in_neutron_unless_the_agents_are_stale() -> None:
+    topology = load("default").topology()
     vm = topology["vm_ports"][0]
 
-    def has_ssh() -> tuple[bool, bool, bool]:
-        made = Tenant(topology).objects()
-        return "'port_range_min': 22" in str(made["neutron"]), "'start': 22" in str(made["rules"]), ">= 22" in policy.script(topology, host)
-
     vm.update(policy.group(["in:tcp/22"]))
-    assert has_ssh() == (True, True, True)
+    assert places_with_the_ssh_rule(topology) == {"neutron", "midonet", "agents"}
     vm.update(policy.lose(vm, "in:tcp/22"))
-    assert has_ssh() == (True, False, False)
+    assert places_with_the_ssh_rule(topology) == {"neutron"}
     vm.update(policy.stale(["in:tcp/22"]))
-    assert has_ssh() == (True, False, True)
+    assert places_with_the_ssh_rule(topology) == {"neutron", "agents"}
 
 
-def test_tracked_traffic_has_flows_by_connection_and_none_for_pings() -> None:
+def test_tracked_traffic_has_a_flow_per_connection_and_none_for_pings() -> None:
+    """Connection tracking reads a ping's identifier, which the kernel cannot match."""
+    untracked, tracked = policy.DROPPED, policy.DROPPED | policy.TRACKED  # marks of the packets
     ping, tcp = (("mac-a", "mac-b", "a", "b", protocol) for protocol in ("icmp", "tcp"))
-    sets = {"tap/1": {ping: 1}, "tap/3": {ping: 2, tcp: 3}, "tap/3/ports": {("a", "b", "tcp", 40000, 22): 3}}
-    assert datapath.flows_of("tap", sets) == {(*ping, 1): 1, (*tcp, 3, 40000, 22): 3}
+    ports = (40000, 22)
+    packet_counts = {
+        f"tap/{untracked}": {ping: 10},
+        f"tap/{tracked}": {ping: 20, tcp: 30},
+        f"tap/{tracked}/ports": {("a", "b", "tcp", *ports): 30},
+    }
+    assert datapath.flows_of("tap", packet_counts) == {(*ping, untracked): 10, (*tcp, tracked, *ports): 30}

@@ -6,24 +6,34 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Callable
 from datetime import datetime
 from functools import cache
+from http import HTTPStatus
 from pathlib import Path
+from signal import SIGKILL, SIGSEGV
 from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.agent import mn_conf
 from formats import midonet_cli, mm_dpctl, mm_tools, rest
 
-ROOT = Path(__file__).resolve().parents[3]
-RECORDED = {"legacy": ROOT / "tests" / "recorded" / "midonet-2015.06", "v5": ROOT / "tests" / "recorded" / "midonet-5.6.0"}
+from tests.support import RECORDED
+
+RECORDINGS = {"legacy": RECORDED / "midonet-2015.06", "v5": RECORDED / "midonet-5.6.0"}
 BASE = {"legacy": "http://127.0.0.1:8080/midonet-api", "v5": "http://127.0.0.1:8181/midonet-api"}
+VENDOR = "application/vnd.org.midonet."
 VERSION = re.compile(r"\.v(\d)")
 # Recordings of features that neither the lab nor the generator models.
-OTHERS = re.compile(
+NOT_MODELLED = re.compile(
     r"(health_monitors|ip_addr_groups|l2insertions|load_balancers|mirrors|neutron|pools|pool_members|qos_policies|service_containers|"
     r"tenants|versions|vips|vteps|write_version)(__|\.)|.*__(dhcpV6|peer_ports|vxlan_ports)\."
 )
+
+
+def port_list(version: int) -> str:
+    """Return the media type of a list of ports."""
+    return f"{VENDOR}collection.Port-v{version}+json"
 
 
 def response(file: Path) -> tuple[int, str, str]:
@@ -34,7 +44,8 @@ def response(file: Path) -> tuple[int, str, str]:
     return int(head.split()[1]), kind[1] if kind else "", re.sub(r"\n(\[time .*\]\n)?$", "", body)
 
 
-def place(file: Path) -> list[str]:
+def path_segments(file: Path) -> list[str]:
+    """Return the segments of the URL path that a recorded response is named after."""
     name = VERSION.sub("", file.stem.removesuffix("-refused"))
     return [] if name == "root" else name.split("__")
 
@@ -42,9 +53,9 @@ def place(file: Path) -> list[str]:
 def recorded_objects(generation: str) -> dict[str, list[dict[str, Any]]]:
     """Return all recorded objects by kind, without the fields that the API adds."""
     found: dict[str, dict[str, dict[str, Any]]] = {}
-    for file in sorted((RECORDED[generation] / "rest").glob("*.http")):
-        parts, (status, _kind, body) = place(file), response(file)
-        if OTHERS.match(file.name) or status != 200 or len(parts) % 2 == 0:
+    for file in sorted((RECORDINGS[generation] / "rest").glob("*.http")):
+        parts, (status, _kind, body) = path_segments(file), response(file)
+        if NOT_MODELLED.match(file.name) or status != 200 or len(parts) % 2 == 0:
             continue
         below: dict[str, Any] = {}
         if len(parts) == 5:
@@ -55,23 +66,24 @@ def recorded_objects(generation: str) -> dict[str, list[dict[str, Any]]]:
             below = {field: parts[1]}
         else:
             kind = parts[0]
-        told = json.loads(body)
-        for one in told if isinstance(told, list) else []:
-            rows = one.pop("hostInterfaces", [])
-            bound = re.search(r"/hosts/([^/]+)/", one.get("hostInterfacePort") or "")
-            row = {name: value for name, value in one.items() if not str(value).startswith("http:")} | below
+        listing = json.loads(body)
+        for listed in listing if isinstance(listing, list) else []:
+            rows = listed.pop("hostInterfaces", [])
+            bound = re.search(r"/hosts/([^/]+)/", listed.get("hostInterfacePort") or "")
+            row = {name: value for name, value in listed.items() if not str(value).startswith("http:")} | below
             if kind == "ports":
                 row["type"] = re.sub("Interior|Exterior", "", row["type"])
                 row["hostId"] = bound[1] if bound else None
             if kind == "hosts":
                 row["addresses"] = [address.lstrip("/") for address in row["addresses"]]
-            keep(found, kind, row)
+            merge_row(found, kind, row)
             for link in rows:
-                keep(found, "interfaces", {name: value for name, value in link.items() if name != "uri"})
+                merge_row(found, "interfaces", {name: value for name, value in link.items() if name != "uri"})
     return {kind: list(rows.values()) for kind, rows in found.items()}
 
 
-def keep(found: dict[str, dict[str, dict[str, Any]]], kind: str, row: dict[str, Any]) -> None:
+def merge_row(found: dict[str, dict[str, dict[str, Any]]], kind: str, row: dict[str, Any]) -> None:
+    """Add an object to those found, or add its fields to an earlier listing of it."""
     names = ("id", "hostId", "name", "portId", "tunnelZoneId", "macAddr", "ip", "subnetPrefix")
     key = row.get("id") or " ".join(str(row.get(name)) for name in names)
     found.setdefault(kind, {}).setdefault(key, {}).update(row)
@@ -79,65 +91,78 @@ def keep(found: dict[str, dict[str, dict[str, Any]]], kind: str, row: dict[str, 
 
 @cache
 def api(generation: str) -> rest.Api:
+    """Return the stand-in API, filled with the objects of the recording."""
     return rest.Api(generation, recorded_objects(generation), BASE[generation])
 
 
-def objects(body: str) -> list[str]:
+def sorted_objects(body: str) -> list[str]:
     """Split a JSON list into the texts of its objects, sorted because the API lists them in hash order."""
     return sorted(re.split(r',(?=\{"(?:id|type|hostId|portId|tunnelZoneId|subnetPrefix|macAddr)":)', body.strip("[]")))
 
 
-BODIES = [
+RESPONSES = [
     (generation, file)
-    for generation, directory in RECORDED.items()
+    for generation, directory in RECORDINGS.items()
     for file in sorted((directory / "rest").glob("*.http"))
-    if not OTHERS.match(file.name)
+    if not NOT_MODELLED.match(file.name)
 ]
 
 
-@pytest.mark.parametrize(("generation", "file"), BODIES, ids=lambda value: value.stem if isinstance(value, Path) else value)
-def test_rest_responses(generation: str, file: Path) -> None:
-    status, kind, body = response(file)
+@pytest.mark.parametrize(("generation", "file"), RESPONSES, ids=lambda value: value.stem if isinstance(value, Path) else value)
+def test_the_api_gives_each_recorded_response(generation: str, file: Path) -> None:
+    real_status, real_media_type, real_body = response(file)
     accept = "*/*"
-    if VERSION.search(file.name):
-        accept = kind if status == 200 else "application/vnd.org.midonet.collection.Port-v3+json"
-    said, media, text = api(generation).respond("/".join(place(file)), accept)
-    assert (said, media) == (status, kind)
-    assert objects(text) == objects(body)
+    if VERSION.search(file.name):  # this request asked for one version of the media type
+        accept = real_media_type if real_status == 200 else port_list(3)
+    status, media_type, body = api(generation).respond("/".join(path_segments(file)), accept)
+    assert (status, media_type) == (real_status, real_media_type)
+    assert sorted_objects(body) == sorted_objects(real_body)
 
 
-def test_there_is_something_recorded() -> None:
-    assert len([generation for generation, _file in BODIES if generation == "legacy"]) > 20 < len(BODIES) / 2
+@pytest.mark.parametrize("generation", RECORDINGS)
+def test_recorded_responses_are_found_for_each_generation(generation: str) -> None:
+    """Without them, the test above would pass by having no cases."""
+    assert len([file for recorded_in, file in RESPONSES if recorded_in == generation]) > 20
 
 
-VENDOR = "application/vnd.org.midonet."
+@pytest.mark.parametrize(
+    ("accept", "served"), [(port_list(3), port_list(3)), ("application/json", "application/json"), ("*/*", "application/json")]
+)
+def test_5x_serves_ports_in_their_current_media_type_or_as_plain_json(accept: str, served: str) -> None:
+    status, media_type, body = api("v5").respond("ports", accept)
+    assert (status, media_type) == (200, served)
+    assert body
 
 
-def test_5_x_takes_one_media_type_or_any() -> None:
-    def status(path: str, accept: str) -> tuple[int, str, bool]:
-        said, media, text = api("v5").respond(path, accept)
-        return said, media, text != ""
+@pytest.mark.parametrize("accept", [port_list(2), f"{port_list(3)}, {port_list(2)}, */*;q=0.1"], ids=["an old type", "a list of types"])
+def test_5x_does_not_negotiate_the_media_type_of_ports(accept: str) -> None:
+    assert api("v5").respond("ports", accept) == (HTTPStatus.NOT_ACCEPTABLE, "", "")
 
-    assert status("ports", f"{VENDOR}collection.Port-v3+json") == (200, f"{VENDOR}collection.Port-v3+json", True)
-    assert status("ports", "application/json") == status("ports", "*/*") == (200, "application/json", True)
-    assert status("ports", f"{VENDOR}collection.Port-v3+json, {VENDOR}collection.Port-v2+json, */*;q=0.1") == (406, "", False)
-    assert status("ports", f"{VENDOR}collection.Port-v2+json") == (406, "", False)
+
+def test_5x_still_negotiates_the_media_type_of_zone_members() -> None:
+    """This resource still uses the older read path."""
     zone = recorded_objects("v5")["members"][0]["tunnelZoneId"]
-    # Resources that still use the older read path negotiate the media type.
-    assert status(f"tunnel_zones/{zone}/hosts", f"{VENDOR}collection.TunnelZoneHost-v1+json, */*;q=0.1")[0] == 200
+    status, _media_type, _body = api("v5").respond(f"tunnel_zones/{zone}/hosts", f"{VENDOR}collection.TunnelZoneHost-v1+json, */*;q=0.1")
+    assert status == 200
 
 
-def test_2015_06_negotiates() -> None:
-    def media(path: str, accept: str) -> tuple[int, str]:
-        return api("legacy").respond(path, accept)[:2]
+@pytest.mark.parametrize(
+    ("path", "accept", "status", "served"),
+    [
+        ("ports", f"{port_list(3)}, {port_list(2)}, */*;q=0.1", 200, port_list(2)),
+        ("routers", "*/*", 200, f"{VENDOR}collection.Router-v1+json"),
+        ("routers", f"{VENDOR}collection.Router-v3+json", HTTPStatus.NOT_ACCEPTABLE, rest.ERROR),
+        ("hosts", "*/*", 200, f"{VENDOR}collection.Host-v2+json"),
+    ],
+)
+def test_2015_06_negotiates_the_media_type(path: str, accept: str, status: int, served: str) -> None:
+    assert api("legacy").respond(path, accept)[:2] == (status, served)
 
-    second = f"{VENDOR}collection.Port-v2+json"
-    assert media("ports", f"{VENDOR}collection.Port-v3+json, {second}, */*;q=0.1") == (200, second)
-    assert media("routers", "*/*") == (200, f"{VENDOR}collection.Router-v1+json")
-    assert media("routers", f"{VENDOR}collection.Router-v3+json") == (406, rest.ERROR)
-    assert media("hosts", "*/*") == (200, f"{VENDOR}collection.Host-v2+json")
+
+def test_2015_06_does_not_serve_subnets_as_plain_json() -> None:
     bridge = recorded_objects("legacy")["subnets"][0]["bridgeId"]
-    assert media(f"bridges/{bridge}/dhcp", "application/json")[0] == 406
+    status, _media_type, _body = api("legacy").respond(f"bridges/{bridge}/dhcp", "application/json")
+    assert status == HTTPStatus.NOT_ACCEPTABLE
 
 
 REFUSALS = [
@@ -155,22 +180,25 @@ REFUSALS = [
 
 
 @pytest.mark.parametrize(("generation", "name", "reason"), REFUSALS)
-def test_rest_refuses(generation: str, name: str, reason: str) -> None:
-    words = {"token": "bogus", "tenant": "admin", "user": "admin", "uri": "http://127.0.0.1:35357/v2.0/tokens"}
-    assert rest.refusal(reason, generation, **words) == response(RECORDED[generation] / "errors" / name)
+def test_the_api_refuses_a_request_with_the_recorded_error(generation: str, name: str, reason: str) -> None:
+    request = {"token": "bogus", "tenant": "admin", "user": "admin", "uri": "http://127.0.0.1:35357/v2.0/tokens"}
+    assert rest.refusal(reason, generation, **request) == response(RECORDINGS[generation] / "errors" / name)
 
 
 @pytest.mark.parametrize(("generation", "name"), [("legacy", "ks-login-right.http"), ("v5", "ks-login-ok.txt")])
-def test_rest_login(generation: str, name: str) -> None:
-    status, kind, body = response(RECORDED[generation] / "errors" / name)
-    said, media, text = rest.login(generation, "tok-admin")
-    assert (said, media, list(json.loads(text))) == (status, kind, list(json.loads(body)))
+def test_a_login_response_has_the_recorded_fields(generation: str, name: str) -> None:
+    real_status, real_media_type, real_body = response(RECORDINGS[generation] / "errors" / name)
+    status, media_type, body = rest.login(generation, "tok-admin")
+    assert (status, media_type) == (real_status, real_media_type)
+    assert list(json.loads(body)) == list(json.loads(real_body))
 
 
 # ---- midonet-cli
 
 
 def fetch(generation: str) -> Any:
+    """Return a function that fetches a path from the API as midonet-cli does."""
+
     def get(path: str) -> Any:
         # The tool asks for the newest form that it knows.
         versions = [f"{VENDOR}{many}Port-v2+json" for many in ("collection.", "")] if generation == "legacy" else []
@@ -183,83 +211,97 @@ def fetch(generation: str) -> Any:
     return get
 
 
-COMMANDS = [(generation, file) for generation, directory in RECORDED.items() for file in sorted((directory / "cli").glob("*.cmd"))]
+COMMANDS = [(generation, file) for generation, directory in RECORDINGS.items() for file in sorted((directory / "cli").glob("*.cmd"))]
 
 
-def rows(text: str) -> list[str]:
+def sorted_lines(text: str) -> list[str]:
     """Sort the output's lines, because listings are in hash order with errors at the end."""
-    return sorted(text.splitlines())
+    return sorted(text.rstrip("\n").splitlines())
 
 
-@pytest.mark.parametrize(("generation", "file"), COMMANDS, ids=lambda value: value.stem if isinstance(value, Path) else value)
-def test_midonet_cli(generation: str, file: Path) -> None:
-    command = file.read_text().strip()
-    wanted = file.with_suffix(".txt").read_text()
-    if file.stem == "stdin":
-        responses = (midonet_cli.lines(one, generation, fetch(generation)) for one in command.splitlines())
-        told = "".join(midonet_cli.session(responses))
-        assert [rows(part) for part in told.split("midonet> ")] == [rows(part) for part in wanted.split("midonet> ")]
-        return
-    found = list(midonet_cli.lines(command, generation, fetch(generation), ascii_only=file.stem.endswith("ascii")))
-    text = "".join(f"{line}\n" for line, _failed in found)
-    if file.stem.endswith("ascii"):
-        # Where the listing ends depends on its order.
-        assert text.splitlines()[-1] == wanted.splitlines()[-1]
-    else:
-        assert rows(text.rstrip("\n")) == rows(wanted.rstrip("\n"))
-    assert int(found[-1][1]) == int(file.with_suffix(".rc").read_text())
+def cli_cases(is_wanted: Callable[[str], bool]) -> list[object]:
+    """Return the generation and the file of each recorded command whose name is wanted."""
+    return [pytest.param(generation, file, id=f"{generation}-{file.stem}") for generation, file in COMMANDS if is_wanted(file.stem)]
+
+
+def run_cli(generation: str, file: Path, ascii_only: bool = False) -> tuple[str, int]:
+    """Run a recorded command with the stand-in, and return its output and exit code."""
+    lines = list(midonet_cli.lines(file.read_text().strip(), generation, fetch(generation), ascii_only=ascii_only))
+    _last_line, has_failed = lines[-1]
+    return "".join(f"{line}\n" for line, _failed in lines), int(has_failed)
+
+
+@pytest.mark.parametrize(("generation", "file"), cli_cases(lambda name: name != "stdin" and not name.endswith("ascii")))
+def test_midonet_cli_gives_the_recorded_lines_and_exit_code(generation: str, file: Path) -> None:
+    output, exit_code = run_cli(generation, file)
+    assert sorted_lines(output) == sorted_lines(file.with_suffix(".txt").read_text())
+    assert exit_code == int(file.with_suffix(".rc").read_text())
+
+
+@pytest.mark.parametrize(("generation", "file"), cli_cases(lambda name: name.endswith("ascii")))
+def test_midonet_cli_ends_with_the_recorded_line_in_an_ascii_locale(generation: str, file: Path) -> None:
+    """Only the last line is compared, because it depends on the order where the listing breaks off."""
+    output, exit_code = run_cli(generation, file, ascii_only=True)
+    assert output.splitlines()[-1] == file.with_suffix(".txt").read_text().splitlines()[-1]
+    assert exit_code == int(file.with_suffix(".rc").read_text())
+
+
+@pytest.mark.parametrize(("generation", "file"), cli_cases(lambda name: name == "stdin"))
+def test_midonet_cli_answers_commands_from_standard_input_as_recorded(generation: str, file: Path) -> None:
+    def answers(session: str) -> list[list[str]]:
+        return [sorted(answer.splitlines()) for answer in session.split("midonet> ")]
+
+    responses = (midonet_cli.lines(command, generation, fetch(generation)) for command in file.read_text().strip().splitlines())
+    assert answers("".join(midonet_cli.session(responses))) == answers(file.with_suffix(".txt").read_text())
 
 
 # ---- the agent's tools, mn-conf and the watchdog
 
 
-def test_tools_without_an_agent_and_without_the_kernel_module() -> None:
-    agent = RECORDED["v5"] / "agent"
+def test_the_tools_print_the_recorded_errors_without_an_agent_or_the_kernel_module() -> None:
+    agent = RECORDINGS["v5"] / "agent"
     assert mm_tools.no_agent("mm-trace") == (agent / "trace-noagent.err").read_text()
     assert mm_tools.no_agent("mm-meter") == (agent / "meter-noagent.err").read_text()
     assert mm_dpctl.error_b(mm_dpctl.NO_MODULE) == (agent / "dpctl-show.err").read_text()
 
 
-def test_a_byte_of_tcp_flags_is_extended_with_its_sign() -> None:
+def test_the_tcp_flag_cwr_is_printed_together_with_ns() -> None:
+    """The real tool reads the flags as a signed byte, so the highest bit spills into the next one."""
     assert mm_dpctl.flag_names(0x18) == ["PSH", "ACK"]
     assert mm_dpctl.flag_names(0x80) == ["CWR", "NS"]
 
 
-@pytest.mark.parametrize("generation", RECORDED)
-def test_mn_conf_dump(generation: str) -> None:
-    text = (RECORDED[generation] / "conf" / "dump-h-local.txt").read_text()
+@pytest.mark.parametrize("generation", RECORDINGS)
+def test_mn_conf_dumps_the_recorded_settings_in_the_recorded_format(generation: str) -> None:
+    text = (RECORDINGS[generation] / "conf" / "dump-h-local.txt").read_text()
+    settings = dict(mn_conf.parse(text).data)
 
-    def bare(told: str) -> list[str]:
+    def comparable(dump: str) -> list[str]:
         """Mask the numbers in origin comments, and sort the lines.
 
         In 2015.06, a key's origin depends on the schema, which the lab lacks. Keys are printed in hash order.
         """
-        return sorted(re.sub(r"(# zookeeper://\S+: )\d+", r"\1N", line) for line in told.splitlines())
+        return sorted(re.sub(r"(# zookeeper://\S+: )\d+", r"\1N", line) for line in dump.splitlines())
 
-    assert bare(mm_tools.dump(flat(text), generation)) == bare(text)
-
-
-def flat(text: str) -> dict[str, Any]:
-    """Parse mn-conf output into {dotted key: value}, splitting keys even at quoted dots."""
-    return dict(mn_conf.parse(text).data)
+    assert comparable(mm_tools.dump(settings, generation)) == comparable(text)
 
 
-def test_mn_conf_without_zookeeper() -> None:
-    told = (RECORDED["v5"] / "errors" / "zk-dead-mn-conf.txt").read_text()
-    assert told == f"--stderr\n{mm_tools.no_zookeeper(['127.0.0.1:2181'])}--rc {mm_tools.NO_ZOOKEEPER_CODE}\n"
+def test_mn_conf_prints_the_recorded_error_without_zookeeper() -> None:
+    recorded = (RECORDINGS["v5"] / "errors" / "zk-dead-mn-conf.txt").read_text()
+    assert recorded == f"--stderr\n{mm_tools.no_zookeeper(['127.0.0.1:2181'])}--rc {mm_tools.NO_ZOOKEEPER_CODE}\n"
 
 
-WATCHDOG = [("wdog-exits", "died"), ("wdog-fails", "killed"), ("wdog-silent", "unresponsive killed")]
+def without_times_and_temporary_names(log: str) -> list[str]:
+    return [re.sub(r"/tmp/wdog\.\w+", "/tmp/wdog.N", re.sub(r"\d\d:\d\d:\d\d", "00:00:00", line)) for line in log.splitlines()]
 
 
-@pytest.mark.parametrize(("name", "events"), WATCHDOG)
-@pytest.mark.parametrize("generation", RECORDED)
-def test_watchdog(generation: str, name: str, events: str) -> None:
-    [file] = RECORDED[generation].rglob(f"{name}.txt")
-    pid, signal = {"legacy": 2, "v5": 42}[generation], 11 if name == "wdog-fails" else 9
-    told = mm_tools.watchdog(generation, datetime(2026, 12, 18), *mm_tools.STARTS, *events.split(), pid=pid, status=7, signal=signal)
-
-    def words(text: str) -> list[str]:
-        return [re.sub(r"/tmp/wdog\.\w+", "/tmp/wdog.N", re.sub(r"\d\d:\d\d:\d\d", "00:00:00", line)) for line in text.splitlines()]
-
-    assert words(told) == words(file.read_text())
+@pytest.mark.parametrize(
+    ("name", "events", "signal"),
+    [("wdog-exits", ["died"], SIGKILL), ("wdog-fails", ["killed"], SIGSEGV), ("wdog-silent", ["unresponsive", "killed"], SIGKILL)],
+)
+@pytest.mark.parametrize(("generation", "recorded_pid"), [("legacy", 2), ("v5", 42)])
+def test_the_watchdog_writes_the_recorded_log(generation: str, recorded_pid: int, name: str, events: list[str], signal: int) -> None:
+    [file] = RECORDINGS[generation].rglob(f"{name}.txt")
+    day, exit_status = datetime(2026, 12, 18), 7  # as in the recordings
+    log = mm_tools.watchdog(generation, day, *mm_tools.STARTS, *events, pid=recorded_pid, status=exit_status, signal=int(signal))
+    assert without_times_and_temporary_names(log) == without_times_and_temporary_names(file.read_text())

@@ -11,14 +11,15 @@ import lzma
 import re
 from collections import defaultdict
 from functools import cache
-from pathlib import Path
 from typing import Any
 
 from formats import nsdb, nsdb_legacy
 from simulator import generate, topology
 from simulator.printers.nsdb import objects_of
 
-RECORDED = Path(__file__).resolve().parents[2] / "recorded" / "nsdb-and-api"
+from tests.support import RECORDED
+
+# A top-level field in protobuf's text format.
 FIELD = re.compile(r"^(\w+)(?::.*| \{\n(?:  .*\n)*\})$", re.MULTILINE)
 # References that the API does not show. test_translator.py has them.
 LEFT_OUT = {
@@ -46,7 +47,7 @@ LEGACY_LEFT_OUT = {
 @cache
 def trees(name: str = "5.6.0-agents") -> tuple[dict[str, nsdb.Node], dict[str, nsdb.Node]]:
     """Return (recorded tree, generated tree), each as nodes by path."""
-    pair = json.loads(lzma.decompress((RECORDED / f"{name}.json.xz").read_bytes()))
+    pair = json.loads(lzma.decompress((RECORDED / "nsdb-and-api" / f"{name}.json.xz").read_bytes()))
     real = {
         path: nsdb.Node(node.get("text", "").encode() or base64.b64decode(node.get("base64", "")), node.get("ephemeral", False))
         for path, node in pair["tree"].items()
@@ -54,8 +55,10 @@ def trees(name: str = "5.6.0-agents") -> tuple[dict[str, nsdb.Node], dict[str, n
     return real, (nsdb_legacy if name.startswith("2015") else nsdb).nodes(objects_of(pair["api"]))
 
 
-def below(tree: dict[str, nsdb.Node], pattern: str) -> dict[str, nsdb.Node]:
-    return {path: node for path, node in tree.items() if re.fullmatch(f"{nsdb.ROOT}/{pattern}", path)}
+def nodes(pattern: str) -> tuple[dict[str, nsdb.Node], ...]:
+    """Return the (recorded, generated) 5.x nodes whose paths below the root match the pattern."""
+    matches = re.compile(f"{nsdb.ROOT}/{pattern}").fullmatch
+    return tuple({path: node for path, node in tree.items() if matches(path)} for tree in trees())
 
 
 def fields(node: nsdb.Node) -> dict[str, list[str]]:
@@ -66,38 +69,51 @@ def fields(node: nsdb.Node) -> dict[str, list[str]]:
     return {name: texts if name == "rule_ids" else sorted(texts) for name, texts in found.items()}
 
 
-def test_every_object_is_there_but_the_translators_own_state() -> None:
-    real, made = (below(tree, "(models|objects)/.+/.+").keys() for tree in trees())
-    assert made <= real
-    assert {path.split("/")[-2] for path in real - made} == {"C3POState"}
+def kind_of(path: str) -> str:
+    return path.split("/")[-2]
+
+
+def test_every_real_object_is_generated_except_the_translators_own_state() -> None:
+    real, generated = nodes("(models|objects)/.+/.+")
+    assert generated.keys() <= real.keys()
+    assert {kind_of(path) for path in real.keys() - generated.keys()} == {"C3POState"}
 
 
 def test_objects_have_the_real_fields_in_the_real_order() -> None:
-    real, made = trees()
-    for path, node in below(made, "models/.+/.+").items():
-        left_out = LEFT_OUT.get(path.split("/")[-2], ())
-        expected = [field for field in fields(real[path]).items() if field[0] not in left_out]
+    real, generated = nodes("models/.+/.+")
+    for path, node in generated.items():
+        left_out = LEFT_OUT.get(kind_of(path), ())
+        expected = [(name, texts) for name, texts in fields(real[path]).items() if name not in left_out]
         assert list(fields(node).items()) == expected, path
 
 
 def test_tables_have_the_real_static_entries() -> None:
-    real, made = (below(tree, f"tables/Network/.+,{nsdb.STATIC_VERSION}") for tree in trees())
-    assert made == real != {}
+    real, generated = nodes(f"tables/Network/.+,{nsdb.STATIC_VERSION}")
+    assert real
+    assert generated == real
 
 
-def test_state_is_the_real_one_but_for_numbers_that_only_the_agent_knows() -> None:
-    own_numbers = re.compile(rb"^ *(ifindex|tunnel_key): \d+\n", re.MULTILINE)
-    states = (below(tree, "state/.+/(alive|host|active|bgp)") for tree in trees())
-    real, made = ({path: (own_numbers.sub(b"", node.data), node.is_ephemeral) for path, node in state.items()} for state in states)
-    assert made == real != {}
+def without_the_agents_numbers(state: dict[str, nsdb.Node]) -> dict[str, tuple[bytes, bool]]:
+    """Return each node's data, without the numbers that only the agent knows, and whether the node is ephemeral."""
+    numbers = re.compile(rb"^ *(ifindex|tunnel_key): \d+\n", re.MULTILINE)
+    return {path: (numbers.sub(b"", node.data), node.is_ephemeral) for path, node in state.items()}
 
 
-def test_an_object_with_one_writer_has_the_real_history() -> None:
-    real, made = (below(tree, "objects/(TunnelZone|SecurityGroupRule)/.+") for tree in trees())
-    assert made == real != {}
+def test_the_state_of_hosts_and_ports_is_the_real_one() -> None:
+    real, generated = nodes("state/.+/(alive|host|active|bgp)")
+    assert real
+    assert without_the_agents_numbers(generated) == without_the_agents_numbers(real)
 
 
-def test_a_gateway_holds_the_route_that_it_learned() -> None:
+def test_objects_that_were_written_once_have_the_real_history_nodes() -> None:
+    """The nodes below objects/ record an object's writers, which the API does not show."""
+    real, generated = nodes("objects/(TunnelZone|SecurityGroupRule)/.+")
+    assert real
+    assert generated == real
+
+
+def test_a_route_that_a_gateway_learned_is_an_ephemeral_node() -> None:
+    """The node's name is the route in hexadecimal: source, destination, next hop, weight, router and port."""
     fleet_state, _expected = generate.fleet(6, "v5", 1, laid=())
     gateway = fleet_state.fleet.of("gateway")[0]
     assert gateway.agent
@@ -105,8 +121,8 @@ def test_a_gateway_holds_the_route_that_it_learned() -> None:
     peer = ipaddress.ip_address(gateway.speakers[0].peers[0].address).packed.hex()
     anywhere, weight = "0000000000", "00000064"
     default_via_peer = anywhere + anywhere + peer + weight + (fleet_state.fleet.router_id + port).replace("-", "")
-    made = nsdb.nodes(topology.api(fleet_state).objects)
-    assert made[f"{nsdb.ROOT}/state/{gateway.agent.host_id}/Port/{port}/routes/{default_via_peer}"].is_ephemeral
+    generated = nsdb.nodes(topology.api(fleet_state).objects)
+    assert generated[f"{nsdb.ROOT}/state/{gateway.agent.host_id}/Port/{port}/routes/{default_via_peer}"].is_ephemeral
 
 
 def legacy_nodes(pattern: str) -> tuple[dict[str, nsdb.Node], ...]:
@@ -120,31 +136,35 @@ def legacy_nodes(pattern: str) -> tuple[dict[str, nsdb.Node], ...]:
     )
 
 
-def differences(real: Any, made: Any, name: str = "") -> set[str]:
+def differences(real: Any, generated: Any, name: str = "") -> set[str]:
     """Return the names of the fields that differ between a recorded and a generated object."""
-    if not isinstance(real, dict) or not isinstance(made, dict):
-        return set() if real == made else {name}
-    return (real.keys() ^ made.keys()).union(*(differences(real[field], made[field], field) for field in real.keys() & made.keys()))
+    if not isinstance(real, dict) or not isinstance(generated, dict):
+        return set() if real == generated else {name}
+    return (real.keys() ^ generated.keys()).union(
+        *(differences(real[field], generated[field], field) for field in real.keys() & generated.keys())
+    )
 
 
-def test_every_legacy_node_is_a_real_one() -> None:
-    real, made = legacy_nodes(".+")
-    assert made.keys() <= real.keys()
+def test_every_generated_legacy_node_exists_in_the_real_tree_and_is_as_ephemeral() -> None:
+    real, generated = legacy_nodes(".+")
+    assert generated.keys() <= real.keys()
     # The API does not show whether a MAC address was learned.
-    assert [path for path, node in made.items() if node.is_ephemeral != real[path].is_ephemeral and "/mac_ports/" not in path] == []
+    for path, node in generated.items():
+        assert node.is_ephemeral == real[path].is_ephemeral or "/mac_ports/" in path, path
 
 
-def test_every_legacy_object_and_state_is_there() -> None:
+def test_every_real_legacy_object_and_state_node_is_generated() -> None:
     objects = "(hosts|tunnel_zones|bridges|routers|routes|ports|chains|rules|ip_addr_groups|neutron/(?!load)[^/]+)/[^/]+"
     children = ".+/(alive|(interfaces|vrnMappings/ports|memberships|dhcp|hosts|mac_ports|active|addrs)/[^/]+)"
-    real, made = legacy_nodes(f"{objects}|{children}")
-    assert made.keys() == real.keys()
+    real, generated = legacy_nodes(f"{objects}|{children}")
+    assert generated.keys() == real.keys()
 
 
-def test_legacy_objects_have_the_real_fields() -> None:
-    real, made = legacy_nodes(".+")
-    found = defaultdict(set)
-    for path, node in made.items():
-        if node.data:
-            found[path.split("/")[3]] |= differences(json.loads(real[path].data), json.loads(node.data))
-    assert {kind: names for kind, names in found.items() if names} == LEGACY_LEFT_OUT
+def test_legacy_objects_differ_from_the_real_ones_only_in_the_known_fields() -> None:
+    real, generated = legacy_nodes(".+")
+    differing_by_folder = defaultdict(set)
+    for path, node in generated.items():
+        if node.data and (names := differences(json.loads(real[path].data), json.loads(node.data))):
+            folder = path.removeprefix(f"{nsdb_legacy.ROOT}/").partition("/")[0]
+            differing_by_folder[folder] |= names
+    assert differing_by_folder == LEGACY_LEFT_OUT

@@ -10,14 +10,14 @@ import re
 import uuid
 from collections import defaultdict
 from functools import cache
-from pathlib import Path
 from typing import Any
 
 import pytest
 from formats import nsdb
 from simulator import translator
 
-RECORDED = Path(__file__).resolve().parents[2] / "recorded"
+from tests.support import RECORDED
+
 FIELD = re.compile(r"^(\w+)(?::.*| \{\n(?:  .*\n)*\})$", re.MULTILINE)
 REFERENCE = re.compile(r"msb: (\d+)\s+lsb: (\d+)")
 UUID = re.compile(r"[0-9a-f-]{36}")
@@ -50,6 +50,7 @@ def recording(name: str) -> Any:
 
 @cache
 def neutron() -> dict[str, list[dict[str, Any]]]:
+    """Return the Neutron objects of the part of the real cloud that the generator supports."""
     listings = recording("neutron-real/healthy")["midonet"]
     networks = {network["id"]: network for network in listings["/neutron/networks"] if network["name"] in NETWORKS}
     routers = {router["id"]: router for router in listings["/neutron/routers"] if router["name"] in ROUTERS}
@@ -73,12 +74,13 @@ def neutron() -> dict[str, list[dict[str, Any]]]:
 def trees() -> tuple[dict[str, str], dict[str, str]]:
     """Return (recorded tree, generated tree), each as node texts by path."""
     real = {path: node.get("text", "") for path, node in recording("nsdb-and-api/5.6.0-neutron-tree").items()}
-    made = nsdb.nodes({**translator.translate(neutron()), "neutron": neutron()})
-    return real, {path: node.data.decode("latin-1") for path, node in made.items()}
+    generated = nsdb.nodes({**translator.translate(neutron()), "neutron": neutron()})
+    return real, {path: node.data.decode("latin-1") for path, node in generated.items()}
 
 
 @cache
 def references(text: str) -> list[str]:
+    """Return the UUIDs in a text of protobuf."""
     return [str(uuid.UUID(int=int(upper) << 64 | int(lower))) for upper, lower in REFERENCE.findall(text)]
 
 
@@ -114,8 +116,17 @@ def stable_names(tree: dict[str, str]) -> dict[str, str]:
     return names
 
 
-def described(tree: dict[str, str], kind: str) -> set[tuple[str, ...]]:
-    names = stable_names(tree)
+@cache
+def names_in_trees() -> tuple[dict[str, str], ...]:
+    return tuple(map(stable_names, trees()))
+
+
+def comparable_objects(kind: str) -> tuple[set[tuple[str, ...]], ...]:
+    """Return the (recorded, generated) objects of a kind, each as its sorted fields, with stable names in place of IDs."""
+    return tuple(_described(tree, names, kind) for tree, names in zip(trees(), names_in_trees(), strict=True))
+
+
+def _described(tree: dict[str, str], names: dict[str, str], kind: str) -> set[tuple[str, ...]]:
     ignored = IGNORED.get(kind, ())
 
     def renamed(text: str, own_id: str) -> str:
@@ -131,25 +142,31 @@ def described(tree: dict[str, str], kind: str) -> set[tuple[str, ...]]:
 
 
 @pytest.mark.parametrize("kind", ["Network", "Dhcp", "Router", "Port", "Route", "Chain", "Rule", "PortGroup", "NeutronPort"])
-def test_each_object_is_a_real_one_with_all_its_references(kind: str) -> None:
-    real, made = (described(tree, kind) for tree in trees())
-    assert made
-    assert made - real == set()
+def test_each_generated_object_equals_a_real_one_in_all_fields_and_references(kind: str) -> None:
+    real, generated = comparable_objects(kind)
+    assert generated
+    assert generated - real == set()
 
 
-def test_a_group_has_the_real_members() -> None:
-    real, made = (objects(tree, "IPAddrGroup") for tree in trees())
+def test_the_members_of_an_address_group_are_real_ones() -> None:
+    """The real group has more, because only a part of the cloud is translated."""
+    real, generated = (objects(tree, "IPAddrGroup") for tree in trees())
     [group] = next(port["security_groups"] for port in neutron()["ports"] if port["name"] == "app1")
-    assert set() < set(made[group]["ip_addr_ports"]) <= set(real[group]["ip_addr_ports"])
+    members = set(generated[group]["ip_addr_ports"])
+    assert members
+    assert members <= set(real[group]["ip_addr_ports"])
 
 
-def test_the_bridges_have_the_real_tables() -> None:
+def test_the_bridges_have_the_real_mac_and_arp_entries() -> None:
+    """An entry is a node that is named KEY,VALUE,VERSION."""
     folders = tuple(f"{nsdb.ROOT}/tables/Network/{network['id']}/" for network in neutron()["networks"])
-    real, made = ({path for path in tree if path.startswith(folders) and "," in path} for tree in trees())
-    assert made == real != set()
+    real, generated = ({path for path in tree if path.startswith(folders) and "," in path} for tree in trees())
+    assert real
+    assert generated == real
 
 
 def test_a_floating_ip_has_the_real_arp_entry() -> None:
-    real, _made = trees()
-    [entry] = [entry for entry in translator.translate(neutron())["ip_macs"] if entry["ip"] == "203.0.113.31"]
+    real, _generated = trees()
+    floating_ip = "203.0.113.31"
+    [entry] = [entry for entry in translator.translate(neutron())["ip_macs"] if entry["ip"] == floating_ip]
     assert f"{nsdb.ROOT}/tables/Network/{entry['bridgeId']}/ip4_mac_table/{entry['ip']},{entry['mac']},{nsdb.STATIC_VERSION}" in real

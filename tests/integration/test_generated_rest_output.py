@@ -12,10 +12,11 @@ from simulator import generate, topology
 from simulator.api_server import served
 from simulator.model import Generation
 from simulator.printers import rest as printer
-from support import Run
 
-ROOT = Path(__file__).resolve().parents[3]
-COMMANDS = {one.id: one for one in load_commands([ROOT / "roles" / "topology" / "commands.yml"])}
+from tests.support import ROOT
+from tests.support.hosts.shells import Run
+
+COMMANDS = {command.id: command for command in load_commands([ROOT / "roles" / "topology" / "commands.yml"])}
 
 PRINTERS = {
     "topology.rest": printer.lists,
@@ -26,7 +27,6 @@ PRINTERS = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("generation", ["legacy", "v5"])
 def test_the_collector_gets_what_the_generator_prints(generation: Generation, tmp_path: Path) -> None:
     api = topology.api(generate.fleet(6, generation, 1)[0])
@@ -34,7 +34,7 @@ def test_the_collector_gets_what_the_generator_prints(generation: Generation, tm
     printers = PRINTERS | ({"topology.host_bindings": printer.host_bindings} if generation == "legacy" else {})
     with served(api, tmp_path):
         commands = [COMMANDS[name] for name in printers]
-        got = {one.command_id: one for one in Run(commands, env={"HOME": str(tmp_path)}).collected.outputs}
-    for name, printed in printers.items():
-        assert (got[name].state, got[name].stderr) == ("ok", ""), name
-        assert got[name].stdout.split("\n") == printed(api).split("\n"), name
+        collected = {output.command_id: output for output in Run(commands, env={"HOME": str(tmp_path)}).collected.outputs}
+    for name, print_output in printers.items():
+        assert (collected[name].state, collected[name].stderr) == ("ok", ""), name
+        assert collected[name].stdout.split("\n") == print_output(api).split("\n"), name

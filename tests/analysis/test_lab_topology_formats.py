@@ -18,12 +18,13 @@ from simulator.model import Generation
 from simulator.printers import nsdb, rest, servers
 from standin import nsdb_objects
 
-ROOT = Path(__file__).resolve().parents[3]
+from tests.support import ROOT
+
 VERSION = load("demo").version
 HEALTHY = Record.open(ROOT / "tests/inventories/demo-healthy")
 
 
-class State:
+class RecordedAgents:
     """A fake state for nsdb_objects.of, matching the recorded lab fleet."""
 
     def __init__(self, generation: Generation) -> None:
@@ -55,7 +56,7 @@ class State:
 
 def api_host_outputs(generation: Generation, from_nsdb: bool) -> dict[str, str]:
     """Return an API host's output for this generation, by command ID."""
-    api = Api(generation, nsdb_objects.of(load("demo", generation).topology(), State(generation)))
+    api = Api(generation, nsdb_objects.of(load("demo", generation).topology(), RecordedAgents(generation)))
     collected = {"api.http": servers.api_http(True, generation)[0]}
     if from_nsdb:
         return collected | {"topology.rest": rest.brief_lists(api), "topology.nsdb": nsdb.snapshot(nsdb.tree(api.objects, generation))[0]}
@@ -68,26 +69,36 @@ def api_host_outputs(generation: Generation, from_nsdb: bool) -> dict[str, str]:
     }
 
 
-@pytest.mark.sweep
-@pytest.mark.parametrize("from_nsdb", [False, True])
-@pytest.mark.parametrize("generation", ["legacy", "v5"])
-def test_the_healthy_fleet_stays_healthy(generation: Generation, from_nsdb: bool, tmp_path: Path) -> None:
-    path = tmp_path / "record"
-    shutil.copytree(HEALTHY.path, path)
-    # Replace the release that the packages and the collector report.
+def change_release(record: Path, generation: Generation) -> None:
+    """Replace the release that the packages and the collector report."""
     for name, old, new in (("agent.evidence", VERSION, load("demo", generation).version), ("host.json", '"v5"', f'"{generation}"')):
-        for file in path.glob(f"hosts/*/{name}"):
+        for file in record.glob(f"hosts/*/{name}"):
             file.write_text(file.read_text().replace(old, new))
-    record = Record.for_writing(path)
+
+
+def replace_topology(record: Record, texts: dict[str, str]) -> None:
+    """Remove the API host's snapshot of NSDB, and give the host these outputs by command ID."""
     host, outputs = record.host("api1"), record.outputs("api1")
     del outputs["topology.nsdb", 1]
-    for command_id, text in api_host_outputs(generation, from_nsdb).items():
-        outputs[command_id, 1] = replace(outputs.get((command_id, 1), outputs["topology.rest", 1]), command_id=command_id, stdout=text)
-    for file in path.glob("hosts/api1/*.evidence"):
+    for command_id, text in texts.items():
+        template = outputs.get((command_id, 1), outputs["topology.rest", 1])
+        outputs[command_id, 1] = replace(template, command_id=command_id, stdout=text)
+    for file in record.path.glob("hosts/api1/*.evidence"):
         file.unlink()
     for number in host.rounds:
-        record.write_host_output("api1", host.groups, number, "complete", "", [one for one in outputs.values() if one.round == number])
-    told = Analysis.open(path).diagnosis
-    assert [cause["title"] for cause in told["causes"]] == []
-    assert [one["check"] for one in told["warnings"]] == []
-    assert told["tool_errors"] == []
+        of_round = [output for output in outputs.values() if output.round == number]
+        record.write_host_output("api1", host.groups, number, "complete", "", of_round)
+
+
+@pytest.mark.parametrize("source", ["api", "nsdb"])
+@pytest.mark.parametrize("generation", ["legacy", "v5"])
+def test_the_healthy_demo_stays_healthy_with_its_topology_from_the_stand_ins(generation: Generation, source: str, tmp_path: Path) -> None:
+    path = shutil.copytree(HEALTHY.path, tmp_path / "record")
+    change_release(path, generation)
+    replace_topology(Record.for_writing(path), api_host_outputs(generation, from_nsdb=source == "nsdb"))
+
+    diagnosis = Analysis.open(path).diagnosis
+
+    assert [cause["title"] for cause in diagnosis["causes"]] == []
+    assert [warning["check"] for warning in diagnosis["warnings"]] == []
+    assert diagnosis["tool_errors"] == []

@@ -27,6 +27,7 @@ FAULTS = {
     "ha-tunnel-to-one-gateway": ({}, ("compute1", "gw2")),
     "ha-tunnel-between-gateways": ({}, ("gw1", "gw2")),
 }
+# Lines of the flow sample to and from the outside server 100.64.9.9. The group is what the flow does with the packet.
 REQUEST = r"^in \d+ \w+ tcp [^>]+> \S+ 100\.64\.9\.9 (?:80|443) (drop|out|tunnel \S+)"
 REPLY = r"^in \d+ any tcp [^>]+ 100\.64\.9\.9 (?:80|443) > \S+ \S+ \d+ (drop|out|tunnel \S+)"
 
@@ -40,11 +41,13 @@ class Evidence(NamedTuple):
 
 
 def with_names(texts: list[str], names: dict[str, str]) -> Evidence:
+    """Replace the tunnel addresses in a host's three outputs by the names of their hosts."""
     return Evidence(*(re.sub(r"[\d.]+", lambda match: names.get(match[0], match[0]), stdout) for stdout in texts))
 
 
 @cache
 def generated(record: str) -> dict[str, Evidence]:
+    """Generate a fleet like that of a real record, with the same fault, and return the evidence by host."""
     settings, tunnel = FAULTS[record]
     fleet = layout.build(9, "v5", 1)
     for change in ({"traffic": {"servers": 1, "every_s": 2, **settings}}, {"take_vms": 3}):
@@ -60,6 +63,7 @@ def generated(record: str) -> dict[str, Evidence]:
 
 
 def printed(fleet_state: simulate.FleetState, name: str) -> list[str]:
+    """Return a generated host's three outputs, in the order of Evidence."""
     host = fleet_state.fleet.hosts[name]
     first, second = write.state_of(fleet_state, host), write.sample_of(fleet_state, host, 2)
     return [stdout for stdout, _stderr, _code in (first[DATAPATH], first[SAMPLE], second[DATAPATH])]
@@ -79,7 +83,7 @@ def behaviour(host: Evidence) -> dict[str, object]:
 
 
 @pytest.mark.parametrize("record", FAULTS)
-def test_each_host_behaves_like_the_real_one(record: str, tmp_path: Path) -> None:
+def test_each_generated_host_forwards_like_the_real_one_under_the_same_fault(record: str, tmp_path: Path) -> None:
     path = unpack(record, tmp_path)
     for host in HOSTS.values():
         outputs = text.load((path / "hosts" / host / "overlay.evidence").read_text("utf-8")).outputs
@@ -87,23 +91,45 @@ def test_each_host_behaves_like_the_real_one(record: str, tmp_path: Path) -> Non
         assert behaviour(generated(record)[host]) == behaviour(real), host
 
 
-def requests(record: str) -> list[list[str]]:
-    """Return the words of compute1's conversations with the outside server."""
-    return [line.split() for line in generated(record)["compute1"].sample.splitlines() if re.match(REQUEST + ".* completed", line)]
+class Conversation(NamedTuple):
+    """The connections from one VM to the outside server through one gateway."""
+
+    tap: str
+    gateway: str
+    uses_snat: bool
+    completed: int
+    failed: int
 
 
-def uses_snat(words: list[str]) -> bool:
-    return words[10] != words[19]  # the source port, before and after
+def conversations(record: str) -> list[Conversation]:
+    """Return the conversations in the flow sample of the generated compute1."""
+    lines = [line.split() for line in generated(record)["compute1"].sample.splitlines() if re.match(REQUEST + ".* completed", line)]
+    # Words 10 and 19 are the source port before and after NAT.
+    return [Conversation(words[1], words[16], words[10] != words[19], int(words[-3]), int(words[-1])) for words in lines]
 
 
-def test_a_floating_ip_reaches_a_vm_by_one_gateway_and_snat_by_both() -> None:
-    gateways = defaultdict(set)
-    for words in requests("ha-healthy"):
-        gateways[words[1], uses_snat(words)].add(words[16])
-    assert {(snat, len(used)) for (_tap, snat), used in gateways.items()} == {(False, 1), (True, 2)}
+@pytest.mark.parametrize(("uses_snat", "gateway_count"), [(False, 1), (True, 2)], ids=["floating IP", "SNAT"])
+def test_a_vm_uses_one_gateway_with_a_floating_ip_and_both_with_snat(uses_snat: bool, gateway_count: int) -> None:
+    gateways_by_vm = defaultdict(set)
+    for conversation in conversations("ha-healthy"):
+        if conversation.uses_snat == uses_snat:
+            gateways_by_vm[conversation.tap].add(conversation.gateway)
+    assert {len(gateways) for gateways in gateways_by_vm.values()} == {gateway_count}
 
 
-@pytest.mark.parametrize(("record", "real_share"), list(zip(FAULTS, (1, 9 / 48, 0, 8 / 48, 1), strict=True)))
-def test_as_many_connections_work_through_snat_as_those_of_the_real_app1(record: str, real_share: float) -> None:
-    completed, failed = (sum(int(words[column]) for words in requests(record) if uses_snat(words)) for column in (-3, -1))
+@pytest.mark.parametrize(
+    ("record", "real_share"),
+    [
+        ("ha-healthy", 1),
+        ("ha-uplink-black-hole", 9 / 48),
+        ("ha-flow-state-blocked", 0),
+        ("ha-tunnel-to-one-gateway", 8 / 48),
+        ("ha-tunnel-between-gateways", 1),
+    ],
+)
+def test_about_as_many_connections_through_snat_succeed_as_in_the_real_cloud(record: str, real_share: float) -> None:
+    """The real shares are those that the VM app1 measured."""
+    through_snat = [conversation for conversation in conversations(record) if conversation.uses_snat]
+    completed = sum(conversation.completed for conversation in through_snat)
+    failed = sum(conversation.failed for conversation in through_snat)
     assert completed / (completed + failed) == pytest.approx(real_share, abs=0.15)

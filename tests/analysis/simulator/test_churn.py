@@ -21,8 +21,8 @@ from simulator.model import Host
 from simulator.tenants import Row
 
 
-class Seen(NamedTuple):
-    """A port on one host."""
+class PortState(NamedTuple):
+    """What exists of a port on one host: its tap, its binding and active flag in NSDB, and a running VM."""
 
     tap: bool = False
     bound: bool = False
@@ -30,7 +30,7 @@ class Seen(NamedTuple):
     runs: bool = False
 
 
-WORKING = Seen(tap=True, bound=True, active=True, runs=True)
+WORKING = PortState(tap=True, bound=True, active=True, runs=True)
 
 
 @pytest.fixture
@@ -39,12 +39,13 @@ def cloud() -> Cloud:
     return Cloud(fleet_state)
 
 
-def seen(cloud: Cloud, port: Row, host: Host) -> Seen:
+def state_on(cloud: Cloud, port: Row, host: Host) -> PortState:
+    """Read a port's state from the output of a host and from NSDB."""
     reply = Hosts(cloud).respond(Call(host.name, 3, ["underlay.ip_link", "vm.libvirt"]))
     links, vms = (output["stdout"] for output in reply["outputs"])
     tap = f"tap{port['id'][:11]}"
     binding = nsdb.text("Port", {"host_id": host.agent.host_id}).encode()
-    return Seen(
+    return PortState(
         tap=tap in links,
         bound=binding in cloud.tree.nodes[f"{MODELS}/Port/{port['id']}"].data,
         active=f"{nsdb.ROOT}/state/{host.agent.host_id}/Port/{port['id']}/active" in cloud.tree.nodes,
@@ -57,11 +58,12 @@ def contents(nodes: Nodes) -> dict[str, list[bytes]]:
     return {path: sorted(fields_of(node.data)) for path, node in nodes.items() if "/objects/" not in path}
 
 
-def test_many_small_changes_give_the_translation_of_the_whole(cloud: Cloud) -> None:
+def test_after_many_changes_nsdb_equals_a_fresh_translation_of_the_cloud(cloud: Cloud) -> None:
     schedule = Schedule(cloud, interval_s=3)
     schedule.catch_up()
     assert schedule.begun > 10
-    assert contents(cloud.tree.nodes) == contents(cloud.nodes_of(cloud.objects_of(cloud.fleet)))
+    translated_afresh = cloud.nodes_of(cloud.objects_of(cloud.fleet))
+    assert contents(cloud.tree.nodes) == contents(translated_afresh)
 
 
 def test_a_boot_makes_the_tap_then_the_binding_then_the_domain(cloud: Cloud) -> None:
@@ -70,11 +72,11 @@ def test_a_boot_makes_the_tap_then_the_binding_then_the_domain(cloud: Cloud) -> 
     boot = changes.boot(cloud, example, port)
     advance(boot, "tap made")
     host, _vm = cloud.place_of(port)
-    assert seen(cloud, port, host) == Seen(tap=True)
+    assert state_on(cloud, port, host) == PortState(tap=True)
     advance(boot, "bound")
-    assert seen(cloud, port, host) == Seen(tap=True, bound=True)
+    assert state_on(cloud, port, host) == PortState(tap=True, bound=True)
     advance(boot)
-    assert seen(cloud, port, host) == WORKING
+    assert state_on(cloud, port, host) == WORKING
 
 
 def test_a_migration_binds_on_the_target_first_and_leaves_the_port_down(cloud: Cloud) -> None:
@@ -82,32 +84,33 @@ def test_a_migration_binds_on_the_target_first_and_leaves_the_port_down(cloud: C
     port = cloud.take(lambda port: port["binding:host_id"] == source.name)
     migration = changes.migrate(cloud, port)
     advance(migration, "copying")
-    assert seen(cloud, port, source) == Seen(tap=True, runs=True)
-    assert seen(cloud, port, target) == Seen(tap=True, bound=True, active=True)
+    assert state_on(cloud, port, source) == PortState(tap=True, runs=True)
+    assert state_on(cloud, port, target) == PortState(tap=True, bound=True, active=True)
     assert port["binding:host_id"] == source.name
     advance(migration)
-    assert seen(cloud, port, source) == Seen()
-    assert seen(cloud, port, target) == WORKING
+    assert state_on(cloud, port, source) == PortState()
+    assert state_on(cloud, port, target) == WORKING
     assert (port["binding:host_id"], port["status"]) == (target.name, "DOWN")
 
 
 def test_a_failed_migration_leaves_the_vm_running_and_unbound(cloud: Cloud) -> None:
     port = cloud.take()
     advance(changes.migrate(cloud, port, fails=True))
-    assert {seen(cloud, port, host) for host in cloud.computes} == {Seen(tap=True, runs=True), Seen()}
+    on_source, on_target = PortState(tap=True, runs=True), PortState()
+    assert {state_on(cloud, port, host) for host in cloud.computes} == {on_source, on_target}
 
 
-def test_a_deleted_port_is_inactive_first_and_leaves_its_address_behind(cloud: Cloud) -> None:
+def test_a_deleted_port_is_inactive_first_and_leaves_its_address_in_its_security_groups(cloud: Cloud) -> None:
     port = cloud.take()
     host, _vm = cloud.place_of(port)
     deletion = changes.delete(cloud, port)
     advance(deletion, "inactive")
-    assert seen(cloud, port, host) == Seen(bound=True)
+    assert state_on(cloud, port, host) == PortState(bound=True)
     advance(deletion)
     assert not [path for path in cloud.tree.nodes if port["id"] in path]
-    without_port_id = nsdb.text("IPAddrGroup", {"ipAddrPorts": [{"ipAddress": tenants.address_of(port)}]}).encode()
+    address_without_port = nsdb.text("IPAddrGroup", {"ipAddrPorts": [{"ipAddress": tenants.address_of(port)}]}).encode()
     for group in port["security_groups"]:
-        assert without_port_id in fields_of(cloud.tree.nodes[f"{MODELS}/IPAddrGroup/{group}"].data)
+        assert address_without_port in fields_of(cloud.tree.nodes[f"{MODELS}/IPAddrGroup/{group}"].data)
 
 
 @pytest.mark.parametrize("name", injected_faults.FAULTS)

@@ -1,0 +1,91 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Aliases hide a cloud's names and addresses, and keep the structure that the parsers and checks rely on."""
+
+from __future__ import annotations
+
+import ipaddress
+import re
+from pathlib import Path
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.anonymous import Aliases
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import anonymised
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+
+HOST = "node-7.fra.acmecloud.net"
+# In the line of JSON, the host's name follows an escaped newline.
+EVIDENCE = """\
+==== underlay.names round=1
+### node-7.fra.acmecloud.net
+10.20.33.4      node-7.fra.acmecloud.net
+==== underlay.ip_route round=1
+10.20.32.0/20 dev eth0 scope link src 10.20.33.4
+*> 10.20.48.0/20    10.20.33.1               0
+{"name": "J\\u00f6rg's acme-web-1", "status": "up\\nnode-7 is 10.20.33.4", "mac": "fa:16:3e:01:02:03", "router": "default"}
+inet 10.20.33.4/20 brd 10.20.47.255 scope global eth0 ::ffff:10.20.33.4 from 2001:db8:0:12::4 at 03:14:07, release 0.99.22.4
+"""
+
+
+def hidden(text: str, *hosts: str) -> str:
+    """Return the text with aliases in place of its names and addresses."""
+    aliases = Aliases(list(hosts))
+    aliases.scan(text)
+    return aliases.rewrite(text)
+
+
+@pytest.mark.parametrize("part", ["node-7", "fra", "acmecloud", "rg", "acme", "10.20", "01:02:03", "db8"])
+def test_no_part_of_a_name_or_address_remains_as_a_word(part: str) -> None:
+    assert not re.search(rf"(?<![a-z0-9]){part}(?![a-z0-9])", hidden(EVIDENCE, HOST))
+
+
+@pytest.mark.parametrize("text", ['"router": "default"', "fa:16:3e:", "03:14:07", "release 0.99.22.4", ".net"])
+def test_ordinary_words_vendor_prefixes_times_and_versions_remain(text: str) -> None:
+    assert text in hidden(EVIDENCE, HOST)
+
+
+def test_an_address_stays_in_its_subnet_with_the_right_broadcast_address() -> None:
+    text = hidden(EVIDENCE, HOST)
+    address = ipaddress.ip_interface(re.search(r"inet (\S+)", text)[1])
+    own_network, other_network = map(ipaddress.ip_network, re.findall(r"^(?:\*> )?([0-9.]+/20)", text, re.MULTILINE))
+    assert address.network == own_network != other_network
+    assert str(own_network.broadcast_address) in text
+
+
+def test_the_columns_of_a_bgp_table_stay_aligned() -> None:
+    def column_of_metric(text: str) -> int:
+        [route] = [line for line in text.splitlines() if line.startswith("*>")]
+        return route.rindex("  0")
+
+    assert column_of_metric(hidden(EVIDENCE, HOST)) == column_of_metric(EVIDENCE)
+
+
+def test_the_short_and_the_full_name_of_a_host_get_the_same_alias() -> None:
+    assert len(set(re.findall(r"host[0-9]+", hidden(EVIDENCE, HOST)))) == 1
+
+
+def test_the_address_that_chrony_prints_in_hexadecimal_gets_the_alias_of_its_dotted_form() -> None:
+    hexadecimal, dotted = re.search(r": (\w+) \((.*)\)", hidden("Reference ID    : 0A140011 (10.20.0.17)\n")).groups()
+    assert dotted != "10.20.0.17"
+    assert str(ipaddress.ip_address(int(hexadecimal, 16))) == dotted
+
+
+def test_names_whose_length_changes_with_their_case_are_hidden() -> None:
+    assert hidden('{"name": "İzmir Straße"}') == '{"name": "name1 name2"}'
+
+
+def test_first_octets_are_shuffled_when_their_address_class_has_no_free_ones() -> None:
+    octets = list(range(193, 224))  # all of class C but 192
+    addresses = hidden(" ".join(f"{octet}.20.30.40" for octet in octets)).split()
+    new_octets = [int(address.partition(".")[0]) for address in addresses]
+    assert new_octets != octets
+    assert sorted(new_octets) == octets
+
+
+@pytest.mark.parametrize("lookup", [{}, {"lookup": {"names": [{"name": "zenobia/quokka"}]}}], ids=["unknown name", "known name"])
+def test_the_vm_that_locate_was_asked_for_is_renamed_if_known_and_otherwise_dropped(lookup: dict, tmp_path: Path) -> None:
+    record = Record.create(tmp_path / "record", {"kind": "locate", "question": {"midonet_vm": "Zenobia/quokka"}, **lookup})
+    copy, _aliases = anonymised(record, tmp_path / "copy")
+    for file in filter(Path.is_file, copy.path.rglob("*")):
+        assert not re.search("zenobia|quokka", file.name + file.read_text("utf-8"), re.IGNORECASE)
+    assert bool(copy.run.question) == bool(lookup)
