@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Every mutation of tests/cases/mutations.py. With `-s`, this prints the figures and what was missed."""
+"""Every mutation of tests/support/clouds/mutations.py. With `-s`, this prints the figures and what was missed."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from tests.support.clouds import mutations
 
 @pytest.mark.parametrize("name", mutations.VARIANTS)
 def test_changes_that_lose_a_connection_are_reported(name):
+    """Only a change that a tenant could have made on purpose may go unreported."""
     cloud = mutations.cloud(name)
     losing = list(filter(None, map(cloud.result_of, cloud.mutations())))
     reported = [result for result in losing if result.reported]

@@ -16,10 +16,10 @@ GENERATED_FAULTS = [(fault, generation) for generation in GENERATIONS for fault 
 
 
 @pytest.mark.parametrize("name", in_turn(less_evidence.real_outages(), one_in=3))
-def test_a_real_outage(name: str, tmp_path: Path) -> None:
+def test_a_real_outage_does_not_pass_whichever_source_is_missing(name: str, tmp_path: Path) -> None:
     assert less_evidence.flaws_of_real(name, tmp_path) == []
 
 
 @pytest.mark.parametrize(("fault", "generation"), in_turn(GENERATED_FAULTS, one_in=5))
-def test_a_generated_outage(fault: str, generation: str, tmp_path: Path) -> None:
+def test_a_generated_outage_does_not_pass_whichever_source_is_missing(fault: str, generation: str, tmp_path: Path) -> None:
     assert less_evidence.flaws_of_generated(fault, generation, tmp_path) == []

@@ -16,6 +16,7 @@ HEALTHY_SEEDS = 5
 
 
 def _fleets() -> Iterator[object]:
+    """Yield every fault with a seed of its own, and some healthy fleets."""
     for generation in GENERATIONS:
         cases = [((fault,), seed) for seed, fault in enumerate(faults_of(generation), start=1)]
         cases += [((), seed) for seed in range(1, HEALTHY_SEEDS + 1)]
@@ -24,6 +25,6 @@ def _fleets() -> Iterator[object]:
 
 
 @pytest.mark.parametrize(("faults", "generation", "seed"), list(_fleets()))
-def test_clutter_changes_nothing(faults: tuple[str, ...], generation: Generation, seed: int) -> None:
+def test_clutter_changes_neither_outcome_nor_causes_nor_affected_vms(faults: tuple[str, ...], generation: Generation, seed: int) -> None:
     tidy, cluttered = results(faults, generation, seed, has_tenants=generation == "v5")
     assert cluttered == tidy

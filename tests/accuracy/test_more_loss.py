@@ -9,9 +9,11 @@ import pytest
 from tests.support.fleets.loss_scales import SCALES, climb, milder_steps
 
 
-@pytest.mark.parametrize("name", SCALES)
-def test_more_loss_is_never_milder(name: str) -> None:
-    steps = climb(SCALES[name])
+@pytest.mark.parametrize("place", SCALES)
+def test_more_loss_is_never_milder_and_the_checks_of_the_place_notice_it(place: str) -> None:
+    steps = climb(SCALES[place])
+    no_loss, total_loss = steps[0], steps[-1]
     assert milder_steps(steps) == []
-    assert (steps[0].outcome, steps[-1].outcome) == ("healthy", "faults")
-    assert set(SCALES[name].checks) <= set().union(*(step.noticed_by for step in steps)) - steps[0].noticed_by
+    assert (no_loss.outcome, total_loss.outcome) == ("healthy", "faults")
+    noticed_by = {check for step in steps for check in step.noticed_by} - no_loss.noticed_by
+    assert set(SCALES[place].checks) <= noticed_by

@@ -21,49 +21,50 @@ NOW = datetime.fromtimestamp(STARTED, timezone.utc)
 MAX_LINES = 60
 
 
-def test_smoke_is_green_without_them(size: int, tmp_path: Path) -> None:
-    told = _diagnose(_smoke(layout.build(size, "v5", 1), tmp_path, waived=[]))
-    assert not told["verdict"]["exceeded"]
+def test_smoke_is_green_without_dead_hosts(size: int, tmp_path: Path) -> None:
+    diagnosis = _diagnose(_smoke_record(layout.build(size, "v5", 1), tmp_path, waived=[]))
+    assert not diagnosis["verdict"]["exceeded"]
 
 
-def test_smoke_is_green_once_they_are_waived(size: int, tmp_path: Path) -> None:
-    fleet, dead = _fleet(size)
-    told = _diagnose(_smoke(fleet, tmp_path, waived=dead))
-    assert [cause["title"] for cause in told["causes"]] == []
-    assert [function["name"] for function in told["functions"] if function["state"] in ("broken", "unknown")] == []
-    assert not told["verdict"]["exceeded"]
+def test_smoke_is_green_once_the_dead_hosts_are_waived(size: int, tmp_path: Path) -> None:
+    fleet, dead = _fleet_with_dead_hosts(size)
+    diagnosis = _diagnose(_smoke_record(fleet, tmp_path, waived=dead))
+    assert [cause["title"] for cause in diagnosis["causes"]] == []
+    assert [function["name"] for function in diagnosis["functions"] if function["state"] in ("broken", "unknown")] == []
+    assert not diagnosis["verdict"]["exceeded"]
 
 
 @pytest.mark.parametrize("has_vms", [True, False], ids=["with-vms", "empty"])
-def test_a_fourth_unresponsive_host_stops_the_gate(size: int, has_vms: bool, tmp_path: Path) -> None:
-    fleet, dead = _fleet(size)
+def test_a_fourth_dead_host_fails_smoke_despite_the_waivers(size: int, has_vms: bool, tmp_path: Path) -> None:
+    fleet, dead = _fleet_with_dead_hosts(size)
     fourth = _live_compute(fleet)
     _switch_off(fleet, fourth, has_vms)
-    told = _diagnose(_smoke(fleet, tmp_path, waived=dead))
-    assert told["verdict"]["exceeded"]
+    diagnosis = _diagnose(_smoke_record(fleet, tmp_path, waived=dead))
+    assert diagnosis["verdict"]["exceeded"]
 
 
 def test_a_new_fault_of_one_vm_is_shown_after_the_larger_outage(size: int, tmp_path: Path) -> None:
-    earlier, _dead = _fleet(size)
-    _diagnose(_troubleshoot(earlier, tmp_path, NOW - timedelta(weeks=2)))
-    fleet, dead = _fleet(size)
+    earlier, _dead = _fleet_with_dead_hosts(size)
+    _diagnose(_troubleshoot_record(earlier, tmp_path, NOW - timedelta(weeks=2)))
+    fleet, dead = _fleet_with_dead_hosts(size)
     victim = _live_compute(fleet).vms[0]
     victim.in_datapath = False
-    record = _troubleshoot(fleet, tmp_path, NOW)
-    told = _diagnose(record)
+    record = _troubleshoot_record(fleet, tmp_path, NOW)
+    diagnosis = _diagnose(record)
     assert not Analysis(record).write_reports()
     screen = (record.path / "screen.txt").read_text("utf-8")
 
-    outage, new, *others = told["causes"]
+    outage, new, *others = diagnosis["causes"]
     old = [outage, *others]
-    assert told["verdict"]["exceeded"]
+    assert diagnosis["verdict"]["exceeded"]
     assert [vm["port"] for vm in new["impact"]["vms"]] == [victim.port], screen
     assert {host.name for host in dead} <= {finding["subject"]["host"] for cause in old for finding in cause["findings"]}, screen
-    assert victim.tap in re.split(r"^ *3  ", screen, flags=re.MULTILINE)[0], screen
+    before_the_third_cause = re.split(r"^ *3  ", screen, flags=re.MULTILINE)[0]
+    assert victim.tap in before_the_third_cause, screen
     assert len(screen.splitlines()) <= MAX_LINES, screen
 
 
-def _fleet(size: int) -> tuple[Fleet, list[Host]]:
+def _fleet_with_dead_hosts(size: int) -> tuple[Fleet, list[Host]]:
     """Return a fleet and its three dead hosts.
 
     The first still has several VMs, so its impact is greater than that of a fault on a single VM.
@@ -89,13 +90,14 @@ def _live_compute(fleet: Fleet) -> Host:
     return [host for host in fleet.of("compute") if host.powered][-1]
 
 
-def _troubleshoot(fleet: Fleet, directory: Path, started: datetime) -> Record:
+def _troubleshoot_record(fleet: Fleet, directory: Path, started: datetime) -> Record:
+    """Write the record of a run that began at this time."""
     record = write.write(simulate.fleet_state(fleet), directory / started.strftime("%Y-%m-%dT%H-%M-%S"))
     record.update_manifest({"started": started.isoformat(), "finished": (started + timedelta(minutes=1)).isoformat()})
     return record
 
 
-def _smoke(fleet: Fleet, directory: Path, waived: list[Host]) -> Record:
+def _smoke_record(fleet: Fleet, directory: Path, waived: list[Host]) -> Record:
     """Write a record that contains only the first round, as smoke does."""
     waivers = [{"check": "*", "host": host.name, "reason": "Waits for a new mainboard.", "until": "2999-01-01"} for host in waived]
     record = Record.create(directory / "smoke", {**write.manifest(fleet), "kind": "smoke", "waivers": waivers})
@@ -110,6 +112,6 @@ def _smoke(fleet: Fleet, directory: Path, waived: list[Host]) -> Record:
 
 
 def _diagnose(record: Record) -> dict[str, Any]:
-    told = Analysis(record).save_diagnosis()
-    assert not told["tool_errors"]
-    return told
+    diagnosis = Analysis(record).save_diagnosis()
+    assert not diagnosis["tool_errors"]
+    return diagnosis

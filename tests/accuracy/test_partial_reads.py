@@ -78,6 +78,7 @@ def damaged_tree(rng: random.Random) -> nsdb.Tree:
 
 
 def names_of(vm: ResolvedEndpoint) -> list[str]:
+    """Return everything by which a user can name a VM."""
     return list(filter(None, [vm["port"], vm["mac"], vm["interface"], *vm["names"], *vm["addresses"], *vm["floating"]]))
 
 
@@ -104,7 +105,8 @@ def questions(whole: Topology, rng: random.Random) -> tuple[list[UserQuery], lis
 
 
 @pytest.mark.parametrize(("state", "most_read_whole"), [("healthy", 10), ("damaged", 100)])
-def test_the_part_gives_the_answer_of_the_whole(state: str, most_read_whole: int) -> None:
+def test_a_partial_snapshot_gives_the_answer_of_the_full_one(state: str, most_read_whole: int) -> None:
+    """A query may fall back to the full snapshot instead, but at most `most_read_whole` of them may."""
     rng = random.Random(1)
     tree = healthy_tree() if state == "healthy" else damaged_tree(rng)
     whole = read(tree)
@@ -119,7 +121,8 @@ def test_the_part_gives_the_answer_of_the_whole(state: str, most_read_whole: int
         # A partial snapshot has change times for all its objects, and a full one only for the newest.
         part.last_changes = {uuid: change for uuid, change in part.last_changes.items() if uuid in whole.last_changes}
         expected = answer(whole, user_query)
-        assert isinstance(expected, str) == (user_query in refused), user_query
+        is_refusal = isinstance(expected, str)
+        assert is_refusal == (user_query in refused), user_query
         assert answer(part, user_query) == expected, user_query
     print(f"\n{state}: {read_whole} of {len(answered + refused)} questions fell back to the whole")
     assert read_whole <= most_read_whole
@@ -127,16 +130,23 @@ def test_the_part_gives_the_answer_of_the_whole(state: str, most_read_whole: int
 
 def faults_of(port: str, problems: list[Problem]) -> set[tuple[Kind, str, str]]:
     """Return the problems that affect a port, without the note about what was not simulated, whose example is arbitrary."""
-    return {(one.kind, one.subject.id, one.text) for one in problems if port in one.vms and one.kind is not Kind.NOT_SIMULATED}
+    return {
+        (problem.kind, problem.subject.id, problem.text)
+        for problem in problems
+        if port in problem.vms and problem.kind is not Kind.NOT_SIMULATED
+    }
 
 
 def seen_by_other_projects(whole: Topology, port: str, problems: list[Problem]) -> set[str]:
     """Return the UUIDs of the objects whose problem was first met by a connection from another project than a port's."""
-    return {one.subject.id for one in problems if one.sender and whole.ports[one.sender].project != whole.ports[port].project}
+    return {
+        problem.subject.id for problem in problems if problem.sender and whole.ports[problem.sender].project != whole.ports[port].project
+    }
 
 
 @pytest.mark.parametrize("seed", [1, 3, 4, 5, 7, 12])  # each has shown a kind of difference
-def test_a_broken_vm_gets_the_faults_of_the_whole(seed: int) -> None:
+def test_a_broken_vm_gets_the_same_faults_from_a_partial_snapshot(seed: int) -> None:
+    """Verifying one VM differs from verifying the whole cloud only in problems that another project meets first."""
     rng = random.Random(seed)
     tree = damaged_tree(rng)
     whole = read(tree)
@@ -147,7 +157,8 @@ def test_a_broken_vm_gets_the_faults_of_the_whole(seed: int) -> None:
     read_whole = 0
     for port in ports:
         expected = faults_of(port, intent.problems(whole, [port]))
-        assert {subject for _kind, subject, _text in expected ^ faults_of(port, problems)} <= seen_by_other_projects(whole, port, problems)
+        differing = {subject for _kind, subject, _text in expected ^ faults_of(port, problems)}
+        assert differing <= seen_by_other_projects(whole, port, problems)
         user_query = UserQuery((port,), ANY)
         part = read(tree, user_query.names)
         if needs_whole(part, [user_query]):

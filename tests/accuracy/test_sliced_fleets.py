@@ -19,11 +19,13 @@ FAULTS = ("S01", "S03", "S05", "S09", "S10", "S11", "S12", "S13", "S21", "S26", 
 
 
 @pytest.mark.parametrize(("fault", "hosts"), [*product(in_turn(FAULTS, one_in=5), [300]), *product(FAULTS, [60])])
-def test_the_same_causes(tmp_path: Path, fault: str, hosts: int) -> None:
+def test_merged_slices_get_the_outcome_and_causes_of_a_whole_run(tmp_path: Path, fault: str, hosts: int) -> None:
+    """The faults take turns in the generation, and in the number of slices that each way of slicing gets."""
     turn = FAULTS.index(fault)
     fleet_state = fleet(hosts, ("v5", "legacy")[turn % 2], 1, (fault,))[0]
     whole = write(fleet_state, tmp_path / "whole")
     expected = gist(Analysis(whole).diagnosis)
     for number, way in enumerate(WAYS, turn):
         count = (2, 3, 7)[number % 3]
-        assert gist(merged(fleet_state, whole, way, count)[0]) == expected, (way, count)
+        diagnosis, _notes = merged(fleet_state, whole, way, count)
+        assert gist(diagnosis) == expected, (way, count)

@@ -49,6 +49,7 @@ def verify_intents_once(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def add_leftovers(model: Fleet) -> None:
+    """Add one leftover port for every 500 VMs, rounded up, and let Nova answer for the VMs."""
     vms = sum(len(host.vms) for host in model.agents)
     assert vms > 1000
     clutter.add_leftovers(model, -(-vms // VMS_PER_LEFTOVER))
@@ -73,20 +74,22 @@ def series(directory: Path, state_of_run: Callable[[int], FleetState]) -> Iterat
 def named(diagnosis: Diagnosis) -> list[set[tuple[str, str, str]]]:
     """Return the check, host and peer of each finding, by cause."""
     by_cause = (cause["findings"] for cause in diagnosis["causes"])
-    return [{(one["check"], one["subject"]["host"], one["subject"]["peer"]) for one in findings} for findings in by_cause]
+    return [{(finding["check"], finding["subject"]["host"], finding["subject"]["peer"]) for finding in findings} for findings in by_cause]
 
 
-def test_a_healthy_fleet_ends_with_0(tmp_path: Path) -> None:
+def test_a_healthy_fleet_fails_at_most_one_run_in_twenty(tmp_path: Path) -> None:
     fleet_state, _expected = fleet(HOSTS, "v5", 1, ports=PORTS, finish=add_leftovers)
-    failed = {seed: one["verdict"] for seed, one in series(tmp_path, lambda _seed: fleet_state) if one["verdict"]["exceeded"]}
+    verdicts = {seed: diagnosis["verdict"] for seed, diagnosis in series(tmp_path, lambda _seed: fleet_state)}
+    failed = {seed: verdict for seed, verdict in verdicts.items() if verdict["exceeded"]}
     assert len(failed) <= 1, failed
 
 
 def test_one_unbound_vm_is_always_named(tmp_path: Path) -> None:
     fleet_state, expected = fleet(HOSTS, "v5", 1, ("S76",), ports=PORTS, finish=add_leftovers)
     host = fleet_state.fleet.hosts[expected.hosts["A"]]
-    results = {seed: (named(one), affected_ports(one)) for seed, one in series(tmp_path, lambda _seed: fleet_state)}
-    assert results == dict.fromkeys(SEEDS, ([{("topology.port.bound", host.name, "")}], {host.vms[0].port}))
+    results = {seed: (named(diagnosis), affected_ports(diagnosis)) for seed, diagnosis in series(tmp_path, lambda _seed: fleet_state)}
+    only_cause, only_port = {("topology.port.bound", host.name, "")}, host.vms[0].port
+    assert results == dict.fromkeys(SEEDS, ([only_cause], {only_port}))
 
 
 def test_a_path_that_loses_a_tenth_is_usually_named(tmp_path: Path) -> None:
@@ -102,7 +105,8 @@ def test_a_path_that_loses_a_tenth_is_usually_named(tmp_path: Path) -> None:
 
     causes = {seed: named(diagnosis) for seed, diagnosis in series(tmp_path, state_of_run)}
     right = [seed for seed in SEEDS if causes[seed] == [{("underlay.ping.quality", *paths[seed])}]]
-    assert {seed: found for seed, found in causes.items() if found and seed not in right} == {}
+    wrong = {seed: found for seed, found in causes.items() if found and seed not in right}
+    assert wrong == {}
     assert len(right) >= 17
 
 
