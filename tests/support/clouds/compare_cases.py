@@ -4,46 +4,60 @@
 
 from __future__ import annotations
 
-import json
 import lzma
 import re
-from collections.abc import Iterable, Mapping
-from typing import Any
+from collections.abc import Iterable
+from typing import Literal
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.ip import contains
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PROTOCOL_NAMES, Service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import Strict
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
+from simulator.output_edits import NodeEdit, with_nodes
 
-from tests.support import TESTS
+from tests.support import TESTS, strict
 from tests.support.clouds import recorded_cloud
 
 FOLDER = TESTS / "cases/compare"
-CASES = {file.stem: json.loads(file.read_text()) for file in sorted(FOLDER.glob("*.json"))}
 
 
-def cloud(*edits: Mapping[str, Any]) -> Topology:
+class CompareCase(Strict, frozen=True, kw_only=True):
+    """One file of tests/cases/compare. The README there describes the keys."""
+
+    story: str
+    witness: str
+    simulated: tuple[str, str]
+    expect: Literal["lost", "gained", "opened", "unknown", "no change"]
+    never_named: str | None = None
+    before: list[NodeEdit]
+    after: list[NodeEdit]
+
+    def earlier(self) -> Topology:
+        return cloud(self.before)
+
+    def later(self) -> Topology:
+        return cloud(self.before, self.after)
+
+
+CASES = {file.stem: strict.load(file, CompareCase) for file in sorted(FOLDER.glob("*.json"))}
+
+
+def cloud(*edit_lists: Iterable[NodeEdit]) -> Topology:
     """Return the base topology with these edits applied."""
-    _start, _name, header, *pieces = re.split(r"(?m)^### (\w+)\n", lzma.decompress((FOLDER / "base.nsdb.txt.xz").read_bytes()).decode())
-    sections = zip(pieces[::2], pieces[1::2], strict=True)
-    nodes = {kind: [node for line in text.splitlines() for node in json.loads(line)] for kind, text in sections}
-    for edit in edits:
-        for kind, key in edit["remove"]:
-            nodes[kind] = [node for node in nodes[kind] if not key.items() <= node.items()]
-        for kind, node in edit["add"]:
-            nodes[kind].append(node)
-    summary = json.loads(header)
-    summary["listed"] = {kind: len(nodes[kind]) for kind in summary["listed"]}
-    text = "".join(f"### {kind}\n{json.dumps(body)}\n" for kind, body in {"reading": summary, **nodes}.items())
+    base = lzma.decompress((FOLDER / "base.nsdb.txt.xz").read_bytes()).decode()
+    text = with_nodes(base, [edit for edits in edit_lists for edit in edits])
     return recorded_cloud.from_outputs([Output("topology.nsdb", state="ok", exit_code=0, stdout=text)])
 
 
 def has_address(prefixes: Iterable[str], excepted: Iterable[str], address: str) -> bool:
+    """Return whether an address lies in one of the prefixes, and in none of the exceptions."""
     is_listed = any(prefix == "all" or contains(prefix, address) for prefix in prefixes)
     return is_listed and not any(contains(prefix, address) for prefix in excepted)
 
 
 def has_service(words: Iterable[str], service: Service) -> bool:
+    """Return whether one of the printed services, such as "tcp/80-90" or "fragments of udp", includes this one."""
     lead = "fragments of " if service.fragment else ""
     words = [word.removeprefix(f"{service.fragment} ") for word in words]
     return any(_word_has(word.removeprefix(lead), service) for word in words if word.startswith(lead))

@@ -10,7 +10,6 @@ from ipaddress import IPv4Address
 from itertools import product, starmap
 from typing import Any, NamedTuple
 
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network import endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import outside
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import TCP, UDP
@@ -22,7 +21,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Question, Reachability, RoundTrip
 
 from tests.support.clouds import recorded_cloud
-from tests.support.clouds.recorded_cloud import Listings
 
 VARIANTS = {"neutron": "healthy", "eucalyptus": "eucalyptus"}
 _LISTS = ("routes", "rules", "arp_table", "mac_table", "hosts", "ip_addrs")
@@ -61,7 +59,7 @@ class Result(NamedTuple):
 class MutatedCloud:
     def __init__(self, name: str) -> None:
         self._bodies = recorded_cloud.listings(VARIANTS[name])
-        self._healthy = _topology_of(self._bodies)
+        self._healthy = recorded_cloud.parse(self._bodies)
 
     def mutations(self) -> Iterator[Mutation]:
         for path, entries in self._bodies.items():
@@ -99,14 +97,15 @@ class MutatedCloud:
         entry = entries.pop(mutation.index)
         if mutation.fields:
             entries.insert(mutation.index, entry | mutation.fields)
-        topology = _topology_of(self._bodies | {mutation.path: entries})
+        topology = recorded_cloud.parse(self._bodies | {mutation.path: entries})
         owner = mutation.path.split("/")[2]
         concerned = (question for question, met in self._working.items() if owner in met or owner in self._healthy.address_groups)
         lost = next((question for question in concerned if _is_lost(topology, question)), None)
         if lost is None:
             return None
         problems = [problem for problem in intent.problems(topology) if problem.vms]
-        reported = [one for one in problems if one.kind in _CAUSES] or [one for one in problems if one.kind in _WARNINGS]
+        causes = [problem for problem in problems if problem.kind in _CAUSES]
+        reported = causes or [problem for problem in problems if problem.kind in _WARNINGS]
         names_it = len(reported) == 1 and any(
             word in _searchable_text(reported[0]) for word in self._names_of(owner, entry | mutation.fields, entry)
         )
@@ -160,16 +159,6 @@ class MutatedCloud:
 @cache
 def cloud(name: str) -> MutatedCloud:
     return MutatedCloud(name)
-
-
-def _topology_of(bodies: Listings) -> Topology:
-    """Parse listings into a topology, skipping the redaction, which would take most of the time."""
-    copy = {path: body for path, body in bodies.items() if path.startswith("/neutron/")}
-    rest = {path: body for path, body in bodies.items() if path not in copy}
-    parts = {"topology.rest": rest, "topology.neutron_copy": copy}
-    return recorded_cloud.from_outputs(
-        [Output(command_id, exit_code=0, stdout=recorded_cloud.as_output(part)) for command_id, part in parts.items()]
-    )
 
 
 def _shifted(address: str, by: int) -> str:

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from typing import Any
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
@@ -23,11 +24,16 @@ from simulator.printers import nsdb
 from tests.support.clouds import recorded_cloud, recorded_nsdb
 
 
+def output_of(tree: nsdb.Tree, **options: Any) -> Output:
+    """Run the NSDB reader on a tree in this process, and return its unredacted output. The options are those of nsdb.snapshot()."""
+    stdout, stderr, exit_code = nsdb.snapshot(tree, **options)
+    assert exit_code == 0, stderr
+    return Output("topology.nsdb", exit_code=0, stdout=stdout)
+
+
 def read(tree: nsdb.Tree, names: Iterable[str] = ()) -> Topology:
     """Read a partial snapshot for these names, or a full snapshot if there are none."""
-    stdout, stderr, exit_code = nsdb.snapshot(tree, names=names)
-    assert exit_code == 0, stderr
-    return recorded_cloud.from_outputs(recorded_nsdb.redacted(Output("topology.nsdb", exit_code=0, stdout=stdout)))
+    return recorded_cloud.from_outputs(recorded_nsdb.redacted(output_of(tree, names=names)))
 
 
 def answer(topology: Topology, user_query: UserQuery) -> object:

@@ -7,24 +7,24 @@ from __future__ import annotations
 import json
 import lzma
 import re
-from collections.abc import Sequence
 from functools import cache
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import traceroute
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.api_repairs import Request
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
 from tests.support import RECORDED
-from tests.support.clouds import real_neutron, recorded_cloud
+from tests.support.clouds import real_neutron
 from tests.support.clouds.real_neutron import Cloud
 
 FOLDER = RECORDED / "neutron-fixes"
-_TCP = 6
+TRIALS = json.loads((FOLDER / "trials.json").read_text())
+
+
+class Advice(NamedTuple):
+    problem: str
+    fix: str
 
 
 @cache
@@ -33,26 +33,21 @@ def _listings(recording: str) -> dict[str, Any]:
 
 
 def cloud(fault: str, recording: str = "listings") -> Cloud:
-    """Return the listings that were recorded during the fault."""
+    """Return the listings that were recorded during the fault. They are shared: change only a deep copy."""
     listings = _listings(recording)
     sides = ({**listings["healthy"][side], **listings[fault][side]} for side in Cloud._fields)
     return Cloud(*({path: body for path, body in side.items() if body is not None} for side in sides))
 
 
-def advice(listings: Cloud, asked: Sequence[Any] | None, folder: Path) -> list[tuple[str, str]]:
-    """Return (problem, fix) pairs for a query, or without one for each failure and then each warning.
+def advice(analysis: Analysis) -> list[Advice]:
+    """Return the advice of the topology's checks: for each failure, and then for each warning."""
+    findings = list(analysis.findings.by_role["topology"])
+    return [Advice(finding.message, finding.remedy) for status in ("fail", "warn") for finding in findings if finding.status == status]
 
-    `asked` is the query, as (source, destination, TCP port).
-    """
-    if asked:
-        topology = recorded_cloud.topology_of(listings.midonet)
-        *ends, port = asked
-        traffic = Traffic(Service(_TCP, port))
-        answer = traceroute.ask(topology, build_question(topology, *(resolve_endpoint(topology, end) for end in ends), traffic))
-        explanation = answer.round_trip.explanation if answer.round_trip else None
-        return [] if answer.verdict is traceroute.Reachability.REACHES else [(answer.summary, explanation.fix if explanation else "")]
-    findings = list(Analysis(real_neutron.write_record(listings, folder)).findings.by_role["topology"])
-    return [(finding.message, finding.remedy) for status in ("fail", "warn") for finding in findings if finding.status == status]
+
+def analyse(listings: Cloud, path: Path) -> Analysis:
+    """Write a record of the listings, and return its analysis."""
+    return Analysis(real_neutron.write_record(listings, path))
 
 
 def spelled(request: Request) -> str:

@@ -15,6 +15,7 @@ from typing import NamedTuple
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import reachability_info
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import parse_service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import traceroute
@@ -40,6 +41,7 @@ class Cloud(NamedTuple):
 
 
 def cloud(case: str = "healthy") -> Cloud:
+    """Load a fresh copy of the listings of the healthy cloud, or of one of the drifts in TRUTH."""
     healthy, changes = (json.loads(lzma.decompress((FOLDER / f"{name}.json.xz").read_bytes())) for name in ("healthy", case))
     sides = ({**healthy[side], **changes.get(side, {})} for side in Cloud._fields)
     return Cloud(*({path: body for path, body in side.items() if body is not None} for side in sides))
@@ -50,6 +52,12 @@ def ask(topology: Topology, source: str, destination: str, service: str) -> trac
     traffic = Traffic(parse_service(service))
     ends = (resolve_endpoint(topology, name) for name in (source, destination))
     return traceroute.ask(topology, build_question(topology, *ends, traffic))
+
+
+def ask_reachability(topology: Topology, source: str, destination: str, service: str = "tcp/80") -> traceroute.Answer:
+    """Trace a connection as the module reachability_info does, which also chooses among the endpoints that match a name."""
+    [question] = reachability_info._build_questions(topology, {"from": source, "to": destination, "service": service})
+    return traceroute.ask(topology, question)
 
 
 def write_record(

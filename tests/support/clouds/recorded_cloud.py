@@ -1,6 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A recorded Neutron cloud (see neutron-topology-5.6.0/NOTES.md) as the facts that a run gets: through redaction and parsers."""
+"""A recorded Neutron cloud (see neutron-topology-5.6.0/NOTES.md) as the facts that a run gets: through redaction and parsers.
+
+Router r-alpha has the networks alpha-web (10.0.1.0/24: web1, web2, tool1, vpn1) and alpha-db (10.0.2.0/24: db1). Another project has
+router r-beta with app1 and app2. pub1 is on the external network, 203.0.113.0/24, which leads to router edge and its two uplinks.
+"""
 
 from __future__ import annotations
 
@@ -50,15 +54,19 @@ def _response(body: Any) -> str:
     return f"HTTP/1.1 200 OK\nContent-Type: application/json\n\n{text}"
 
 
-def outputs_of(bodies: Listings) -> list[Output]:
-    """Return the redacted outputs of an API host that fetched all listings."""
+def unredacted_outputs_of(bodies: Listings) -> list[Output]:
+    """Return the outputs of an API host that fetched all listings, before the redaction."""
     copy = {path: body for path, body in bodies.items() if path.startswith("/neutron/")}
     rest = {path: body for path, body in bodies.items() if path not in copy}
-    outputs = [
+    return [
         Output("topology.rest", exit_code=0, stdout=as_output(rest)),
         Output("topology.neutron_copy", exit_code=0, stdout=as_output(copy)),
     ]
-    return list(Pseudonymiser(b"key").scrub_all(outputs, COMMANDS, 30))
+
+
+def outputs_of(bodies: Listings) -> list[Output]:
+    """Return the redacted outputs of an API host that fetched all listings."""
+    return list(Pseudonymiser(b"key").scrub_all(unredacted_outputs_of(bodies), COMMANDS, 30))
 
 
 def snapshot_of(tree: nsdb.Tree) -> list[Output]:
@@ -70,6 +78,7 @@ def snapshot_of(tree: nsdb.Tree) -> list[Output]:
 
 
 def from_outputs(outputs: list[Output]) -> Topology:
+    """Load the topology from the outputs of one API host."""
     by_command = {(output.command_id, output.round): output for output in outputs}
     loaded = loading.load([(by_command, {"name": "api1", "groups": ["api"], "state": "complete"})])
     assert loaded.origin.host, loaded.origin.readers
@@ -77,11 +86,18 @@ def from_outputs(outputs: list[Output]) -> Topology:
 
 
 def topology_of(bodies: Listings) -> Topology:
+    """Load a topology from API listings, through the redaction as in a run."""
     return from_outputs(outputs_of(bodies))
+
+
+def parse(bodies: Listings) -> Topology:
+    """Load a topology from API listings without the redaction, which takes most of the time of topology_of()."""
+    return from_outputs(unredacted_outputs_of(bodies))
 
 
 @cache
 def topology(variant: str = "healthy", folder: Path = RECORDED) -> Topology:
+    """Return the topology of a recorded variant. Tests share it, and must not change it."""
     return topology_of(listings(variant, folder))
 
 
@@ -92,7 +108,30 @@ def uuid(name: str) -> str:
     return next(identity for identity, known in names.items() if known == name)
 
 
+def chain_id(bodies: Listings, chain_name: str) -> str:
+    return next(chain["id"] for chain in bodies["/chains"] if chain["name"] == chain_name)
+
+
 def rules(bodies: Listings, chain_name: str) -> list[dict[str, Any]]:
     """Return the list of a chain's rules, which the caller may change in place."""
-    chain = next(chain for chain in bodies["/chains"] if chain["name"] == chain_name)
-    return bodies[f"/chains/{chain['id']}/rules"]
+    return bodies[f"/chains/{chain_id(bodies, chain_name)}/rules"]
+
+
+def prepend_rule(bodies: Listings, chain_name: str, **fields: Any) -> None:
+    """Put a rule with these API fields at the top of a chain."""
+    rules(bodies, chain_name).insert(0, {"id": "added", "position": 0, **fields})
+
+
+def midonet_port(bodies: Listings, name: str) -> dict[str, Any]:
+    """Return MidoNet's entry of a port such as web1, which the caller may change in place."""
+    return next(port for port in bodies["/ports"] if port["id"] == uuid(f"port:{name}"))
+
+
+def neutron_port(bodies: Listings, name: str) -> dict[str, Any]:
+    """Return a port's entry in MidoNet's copy of the Neutron data, which the caller may change in place."""
+    return next(port for port in bodies["/neutron/ports"] if port["name"] == name)
+
+
+def ingress_chain(group: str) -> str:
+    """Return the name of the chain with the ingress rules of a security group such as db."""
+    return f"OS_SG_{uuid(f'sg:{group}')}_INGRESS"

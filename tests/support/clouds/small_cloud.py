@@ -41,8 +41,17 @@ MAC = {
 NETWORK_UNREACHABLE, HOST_UNREACHABLE, FRAGMENTATION_NEEDED, PROHIBITED, TIME_EXCEEDED = (3, 0), (3, 1), (3, 4), (3, 13), (11, 0)
 
 
+PING_ID = 7  # the identifier of ping()
+
+
 def rule(kind: str, **fields: Any) -> Sketch:
+    """Build a rule of a type such as drop or jump. The fields are those of the model's Condition and Rule."""
     return {"type": kind, **fields}
+
+
+def nat(kind: str, target: str, ports: tuple[int, int] = (0, 0), **fields: Any) -> Sketch:
+    """Build an snat or dnat rule that accepts. It is static without a range of target ports, and dynamic with one."""
+    return rule(kind, targets=[target], target_ports=[list(ports)], action="accept", **fields)
 
 
 class Cloud:
@@ -97,9 +106,9 @@ class Cloud:
             self.add_port(f"{name}-peer", bridge)
             self.link(name, f"{name}-peer")
 
-    def link(self, one: str, other: str) -> None:
-        self.ports[one]["peer"] = other
-        self.ports[other]["peer"] = one
+    def link(self, port: str, peer: str) -> None:
+        self.ports[port]["peer"] = peer
+        self.ports[peer]["peer"] = port
 
     def add_route(self, destination: str, **fields: Any) -> Sketch:
         usual = {"id": f"route{len(self.routes)}", "router": "r", "type": "normal", "source": "0.0.0.0/0", "weight": 100}
@@ -116,6 +125,7 @@ class Cloud:
         self._attach(owner, "in", rules)
 
     def filter_out(self, owner: str, *rules: Sketch) -> None:
+        """Give a port, bridge or router an outbound chain, named like "web-out". A port's filters what its VM receives."""
         self._attach(owner, "out", rules)
 
     def _attach(self, owner: str, side: str, rules: tuple[Sketch, ...]) -> None:
@@ -129,7 +139,11 @@ class Cloud:
         usual = {"id": name, "mac": MAC.get(name), "addresses": list(addresses), "address_pairs": []}
         self.neutron_ports.append(dict(**usual | fields))
 
+    def remove_routes(self, *destinations: str) -> None:
+        self.routes = [route for route in self.routes if route["destination"] not in destinations]
+
     def remove_from_tables(self, name: str) -> None:
+        """Remove a VM from its bridge's MAC and ARP tables."""
         self.table_entries = [entry for entry in self.table_entries if entry["mac"] != MAC[name]]
 
     def sketch(self) -> Sketch:
@@ -150,6 +164,7 @@ class Cloud:
         return built(self.sketch(), self.unread, is_whole=True)
 
     def outcomes(self, port: str, packet: Packet, state: State | None = None, **assumptions: Any) -> list[Outcome]:
+        """Simulate a packet that enters at a port, and return all its possible outcomes."""
         return simulate(self.topology(), port, packet, state, Assumptions(**assumptions))
 
     def send(self, port: str, packet: Packet, state: State | None = None, **assumptions: Any) -> Outcome:
@@ -171,7 +186,7 @@ def routed(destination: str = DB, **headers: Any) -> Packet:
 
 def ping(destination: str, **headers: Any) -> Packet:
     """Build an echo request from web, through its router."""
-    return routed(destination, **{"protocol": ICMP, "source_port": 8, "destination_port": 0, "icmp_id": 7} | headers)
+    return routed(destination, **{"protocol": ICMP, "source_port": 8, "destination_port": 0, "icmp_id": PING_ID} | headers)
 
 
 def incoming(destination: str, **headers: Any) -> Packet:
@@ -186,6 +201,7 @@ def arp(target: str, **headers: Any) -> Packet:
 
 
 def receivers(outcome: Outcome) -> list[str | None]:
+    """Return the ports to which the packet is delivered."""
     return [termination.port for termination in outcome.deliveries]
 
 
@@ -196,17 +212,20 @@ def delivered(outcome: Outcome, port: str) -> Packet:
 
 
 def drop_reason(outcome: Outcome) -> str:
+    """Assert that the packet is dropped, and return the reason."""
     [termination] = outcome.terminations
     assert termination.disposition is Disposition.DROPPED, termination
     return termination.reason.value
 
 
 def dropping_rule(outcome: Outcome) -> str:
+    """Assert that a rule drops the packet, and return its ID: "r-out/2" is the second rule of the outbound chain of r."""
     assert drop_reason(outcome) == "rule"
     return outcome.terminations[0].rule.id
 
 
 def why_not_simulated(outcome: Outcome) -> str:
+    """Assert that the simulation gave up, and return its explanation."""
     [termination] = outcome.terminations
     assert termination.disposition is Disposition.NOT_SIMULATED, termination
     return termination.detail

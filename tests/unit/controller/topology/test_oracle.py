@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+from functools import cache
 from ipaddress import IPv4Network
 from typing import Any
 
@@ -94,13 +95,15 @@ def dhcp_settings(packet: Packet, like: Headers) -> Headers:
     return {name: settings.get(name) for name in like}
 
 
-def outcomes_of(case: Headers) -> list[Outcome]:
+@cache
+def outcomes_of(case_id: str) -> list[Outcome]:
     """Simulate a recorded case, using the real agent's choice of SNAT port and the recorded ARP replies."""
+    case = CASES[case_id]
     real = case["real"]
     assumptions = Assumptions(arp_answers=RECORDING["answer_arp"], agent_metadata=False)
     if real.get("source_port_chosen_by_nat"):
         assumptions = replace(assumptions, snat_port=real["delivered"][0]["packet"]["src_port"])
-    state = closest(CASES[case["reply_to"]]).state if case.get("reply_to") else State()
+    state = closest(case["reply_to"]).state if case.get("reply_to") else State()
     topology = recorded_cloud.topology(case["topology"], recorded_cloud.ORACLE)
     return simulate(topology, case["in_port"], to_packet(case["packet"]), state, assumptions)
 
@@ -131,6 +134,7 @@ def simulated(outcome: Outcome, real: Headers) -> Headers:
 
 
 def expected(real: Headers) -> Headers:
+    """Return what the real agent did with a packet: its disposition, the delivered headers and the deciding rule."""
     return {
         "outcome": real["outcome"],
         "delivered": by_port(real["delivered"]),
@@ -139,40 +143,49 @@ def expected(real: Headers) -> Headers:
     }
 
 
-def closest(case: Headers) -> Outcome:
-    outcomes = outcomes_of(case)
-    return next((outcome for outcome in outcomes if simulated(outcome, case["real"]) == expected(case["real"])), outcomes[0])
+def closest(case_id: str) -> Outcome:
+    """Return the simulated outcome that equals the real agent's, or the first one if none does."""
+    real, outcomes = CASES[case_id]["real"], outcomes_of(case_id)
+    return next((outcome for outcome in outcomes if simulated(outcome, real) == expected(real)), outcomes[0])
 
 
-@pytest.mark.sweep
-@pytest.mark.parametrize("case", CASES.values(), ids=CASES)
-def test_oracle_fate_headers_and_deciding_rule(case):
-    real = case["real"]
-    assert simulated(closest(case), real) == expected(real)
+@pytest.mark.parametrize("case_id", CASES)
+def test_a_simulated_outcome_has_the_real_agents_disposition_headers_and_deciding_rule(case_id):
+    real = CASES[case_id]["real"]
+    assert simulated(closest(case_id), real) == expected(real)
 
 
-@pytest.mark.parametrize("case", CASES.values(), ids=CASES)
-def test_oracle_leaves_open_only_what_the_agent_chose(case):
+def depends_on_the_agent(outcome: Outcome) -> bool:
+    """Return whether an outcome has a condition such as "the agent started after the chain was deleted"."""
+    return any(condition.startswith("the agent ") for condition in outcome.conditions)
+
+
+@pytest.mark.parametrize("case_id", CASES)
+def test_the_outcomes_differ_only_where_the_real_agent_had_a_choice(case_id):
     """Otherwise the test above would pass with a list of all imaginable outcomes."""
-    real = case["real"]
-    outcomes = outcomes_of(case)
-    depends_on_cache = all(any(condition.startswith("the agent ") for condition in outcome.conditions) for outcome in outcomes)
-    if len({outcome.disposition for outcome in outcomes}) > 1 and not depends_on_cache:
-        assert real.get("one_of_equal_routes") or real.get("one_of_pool_members")
+    real, outcomes = CASES[case_id]["real"], outcomes_of(case_id)
+    dispositions = {outcome.disposition for outcome in outcomes}
+    agent_had_a_choice = real.get("one_of_equal_routes") or real.get("one_of_pool_members") or all(map(depends_on_the_agent, outcomes))
+    assert len(dispositions) == 1 or agent_had_a_choice
     if real["outcome"] == "dropped":
-        assert all(outcome.conditions for outcome in outcomes if outcome.disposition is Disposition.DELIVERED)
+        deliveries_without_a_condition = [item for item in outcomes if item.disposition is Disposition.DELIVERED and not item.conditions]
+        assert deliveries_without_a_condition == []
+
+
+def ports_passed(outcome: Outcome) -> list[str]:
+    """Return the ports on a packet's path in the recording's notation: "in PORT" and "out PORT"."""
+    directions = {StepKind.INTO_PORT: "in", StepKind.OUT_OF_PORT: "out"}
+    return [f"{directions[step.kind]} {step.port}" for step in outcome.steps if step.kind in directions]
 
 
 @pytest.mark.skipif(recorded_cloud.ORACLE != recorded_cloud.RECORDED, reason="other recordings have other words for reasons")
-@pytest.mark.parametrize("case", CASES.values(), ids=CASES)
-def test_each_step_is_the_agents(case):
-    real = case["real"]
-    outcome = closest(case)
+@pytest.mark.parametrize("case_id", CASES)
+def test_the_drop_reason_rules_and_ports_are_those_of_the_real_agents_trace(case_id):
+    real, outcome = CASES[case_id]["real"], closest(case_id)
     if real["outcome"] == "dropped":
-        last = outcome.answer if outcome.disposition is Disposition.ANSWERED else outcome
+        dropped = outcome.answer if outcome.disposition is Disposition.ANSWERED else outcome
         reason = real["dropped"]["reason"]
-        assert last.terminations[0].reason is (REASONS.get(reason) or DropReason(reason))
+        assert dropped.terminations[0].reason is (REASONS.get(reason) or DropReason(reason))
     if real["rules_matched"] and not real.get("flooded"):
         assert [step.rule.id for step in outcome.steps if step.rule] == real["rules_matched"]
-        words = {StepKind.INTO_PORT: "in", StepKind.OUT_OF_PORT: "out"}
-        assert [f"{words[step.kind]} {step.port}" for step in outcome.steps if step.kind in words] == real["ports_passed"]
+        assert ports_passed(outcome) == real["ports_passed"]

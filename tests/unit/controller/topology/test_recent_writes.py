@@ -14,21 +14,23 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.history import Transaction, Write
 from msgspec.structs import replace
 
-from tests.unit.controller.topology.test_history_window import at, cloud
+from tests.support.clouds import ten_cuts
+from tests.support.clouds.ten_cuts import at
 
-CLOUD = cloud()
+CLOUD = ten_cuts.load()  # web1 and db2 belong to one project, app1 and app2 to another
 PORTS = {port.name: port for port in CLOUD.neutron.ports.values()}
 
 
 def with_only_the_writes_of(clock: str, age_s: int = 5) -> Topology:
     """Return the cloud as if its snapshot had been taken a while after the writes of one second, and there had been no others."""
     time_ms = CLOUD.history.to_epoch_ms(at(clock))
-    transactions = [one for one in CLOUD.history.transactions if time_ms <= one.time_ms < time_ms + 1000]
+    transactions = [logged for logged in CLOUD.history.transactions if time_ms <= logged.time_ms < time_ms + 1000]
     assert transactions
     return replace(CLOUD, history=replace(CLOUD.history, transactions=transactions, since_ms=0, until_ms=time_ms + 1000 * age_s))
 
 
 def finding_about(*vms: str, key: str = "a route") -> Finding:
+    """Build a finding that affects these VMs. `key` identifies its subject."""
     values = {"vm_ports": [PORTS[vm].id for vm in vms]}
     return Finding("topology.dead_ends", Subject("object", "", key=key), "warn", "topology", "", values=values)
 
@@ -42,40 +44,56 @@ def finding_about(*vms: str, key: str = "a route") -> Finding:
         pytest.param("16:28:30", ["web1", "app1"], id="a route is added through MidoNet's API"),
     ],
 )
-def test_a_write_puts_only_its_own_project_in_doubt(clock: str, doubted: list[str]) -> None:
+def test_a_recent_write_may_explain_only_the_findings_of_its_own_project(clock: str, doubted: list[str]) -> None:
     writes = RecentWrites.before(with_only_the_writes_of(clock))
-    assert [vm for vm in ("web1", "app1") if writes.may_affect(finding_about(vm))] == doubted
+    in_doubt = [vm for vm in ("web1", "app1") if writes.may_affect(finding_about(vm))]
+    assert in_doubt == doubted
 
 
-def test_a_written_object_is_in_doubt_whoever_uses_it() -> None:
-    writes = RecentWrites.before(with_only_the_writes_of("16:28:09"))
+DB2_UPDATED = "16:28:09"
+BLACK_HOLE_ADDED = "16:28:30"
+
+
+def test_a_recent_write_may_explain_a_finding_about_the_written_object_in_any_project() -> None:
+    writes = RecentWrites.before(with_only_the_writes_of(DB2_UPDATED))
     assert writes.may_affect(finding_about("app1", key=PORTS["db2"].id))
+
+
+def test_any_recent_write_may_explain_a_finding_that_names_no_vm() -> None:
+    writes = RecentWrites.before(with_only_the_writes_of(DB2_UPDATED))
     assert writes.may_affect(finding_about())
 
 
+WEB1_BRIDGE = CLOUD.ports[PORTS["web1"].id].device_id
+
+
 @pytest.mark.parametrize(
-    ("kind", "device", "key", "is_doubted"),
+    ("table", "device", "subject", "is_changed"),
     [
-        ("MacEntry", CLOUD.ports[PORTS["web1"].id].device_id, PORTS["web1"].id, True),
-        ("MacEntry", CLOUD.ports[PORTS["web1"].id].device_id, PORTS["app1"].id, False),
-        ("RouterArpEntry", "router-1", "router-1 10.0.1.11", True),
-        ("RouterArpEntry", "router-1", "router-2 10.0.1.11", False),
+        pytest.param("MacEntry", WEB1_BRIDGE, PORTS["web1"].id, True, id="a port of that bridge"),
+        pytest.param("MacEntry", WEB1_BRIDGE, PORTS["app1"].id, False, id="a port of another bridge"),
+        pytest.param("RouterArpEntry", "router-1", "router-1 10.0.1.11", True, id="an entry of that router"),
+        pytest.param("RouterArpEntry", "router-1", "router-2 10.0.1.11", False, id="an entry of another router"),
     ],
 )
-def test_a_written_table_puts_only_its_own_entries_in_doubt(kind: str, device: str, key: str, is_doubted: bool) -> None:
-    row = {"at": [device]}
-    transaction = Transaction(1, CLOUD.history.until_ms, None, "", [Write(kind, None, row, row)])
+def test_a_new_table_entry_concerns_only_findings_about_that_table(table: str, device: str, subject: str, is_changed: bool) -> None:
+    entry = {"at": [device]}
+    write = Write(table, old=None, new=entry, node=entry)
+    transaction = Transaction(zxid=1, time_ms=CLOUD.history.until_ms, writer=None, session_end="", writes=[write])
     writes = RecentWrites.before(replace(CLOUD, history=replace(CLOUD.history, transactions=[transaction], since_ms=0)))
-    assert writes.changed_table_of(finding_about("web1", key=key)) == is_doubted
-    assert not writes.may_affect(finding_about("web1", key=key))
+    finding = finding_about("web1", key=subject)
+    assert writes.changed_table_of(finding) == is_changed
+    assert not writes.may_affect(finding)
 
 
-def test_an_older_write_is_finished() -> None:
-    assert not RecentWrites.before(with_only_the_writes_of("16:28:30", age_s=40)).may_affect(finding_about("web1"))
+def test_a_write_of_40_seconds_ago_is_too_old_to_explain_a_finding() -> None:
+    writes = RecentWrites.before(with_only_the_writes_of(BLACK_HOLE_ADDED, age_s=40))
+    assert not writes.may_affect(finding_about("web1"))
 
 
-def test_a_log_that_began_too_late_tells_nothing() -> None:
-    assert RecentWrites.before(replace(CLOUD, history=replace(CLOUD.history, since_ms=CLOUD.history.until_ms - 10_000))) is None
+def test_a_log_of_only_ten_seconds_is_too_short_to_know_the_recent_writes() -> None:
+    short_log = replace(CLOUD.history, since_ms=CLOUD.history.until_ms - 10_000)
+    assert RecentWrites.before(replace(CLOUD, history=short_log)) is None
 
 
 @pytest.mark.parametrize(
@@ -87,12 +105,17 @@ def test_a_log_that_began_too_late_tells_nothing() -> None:
         pytest.param(None, "16:30:35", False, id="the copy existed before"),
     ],
 )
-def test_a_difference_is_none_if_the_copy_had_neutrons_version(in_neutron: dict | None, listed_at: str, is_excused: bool) -> None:
-    drift = Drift(kinds.PORTS, in_neutron and replace(PORTS["app2"], **in_neutron), PORTS["app2"])
+def test_a_drift_is_excused_if_midonets_copy_matched_when_neutron_was_listed(
+    in_neutron: dict | None, listed_at: str, is_excused: bool
+) -> None:
+    """Port app2 was disabled at 16:30:38. `in_neutron` has the fields in which Neutron's listing differs; None if it lacks the port."""
+    in_copy = PORTS["app2"]
+    drift = Drift(kinds.PORTS, in_neutron and replace(in_copy, **in_neutron), in_copy)
     assert had_neutrons_version(CLOUD, drift, at(listed_at).since_s) == is_excused
 
 
-def test_an_object_that_was_created_after_the_listing_began_is_no_difference() -> None:
-    drift = Drift(kinds.PORTS, None, PORTS["worker91"])
-    assert had_neutrons_version(CLOUD, drift, CLOUD.history.since_ms / 1000)
-    assert not had_neutrons_version(CLOUD, drift, None)
+def test_a_port_that_neutrons_listing_lacks_is_excused_only_if_it_is_known_to_be_newer() -> None:
+    created_during_the_log = Drift(kinds.PORTS, None, PORTS["worker91"])
+    listed_before_s, unknown_time = CLOUD.history.since_ms / 1000, None
+    assert had_neutrons_version(CLOUD, created_during_the_log, listed_before_s)
+    assert not had_neutrons_version(CLOUD, created_during_the_log, unknown_time)

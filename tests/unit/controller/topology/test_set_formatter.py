@@ -18,6 +18,7 @@ def _space():
 
 
 def services(space, text):
+    """Return the set of connections for a list of services that are separated by blanks."""
     return space.union(space.of_service(parse_service(word)) for word in text.split())
 
 
@@ -33,7 +34,7 @@ def services(space, text):
         ("tcp/22 udp/53,fragment=first udp,fragment=later", "tcp/22, first fragments of udp/53, later fragments of udp"),
     ],
 )
-def test_few_services(space, present, words):
+def test_a_few_services_are_listed_in_order_with_neighbouring_ports_merged(space, present, words):
     assert ", ".join(SetFormatter(space).services(services(space, present))) == words
 
 
@@ -46,7 +47,7 @@ def test_few_services(space, present, words):
         ("sctp/1", "icmp/any, tcp, udp, sctp/2-65535, other protocols but sctp"),
     ],
 )
-def test_most_services(space, absent, words):
+def test_all_but_a_few_services_are_listed_with_their_exceptions(space, absent, words):
     assert ", ".join(SetFormatter(space).services(space.unfragmented - services(space, absent))) == words
 
 
@@ -60,12 +61,12 @@ def test_a_set_is_split_by_client_and_server(space):
     ]
 
 
-def test_addresses_that_are_not_in_question_are_no_exceptions(space):
+def test_addresses_that_cannot_be_servers_are_not_listed_as_exceptions(space):
     outside = ~space.server.within(Prefix("10.0.0.0/8"))
     half = outside & space.server.within(Prefix("0.0.0.0/1"))
     assert list(map(str, SetFormatter(space).blocks(half, all_servers=outside))) == ["all, their fragments to 0.0.0.0/1"]
 
 
-def test_ipv6_addresses(space):
+def test_ipv6_addresses_are_formatted_with_their_exceptions(space):
     (ranges,) = space.remote_ipv6.partition(~space.remote_ipv6.within(Prefix("2001:db8::/32"))).values()
     assert str(SetFormatter(space).addresses(space.remote_ipv6, ranges)) == "all but 2001:db8::/32"

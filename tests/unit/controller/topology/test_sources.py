@@ -4,14 +4,11 @@
 
 from __future__ import annotations
 
-import json
-from collections.abc import Iterator
 from dataclasses import replace
-from functools import cache
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, loading, model
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import BrokenObject, NotRead, Topology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import loading, model
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import BrokenObject, NotRead
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import as_data
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.gaps import gaps
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources.decoding import Malformed, decode
@@ -20,69 +17,28 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     resolve_endpoint,
 )
 
-from tests.support.clouds import recorded_cloud, recorded_nsdb
-from tests.support.clouds.recorded_cloud import uuid
+from tests.support.clouds import partial_reads, recorded_cloud, recorded_nsdb
+from tests.support.clouds.recorded_cloud import ingress_chain, midonet_port, neutron_port, uuid
+from tests.support.clouds.snapshot_lines import load_with, nodes_by_kind, snapshot
 
-TREES = ["5.6.0-every-kind", "2015.06-every-kind"]
-
-
-@cache
-def snapshot(name: str):
-    recording = recorded_nsdb.recording(name)
-    return recorded_cloud.snapshot_of(recording.get("tree", recording))[0]
-
-
-def each_kind(name: str) -> Iterator[tuple[str, int, list[dict]]]:
-    """Yield the object kind, line number and parsed nodes for the first line of each section of a snapshot."""
-    lines = snapshot(name).stdout.split("\n")
-    for number, line in enumerate(lines):
-        if line.startswith("[") and lines[number - 1].startswith("### "):
-            yield lines[number - 1][4:], number, json.loads(line)
-
-
-def with_line(name: str, number: int, nodes: list[dict]) -> Topology:
-    lines = snapshot(name).stdout.split("\n")
-    lines[number] = json.dumps(nodes)
-    return recorded_cloud.from_outputs([replace(snapshot(name), stdout="\n".join(lines))])
-
-
-def problems(topology: Topology) -> set[tuple[str, str]]:
-    return {(problem.kind.value, problem.subject.id) for problem in audit.problems(topology)}
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("name", TREES)
-def test_a_malformed_node_of_any_kind_is_named_and_causes_no_other_problem(name):
-    known = problems(recorded_cloud.from_outputs([snapshot(name)]))
-    for kind, number, (first, *rest) in each_kind(name):
-        topology = with_line(name, number, [{"at": first["at"], "malformed": True}, *rest])
-        assert topology.all_broken() == [BrokenObject(kind, first["at"][0])]
-        assert (problems(topology) - known, topology.origin.reason, topology.ports.is_whole) == (set(), "", True), kind
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("name", TREES)
-@pytest.mark.parametrize("value", [7, "x", [[]], {"a": None}])
-def test_values_of_the_wrong_type_raise_nothing(name, value):
-    for _kind, number, nodes in each_kind(name):
-        fullest = max(nodes, key=len)
-        damaged = [{**fullest, key: value} for key in fullest if key != "at"]
-        as_data(with_line(name, number, [*nodes, *damaged]))
+TREE = "5.6.0-every-kind"
 
 
 @pytest.mark.parametrize("damage", [{"deviceId": None}, {"adminStateUp": "yes"}, {"portAddress": "10.0.0"}, {"tunnelKey": True}])
 def test_a_malformed_port_of_the_api_is_neither_known_nor_missing(damage):
     bodies, web1 = recorded_cloud.listings(), uuid("port:web1")
-    next(port for port in bodies["/ports"] if port["id"] == web1).update(damage)
+    midonet_port(bodies, "web1").update(damage)
     topology = recorded_cloud.topology_of(bodies)
     assert topology.all_broken() == [BrokenObject("Port", web1)]
-    assert (web1 in topology.ports, topology.ports.lacks(web1), topology.ports.lacks("other")) == (False, False, True)
+    assert web1 not in topology.ports
+    assert not topology.ports.lacks(web1)
+    assert topology.ports.lacks("another port")
     assert gaps(topology) == gaps(recorded_cloud.topology())
 
 
 def test_a_malformed_rule_leaves_only_its_own_chain_unread():
     bodies = recorded_cloud.listings()
-    rule = recorded_cloud.rules(bodies, f"OS_SG_{uuid('sg:db')}_INGRESS")[0]
+    rule = recorded_cloud.rules(bodies, ingress_chain("db"))[0]
     rule["nwProto"] = "tcp"
     topology = recorded_cloud.topology_of(bodies)
     assert [chain.id for chain in topology.chains.values() if not chain.rules.is_whole] == [rule["chainId"]]
@@ -92,18 +48,25 @@ def test_a_malformed_rule_leaves_only_its_own_chain_unread():
 
 def test_rules_of_the_api_are_in_the_order_of_their_positions():
     bodies = recorded_cloud.listings()
-    rules = recorded_cloud.rules(bodies, f"OS_SG_{uuid('sg:db')}_INGRESS")
+    rules = recorded_cloud.rules(bodies, ingress_chain("db"))
     in_order = [rule["id"] for rule in rules]
     rules.reverse()
-    assert [rule.id for rule in recorded_cloud.topology_of(bodies).rules_of(rules[0]["chainId"]).all()] == in_order != in_order[::-1]
+    loaded = recorded_cloud.topology_of(bodies).rules_of(rules[0]["chainId"]).all()
+    assert len(loaded) > 1
+    assert [rule.id for rule in loaded] == in_order
 
 
-def test_a_port_has_its_links_its_project_and_its_vm():
-    topology = recorded_cloud.topology()
-    wanted = next(port for port in recorded_cloud.listings()["/neutron/ports"] if port["id"] == uuid("port:web1"))
-    port = topology.port(wanted["id"])
-    assert (port.project, port.server, port.device.id) == (wanted["tenant_id"], wanted["device_id"], wanted["network_id"])
-    links = [link for link in port.device.ports.all() if link.peer]
+def test_a_port_has_the_project_vm_and_network_of_its_neutron_port():
+    in_neutron = neutron_port(recorded_cloud.listings(), "web1")
+    port = recorded_cloud.topology().port(in_neutron["id"])
+    assert port.project == in_neutron["tenant_id"]
+    assert port.server == in_neutron["device_id"]
+    assert port.device.id == in_neutron["network_id"]
+
+
+def test_the_linked_ports_of_a_network_lead_to_its_router_and_have_no_vm():
+    network = recorded_cloud.topology().bridges[uuid("net:alpha-web")]
+    links = [port for port in network.ports.all() if port.peer]
     assert "r-alpha" in [link.peer.device.name for link in links]
     assert {link.server for link in links} == {None}
 
@@ -123,19 +86,20 @@ def test_a_port_has_its_links_its_project_and_its_vm():
         (model.Vtep, {"managementIp": "192.0.2.80", "connectionState": "CONNECTED"}, {}, {"state": "connected"}),
     ],
 )
-def test_values_are_normalised(model_class, raw, given, expected):
+def test_the_apis_odd_values_are_normalised(model_class, raw, given, expected):
+    """`raw` is an object as the API returns it, with Java's signed numbers and its markers for "none"; `given` comes from its URL."""
     decoded = as_data(decode(model_class, "api", raw, **given))
     assert {name: decoded[name] for name in expected} == expected
 
 
 def test_an_unknown_field_of_a_rule_is_kept_if_it_is_set():
     bodies = recorded_cloud.listings()
-    rule = recorded_cloud.rules(bodies, f"OS_SG_{uuid('sg:db')}_INGRESS")[0]
+    rule = recorded_cloud.rules(bodies, ingress_chain("db"))[0]
     rule.update(matchFutureField=True, unsetFutureField=None)
     assert recorded_cloud.topology_of(bodies).rules_by_id[rule["id"]].condition.unknown_fields == ("matchFutureField",)
 
 
-def test_a_router_whose_port_is_malformed_does_not_seem_to_have_fewer():
+def test_a_malformed_router_port_makes_the_port_lists_of_its_router_and_its_bridge_incomplete():
     bodies, healthy = recorded_cloud.listings(), recorded_cloud.topology()
     link = next(port for port in healthy.router_ports if port.device.name == "r-alpha" and port.peer)
     next(port for port in bodies["/ports"] if port["id"] == link.id)["portMac"] = 7
@@ -144,17 +108,20 @@ def test_a_router_whose_port_is_malformed_does_not_seem_to_have_fewer():
     assert [bridge.id for bridge in topology.bridges.values() if not bridge.router_ports.is_whole] == [link.peer.device_id]
 
 
-def test_a_nat_target_has_only_real_ports():
+def test_a_nat_target_with_a_port_above_65535_is_malformed():
     with pytest.raises(Malformed):
         decode(model.NatTarget, "api", {"addressFrom": "10.0.0.1", "portTo": 65536})
 
 
-def test_of_two_cut_snapshots_the_longer_one_is_used():
-    whole = snapshot(TREES[0])
-    cuts = {"api1": "### Network", "api2": "### Rule\n"}
-    outputs = {host: replace(whole, stdout=whole.stdout.partition(cut)[0], truncated=True) for host, cut in cuts.items()}
-    topology = loading.load(({(output.command_id, 1): output}, {"name": host, "groups": ["api"]}) for host, output in outputs.items())
-    assert (topology.origin.host, {chain["rules"] for chain in as_data(topology.chains) if chain["rules"] != []}) == ("api2", {None})
+def test_of_two_truncated_snapshots_the_longer_one_is_used():
+    def host_whose_output_ends_before(section, name):
+        output = replace(snapshot(TREE), stdout=snapshot(TREE).stdout.partition(section)[0], truncated=True)
+        return {(output.command_id, 1): output}, {"name": name, "groups": ["api"]}
+
+    topology = loading.load([host_whose_output_ends_before("### Network", "short"), host_whose_output_ends_before("### Rule\n", "long")])
+    assert topology.origin.host == "long"
+    # It has the chains, but their rules count as not read.
+    assert {chain["rules"] for chain in as_data(topology.chains) if chain["rules"] != []} == {None}
 
 
 @pytest.mark.parametrize(
@@ -172,21 +139,22 @@ def test_of_two_cut_snapshots_the_longer_one_is_used():
     ],
 )
 def test_a_value_that_agents_cannot_use_is_malformed(kind, key, value):
-    [(number, nodes)] = [(number, nodes) for other, number, nodes in each_kind(TREES[0]) if other == kind]
+    nodes = nodes_by_kind(TREE)[kind]
     node = next(node for node in nodes if key in node)
     node[key] = value
-    assert with_line(TREES[0], number, nodes).all_broken() == [BrokenObject(kind, node["at"][0])]
+    assert load_with(TREE, kind, nodes).all_broken() == [BrokenObject(kind, node["at"][0])]
 
 
 @pytest.mark.parametrize("name", ["web1", uuid("port:web1")])
-def test_a_vm_with_a_malformed_port_is_not_said_to_have_none(name):
+def test_looking_up_a_vm_with_a_malformed_port_says_that_it_is_malformed(name):
     bodies = recorded_cloud.listings()
-    del next(port for port in bodies["/ports"] if port["id"] == uuid("port:web1"))["deviceId"]
+    del midonet_port(bodies, "web1")["deviceId"]
     with pytest.raises(EndpointNotFound, match="cut or malformed"):
         resolve_endpoint(recorded_cloud.topology_of(bodies), name)
 
 
-def test_a_redacted_part_still_knows_what_it_has_in_full():
-    with recorded_nsdb.served(recorded_nsdb.recording("5.6.0-agents")["tree"]) as server:
-        part = recorded_cloud.from_outputs(recorded_nsdb.redacted(recorded_nsdb.read(server, names=["web1"])))
-    assert (part.hosts.is_whole, part.zones.is_whole, part.ports.is_whole) == (True, True, False)
+def test_a_partial_snapshot_still_knows_after_the_redaction_which_lists_are_complete():
+    part = partial_reads.read(recorded_nsdb.recording("5.6.0-agents")["tree"], names=["web1"])
+    assert part.hosts.is_whole
+    assert part.zones.is_whole
+    assert not part.ports.is_whole

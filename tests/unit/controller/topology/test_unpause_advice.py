@@ -11,6 +11,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     ("status", "task", "advice"),
     [("PAUSED", "", "`openstack"), ("ACTIVE", "", "`virsh resume"), ("ACTIVE", "pausing", "wait"), ("MIGRATING", "migrating", "wait")],
 )
-def test_a_vm_is_not_resumed_while_nova_works_on_it(status, task, advice):
+def test_the_advice_for_a_paused_vm_follows_its_status_and_task_in_nova(status, task, advice):
+    """Nova unpauses what it has paused, and virsh what Nova does not know about. While Nova has a task, the operator must wait."""
     port = vm_state.PortOnHost("compute1", "tap1", nova=NovaState(status=status, task=task))
     assert vm_state._how_to_unpause({"uuid": "1", "name": "instance-1"}, port).startswith(advice)

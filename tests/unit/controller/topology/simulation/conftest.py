@@ -11,4 +11,5 @@ from tests.support.clouds.small_cloud import Cloud
 
 @pytest.fixture
 def cloud() -> Cloud:
+    """Return a fresh topology: the VMs web and web2 on bridge front, db on bridge back, and router r with an uplink."""
     return Cloud()

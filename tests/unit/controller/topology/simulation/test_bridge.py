@@ -7,6 +7,8 @@ from __future__ import annotations
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import (
     ARP,
+    ARP_REPLY,
+    ARP_REQUEST,
     BROADCAST_MAC,
     Packet,
 )
@@ -32,13 +34,15 @@ from tests.support.clouds.small_cloud import (
     why_not_simulated,
 )
 
+MULTICAST_MAC = "01:00:5e:00:00:12"
 
-def test_a_known_mac_gets_the_frame_alone(cloud):
+
+def test_a_frame_for_a_known_mac_is_not_flooded(cloud):
     cloud.add_port("third", "front", host_id="compute2", interface="tap3")
     assert receivers(cloud.send("web", switched())) == ["web2"]
 
 
-@pytest.mark.parametrize("mac", [MAC["unknown"], BROADCAST_MAC, "01:00:5e:00:00:12"])
+@pytest.mark.parametrize("mac", [MAC["unknown"], BROADCAST_MAC, MULTICAST_MAC])
 def test_a_flood_reaches_all_other_bound_ports_and_no_router(cloud, mac):
     cloud.add_port("third", "front", host_id="compute2", interface="tap3")
     cloud.add_port("unbound", "front")
@@ -49,7 +53,7 @@ def test_a_flood_reaches_all_other_bound_ports_and_no_router(cloud, mac):
 
 def test_multicast_is_flooded_without_the_mac_table(cloud):
     cloud.unread.add("front.mac_table")
-    assert receivers(cloud.send("web", switched(destination_mac="01:00:5e:00:00:12"))) == ["web2"]
+    assert receivers(cloud.send("web", switched(destination_mac=MULTICAST_MAC))) == ["web2"]
 
 
 def test_each_copy_of_a_flood_passes_its_own_ports_chain(cloud):
@@ -72,7 +76,7 @@ def test_a_flood_between_linked_bridges_is_not_simulated(cloud):
 
 
 def test_a_multicast_source_is_dropped(cloud):
-    assert drop_reason(cloud.send("web", switched(source_mac="01:00:5e:00:00:12"))) == "multicast source"
+    assert drop_reason(cloud.send("web", switched(source_mac=MULTICAST_MAC))) == "multicast source"
 
 
 def test_a_disabled_bridge_drops_silently(cloud):
@@ -137,7 +141,7 @@ def test_without_the_mac_table_or_neutron_nothing_is_assumed(cloud):
 def test_the_bridge_answers_arp_for_its_table_and_for_routers(cloud, address, owner):
     outcome = cloud.send("web", arp(address))
     assert (outcome.disposition, outcome.terminations[0].device) == (Disposition.ANSWERED, "front")
-    assert delivered(outcome.answer, "web") == Packet(MAC[owner], MAC["web"], address, WEB, 2, ether_type=ARP)
+    assert delivered(outcome.answer, "web") == Packet(MAC[owner], MAC["web"], address, WEB, ARP_REPLY, ether_type=ARP)
 
 
 def test_the_bridge_answers_arp_for_a_disabled_router(cloud):
@@ -154,11 +158,12 @@ def test_other_arp_requests_go_to_the_vms(cloud, request_):
 
 
 def test_a_broadcast_arp_reply_for_a_router_goes_only_to_it(cloud):
-    assert [termination.device for termination in cloud.send("web", arp(FRONT_GATEWAY, protocol=2)).terminations] == ["r"]
+    assert [termination.device for termination in cloud.send("web", arp(FRONT_GATEWAY, protocol=ARP_REPLY)).terminations] == ["r"]
 
 
-@pytest.mark.parametrize(("opcode", "owner"), [(2, "web"), (1, "web2")], ids=["reply", "request"])
+@pytest.mark.parametrize(("opcode", "owner"), [(ARP_REPLY, "web"), (ARP_REQUEST, "web2")], ids=["reply", "request"])
 def test_only_a_gratuitous_reply_replaces_a_known_address(cloud, opcode, owner):
+    """The VM web claims the address of web2, and then asks the bridge who has it."""
     announced = cloud.send("web", arp(WEB2, source=WEB2, protocol=opcode))
     answer = cloud.send("web", arp(WEB2), announced.state).answer
     assert delivered(answer, "web").source_mac == MAC[owner]

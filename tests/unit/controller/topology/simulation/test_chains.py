@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import (
     UDP,
@@ -21,10 +23,15 @@ from tests.support.clouds.small_cloud import (
 )
 
 
-def applied_rules(cloud):
-    """Send a packet from web to web2, and return the IDs of the rules that were applied and whether it arrived."""
+class Passage(NamedTuple):
+    applied: list[str]  # the IDs of rules; "web-in/2" is the second rule of chain web-in
+    arrives: bool
+
+
+def send_to_web2(cloud):
+    """Send a packet from web to web2, and return the rules that were applied and whether it arrived."""
     outcome = cloud.send("web", switched())
-    return [step.rule.id for step in outcome.steps if step.rule], outcome.disposition is Disposition.DELIVERED
+    return Passage([step.rule.id for step in outcome.steps if step.rule], outcome.disposition is Disposition.DELIVERED)
 
 
 def jump(chain):
@@ -33,39 +40,39 @@ def jump(chain):
 
 def test_a_chain_accepts_at_its_end(cloud):
     cloud.filter_in("web", rule("drop", protocol=UDP))
-    assert applied_rules(cloud) == ([], True)
+    assert send_to_web2(cloud) == Passage([], arrives=True)
 
 
 @pytest.mark.parametrize(("action", "arrives"), [("accept", True), ("return", True), ("drop", False), ("reject", False)])
 def test_the_first_matching_rule_ends_the_chain(cloud, action, arrives):
     cloud.filter_in("web", rule(action), rule("drop"))
-    assert applied_rules(cloud) == (["web-in/1"], arrives)
+    assert send_to_web2(cloud) == Passage(["web-in/1"], arrives)
 
 
 def test_continue_and_trace_decide_nothing(cloud):
     cloud.filter_in("web", rule("continue"), rule("trace"), rule("drop"))
-    assert applied_rules(cloud) == (["web-in/1", "web-in/3"], False)
+    assert send_to_web2(cloud) == Passage(["web-in/1", "web-in/3"], arrives=False)
 
 
 @pytest.mark.parametrize(("action", "arrives"), [("accept", True), ("drop", False)])
 def test_a_verdict_inside_a_jump_ends_the_whole_filter(cloud, action, arrives):
     cloud.filter_in("web", jump(cloud.add_chain("inner", rule(action))), rule("drop"))
-    assert applied_rules(cloud) == (["web-in/1", "inner/1"], arrives)
+    assert send_to_web2(cloud) == Passage(["web-in/1", "inner/1"], arrives)
 
 
 def test_return_goes_on_after_the_jump(cloud):
     cloud.filter_in("web", jump(cloud.add_chain("inner", rule("return"), rule("accept"))), rule("drop"))
-    assert applied_rules(cloud) == (["web-in/1", "inner/1", "web-in/2"], False)
+    assert send_to_web2(cloud) == Passage(["web-in/1", "inner/1", "web-in/2"], arrives=False)
 
 
 def test_a_second_jump_to_a_chain_is_skipped(cloud):
     cloud.filter_in("web", jump(cloud.add_chain("inner", rule("continue"))), jump("inner"))
-    assert applied_rules(cloud) == (["web-in/1", "inner/1", "web-in/2"], True)
+    assert send_to_web2(cloud) == Passage(["web-in/1", "inner/1", "web-in/2"], arrives=True)
 
 
 def test_a_loop_of_jumps_ends(cloud):
     cloud.filter_in("web", jump(cloud.add_chain("inner", jump("web-in"))))
-    assert applied_rules(cloud) == (["web-in/1", "inner/1"], True)
+    assert send_to_web2(cloud) == Passage(["web-in/1", "inner/1"], arrives=True)
 
 
 def test_accept_ends_only_one_filter_and_the_next_may_enter_the_same_chain(cloud):
@@ -87,7 +94,7 @@ def test_accept_ends_only_one_filter_and_the_next_may_enter_the_same_chain(cloud
 def test_a_nat_rule_is_followed_by_its_action(cloud, action, rules, arrives):
     snat = rule("snat", targets=[UPLINK], target_ports=[[0, 0]], action=action)
     cloud.filter_in("web", jump(cloud.add_chain("inner", snat, rule("accept"))), rule("drop"))
-    assert applied_rules(cloud) == (rules, arrives)
+    assert send_to_web2(cloud) == Passage(rules, arrives)
 
 
 @pytest.mark.parametrize("action", ["drop", "jump", "masquerade", None])
@@ -98,12 +105,12 @@ def test_a_nat_rule_with_an_unknown_action_is_not_simulated(cloud, action):
 
 def test_a_nat_rule_that_cannot_be_applied_does_not_match(cloud):
     cloud.filter_in("web", rule("rev_snat", action="accept"), rule("drop"))
-    assert applied_rules(cloud) == (["web-in/2"], False)
+    assert send_to_web2(cloud) == Passage(["web-in/2"], arrives=False)
 
 
 def test_an_unknown_rule_type_matters_only_if_it_matches(cloud):
     cloud.filter_in("web", rule("l2_transform", protocol=UDP, action="accept"))
-    assert applied_rules(cloud) == ([], True)
+    assert send_to_web2(cloud) == Passage([], arrives=True)
     assert "of type l2_transform" in why_not_simulated(cloud.send("web", switched(protocol=UDP)))
 
 
@@ -112,7 +119,7 @@ def test_a_jump_without_a_target_is_not_simulated(cloud):
     assert "jumps to no chain" in why_not_simulated(cloud.send("web", switched()))
 
 
-def test_an_unread_chain_is_not_taken_for_empty(cloud):
+def test_a_chain_whose_rules_were_not_read_is_named_as_the_reason_to_stop(cloud):
     cloud.filter_in("web", rule("drop"))
     cloud.unread.add("web-in.rules")
     assert "(web-in.rules)" in cloud.send("web", switched()).terminations[0].detail

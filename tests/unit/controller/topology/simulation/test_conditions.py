@@ -6,8 +6,12 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import (
+    ARP,
+    ARP_REQUEST,
     BROADCAST_MAC,
+    ECHO_REQUEST,
     ICMP,
+    IPV4,
     TCP,
     UDP,
 )
@@ -43,7 +47,7 @@ def matches(cloud, packet, **fields):
 
 # A field, a value that matches web's packet to web2, and one that does not.
 FIELDS = [
-    ("ether_type", 0x0800, 0x0806),
+    ("ether_type", IPV4, ARP),
     ("source_mac", MAC["web"], MAC["web2"]),
     ("destination_mac", MAC["web2"], MAC["web"]),
     ("source_mac", "fa:16:3e:00:01:ff/ffff.ffff.ff00", "fa:16:3e:00:02:11/ffff.ffff.ff00"),
@@ -71,12 +75,12 @@ FIELDS = [
 
 
 @pytest.mark.parametrize("is_inverted", [False, True], ids=["plain", "inverted"])
-@pytest.mark.parametrize(("field", "right", "wrong"), FIELDS, ids=[field for field, _right, _wrong in FIELDS])
-def test_each_field_matches_its_own_header(cloud, field, right, wrong, is_inverted):
+@pytest.mark.parametrize(("field", "matching_value", "other_value"), FIELDS, ids=[row[0] for row in FIELDS])
+def test_each_field_matches_its_own_header(cloud, field, matching_value, other_value, is_inverted):
     cloud.groups = {"sender": [WEB, "web"], "receiver": [WEB2, "web2"]}
     inverted = [field] if is_inverted else []
-    assert matches(cloud, switched(), inverted=inverted, **{field: right}) is not is_inverted
-    assert matches(cloud, switched(), inverted=inverted, **{field: wrong}) is is_inverted
+    assert matches(cloud, switched(), inverted=inverted, **{field: matching_value}) != is_inverted
+    assert matches(cloud, switched(), inverted=inverted, **{field: other_value}) == is_inverted
 
 
 @pytest.mark.parametrize("port", [0, 65535])
@@ -88,7 +92,7 @@ def test_all_fields_must_match(cloud):
     assert not matches(cloud, switched(), protocol=TCP, destination_ports=[22, 22])
 
 
-def test_a_flag_that_is_false_is_not_set(cloud):
+def test_a_flag_that_is_false_does_not_restrict_the_rule(cloud):
     assert matches(cloud, switched(), return_flow=False, destination_rewritten=False)
 
 
@@ -115,7 +119,9 @@ def test_the_whole_condition_can_be_inverted(cloud, fields, expected):
     ids=["any", "header", "nonheader", "unfragmented", "no condition", "default", "never inverted"],
 )
 def test_the_fragment_policy_admits_its_fragments(cloud, fields, admitted):
-    assert [kind for kind in (None, "first", "later") if matches(cloud, switched(fragment=kind), **fields)] == admitted
+    kinds = (None, "first", "later")  # None is a packet that is not fragmented
+    matched = [kind for kind in kinds if matches(cloud, switched(fragment=kind), **fields)]
+    assert matched == admitted
 
 
 def test_an_unknown_fragment_policy_is_not_simulated(cloud):
@@ -130,17 +136,18 @@ def test_an_unknown_field_matters_only_if_the_others_match(cloud):
 
 
 def test_the_ports_of_icmp_are_its_type_and_code(cloud):
-    assert matches(cloud, ping(DB), source_ports=[8, 8], destination_ports=[0, 0])
+    assert matches(cloud, ping(DB), source_ports=[ECHO_REQUEST, ECHO_REQUEST], destination_ports=[0, 0])
 
 
 def test_the_addresses_and_protocol_of_arp_are_its_sender_target_and_opcode(cloud):
-    assert matches(cloud, arp("10.0.1.99"), source=WEB, destination="10.0.1.99", protocol=1)
+    assert matches(cloud, arp("10.0.1.99"), source=WEB, destination="10.0.1.99", protocol=ARP_REQUEST)
 
 
-@pytest.mark.parametrize(("fields", "dropped"), [({"vlan": 7}, [7]), ({"untagged": True}, [None])])
-def test_a_ports_chain_sees_the_vlan_tag(cloud, fields, dropped):
-    cloud.filter_in("web", rule("drop", **fields))
-    assert [tag for tag in (None, 7, 8) if not cloud.send("web", switched(vlan=tag)).deliveries] == dropped
+@pytest.mark.parametrize("tag", [None, 7, 8])
+@pytest.mark.parametrize(("condition", "dropped_tag"), [({"vlan": 7}, 7), ({"untagged": True}, None)], ids=["vlan", "untagged"])
+def test_a_ports_chain_sees_the_vlan_tag(cloud, condition, dropped_tag, tag):
+    cloud.filter_in("web", rule("drop", **condition))
+    assert receivers(cloud.send("web", switched(vlan=tag))) == ([] if tag == dropped_tag else ["web2"])
 
 
 @pytest.mark.parametrize(("field", "right", "wrong"), [("quoted_source", WEB2, WEB), ("quoted_destination", WEB, WEB2)])
@@ -157,12 +164,14 @@ def test_a_packet_without_state_is_a_forward_flow(cloud):
 
 
 def test_a_reply_is_no_forward_flow(cloud):
-    cloud.filter_out("web", rule("drop", forward_flow=True))
     cloud.filter_in("web", rule("accept", forward_flow=True))
-    assert receivers(cloud.send("web2", switched().reply(), cloud.send("web", switched()).state)) == ["web"]
+    cloud.filter_out("web", rule("drop", forward_flow=True))
+    request = cloud.send("web", switched())
+    assert receivers(cloud.send("web2", switched().reply(), request.state)) == ["web"]
 
 
-def test_the_direction_is_asked_before_any_other_field(cloud):
+def test_a_rule_with_a_direction_tracks_the_connection_even_if_it_does_not_match(cloud):
+    """The agent evaluates the direction before any other field. The packet is TCP."""
     cloud.filter_in("web", rule("drop", protocol=UDP, forward_flow=True))
     assert cloud.send("web", switched()).state.connections
 
@@ -188,13 +197,19 @@ def test_a_rewritten_destination_counts_only_on_the_device_that_rewrote_it(cloud
 
 
 @pytest.mark.parametrize(
-    ("ports", "arrivals"),
-    [([1024, 2047], [False]), ([1, 1023], [True]), ([2048, None], [True]), ([1, 1024], [False, True]), ([2047, None], [False, True])],
+    ("dropped_ports", "receivers_by_outcome"),
+    [
+        pytest.param([1024, 2047], [[]], id="the whole range"),
+        pytest.param([1, 1023], [["db"]], id="below the range"),
+        pytest.param([2048, None], [["db"]], id="above the range"),
+        pytest.param([1, 1024], [[], ["db"]], id="its first port"),
+        pytest.param([2047, None], [[], ["db"]], id="its last port"),
+    ],
 )
-def test_the_port_that_snat_picks_decides_only_if_a_rule_splits_its_range(cloud, ports, arrivals):
+def test_snat_has_two_outcomes_only_if_a_rule_splits_its_range_of_ports(cloud, dropped_ports, receivers_by_outcome):
     cloud.filter_out("r", rule("snat", targets=[UPLINK], target_ports=[[1024, 2047]], action="accept"))
-    cloud.filter_out("db", rule("drop", source_ports=ports))
-    assert [bool(outcome.deliveries) for outcome in cloud.outcomes("web", routed())] == arrivals
+    cloud.filter_out("db", rule("drop", source_ports=dropped_ports))
+    assert [receivers(outcome) for outcome in cloud.outcomes("web", routed())] == receivers_by_outcome
 
 
 def test_the_conditions_name_the_range_that_splits_the_ports_of_snat(cloud):
@@ -206,9 +221,19 @@ def test_the_conditions_name_the_range_that_splits_the_ports_of_snat(cloud):
     ]
 
 
-@pytest.mark.parametrize(("last", "arrivals"), [(65535, [True, True]), (65534, [True, True, False])])
-def test_rules_agree_on_the_port_that_snat_picks(cloud, last, arrivals):
+@pytest.mark.parametrize(
+    ("last_accepted", "receivers_by_outcome"),
+    [
+        pytest.param(65535, [["db"], ["db"]], id="two rules cover the range"),
+        pytest.param(65534, [["db"], ["db"], []], id="one port is left for the drop"),
+    ],
+)
+def test_all_rules_see_the_same_port_that_snat_has_picked(cloud, last_accepted, receivers_by_outcome):
     cloud.filter_out("r", rule("snat", targets=[UPLINK], target_ports=[[1024, 65535]], action="accept"))
-    accepts = [rule("accept", source_ports=ports) for ports in ([1024, 2047], [2048, last])]
-    cloud.filter_out("db", *accepts, rule("drop", source=f"{UPLINK}/32"))
-    assert [bool(outcome.deliveries) for outcome in cloud.outcomes("web", routed())] == arrivals
+    cloud.filter_out(
+        "db",
+        rule("accept", source_ports=[1024, 2047]),
+        rule("accept", source_ports=[2048, last_accepted]),
+        rule("drop", source=f"{UPLINK}/32"),
+    )
+    assert [receivers(outcome) for outcome in cloud.outcomes("web", routed())] == receivers_by_outcome

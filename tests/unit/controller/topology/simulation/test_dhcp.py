@@ -35,11 +35,13 @@ from tests.support.clouds.small_cloud import (
 SERVER = "10.0.1.2"
 METADATA = "169.254.169.254"
 DISCOVER = Packet(MAC["web"], BROADCAST_MAC, "0.0.0.0", "255.255.255.255", UDP, 68, 67, dhcp="discover")
+AGENT_MAC = "02:a8:9c:de:39:27"  # every agent answers DHCP from this address
 SETTINGS = DhcpAnswer(WEB, 24, SERVER, FRONT_GATEWAY, ("10.0.0.53",), 1400, ())
 
 
 @pytest.fixture
 def subnet(cloud):
+    """Give bridge front a DHCP subnet, and return it for the test to change."""
     settings = {"gateway": FRONT_GATEWAY, "server": SERVER, "dns_servers": ["10.0.0.53"], "mtu": 1400, "enabled": True, "routes": []}
     cloud.other_lists["subnets"] = [{"bridge": "front", "network": "10.0.1.0/24", **settings}]
     return cloud.other_lists["subnets"][0]
@@ -47,16 +49,18 @@ def subnet(cloud):
 
 @pytest.fixture
 def lease(cloud, subnet):
+    """Give the subnet a DHCP entry for web, and return it for the test to change."""
     cloud.other_lists["leases"] = [{"bridge": "front", "subnet": "10.0.1.0/24", "mac": MAC["web"], "address": WEB, "options": []}]
     return cloud.other_lists["leases"][0]
 
 
 def reply_to(cloud, request=DISCOVER):
+    """Send a DHCP message from web, and return the agent's reply."""
     return delivered(cloud.send("web", request).answer, "web")
 
 
 def test_a_known_mac_is_offered_its_address_and_the_subnets_settings(cloud, lease):
-    expected = Packet("02:a8:9c:de:39:27", MAC["web"], SERVER, "255.255.255.255", UDP, 67, 68, dhcp="offer", dhcp_answer=SETTINGS)
+    expected = Packet(AGENT_MAC, MAC["web"], SERVER, "255.255.255.255", UDP, 67, 68, dhcp="offer", dhcp_answer=SETTINGS)
     assert reply_to(cloud) == expected
 
 

@@ -6,6 +6,8 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import (
+    ECHO_REPLY,
+    ECHO_REQUEST,
     ICMP,
     TCP,
     UDP,
@@ -17,8 +19,10 @@ from msgspec.structs import replace
 
 from tests.support.clouds.small_cloud import (
     DB,
+    HOST_UNREACHABLE,
     MAC,
     OUTSIDE,
+    PING_ID,
     UPLINK,
     UPSTREAM,
     WEB,
@@ -28,6 +32,7 @@ from tests.support.clouds.small_cloud import (
     drop_reason,
     dropping_rule,
     incoming,
+    nat,
     ping,
     receivers,
     routed,
@@ -38,34 +43,35 @@ from tests.support.clouds.small_cloud import (
 
 FLOATING = "203.0.113.21"
 GRE = {"protocol": 47, "source_port": 0, "destination_port": 0}
-
-
-def nat(kind, target, ports=(0, 0), **fields):
-    return rule(kind, targets=[target], target_ports=[list(ports)], action="accept", **fields)
+TIMESTAMP_REQUEST = 13  # a type of ICMP. A packet has the type as its source port, and the code as its destination port
 
 
 def add_floating_ip(cloud):
+    """Let router r translate statically between FLOATING and web."""
     cloud.filter_in("r", nat("dnat", WEB, destination=f"{FLOATING}/32"))
     cloud.filter_out("r", nat("snat", FLOATING, source=f"{WEB}/32"))
 
 
 def add_snat(cloud):
+    """Let router r translate what leaves by the uplink to the uplink's address, and drop what it cannot translate."""
     cloud.filter_in("r", rule("rev_snat", action="accept"))
     cloud.filter_out("r", nat("snat", UPLINK, (1024, 65535), out_ports=["uplink"]), rule("drop", out_ports=["uplink"]))
 
 
 def add_port_forwarding(cloud):
+    """Let router r forward connections for FLOATING to port 8080 of web."""
     cloud.filter_in("r", nat("dnat", WEB, (8080, 8080), destination=f"{FLOATING}/32"))
     cloud.filter_out("r", rule("rev_dnat", action="accept"))
 
 
-def from_upstream(packet):
-    return replace(packet, source_mac=MAC["upstream"])
+def reply_from_outside(request):
+    """Build the reply to a request that has left by the uplink."""
+    return replace(delivered(request, "uplink").reply(), source_mac=MAC["upstream"])
 
 
 def error_about(packet, reporter=None):
     """Build the "host unreachable" error that the packet's receiver, or a router on its path, sends back."""
-    return Packet(MAC["unknown"], packet.source_mac, reporter or packet.destination, packet.source, ICMP, 3, 1, quoted=packet)
+    return Packet(MAC["unknown"], packet.source_mac, reporter or packet.destination, packet.source, ICMP, *HOST_UNREACHABLE, quoted=packet)
 
 
 @pytest.mark.parametrize("headers", [{}, GRE], ids=["tcp", "gre"])
@@ -78,10 +84,19 @@ def test_static_nat_swaps_one_address_for_any_protocol_without_state(cloud, head
     assert not request.state.bindings
 
 
-def test_only_a_forward_rule_without_ports_is_static(cloud):
-    rules = [nat("snat", FLOATING), nat("dnat", WEB), nat("snat", UPLINK, (1024, 65535)), rule("rev_snat")]
-    cloud.add_chain("nat", *rules)
-    assert list(map(is_static, cloud.topology().rules.all())) == [True, True, False, False]
+@pytest.mark.parametrize(
+    ("nat_rule", "expected"),
+    [
+        pytest.param(nat("snat", FLOATING), True, id="snat without ports"),
+        pytest.param(nat("dnat", WEB), True, id="dnat without ports"),
+        pytest.param(nat("snat", UPLINK, ports=(1024, 65535)), False, id="snat with ports"),
+        pytest.param(rule("rev_snat"), False, id="reverse snat"),
+    ],
+)
+def test_only_a_forward_rule_without_ports_is_static(cloud, nat_rule, expected):
+    cloud.add_chain("nat", nat_rule)
+    [loaded] = cloud.topology().rules.all()
+    assert is_static(loaded) is expected
 
 
 def test_static_nat_takes_the_first_address_of_a_range(cloud):
@@ -104,18 +119,25 @@ def test_static_snat_translates_the_destination_that_an_error_quotes(cloud):
     assert (error.source, error.quoted.flow) == (FLOATING, incoming(FLOATING).flow)
 
 
-def test_static_nat_translates_a_quoted_address_only_if_it_is_the_rules_own(cloud):
+def test_static_snat_of_a_whole_subnet_leaves_the_quoted_packet_alone(cloud):
+    """The quoted address is translated only if the rule matches exactly that address."""
     cloud.filter_out("r", nat("snat", FLOATING, source="10.0.1.0/24"))
     arrived = incoming(WEB, source_mac=MAC["r-front"])
     error = delivered(cloud.send("web", error_about(arrived)), "uplink")
     assert (error.source, error.quoted) == (FLOATING, arrived)
 
 
-@pytest.mark.parametrize(("field", "address", "quoted"), [("quoted_destination", WEB, FLOATING), ("quoted_source", OUTSIDE, WEB)])
-def test_dnat_that_matches_on_the_quoted_packet_leaves_the_outer_header_alone(cloud, field, address, quoted):
-    cloud.filter_in("r", nat("dnat", FLOATING, **{field: f"{address}/32"}))
-    error = delivered(cloud.send("web", error_about(incoming(WEB, source_mac=MAC["r-front"]))), "uplink")
-    assert (error.destination, error.quoted.source, error.quoted.destination) == (OUTSIDE, OUTSIDE, quoted)
+@pytest.mark.parametrize(
+    ("condition", "quoted_destination"),
+    [({"quoted_destination": f"{WEB}/32"}, FLOATING), ({"quoted_source": f"{OUTSIDE}/32"}, WEB)],
+    ids=["on its destination", "on its source"],
+)
+def test_dnat_that_matches_on_the_quoted_packet_leaves_the_outer_header_alone(cloud, condition, quoted_destination):
+    cloud.filter_in("r", nat("dnat", FLOATING, **condition))
+    arrived = incoming(WEB, source_mac=MAC["r-front"])
+    error = delivered(cloud.send("web", error_about(arrived)), "uplink")
+    assert error.destination == OUTSIDE
+    assert (error.quoted.source, error.quoted.destination) == (OUTSIDE, quoted_destination)
 
 
 def test_a_nat_rule_without_a_target_is_not_simulated(cloud):
@@ -128,7 +150,7 @@ def test_dynamic_snat_is_undone_for_the_reply(cloud, protocol):
     add_snat(cloud)
     request = cloud.send("web", routed(OUTSIDE, protocol=protocol), snat_port=5000)
     left = delivered(request, "uplink")
-    reply = delivered(cloud.send("uplink", from_upstream(left.reply()), request.state), "web")
+    reply = delivered(cloud.send("uplink", reply_from_outside(request), request.state), "web")
     assert left.flow == Flow(protocol, UPLINK, 5000, OUTSIDE, 80)
     assert reply.flow == Flow(protocol, OUTSIDE, 80, WEB, 40000)
 
@@ -138,48 +160,51 @@ def test_dynamic_snat_picks_a_port_of_its_range(cloud):
     assert 1024 <= delivered(cloud.send("web", routed(OUTSIDE, source_port=68)), "uplink").source_port <= 65535
 
 
-def test_a_ping_keeps_its_type_and_identifier(cloud):
+def test_a_ping_keeps_its_type_and_identifier_through_dynamic_snat(cloud):
     add_snat(cloud)
-    cloud.filter_out("uplink", rule("accept", source_ports=[8, 8]), rule("drop"))
+    cloud.filter_out("uplink", rule("accept", source_ports=[ECHO_REQUEST, ECHO_REQUEST]), rule("drop"))
     request = cloud.send("web", ping(OUTSIDE))
     left = delivered(request, "uplink")
-    reply = delivered(cloud.send("uplink", from_upstream(left.reply()), request.state), "web")
-    assert (source_of(left), left.icmp_id) == ((UPLINK, 8), 7)
-    assert (destination_of(reply), reply.icmp_id) == ((WEB, 0), 7)
+    reply = delivered(cloud.send("uplink", reply_from_outside(request), request.state), "web")
+    assert source_of(left) == (UPLINK, ECHO_REQUEST)
+    assert destination_of(reply) == (WEB, ECHO_REPLY)
+    assert left.icmp_id == reply.icmp_id == PING_ID
 
 
-@pytest.mark.parametrize("packet", [routed(OUTSIDE, **GRE), ping(OUTSIDE, source_port=13)], ids=["gre", "icmp timestamp"])
+@pytest.mark.parametrize("packet", [routed(OUTSIDE, **GRE), ping(OUTSIDE, source_port=TIMESTAMP_REQUEST)], ids=["gre", "icmp timestamp"])
 def test_dynamic_nat_skips_what_has_no_port_or_identifier(cloud, packet):
     add_snat(cloud)
     assert dropping_rule(cloud.send("web", packet)) == "r-out/2"
 
 
 def test_only_the_reply_of_the_connection_is_translated_back(cloud):
+    """A packet that is not translated keeps the router's own address as its destination, and ends there."""
     add_snat(cloud)
     request = cloud.send("web", routed(OUTSIDE))
-    stranger = replace(from_upstream(delivered(request, "uplink").reply()), source_port=81)
+    stranger = replace(reply_from_outside(request), source_port=81)
     assert drop_reason(cloud.send("uplink", stranger, request.state)) == "for router"
 
 
 def test_the_binding_of_a_ping_admits_no_other_icmp(cloud):
     add_snat(cloud)
     request = cloud.send("web", ping(OUTSIDE))
-    timestamp = replace(from_upstream(delivered(request, "uplink").reply()), source_port=13)
+    timestamp = replace(reply_from_outside(request), source_port=TIMESTAMP_REQUEST)
     assert drop_reason(cloud.send("uplink", timestamp, request.state)) == "for router"
 
 
 def test_a_binding_belongs_to_the_device_that_made_it(cloud):
+    """The bridge translates the request, so the router's reverse rule finds no binding for the reply."""
     cloud.filter_out("front", nat("snat", UPLINK, (1024, 65535)))
     cloud.filter_in("r", rule("rev_snat", action="accept"))
     request = cloud.send("web", routed(OUTSIDE))
-    assert drop_reason(cloud.send("uplink", from_upstream(delivered(request, "uplink").reply()), request.state)) == "for router"
+    assert drop_reason(cloud.send("uplink", reply_from_outside(request), request.state)) == "for router"
 
 
 def test_a_second_connection_keeps_the_binding_of_the_first(cloud):
     add_snat(cloud)
     first = cloud.send("web", routed(OUTSIDE))
     second = cloud.send("web", routed(OUTSIDE, destination_port=443), first.state)
-    assert receivers(cloud.send("uplink", from_upstream(delivered(first, "uplink").reply()), second.state)) == ["web"]
+    assert receivers(cloud.send("uplink", reply_from_outside(first), second.state)) == ["web"]
 
 
 def test_reverse_snat_and_dynamic_dnat_count_as_rewriting_the_destination(cloud):
@@ -187,7 +212,7 @@ def test_reverse_snat_and_dynamic_dnat_count_as_rewriting_the_destination(cloud)
     cloud.filter_in("r", nat("dnat", WEB, (8080, 8080), destination=f"{FLOATING}/32"), rule("rev_snat", action="accept"))
     cloud.filter_out("r-front", rule("accept", destination_rewritten=True), rule("drop"))
     request = cloud.send("web", routed(OUTSIDE))
-    assert receivers(cloud.send("uplink", from_upstream(delivered(request, "uplink").reply()), request.state)) == ["web"]
+    assert receivers(cloud.send("uplink", reply_from_outside(request), request.state)) == ["web"]
     assert receivers(cloud.send("uplink", incoming(FLOATING))) == ["web"]
     assert dropping_rule(cloud.send("uplink", incoming(WEB))) == "r-front-out/2"
 
@@ -198,7 +223,8 @@ def test_an_icmp_error_returns_through_dynamic_snat(cloud, sent, reporter):
     add_snat(cloud)
     request = cloud.send("web", sent)
     error = delivered(cloud.send("uplink", error_about(delivered(request, "uplink"), reporter), request.state), "web")
-    assert (source_of(error), destination_of(error)) == ((reporter, 3), (WEB, 1))
+    assert (error.source, error.destination) == (reporter, WEB)
+    assert (error.source_port, error.destination_port) == HOST_UNREACHABLE
     assert (source_of(error.quoted), destination_of(error.quoted)) == (source_of(sent), destination_of(sent))
 
 
@@ -216,7 +242,9 @@ def test_an_icmp_error_through_dynamic_dnat_changes_its_source_only_if_that_was_
     add_port_forwarding(cloud)
     request = cloud.send("uplink", incoming(FLOATING))
     error = delivered(cloud.send("web", error_about(delivered(request, "web"), reporter), request.state), "uplink")
-    assert (source_of(error), error.quoted.flow) == ((seen_as, 3), incoming(FLOATING).flow)
+    assert error.source == seen_as
+    assert (error.source_port, error.destination_port) == HOST_UNREACHABLE
+    assert error.quoted.flow == incoming(FLOATING).flow
 
 
 def test_each_target_and_port_of_dynamic_dnat_is_an_outcome(cloud):

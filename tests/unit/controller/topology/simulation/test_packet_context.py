@@ -40,32 +40,38 @@ STARTED_EARLIER = "the agent has run since before the chain was deleted"
 
 
 def new_context(cloud, given=()):
+    """Start the simulation of a packet. `given` has the index of the option that it takes at each choice."""
     return PacketContext(cloud.topology(), Assumptions(), Choices(given), State(), switched())
 
 
-def test_the_alternatives_give_every_combination_once():
-    pending, seen = [[]], []
+def test_replaying_the_alternatives_visits_every_combination_of_choices_once():
+    """The simulated path picks one of three options, and then one of two unless the first pick was option 1."""
+    pending, visited = [[]], []
     while pending:
         choices = Choices(pending.pop())
         first = choices.pick(3)
-        seen.append((first, choices.pick(2)) if first != 1 else (first,))
+        visited.append((first,) if first == 1 else (first, choices.pick(2)))
         pending += choices.alternatives()
-    assert sorted(seen) == [(0, 0), (0, 1), (1,), (2, 0), (2, 1)]
+    assert sorted(visited) == [(0, 0), (0, 1), (1,), (2, 0), (2, 1)]
 
 
-def test_a_single_option_is_no_condition(cloud):
+def test_choosing_from_a_single_option_adds_no_assumption(cloud):
     context = new_context(cloud)
-    assert (context.choose(["only"], str), context.assumed_clauses) == ("only", [])
+    assert context.choose(["only"], str) == "only"
+    assert context.assumed_clauses == []
 
 
-@pytest.mark.parametrize(("given", "holds", "condition"), [(0, True, "this"), (1, False, "that")])
-def test_a_choice_holds_for_the_rest_of_the_simulation(cloud, given, holds, condition):
-    context = new_context(cloud, [given])
-    assert [context.branch_on("this", "that"), context.branch_on("this", "that")] == [holds, holds]
-    assert (context.assumed_clauses, context.choices.alternatives()) == ([condition], [])
+@pytest.mark.parametrize(("option", "is_up", "assumption"), [(0, True, "it is up"), (1, False, "it is down")])
+def test_a_choice_holds_for_the_rest_of_the_simulation(cloud, option, is_up, assumption):
+    context = new_context(cloud, given=[option])
+    first_answer = context.branch_on("it is up", "it is down")
+    second_answer = context.branch_on("it is up", "it is down")
+    assert first_answer == second_answer == is_up
+    assert context.assumed_clauses == [assumption]
+    assert context.choices.alternatives() == []
 
 
-def test_a_condition_is_named_once(cloud):
+def test_a_repeated_assumption_is_listed_once(cloud):
     context = new_context(cloud)
     context.assume("this")
     context.assume("this")
@@ -88,7 +94,7 @@ def test_a_condition_is_named_once(cloud):
 )
 def test_some_packets_never_get_an_icmp_error(cloud, packet):
     cloud.routers["r"]["admin_up"] = False
-    assert icmp_error(cloud.send("uplink", incoming(WEB)), "uplink") == PROHIBITED
+    assert icmp_error(cloud.send("uplink", incoming(WEB)), "uplink") == PROHIBITED, "an ordinary packet does get one"
     assert icmp_error(cloud.send("uplink", packet), "uplink") is None
 
 
@@ -98,7 +104,7 @@ def test_a_port_without_an_address_sends_no_icmp_error(cloud):
     assert cloud.send("uplink", incoming(WEB)).answer is None
 
 
-@pytest.mark.parametrize(("network", "packet"), [("front", switched()), ("back", routed())], ids=["entered", "asked for a mac"])
+@pytest.mark.parametrize(("network", "packet"), [("front", switched()), ("back", routed())], ids=["sender's network", "receiver's network"])
 def test_a_deleted_chain_stops_the_whole_network_on_an_agent_that_starts_later(cloud, network, packet):
     cloud.add_port("third", network, host_id="compute2", interface="tap3")
     cloud.filter_in("third", rule("jump", jump_chain="deleted"))

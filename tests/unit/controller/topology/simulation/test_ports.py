@@ -29,7 +29,6 @@ from tests.support.clouds.small_cloud import (
     receivers,
     routed,
     rule,
-    source_of,
     switched,
     why_not_simulated,
 )
@@ -96,7 +95,9 @@ def test_the_error_from_an_out_port_is_addressed_to_that_ports_mac_and_so_floode
     cloud.filter_out("r-back", rule("reject"))
     answer = cloud.send("web", routed()).answer
     error = answer.terminations[0].packet
-    assert (source_of(error), error.destination_mac, receivers(answer)) == ((FRONT_GATEWAY, 3), MAC["r-back"], ["web", "web2"])
+    assert (error.source, error.destination_mac) == (FRONT_GATEWAY, MAC["r-back"])
+    assert (error.source_port, error.destination_port) == PROHIBITED
+    assert receivers(answer) == ["web", "web2"]
 
 
 def test_reject_on_a_bridge_port_is_a_plain_drop(cloud):
@@ -118,11 +119,12 @@ def test_ipv6_crosses_a_bridge(cloud):
 
 def test_a_router_port_drops_ipv6_before_its_chain(cloud):
     cloud.filter_in("r-front", rule("drop"))
-    outcome = cloud.send("web", routed("fd00::12", ether_type=0x86DD, source="fd00::11"))
+    outcome = cloud.send("web", routed("fd00::12", ether_type=IPV6, source="fd00::11"))
     assert (drop_reason(outcome), outcome.terminations[0].port) == ("not ipv4", "r-front")
 
 
 def test_a_frame_for_a_router_ports_own_mac_enters_that_port_again(cloud):
+    """A wrong ARP entry makes the router send the packet to itself, until the agent's limit of devices ends the loop."""
     cloud.table_entries.append({"bridge": "back", "mac": MAC["r-back"], "address": "10.0.2.99"})
     outcome = cloud.send("web", routed("10.0.2.99"))
     entered = [step.port for step in outcome.steps if step.kind is StepKind.INTO_PORT]
@@ -130,10 +132,13 @@ def test_a_frame_for_a_router_ports_own_mac_enters_that_port_again(cloud):
     assert entered == ["web", "r-front", *["r-back"] * 10]  # the twelfth device is entered, and cannot be left
 
 
-@pytest.mark.parametrize(("port", "fields"), [("web2", {"redirects": True}), ("r-front-peer", {"vlan": 7})])
-def test_service_insertion_and_tagged_links_are_not_simulated(cloud, port, fields):
+@pytest.mark.parametrize(
+    ("port", "fields", "packet"),
+    [("web2", {"redirects": True}, switched()), ("r-front-peer", {"vlan": 7}, routed())],
+    ids=["service insertion", "tagged link"],
+)
+def test_service_insertion_and_tagged_links_are_not_simulated(cloud, port, fields, packet):
     cloud.ports[port] |= fields
-    packet = switched() if port == "web2" else routed()
     assert f"port {port} has a VLAN" in why_not_simulated(cloud.send("web", packet))
 
 
@@ -182,7 +187,7 @@ def test_another_port_number_is_another_connection(cloud):
     assert dropping_rule(cloud.send("web2", switched(source_port=40001).reply(), request.state)) == "web-out/2"
 
 
-def test_a_connection_is_expected_at_the_last_device_with_the_last_headers(cloud):
+def test_the_reply_is_expected_at_the_last_bridge_with_the_translated_addresses(cloud):
     admit_only_replies(cloud)
     cloud.filter_out("r", rule("snat", targets=[UPLINK], target_ports=[[0, 0]], action="accept"))
     assert cloud.send("web", routed()).state.connections == {("back", Flow(TCP, DB, 80, UPLINK, 40000))}

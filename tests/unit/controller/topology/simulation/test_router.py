@@ -7,7 +7,9 @@ from __future__ import annotations
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import (
     ARP,
+    ARP_REPLY,
     BROADCAST_MAC,
+    ECHO_REPLY,
     ICMP,
     TCP,
     UDP,
@@ -28,6 +30,7 @@ from tests.support.clouds.small_cloud import (
     MAC,
     NETWORK_UNREACHABLE,
     OUTSIDE,
+    PING_ID,
     PROHIBITED,
     TIME_EXCEEDED,
     UPLINK,
@@ -47,6 +50,9 @@ from tests.support.clouds.small_cloud import (
     why_not_simulated,
 )
 
+LLDP = 0x88CC
+BGP_PORT = 179
+
 
 def taken_route(outcome):
     [route] = [step.route for step in outcome.steps if step.kind is StepKind.ROUTE]
@@ -62,7 +68,7 @@ def test_a_tagged_frame_is_dropped(cloud):
 
 
 def test_another_ether_type_is_dropped(cloud):
-    assert drop_reason(cloud.send("web", routed(ether_type=0x88CC))) == "not ipv4"
+    assert drop_reason(cloud.send("web", routed(ether_type=LLDP))) == "not ipv4"
 
 
 def test_a_disabled_router_answers_with_prohibited(cloud):
@@ -80,12 +86,12 @@ def test_only_a_packet_for_the_ports_mac_is_routed(cloud, mac):
 def test_arp_for_the_port_is_answered_before_the_chains(cloud, mac):
     cloud.filter_in("r", rule("drop"))
     answer = cloud.send("uplink", arp(UPLINK, source=UPSTREAM, source_mac=MAC["upstream"], destination_mac=mac)).answer
-    assert delivered(answer, "uplink") == Packet(MAC["uplink"], MAC["upstream"], UPLINK, UPSTREAM, 2, ether_type=ARP)
+    assert delivered(answer, "uplink") == Packet(MAC["uplink"], MAC["upstream"], UPLINK, UPSTREAM, ARP_REPLY, ether_type=ARP)
 
 
 @pytest.mark.parametrize(
     "packet",
-    [arp(UPLINK, source=OUTSIDE), arp(FRONT_GATEWAY, source=UPSTREAM), arp(UPLINK, source=UPSTREAM, protocol=2)],
+    [arp(UPLINK, source=OUTSIDE), arp(FRONT_GATEWAY, source=UPSTREAM), arp(UPLINK, source=UPSTREAM, protocol=ARP_REPLY)],
     ids=["from another subnet", "for another port", "a reply"],
 )
 def test_other_arp_gets_no_answer(cloud, packet):
@@ -207,6 +213,7 @@ def test_a_port_counts_as_active_if_the_api_does_not_say(cloud):
 
 
 def test_agents_disagree_about_the_routes_of_a_disabled_port(cloud):
+    """A running agent keeps the routes of a port that is disabled, while one that starts later never loads them."""
     cloud.ports["uplink"]["admin_up"] = False
     outcomes = cloud.outcomes("web", routed(OUTSIDE))
     assert {outcome.conditions[0]: drop_reason(outcome) for outcome in outcomes} == {
@@ -221,7 +228,7 @@ def test_agents_disagree_about_the_routes_of_a_disabled_port(cloud):
 @pytest.mark.parametrize("address", [FRONT_GATEWAY, BACK_GATEWAY])
 def test_the_router_answers_a_ping_to_any_of_its_ports(cloud, address):
     answer = cloud.send("web", ping(address, ttl=1)).answer
-    assert delivered(answer, "web") == Packet(MAC["r-front"], MAC["web"], address, WEB, ICMP, 0, 0, icmp_id=7)
+    assert delivered(answer, "web") == Packet(MAC["r-front"], MAC["web"], address, WEB, ICMP, ECHO_REPLY, 0, icmp_id=PING_ID)
 
 
 def test_a_ping_to_the_router_passes_its_inbound_chain(cloud):
@@ -267,12 +274,12 @@ def test_a_load_balancers_port_has_the_address_of_its_neutron_port(cloud):
 
 @pytest.mark.parametrize("field", ["source_port", "destination_port"])
 def test_bgp_on_an_uplink_is_not_simulated(cloud, field):
-    assert "BGP" in why_not_simulated(cloud.send("uplink", incoming(UPLINK, **{field: 179})))
+    assert "BGP" in why_not_simulated(cloud.send("uplink", incoming(UPLINK, **{field: BGP_PORT})))
 
 
-def test_bgp_is_tcp_on_an_uplink(cloud):
-    assert drop_reason(cloud.send("web", routed(FRONT_GATEWAY, destination_port=179))) == "for router"
-    assert drop_reason(cloud.send("uplink", incoming(UPLINK, protocol=UDP, destination_port=179))) == "for router"
+def test_port_179_is_not_bgp_on_an_inner_port_or_with_udp(cloud):
+    assert drop_reason(cloud.send("web", routed(FRONT_GATEWAY, destination_port=BGP_PORT))) == "for router"
+    assert drop_reason(cloud.send("uplink", incoming(UPLINK, protocol=UDP, destination_port=BGP_PORT))) == "for router"
 
 
 # TTL

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import (
+    ECHO_REQUEST,
     ICMP,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import (
@@ -67,6 +68,7 @@ def test_a_reply_counts_only_at_the_device_where_the_request_left(cloud):
     cloud.filter_in("web", rule("accept", return_flow=True))
     cloud.filter_out("web", rule("accept", return_flow=True), rule("drop"))
     request = cloud.send("web", routed())
+    # It has the headers of db's reply, but enters at the uplink.
     spoofed = incoming(WEB, source=DB, source_port=80, destination_port=40000)
     assert dropping_rule(cloud.send("uplink", spoofed, request.state)) == "web-out/2"
 
@@ -83,7 +85,8 @@ def test_a_generated_arp_reply_is_no_return_traffic(cloud):
 
 
 def test_the_conditions_of_a_generated_packet_belong_to_the_outcome(cloud):
-    request = incoming(UPLINK, protocol=ICMP, source_port=8, destination_port=0)
+    """The router answers the ping, and only that answer needs the upstream router's MAC address."""
+    request = incoming(UPLINK, protocol=ICMP, source_port=ECHO_REQUEST, destination_port=0)
     assert cloud.send("uplink", request).conditions == (f"{UPSTREAM} answers ARP",)
 
 
@@ -107,14 +110,17 @@ def test_a_generated_error_returns_through_dynamic_snat(behind_snat):
 
 
 @pytest.mark.parametrize(("ttl", "reason"), [(2, "ttl"), (64, "next hop off link")])
-def test_an_error_drop_discards_the_binding_so_its_error_is_lost(behind_snat, ttl, reason):
+def test_an_icmp_error_is_lost_if_the_drop_discards_the_snat_binding(behind_snat, ttl, reason):
+    """The agent keeps no state for these two kinds of drop, so router r cannot translate the error back to web."""
     behind_snat.add_router_port("edge-uplink", "edge", "192.0.3.1", host_id="gw1", interface="eth2")
     behind_snat.add_route("0.0.0.0/0", router="edge", port="edge-uplink")
     outcome = behind_snat.send("web", routed(OUTSIDE, ttl=ttl))
-    assert (drop_reason(outcome), drop_reason(outcome.answer), outcome.state.bindings) == (reason, "for router", {})
+    assert drop_reason(outcome) == reason
+    assert outcome.state.bindings == {}
+    assert drop_reason(outcome.answer) == "for router"
 
 
-def test_an_error_drop_keeps_the_bindings_of_earlier_packets(behind_snat):
+def test_a_drop_that_discards_its_snat_binding_keeps_those_of_earlier_packets(behind_snat):
     earlier = behind_snat.send("web", routed(OUTSIDE, destination_port=443)).state
     behind_snat.add_route("0.0.0.0/0", router="edge", type="blackhole")
     assert behind_snat.send("web", routed(OUTSIDE), earlier).state.bindings == earlier.bindings != {}

@@ -13,50 +13,52 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import outside
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import TCP
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service, parse_service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff, traceroute
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import Matrix, build_matrix, builder
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import NullExplainer, Question
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute.question import destination_address
 from msgspec.structs import astuple
 from simulator import generate, tenants, topology
 from simulator.printers import nsdb
 
-from tests.support.clouds import compare_cases, edge_cloud, real_neutron, recorded_cloud, recorded_nsdb
+from tests.support.clouds import compare_cases, edge_cloud, partial_reads, real_neutron, recorded_cloud
 from tests.support.clouds.compare_cases import has_address, has_service
-from tests.support.clouds.recorded_cloud import Listings, rules, uuid
+from tests.support.clouds.recorded_cloud import Listings, parse, rules, uuid
 
-SERVICES = [Service(1), Service(6, 22), Service(6, 80), Service(6, 5432), Service(6, 8080), Service(17, 53), Service(47)]
+SERVICES = [parse_service(name) for name in ("icmp", "tcp/22", "tcp/80", "tcp/5432", "tcp/8080", "udp/53", "47")]
 HOSTS_OUTSIDE = ["198.18.7.7", "192.0.2.9"]
 Connection = tuple[str, str, str, Service]  # sender's port or address, receiver's port or "", target address, service
 
 
-def every_pair(listed: Topology, floating: dict[str, set[str]]) -> dict[Connection, str]:
-    """Simulate every connection and return the verdicts; `floating` maps each port to the floating IPs to try."""
-    vms = [traceroute.vm(listed, port) for port, wanted in listed.neutron.ports.items() if wanted.kind == "compute:nova"]
-    vms = [vm for vm in vms if listed.ports[vm.port].active]
+def every_pair(cloud: Topology, floating: frozenset[tuple[str, str]]) -> dict[Connection, str]:
+    """Simulate every connection and return the verdicts; `floating` has the ports and floating IPs to try."""
+    vms = [traceroute.vm(cloud, port) for port, wanted in cloud.neutron.ports.items() if wanted.kind == "compute:nova"]
+    vms = [vm for vm in vms if cloud.ports[vm.port].active]
     hosts = list(map(outside, HOSTS_OUTSIDE))
-    receivers = [traceroute.vm(listed, vm.port, address) for vm in vms for address in (vm.address, *floating.get(vm.port, ()))]
+    receivers = [traceroute.vm(cloud, vm.port, vm.address) for vm in vms]
+    receivers += [traceroute.vm(cloud, vm.port, address) for vm in vms for port, address in floating if port == vm.port]
     pairs = [
         (source, destination) for source, destination in product([*vms, *hosts], [*receivers, *hosts]) if source.port != destination.port
     ]
-    explainer = NullExplainer(listed)
+    explainer = NullExplainer(cloud)
     verdicts = {}
     for (source, destination), service in product(pairs, SERVICES):
-        possible = traceroute.round_trips(listed, Question(source, destination, service), explainer)
+        possible = traceroute.round_trips(cloud, Question(source, destination, service), explainer)
         connection = source.port or source.address, destination.port or "", destination.target_address or destination.address, service
         verdicts[connection] = traceroute.verdict_of(possible).value
     return verdicts
 
 
-def floating_ips(*topologies: Topology) -> dict[str, set[str]]:
-    by_port: dict[str, set[str]] = {}
-    for floating in (floating for listed in topologies for floating in listed.neutron.floating_ips.values() if floating.port_id):
-        by_port.setdefault(floating.port_id, set()).add(floating.address)
-    return by_port
+def floating_ips(*clouds: Topology) -> frozenset[tuple[str, str]]:
+    """Return the port and address of each floating IP that is associated in any of these clouds."""
+    return frozenset((ip.port_id, ip.address) for cloud in clouds for ip in cloud.neutron.floating_ips.values() if ip.port_id)
 
 
 def holds(entry: Any, address: str, service: Service) -> bool:
+    """Return whether an entry of the matrix includes this address and service."""
     return has_address(entry["addresses"], entry["excepted"], address) and has_service(entry["services"], service)
 
 
@@ -77,6 +79,7 @@ def results_in(matrix: Matrix, connection: Connection) -> Iterator[str]:
 
 
 def verdict_in(matrix: Matrix, connection: Connection) -> str:
+    """Return the verdict that the matrix gives a connection, in the words of a trace."""
     results = set(results_in(matrix, connection))
     return next((verdict for result, verdict in (("answered", "reaches"), ("on_some_paths", "depends")) if result in results), "blocked")
 
@@ -177,15 +180,17 @@ CHANGES = [
 
 @cache
 def unchanged() -> Topology:
-    return recorded_cloud.topology_of(with_duplicate_vms(recorded_cloud.listings()))
+    """Return the recorded Neutron cloud with a few more VMs. Tests share it."""
+    return parse(with_duplicate_vms(recorded_cloud.listings()))
 
 
 @cache
-def unchanged_verdicts(floating: tuple[tuple[str, frozenset[str]], ...]) -> dict[Connection, str]:
-    return every_pair(unchanged(), {port: set(addresses) for port, addresses in floating})
+def unchanged_verdicts(floating: frozenset[tuple[str, str]]) -> dict[Connection, str]:
+    return every_pair(unchanged(), floating)
 
 
 def covers(change: diff.Change, connection: Connection) -> bool:
+    """Return whether a change, or one of its blocks, has the source, destination and service of a connection."""
     sender, receiver, address, service = connection
     is_source = any(
         end.id == sender if end.id else sender in HOSTS_OUTSIDE and has_address(*astuple(end.addresses), sender) for end in change.sources
@@ -194,72 +199,89 @@ def covers(change: diff.Change, connection: Connection) -> bool:
     return is_source and any(has_service(end.services, service) for end in ends)
 
 
-def expected_kind(before: str, after: str) -> list[str]:
+def expected_kinds(before: str, after: str) -> set[str]:
+    """Return the kind of change between two verdicts of a connection, or an empty set if compare must not list it."""
     if before in (after, "unknown"):
-        return []
+        return set()
     if after == "unknown":
-        return ["unknown"]
+        return {"unknown"}
     order = ["blocked", "depends", "reaches"]
-    return ["gained" if order.index(after) > order.index(before) else "lost"]
+    return {"gained" if order.index(after) > order.index(before) else "lost"}
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("seed", range(len(CHANGES)))
-def test_a_random_change_gives_what_a_simulation_of_every_pair_finds(seed):
-    """A change that alters no connection proves little, so changes are added until one does."""
+def listed_kinds(changes: list[diff.Change], connection: Connection) -> tuple[set[str], set[str]]:
+    """Return the kinds of the changes that certainly include a connection, and of those that may include it.
+
+    A change that is not uniform is certain only about its blocks.
+    """
+    certain, possible = set(), set()
+    for change in changes:
+        kind = "gained" if change.kind == "opened" else change.kind
+        is_covered = covers(change, connection)
+        if is_covered:
+            possible.add(kind)
+        if (is_covered and change.is_uniform) or any(covers(block, connection) for block in change.blocks):
+            certain.add(kind)
+    return certain, possible
+
+
+def randomly_changed(seed: int) -> tuple[Topology, diff.Changes]:
+    """Change the cloud until some connection changes, mostly with CHANGES[seed]. Return the result, and what compare finds."""
     rng, bodies = random.Random(seed), with_duplicate_vms(recorded_cloud.listings())
-    found = diff.Changes([], [], [], [], {}, 0, 0)
-    while not found.changes:
-        CHANGES[seed % len(CHANGES) if rng.random() < 0.7 else rng.randrange(len(CHANGES) - 1)](bodies, rng)
-        changed = recorded_cloud.topology_of(bodies)
-        found = diff.changes(unchanged(), changed)
+    while True:
+        CHANGES[seed if rng.random() < 0.7 else rng.randrange(len(CHANGES) - 1)](bodies, rng)
+        changed = parse(bodies)
+        comparison = diff.changes(unchanged(), changed)
+        if comparison.changes:
+            return changed, comparison
+
+
+@pytest.mark.parametrize("seed", range(len(CHANGES)))
+def test_after_a_random_change_compare_lists_what_a_simulation_of_every_pair_finds(seed):
+    changed, comparison = randomly_changed(seed)
     floating = floating_ips(unchanged(), changed)
-    before = unchanged_verdicts(tuple((port, frozenset(addresses)) for port, addresses in sorted(floating.items())))
-    after = every_pair(changed, floating)
-    assert found.contradicted == []
-    for connection, verdict in before.items():
-        covering = [(change.kind.replace("opened", "gained"), change.is_uniform) for change in found.changes if covers(change, connection)]
-        claimed = {kind for kind, is_uniform in covering if is_uniform}
-        in_blocks = (change for change in found.changes if any(covers(block, connection) for block in change.blocks))
-        claimed |= {change.kind.replace("opened", "gained") for change in in_blocks}
-        assert claimed <= set(expected_kind(verdict, after[connection])) <= {kind for kind, _is_uniform in covering}, connection
+    before, after = unchanged_verdicts(floating), every_pair(changed, floating)
+    assert comparison.contradicted == []
+    for connection in before:
+        certain, possible = listed_kinds(comparison.changes, connection)
+        assert certain <= expected_kinds(before[connection], after[connection]) <= possible, connection
 
 
-@pytest.mark.parametrize("has_transits", [False, True])
+@pytest.mark.parametrize("has_transits", [False, True], ids=["pair by pair", "with transits, as in a large cloud"])
 def test_the_matrix_is_what_a_simulation_of_every_pair_finds(has_transits, monkeypatch):
     monkeypatch.setattr(builder, "_is_crowded", lambda _senders, _receivers: has_transits)
     matrix = build_matrix(unchanged())
-    verdicts = unchanged_verdicts(tuple((port, frozenset(addresses)) for port, addresses in sorted(floating_ips(unchanged()).items())))
-    assert {connection: verdict for connection, verdict in verdicts.items() if verdict != verdict_in(matrix, connection)} == {}
     assert bool(matrix["transits"]) is has_transits
+    for connection, simulated in unchanged_verdicts(floating_ips(unchanged())).items():
+        assert verdict_in(matrix, connection) == simulated, connection
 
 
 def test_the_matrix_has_the_connections_that_the_real_agent_made():
-    listed = recorded_cloud.topology_of(real_neutron.cloud().midonet)
-    matrix = build_matrix(listed)
-    ports = {port.name: port.id for port in listed.neutron.ports.values()}
-    between_vms = [asked for asked in real_neutron.CONNECTIONS if asked["from"] in ports and asked["to"] in ports]
+    cloud = parse(real_neutron.cloud().midonet)
+    matrix = build_matrix(cloud)
+    port_ids = {port.name: port.id for port in cloud.neutron.ports.values()}
+    between_vms = [tried for tried in real_neutron.CONNECTIONS if tried["from"] in port_ids and tried["to"] in port_ids]
     assert len(between_vms) > 10
-    for asked in between_vms:
-        protocol, _slash, port = asked["service"].partition("/")
-        service = Service({"icmp": 1, "tcp": 6, "udp": 17}[protocol], int(port) if port else None)
-        question = Question(traceroute.vm(listed, ports[asked["from"]]), traceroute.vm(listed, ports[asked["to"]]), service)
-        address = traceroute.question.destination_address(listed, question)
-        assert verdict_in(matrix, (ports[asked["from"]], ports[asked["to"]], address, service)) == asked["real"], asked
+    for tried in between_vms:
+        sender, receiver, service = port_ids[tried["from"]], port_ids[tried["to"]], parse_service(tried["service"])
+        address = destination_address(cloud, Question(traceroute.vm(cloud, sender), traceroute.vm(cloud, receiver), service))
+        assert verdict_in(matrix, (sender, receiver, address, service)) == tried["real"], tried
 
 
-def public_cloud(ports: int) -> Topology:
-    return recorded_nsdb.topology_of(nsdb.tree(topology.api(generate.fleet(6, "v5", 1, laid=(), ports=ports)[0]).objects))
+def matrix_size(tenant_count: int) -> int:
+    """Generate a cloud, and return the length of its matrix as JSON. A tenant takes four ports, and the operator three."""
+    fleet = generate.fleet(6, "v5", 1, laid=(), ports=3 + 4 * tenant_count)[0]
+    cloud = partial_reads.read(nsdb.tree(topology.api(fleet).objects))
+    return len(json.dumps(build_matrix(cloud)))
 
 
 def test_twice_as_many_like_tenants_make_the_matrix_twice_as_large(monkeypatch):
-    # Each tenant gets the same four ports: a VM, its floating IP, and two of a router. The operator has three.
+    # Each tenant gets the same four ports: a VM, its floating IP, and two of a router.
     monkeypatch.setattr(tenants, "_MAX_VMS", 1)
     monkeypatch.setattr(tenants._Cloud, "_happens", lambda _cloud, share: share >= tenants._WITH_FLOATING_IP)
     monkeypatch.setattr(tenants._Cloud, "_draw", lambda _cloud, weights: max(weights, key=weights.get))
     monkeypatch.setattr(builder, "_MAX_PAIRS_PER_ENDPOINT", 2)
-    small, large = (len(json.dumps(build_matrix(public_cloud(3 + 4 * count)))) for count in (8, 16))
-    assert large < 2.1 * small
+    assert matrix_size(tenant_count=16) < 2.1 * matrix_size(tenant_count=8)
 
 
 def from_outside(matrix: Matrix, address: str, result: str = "answered") -> dict[str, list[str]]:
@@ -269,36 +291,46 @@ def from_outside(matrix: Matrix, address: str, result: str = "answered") -> dict
 
 
 def test_the_floating_ip_of_a_failover_address_is_open_once_a_vm_has_announced_it():
-    dead, alive = (build_matrix(edge_cloud.topology(announced)) for announced in (False, True))
+    before = build_matrix(edge_cloud.topology(announced=False))
+    after = build_matrix(edge_cloud.topology(announced=True))
     for address in ("203.0.113.75", "203.0.113.76", "203.0.113.77"):
-        assert from_outside(alive, address) and not from_outside(dead, address), address
+        assert not from_outside(before, address), address
+        assert from_outside(after, address), address
 
 
-def test_a_forwarded_port_and_a_vms_own_floating_ip_are_destinations():
-    case = compare_cases.CASES["port-forwarding-on-the-gateway"]
-    matrix = build_matrix(compare_cases.cloud(case["before"], case["after"]))
-    assert from_outside(matrix, "198.18.0.10") == {"a-db1": ["tcp/2222"], "router a": ["icmp"]}
-    web = next(vm["port"] for vm in matrix["vms"] if vm["name"] == "a-web1")
-    assert verdict_in(matrix, (web, web, "198.18.0.11", Service(6, 443))) == "reaches"
+@pytest.fixture(scope="module")
+def with_port_forwarding() -> Matrix:
+    """Return the matrix of a cloud in which router a forwards tcp/2222 of its gateway address, 198.18.0.10, to a-db1."""
+    return build_matrix(compare_cases.CASES["port-forwarding-on-the-gateway"].later())
+
+
+def test_a_gateway_address_with_a_forwarded_port_leads_to_the_vm_and_to_the_router(with_port_forwarding):
+    assert from_outside(with_port_forwarding, "198.18.0.10") == {"a-db1": ["tcp/2222"], "router a": ["icmp"]}
+
+
+def test_a_vm_reaches_its_own_floating_ip(with_port_forwarding):
+    web = next(vm["port"] for vm in with_port_forwarding["vms"] if vm["name"] == "a-web1")
+    its_floating_ip = "198.18.0.11"
+    assert verdict_in(with_port_forwarding, (web, web, its_floating_ip, Service(TCP, 443))) == "reaches"
 
 
 def test_a_vip_is_answered_on_all_paths_by_each_of_its_members():
-    matrix = build_matrix(recorded_cloud.topology())
-    connections = [(uuid("port:tool1"), uuid(f"port:{member}"), "10.0.1.50", Service(6, 80)) for member in ("web1", "web2")]
-    assert [verdict_in(matrix, connection) for connection in connections] == ["reaches", "reaches"]
+    matrix, vip = build_matrix(recorded_cloud.topology()), "10.0.1.50"
+    for member in ("web1", "web2"):
+        assert verdict_in(matrix, (uuid("port:tool1"), uuid(f"port:{member}"), vip, Service(TCP, 80))) == "reaches", member
 
 
-def test_what_arrives_without_a_reply_is_listed_as_that():
-    case = compare_cases.CASES["untracked-reply-to-one-network"]
-    matrix = build_matrix(compare_cases.cloud(case["before"], case["after"]))
-    assert from_outside(matrix, "198.18.0.11", "without_reply") == {"a-web1": ["protocol 47"]}
+def test_traffic_that_arrives_but_gets_no_reply_is_listed_separately():
+    """GRE is not tracked, so its replies need an egress rule, which a-web1 has for only one outside network."""
+    matrix = build_matrix(compare_cases.CASES["untracked-reply-to-one-network"].later())
+    assert from_outside(matrix, "198.18.0.11", result="without_reply") == {"a-web1": ["protocol 47"]}
 
 
-@pytest.mark.parametrize(("prefix", "is_loss"), [("10.77.0", False), ("100.64.0", False), ("198.18.7", True)])
-def test_a_new_subnet_hides_a_part_of_the_outside_only_if_it_is_public(prefix, is_loss):
-    def with_subnet(subnet: str) -> Topology:
-        return recorded_cloud.topology_of(json.loads(json.dumps(recorded_cloud.listings()).replace("10.0.2.", f"{subnet}.")))
-
-    found = diff.changes(with_subnet("10.0.2"), with_subnet(prefix))
-    connection = uuid("port:web1"), "", f"{prefix}.200", Service(6, 80)
-    assert any(change.kind == "lost" and covers(change, connection) for change in found.changes) == is_loss
+@pytest.mark.parametrize(
+    ("prefix", "is_loss"), [("10.77.0", False), ("100.64.0", False), ("198.18.7", True)], ids=["private", "shared address space", "public"]
+)
+def test_a_new_subnet_counts_as_a_loss_of_outside_addresses_only_if_it_is_public(prefix, is_loss):
+    renumbered = parse(json.loads(json.dumps(recorded_cloud.listings()).replace("10.0.2.", f"{prefix}.")))
+    losses = [change for change in diff.changes(recorded_cloud.topology(), renumbered).changes if change.kind == "lost"]
+    from_web1_to_the_outside = uuid("port:web1"), "", f"{prefix}.200", Service(TCP, 80)
+    assert any(covers(change, from_web1_to_the_outside) for change in losses) == is_loss

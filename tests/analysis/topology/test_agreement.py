@@ -8,15 +8,12 @@ import json
 import lzma
 import os
 from collections import Counter
-from functools import cache
 from random import Random
 from unittest import mock
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import host_facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import address, outside
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import parse_service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff, intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Condition, NatTarget
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import RunningVms
@@ -37,31 +34,11 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     round_trips,
 )
 from msgspec.structs import fields
-from real_records import extract_recording
 
-from tests.support.clouds import cloud_cases, edge_cloud, real_neutron, recorded_cloud, recorded_nsdb
+from tests.support.clouds.known_clouds import CLOUDS, WHOLE_CLOUD, real_topology
 from tests.support.clouds.random_clouds import FAR_ADDRESSES, TopologyMutator, random_service
-from tests.support.clouds.small_neutron_cloud import NeutronCloud
 
 SEEDS = int(os.environ.get("RANDOM_CLOUDS", "9"))  # for each of CLOUDS
-EUCALYPTUS = json.loads((recorded_cloud.RECORDED.parents[1] / "cases/topology/eucalyptus-vpc/case.json").read_text())
-WHOLE_CLOUD = recorded_cloud.RECORDED.parent / "whole-cloud"
-
-
-def loader(outputs_of):
-    """Return a function that builds a fresh topology on each call, from outputs that are generated only once."""
-    outputs = cache(outputs_of)
-    return lambda: recorded_cloud.from_outputs(outputs())
-
-
-CLOUDS = {
-    "by hand": lambda: NeutronCloud().topology(),
-    "5.6.0": loader(lambda: recorded_cloud.outputs_of(recorded_cloud.listings())),
-    "real Neutron": loader(lambda: recorded_cloud.outputs_of(real_neutron.cloud()[0])),
-    "5.4.6 with failover addresses": lambda: edge_cloud.topology.__wrapped__(announced=True),
-    "Eucalyptus": loader(lambda: recorded_cloud.outputs_of(cloud_cases.listings(EUCALYPTUS))),
-    "2015.06": loader(lambda: recorded_nsdb.redacted(recorded_nsdb.output_of(recorded_nsdb.recording("2015.06-agents")["tree"]))),
-}
 
 
 def computed(space, reach, packet, is_one_way):
@@ -106,7 +83,8 @@ def probes(space, reach, addresses, random):
             yield random.choice([server for server in addresses if arriving & space.server.equal_to(server)]), service
 
 
-def compare(topology, addresses, random, tally):
+def disagreements(topology, addresses, random, tally):
+    """Yield the random packets on which the two engines differ, and count in `tally` how many pass, are lost or are unknown."""
     with header_space(topology) as space:
         engine = Engine(topology, space)
         vms = RunningVms(topology).running
@@ -130,6 +108,7 @@ def compare(topology, addresses, random, tally):
 
 
 def random_cloud(name, original, seed):
+    """Return a known cloud with up to eight random changes, the addresses in it, and the random generator."""
     random = Random(seed)
     mutator = TopologyMutator(CLOUDS[name](), original, random)
     for _ in range(seed % 9):
@@ -137,111 +116,115 @@ def random_cloud(name, original, seed):
     return mutator.topology, mutator.addresses, random
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", CLOUDS)
-def test_the_sets_agree_with_the_simulator(name):
+def test_header_space_analysis_agrees_with_the_simulator_on_random_packets(name):
     original, tally = CLOUDS[name](), Counter()
     for seed in range(SEEDS):
-        assert list(compare(*random_cloud(name, original, seed), tally)) == [], f"seed {seed}"
-    print(name, dict(tally))
-    assert min(tally["passes"], tally["lost"]) > tally["unknown"]
+        topology, addresses, random = random_cloud(name, original, seed)
+        assert list(disagreements(topology, addresses, random, tally)) == [], f"seed {seed}"
+    # The comparison proves something only if many packets pass and many are lost.
+    assert min(tally["passes"], tally["lost"]) > tally["unknown"], tally
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", ["5.6.0", "2015.06", "Eucalyptus"])
 def test_the_simulator_confirms_each_example_of_compare_and_of_the_intents(name):
+    """Both take an example packet from each of their sets, simulate it, and report it if the simulator disagrees."""
     original = CLOUDS[name]()
     for seed in range(1, SEEDS // 2):
-        assert contradictions(original, random_cloud(name, original, seed)[0]) == [], f"seed {seed}"
+        changed, _addresses, _random = random_cloud(name, original, seed)
+        internal_errors = [problem.text for problem in intent.problems(changed) if "internal error" in problem.text]
+        assert internal_errors == [], f"seed {seed}"
+        assert diff.changes(original, changed).contradicted == [], f"seed {seed}"
 
 
-def contradictions(original, changed):
-    of_intents = [problem.text for problem in intent.problems(changed) if "internal error" in problem.text]
-    return of_intents + diff.changes(original, changed).contradicted
-
-
-def test_random_rules_have_every_condition():
+def test_the_random_rules_use_every_field_of_a_condition():
     topology = CLOUDS["by hand"]()
-    made = {*TopologyMutator(topology, topology, Random(0)).field_values(), "fragments", "inverted", "unknown_fields"}
-    assert made == {field.name for field in fields(Condition)}
+    generated = set(TopologyMutator(topology, topology, Random(0)).field_values())
+    handled_separately = {"fragments", "inverted", "unknown_fields"}
+    assert generated | handled_separately == {field.name for field in fields(Condition)}
 
 
-def whole_cloud(name, folder):
-    extract_recording(WHOLE_CLOUD / f"records/cloud-{name}.tar.xz", folder)
-    return host_facts.topology_of(Record.open(next(folder.rglob("hosts")).parent))
+REAL_OUTSIDE_HOSTS = {"outside": "100.64.9.9", "office": "100.64.7.7"}
 
 
-@pytest.mark.parametrize("name", ["healthy", "changed-1", "changed-2"])
-def test_the_sets_have_each_real_connection_and_no_other(name, tmp_path):
-    answers = json.loads(lzma.decompress((WHOLE_CLOUD / "packets.json.xz").read_bytes()))[name]
-    topology = whole_cloud(name, tmp_path)
+def senders_of_real_cloud(topology, engine):
+    """Return the address and the computed reach of each VM and each outside host, by name."""
     [edge] = topology.uplinks
-    vms = RunningVms(topology).running
-    names = {vm.port_id: vm.name for vm in vms}
-    assert len(answers) == 390
+    vms = {vm.name: (vm.address, engine.reach(vm)) for vm in RunningVms(topology).running}
+    return vms | {name: (host, engine.reach_from_outside(edge)) for name, host in REAL_OUTSIDE_HOSTS.items()}
+
+
+@pytest.mark.parametrize("state", ["healthy", "changed-1", "changed-2"])
+def test_header_space_analysis_has_exactly_the_connections_that_worked_in_a_real_cloud(state):
+    """The recording maps "SENDER ADDRESS SERVICE" to the real answer: none, "pong", or a text that begins with the server's name."""
+    real_answers = json.loads(lzma.decompress((WHOLE_CLOUD / "packets.json.xz").read_bytes()))[state]
+    assert len(real_answers) == 390
+    topology = real_topology(f"cloud-{state}")
+    vm_names = {vm.port_id: vm.name for vm in RunningVms(topology).running}
     with header_space(topology) as space:
-        engine = Engine(topology, space)
-        reaches = {vm.name: (vm.address, engine.reach(vm)) for vm in vms}
-        reaches |= {"outside": ("100.64.9.9", engine.reach_from_outside(edge)), "office": ("100.64.7.7", engine.reach_from_outside(edge))}
-        for connection, answer in answers.items():
+        senders = senders_of_real_cloud(topology, Engine(topology, space))
+        for connection, real_answer in real_answers.items():
             sender, server, service = connection.split()
-            client, reach = reaches[sender]
+            client, reach = senders[sender]
             packet = space.client.equal_to(client) & space.server.equal_to(server) & space.of_service(parse_service(service)) & space.valid
-            receivers, always = computed(space, reach, packet, is_one_way=False)
-            # Another tenant's private address falls to the default route. Outside, only two hosts existed.
-            found = [names.get(receiver, receiver) for receiver in receivers if receiver != OUTSIDE or server.startswith("100.64.")]
-            assert bool(found) == bool(answer), connection
-            assert not answer or (always and (answer == "pong" or found == answer.split()[:1])), connection
+            receivers, on_every_path = computed(space, reach, packet, is_one_way=False)
+            if not server.startswith("100.64."):
+                receivers.discard(OUTSIDE)  # another tenant's private address leaves by the default route, where nobody had it
+            assert bool(receivers) == bool(real_answer), connection
+            if real_answer:
+                assert on_every_path, connection
+            if real_answer and real_answer != "pong":
+                assert [vm_names.get(receiver, receiver) for receiver in receivers] == real_answer.split()[:1], connection
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("name", ["5.6.0", "real Neutron", "2015.06", "whole"])
-def test_hardly_any_packet_between_the_vms_of_a_real_cloud_is_unknown(name, tmp_path):
-    topology = CLOUDS[name]() if name in CLOUDS else whole_cloud("healthy", tmp_path)
+@pytest.mark.parametrize("name", ["5.6.0", "real Neutron", "2015.06", "cloud-healthy"])
+def test_at_most_two_percent_of_the_packets_between_the_vms_of_a_real_cloud_are_unknown(name):
+    topology = CLOUDS[name]() if name in CLOUDS else real_topology(name)
     vms = RunningVms(topology).running
-    addresses = sorted(end.address for end in (*vms, *topology.neutron.floating_ips.values()))
-    random = Random(0)
-    unknown = 0
+    addresses = sorted(owner.address for owner in (*vms, *topology.neutron.floating_ips.values()))
+    random, packets_per_vm, unknown = Random(0), 200, 0
     with header_space(topology) as space:
         engine = Engine(topology, space)
         for reach in map(engine.reach, vms):
-            for _ in range(200):
+            for _ in range(packets_per_vm):
                 packet = space.server.equal_to(random.choice(addresses)) & space.of_service(random_service(random))
-                unknown += bool(reach.connections(Disposition.UNKNOWN, packet & space.snat_port.equal_to(random.randint(1024, 65535))))
-    print(name, unknown, "of", 200 * len(vms))
-    assert unknown / (200 * len(vms)) <= 0.02
+                packet &= space.snat_port.equal_to(random.randint(1024, 65535))
+                unknown += bool(reach.connections(Disposition.UNKNOWN, packet))
+    assert unknown / (packets_per_vm * len(vms)) <= 0.02
 
 
-def by_location(reach, among):
+def results_by_receiver(reach, among):
+    """Return which of these connections arrive at each receiver, and which it answers."""
     known = among - reach.connections(Disposition.UNKNOWN)
     return {disposition: reach.by_location(disposition, known) for disposition in (Disposition.ARRIVED, Disposition.ANSWERED)}
 
 
-@pytest.mark.slow
+def reach_without_caches(topology, space, vm):
+    """Compute a VM's reach with a fresh engine that uses neither summaries of devices nor cached matches of rules."""
+    with mock.patch.object(_Requests, "cross", RequestLeg.cross), mock.patch.object(Matcher, "matched", Matcher._evaluate):
+        return Engine(topology, space).reach(vm)
+
+
 @pytest.mark.parametrize("name", CLOUDS)
-def test_what_senders_share_changes_no_result(name):
-    """One engine shared by all VMs gives the same results as a fresh engine for each, without summaries or cached matches."""
-    original, answered = CLOUDS[name](), 0
+def test_an_engine_that_all_vms_share_gives_the_same_results_as_one_without_caches(name):
+    original, any_vm_was_answered = CLOUDS[name](), False
     for seed in range(SEEDS):
         topology, _addresses, random = random_cloud(name, original, seed)
         with header_space(topology) as space:
             engine = Engine(topology, space)
-            shared = {vm: engine.reach(vm, space.valid if seed % 2 else None) for vm in RunningVms(topology).running}
+            among = space.valid if seed % 2 else None  # both ways to call it
+            shared = {vm: engine.reach(vm, among) for vm in RunningVms(topology).running}
             for vm in random.sample(list(shared), min(2, len(shared))):
-                with (
-                    mock.patch.object(_Requests, "cross", RequestLeg.cross),
-                    mock.patch.object(Matcher, "matched", Matcher._evaluate),
-                ):
-                    alone = Engine(topology, space).reach(vm)
+                alone = reach_without_caches(topology, space, vm)
                 known = space.valid - alone.connections(Disposition.UNKNOWN)
-                assert by_location(shared[vm], known) == by_location(alone, known), f"seed {seed}"
-                passing = alone.connections(Disposition.ANSWERED)
-                assert shared[vm].lacking(Disposition.ANSWERED, known) == known - passing, f"seed {seed}"
-                answered += bool(passing)
-    assert answered
+                answered = alone.connections(Disposition.ANSWERED)
+                assert results_by_receiver(shared[vm], known) == results_by_receiver(alone, known), f"seed {seed}"
+                assert shared[vm].lacking(Disposition.ANSWERED, known) == known - answered, f"seed {seed}"
+                any_vm_was_answered |= bool(answered)
+    assert any_vm_was_answered
 
 
-def test_snat_to_an_ipv6_address_is_a_problem_and_no_error():
+def test_snat_to_an_ipv6_address_is_reported_as_a_problem_and_does_not_crash():
     topology = CLOUDS["5.6.0"]()
     for rule in topology.rules.known:
         if rule.type == "snat":

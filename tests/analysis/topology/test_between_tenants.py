@@ -10,6 +10,7 @@ from unittest import mock
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import TCP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import ArpEntry, Condition, MacEntry, Route
 from changing_cloud.cloud import Cloud
@@ -24,6 +25,7 @@ NO_OBJECT = "00000000-0000-0000-0000-00000000dead"
 
 @cache
 def snapshot() -> list[Output]:
+    """Return the NSDB snapshot of a generated cloud in which several tenants have floating IPs."""
     with mock.patch.multiple(tenants, _MAX_VMS=4, _WITH_FLOATING_IP=0.6):
         cloud = Cloud(generate.fleet(6, "v5", 1, laid=(), ports=45)[0])
     text = nsdb.snapshot(nsdb.tree(cloud.objects_of(cloud.fleet)))[0]
@@ -32,6 +34,7 @@ def snapshot() -> list[Output]:
 
 @cache
 def problems_after(*edits):
+    """Apply these edits to a fresh topology, and return the problems that the intents find."""
     topology = recorded_cloud.from_outputs(snapshot())
     mutator = TopologyMutator(topology, recorded_cloud.from_outputs(snapshot()), Random(0))
     for edit in edits:
@@ -70,7 +73,7 @@ def drop_other_tenants(mutator):
 
 
 def filter_public_network(mutator):
-    mutator.insert(gateways(mutator)[0].peer.device, "in_filter", "drop", Condition(protocol=6))
+    mutator.insert(gateways(mutator)[0].peer.device, "in_filter", "drop", Condition(protocol=TCP))
 
 
 def filter_edge(mutator):
@@ -88,7 +91,6 @@ def list_missing_port(mutator):
     hub.arp_table.known.append(ArpEntry(hub.id, "198.18.200.1", "02:00:00:00:00:01"))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "fault",
     [
@@ -102,8 +104,9 @@ def list_missing_port(mutator):
         list_missing_port,
     ],
 )
-def test_a_fault_outside_the_tenant_is_found(fault):
-    assert problems_after(fault) != problems_after()
+def test_a_fault_on_the_external_network_changes_the_reported_problems(fault):
+    in_healthy_cloud = problems_after()
+    assert problems_after(fault) != in_healthy_cloud
 
 
 def test_a_drop_is_found_in_a_router_that_forwards_for_another_tenant():

@@ -11,8 +11,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import Disposition, Engine, header_space
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.leg import Leg
 
-from tests.support.clouds.small_cloud import BACK_GATEWAY
-from tests.support.clouds.small_neutron_cloud import NeutronCloud, nat
+from tests.support.clouds.small_cloud import BACK_GATEWAY, nat
+from tests.support.clouds.small_neutron_cloud import NeutronCloud
 
 
 def add_vm(cloud, name, bridge, address):
@@ -33,16 +33,19 @@ def add_tenant(cloud, number, subnet):
 
 
 def translate(cloud, router, fixed_by_public):
+    """Give a router static NAT between these public and fixed addresses."""
     cloud.filter_in(router, *(nat("dnat", fixed, destination=f"{public}/32") for public, fixed in fixed_by_public.items()))
     cloud.filter_out(router, *(nat("snat", public, source=f"{fixed}/32") for public, fixed in fixed_by_public.items()))
 
 
 def attach(cloud, router, address):
+    """Connect a router to network back, which serves as the external network."""
     cloud.add_router_port(f"{router}-outer", router, address, bridge="back")
     cloud.add_route("0.0.0.0/0", router=router, port=f"{router}-outer", gateway=BACK_GATEWAY)
 
 
 def external_network(cloud, size):
+    """Add tenants whose routers share an external network and have a floating IP each."""
     for number in range(size):
         router = add_tenant(cloud, number, "192.168.0")
         attach(cloud, router, f"10.0.2.{100 + number}")
@@ -50,6 +53,7 @@ def external_network(cloud, size):
 
 
 def provider_router(cloud, size):
+    """Add tenants whose routers are linked directly to the provider's router, as before MidoNet 5.0."""
     for number in range(size):
         router = add_tenant(cloud, number, "192.168.0")
         cloud.add_router_port(f"{router}-outer", router, "169.254.255.2")
@@ -61,12 +65,14 @@ def provider_router(cloud, size):
 
 
 def routed_tenants(cloud, size):
+    """Add tenants without NAT, to whose subnets the edge router has routes."""
     for number in range(size):
         attach(cloud, add_tenant(cloud, number, f"192.168.{number}"), f"10.0.2.{100 + number}")
         cloud.add_route(f"192.168.{number}.0/24", port="r-back", gateway=f"10.0.2.{100 + number}")
 
 
 def one_large_tenant(cloud, size):
+    """Add one tenant with many VMs, each with a floating IP."""
     router = add_tenant(cloud, 0, "192.168.0")
     attach(cloud, router, "10.0.2.100")
     for number in range(1, size):
@@ -74,9 +80,10 @@ def one_large_tenant(cloud, size):
     translate(cloud, router, {f"10.0.2.{101 + number}": f"192.168.0.{5 + number}" for number in range(size)})
 
 
-def steps(shape, size):
+def engine_steps(layout, size):
+    """Build a cloud with this many more VMs, compute what each of them reaches, and return the number of steps that it took."""
     cloud = NeutronCloud()
-    shape(cloud, size)
+    layout(cloud, size)
     topology = cloud.topology()
     with header_space(topology) as space, mock.patch.object(Leg, "attempt", autospec=True, side_effect=Leg.attempt) as attempt:
         engine = Engine(topology, space)
@@ -86,7 +93,6 @@ def steps(shape, size):
     return attempt.call_count
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("shape", [external_network, provider_router, routed_tenants, one_large_tenant])
-def test_twice_the_vms_take_twice_the_steps(shape):
-    assert steps(shape, 24) <= 2.05 * steps(shape, 12)
+@pytest.mark.parametrize("layout", [external_network, provider_router, routed_tenants, one_large_tenant])
+def test_twice_the_vms_take_twice_the_steps(layout):
+    assert engine_steps(layout, size=24) <= 2.05 * engine_steps(layout, size=12)

@@ -1,0 +1,47 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Test when a failure of the first collection counts as over by the end of the run."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.confirmation.recovery import Recovery
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.entries import finding_key
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding, Subject
+
+
+@pytest.mark.parametrize(
+    ("later_rounds", "status"),
+    [
+        (["pass"], "warn"),
+        (["fail", "pass", "pass"], "warn"),
+        (["not checked", "fail", "pass"], "warn"),
+        (["pass", "fail"], "fail"),
+        (["pass", "not checked"], "fail"),
+        (["not checked", "pass"], "fail"),
+    ],
+)
+def test_a_failure_becomes_a_warning_only_if_every_round_since_it_last_failed_passes(later_rounds: list[str], status: str) -> None:
+    failure = Finding("overlay.datapath.base_ports", Subject("port", "compute1", "tnvxlan-overlay"), "fail", "overlay", "it is missing")
+    keys = [finding_key(failure)]
+    recovery = Recovery()
+    for result in later_rounds:
+        recovery.add_round([failure], failing=keys if result == "fail" else (), passed=keys if result == "pass" else ())
+    assert recovery.as_past(failure).status == status
+
+
+@pytest.mark.parametrize(
+    ("check", "peer", "status", "is_unsettled"),
+    [
+        pytest.param("overlay.tunnel.delivery", "compute1", "unknown", True, id="a tunnel to the restarting agent"),
+        pytest.param("overlay.tunnel.delivery", "compute2", "fail", False, id="a tunnel to another host"),
+        pytest.param("underlay.ping.peer", "compute1", "fail", False, id="a ping, which needs no agent"),
+    ],
+)
+def test_an_agents_restart_excuses_only_losses_in_its_own_tunnels(check: str, peer: str, status: str, is_unsettled: bool) -> None:
+    agent_was_dead = Finding("overlay.host.alive", Subject("host", "compute1"), "fail", "overlay", "it is dead")
+    recovery = Recovery(over={finding_key(agent_was_dead): agent_was_dead}, restarted={"compute1"})
+    role = check.partition(".")[0]
+    loss = recovery.as_past(Finding(check, Subject("pair", "gw1", peer=peer), "fail", role, "packets are lost"))
+    assert loss.status == status
+    assert loss.is_unsettled == is_unsettled
