@@ -142,6 +142,7 @@ def test_the_example_zookeeper_leader_fails_only_without_the_leader(ansible: Ans
     assert "The servers are follower, follower" in ended.output
 
 
+@pytest.mark.newest_only
 def test_the_example_facts_gathers_them_in_one_task(ansible: AnsibleRunner) -> None:
     local_python = ("-e", "ansible_python_interpreter={{ansible_playbook_python}}")
     ended = run_example(ansible, "facts.yml", *HEALTHY_FLEET, "--limit", "compute1", *local_python)

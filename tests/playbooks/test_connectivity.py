@@ -72,6 +72,7 @@ def test_an_awx_worker_runs_the_test_if_only_a_limit_excludes_hosts(in_process: 
     assert connectivity_evidence(in_process)
 
 
+@pytest.mark.newest_only
 def test_check_mode_only_says_what_it_would_create(ansible: AnsibleRunner) -> None:
     set_up_fleet(ansible, "healthy")
     ended = ansible.play("connectivity", "--check")

@@ -126,6 +126,7 @@ def test_a_crash_that_prevents_the_report_ends_the_run_with_one_line(
     assert_internal_error(ansible.playbook("smoke", *ONE_HOST_AND_LAYER))
 
 
+@pytest.mark.newest_only
 def test_a_role_does_not_pass_a_healthy_host_after_a_crash(ansible: AnsibleRunner, plant_crash: PlantCrash) -> None:
     plant_crash(f"{CONTROLLER}/fleet/underlay/filesystems.py", "build_used_filesystems")
     role = {"role": "midonet.diagnostics.zookeeper", "vars": {"zookeeper_fail_on": "fail"}}

@@ -121,6 +121,7 @@ def assert_ended_early(ansible: AnsibleRunner) -> None:
     assert not list(ansible.path.glob(".ansible/tmp/ansible-local-*"))
 
 
+@pytest.mark.newest_only
 def test_a_killed_planner_leaves_a_record_and_the_command_that_analyses_it(ansible):
     with started(ansible, "troubleshoot", NEVER_VERIFIES, HANGS_IN_PLANNING) as process:
         os.kill(hanging_planner(ansible, process), signal.SIGKILL)
@@ -162,6 +163,7 @@ def test_an_interrupted_run_is_diagnosed(ansible, signal_number, callback):
     assert not list(ansible.path.glob(".ansible/tmp/ansible-local-*"))
 
 
+@pytest.mark.newest_only
 def test_a_run_that_is_interrupted_after_its_last_collection_has_failed(ansible):
     """Its record is complete, so an analysis could end with 0."""
     options = ("-e", f"midonet_replay={HEALTHY_RECORD}")

@@ -1,41 +1,50 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Test that the documentation matches the code: quotations, links and the table of options."""
+
+from __future__ import annotations
 
 import configparser
 import re
 import subprocess
-from fnmatch import fnmatch
+from fnmatch import translate
 from pathlib import Path
 
 import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.options import OPTIONS
 
-from tests.support.scenarios import schema
+from tests.support import ROOT
 
-ROOT = Path(__file__).resolve().parents[3]
 PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("roles/*/README.md")])
 IDS = [str(page.relative_to(ROOT)) for page in PAGES]
 
+# A code block after the comment <!-- from FILE -->.
 QUOTATION = re.compile(r"^( *)<!-- from (\S+) -->\n\1```\w*\n(.*?)\n\1```$", re.MULTILINE | re.DOTALL)
 LINK = re.compile(r"\]\((?!https?:)([^)#]+)(#[^)]*)?\)")
-FENCE = re.compile(r"^ *```.*?^ *```$", re.MULTILINE | re.DOTALL)
+CODE_BLOCK = re.compile(r"^ *```.*?^ *```$", re.MULTILINE | re.DOTALL)
+NOT_IN_TARBALL = re.compile("|".join(map(translate, yaml.safe_load((ROOT / "galaxy.yml").read_text())["build_ignore"])))
+
+
+def linked_files(page: Path) -> list[Path]:
+    """Return the targets of a page's relative links."""
+    return [page.parent / target for target, _anchor in LINK.findall(CODE_BLOCK.sub("", page.read_text()))]
 
 
 @pytest.mark.parametrize("page", PAGES, ids=IDS)
-def test_quotations_stand_in_the_file_they_name(page: Path) -> None:
+def test_each_quotation_matches_the_file_that_it_names(page: Path) -> None:
     for indent, source, quotation in QUOTATION.findall(page.read_text()):
         lines = "\n".join(line.removeprefix(indent) for line in quotation.split("\n"))
         assert lines in (ROOT / source).read_text(), f"{page.name} quotes {source} wrongly:\n{lines}"
 
 
-def test_quotations_are_found_at_all() -> None:
+def test_the_pattern_for_quotations_finds_some() -> None:
     assert sum(len(QUOTATION.findall(page.read_text())) for page in PAGES) >= 6
 
 
 @pytest.mark.parametrize("page", PAGES, ids=IDS)
-def test_links_lead_somewhere(page: Path) -> None:
-    missing = [target for target, _anchor in LINK.findall(FENCE.sub("", page.read_text())) if not (page.parent / target).exists()]
-    assert not missing
+def test_each_linked_file_exists(page: Path) -> None:
+    assert [file for file in linked_files(page) if not file.exists()] == []
 
 
 def test_the_pages_that_code_and_messages_name_exist() -> None:
@@ -48,14 +57,13 @@ def test_the_pages_that_code_and_messages_name_exist() -> None:
 
 
 def is_in_the_tarball(path: Path) -> bool:
-    ignored = yaml.safe_load((ROOT / "galaxy.yml").read_text())["build_ignore"]
     relative = path.resolve().relative_to(ROOT)
-    return not any(fnmatch(str(part), pattern) for part in (relative, *relative.parents[:-1]) for pattern in ignored)
+    return not any(NOT_IN_TARBALL.match(str(file_or_folder)) for file_or_folder in (relative, *relative.parents[:-1]))
 
 
 def test_the_tarball_links_to_nothing_that_it_lacks() -> None:
     shipped = filter(is_in_the_tarball, PAGES)
-    targets = [page.parent / target for page in shipped for target, _anchor in LINK.findall(FENCE.sub("", page.read_text()))]
+    targets = [file for page in shipped for file in linked_files(page)]
     assert targets
     assert [target for target in targets if not is_in_the_tarball(target)] == []
 
@@ -78,11 +86,12 @@ def test_the_installed_collection_has_the_settings_of_the_clone() -> None:
     assert is_in_the_tarball(ROOT / "docs/examples/ansible.cfg")
 
 
-def test_each_row_of_behaviour_is_held_by_a_test() -> None:
-    surprises, _heading, _fixes = (ROOT / "docs/behaviour.md").read_text().partition("\n## ")
-    rows = [line for line in surprises.splitlines() if line.startswith("| ")][2:]
-    tests = {name for path in (ROOT / "tests").rglob("test_*.py") for name in re.findall(r"def (test_\w+)", path.read_text())}
-    tests |= {name.rpartition("/")[2] for name in schema.load_all()}
-    named = [re.findall(r"`([\w-]+)` \|$", row) for row in rows]
-    assert len(named) > 10
-    assert all(len(names) == 1 and names[0] in tests for names in named), named
+def test_each_row_of_the_page_behaviour_names_a_test_or_scenario_that_exists() -> None:
+    first_section = (ROOT / "docs/behaviour.md").read_text().partition("\n## ")[0]
+    _heading, _rule, *rows = (line for line in first_section.splitlines() if line.startswith("| "))
+    last_cells = {row.rsplit("|", 2)[1].strip(" `") for row in rows}
+    tests = {name for path in ROOT.glob("tests/**/test_*.py") for name in re.findall(r"def (test_\w+)", path.read_text())}
+    scenario_files = [*ROOT.glob("tests/scenarios/*.yml"), *ROOT.glob("tests/scenarios/recorded/*.yml")]
+    scenarios = {name for path in scenario_files for name in re.findall(r"(?m)^([\w.-]+):", path.read_text())}
+    assert len(rows) > 10
+    assert last_cells - tests - scenarios == set()

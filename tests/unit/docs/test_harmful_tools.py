@@ -1,3 +1,5 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Nothing runs or recommends the Open vSwitch tools that cut a MidoNet agent off from its datapath.
 
 Even their show and dump commands switch the datapath to per-CPU upcalls. tests/kernel demonstrates it.
@@ -7,11 +9,10 @@ from __future__ import annotations
 
 import re
 import subprocess
-from pathlib import Path
 
 import pytest
 
-ROOT = Path(__file__).parents[3]
+from tests.support import ROOT
 
 HARMFUL_TOOL = re.compile(r"ovs-dpctl|ovs-appctl|\bdpctl/(?:show|dump|get|add|del|set|mod)")
 WARNING = re.compile(r"\bnever runs?\b", re.IGNORECASE)
@@ -26,6 +27,8 @@ EXEMPT = (
 
 def offending_lines(text: str) -> list[str]:
     """Return the lines that name a harmful tool without warning against it."""
+    if "dpctl" not in text and "appctl" not in text:  # much quicker than the pattern
+        return []
     return [line for line in text.splitlines() if HARMFUL_TOOL.search(line) and not WARNING.search(line)]
 
 

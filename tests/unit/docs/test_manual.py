@@ -1,41 +1,22 @@
-"""The manual's reference is complete, and its build refuses dead links. `make docs` builds the whole site."""
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The manual's reference is complete. tests/integration/docs/test_manual_build.py builds its pages."""
+
+from __future__ import annotations
 
 import re
-from pathlib import Path
 
 import pytest
 import yaml
-from generated import ROOT
-from manual import build, checks, guides, reference
+from manual import checks, guides, reference
+
+from tests.support import ROOT
 
 pytestmark = pytest.mark.filterwarnings("ignore::PendingDeprecationWarning:myst_parser")
 
 
-def render(folder: Path, index: str) -> int:
-    """Build a site of this index and one more page, and return the exit code."""
-    (folder / "index.md").write_text(f"# Index\n\n{index}\n")
-    (folder / "other.md").write_text("---\norphan: true\n---\n# Other\n\n## Limits\n")
-    return build.render(folder, folder / "html")
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(("target", "exit_code"), [("other.md#limits", 0), ("other.md#gone", 1), ("gone.md", 1), ("#gone", 1)])
-def test_a_dead_link_fails_the_build(tmp_path: Path, target: str, exit_code: int) -> None:
-    assert render(tmp_path, f"[link]({target})") == exit_code
-
-
-@pytest.mark.slow
-def test_each_checks_address_leads_to_its_section(tmp_path: Path) -> None:
-    checks.write_pages(tmp_path / "checks")
-    assert render(tmp_path, "\n\n".join(checks.index())) == 0
-    rows = re.findall(r'<span id="([\w.]+)"></span><a [^>]*href="(.+?)#(.+?)"', (tmp_path / "html/index.html").read_text())
-    assert {check for check, _page, _anchor in rows} == {check["id"] for role in checks.roles() for check in role.checks}
-    for check, page, anchor in rows:
-        section = (tmp_path / "html" / page).read_text().partition(f'<section id="{check}">')[2].partition("</section>")[0]
-        assert section and (anchor == check or f'id="{anchor}"' in section), check
-
-
 def sections(pattern: str) -> str:
+    """Return the manual's Markdown for the checks that match a glob pattern."""
     return "\n".join(block for check in checks.collection_checks() if check.matches(pattern) for block in checks.section(check))
 
 
@@ -69,5 +50,6 @@ def test_a_computed_fix_is_not_shown_as_a_bare_placeholder() -> None:
     assert re.findall(r"(?m)\*\*Fix:\*\* \S+\}\.?$", sections("*")) == []
 
 
-def test_a_check_shows_the_fix_of_each_status() -> None:
-    assert "On *fail*: " in sections("meta.host.answered") and "'fail'" not in sections("zookeeper.quorum")
+def test_a_check_shows_the_fix_of_each_status_as_prose() -> None:
+    assert "On *fail*: " in sections("meta.host.answered")
+    assert "'fail'" not in sections("zookeeper.quorum")  # as Python would print a mapping

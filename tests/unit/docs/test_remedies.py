@@ -1,18 +1,22 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Test that all remedies and proofs follow the rules in docs/reference/check-keys.md, which the lab's runner relies on."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
 import yaml
 from lab.advice import fixes_in
 
-ROLES = Path(__file__).parents[3] / "roles"
+from tests.support import ROOT
+
+ROLES = ROOT / "roles"
 CHECKS = [check for path in sorted(ROLES.glob("*/checks.yml")) for check in yaml.safe_load(path.read_text("utf-8"))["checks"]]
 
+# Commands that change a host, those of them that interrupt or delete, words that warn of it, and commands that wait for a key.
 CHANGES = re.compile(
     r"\bip (?:link set|\w+ (?:add|del|flush))|\bsysctl -w|\bethtool -[sKGL]|\btc \w+ del|\biptables -[ID]|\bmm-ctl --(?:un)?bind"
     r"|^(?:service|kill|modprobe|zkCleanup)|\bsystemctl (?:re)?start|\bmakestep|\bnodetool (?:enable|reset|clear)"
@@ -36,15 +40,18 @@ def sentences(remedy: Any) -> Iterator[str]:
 REMEDIES = [text for check in CHECKS for text in sentences(check.get("remedy", []))]
 FIXES = [(fix.command, text) for text in REMEDIES for fix in fixes_in(text)]
 QUOTED = {command for text in REMEDIES for command in re.findall(r"`([^`]+)`", text)}
-READERS = (QUOTED - {command for command, _text in FIXES}) | {check["report"].get("proof", {}).get("run", "") for check in CHECKS}
+# All other commands in remedies, and those of the proofs.
+READ_ONLY_COMMANDS = (QUOTED - {command for command, _text in FIXES}) | {
+    check["report"].get("proof", {}).get("run", "") for check in CHECKS
+}
 
 
-def test_only_fixes_change_anything() -> None:
-    assert sorted(filter(CHANGES.search, READERS)) == []
+def test_no_command_but_a_fix_changes_a_host() -> None:
+    assert sorted(filter(CHANGES.search, READ_ONLY_COMMANDS)) == []
 
 
 def test_commands_that_read_end_by_themselves() -> None:
-    assert sorted(filter(NEVER_ENDS.search, READERS)) == []
+    assert sorted(filter(NEVER_ENDS.search, READ_ONLY_COMMANDS)) == []
 
 
 def test_a_fix_that_interrupts_or_deletes_says_so() -> None:

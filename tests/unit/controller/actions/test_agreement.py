@@ -1,34 +1,36 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Test that playbooks, roles, vocabulary, documentation and generated files agree with each other."""
 
 from __future__ import annotations
-
-from pathlib import Path
 
 import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import layers
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import options
 
-ROOT = Path(__file__).resolve().parents[4]
+from tests.support import ROOT
+
 PLAYBOOKS = {path.stem: yaml.safe_load(path.read_text()) for path in (ROOT / "playbooks").glob("*.yml")}
 
 
-def groups_in(hosts):
-    return tuple(group for group in layers.GROUPS if f"midonet_{group}_group | default('{group}')" in hosts)
+def groups_in(host_pattern):
+    """Return our groups that a play's `hosts` selects."""
+    return {group for group in layers.GROUPS if f"midonet_{group}_group | default('{group}')" in host_pattern}
 
 
-def test_each_layer_is_a_role_on_its_groups_in_order():
+def test_troubleshoot_has_one_play_for_each_layer_with_its_tag_role_and_groups():
     plays = [play for play in PLAYBOOKS["troubleshoot"] if "hosts" in play]
-    assert [play["tags"] for play in plays] == [[layers.TAG_PREFIX + role] for role in layers.LAYERS]
-    for play in plays:
-        role = play["tags"][0].removeprefix(layers.TAG_PREFIX)
-        (task,), hosts = play["tasks"], play["hosts"]
-        assert task["ansible.builtin.import_role"]["name"] == f"midonet.diagnostics.{role}"
-        assert groups_in(hosts) == tuple(group for group in layers.GROUPS if group in layers.ROLES[role])
+    for layer, play in zip(layers.LAYERS, plays, strict=True):
+        [task] = play["tasks"]
+        assert play["tags"] == [layers.TAG_PREFIX + layer]
+        assert task["ansible.builtin.import_role"]["name"] == f"midonet.diagnostics.{layer}"
+        assert groups_in(play["hosts"]) == set(layers.ROLES[layer])
 
 
 @pytest.mark.parametrize("name", sorted(PLAYBOOKS))
-def test_what_runs_once_stops_the_playbook_when_it_fails(name):
+def test_a_play_on_the_controller_runs_for_its_first_host_only(name):
+    """Unlike run_once, this ends the playbook with exit code 4 if the task fails."""
     for play in PLAYBOOKS[name]:
         if play.get("hosts") == "localhost:all":
             assert play["serial"] == 1
@@ -44,7 +46,7 @@ def test_every_playbook_begins_with_the_same_play(name):
     assert name == "_plan"
 
 
-def test_there_is_no_other_role():
+def test_the_directory_roles_has_only_the_known_roles():
     assert sorted(path.name for path in (ROOT / "roles").iterdir()) == sorted(["_common", *layers.ROLES])
 
 

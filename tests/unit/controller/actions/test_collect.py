@@ -1,3 +1,5 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Test the commands that hosts run in round 2."""
 
 from __future__ import annotations
@@ -9,25 +11,31 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.playbooks import playbook_named
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import loaders
 
+PARAMS = {name: "1" for command in loaders.commands() for name in command.needs}
+ROUND_2 = select(loaders.commands(), ["compute"], 2, params=PARAMS)
 
-def test_a_trace_samples_flows_before_anything_that_may_hang() -> None:
-    params = {name: "1" for command in loaders.commands() for name in command.needs}
-    wanted = select(loaders.commands(), ["compute"], 2, params=params)
-    collected = collect.adapt_to_playbook(wanted, playbook_named("trace"))
-    number = [one.id for one in collected].index("overlay.path")
-    assert f"c_slow() {{\nc_run {number} " in compile_script(collected, "f" * 16, 30, params)
-    assert collect.adapt_to_playbook(wanted, playbook_named("troubleshoot")) == wanted
+
+def test_a_trace_samples_flows_before_any_other_slow_command() -> None:
+    commands = collect.adapt_to_playbook(ROUND_2, playbook_named("trace"))
+    index_of_sample = [command.id for command in commands].index("overlay.path")
+    script = compile_script(commands, "f" * 16, 30, PARAMS)
+    assert f"c_slow() {{\nc_run {index_of_sample} " in script
+
+
+def test_troubleshoot_runs_the_commands_as_they_are_declared() -> None:
+    assert collect.adapt_to_playbook(ROUND_2, playbook_named("troubleshoot")) == ROUND_2
 
 
 @pytest.mark.parametrize(
-    ("command_ids", "age_s", "pause_s"),
+    ("command_ids", "age_of_round_1_s", "pause_s"),
     [
-        ({"overlay.datapath"}, 0.5, 1.5),
-        ({"overlay.datapath"}, 60, 0),
-        ({"overlay.datapath"}, -3600, 2),
-        ({"overlay.datapath", "overlay.path"}, 0.5, 0),
-        ({"zookeeper.srvr"}, 0.5, 0),
+        pytest.param({"overlay.datapath"}, 0.5, 1.5, id="too early"),
+        pytest.param({"overlay.datapath"}, 60, 0, id="late enough"),
+        pytest.param({"overlay.datapath"}, -3600, 2, id="the clock was set back"),
+        pytest.param({"overlay.datapath", "overlay.path"}, 0.5, 0, id="a trace"),
+        pytest.param({"zookeeper.srvr"}, 0.5, 0, id="no datapath"),
     ],
 )
-def test_the_two_samples_of_a_datapath_are_seconds_apart(command_ids: set[str], age_s: float, pause_s: float) -> None:
-    assert collect.sample_pause_s([command for command in loaders.commands() if command.id in command_ids], age_s) == pause_s
+def test_round_2_waits_until_the_first_sample_of_a_datapath_is_two_seconds_old(command_ids, age_of_round_1_s, pause_s) -> None:
+    commands = [command for command in loaders.commands() if command.id in command_ids]
+    assert collect.sample_pause_s(commands, age_of_round_1_s) == pause_s

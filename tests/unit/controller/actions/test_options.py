@@ -1,3 +1,5 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Test the table of options: how values are parsed and how mistakes are reported."""
 
 from __future__ import annotations
@@ -21,19 +23,18 @@ class UnsafeText(str):
 
 
 def plain(value):
+    """Stand in for Ansible's templating."""
     return value
 
 
-def test_defaults():
-    found = options.read(options.Options, {}, plain)
-    assert found.compute_group == "compute"
-    assert found.host_deadline == 30.0
-    assert found.fail_on == "fail"
-    assert not hasattr(found, "replay")
+def test_options_that_are_not_set_have_their_defaults():
+    defaults = options.read(options.Options, {}, plain)
+    assert (defaults.compute_group, defaults.host_deadline, defaults.fail_on) == ("compute", 30.0, "fail")
+    assert not hasattr(defaults, "replay"), "that is an option of each host, and not of the run"
 
 
 @pytest.mark.parametrize(
-    ("name", "value", "read"),
+    ("name", "value", "parsed"),
     [
         ("midonet_host_deadline", "12.5", 12.5),
         ("midonet_host_deadline", 60, 60.0),
@@ -59,8 +60,8 @@ def test_defaults():
         ("midonet_layers", [UnsafeText("vm")], ["vm"]),
     ],
 )
-def test_values(name, value, read):
-    assert getattr(options.read(options.Options, {name: value}, plain), name.removeprefix("midonet_")) == read
+def test_a_value_is_parsed_to_the_type_of_its_option(name, value, parsed):
+    assert getattr(options.read(options.Options, {name: value}, plain), name.removeprefix("midonet_")) == parsed
 
 
 @pytest.mark.parametrize(
@@ -87,7 +88,7 @@ def test_values(name, value, read):
         ("midonet_external_target", ":443"),
     ],
 )
-def test_wrong_values(name, value):
+def test_a_wrong_value_is_refused_with_the_name_of_its_option(name, value):
     with pytest.raises(UserError, match=name):
         options.read(options.Options, {name: value}, plain)
 
@@ -98,7 +99,7 @@ def test_every_option_says_what_it_expects(name):
         options.read_one(name, {name: {"a": 1}}, plain)
 
 
-def test_a_variable_that_cannot_be_worked_out():
+def test_an_option_whose_template_fails_is_refused():
     def template(value):
         raise KeyError(value)
 
@@ -106,15 +107,18 @@ def test_a_variable_that_cannot_be_worked_out():
         options.read(options.Options, {"midonet_waivers": "{{ nothing }}"}, template)
 
 
-def test_unknown_names():
+def test_options_thresholds_and_unrelated_variables_are_accepted():
     options.refuse_unknown(["midonet_fail_on", "overlay_limit", "mine", "api_key"], ["overlay_limit"])
-    with pytest.raises(UserError, match=r'did you mean "midonet_fail_on"\?'):
-        options.refuse_unknown(["midonet_failon"], [])
-    with pytest.raises(UserError, match=r'did you mean "overlay_limit"\?'):
-        options.refuse_unknown(["overlay_limt"], ["overlay_limit"])
 
 
-def test_where_records_go(tmp_path, monkeypatch):
+@pytest.mark.parametrize(("misspelt", "suggestion"), [("midonet_failon", "midonet_fail_on"), ("overlay_limt", "overlay_limit")])
+def test_a_misspelt_option_or_threshold_is_refused_with_a_suggestion(misspelt, suggestion):
+    thresholds = ["overlay_limit"]
+    with pytest.raises(UserError, match=rf'did you mean "{suggestion}"\?'):
+        options.refuse_unknown([misspelt], thresholds)
+
+
+def test_records_go_to_the_working_directory_or_if_that_is_read_only_to_the_users_state_directory(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     assert options.record_dir("") == tmp_path / "records"
     assert options.record_dir("x") == tmp_path / "x"
@@ -124,9 +128,9 @@ def test_where_records_go(tmp_path, monkeypatch):
 
 
 def test_the_key_of_pseudonyms_is_never_shown():
-    with pytest.raises(UserError) as told:
+    with pytest.raises(UserError) as raised:
         options.read(options.Options, {"midonet_pseudonym_key": ["tweety"]}, plain)
-    assert "tweety" not in str(told.value) and "midonet_pseudonym_key" in str(told.value)
+    assert "tweety" not in str(raised.value) and "midonet_pseudonym_key" in str(raised.value)
 
 
 def test_the_default_inventory_is_not_repeated_in_commands():

@@ -1,3 +1,5 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Test the results of the `query` option and its one-line error messages."""
 
 from __future__ import annotations
@@ -33,12 +35,12 @@ FACTS = {"datapath": {"flows": 7, "ports": PORTS}}
         ("datapath.ports[?name == 'x' || !(number == `2`)] | [].number", [1]),
     ],
 )
-def test_values(text, value):
+def test_a_query_returns_the_value_of_its_jmespath_expression(text, value):
     assert query.Query(text, SCHEMA).result(FACTS) == {"result": value}
 
 
 @pytest.mark.parametrize(
-    ("text", "said"),
+    ("text", "message"),
     [
         ("datapath.ports[", "syntax error at character"),
         ("a b", "syntax error at character 3 of 'a b'"),
@@ -52,14 +54,14 @@ def test_values(text, value):
         ("abs(datapath)", "In function abs(), invalid type"),
     ],
 )
-def test_mistakes(text, said):
+def test_a_mistake_in_a_query_is_explained_in_one_line(text, message):
     with pytest.raises(UserError, match=r"^query: ") as raised:
         query.Query(text, SCHEMA).result(FACTS)
-    assert said in str(raised.value)
+    assert message in str(raised.value)
     assert "\n" not in str(raised.value)
 
 
-def test_about_stands_beside_what_is_not_fully_known():
+def test_a_querys_result_includes_about_only_for_facts_that_are_not_fully_known():
     known, partial = {"state": "known"}, {"state": "partial"}
     selector = query.Query("a", {})
     assert selector.result({"a": 1, "about": known}) == {"result": 1}
@@ -67,10 +69,12 @@ def test_about_stands_beside_what_is_not_fully_known():
     assert selector.result({"a": 1, "about": {"a": known, "b": partial}}) == {"result": 1, "about": {"b": partial}}
 
 
-@pytest.mark.parametrize("module", ["bgp_info", "host_bindings_info", "flows_info"])
-def test_the_documentation_of_a_module_is_its_schema(module):
+@pytest.mark.parametrize(
+    ("module", "field"),
+    [("bgp_info", "bgp.routers[].peers[].state"), ("host_bindings_info", "bindings[].port"), ("flows_info", "dump.flows")],
+)
+def test_a_query_is_checked_against_the_documentation_of_its_module(module, field):
     schema = query.documented_schema(module)
-    first = {"bgp_info": "bgp.routers[].peers[].state", "host_bindings_info": "bindings[].port", "flows_info": "dump.flows"}[module]
-    query.Query(first, schema)
+    query.Query(field, schema)
     with pytest.raises(UserError, match="no field"):
-        query.Query(f"{first}s", schema)
+        query.Query(f"{field}_misspelt", schema)

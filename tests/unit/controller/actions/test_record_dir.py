@@ -1,3 +1,5 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Test where a record is written when disk space is low, and which old records are pruned."""
 
 from __future__ import annotations
@@ -13,32 +15,39 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 Usage = namedtuple("Usage", "total used free")
 
 
-def test_free_space_on_a_disk(tmp_path: Path, monkeypatch) -> None:
-    free = 10_000_000
-    monkeypatch.setattr(shutil, "disk_usage", lambda _path: Usage(10**10, 10**10 - free, free))
-    assert has_free_space(tmp_path / "not" / "there" / "yet", 10)
+def test_ten_free_megabytes_are_enough_for_ten_hosts_but_not_for_a_thousand(tmp_path: Path, monkeypatch) -> None:
+    monkeypatch.setattr(shutil, "disk_usage", lambda _path: Usage(total=10**10, used=10**10 - 10**7, free=10**7))
+    assert has_free_space(tmp_path / "not" / "created" / "yet", 10)
     assert not has_free_space(tmp_path, 1000)
 
 
-def test_what_is_no_disk_is_refused_by_whoever_writes_to_it(monkeypatch) -> None:
+def test_a_file_system_without_a_size_is_not_reported_as_full(monkeypatch) -> None:
+    """Writing to it then fails with a more helpful error."""
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: Usage(0, 0, 0))
     assert has_free_space(Path("/proc/x"), 10)
 
 
-def test_only_our_finished_records_are_pruned(tmp_path: Path) -> None:
-    done = {"tool": {"name": "midonet.diagnostics"}, "finished": "2026-11-22T03:14:55+00:00"}
-    stay = {"incident": done, "2026-01-01T00-00-00": {}, "2026-01-02T00-00-00": {**done, "finished": None}}
-    stay |= {"2026-11-22T03-14-07-9": done, "2026-11-22T03-14-07-10": done}
-    for name, manifest in {**stay, "2026-11-21T00-00-00": done, "2026-11-22T03-14-07": done}.items():
+def test_pruning_removes_only_old_finished_records_that_we_have_named(tmp_path: Path) -> None:
+    finished = {"tool": {"name": "midonet.diagnostics"}, "finished": "2026-11-22T03:14:55+00:00"}
+    old = {"2026-11-21T00-00-00": finished, "2026-11-22T03-14-07": finished}
+    kept = {
+        "incident": finished,  # renamed by the operator
+        "2026-01-01T00-00-00": {},  # not ours
+        "2026-01-02T00-00-00": {**finished, "finished": None},
+        "2026-11-22T03-14-07-9": finished,  # the newest two
+        "2026-11-22T03-14-07-10": finished,
+    }
+    for name, manifest in (old | kept).items():
         Record.create(tmp_path / name, manifest)
     prune(tmp_path / "2026-11-22T03-14-07-10", 2)
-    assert {path.name for path in tmp_path.iterdir()} == set(stay)
+    assert {path.name for path in tmp_path.iterdir()} == set(kept)
 
 
-def test_the_last_healthy_record_outlasts_a_long_outage(tmp_path: Path) -> None:
+def test_pruning_keeps_the_last_healthy_record_after_a_long_outage(tmp_path: Path) -> None:
     paths = [tmp_path / f"2026-11-22T03-{minute:02}-00" for minute in range(40)]
+    healthy, newest = paths[0], paths[-1]
     for path in paths:
         Record.create(path, {"tool": {"name": "midonet.diagnostics"}, "finished": "yes", "last_healthy": last_healthy(tmp_path)})
-        (path / "diagnosis.json").write_text(json.dumps({"verdict": {"outcome": "healthy" if path == paths[0] else "faults", "scope": ""}}))
-    prune(paths[-1], 1)
-    assert sorted(tmp_path.iterdir()) == [paths[0], paths[-1]]
+        (path / "diagnosis.json").write_text(json.dumps({"verdict": {"outcome": "healthy" if path == healthy else "faults", "scope": ""}}))
+    prune(newest, 1)
+    assert sorted(tmp_path.iterdir()) == [healthy, newest]

@@ -1,3 +1,5 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Test how a role that is used alone reads its threshold."""
 
 from __future__ import annotations
@@ -28,7 +30,7 @@ def fail_on(role: str, variables: dict[str, Any]) -> str:
         ({"bgp_fail_on": "warn", "fail_on": "warn"}, "warn"),
     ],
 )
-def test_the_role_s_own_threshold_wins(variables: dict[str, Any], expected: str) -> None:
+def test_a_roles_own_threshold_overrides_midonet_fail_on(variables: dict[str, Any], expected: str) -> None:
     assert fail_on("bgp", variables) == expected
 
 
@@ -39,20 +41,20 @@ def test_the_role_s_own_threshold_wins(variables: dict[str, Any], expected: str)
         *("BGP_FAIL_ON", "bpg_fail_on", "bgpd_fail_on", "fail_on", "midonet_failon", "midonet_bgp_fail_on", "midnet_fail_on"),
     ],
 )
-def test_a_near_miss_is_refused(name: str) -> None:
+def test_a_misspelt_threshold_is_refused_so_that_the_role_cannot_pass_by_mistake(name: str) -> None:
     with pytest.raises(UserError, match=f'{name} is not an option of the role bgp .did you mean "bgp_fail_on"'):
         fail_on("bgp", {name: "fail"})
 
 
-def test_a_near_miss_is_refused_beside_the_option_and_with_any_value() -> None:
+def test_a_misspelt_threshold_is_refused_even_beside_the_right_one_and_with_any_value() -> None:
     with pytest.raises(UserError, match="bgp_failon"):
         fail_on("bgp", {"bgp_fail_on": "never", "bgp_failon": True})
 
 
 @pytest.mark.parametrize("role", LAYERS)
-def test_other_variables_are_left_alone(role: str) -> None:
-    own = {"failover": "warn", "fail_open": True, "fail_ok": True, "fail_count": 3, "fail_on_error": True, "log_level": "warn"}
-    variables = {f"{role}_{name}": value for name, value in own.items()}
+def test_similar_variables_of_the_operator_or_of_other_roles_are_not_taken_for_typos(role: str) -> None:
+    operators = {"failover": "warn", "fail_open": True, "fail_ok": True, "fail_count": 3, "fail_on_error": True, "log_level": "warn"}
+    variables = {f"{role}_{name}": value for name, value in operators.items()}
     variables |= {f"{prefix}_fail_on": "fail" for prefix in (*LAYERS, "lvm", "app") if prefix != role}
     options.refuse_unknown(variables, loaders.default_thresholds())
     assert fail_on(role, {**variables, **loaders.default_thresholds(), **dict.fromkeys(options.OPTIONS)}) == "never"

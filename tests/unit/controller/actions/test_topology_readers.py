@@ -1,3 +1,5 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Test which hosts try to read the topology, and how their attempts are recorded."""
 
 from __future__ import annotations
@@ -20,6 +22,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import waiting
 from run_states import state_of
 
+# A host's first letter gives its group.
 GROUP_OF_INITIAL = {"a": "api", "z": "zookeeper", "g": "gateway", "c": "compute"}
 HOSTS = ("a1", "a2", "c1", "c2", "g1", "z1", "z2")
 NSDB = topology_readers.NSDB_COMMAND
@@ -29,7 +32,12 @@ FROM_THE_API = {topology_readers.LISTING_COMMAND, *topology_readers.API_DETAILS}
 
 
 class Run:
-    """A record after round 1, and hosts on which every command succeeds unless it is in `failing`."""
+    """A record, and hosts on which every command succeeds unless it is in `failing`.
+
+    Attributes:
+        calls: The host and the commands of each attempt of the last read_topology(), except those that read ZooKeeper's files.
+        files: Answers a host's request to read ZooKeeper's files. By default, they cannot be read.
+    """
 
     def __init__(self, path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
         self.record = Record.create(path, {"hosts": {host: {"groups": groups_of(host)} for host in HOSTS}})
@@ -41,6 +49,7 @@ class Run:
         monkeypatch.setattr(neutron, "list_on_controller", lambda _command, _names: self._list_neutron("controller"))
 
     def round_1(self, **listings: str) -> None:
+        """Record that all hosts have answered round 1. `listings` has the state of an API host's lists, if it is not ok."""
         for host in HOSTS:
             outputs = [
                 Output(command_id, state=listings.get(host, "ok")) for command_id in topology_readers.API_LISTS if host.startswith("a")
@@ -48,9 +57,11 @@ class Run:
             self.record.write_host_output(host, groups_of(host), 1, "complete", "", outputs)
 
     def fail_nsdb(self, *hosts: str, state: str = "failed", duration_ms: int = 10) -> None:
+        """Let our ZooKeeper client fail on these hosts."""
         self.failing.update({(host, NSDB): Output(NSDB, state=state, duration_ms=duration_ms) for host in hosts})
 
-    def read(self, collected_again: list[str] | None = None, **variables: str) -> None:
+    def read_topology(self, collected_again: list[str] | None = None, **variables: str) -> None:
+        """Plan and make the attempts. `collected_again` has the hosts of a later attempt of a run that waits."""
         self.calls.clear()
         action = Mock(template=lambda value: value, note=print)
         for attempt in topology_readers.plan(self.record, HOSTS, collected_again):
@@ -58,7 +69,7 @@ class Run:
             reader = TopologyReader(Record.for_writing(self.record.path), self.record.run.playbook)
             reader.read(TaskHost.of(action, task_vars), attempt["source"])
 
-    def holders(self, command_id: str) -> list[str]:
+    def hosts_with_output(self, command_id: str) -> list[str]:
         return [host for host in HOSTS if self.record.has_output(host, command_id)]
 
     def _list_neutron(self, host: str) -> Output:
@@ -92,14 +103,14 @@ def run(tmp_path, monkeypatch) -> Run:
 
 def test_one_host_reads_nsdb_and_the_api_is_left_alone(run):
     run.round_1()
-    run.read()
+    run.read_topology()
     assert run.calls == [("a1", {NSDB})]
 
 
-def test_a_failed_attempt_leaves_its_host_complete(run):
+def test_after_a_failed_attempt_the_next_host_reads_and_the_first_stays_complete(run):
     run.round_1()
     run.fail_nsdb("a1", state="timeout")
-    run.read()
+    run.read_topology()
     assert run.calls == [("a1", {NSDB}), ("z1", {NSDB})]
     assert run.record.host("a1").state == "complete"
 
@@ -115,7 +126,7 @@ def test_hosts_that_did_not_respond_are_not_tried(run):
 def test_without_nsdb_the_first_api_that_listed_is_queried_for_details(run):
     run.round_1(a1="failed")
     run.fail_nsdb(*HOSTS)
-    run.read()
+    run.read_topology()
     assert [host for host, _commands in run.calls] == ["a1", "z1", "g1", "c1", "a2"]
     assert run.calls[-1][1] == FROM_THE_API
 
@@ -123,38 +134,38 @@ def test_without_nsdb_the_first_api_that_listed_is_queried_for_details(run):
 def test_a_slow_zookeeper_is_not_read_again_from_another_host(run, capsys):
     run.round_1()
     run.fail_nsdb("a1", state="timeout", duration_ms=26_000)
-    run.read()
+    run.read_topology()
     assert run.calls == [("a1", {NSDB}), ("a1", FROM_THE_API)]
     assert "comes from the API, because no host could read NSDB: a1: time ran out" in capsys.readouterr().out
 
 
 def test_without_round_1_the_api_is_queried_for_its_lists_too(run):
     run.fail_nsdb(*HOSTS)
-    run.read()
+    run.read_topology()
     assert run.calls[-1] == ("a1", {*topology_readers.API_LISTS, *topology_readers.API_DETAILS})
     assert run.record.host("a1").state == "complete"
 
 
 def test_skipped_commands_are_not_run(run):
     run.round_1()
-    run.read(midonet_skip_evidence="topology.nsdb,topology.rules")
+    run.read_topology(midonet_skip_evidence="topology.nsdb,topology.rules")
     assert run.calls == [("a1", FROM_THE_API - {"topology.rules"})]
 
 
 def test_a_new_snapshot_replaces_that_of_another_host(run):
     run.round_1()
     run.fail_nsdb("a1")
-    run.read()
+    run.read_topology()
     run.failing.clear()
-    run.read(collected_again=["c2"])
-    assert run.holders(NSDB) == ["a1"]
+    run.read_topology(collected_again=["c2"])
+    assert run.hosts_with_output(NSDB) == ["a1"]
 
 
 def test_lists_of_an_earlier_run_are_renewed_if_nsdb_fails(run):
     run.round_1()
-    run.read()
+    run.read_topology()
     run.fail_nsdb(*HOSTS)
-    run.read(collected_again=["c2"])
+    run.read_topology(collected_again=["c2"])
     assert run.record.outputs("a1")[NSDB, 1].state == "failed"
     assert run.calls[-1] == ("a1", {*topology_readers.API_LISTS, *topology_readers.API_DETAILS})
 
@@ -166,7 +177,7 @@ def test_the_role_of_a_database_needs_no_topology(run):
 
 def test_a_host_that_is_collected_again_keeps_its_snapshot(run):
     run.round_1()
-    run.read()
+    run.read_topology()
     run.record.forget_host_output("a1", keep=topology_readers.SNAPSHOT_COMMANDS)
     assert list(run.record.outputs("a1")) == [(NSDB, 1), (NEUTRON, 1)]
 
@@ -178,15 +189,16 @@ def test_a_run_that_waits_reads_again_only_for_what_depends_on_the_topology(run,
     assert waiting.waits_for_topology(run.record, diagnosis) is reads_again
 
 
-def test_a_run_that_waits_pauses_longer_after_a_slow_snapshot(run):
+def test_a_run_that_waits_spends_at_most_a_tenth_of_its_time_on_reading(run):
+    """Reading took 2 s."""
     run.round_1()
-    run.read()
+    run.read_topology()
     assert waiting.pause_s(100, 0, topology_readers.Progress.of(run.record).reading_s) == 18
 
 
 def test_a_run_that_waits_reads_again_before_it_ends_as_healthy(run, monkeypatch):
     run.round_1()
-    run.read()
+    run.read_topology()
     run.record.update_manifest({"started": waiting.now()})
     cause = {"title": "the API is down", "findings": [{"evidence": [{"host": "a1", "command_id": "api.http"}]}], "symptoms": []}
     failing = {"unconfirmed": [], "causes": [cause], "verdict": {"outcome": "faults", "not_checked": []}}
@@ -196,7 +208,9 @@ def test_a_run_that_waits_reads_again_before_it_ends_as_healthy(run, monkeypatch
     monkeypatch.setattr(waiting, "seconds_until_healthy", lambda *_arguments: {})
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
     steps = waiting.wait_until_healthy(state_of(run.record, "smoke", midonet_wait=7200))
-    assert [(list(step.jobs), bool(step.then)) for step in steps] == [(["a1"], False), (["a1"], True)]
+    while_failing, once_healthy = steps
+    assert list(while_failing.jobs) == list(once_healthy.jobs) == ["a1"]
+    assert once_healthy.then and not while_failing.then  # `then` has the attempts to read the topology
 
 
 @pytest.mark.parametrize("caller", ["controller", "a1"])
@@ -204,53 +218,63 @@ def test_neutrons_lists_are_kept_with_the_host_that_reads(run, caller):
     run.neutron = {"a1": ['[{"id":"1"}]'], caller: ['[{"id":"1"}]']}
     run.round_1(a1="failed")
     run.fail_nsdb("a1")
-    run.read()
+    run.read_topology()
     assert run.calls == [(caller, {NEUTRON}), ("a1", {NSDB}), ("z1", {NSDB})]
     assert '[{"id":"1"}]' in run.record.outputs("z1")[NEUTRON, 1].stdout
 
 
-def test_without_a_listing_only_the_reason_is_kept(run):
+def test_if_nobody_can_list_neutron_the_reasons_are_recorded(run):
     run.neutron = {"controller": []}
-    run.read()
+    run.read_topology()
     kept = run.record.outputs("a1")[NEUTRON, 1]
     assert (kept.stdout, kept.stderr.strip()) == ("", "controller failed; a1 failed")
 
 
 def refusal(serves: bool = True, zxid: int = 9, reach: int = 0, crossings: tuple = ()) -> Output:
+    """Return the output of a server that has surveyed its files, but does not read them for this request."""
     survey = {"serves": serves, "zxid": zxid, "reach": reach, "crossings": crossings}
     return Output(FILES, state="failed", stdout=f"### reading\n{json.dumps(survey)}\n")
 
 
-def test_the_files_are_the_default_and_are_read_under_the_clients_root(run):
+def test_zookeepers_files_are_preferred_and_are_read_under_the_root_that_the_client_found(run):
     run.files = lambda _host, request: Output(FILES) if (request["root"], request["generation"]) == ("/east", "v5") else refusal()
-    run.read()
-    assert (run.calls, run.holders(NSDB), run.holders(FILES)) == ([], ["z1"], [])
-    again = topology_readers.confirmation_attempts(run.record, HOSTS)
-    assert list(dict.fromkeys(attempt["source"] for attempt in again)) == ["root", "whole", "nsdb", "api"]
-    assert [attempt["host"] for attempt in again if attempt["source"] == "whole"] == ["z1"]
-    assert "api" in run.record.planned(again[0]["host"]).groups  # this host queries Neutron
+    run.read_topology()
+    assert run.calls == []
+    assert (run.hosts_with_output(NSDB), run.hosts_with_output(FILES)) == (["z1"], []), "they are recorded like the client's snapshot"
 
 
-def test_the_client_takes_over_with_one_line(run, capsys):
-    run.read()
+def test_a_confirmation_round_tries_the_server_whose_files_were_read_before_the_client_and_the_api(run):
+    run.files = lambda _host, _request: Output(FILES)
+    run.read_topology()
+    attempts = topology_readers.confirmation_attempts(run.record, HOSTS)
+    assert list(dict.fromkeys(attempt["source"] for attempt in attempts)) == ["root", "whole", "nsdb", "api"]
+    assert [attempt["host"] for attempt in attempts if attempt["source"] == "whole"] == ["z1"]
+    assert "api" in run.record.planned(attempts[0]["host"]).groups  # this host queries Neutron
+
+
+def test_unreadable_files_are_reported_once(run, capsys):
+    run.read_topology()
     assert capsys.readouterr().out.count("files could not be used: z1: Permission denied") == 1
 
 
-def test_the_files_can_be_turned_off(run):
+def test_the_client_reads_if_the_command_for_the_files_is_skipped(run):
     run.files = lambda _host, _request: pytest.fail("they were read")
-    run.read(midonet_skip_evidence=FILES)
-    assert run.holders(NSDB) == ["a1"]
+    run.read_topology(midonet_skip_evidence=FILES)
+    assert run.hosts_with_output(NSDB) == ["a1"]
 
 
-@pytest.mark.parametrize(("last_of_z2", "reader"), [(7, "z2"), (8, "a1")])
-def test_a_change_of_epoch_counts_only_if_another_member_has_logged_the_same(run, last_of_z2, reader):
-    own = {"z1": [7, 2**32 + 1], "z2": [last_of_z2, 2**32 + 1]}
-    run.files = lambda host, request: Output(FILES) if own[host] in request["crossings"] else refusal(crossings=(own[host],))
-    run.read()
-    assert run.holders(NSDB) == [reader]
+@pytest.mark.parametrize(("last_zxid_of_z2", "reader"), [(7, "z2"), (8, "a1")], ids=["they agree", "they differ"])
+def test_files_that_span_a_new_leader_are_used_only_if_two_servers_agree_on_the_change(run, last_zxid_of_z2, reader):
+    """A crossing is the last transaction of one epoch and the first of the next. If they differ, the client on a1 reads."""
+    first_of_new_epoch = 2**32 + 1
+    crossings = {"z1": [7, first_of_new_epoch], "z2": [last_zxid_of_z2, first_of_new_epoch]}
+    run.files = lambda host, request: Output(FILES) if crossings[host] in request["crossings"] else refusal(crossings=(crossings[host],))
+    run.read_topology()
+    assert run.hosts_with_output(NSDB) == [reader]
 
 
 def test_a_shorter_history_comes_from_the_member_that_reaches_furthest_back(run):
-    run.files = lambda host, request: Output(FILES) if request["accepts"] == "shorter" else refusal(reach={"z1": 20, "z2": 10}[host])
-    run.read()
-    assert run.holders(NSDB) == ["z2"]
+    start_of_history = {"z1": 20, "z2": 10}
+    run.files = lambda host, request: Output(FILES) if request["accepts"] == "shorter" else refusal(reach=start_of_history[host])
+    run.read_topology()
+    assert run.hosts_with_output(NSDB) == ["z2"]

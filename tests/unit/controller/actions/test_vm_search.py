@@ -33,7 +33,9 @@ def result_of(host: str, runs_on: str) -> Result:
         pytest.param(None, "c2", NovaState(), 40, id="its port is unbound"),
     ],
 )
-def test_the_ports_own_host_is_asked_first(bound_to: str | None, runs_on: str, in_nova: NovaState, searched: int, tmp_path: Path) -> None:
+def test_all_40_hosts_are_searched_only_if_the_ports_own_host_does_not_settle_it(
+    bound_to: str | None, runs_on: str, in_nova: NovaState, searched: int, tmp_path: Path
+) -> None:
     manifest = {"kind": "locate", "hosts": {host: {"groups": ["compute"]} for host in HOSTS}, "lookup": {"states": {VM: in_nova}}}
     record = Record.create(tmp_path / "record", manifest)
     asked = []

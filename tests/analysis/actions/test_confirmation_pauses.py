@@ -19,6 +19,7 @@ from tests.support.records import record_with
 
 @pytest.mark.parametrize(("is_replayed", "pauses_s"), [(False, [3, FLOW_LIFETIME_S + 3, 3]), (True, [])], ids=["live", "replayed"])
 def test_only_a_live_run_waits_for_ports_and_flows(is_replayed, pauses_s, tmp_path, monkeypatch):
+    """There are two rounds, and the second needs the flows of the first to expire. Before each, ports get 3 s to settle."""
     record = record_with(tmp_path, [no_tap(), NO_DOMAIN])
     topology_readers.Progress(is_replayed=is_replayed).save(record)
     first = next(confirm.plan_rounds(state_of(record), record.hosts()))

@@ -11,7 +11,9 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis, RecordError
 from real_records import unpack_demo
 
-PAGE = Path(__file__).parents[3] / "docs/reference/python.md"
+from tests.support import ROOT
+
+PAGE = ROOT / "docs/reference/python.md"
 
 
 def test_the_example_prints_the_causes_of_the_demo(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture) -> None:
