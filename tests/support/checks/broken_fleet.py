@@ -21,18 +21,20 @@ TOPOLOGY = ("api", "topology", "bgp", "vm")
 
 
 def layer(check: str) -> Layer:
+    """Return the layer of a check, from its role."""
     head = check.partition(".")[0]
     return "simulation" if head in SIMULATION else "topology" if head in TOPOLOGY else "overlay" if head == "overlay" else "underlay"
 
 
-def finding(check: str, status: str = "pass", message: str = "", **words: Any) -> Finding:
+def finding(check: str, status: str = "pass", message: str = "", **keywords: Any) -> Finding:
     """Build a finding; the keywords kind, host, name, peer and key form its subject, and all others become its values."""
-    subject = {part: words.pop(part) for part in ("kind", "host", "name", "peer", "key") if part in words}
+    subject = {part: keywords.pop(part) for part in ("kind", "host", "name", "peer", "key") if part in keywords}
     subject.setdefault("kind", "host" if subject.get("host") else "fleet")
-    return Finding(check, Subject(**subject), status, layer(check), message or f"{check.rpartition('.')[2]} {status}", values=words)  # type: ignore[arg-type]
+    return Finding(check, Subject(**subject), status, layer(check), message or f"{check.rpartition('.')[2]} {status}", values=keywords)  # type: ignore[arg-type]
 
 
 def names(word: str, number: int) -> list[str]:
+    """Return numbered host names, such as zk1, zk2 and zk3."""
     return [f"{word}{index}" for index in range(1, number + 1)]
 
 
@@ -161,25 +163,27 @@ def with_statuses(findings: Iterable[Finding], **changes: Iterable[Selector]) ->
     kept = list(findings)
     for status, selectors in changes.items():
         for selector in selectors:
-            words = {"select": selector} if isinstance(selector, str) else dict(selector)
-            wanted = words.pop("select")
-            hits = [index for index, one in enumerate(kept) if selected(one, wanted)]
+            keywords = {"select": selector} if isinstance(selector, str) else dict(selector)
+            wanted = keywords.pop("select")
+            check = wanted.partition("@")[0]
+            hits = [index for index, candidate in enumerate(kept) if candidate.check == check and is_selected(candidate, wanted)]
             assert hits, f"{wanted} is not in this fleet"
             for index in hits:
-                one = kept[index]
-                message = words.get("message", f"{one.check.rpartition('.')[2]} {status}")
-                values = {**one.values, **{name: value for name, value in words.items() if name != "message"}}
-                kept[index] = replace(one, status=status, message=message, values=values)  # type: ignore[arg-type]
+                candidate = kept[index]
+                message = keywords.get("message", f"{candidate.check.rpartition('.')[2]} {status}")
+                values = {**candidate.values, **{name: value for name, value in keywords.items() if name != "message"}}
+                kept[index] = replace(candidate, status=status, message=message, values=values)  # type: ignore[arg-type]
     return kept
 
 
-def selected(one: Finding, selector: str) -> bool:
+def is_selected(candidate: Finding, selector: str) -> bool:
+    """Return whether a finding matches a selector."""
     rest, _, name = selector.partition("#")
     rest, _, peer = rest.partition(">")
     check, at, host = rest.partition("@")
-    subject = one.subject
+    subject = candidate.subject
     return (
-        one.check == check
+        candidate.check == check
         and (not at or fnmatchcase(subject.host, host))
         and (not peer or fnmatchcase(subject.peer, peer))
         and (not name or fnmatchcase(subject.name, name))

@@ -23,10 +23,12 @@ class CollectedHost(dict[str, Any]):
 
 
 def topology_of(hosts: Iterable[Any]) -> Topology:
+    """Load the topology from the evidence of these hosts. Hand-written facts have none."""
     return loading.load(host.collected for host in hosts if isinstance(host, CollectedHost))
 
 
 def fleet_facts(hosts: Iterable[Any]) -> dict[str, Any]:
+    """Build all fleet facts from these hosts' facts, as plain data."""
     hosts = list(hosts)
     return fleet.build(hosts, topology_of(hosts))
 

@@ -38,6 +38,7 @@ Loss = Callable[[Path], float]
 
 
 def lost_of(packets: int, loss: float, random: Random) -> int:
+    """Draw how many of so many packets are lost, if each is lost with this probability."""
     if random.random() < (1 - loss) ** packets:
         return 0
     while not (lost := sum(random.random() < loss for _packet in range(packets))):
@@ -76,4 +77,5 @@ def locate(fabric: Fabric, loss: Loss, seed: int, is_silent: Callable[[Path, str
 
 
 def on_link(share: float, background: float = 0) -> Loss:
+    """Return the loss of a fabric whose link between the spine s1 and the leaf r2l0 loses this share of its packets."""
     return lambda path: share if path.hops[1] == "s1" and "r2l0" in path.hops else background

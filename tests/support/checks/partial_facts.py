@@ -17,16 +17,16 @@ def complete(facts: dict[str, Any]) -> Any:
 
 def _filled(value: Any, schema: dict[str, Any]) -> Any:
     if isinstance(value, list):
-        return [_filled(one, schema["items"]) for one in value]
+        return [_filled(inner, schema["items"]) for inner in value]
     if not isinstance(value, dict):
         return value
     if "properties" not in schema:
-        return {key: _filled(one, schema["additionalProperties"]) for key, one in value.items()}
-    missing = {key: _nothing(one) for key, one in schema["properties"].items() if key not in value}
-    return {**missing, **{key: _filled(one, schema["properties"][key]) for key, one in value.items()}}
+        return {key: _filled(inner, schema["additionalProperties"]) for key, inner in value.items()}
+    missing = {key: _empty_value(inner) for key, inner in schema["properties"].items() if key not in value}
+    return {**missing, **{key: _filled(inner, schema["properties"][key]) for key, inner in value.items()}}
 
 
-def _nothing(schema: dict[str, Any]) -> Any:
+def _empty_value(schema: dict[str, Any]) -> Any:
     if "null" in types_of(schema):
         return None
     return _filled({}, schema) if schema["type"] == "object" else _EMPTY[schema["type"]]

@@ -35,14 +35,14 @@ class Browser(webdriver.Chrome):
         metrics = {"width": width, "height": height, "deviceScaleFactor": 1, "mobile": False}
         self.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", metrics)
 
-    def one(self, selector: str) -> WebElement:
+    def wait_for(self, selector: str) -> WebElement:
         """Return the first matching element, waiting until it exists."""
         return self.find_element(By.CSS_SELECTOR, selector)
 
     def texts(self, selector: str) -> list[str]:
         """Return the texts of the visible matching elements, without waiting."""
-        visible = "[...document.querySelectorAll(arguments[0])].filter((one) => one.checkVisibility())"
-        return self.execute_script(f"return {visible}.map((one) => one.textContent)", selector)
+        visible = "[...document.querySelectorAll(arguments[0])].filter((element) => element.checkVisibility())"
+        return self.execute_script(f"return {visible}.map((element) => element.textContent)", selector)
 
     def overflows(self) -> bool:
         return self.execute_script("return document.documentElement.scrollWidth > innerWidth")

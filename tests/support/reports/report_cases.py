@@ -1,8 +1,12 @@
-"""Diagnoses to render: the demo's two faults, a healthy fleet, a hostile one."""
+"""Hand-written findings and causes, from which the tests build diagnoses and reports."""
 
 from __future__ import annotations
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, HostSummary
+import os
+from typing import Any
+
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, HostSummary, diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.comparison import Side
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import (
     Cause,
     Evidence,
@@ -13,26 +17,30 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.mo
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import Run, Tool
 
+from tests.support import TESTS
+
 COMPUTES = tuple(f"compute{number}" for number in range(1, 9))
 HOSTS = (*COMPUTES, "gateway1", "gateway2", "zk1", "zk2", "zk3", "cassandra1", "cassandra2", "api1")
 TIMES = {"started": "2026-11-22T03:14:07+00:00", "finished": "2026-11-22T03:14:55+00:00", "seconds": 48}
 
 
-def finding(check: str, host: str = "", status: str = "fail", message: str = "", layer: str = "underlay", **more) -> Finding:
-    subject = {key: more.pop(key) for key in ("kind", "name", "peer", "key") if key in more}
+def finding(check: str, host: str = "", status: str = "fail", message: str = "", layer: str = "underlay", **fields) -> Finding:
+    """Build a finding, by default a failure. The keywords kind, name, peer and key belong to its subject; command_ids is its evidence."""
+    subject = {key: fields.pop(key) for key in ("kind", "name", "peer", "key") if key in fields}
     return Finding(
         check=check,
         subject=Subject(**{"kind": "host", "host": host, **subject}),
         status=status,
         layer=layer,
         message=message or f"{check} {status}",
-        evidence=tuple(Evidence(host, command_id) for command_id in more.pop("command_ids", ())),
-        **more,
+        evidence=tuple(Evidence(host, command_id) for command_id in fields.pop("command_ids", ())),
+        **fields,
     )
 
 
 def symptoms(findings, by: str, because: str = "it needs it") -> tuple[Symptom, ...]:
-    return tuple(Symptom(one, by, because) for one in findings)
+    """Return these findings as symptoms that the check `by` explains."""
+    return tuple(Symptom(entry, by, because) for entry in findings)
 
 
 def passes(check: str, hosts=HOSTS, layer: str = "underlay"):
@@ -133,7 +141,7 @@ def broken_fleet() -> DiagnosisInput:
 
 def healthy_fleet(hosts=HOSTS) -> DiagnosisInput:
     """Return a fleet in which every check passes, except one that is skipped."""
-    found = [one for check in ASSERTS if check != "api.http" for one in passes(check, hosts)]
+    found = [entry for check in ASSERTS if check != "api.http" for entry in passes(check, hosts)]
     found += [finding("api.http", hosts[0], "skipped", reason="not in the group api", layer="topology")]
     return DiagnosisInput(
         hosts=[HostSummary(host) for host in hosts],
@@ -142,3 +150,51 @@ def healthy_fleet(hosts=HOSTS) -> DiagnosisInput:
         run=Run(kind="troubleshoot", tool=Tool(version="0.1.0")),
         times=TIMES,
     )
+
+
+def fleet_without_carrier(host_count: int, cause_count: int = 3, remedy: str = "plug in the cable") -> DiagnosisInput:
+    """Return a fleet whose hosts have all lost their carrier, grouped into so many causes, with many symptoms, gaps and warnings."""
+    names = [f"rack{index % 7}-compute{index}.example.net" for index in range(host_count)]
+    roots = [
+        [finding("underlay.link.carrier", name, name="eth0", kind="link", message="no carrier") for name in names[i::cause_count]]
+        for i in range(cause_count)
+    ]
+    effects = [
+        [finding(f"operator.check{check}", name, layer="overlay") for name in names[i::cause_count] for check in range(8)]
+        for i in range(cause_count)
+    ]
+    causes = [
+        Cause(
+            f"{len(root)} hosts have lost their link, and more words",
+            tuple(root),
+            symptoms(effect, "underlay.link.carrier"),
+            remedy=remedy,
+        )
+        for root, effect in zip(roots, effects, strict=True)
+        if root
+    ]
+    unknown = [finding("a.b", name, "unknown", reason=f"reason {index}") for index, name in enumerate(names)]
+    warned = [finding(f"w.w{index}", name, "warn", message="beware " * 50) for index, name in enumerate(names[:100])]
+    summaries = [
+        HostSummary(name, (), "not_reached" if index % 5 == 4 else "complete", f"ssh said {index}") for index, name in enumerate(names)
+    ]
+    flat = [entry for group in (*roots, *effects) for entry in group]
+    return DiagnosisInput(hosts=summaries, findings=[*flat, *unknown, *warned], causes=causes, times={"seconds": 48})
+
+
+def lines_that_must_fit(text: str) -> list[str]:
+    """Return the lines that must fit the screen; paths and commands meant for copying are never cut."""
+    return [line for line in text.splitlines() if "report.html" not in line and not line.startswith(("next    ", "    prove "))]
+
+
+def side_of(inputs: DiagnosisInput, **fields: Any) -> Side:
+    """Return the earlier or later side of a comparison, for a run with these findings and causes."""
+    return Side("records/x", diagnosis(inputs), lambda: iter(inputs.findings), [host.name for host in inputs.hosts], **fields)
+
+
+def assert_matches_golden(text: str, name: str) -> None:
+    """Compare a screen with its file in tests/unit/controller/report/golden. GOLDEN_UPDATE=1 rewrites the file."""
+    path = TESTS / "unit/controller/report/golden" / f"{name}.txt"
+    if os.environ.get("GOLDEN_UPDATE"):
+        path.write_text(text, "utf-8")
+    assert text == path.read_text("utf-8")

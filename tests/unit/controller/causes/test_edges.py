@@ -22,6 +22,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ch
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files.definition import Join, Traits
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import FileError
 
+from tests.support import ROOT
+
 OWN_CHECK = """\
 checks:
   - id: site.mtu
@@ -33,7 +35,8 @@ checks:
 """
 
 
-def load(tmp_path: Path, *lines: str) -> Edges:
+def edges_with(tmp_path: Path, *lines: str) -> Edges:
+    """Load OWN_CHECK with these additional lines, and return all edges, including the collection's."""
     path = tmp_path / "site.yml"
     path.write_text(OWN_CHECK + "".join(f"    {line}\n" for line in lines))
     _checks, edges = with_own_checks([path])
@@ -41,42 +44,62 @@ def load(tmp_path: Path, *lines: str) -> Edges:
 
 
 def explains(keys: str) -> str:
+    """Return the YAML of one edge with these keys."""
     return f"explains: [{{because: It does., {keys}}}]"
 
 
 def when(condition: str) -> str:
+    """Return the YAML of an edge to api.http with this condition."""
     return explains(f"checks: [api.http], join: same, when: [{condition}]")
 
 
-def test_the_roles_declare_each_edge_at_its_cause_with_a_whole_sentence() -> None:
+def test_the_roles_declare_each_edge_at_its_cause_and_never_at_its_effect() -> None:
     assert [check.id for check in collection_checks() if check.definition.explained_by] == []
-    assert [edge.because for edge in collection_edges() if not re.fullmatch(r"[A-Z].*\.", edge.because)] == []
 
 
-def test_mechanisms_are_valid_and_shared() -> None:
-    entries = [entry for check in collection_checks() for entry in check.definition.explains]
-    for name in mechanisms():
-        assert sum(name in entry.through for entry in entries) > 1, name
+def test_the_reason_of_each_edge_is_a_whole_sentence() -> None:
+    for edge in collection_edges():
+        assert re.fullmatch(r"[A-Z].*\.", edge.because)
 
 
-def test_the_schema_and_the_guide_have_every_join_and_trait() -> None:
-    guide = (Path(__file__).parents[4] / "docs/reference/cause-edges.md").read_text()
-    traits = Traits.__struct_fields__
+def test_each_mechanism_is_used_by_more_than_one_edge() -> None:
+    """A mechanism is a named list of effects, and is only worth having if it is shared."""
+    edges = [edge for check in collection_checks() for edge in check.definition.explains]
+    for mechanism in mechanisms():
+        users = [edge for edge in edges if mechanism in edge.through]
+        assert len(users) > 1, mechanism
+
+
+def test_a_check_file_may_name_exactly_the_implemented_joins() -> None:
     assert get_args(Join) == tuple(JOINS)
-    assert [word for word in (*JOINS, *traits) if not re.search(f"`{word}[`:]", guide)] == []
 
 
-def test_an_operator_s_check_has_edges_in_both_directions_and_traits(tmp_path: Path) -> None:
-    edges = load(
+def test_the_guide_describes_every_join_and_trait() -> None:
+    guide = (ROOT / "docs/reference/cause-edges.md").read_text()
+    undocumented = [key for key in (*JOINS, *Traits.__struct_fields__) if not re.search(f"`{key}[`:]", guide)]
+    assert undocumented == []
+
+
+def test_an_operator_s_check_may_be_a_cause_and_an_effect(tmp_path: Path) -> None:
+    edges = edges_with(
         tmp_path,
         "explains: [{checks: [underlay.mtu.path], join: pair, because: Too small., when: [{cause: mtu, in: [1500]}]}]",
         "explained_by: [{checks: [underlay.link.bond], join: same, because: A member is missing., from_warning: true}]",
-        "causes: {ruled_out_by: [underlay.mtu.path], shows_partition: {rank: 1.5}}",
     )
-    own = [(edge.cause, edge.effect, len(edge.on_cause), edge.from_warning) for edge in edges if "site.mtu" in (edge.cause, edge.effect)]
-    assert own == [("site.mtu", "underlay.mtu.path", 1, False), ("underlay.link.bond", "site.mtu", 0, True)]
+    [outgoing] = [edge for edge in edges if edge.cause == "site.mtu"]
+    [incoming] = [edge for edge in edges if edge.effect == "site.mtu"]
+    assert (outgoing.effect, incoming.cause) == ("underlay.mtu.path", "underlay.link.bond")
+    assert len(outgoing.on_cause) == 1
+    assert not incoming.on_cause
+    assert incoming.from_warning
+    assert not outgoing.from_warning
+
+
+def test_an_operator_s_check_may_have_traits_without_changing_those_of_the_collection(tmp_path: Path) -> None:
+    edges = edges_with(tmp_path, "causes: {ruled_out_by: [underlay.mtu.path], shows_partition: {rank: 1.5}}")
     assert edges.traits["site.mtu"].ruled_out_by == ["underlay.mtu.path"]
-    assert probing_checks(FindingIndex([], edges.traits))[:2] == ["underlay.ping.peer", "site.mtu"]
+    by_rank = probing_checks(FindingIndex([], edges.traits))
+    assert by_rank[:2] == ["underlay.ping.peer", "site.mtu"]
     assert "site.mtu" not in collection_edges().traits.having("ruled_out_by")
 
 
@@ -121,16 +144,17 @@ def test_an_operator_s_check_has_edges_in_both_directions_and_traits(tmp_path: P
 )
 def test_a_mistake_is_refused_in_one_line_with_its_place(line: str, expected: str, tmp_path: Path) -> None:
     with pytest.raises(FileError) as caught:
-        load(tmp_path, line)
+        edges_with(tmp_path, line)
     assert str(caught.value).startswith(f"{tmp_path / 'site.yml'}:2: site.mtu: ")
     assert expected in str(caught.value)
     assert "\n" not in str(caught.value)
 
 
 def test_a_cycle_through_the_collection_s_edges_is_refused(tmp_path: Path) -> None:
-    back = "explained_by: [{checks: [zookeeper.mode], join: same, because: So.}]"
+    """In the collection, zookeeper.disk explains zookeeper.mode, so these two edges close a cycle."""
+    explained_by_mode = "explained_by: [{checks: [zookeeper.mode], join: same, because: So.}]"
     with pytest.raises(FileError, match=r"site.yml:2: site.mtu: checks explain each other in a cycle: .*zookeeper.disk -> "):
-        load(tmp_path, explains("checks: [zookeeper.disk], join: same"), back)
+        edges_with(tmp_path, explains("checks: [zookeeper.disk], join: same"), explained_by_mode)
 
 
 @pytest.mark.parametrize(("line", "layer"), [("", "underlay"), ("role: bgp", "topology"), ("layer: overlay", "overlay")])

@@ -1,91 +1,105 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Test that faults which testbed/faults does not cover give exactly the right causes, in otherwise healthy fleets of two sizes."""
+"""Test that the findings of each fault in faults.yml give exactly the right causes."""
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+from functools import cache
 from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import collection_edges
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import find
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import Strict
+from msgspec import field
 from msgspec.structs import replace
 
-from tests.support.checks.broken_fleet import healthy, selected, with_statuses
+from tests.support import strict
+from tests.support.checks.broken_fleet import healthy, is_selected, with_statuses
 
-FAULTS: dict[str, dict[str, Any]] = yaml.safe_load(Path(__file__).with_name("faults.yml").read_text(encoding="utf-8"))
-STATUSES = ("fail", "warn", "info", "unknown")
 EDGES = collection_edges()
 
 
-def broken(fault: dict[str, Any], base: list[Finding] | None = None) -> list[Finding]:
-    findings = base or healthy()
-    for selector in fault.get("drop", ()):
-        findings = [one for one in findings if not selected(one, selector)]
-    findings = with_statuses(findings, **{status: fault[status] for status in STATUSES if status in fault})
-    keys, peers = fault.get("key", {}), fault.get("peer", {})
-    findings = [with_key(one, keys[one.check]) if one.check in keys and one.status == "fail" else one for one in findings]
-    return [replace(one, subject=replace(one.subject, peer=peers.get(one.check, one.subject.peer))) for one in findings]
+class Fault(Strict, frozen=True, kw_only=True):
+    """An entry of faults.yml, whose head describes the keys."""
+
+    fail: list[str | dict[str, Any]] = field(default_factory=list)
+    warn: list[str | dict[str, Any]] = field(default_factory=list)
+    subject_keys: dict[str, str] = field(default_factory=dict)
+    causes: list[str | list[str]]
+    warnings: list[str | list[str]] = field(default_factory=list)
+    unexplained: list[str] = field(default_factory=list)
+    title_says: str = ""
 
 
-def with_key(one: Finding, key: str) -> Finding:
-    return replace(one, subject=replace(one.subject, key=key))
+FAULTS = strict.load(Path(__file__).with_name("faults.yml"), dict[str, Fault])
+for_each_fault = pytest.mark.parametrize("fault", FAULTS.values(), ids=list(FAULTS))
+healthy_findings = cache(healthy)
 
 
-def wanted(entry: str | list[str], findings: list[Finding]) -> frozenset[tuple[str, str]]:
-    selectors = [entry] if isinstance(entry, str) else entry
-    bad = [one for one in findings if one.status in ("fail", "warn")]
-    return frozenset((one.check, str(one.subject)) for one in bad if any(selected(one, each) for each in selectors))
+def findings_with(fault: Fault, **fleet_size: int) -> list[Finding]:
+    """Return all findings of a fleet that has this fault and is otherwise healthy."""
+    findings = with_statuses(healthy_findings(**fleet_size), fail=fault.fail, warn=fault.warn)
+    for index, finding in enumerate(findings):
+        if finding.status == "fail" and finding.check in fault.subject_keys:
+            findings[index] = replace(finding, subject=replace(finding.subject, key=fault.subject_keys[finding.check]))
+    return findings
 
 
-def cards(causes: Any, status: str) -> list[frozenset[tuple[str, str]]]:
-    return sorted(
-        (
-            frozenset((one.check, str(one.subject)) for one in cause.findings)
-            for cause in causes
-            if any(one.status == status for one in cause.findings)
-        ),
-        key=sorted,
-    )
+def problems(findings: Iterable[Finding]) -> list[Finding]:
+    return [finding for finding in findings if finding.status in ("fail", "warn")]
 
 
-@pytest.mark.parametrize("name", FAULTS)
-def test_a_fault_is_named_and_nothing_else(name: str) -> None:
-    fault = FAULTS[name]
-    findings = broken(fault)
-    naming = find(findings, EDGES, fault.get("labels"), effect_checks=EDGES.traits.having("effect"))
-    assert cards(naming.causes, "fail") == sorted((wanted(entry, findings) for entry in fault["causes"]), key=sorted)
-    assert cards(naming.causes, "warn") == sorted((wanted(entry, findings) for entry in fault.get("warnings", ())), key=sorted)
-    assert naming.unconfirmed == ()
-    unexplained = [f"{one.check}@{one.subject.host}" for message in naming.unexplained for one in message]
-    assert unexplained == fault.get("unexplained", [])
-    if "title" in fault:
-        assert fault["title"] in naming.causes[0].description
+def names_of(findings: Iterable[Finding]) -> list[str]:
+    return sorted({f"{finding.check} {finding.subject}" for finding in findings})
 
 
-@pytest.mark.sweep
-@pytest.mark.parametrize("name", [name for name in FAULTS if "labels" not in FAULTS[name]])
-def test_the_same_card_in_a_larger_fleet(name: str) -> None:
-    fault = FAULTS[name]
-    findings = broken(fault, healthy(computes=24, zookeepers=5))
-    naming = find(findings, EDGES)
-    expected = sorted((wanted(entry, findings) for entry in fault["causes"]), key=sorted)
-    assert cards(naming.causes, "fail") == expected
+def found_roots(causes: Iterable[Cause], status: str) -> list[list[str]]:
+    """Return the findings of each cause that has a finding with this status."""
+    return sorted(names_of(cause.findings) for cause in causes if any(finding.status == status for finding in cause.findings))
+
+
+def expected_roots(entries: list[str | list[str]], findings: list[Finding]) -> list[list[str]]:
+    """Return the findings that each entry of `causes` or `warnings` selects."""
+    roots = []
+    for entry in entries:
+        selectors = [entry] if isinstance(entry, str) else entry
+        roots.append(names_of(finding for finding in problems(findings) for selector in selectors if is_selected(finding, selector)))
+    return sorted(roots)
 
 
 def test_a_healthy_fleet_has_no_cause() -> None:
-    naming = find(healthy(), EDGES)
-    assert naming.causes == naming.unconfirmed == ()
+    result = find(healthy_findings(), EDGES)
+    assert result.causes == ()
+    assert result.unconfirmed == ()
 
 
-@pytest.mark.parametrize("name", FAULTS)
-def test_with_a_tenth_of_the_evidence_missing_no_healthy_thing_is_named(name: str) -> None:
-    fault = FAULTS[name]
-    findings = broken(fault)
-    thinned = [replace(one, status="unknown") if number % 10 == 3 else one for number, one in enumerate(findings)]
-    failed = {(one.check, str(one.subject)) for one in thinned if one.status in ("fail", "warn")}
-    for cause in find(thinned, EDGES, fault.get("labels")).causes:
-        assert {(one.check, str(one.subject)) for one in cause.findings} <= failed
+@for_each_fault
+def test_a_fault_gives_exactly_its_causes_and_warnings(fault: Fault) -> None:
+    findings = findings_with(fault)
+    result = find(findings, EDGES, effect_checks=EDGES.traits.having("effect"))
+
+    assert found_roots(result.causes, "fail") == expected_roots(fault.causes, findings)
+    assert found_roots(result.causes, "warn") == expected_roots(fault.warnings, findings)
+    assert result.unconfirmed == ()
+    unexplained = [f"{finding.check}@{finding.subject.host}" for message in result.unexplained for finding in message]
+    assert unexplained == fault.unexplained
+    if fault.title_says:
+        assert fault.title_says in result.causes[0].description
+
+
+@for_each_fault
+def test_a_fault_gives_the_same_causes_in_a_larger_fleet(fault: Fault) -> None:
+    findings = findings_with(fault, computes=24, zookeepers=5)
+    assert found_roots(find(findings, EDGES).causes, "fail") == expected_roots(fault.causes, findings)
+
+
+@for_each_fault
+def test_with_every_tenth_finding_unknown_only_failed_findings_become_causes(fault: Fault) -> None:
+    findings = findings_with(fault)
+    findings[3::10] = [replace(finding, status="unknown") for finding in findings[3::10]]
+    roots = [finding for cause in find(findings, EDGES).causes for finding in cause.findings]
+    assert set(names_of(roots)) <= set(names_of(problems(findings)))

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import random
 
-import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import collection_edges
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import find
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.root_causes import RootCauses
@@ -22,7 +21,7 @@ CHECKS = sorted({edge.cause for edge in EDGES} | {edge.effect for edge in EDGES}
 HOSTS = ["", "compute1", "compute2", "gw1", "zk1", "zk2"]
 LABELS = {"compute1": {"rack": "r1"}, "compute2": {"rack": "r1"}, "gw1": {"rack": "r2"}, "zk1": {"rack": "r2"}, "zk2": {"rack": "r1"}}
 
-one_finding = st.builds(
+any_finding = st.builds(
     finding,
     st.sampled_from(CHECKS),
     st.sampled_from(["fail", "fail", "warn", "pass", "unknown", "skipped"]),
@@ -36,44 +35,51 @@ one_finding = st.builds(
     protocol=st.sampled_from(["tcp", "icmp"]),
     historic=st.sampled_from([False, False, False, True]),
 )
-some_findings = st.lists(one_finding, max_size=40)
+some_findings = st.lists(any_finding, max_size=40)
 
 
-def roots(naming: RootCauses) -> list[tuple[str, ...]]:
-    return sorted((one.check, repr(one)) for cause in naming.causes for one in cause.findings)
+def roots_of(result: RootCauses) -> list[Finding]:
+    return [root for cause in result.causes for root in cause.findings]
 
 
-def same(findings: list[Finding]) -> list[str]:
-    return sorted(map(repr, findings))
+def symptoms_of(result: RootCauses) -> list[Finding]:
+    return [symptom.finding for cause in result.causes for symptom in cause.symptoms]
 
 
-@pytest.mark.slow
+def problems(findings: list[Finding]) -> list[Finding]:
+    return [candidate for candidate in findings if candidate.status in ("fail", "warn")]
+
+
+def identities(findings: list[Finding]) -> set[int]:
+    """Identify findings by their objects, because Hypothesis may draw equal ones."""
+    return set(map(id, findings))
+
+
 @given(some_findings)
-def test_every_failed_finding_is_a_root_or_follows_from_one(findings: list[Finding]) -> None:
-    naming = find(findings, EDGES, LABELS)
-    told = {id(one) for cause in naming.causes for one in (*cause.findings, *(symptom.finding for symptom in cause.symptoms))}
-    told |= {id(one) for one in naming.unconfirmed}
-    failed = {id(one) for one in findings if one.status in ("fail", "warn")}
-    assert told == failed
+def test_every_problem_is_a_root_a_symptom_or_unconfirmed(findings: list[Finding]) -> None:
+    result = find(findings, EDGES, LABELS)
+    assert identities([*roots_of(result), *symptoms_of(result), *result.unconfirmed]) == identities(problems(findings))
 
 
 @given(some_findings)
-def test_a_root_has_failed_is_reported_once_and_is_nobodys_symptom(findings: list[Finding]) -> None:
-    naming = find(findings, EDGES, LABELS)
-    named = [id(one) for cause in naming.causes for one in cause.findings]
-    assert len(named) == len(set(named))
-    failures = [one for one in findings if one.status in ("fail", "warn")]
-    demoted = [replace(one, status="warn") for one in failures if EDGES.traits[one.check].from_log]
-    assert all(root in failures or root in demoted for cause in naming.causes for root in cause.findings)
-    assert not set(named) & {id(symptom.finding) for cause in naming.causes for symptom in cause.symptoms}
+def test_a_root_is_a_problem_is_reported_once_and_is_no_symptom(findings: list[Finding]) -> None:
+    result = find(findings, EDGES, LABELS)
+    roots = roots_of(result)
+    # A failure that rests only on a log may be reported as a warning.
+    demoted = [replace(problem, status="warn") for problem in problems(findings) if EDGES.traits[problem.check].from_log]
+    for root in roots:
+        assert root in problems(findings) + demoted
+    assert len(identities(roots)) == len(roots)
+    assert identities(roots).isdisjoint(identities(symptoms_of(result)))
 
 
 @given(some_findings, some_findings)
-def test_what_was_not_checked_changes_no_root(findings: list[Finding], more: list[Finding]) -> None:
+def test_additional_unknown_findings_change_no_root(findings: list[Finding], others: list[Finding]) -> None:
     # Add no new hosts to a check: even an unknown finding would show that its host is a member.
-    spoken = {(one.check, one.subject.host) for one in findings}
-    unknown = [replace(one, status="unknown", values={}) for one in more if (one.check, one.subject.host) in spoken]
-    assert roots(find(findings, EDGES, LABELS)) == roots(find(findings + unknown, EDGES, LABELS))
+    checked = {(known.check, known.subject.host) for known in findings}
+    unknown = [replace(other, status="unknown", values={}) for other in others if (other.check, other.subject.host) in checked]
+    without_them, with_them = roots_of(find(findings, EDGES, LABELS)), roots_of(find(findings + unknown, EDGES, LABELS))
+    assert sorted(map(repr, with_them)) == sorted(map(repr, without_them))
 
 
 @given(some_findings, st.randoms(use_true_random=False))

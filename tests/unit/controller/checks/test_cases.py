@@ -1,77 +1,122 @@
-"""Test that every check can fail, pass and be unknown, starting from the hosts' raw output."""
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Test each check on a small fleet: healthy, without evidence, and with the edits of cases.yml."""
 
 from __future__ import annotations
 
-from collections import defaultdict
-from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding
 from simulator import healthy
+from simulator.output_edits import NodeEdit
 
-from tests.support.checks.check_cases import CASES, changed_outputs
-from tests.support.checks.collected_hosts import CollectedHost, fleet_views
+from tests.support.checks.check_cases import CASES, Case, CaseEdit
+from tests.support.checks.small_fleet import CHECKS, Hosts, evaluate, healthy_hosts, hosts_with
 
-HERE = Path(__file__).resolve().parent
-
-ROLES = HERE.parents[3] / "roles"
-CHECKS = {check.id: check for check in checks.load_checks(sorted(ROLES.glob("*/checks.yml")))}
-THRESHOLDS = checks.load_thresholds(sorted(ROLES.glob("*/defaults/main.yml")))
+REPORTED_STATUSES = {"fail", "warn", "info"}
 
 
-def evaluate(ids: list[str], built: list[dict[str, Any]], status_in_nova: str = "") -> list[Any]:
-    return checks.evaluate([CHECKS[one] for one in ids], built, fleet_views(built, status_in_nova), THRESHOLDS)
+def edited_hosts(host: str, command: str, **keys: Any) -> Hosts:
+    """Return the facts of all hosts, after one edit with these keys of OutputEdit."""
+    evidence = healthy.evidence(host)
+    CaseEdit(hosts=[host], command=command, **keys).apply(host, evidence)
+    return hosts_with({host: (evidence, healthy.host(host))})
+
+
+def findings_on(host: str, check_id: str, hosts: Hosts) -> list[Finding]:
+    """Evaluate one check, and return its findings about one host."""
+    return [finding for finding in evaluate([check_id], hosts) if finding.subject.host == host]
+
+
+def except_with_status(findings: list[Finding], *statuses: str) -> list[Finding]:
+    """Return the findings that have none of these statuses."""
+    return [finding for finding in findings if finding.status not in statuses]
 
 
 @pytest.fixture(scope="module")
-def healthy_facts() -> dict[str, dict[str, Any]]:
-    return {name: CollectedHost(evidence, healthy.host(name)) for name, evidence in healthy.fleet().items()}
+def healthy_findings() -> list[Finding]:
+    return evaluate(CHECKS, healthy_hosts())
 
 
-def changed(case: dict[str, Any], healthy_facts: dict[str, dict[str, Any]]) -> list[dict[str, Any]]:
-    """Return all hosts' facts after the case's change, rebuilding only those of the changed hosts."""
-    touched = {name: CollectedHost(*collected) for name, collected in changed_outputs(case).items()}
-    return list({**healthy_facts, **touched}.values())
+@pytest.mark.parametrize("case", CASES, ids=str)
+def test_a_check_finds_what_its_case_expects(case: Case) -> None:
+    expect = case.expect
+    findings = evaluate([case.check], hosts_with(case.changed_hosts()), case.status_in_nova)
+
+    of_subject = list(filter(expect.is_about, findings))
+    matching = [finding for finding in of_subject if finding.status == expect.status]
+    assert matching, [(str(finding.subject), finding.status, finding.message, finding.reason) for finding in findings]
+    assert not any(finding.status == "error" for finding in of_subject)
+    assert not any("a necessary value" in finding.reason for finding in findings), "the check needs an unknown_reason"
+    for finding in matching:
+        assert expect.says in finding.message + finding.reason
+        assert expect.fix_says in finding.remedy
+        if expect.never_says:
+            assert expect.never_says not in finding.message
+        if finding.status in ("unknown", "skipped"):
+            assert finding.reason
+        elif not expect.may_show_unknown:
+            assert "unknown" not in finding.message
+        if finding.status in ("fail", "warn"):
+            assert finding.remedy
 
 
-@pytest.mark.parametrize("case", CASES, ids=lambda case: f"{case['check']}-{case['expect']}-{case.get('note', '')}".rstrip("-"))
-def test_case(case: dict[str, Any], healthy_facts: dict[str, dict[str, Any]]) -> None:
-    found = evaluate([case["check"]], changed(case, healthy_facts), case.get("nova", ""))
-    where = case.get("at", case["host"] if isinstance(case["host"], str) else "")
-    of_host = [one for one in found if where in ("*", one.subject.host) and case.get("name", one.subject.name) == one.subject.name]
-    statuses = {one.status for one in of_host}
-    assert case["expect"] in statuses, [(str(one.subject), one.status, one.message, one.reason) for one in found]
-    assert "error" not in statuses
-    assert not any("a necessary value" in one.reason for one in found), "the check needs an unknown_reason"
-    for one in of_host:
-        if one.status == case["expect"]:
-            assert case.get("says", "") in one.message + one.reason
-            assert one.reason if one.status in ("unknown", "skipped") else "unknown" not in one.message or case.get("vague")
-            assert "never" not in case or case["never"] not in one.message
-            assert case.get("fix", "") in one.remedy
-            assert one.remedy if one.status in ("fail", "warn") else True
+def test_every_check_has_a_case_without_evidence() -> None:
+    assert {case.check for case in CASES if case.expect.status == "unknown"} == CHECKS.keys()
 
 
-def test_a_healthy_fleet_passes(healthy_facts: dict[str, dict[str, Any]]) -> None:
-    found = evaluate(list(CHECKS), list(healthy_facts.values()))
-    assert [
-        (one.check, str(one.subject), one.status, one.message, one.reason) for one in found if one.status not in ("pass", "skipped")
-    ] == []
-    passing_cases = {case["check"] for case in CASES if case["expect"] in ("pass", "info")}
-    assert {one.check for one in found if one.status == "pass"} | passing_cases == set(CHECKS)
+def test_every_check_that_can_report_something_has_a_case_in_which_it_does() -> None:
+    can_report = {check.id for check in CHECKS.values() for status, _condition in check.status_conditions if status in REPORTED_STATUSES}
+    report_in_a_case = {case.check for case in CASES if case.expect.status in REPORTED_STATUSES}
+    assert can_report - report_in_a_case == set()
 
 
-def test_voters_outside_the_run_are_not_counted_as_down(healthy_facts: dict[str, dict[str, Any]]) -> None:
-    (finding,) = evaluate(["zookeeper.quorum"], [healthy_facts["z1"]])
+def test_every_check_passes_in_the_healthy_fleet_or_in_a_case(healthy_findings: list[Finding]) -> None:
+    pass_when_healthy = {finding.check for finding in healthy_findings if finding.status == "pass"}
+    pass_in_a_case = {case.check for case in CASES if case.expect.status in ("pass", "info")}
+    assert pass_when_healthy | pass_in_a_case == CHECKS.keys()
+
+
+def test_nothing_is_reported_about_the_healthy_fleet(healthy_findings: list[Finding]) -> None:
+    assert except_with_status(healthy_findings, "pass", "skipped") == []
+
+
+def test_a_passed_check_names_its_evidence(healthy_findings: list[Finding]) -> None:
+    without_evidence = {finding.check for finding in healthy_findings if finding.status == "pass" and not finding.evidence}
+    assert without_evidence <= {"meta.host.answered"}  # it reads no command
+
+
+def test_if_no_host_responds_that_is_the_only_failure_and_no_check_passes() -> None:
+    unresponsive = {"state": "not_reached", "reason": "timed out", "clock": {}}
+    findings = evaluate(CHECKS, hosts_with({name: ({}, healthy.host(name) | unresponsive) for name in healthy.NAMES}))
+    results = {(finding.check, finding.status) for finding in except_with_status(findings, "unknown", "skipped")}
+    assert results == {("meta.host.answered", "fail")}
+    assert {finding.check for finding in findings} == CHECKS.keys()
+
+
+def test_without_a_second_round_every_check_passes_or_is_skipped() -> None:
+    """A smoke run collects only once."""
+    first_round = {}
+    for name, evidence in healthy.fleet().items():
+        first_round[name] = {key: output for key, output in evidence.items() if output.round == 1}, healthy.host(name)
+    assert except_with_status(evaluate(CHECKS, hosts_with(first_round)), "pass", "skipped") == []
+
+
+def test_voters_outside_the_run_are_not_counted_as_down() -> None:
+    [finding] = evaluate(["zookeeper.quorum"], {"z1": healthy_hosts()["z1"]})
     assert finding.status == "unknown"
     assert "does not include 2 of the 3 voters" in finding.reason
 
 
-def test_a_warning_that_may_become_a_cause_has_the_values_of_its_proof(healthy_facts: dict[str, dict[str, Any]]) -> None:
-    no_prefixes = {"host": ["g1", "g2"], "item": "bgp.summary", "replace": ["01:55:33        2", "01:55:33        0"]}
-    found = evaluate(["bgp.prefixes"], changed(no_prefixes, healthy_facts))
-    assert [one.values["namespace"] for one in found if one.subject.host == "g1"] == ["bgp-14f2c21"]
+def test_a_warning_that_may_become_a_cause_has_the_values_of_its_proof() -> None:
+    """The command that proves missing prefixes runs in the BGP daemon's namespace."""
+    no_prefixes = CaseEdit(hosts=["g1", "g2"], command="bgp.summary", replace=[("01:55:33        2", "01:55:33        0")])
+    gateways = {name: (healthy.evidence(name), healthy.host(name)) for name in no_prefixes.hosts}
+    for name, (evidence, _host) in gateways.items():
+        no_prefixes.apply(name, evidence)
+    [finding] = findings_on("g1", "bgp.prefixes", hosts_with(gateways))
+    assert finding.values["namespace"] == "bgp-14f2c21"
 
 
 @pytest.mark.parametrize(
@@ -85,70 +130,33 @@ def test_a_warning_that_may_become_a_cause_has_the_values_of_its_proof(healthy_f
         ("from all iif eth1", "warn"),
     ],
 )
-def test_a_default_route_in_another_table(selector: str, status: str, healthy_facts: dict[str, dict[str, Any]]) -> None:
+def test_a_default_route_in_another_table_counts_only_if_ordinary_traffic_uses_that_table(selector: str, status: str) -> None:
     rules = f"200:\t{selector} lookup 200\n32766:\tfrom all lookup main\n"
-    text = f"10.0.0.0/24 dev eth0 scope link\n### rules\n{rules}### table 200\ndefault via 10.0.0.1 dev eth0\n"
-    found = evaluate(["underlay.route.default"], changed({"host": "c1", "item": "underlay.ip_route", "text": text}, healthy_facts))
-    assert [finding.status for finding in found if finding.subject.host == "c1"] == [status]
+    routes = f"10.0.0.0/24 dev eth0 scope link\n### rules\n{rules}### table 200\ndefault via 10.0.0.1 dev eth0\n"
+    [finding] = findings_on("c1", "underlay.route.default", edited_hosts("c1", "underlay.ip_route", stdout=routes))
+    assert finding.status == status
 
 
-@pytest.mark.parametrize(("left_out", "number", "status"), [("c1", 11, "pass"), ("g2", 15, "fail")])
-def test_a_gateway_shares_its_zone_only_with_a_host_outside_the_run(
-    left_out: str, number: int, status: str, healthy_facts: dict[str, dict[str, Any]]
-) -> None:
-    members = [{"host_id": f"2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a{octet}", "ip": f"172.16.0.{octet}"} for octet in (14, number)]
-    zone = {"at": ["a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002"], "name": "tz2", "type": "VXLAN", "hosts": members}
-    nsdb = {"host": "a1", "item": "topology.nsdb"}
-    g1_leaves = {**nsdb, "regex": [r'\{"host_id":"[^"]*","ip":"172.16.0.14"\},', ""]}
-    hosts = changed({**nsdb, "nodes": [{"kind": "TunnelZone", "add": zone}], "and": [g1_leaves]}, healthy_facts)
-    found = evaluate(["overlay.zone.shared"], [host for host in hosts if host["host"]["name"] != left_out])
-    assert [finding.status for finding in found if finding.subject.host == "g1"] == [status]
-
-
-def test_a_finding_keeps_all_the_hosts_that_it_is_about(healthy_facts: dict[str, dict[str, Any]]) -> None:
-    original = healthy_facts["c1"]
-    clones = [{**original, "host": {**original["host"], "name": f"clone{number}"}} for number in range(25)]
-    ids = [check.id for check in CHECKS.values() if check.definition.causes.other_hosts == "twins"]
-    found = evaluate(ids, [*healthy_facts.values(), *clones])
-    assert [len(finding.values["twins"]) for finding in found if finding.subject.host == "c1"] == [25]
-
-
-def test_a_pass_names_its_evidence(healthy_facts: dict[str, dict[str, Any]]) -> None:
-    found = evaluate(list(CHECKS), list(healthy_facts.values()))
-    assert {one.check for one in found if one.status == "pass" and not one.evidence} <= {"meta.host.answered"}
-
-
-def test_every_check_has_its_three_cases() -> None:
-    """The healthy fleet serves as the passing case for each failing one."""
-    seen = defaultdict(set)
-    for case in CASES:
-        seen[case["check"]].add(case["expect"])
-    can_find = {name for name, check in CHECKS.items() if {status for status, _when in check.status_conditions} & {"fail", "warn", "info"}}
-    lacking = {
-        name: seen[name]
-        for name in CHECKS
-        if (name in can_find and not seen[name] & {"fail", "warn", "info"}) or "unknown" not in seen[name]
-    }
-    assert lacking == {}
-    assert set(seen) <= set(CHECKS)
-
-
-def test_an_unresponsive_fleet_is_unknown_throughout() -> None:
-    """No check passes without evidence, and the only failure is that the hosts did not respond."""
-    unresponsive = [
-        CollectedHost({}, {**healthy.host(name), "state": "not_reached", "reason": "timed out", "clock": {}}) for name in healthy.NAMES
+@pytest.mark.parametrize(("partner", "status"), [("c1", "pass"), ("g2", "fail")])
+def test_a_gateway_needs_a_compute_host_in_its_zone_even_if_the_run_lacks_that_host(partner: str, status: str) -> None:
+    """The gateway g1 moves to a new zone, whose only other member is left out of the run."""
+    last_octet = {"c1": 11, "g1": 14, "g2": 15}
+    members = [
+        {"host_id": f"2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a{last_octet[name]}", "ip": f"172.16.0.{last_octet[name]}"}
+        for name in ("g1", partner)
     ]
-    found = evaluate(list(CHECKS), unresponsive)
-    assert {(one.check, one.status) for one in found if one.status not in ("unknown", "skipped")} == {("meta.host.answered", "fail")}
-    assert {one.check for one in found} == set(CHECKS)
+    new_zone = NodeEdit(
+        "TunnelZone", add={"at": ["a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002"], "name": "tz2", "type": "VXLAN", "hosts": members}
+    )
+    g1_in_old_zone = r'\{"host_id":"[^"]*","ip":"172.16.0.14"\},'
+    hosts = edited_hosts("a1", "topology.nsdb", regex=[(g1_in_old_zone, "")], nodes=[new_zone])
+    del hosts[partner]
+    [finding] = findings_on("g1", "overlay.zone.shared", hosts)
+    assert finding.status == status
 
 
-def test_a_smoke_run_has_no_second_round() -> None:
-    """With only one round, checks that need a second sample are skipped and none fails."""
-    first = [
-        CollectedHost({key: output for key, output in evidence.items() if key[1] == 1}, healthy.host(name))
-        for name, evidence in healthy.fleet().items()
-    ]
-    found = evaluate(list(CHECKS), first)
-    odd = [(one.check, str(one.subject), one.status, one.reason) for one in found if one.status not in ("pass", "skipped")]
-    assert odd == []
+def test_a_finding_about_a_shared_host_id_lists_all_clones_however_many() -> None:
+    original = healthy_hosts()["c1"]
+    clones = {f"clone{number}": {**original, "host": {**original["host"], "name": f"clone{number}"}} for number in range(25)}
+    [finding] = findings_on("c1", "agent.host_id.unique", healthy_hosts() | clones)
+    assert len(finding.values["twins"]) == 25

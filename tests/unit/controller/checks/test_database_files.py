@@ -21,26 +21,28 @@ MOVES = re.compile(rf"(?i)\b(?:mv|move) (?!the \*\.hprof){IN_ONE_CLAUSE}(?:{FILE
 BACKUP = re.compile(r"(?i)\bback ?up\b")
 
 
-def texts(node: object) -> Iterator[str]:
+def strings_in(node: object) -> Iterator[str]:
+    """Yield every string in a YAML document."""
     if isinstance(node, str):
         yield node
     elif isinstance(node, dict):
-        yield from texts(list(node.values()))
+        yield from strings_in(list(node.values()))
     elif isinstance(node, list):
         for child in node:
-            yield from texts(child)
+            yield from strings_in(child)
 
 
 def risks_data(text: str) -> bool:
+    """Return whether a text advises deleting a database's files, or moving them without a backup."""
     by_hand = text.replace("remove snapshots with nodetool", "")
     if DELETES.search(by_hand):
         return True
     return bool(MOVES.search(by_hand)) and not BACKUP.search(by_hand)
 
 
-def test_no_text_risks_data() -> None:
+def test_no_text_of_the_collection_gives_advice_that_risks_data() -> None:
     documents = [yaml.safe_load(source.read_text("utf-8")) for source in SOURCES]
-    assert list(filter(risks_data, texts(documents))) == []
+    assert list(filter(risks_data, strings_in(documents))) == []
 
 
 @pytest.mark.parametrize("text", ["Run `rm -r /var/lib/zookeeper`.", "Delete the commit log.", "Move dataDir/version-2 away"])

@@ -56,12 +56,13 @@ SCHEMAS = {"facts": {"type": "object", "properties": {"host": HOST, "links": LIN
 SCOPE = Scope({name: shape for name in LINK["properties"] if (shape := ValueShape(LINK).field(name))}, {"least": 1450, "word": "x"})
 
 
-def run(text: str, **values: Any) -> Any:
+def value_of(text: str, **values: Any) -> Any:
+    """Compile an expression about a link, and evaluate it with these fields."""
     return compile_value(text, SCOPE).run(Frame(values, {}))
 
 
 @pytest.mark.parametrize(
-    ("text", "values", "result"),
+    ("expression", "values", "expected"),
     [
         ("mtu < 1500", {"mtu": 1400}, True),
         ("mtu < 1500", {"mtu": None}, None),
@@ -98,12 +99,12 @@ def run(text: str, **values: Any) -> Any:
         ("('a' if up else 'b') == 'a'", {"up": True}, True),
     ],
 )
-def test_three_values(text: str, values: dict[str, Any], result: Any) -> None:
-    assert run(text, **values) is result
+def test_an_expression_is_null_only_if_a_missing_value_could_change_it(expression: str, values: dict[str, Any], expected: Any) -> None:
+    assert value_of(expression, **values) is expected
 
 
 @pytest.mark.parametrize(
-    ("text", "says", "column"),
+    ("condition", "message", "column"),
     [
         ("mtuu < 1500", 'no field "mtuu" (did you mean "mtu"?)', 1),
         ("up and delta.eror > 0", 'no field "eror" in delta', 14),
@@ -134,22 +135,22 @@ def test_three_values(text: str, values: dict[str, Any], result: Any) -> None:
         ("mtu is 3", "Is is not part of the check language", 8),
         ("mtu ** 2 > 1", "Pow is not part of the check language", 1),
         ("f'{mtu}' == 'x'", "JoinedStr is not part of the check language", 1),
-        ("mtu <", "cannot be read", 0),
-        ("(" * 5000 + "up" + ")" * 5000, "cannot be read", 0),
-        ("up\x00", "cannot be read", 0),
+        ("mtu <", "cannot be read", None),
+        pytest.param("(" * 5000 + "up" + ")" * 5000, "cannot be read", None, id="deeply nested"),
+        ("up\x00", "cannot be read", None),
     ],
 )
-def test_refused(text: str, says: str, column: int) -> None:
+def test_a_wrong_condition_is_refused_in_one_line_with_its_column(condition: str, message: str, column: int | None) -> None:
     with pytest.raises(ExpressionError) as caught:
-        compile_condition(text, SCOPE)
-    assert says in str(caught.value)
+        compile_condition(condition, SCOPE)
+    assert message in str(caught.value)
     assert "\n" not in str(caught.value)
-    if column:
+    if column is not None:
         assert caught.value.column == column
 
 
 @pytest.mark.parametrize(
-    ("text", "values", "result"),
+    ("template", "values", "expected"),
     [
         ("{name} has {mtu}", {"name": "eth0", "mtu": 1500}, "eth0 has 1500"),
         ("{mtu / 3:.2f} {{x}}", {"mtu": 1}, "0.33 {x}"),
@@ -160,14 +161,14 @@ def test_refused(text: str, says: str, column: int) -> None:
         ("{name}", {"name": "a\x1b[2Jb\nc"}, "a\ufffd[2Jb\ufffdc"),
     ],
 )
-def test_messages(text: str, values: dict[str, Any], result: str) -> None:
-    assert compile_template(text, SCOPE).render(Frame(values, {})) == result
+def test_a_message_shows_values_in_words_and_without_control_characters(template: str, values: dict[str, Any], expected: str) -> None:
+    assert compile_template(template, SCOPE).render(Frame(values, {})) == expected
 
 
-@pytest.mark.parametrize("text", ["{nmae}", "{name", "{}", "{name!r}", "{name:.2f}", "{mtu:q}"])
-def test_messages_refused(text: str) -> None:
+@pytest.mark.parametrize("template", ["{nmae}", "{name", "{}", "{name!r}", "{name:.2f}", "{mtu:q}"])
+def test_a_message_with_an_unknown_field_or_a_wrong_format_is_refused(template: str) -> None:
     with pytest.raises(ExpressionError):
-        compile_template(text, SCOPE)
+        compile_template(template, SCOPE)
 
 
 # --- files
@@ -185,14 +186,20 @@ checks:
 """
 
 
+def check_with(*lines: str) -> str:
+    """Return CHECK, which fails for an MTU below 1500, with these additional lines."""
+    return CHECK + "".join(f"    {line}\n" for line in lines)
+
+
 def load(tmp_path: Path, text: str) -> list[checks.Check]:
+    """Write the text to a file, and load its checks against the small schemas above."""
     path = tmp_path / "checks.yml"
     path.write_text(textwrap.dedent(text))
     return checks.load_checks([path], SCHEMAS)
 
 
 @pytest.mark.parametrize(
-    ("old", "new", "says"),
+    ("old", "new", "message"),
     [
         (
             "fails_when: mtu <",
@@ -225,11 +232,11 @@ def load(tmp_path: Path, text: str) -> list[checks.Check]:
         ("  - id: site.link.mtu", "  - plain\n  - id: site.link.mtu", "check 1: is text, not a mapping"),
     ],
 )
-def test_a_wrong_file_gives_one_line(tmp_path: Path, old: str, new: str, says: str) -> None:
+def test_a_mistake_in_a_check_is_reported_in_one_line_with_its_file(tmp_path: Path, old: str, new: str, message: str) -> None:
     assert old in CHECK
     with pytest.raises(checks.CheckError) as caught:
         load(tmp_path, CHECK.replace(old, new, 1))
-    assert says in str(caught.value)
+    assert message in str(caught.value)
     assert str(tmp_path / "checks.yml") in str(caught.value)
     assert "\n" not in str(caught.value)
 
@@ -248,7 +255,7 @@ def test_a_wrong_file_gives_one_line(tmp_path: Path, old: str, new: str, says: s
         b"!!python/object:os.system {}",
     ],
 )
-def test_nonsense_gives_one_line(tmp_path: Path, content: bytes) -> None:
+def test_a_file_that_is_no_list_of_checks_is_refused_in_one_line(tmp_path: Path, content: bytes) -> None:
     path = tmp_path / "checks.yml"
     path.write_bytes(content)
     with pytest.raises(checks.CheckError) as caught:
@@ -256,106 +263,154 @@ def test_nonsense_gives_one_line(tmp_path: Path, content: bytes) -> None:
     assert "\n" not in str(caught.value)
 
 
-def test_no_such_file(tmp_path: Path) -> None:
+def test_a_missing_file_is_refused(tmp_path: Path) -> None:
     with pytest.raises(checks.CheckError, match="cannot be read: No such file"):
         checks.load_checks([tmp_path / "none.yml"], SCHEMAS)
 
 
-def test_an_id_is_taken_once(tmp_path: Path) -> None:
+def test_two_checks_with_the_same_id_are_refused(tmp_path: Path) -> None:
+    same_check_twice = CHECK + CHECK.removeprefix("\nchecks:\n")
     with pytest.raises(checks.CheckError, match=r"site\.link\.mtu: this id is already used by"):
-        load(tmp_path, CHECK + CHECK.split("checks:\n", 1)[1])
+        load(tmp_path, same_check_twice)
+
+
+@pytest.mark.parametrize(
+    ("proof", "message"),
+    [
+        ('{line: "({name}"}', "site.link.mtu: report.proof.line: invalid regular expression: missing )"),
+        ("{module: 'x; reboot'}", 'site.link.mtu: report.proof.module: "x; reboot" does not look like'),
+    ],
+)
+def test_a_wrong_proof_is_refused(proof: str, message: str, tmp_path: Path) -> None:
+    with pytest.raises(checks.CheckError) as caught:
+        load(tmp_path, check_with(f"report: {{proof: {proof}}}"))
+    assert message in str(caught.value)
 
 
 # --- evaluation
 
 
 def host(name: str = "c1", links: Any = (), **more: Any) -> dict[str, Any]:
+    """Return the facts of a compute host with these links."""
     about = {"links": {"state": "known", "reason": "", "evidence": ["underlay.ip_link"]}, **more.pop("about", {})}
     return {"host": {"name": name, "groups": ["compute"], "generation": "v5"}, "links": links, "about": about, **more}
 
 
 def link(**values: Any) -> dict[str, Any]:
+    """Return the facts of a link. By default it passes CHECK."""
     return {"name": "eth0", "up": True, "mtu": 1500, **values}
 
 
 def evaluate(tmp_path: Path, text: str, *hosts: Any, **options: Any) -> list[Any]:
+    """Load the checks in the text, and return their findings: the worst first."""
     return checks.evaluate(load(tmp_path, text), hosts, options.pop("fleet", {}), **options)
 
 
-def test_one_finding_per_subject(tmp_path: Path) -> None:
-    found = evaluate(tmp_path, CHECK, host(links=[link(), link(name="eth1", mtu=1400), link(name="eth2", mtu=None)]))
-    found.sort(key=lambda one: one.subject)
-    assert [(one.subject.name, one.status) for one in found] == [("eth0", "pass"), ("eth1", "fail"), ("eth2", "unknown")]
-    assert found[0].message == "Links are wide."
-    assert (found[1].message, found[1].remedy) == ("eth1 has MTU 1400", "ip link set eth1 mtu 1500")
-    assert found[1].values == {"mtu": 1400, "name": "eth1"}
-    assert found[1].evidence == (Evidence("c1", "underlay.ip_link"),)
-    assert found[2].reason == "underlay.ip_link did not give a necessary value"
-    assert found[2].values == {"mtu": None}
+def test_each_subject_gets_a_finding_of_its_own(tmp_path: Path) -> None:
+    findings = evaluate(tmp_path, CHECK, host(links=[link(), link(name="eth1", mtu=1400), link(name="eth2", mtu=None)]))
+    results = sorted((finding.subject.name, finding.status) for finding in findings)
+    assert results == [("eth0", "pass"), ("eth1", "fail"), ("eth2", "unknown")]
 
 
-def test_an_unresponsive_subsystem_is_unknown(tmp_path: Path) -> None:
+def test_the_message_of_a_pass_is_what_the_check_asserts(tmp_path: Path) -> None:
+    [finding] = evaluate(tmp_path, CHECK, host(links=[link()]))
+    assert finding.message == "Links are wide."
+
+
+def test_a_failure_has_a_message_a_fix_its_values_and_its_evidence(tmp_path: Path) -> None:
+    [finding] = evaluate(tmp_path, CHECK, host(links=[link(name="eth1", mtu=1400)]))
+    assert finding.message == "eth1 has MTU 1400"
+    assert finding.remedy == "ip link set eth1 mtu 1500"
+    assert finding.values == {"mtu": 1400, "name": "eth1"}
+    assert finding.evidence == (Evidence("c1", "underlay.ip_link"),)
+
+
+def test_a_missing_value_is_blamed_on_the_command_that_should_give_it(tmp_path: Path) -> None:
+    [finding] = evaluate(tmp_path, CHECK, host(links=[link(mtu=None)]))
+    assert finding.reason == "underlay.ip_link did not give a necessary value"
+    assert finding.values == {"mtu": None}
+
+
+def test_if_the_subjects_could_not_be_read_the_check_is_unknown_for_the_same_reason(tmp_path: Path) -> None:
     about = {"links": {"state": "unknown", "reason": "ip was not found", "evidence": []}}
-    (found,) = evaluate(tmp_path, CHECK, host(links=None, about=about))
-    assert (found.status, found.reason, found.subject) == ("unknown", "ip was not found", Subject("link", "c1"))
+    (finding,) = evaluate(tmp_path, CHECK, host(links=None, about=about))
+    assert (finding.status, finding.reason, finding.subject) == ("unknown", "ip was not found", Subject("link", "c1"))
 
 
-def test_a_subsystem_that_the_host_has_not_is_skipped(tmp_path: Path) -> None:
+def test_if_the_subjects_do_not_apply_to_the_host_the_check_is_skipped(tmp_path: Path) -> None:
     about = {"links": {"state": "not_applicable", "reason": "not a router", "evidence": []}}
-    (found,) = evaluate(tmp_path, CHECK, host(links=None, about=about))
-    assert (found.status, found.reason) == ("skipped", "not a router")
+    (finding,) = evaluate(tmp_path, CHECK, host(links=None, about=about))
+    assert (finding.status, finding.reason) == ("skipped", "not a router")
 
 
-def test_no_subjects(tmp_path: Path) -> None:
-    (found,) = evaluate(tmp_path, CHECK, host(links=[]))
-    assert (found.status, found.reason) == ("skipped", "there is nothing to check")
+def test_a_check_without_subjects_is_skipped(tmp_path: Path) -> None:
+    (finding,) = evaluate(tmp_path, CHECK, host(links=[]))
+    assert (finding.status, finding.reason) == ("skipped", "there is nothing to check")
 
 
-def test_groups_and_generations(tmp_path: Path) -> None:
-    assert evaluate(tmp_path, CHECK.replace("layer: underlay", "layer: underlay\n    groups: [api]"), host(links=[link()])) == []
-    only_legacy = CHECK.replace("layer: underlay", "layer: underlay\n    generations: [legacy]")
-    (found,) = evaluate(tmp_path, only_legacy, host(links=[link()]))
-    assert (found.status, found.reason) == ("skipped", "does not apply to generation v5")
-    nobody = host(links=[link()])
-    nobody["host"]["generation"] = None
-    assert [one.status for one in evaluate(tmp_path, only_legacy, nobody)] == ["unknown"]
+def test_a_check_for_another_group_has_no_finding(tmp_path: Path) -> None:
+    assert evaluate(tmp_path, check_with("groups: [api]"), host(links=[link()])) == []
 
 
-def test_where_that_is_unknown_leaves_a_subject(tmp_path: Path) -> None:
-    text = CHECK.replace("layer: underlay", "layer: underlay\n    where: up")
-    found = evaluate(tmp_path, text, host(links=[link(up=False), link(up=None), link()]))
-    assert [one.status for one in found] == ["unknown", "pass"]
+def test_a_check_for_another_generation_is_skipped(tmp_path: Path) -> None:
+    [finding] = evaluate(tmp_path, check_with("generations: [legacy]"), host(links=[link()]))
+    assert (finding.status, finding.reason) == ("skipped", "does not apply to generation v5")
 
 
-def test_a_worse_condition_that_is_open_hides_no_warning_and_forbids_a_pass(tmp_path: Path) -> None:
-    text = CHECK.replace("fails_when: mtu < 1500", "fails_when: delta.errors > 5\n    warns_when: mtu < 1500")
-    found = evaluate(tmp_path, text, host(links=[link(delta=None), link(delta=None, mtu=1400), link(delta={"errors": 0})]))
-    assert [one.status for one in found] == ["unknown", "warn", "pass"]
+def test_a_check_for_one_generation_is_unknown_on_a_host_of_unknown_generation(tmp_path: Path) -> None:
+    facts = host(links=[link()])
+    facts["host"]["generation"] = None
+    [finding] = evaluate(tmp_path, check_with("generations: [legacy]"), facts)
+    assert finding.status == "unknown"
 
 
-def test_skip_when(tmp_path: Path) -> None:
-    text = CHECK.replace("layer: underlay", "layer: underlay\n    skip_when: not up\n    skip_reason: it is off")
-    found = evaluate(tmp_path, text, host(links=[link(up=False), link(up=None), link()]))
-    assert found[1].reason == "it is off"
-    assert [one.status for one in found] == ["unknown", "skipped", "pass"]
+@pytest.mark.parametrize(("up", "statuses"), [(False, ["pass"]), (None, ["unknown", "pass"])])
+def test_where_drops_a_subject_only_if_it_is_known_to_be_false(up: bool | None, statuses: list[str], tmp_path: Path) -> None:
+    findings = evaluate(tmp_path, check_with("where: up"), host(links=[link(up=up), link(up=True)]))
+    assert [finding.status for finding in findings] == statuses
 
 
-def test_a_check_that_breaks_leaves_the_others(tmp_path: Path) -> None:
-    found = evaluate(tmp_path, CHECK, host(links=[link(mtu="wide"), link(), 5]), host("c2", links=7))
-    assert [one.status for one in found] == ["error", "unknown", "unknown", "pass"]
-    assert "the check crashed: TypeError" in found[0].reason
+@pytest.mark.parametrize(
+    ("delta", "mtu", "status"), [(None, 1500, "unknown"), (None, 1400, "warn"), ({"errors": 0}, 1500, "pass")], ids=str
+)
+def test_an_undecided_fails_when_prevents_a_pass_but_not_a_warning(delta: dict | None, mtu: int, status: str, tmp_path: Path) -> None:
+    check = CHECK.replace("fails_when: mtu < 1500", "fails_when: delta.errors > 5\n    warns_when: mtu < 1500")
+    [finding] = evaluate(tmp_path, check, host(links=[link(delta=delta, mtu=mtu)]))
+    assert finding.status == status
 
 
-def test_thresholds(tmp_path: Path) -> None:
-    text = "limits: {site_mtu: 1500}\n" + textwrap.dedent(CHECK).replace("mtu < 1500", "mtu < limit('site_mtu')")
-    assert [one.status for one in evaluate(tmp_path, text, host(links=[link(mtu=1400)]))] == ["fail"]
-    (found,) = evaluate(tmp_path, text, host(links=[link(mtu=1400)]), thresholds={"site_mtu": 1300})
-    assert (found.status, found.values["limit.site_mtu"]) == ("pass", 1300)
+def test_skip_when_skips_a_subject_with_its_reason(tmp_path: Path) -> None:
+    check = check_with("skip_when: not up", "skip_reason: it is off")
+    undecided, down, up = evaluate(tmp_path, check, host(links=[link(up=False), link(up=None), link(up=True)]))
+    assert (down.status, down.reason) == ("skipped", "it is off")
+    assert (undecided.status, up.status) == ("unknown", "pass")
 
 
-@pytest.mark.parametrize(("given", "result"), [("0.5", 0.5), ("3", 3), (7, 7)])
-def test_a_threshold_takes_the_type_of_its_default(given: Any, result: Any) -> None:
-    assert checks.override_thresholds({"a": 1.5}, {"a": given, "other": "x"}) == {"a": result}
+def test_a_crash_on_one_subject_leaves_the_others_checked(tmp_path: Path) -> None:
+    """The text in place of an MTU crashes the check. A number in place of a link, or of all links, is only unknown."""
+    findings = evaluate(tmp_path, CHECK, host(links=[link(mtu="wide"), link(), 5]), host("c2", links=7))
+    assert [finding.status for finding in findings] == ["error", "unknown", "unknown", "pass"]
+    assert "the check crashed: TypeError" in findings[0].reason
+
+
+CHECK_WITH_THRESHOLD = "limits: {site_mtu: 1500}\n" + CHECK.replace("mtu < 1500", "mtu < limit('site_mtu')")
+
+
+def test_a_threshold_has_the_default_that_its_file_gives(tmp_path: Path) -> None:
+    [finding] = evaluate(tmp_path, CHECK_WITH_THRESHOLD, host(links=[link(mtu=1400)]))
+    assert finding.status == "fail"
+
+
+def test_a_threshold_can_be_overridden_and_the_finding_records_it(tmp_path: Path) -> None:
+    [finding] = evaluate(tmp_path, CHECK_WITH_THRESHOLD, host(links=[link(mtu=1400)]), thresholds={"site_mtu": 1300})
+    assert finding.status == "pass"
+    assert finding.values["limit.site_mtu"] == 1300
+
+
+@pytest.mark.parametrize(("given", "expected"), [("0.5", 0.5), ("3", 3), (7, 7)])
+def test_a_numeric_threshold_may_be_given_as_text(given: Any, expected: Any) -> None:
+    """Ansible passes `-e a=3` as text. Variables that name no threshold are ignored."""
+    assert checks.override_thresholds({"a": 1.5}, {"a": given, "other": "x"}) == {"a": expected}
 
 
 @pytest.mark.parametrize(
@@ -379,22 +434,22 @@ checks:
 """
 
 
-def test_fleet_subjects(tmp_path: Path) -> None:
-    fleet = {
-        "pairs": [{"host": "a", "peer": "b", "lost": 1, "reason": None}, {"host": "b", "peer": "a", "lost": None, "reason": "no ping"}],
-        "about": {"pairs": {"state": "known", "reason": None, "evidence": ["underlay.ping"], "shared": [{"host": "api", "item": "x"}]}},
-    }
-    found = evaluate(tmp_path, FLEET_CHECK, fleet=fleet)
-    assert found[0].subject == Subject("pair", "a", "", "b")
-    assert found[0].evidence == (Evidence("a", "underlay.ping"), Evidence("api", "x"))
-    assert (found[1].status, found[1].reason) == ("unknown", "no ping")
-    (found,) = evaluate(
-        tmp_path, FLEET_CHECK, fleet={"pairs": None, "about": {"pairs": {"state": "not_applicable", "reason": "one round"}}}
-    )
-    assert (found.status, found.reason) == ("skipped", "one round")
+def test_a_fleet_check_cites_the_evidence_of_its_subject_s_host_and_the_shared_evidence(tmp_path: Path) -> None:
+    about = {"state": "known", "reason": None, "evidence": ["underlay.ping"], "shared": [{"host": "api", "item": "x"}]}
+    pairs = [{"host": "a", "peer": "b", "lost": 1, "reason": None}, {"host": "b", "peer": "a", "lost": None, "reason": "no ping"}]
+    lossy, unmeasured = evaluate(tmp_path, FLEET_CHECK, fleet={"pairs": pairs, "about": {"pairs": about}})
+    assert lossy.subject == Subject("pair", host="a", peer="b")
+    assert lossy.evidence == (Evidence("a", "underlay.ping"), Evidence("api", "x"))
+    assert (unmeasured.status, unmeasured.reason) == ("unknown", "no ping")
 
 
-def test_a_fleet_check_knows_no_single_host(tmp_path: Path) -> None:
+def test_a_fleet_check_is_skipped_if_its_fact_does_not_apply(tmp_path: Path) -> None:
+    fleet = {"pairs": None, "about": {"pairs": {"state": "not_applicable", "reason": "one round"}}}
+    [finding] = evaluate(tmp_path, FLEET_CHECK, fleet=fleet)
+    assert (finding.status, finding.reason) == ("skipped", "one round")
+
+
+def test_a_fleet_check_cannot_read_the_facts_of_a_host(tmp_path: Path) -> None:
     with pytest.raises(checks.CheckError, match='no field "facts"'):
         load(tmp_path, FLEET_CHECK.replace("lost > 0", "facts.clock.offset > 0"))
 
@@ -414,19 +469,20 @@ def test_a_fleet_check_knows_no_single_host(tmp_path: Path) -> None:
         ({"check": "other"}, False),
     ],
 )
-def test_waivers(tmp_path: Path, rule: dict[str, str], waived: bool) -> None:
-    rules = load_waivers([{**rule, "reason": "old switch", "until": "2026-11-22"}])
-    found = evaluate(tmp_path, CHECK, host(links=[link(mtu=1400)]))
-    assert list(map(rules[0].covers, found)) == [waived]
+def test_a_waiver_covers_a_failure_if_check_host_and_subject_match(tmp_path: Path, rule: dict[str, str], waived: bool) -> None:
+    [waiver] = load_waivers([{**rule, "reason": "old switch", "until": "2026-11-22"}])
+    [failure] = evaluate(tmp_path, CHECK, host("c1", links=[link(name="eth0", mtu=1400)]))
+    assert waiver.covers(failure) == waived
 
 
-def test_a_passing_finding_needs_no_waiver(tmp_path: Path) -> None:
-    rules = load_waivers([{"check": "*", "reason": "x", "until": "2020-01-01"}])
-    assert not any(map(rules[0].covers, evaluate(tmp_path, CHECK, host(links=[link()]))))
+def test_a_waiver_does_not_cover_a_pass(tmp_path: Path) -> None:
+    [waiver_of_everything] = load_waivers([{"check": "*", "reason": "x", "until": "2020-01-01"}])
+    [passed] = evaluate(tmp_path, CHECK, host(links=[link()]))
+    assert not waiver_of_everything.covers(passed)
 
 
 @pytest.mark.parametrize(
-    ("entry", "says"),
+    ("entry", "message"),
     [
         ({"check": "x", "until": "2026-01-01"}, '"reason" is missing'),
         ({"check": "x", "reason": "y", "until": "soon"}, "a day, YYYY-MM-DD"),
@@ -435,10 +491,10 @@ def test_a_passing_finding_needs_no_waiver(tmp_path: Path) -> None:
         ("x", "is text, not a mapping"),
     ],
 )
-def test_a_wrong_waiver_gives_one_line(entry: Any, says: str) -> None:
+def test_a_wrong_waiver_is_refused_with_its_mistake(entry: Any, message: str) -> None:
     with pytest.raises(FileError) as caught:
         load_waivers([entry])
-    assert says in str(caught.value)
+    assert message in str(caught.value)
 
 
 @pytest.mark.parametrize(
@@ -450,11 +506,13 @@ def test_expressions_that_could_exhaust_time_or_memory_are_refused(field: str) -
 
 
 def test_text_cannot_be_multiplied() -> None:
+    """That could exhaust the memory. The conditional hides the type until the expression is evaluated."""
     with pytest.raises(TypeError):
-        run("(name if up else 1) * 9", name="x", up=True)
+        value_of("(name if up else 1) * 9", name="x", up=True)
 
 
-def test_a_field_of_a_views_source_is_suggested(tmp_path: Path) -> None:
+def test_an_unknown_field_is_looked_for_in_nested_objects_to_suggest_it(tmp_path: Path) -> None:
+    """An entry of fleet.used_links keeps the host's own facts about the link under `interface`."""
     path = tmp_path / "own.yml"
     path.write_text(textwrap.dedent(CHECK).replace("facts.links", "fleet.used_links").replace("mtu < 1500", "not carrier"))
     with pytest.raises(checks.CheckError, match=r'no field "carrier" \(did you mean "interface.carrier"'):

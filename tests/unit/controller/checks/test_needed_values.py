@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils import _controller
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import collection_checks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files import role_files
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files.needed_values import KNOWN_VALUES
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import Check, CheckError, evaluate, load, load_checks
@@ -40,6 +41,7 @@ SCHEMAS = {"facts": {"type": "object"}, "fleet": {"type": "object", "properties"
 
 
 def write_check(path: Path, check: dict[str, Any]) -> Path:
+    """Write a file with one check, and return its path."""
     path.write_text(yaml.safe_dump({"checks": [check]}))
     return path
 
@@ -52,6 +54,7 @@ def finding_of_route(tmp_path: Path, **keys: Any) -> Finding:
 
 
 def edge_when(condition: dict[str, Any]) -> list[dict[str, Any]]:
+    """Return a list with one edge that involves site.route, and has this condition."""
     return [{"checks": ["site.route"], "join": "same", "because": "It does.", "when": [condition]}]
 
 
@@ -72,6 +75,7 @@ def test_a_field_that_a_key_names_is_stored_although_no_text_reads_it(keys: dict
 
 
 def test_an_edge_in_a_later_file_makes_a_loaded_check_store_its_field(tmp_path: Path) -> None:
+    """An operator's edge may test a field that the collection's check would not store by itself."""
     loaded = load_checks([write_check(tmp_path / "route.yml", ROUTE_CHECK)], SCHEMAS)
     later_check = ROUTE_CHECK | {"id": "site.later", "explains": edge_when({"effect": "metric", "at_least": 1})}
     route_check, _later = load_checks([write_check(tmp_path / "later.yml", later_check)], SCHEMAS, loaded)
@@ -79,24 +83,26 @@ def test_an_edge_in_a_later_file_makes_a_loaded_check_store_its_field(tmp_path: 
     assert finding.values["metric"] == 100
 
 
-def test_a_text_stores_a_field_that_no_reader_looks_up(tmp_path: Path) -> None:
+def test_a_field_that_the_message_shows_is_stored(tmp_path: Path) -> None:
     assert finding_of_route(tmp_path, message="metric {metric}").values["metric"] == 100
 
 
-def test_a_text_does_not_store_a_name_that_the_engine_looks_up(tmp_path: Path) -> None:
+def test_a_message_cannot_store_a_field_that_the_search_for_causes_reads(tmp_path: Path) -> None:
+    """The value `link` joins findings to their causes, and rewording a message must not change those."""
     assert "link" not in finding_of_route(tmp_path, message="no route on {link}").values
 
 
-def test_keeps_stores_a_name_that_the_engine_looks_up(tmp_path: Path) -> None:
+def test_the_key_keeps_stores_a_field_that_the_search_for_causes_reads(tmp_path: Path) -> None:
     assert finding_of_route(tmp_path, keeps=["link"]).values["link"] == "eth1"
 
 
-def test_a_needed_field_that_is_null_does_not_pose_as_missing_evidence(tmp_path: Path) -> None:
+def test_a_needed_field_that_is_null_is_not_stored(tmp_path: Path) -> None:
+    """ROUTE has no gateway. Among a finding's values, a null would mean that evidence is missing."""
     edges = edge_when({"effect": "gateway", "in": ["192.0.2.1"]})
     assert "gateway" not in finding_of_route(tmp_path, explained_by=edges, message="no route via {gateway}").values
 
 
-def test_hosts_to_sample_are_refused_without_addresses(tmp_path: Path) -> None:
+def test_a_check_that_keeps_sample_hosts_must_also_keep_sample_addresses(tmp_path: Path) -> None:
     with pytest.raises(CheckError, match=r'site\.route: keeps: needs the value "sample_addresses"'):
         finding_of_route(tmp_path, keeps=["sample_hosts"])
 
@@ -106,7 +112,8 @@ def test_hosts_to_sample_are_refused_without_addresses(tmp_path: Path) -> None:
 
 @pytest.fixture(scope="module")
 def worded_checks() -> dict[str, Check]:
-    return {check.id: check for check in load_checks(role_files())}
+    """Load the collection's checks as they are."""
+    return {check.id: check for check in collection_checks()}
 
 
 @pytest.fixture(scope="module")
@@ -124,18 +131,16 @@ def test_a_clock_that_is_ahead_is_drawn_as_ahead_whatever_its_message_says(wordl
     assert outlier.detail == "+3.97 s"
 
 
-def test_no_check_leaves_a_name_of_the_engine_to_its_wording(worded_checks: dict[str, Check], wordless_checks: dict[str, Check]) -> None:
+def test_no_check_uses_a_reserved_name_only_in_its_texts(worded_checks: dict[str, Check], wordless_checks: dict[str, Check]) -> None:
     """Such a value would not be stored, although its check probably means the engine to use it. The check should list it in `keeps`."""
-    only_in_wording = {
-        check.id: names
-        for check in worded_checks.values()
-        if (names := (check.paths - wordless_checks[check.id].paths) & check.reserved_names)
-    }
-    assert only_in_wording == {}
+    for check in worded_checks.values():
+        only_in_texts = check.paths - wordless_checks[check.id].paths
+        assert not only_in_texts & check.reserved_names, check.id
 
 
 def test_the_wording_does_not_decide_which_checks_compare_hosts(worded_checks: dict[str, Check], wordless_checks: dict[str, Check]) -> None:
-    assert [check.id for check in worded_checks.values() if check.reads_fleet != wordless_checks[check.id].reads_fleet] == []
+    for check in worded_checks.values():
+        assert check.reads_fleet == wordless_checks[check.id].reads_fleet, check.id
 
 
 # ---- the table of names
@@ -210,13 +215,13 @@ def lookups() -> list[tuple[str, tuple[str, ...]]]:
     return found
 
 
-def test_the_table_has_exactly_the_names_that_the_code_looks_up(lookups: list[tuple[str, tuple[str, ...]]]) -> None:
+def test_known_values_lists_exactly_the_names_that_the_code_looks_up(lookups: list[tuple[str, tuple[str, ...]]]) -> None:
     looked_up = {name for _function, names in lookups for name in names}
     only_written = {name for name, storage in STORAGE_BY_NAME.items() if storage == "added"}
     assert looked_up | only_written == STORAGE_BY_NAME.keys()
 
 
-def test_only_known_readers_look_up_names_that_are_not_fixed(lookups: list[tuple[str, tuple[str, ...]]]) -> None:
+def test_only_the_listed_functions_look_up_a_value_by_a_computed_name(lookups: list[tuple[str, tuple[str, ...]]]) -> None:
     assert {function for function, names in lookups if not names} == READERS_OF_DECLARED_NAMES
 
 

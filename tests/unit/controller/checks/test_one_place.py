@@ -28,45 +28,55 @@ CONTROLLER = ROOT / "plugins" / "plugin_utils" / "_controller"
 OF_TRACES = ("trace/", "run/steps/vms.py", "trace/vm_status/faults.py")
 
 
-def test_python_names_only_the_checks_of_the_run_itself() -> None:
+def test_python_code_names_no_check_outside_the_report_role() -> None:
     commands = set(re.findall(r"- id: (\S+)", "".join(path.read_text() for path in ROOT.glob("roles/*/commands.yml"))))
-    ids = [check.id for check in collection_checks() if check.role != "report"]
+    check_ids = [check.id for check in collection_checks() if check.role != "report"]
 
     def names_checks(text: str) -> bool:
         """Return whether the text is a check ID or a prefix of one; commands and facts have names of the same form."""
-        return any(f"{check}.".startswith(f"{text.rstrip('.')}.") for check in ids) and not any(one.startswith(text) for one in commands)
+        return any(f"{check}.".startswith(f"{text.rstrip('.')}.") for check in check_ids) and not any(
+            command.startswith(text) for command in commands
+        )
 
     named = set()
     for path in CONTROLLER.rglob("*.py"):
-        place = str(path.relative_to(CONTROLLER))
-        if not place.startswith(OF_TRACES):
-            named.update((place, text) for text in re.findall(r'"([a-z]+\.[a-z_.]+)"', path.read_text()) if names_checks(text))
+        file = str(path.relative_to(CONTROLLER))
+        if not file.startswith(OF_TRACES):
+            named.update((file, text) for text in re.findall(r'"([a-z]+\.[a-z_.]+)"', path.read_text()) if names_checks(text))
     assert named == {("report/tables.py", "cassandra.ring")}  # the fact of that name
 
 
 def test_the_guides_explain_every_key_of_a_check() -> None:
     keys = (*Definition.__struct_fields__, *Traits.__struct_fields__, *Reporting.__struct_fields__)
     guides = (ROOT / "docs/reference/check-keys.md").read_text() + (ROOT / "docs/reference/cause-edges.md").read_text()
-    assert [key for key in keys if not re.search(f"`{key}[`:]", guides)] == []
+    undocumented = [key for key in keys if not re.search(f"`{key}[`:]", guides)]
+    assert undocumented == []
 
 
-def test_the_roles_keep_each_key_in_its_section() -> None:
+def test_the_check_files_of_the_roles_have_only_known_keys() -> None:
     for file in role_files().values():
         assert file.keys() <= set(CheckFile.__struct_fields__)
-        assert [(check["id"], key) for check in file["checks"] for key in check if key not in Definition.__struct_fields__] == []
+        for check in file["checks"]:
+            assert check.keys() <= set(Definition.__struct_fields__), check["id"]
 
 
-def test_every_known_message_can_be_recognised() -> None:
-    assert signatures.SIGNATURES.keys() == {"agent", "api", "bgp", "cassandra", "zookeeper", "underlay"}  # those that logs.py reads
-    kernel_parser = Path(kernel_log.__file__).read_text()
-    without_pattern = [row.id for row in known_messages() if row.id and not (row.pattern or row.exception)]
-    assert [signature for signature in without_pattern if f'("{signature}", r"' not in kernel_parser] == []
+def test_log_messages_are_declared_for_exactly_the_logs_that_are_read() -> None:
+    assert signatures.SIGNATURES.keys() == {"agent", "api", "bgp", "cassandra", "zookeeper", "underlay"}
+
+
+def test_a_known_message_without_a_pattern_of_its_own_has_one_in_the_parser_of_the_kernel_log() -> None:
+    parser_source = Path(kernel_log.__file__).read_text()
+    for message in known_messages():
+        if message.id and not (message.pattern or message.exception):
+            assert f'("{message.id}", r"' in parser_source
 
 
 def test_edges_and_traits_name_only_known_messages() -> None:
     edges = collection_edges()
-    tests = [test for edge in edges for test in (*edge.on_cause, *edge.on_effect) if getattr(test, "name", "") == "signature"]
-    named = {signature for test in tests for signature in test.operand}
-    named.update(*(sign.values.get("signature", ()) for sign in edges.traits.having("shows_partition").values()))
-    assert named
-    assert named - {row.id for row in known_messages()} == set()
+    on_signature = [
+        condition for edge in edges for condition in (*edge.on_cause, *edge.on_effect) if getattr(condition, "name", "") == "signature"
+    ]
+    named_signatures = {signature for condition in on_signature for signature in condition.operand}
+    named_signatures.update(*(trait.values.get("signature", ()) for trait in edges.traits.having("shows_partition").values()))
+    assert named_signatures
+    assert named_signatures - {message.id for message in known_messages()} == set()

@@ -11,6 +11,7 @@ from typing import Any, Union, get_args, get_origin, get_type_hints
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.load import known_schemas
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.builders import (
     BUILDERS,
     Builder,
@@ -27,7 +28,8 @@ def declare(monkeypatch: pytest.MonkeyPatch, **functions: Callable[..., Any]) ->
         monkeypatch.setitem(BUILDERS, name, Builder(name, function, is_fact=not name.endswith("_")))
 
 
-def test_only_what_is_read_is_built_and_only_once(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_fact_is_built_only_when_it_is_read_and_only_once(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Building `unwanted` would crash, and so would building `limit_` twice, because it empties its list."""
     declare(
         monkeypatch,
         doubled=lambda numbers: ([2 * number for number in numbers], about()),
@@ -40,52 +42,60 @@ def test_only_what_is_read_is_built_and_only_once(monkeypatch: pytest.MonkeyPatc
     assert (facts["doubled"], facts["numbers"]) == ([0, 2, 4], [0, 1, 2])
 
 
-def test_a_crash_leaves_only_its_readers_unknown(monkeypatch: pytest.MonkeyPatch) -> None:
-    declare(monkeypatch, broken_=lambda: 1 / 0, reader=lambda broken_: ([], about()), other=lambda: ([1], about()))
+def test_a_builder_that_crashes_leaves_only_its_dependants_unknown(monkeypatch: pytest.MonkeyPatch) -> None:
+    declare(monkeypatch, broken_=lambda: 1 / 0, dependant=lambda broken_: ([], about()), independent=lambda: ([1], about()))
     errors: list[str] = []
     facts = FleetFacts([], Topology(), errors)
-    assert (facts.get("reader"), facts["about"]["reader"]["state"], facts.get("other")) == (None, "unknown", [1])
+    assert facts.get("dependant") is None
+    assert facts["about"]["dependant"]["state"] == "unknown"
+    assert facts.get("independent") == [1]
     assert "ZeroDivisionError" in errors[0]
 
 
-def test_no_builders_need_each_other() -> None:
+def test_the_dependencies_of_builders_have_no_cycle() -> None:
+    """The sorter raises CycleError if they do."""
     TopologicalSorter({name: builder.parameters for name, builder in BUILDERS.items()}).prepare()
 
 
-def test_a_name_has_one_builder() -> None:
+def test_a_second_builder_for_the_same_fact_is_refused() -> None:
     with pytest.raises(ValueError, match=r'"cards" is built by both .*nics and'):
         fleet_fact("cards")(lambda: ([], about()))
 
 
-def is_accepted(made: Any, expected: Any) -> bool:
+def is_accepted(returned_type: Any, expected: Any) -> bool:
     """Return whether a value of the first type may be passed where the second is expected."""
-    if get_origin(made) in (Union, UnionType):
-        return all(is_accepted(choice, expected) for choice in get_args(made))
+    if get_origin(returned_type) in (Union, UnionType):
+        return all(is_accepted(choice, expected) for choice in get_args(returned_type))
     if get_origin(expected) in (Union, UnionType):
-        return any(is_accepted(made, choice) for choice in get_args(expected))
-    if made is NoneType or not get_origin(made) or not get_origin(expected):
-        return bool(made == expected)
-    return issubclass(get_origin(made), get_origin(expected)) and get_args(made) == get_args(expected)
+        return any(is_accepted(returned_type, choice) for choice in get_args(expected))
+    if returned_type is NoneType or not get_origin(returned_type) or not get_origin(expected):
+        return bool(returned_type == expected)
+    return issubclass(get_origin(returned_type), get_origin(expected)) and get_args(returned_type) == get_args(expected)
+
+
+def test_is_accepted_allows_a_wider_type_but_not_a_narrower_one() -> None:
+    assert is_accepted(dict[str, int], Mapping[str, int] | None)
+    assert not is_accepted(list[int] | None, list[int])
+    assert not is_accepted(Iterable[int], list[int])
 
 
 def test_each_parameter_has_the_type_that_its_builder_returns() -> None:
     """Builders are connected by name, so mypy cannot check this."""
-    assert is_accepted(dict[str, int], Mapping[str, int] | None)
-    assert not is_accepted(list[int] | None, list[int])
-    assert not is_accepted(Iterable[int], list[int])
     for reader in BUILDERS.values():
         for need in set(reader.parameters) - {"fleet"}:
             returned = get_type_hints(BUILDERS[need].function)["return"]
-            made = get_args(returned)[0] if BUILDERS[need].is_fact else returned
-            assert is_accepted(made, get_type_hints(reader.function)[need]), f"{need}, as {reader.name} reads it"
+            returned_type = get_args(returned)[0] if BUILDERS[need].is_fact else returned
+            assert is_accepted(returned_type, get_type_hints(reader.function)[need]), f"{need}, as {reader.name} reads it"
 
 
 def test_every_intermediate_result_has_a_reader() -> None:
-    needed = {need for builder in BUILDERS.values() for need in builder.parameters}
-    assert [name for name, builder in BUILDERS.items() if not builder.is_fact and name not in needed] == []
+    intermediate = {name for name, builder in BUILDERS.items() if not builder.is_fact}
+    read = {parameter for builder in BUILDERS.values() for parameter in builder.parameters}
+    assert intermediate - read == set()
 
 
 def undescribed(schema: Mapping[str, Any], path: str) -> Iterator[str]:
+    """Yield the path of each field without a description."""
     for name, field in schema.get("items", schema).get("properties", {}).items():
         if not field.get("description"):
             yield f"{path}.{name}"
@@ -94,3 +104,4 @@ def undescribed(schema: Mapping[str, Any], path: str) -> Iterator[str]:
 
 def test_every_fact_and_field_is_described() -> None:
     assert list(undescribed(fleet.schema(), "fleet")) == []
+    assert list(undescribed(known_schemas()["fleet"], "fleet")) == []  # as checks see them

@@ -1,4 +1,6 @@
-"""Test fleet facts: their schema, how they scale, and how they handle missing values."""
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Test the fleet facts of the small fleet: their schema, the plan of the second round, and single facts."""
 
 from __future__ import annotations
 
@@ -6,242 +8,235 @@ import copy
 import json
 import math
 from collections import Counter
-from collections.abc import Iterator
 from typing import Any
 
 import jsonschema
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import iptables, routing_rules
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import iptables
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.load import known_schemas
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import majority
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.overlay import pings, tunnels
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay import routing, server_pings
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay import server_pings
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network import ip
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import types_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import model
 from msgspec.structs import replace
 from simulator import healthy
 
-from tests.support.checks.collected_hosts import CollectedHost, fleet_facts, topology_of
-from tests.support.clouds import topology_sketch
+from tests.support.checks.collected_hosts import fleet_facts, topology_of
+from tests.support.checks.small_fleet import Hosts, editable_facts, healthy_hosts, hosts_with
 
+Facts = dict[str, Any]
 SCHEMA = known_schemas()["fleet"]
-VALIDATOR = jsonschema.Draft202012Validator(SCHEMA)
 
 
-def problems(built: dict[str, Any]) -> list[str]:
-    return [f"{list(error.path)}: {error.message}"[:300] for error in VALIDATOR.iter_errors(built)]
+def facts_with(**changed: Facts) -> Facts:
+    """Build the fleet facts of the small fleet, with other facts for these hosts."""
+    return fleet_facts((healthy_hosts() | changed).values())
+
+
+def entries_of(host: str, fact: list[Facts]) -> list[Facts]:
+    return [entry for entry in fact if entry["host"] == host]
+
+
+def schema_errors(facts: Facts) -> list[str]:
+    return [f"{list(error.path)}: {error.message}"[:300] for error in jsonschema.Draft202012Validator(SCHEMA).iter_errors(facts)]
 
 
 @pytest.fixture(scope="module")
-def every() -> list[dict[str, Any]]:
-    return [CollectedHost(evidence, healthy.host(name)) for name, evidence in healthy.fleet().items()]
+def healthy_facts() -> Facts:
+    return facts_with()
 
 
-def test_schema_fits_a_healthy_fleet(every: list[dict[str, Any]]) -> None:
+# ---- all facts
+
+
+def test_the_schema_is_valid() -> None:
     jsonschema.Draft202012Validator.check_schema(SCHEMA)
-    assert problems(fleet_facts(every)) == []
 
 
-def test_schema_fits_an_empty_fleet() -> None:
-    assert problems(fleet_facts([])) == []
+def test_the_facts_of_a_healthy_fleet_match_the_schema(healthy_facts: Facts) -> None:
+    assert schema_errors(healthy_facts) == []
 
 
-def test_every_property_is_described() -> None:
-    def walk(schema: dict[str, Any], path: str) -> Iterator[str]:
-        for name, inner in schema.get("properties", {}).items():
-            if not inner.get("description"):
-                yield f"{path}.{name}"
-            yield from walk(inner, f"{path}.{name}")
-            yield from walk(inner.get("items", {}), f"{path}.{name}[]")
-
-    assert list(walk(SCHEMA, "")) == []
+def test_the_facts_of_an_empty_fleet_match_the_schema() -> None:
+    assert schema_errors(fleet_facts([])) == []
 
 
-def test_the_order_of_hosts_does_not_matter(every: list[dict[str, Any]]) -> None:
-    assert fleet_facts(every) == fleet_facts(reversed(every))
+def test_the_order_of_hosts_does_not_matter(healthy_facts: Facts) -> None:
+    assert fleet_facts(reversed(healthy_hosts().values())) == healthy_facts
 
 
-def test_a_witness_counts_if_it_reaches_one_of_the_voters_outside_the_run(every: list[dict[str, Any]]) -> None:
-    hosts = {host["host"]["name"]: host for host in every}
-    witness = copy.deepcopy(hosts["z1"])
-    attempts = witness["zookeeper"]["peers"]
-    for attempt in attempts:
-        attempt["result"] = "timeout"
-    attempts.insert(0, {**attempts[0], "server": "192.0.2.4:3888", "result": "open"})
-    voters = fleet_facts([witness, hosts["z2"]])["zookeeper_voters"]
-    assert [voter["closed_for"] for voter in voters if voter["host"] == "z2"] == [["z1"]]
+def test_building_the_fleet_facts_does_not_change_those_of_the_hosts() -> None:
+    hosts = hosts_with({name: (evidence, healthy.host(name)) for name, evidence in healthy.fleet().items()})
+    before = {name: copy.deepcopy(dict(facts)) for name, facts in hosts.items()}
+    fleet_facts(hosts.values())
+    assert hosts == before
 
 
-@pytest.mark.parametrize(("is_on_same_gateway", "nsdb_as"), [(False, 64513), (True, None)])
-def test_a_bgp_daemon_is_not_compared_with_another_router_with_the_same_addresses(
-    every: list[dict[str, Any]], is_on_same_gateway: bool, nsdb_as: int | None
-) -> None:
-    topology = topology_of(every)
-    uplink = next(port for port in topology.router_ports if port.address == "203.0.113.14")
-    other = model.Router(id="other", asn=65001)
-    other.bgp_peers.fill([model.BgpPeer("peer", "203.0.113.1", router_id="other", remote_as=65002)])
-    other.bgp_networks.fill([model.BgpNetwork(id="network", network="198.18.0.0/24")])
-    topology.routers["other"] = other
-    duplicate = replace(uplink, id="duplicate", device_id="other", device=other, host_id=uplink.host_id if is_on_same_gateway else None)
-    topology.ports["duplicate"] = duplicate
-    topology.router_ports.append(duplicate)
-
-    router = fleet.build(every, topology)["bgp_routers"][0]
-
-    assert router["nsdb_as"] == nsdb_as
-    assert not router["listed_as_peers"]
-    assert "198.18.0.0" not in json.dumps(router)
+# ---- the second round
 
 
-def test_facts_are_not_changed(every: list[dict[str, Any]]) -> None:
-    before = copy.deepcopy(every)
-    fleet_facts(every)
-    assert every == before
+@pytest.mark.parametrize("host_count", [1, 2, 3, 30])
+def test_in_a_small_fleet_each_host_pings_all_others(host_count: int) -> None:
+    names = [f"h{number:04d}" for number in range(host_count)]
+    for name, peers in pings.ring_peers(names).items():
+        assert sorted([*peers, name]) == names
 
 
-def _nullable_fields(value: Any, schema: dict[str, Any]) -> Iterator[tuple[Any, Any]]:
-    """Yield (container, key) for every nullable value in the facts, visiting only the first element of each list."""
-    if isinstance(value, list):
-        for one in value[:1]:
-            yield from _nullable_fields(one, schema["items"])
-    for key, inner in value.items() if isinstance(value, dict) and "properties" in schema else ():
-        if inner is not None and "null" in types_of(schema["properties"][key]):
-            yield value, key
-        yield from _nullable_fields(inner, schema["properties"][key])
+@pytest.mark.parametrize("host_count", [31, 100, 1000])
+def test_in_a_large_fleet_each_host_pings_and_is_pinged_by_a_logarithmic_sample(host_count: int) -> None:
+    peers_by_host = pings.ring_peers([f"h{number:04d}" for number in range(host_count)])
+    sample_size = math.ceil(math.log2(host_count))
+    for name, peers in peers_by_host.items():
+        assert len(set(peers)) == sample_size
+        assert name not in peers
+    times_pinged = Counter(peer for peers in peers_by_host.values() for peer in peers)
+    assert set(times_pinged.values()) == {sample_size}
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("name", ["c1", "g1", "z1", "k1", "a1"])
-def test_any_value_may_be_missing(every: list[dict[str, Any]], name: str) -> None:
-    place = [one["host"]["name"] for one in every].index(name)
-    mine = copy.deepcopy(every[place])
-    others = [one for one in every if one["host"]["name"] in {"c2", "z2", "a1"} - {name}]
-    topology = topology_of([*others, mine])
-    valid = copy.deepcopy(fleet.build([*others, mine], topology))
-    for container, key in list(_nullable_fields(mine, known_schemas()["facts"])):
-        kept, container[key] = container[key], None
-        for part, value in fleet.build([*others, mine], topology).items():
-            assert value == valid[part] or jsonschema.Draft202012Validator(SCHEMA["properties"][part]).is_valid(value), key
-        container[key] = kept
+def test_in_round_two_an_agent_probes_its_tunnel_peers_and_all_servers(healthy_facts: Facts) -> None:
+    targets = healthy_facts["round_two"]["c1"]
+    assert targets["tunnel_address"] == "172.16.0.11"
+    assert targets["tunnel_peers"] == ["172.16.0.12", "172.16.0.13", "172.16.0.14", "172.16.0.15"]
+    assert targets["tunnel_payload"] == "1472"  # the MTU, less the headers of IP and ICMP
+    assert targets["zookeeper_servers"] == ["10.0.0.16:2181", "10.0.0.17:2181", "10.0.0.18:2181"]
+    assert targets["cassandra_servers"] == ["10.0.0.19:9042", "10.0.0.20:9042"]
+    assert targets["server_addresses"] == ["10.0.0.16", "10.0.0.17", "10.0.0.18", "10.0.0.19", "10.0.0.20", "10.0.0.21"]
 
 
-# --- sampling and the second round
-
-
-@pytest.mark.parametrize("count", [1, 2, 3, 30])
-def test_a_small_fleet_is_probed_in_full(count: int) -> None:
-    names = [f"h{number:04d}" for number in range(count)]
-    assert all(sorted([*peers, name]) == names for name, peers in pings.ring_peers(names).items())
-
-
-@pytest.mark.parametrize("count", [31, 100, 1000])
-def test_a_large_fleet_is_sampled(count: int) -> None:
-    plan = pings.ring_peers([f"h{number:04d}" for number in range(count)])
-    each = math.ceil(math.log2(count))
-    targets = Counter(peer for peers in plan.values() for peer in peers)
-    assert {len(set(peers)) for peers in plan.values()} == {each}
-    assert set(targets.values()) == {each}, "every host is probed as often as it probes"
-    assert all(name not in peers for name, peers in plan.items())
-
-
-def test_round_two(every: list[dict[str, Any]]) -> None:
-    params = fleet_facts(every)["round_two"].get("c1", {})
-    assert params["tunnel_address"] == "172.16.0.11"
-    assert params["tunnel_peers"] == ["172.16.0.12", "172.16.0.13", "172.16.0.14", "172.16.0.15"]
-    assert params["tunnel_payload"] == "1472"
-    assert params["zookeeper_servers"] == ["10.0.0.16:2181", "10.0.0.17:2181", "10.0.0.18:2181"]
-    assert params["cassandra_servers"] == ["10.0.0.19:9042", "10.0.0.20:9042"]
-    assert params["server_addresses"] == ["10.0.0.16", "10.0.0.17", "10.0.0.18", "10.0.0.19", "10.0.0.20", "10.0.0.21"]
-    assert set(fleet_facts(every)["round_two"].get("a1", {})) == {"zookeeper_servers", "server_addresses", "server_payload"}
-    assert fleet_facts(every)["round_two"].get("z1", {}) == {
+def test_in_round_two_a_server_probes_only_the_servers_that_it_talks_to(healthy_facts: Facts) -> None:
+    targets = healthy_facts["round_two"]
+    assert set(targets["a1"]) == {"zookeeper_servers", "server_addresses", "server_payload"}
+    assert targets["z1"] == {
         "zookeeper_peers": ["10.0.0.17:3888", "10.0.0.18:3888"],
         "server_addresses": ["10.0.0.17", "10.0.0.18"],
         "server_payload": "1472",
     }
-    assert fleet_facts(every)["round_two"].get("k1", {}) == {"server_addresses": ["10.0.0.20"], "server_payload": "1472"}
-    assert fleet_facts(every)["round_two"].get("nobody", {}) == {}
+    assert targets["k1"] == {"server_addresses": ["10.0.0.20"], "server_payload": "1472"}
+    assert targets.keys() <= set(healthy.NAMES)
 
 
-def test_what_is_no_address_is_not_probed(every: list[dict[str, Any]]) -> None:
-    mine = copy.deepcopy(next(one for one in every if one["host"]["name"] == "c1"))
-    mine["agent"]["config"]["zookeeper_servers"] = ["10.0.0.16:2181;10.0.0.17:2181", "10.0.0.18:2181", "$(reboot)"]
-    built = fleet_facts([mine, *(one for one in every if one["host"]["name"] != "c1")])
-    assert built["round_two"].get("c1", {})["zookeeper_servers"] == ["10.0.0.18:2181"]
+def test_a_configured_server_that_is_no_address_is_not_probed() -> None:
+    c1 = editable_facts("c1")
+    c1["agent"]["config"]["zookeeper_servers"] = ["10.0.0.16:2181;10.0.0.17:2181", "10.0.0.18:2181", "$(reboot)"]
+    assert facts_with(c1=c1)["round_two"]["c1"]["zookeeper_servers"] == ["10.0.0.18:2181"]
 
 
-def test_round_two_without_an_api_host(every: list[dict[str, Any]]) -> None:
-    params = fleet_facts(one for one in every if one["host"]["name"] != "a1")["round_two"].get("c1", {})
-    assert set(params) == {"zookeeper_servers", "cassandra_servers", "server_addresses", "server_payload"}
+def test_without_the_api_host_an_agent_probes_servers_but_no_tunnel_peers() -> None:
+    targets = fleet_facts(healthy_hosts(without="a1").values())["round_two"]["c1"]
+    assert set(targets) == {"zookeeper_servers", "cassandra_servers", "server_addresses", "server_payload"}
 
 
-def test_each_server_is_pinged_by_a_few_hosts(every: list[dict[str, Any]]) -> None:
-    agents = [copy.deepcopy(every[0]) for _number in range(60)]
-    for number, one in enumerate(agents):
-        one["host"]["name"] = one["host"]["hostname"] = f"c{100 + number}"
-    params = fleet_facts([*every, *agents])["round_two"]
-    pinged = Counter(address for one in params.values() for address in one.get("server_addresses", ()))
-    assert set(pinged.values()) == {server_pings.CLIENTS_PER_SERVER}
+def test_in_a_large_fleet_each_server_is_pinged_by_only_a_few_hosts() -> None:
+    c1 = healthy_hosts()["c1"]
+    clones = {name: {**c1, "host": {**c1["host"], "name": name, "hostname": name}} for name in (f"c{number}" for number in range(100, 160))}
+    targets_by_host = facts_with(**clones)["round_two"]
+    times_pinged = Counter(address for targets in targets_by_host.values() for address in targets.get("server_addresses", ()))
+    assert set(times_pinged.values()) == {server_pings.CLIENTS_PER_SERVER}
 
 
-def _without_api(every: list[dict[str, Any]], mtus: dict[str, int]) -> dict[str, dict[str, Any]]:
-    """Return the tunnel endpoints of a fleet without an API host; `mtus` sets the MTU of the interface towards NSDB, by host."""
-    changed = copy.deepcopy([one for one in every if one["host"]["name"] != "a1"])
-    for one in changed:
-        for link in one.get("links") or ():
-            if link["name"] == "eth0" and one["host"]["name"] in mtus:
-                link["mtu"] = mtus[one["host"]["name"]]
-    return {entry["host"]: entry for entry in fleet_facts(changed)["tunnel_endpoints"]}
+def test_a_host_that_lacks_its_tunnel_address_does_not_ping_but_is_still_pinged() -> None:
+    c1 = editable_facts("c1")
+    c1["addresses"] = [entry for entry in c1["addresses"] if entry["address"] != "172.16.0.11"]
+    targets = facts_with(c1=c1)["round_two"]
+    assert "tunnel_address" not in targets["c1"]
+    assert "172.16.0.11" in targets["c2"]["tunnel_peers"]
 
 
-def test_a_small_mtu_is_seen_without_an_api(every: list[dict[str, Any]]) -> None:
-    ends = _without_api(every, {"c1": 1400})
-    assert {name: ends["c1"][name] for name in ("link", "mtu", "common_mtu", "common_subnet", "zone", "address")} == {
-        "link": "eth0", "mtu": 1400, "common_mtu": 1500, "common_subnet": "10.0.0.0/24", "zone": None, "address": None
-    }  # fmt: skip
-    assert all(end["mtu"] is None for name, end in ends.items() if name != "c1")
+# ---- without the API host, which reads the tunnel zones
 
 
-def test_without_an_api_and_a_majority_no_mtu_is_the_right_one(every: list[dict[str, Any]]) -> None:
-    hosts = sorted(one["host"]["name"] for one in every if one["host"]["name"] != "a1")
-    half = {name: 1400 + number for number, name in enumerate(hosts) if number < -(-len(hosts) // 2)}
-    assert all(end["mtu"] is None for end in _without_api(every, half).values())
+def endpoints_without_api(**mtu_by_host: int) -> dict[str, Facts]:
+    """Set the MTU of eth0, which leads to NSDB, on these hosts, and return the tunnel endpoints by host. The others have 1500."""
+    hosts: Hosts = healthy_hosts(without="a1")
+    for name, mtu in mtu_by_host.items():
+        hosts[name] = editable_facts(name)
+        next(link for link in hosts[name]["links"] if link["name"] == "eth0")["mtu"] = mtu
+    return {entry["host"]: entry for entry in fleet_facts(hosts.values())["tunnel_endpoints"]}
 
 
-def test_a_large_mtu_says_nothing_without_an_api(every: list[dict[str, Any]]) -> None:
-    assert all(end["mtu"] is None for end in _without_api(every, {"c1": 9000}).values())
+def hosts_with_reported_mtu(endpoints: dict[str, Facts]) -> list[str]:
+    return [host for host, endpoint in endpoints.items() if endpoint["mtu"] is not None]
 
 
-def test_slow_logins_elsewhere_do_not_accuse_a_precisely_measured_clock(every: list[dict[str, Any]]) -> None:
-    changed = copy.deepcopy(every)
-    for one in changed:
-        one["clock"].update(skew_s=0.5, skew_error_s=0.6)
-    changed[0]["clock"].update(skew_s=0.0, skew_error_s=0.01)
-    changed[1]["clock"].update(skew_s=-3.0, skew_error_s=0.01)
-    apart = {row["host"]: row["apart_s"] for row in fleet_facts(changed)["clocks"] if row["apart_s"]}
-    assert apart == {changed[1]["host"]["name"]: 2.89}
+def test_without_the_api_an_mtu_below_that_of_the_majority_is_reported() -> None:
+    endpoints = endpoints_without_api(c1=1400)
+    expected = {"link": "eth0", "mtu": 1400, "common_mtu": 1500, "common_subnet": "10.0.0.0/24", "zone": None, "address": None}
+    assert expected.items() <= endpoints["c1"].items()
+    assert hosts_with_reported_mtu(endpoints) == ["c1"]
 
 
-def test_a_host_without_its_tunnel_address_does_not_ping(every: list[dict[str, Any]]) -> None:
-    changed = copy.deepcopy(every)
-    changed[0]["addresses"] = [row for row in changed[0]["addresses"] if row["address"] != "172.16.0.11"]
-    built = fleet_facts(changed)
-    assert "tunnel_address" not in built["round_two"].get("c1", {})
-    assert "172.16.0.11" in built["round_two"].get("c2", {})["tunnel_peers"]
+def test_without_the_api_no_mtu_is_reported_if_none_has_a_majority() -> None:
+    """Five of the ten hosts keep 1500."""
+    assert hosts_with_reported_mtu(endpoints_without_api(c1=1400, c2=1401, c3=1402, g1=1403, g2=1404)) == []
 
 
-@pytest.mark.parametrize(("apart_s", "holders"), [(12, 1), (600, 2)])
-def test_a_machine_that_the_inventory_names_twice_is_no_conflict(every: list[dict[str, Any]], apart_s: int, holders: int) -> None:
-    again = copy.deepcopy(every[0])
-    again["host"]["name"] = "again"
-    again["host"]["uptime_s"] += apart_s  # a clone with the same name and NICs booted at a different time
-    rows = [row for row in fleet_facts([*every, again])["addresses"] if row["host"] in ("again", every[0]["host"]["name"])]
-    assert rows and {row["holders"] for row in rows} == {holders}
+def test_without_the_api_an_mtu_above_that_of_the_majority_is_not_reported() -> None:
+    assert hosts_with_reported_mtu(endpoints_without_api(c1=9000)) == []
 
 
 @pytest.mark.parametrize(
-    ("address", "link", "shared"),
+    ("ports_with_traffic", "verdicts"),
+    [
+        (["tngre-overlay"], {"gre": "accept"}),
+        (["tnvxlan-overlay"], {"udp/6677": "drop"}),
+        ([], {"gre": "accept", "udp/6677": None}),
+        (["tngre-overlay", "tnvxlan-overlay"], {"gre": "accept", "udp/6677": None}),
+    ],
+)
+def test_without_the_api_the_datapath_shows_which_tunnel_protocol_the_firewall_must_accept(
+    ports_with_traffic: list[str], verdicts: dict[str, str | None]
+) -> None:
+    """The firewall accepts only GRE. Unless exactly one protocol is in use, it is unknown whether dropping VXLAN matters."""
+    c1 = editable_facts("c1")
+    only_gre = iptables.parse_iptables_save("*filter\n:INPUT DROP [0:0]\n-A INPUT -p gre -j ACCEPT\nCOMMIT\n").data
+    c1["firewall"] |= {**only_gre, "nftables": None}
+    for port in c1["datapath"]["ports"]:
+        if port["name"] in tunnels.PORT_OF_TYPE.values():
+            port.update(rx_packets=9 if port["name"] in ports_with_traffic else 0, tx_packets=0)
+
+    ports = fleet_facts((healthy_hosts(without="a1") | {"c1": c1}).values())["firewall_ports"]
+
+    of_tunnels = [port for port in entries_of("c1", ports) if port["service"] == "tunnel"]
+    incoming = {port["key"]: port["verdict"] for port in of_tunnels if not port["key"].endswith(" out")}
+    assert incoming == verdicts
+    assert all("unknown" in port["reason"] for port in of_tunnels if port["verdict"] is None)
+
+
+# ---- links, addresses and clocks
+
+
+def links_used_for(purpose: str, host: str, facts: Facts) -> list[str]:
+    return [link["name"] for link in entries_of(host, facts["used_links"]) if purpose in link["used_for"]]
+
+
+def test_without_the_topology_the_datapath_identifies_the_uplink(healthy_facts: Facts) -> None:
+    without_topology = fleet.build(healthy_hosts().values(), topology_of([]))
+    assert links_used_for("uplink", "g1", healthy_facts) == ["eth2"]
+    assert links_used_for("uplink", "g1", without_topology) == ["eth2"]
+
+
+@pytest.mark.parametrize(("service", "servers"), [("zookeeper", ["z1", "z2", "z3"]), ("cassandra", ["k1", "k2"])])
+def test_the_link_with_a_server_s_address_is_in_use_even_if_its_routes_were_not_read(service: str, servers: list[str]) -> None:
+    without_routes = {name: {**healthy_hosts()[name], "routes": None} for name in servers}
+    facts = facts_with(**without_routes)
+    for name in servers:
+        assert links_used_for(service, name, facts) == ["eth0"]
+
+
+@pytest.mark.parametrize(("uptime_difference_s", "holders"), [(12, 1), (600, 2)], ids=["the same machine", "a clone"])
+def test_a_machine_that_the_inventory_names_twice_holds_its_addresses_once(uptime_difference_s: int, holders: int) -> None:
+    """A clone has the same host name and cards too, but it booted at another time."""
+    twin = editable_facts("c1")
+    twin["host"]["name"] = "twin"
+    twin["host"]["uptime_s"] += uptime_difference_s
+    addresses = facts_with(twin=twin)["addresses"]
+    assert {entry["holders"] for entry in addresses if entry["host"] in ("c1", "twin")} == {holders}
+
+
+@pytest.mark.parametrize(
+    ("address", "link", "is_host_local"),
     [
         ("172.23.0.1", "bgp-072db73_br", True),
         ("172.23.0.5", "mbgp1_vty", True),
@@ -251,216 +246,112 @@ def test_a_machine_that_the_inventory_names_twice_is_no_conflict(every: list[dic
         ("127.0.0.1", "eth0", True),
     ],
 )
-def test_addresses_that_every_host_may_have(address: str, link: str, shared: bool) -> None:
-    assert ip.is_host_local(address, link) is shared
+def test_addresses_of_loopback_docker_and_the_bgp_console_may_repeat_on_every_host(address: str, link: str, is_host_local: bool) -> None:
+    assert ip.is_host_local(address, link) is is_host_local
 
 
-# --- scale
-
-
-class Counting(dict[str, Any]):
-    """A mapping that counts its lookups."""
-
-    lookups = 0
-
-    def get(self, key: str, default: Any = None) -> Any:
-        Counting.lookups += 1
-        return super().get(key, default)
-
-    def __getitem__(self, key: str) -> Any:
-        Counting.lookups += 1
-        return super().__getitem__(key)
-
-
-def _counting(value: Any) -> Any:
-    if isinstance(value, dict):
-        return Counting({key: _counting(inner) for key, inner in value.items()})
-    return [_counting(inner) for inner in value] if isinstance(value, list) else value
-
-
-def _large_fleet(every: list[dict[str, Any]], count: int) -> tuple[list[Any], Any]:
-    """Build a fleet of the servers and `count` compute hosts, each with its own addresses and host ID."""
-    model, rest = every[0], [one for one in every if one["host"]["name"][0] in "zka"]
-    api = copy.deepcopy(next(one for one in rest if one["host"]["name"] == "a1"))
-    rows: dict[str, Any] = {"hosts": [], "members": [], "ports": [], "zones": [{"id": healthy.ZONE, "type": "vxlan"}]}
-    made = []
-    for number in range(count):
-        one = json.loads(json.dumps(model).replace("172.16.0.11", f"172.16.{1 + number // 250}.{1 + number % 250}"))
-        one["host"]["name"] = one["host"]["hostname"] = f"n{number:05d}"
-        one["agent"]["host_id"] = f"id-{number}"
-        one["addresses"] = [row for row in one["addresses"] if row["link"] != "eth0"]
-        rows["hosts"].append({"id": f"id-{number}", "name": f"n{number:05d}", "alive": True, "addresses": []})
-        rows["members"].append(
-            {"zone": healthy.ZONE, "host_id": f"id-{number}", "address": f"172.16.{1 + number // 250}.{1 + number % 250}"}
-        )
-        made.append(one)
-    return [_counting(one) for one in [*made, *(one for one in rest if one["host"]["name"] != "a1"), api]], topology_sketch.built(
-        rows, is_whole=True
-    )
-
-
-def _count_lookups(every: list[dict[str, Any]], count: int) -> int:
-    many = _large_fleet(every, count)
-    Counting.lookups = 0
-    fleet.build(*many)
-    return Counting.lookups
-
-
-@pytest.mark.slow
-def test_work_grows_with_the_number_of_hosts(every: list[dict[str, Any]]) -> None:
-    """Four times as many hosts take four times the work, plus a little for the longer lists of sampled peers."""
-    small, large = _count_lookups(every, 100), _count_lookups(every, 400)
-    assert large / small < 4 * 1.4
-
-
-# --- single parts
-
-
-def _used_for(built: dict[str, Any], host: str) -> dict[str, list[str]]:
-    return {one["name"]: one["used_for"] for one in built["used_links"] if one["host"] == host}
-
-
-def test_the_uplink_is_known_without_bindings(every: list[dict[str, Any]]) -> None:
-    """The datapath identifies the uplink if the API does not."""
-    uplinks = [name for name, uses in _used_for(fleet_facts(every), "g1").items() if "uplink" in uses]
-    assert uplinks
-    assert [name for name, uses in _used_for(fleet.build(every, topology_of([])), "g1").items() if "uplink" in uses] == uplinks
-
-
-@pytest.mark.parametrize("role", ["zookeeper", "cassandra"])
-def test_the_interface_at_which_a_server_is_reached_is_in_use(every: list[dict[str, Any]], role: str) -> None:
-    """This holds even if the host's routes were not read."""
-    changed = copy.deepcopy(every)
-    servers = [one for one in changed if role in one["host"]["groups"]]
-    for one in servers:
-        one["routes"] = None
-    built = fleet_facts(changed)
-    assert servers
-    for one in servers:
-        assert any(role in uses for uses in _used_for(built, one["host"]["name"]).values()), one["host"]["name"]
-
-
-@pytest.mark.parametrize("told", [True, False])
-def test_the_identity_of_a_clone_is_not_taken_for_its_own(every: list[dict[str, Any]], told: bool) -> None:
-    """NSDB lists the ID under another host's name, so the clone gets no bindings, whether or not that host reports its ID."""
-    changed = {one["host"]["name"]: one for one in copy.deepcopy(every)}
-    agents = [name for name, one in changed.items() if "compute" in one["host"]["groups"]]
-    clone, original = agents[:2]
-    changed[clone]["agent"]["host_id"] = changed[original]["agent"]["host_id"]
-    if not told:
-        changed[original]["agent"]["host_id"] = None
-    built = fleet_facts(list(changed.values()))
-    duplicates = {one["host"]: one["twins"] for one in built["agents"]}
-    assert duplicates[clone] == ([original] if told else None)
-    assert clone not in {one["host"] for one in built["bindings"]}
-
-
-def test_a_server_that_stands_alone_needs_no_number(every: list[dict[str, Any]]) -> None:
-    only = copy.deepcopy([one for one in every if one["host"]["name"] == "z1"])
-    only[0]["zookeeper"]["config"].update(servers=[], my_id=None)
-    [server] = fleet_facts(only)["ensemble_servers"]
-    assert (server["my_id_listed"], server["my_id_taken"], server["same_list"], server["reason"]) == (True, False, True, None)
-
-
-def test_a_server_that_serves_and_does_not_tell_its_mode_may_lead(every: list[dict[str, Any]]) -> None:
-    changed = copy.deepcopy(every)
-    leader = next(one for one in changed if one["zookeeper"] and one["zookeeper"]["mode"] == "leader")
-    leader["zookeeper"]["mode"] = None
-    ensemble = fleet_facts(changed)["ensemble"]
-    assert (ensemble["has_quorum"], ensemble["leaders"], ensemble["leader_count"]) == (True, [], None)
-    assert leader["host"]["name"] in ensemble["reason"]
-
-
-def test_a_dead_server_is_known_by_elimination(every: list[dict[str, Any]]) -> None:
-    """The only unresponsive ZooKeeper server must have the only address that belongs to no other host."""
-    changed = [one if one["host"]["name"] != "z1" else CollectedHost({}, {**healthy.host("z1"), "state": "not_reached"}) for one in every]
-    clients = fleet_facts(changed)["zookeeper_clients"]
-    assert {entry["peer"] for entry in clients if entry["server"] == "10.0.0.16:2181"} == {"z1"}
+def test_imprecise_measurements_of_most_clocks_do_not_make_a_right_clock_look_wrong() -> None:
+    """Slow logins make the other clocks seem 0.5 s ahead, within their error. Only c2 is really off."""
+    precise = {"c1": {"skew_s": 0.0, "skew_error_s": 0.01}, "c2": {"skew_s": -3.0, "skew_error_s": 0.01}}
+    imprecise = {"skew_s": 0.5, "skew_error_s": 0.6}
+    hosts = [{**facts, "clock": facts["clock"] | precise.get(name, imprecise)} for name, facts in healthy_hosts().items()]
+    apart_s = {clock["host"]: clock["apart_s"] for clock in fleet_facts(hosts)["clocks"] if clock["apart_s"]}
+    assert apart_s == {"c2": 2.89}
 
 
 @pytest.mark.parametrize(
-    ("address", "link"),
-    [("10.1.2.3", "eth3"), ("10.9.9.9", "eth0"), ("192.168.1.1", None)],
-)
-def test_longest_prefix(address: str, link: str | None) -> None:
-    table = routing.RouteTable(
-        [
-            {"destination": "10.0.0.0/8", "link": "eth0", "metric": 0},
-            {"destination": "10.1.0.0/16", "link": "eth2", "metric": 100},
-            {"destination": "10.1.0.0/16", "link": "eth3", "metric": 10},
-            {"destination": "nonsense", "link": "eth9", "metric": 0},
-        ]
-    )
-    assert (table.lookup(address) or {}).get("link") == link
-
-
-@pytest.mark.parametrize(
-    ("rule", "address", "kind"),
+    ("only_tcp_between", "pings_answered_between", "drops_all_pings"),
     [
-        ("100: from all nop", "10.0.0.2", "unicast"),
-        ("100: from all prohibit", "10.0.0.2", "prohibit"),
-        ("40000: from all prohibit", "10.0.0.2", "unicast"),
-        ("40000: from all prohibit", "10.9.0.2", "prohibit"),
+        pytest.param({"rack1", "rack2"}, {"rack1"}, True, id="no ping crosses a router"),
+        pytest.param({"rack1", "rack2"}, {"rack2", "rack3"}, False, id="some racks answer"),
+        pytest.param({"management1", "management2"}, {"rack1"}, False, id="only the management network is known to filter"),
     ],
 )
-def test_the_main_table_takes_its_turn_among_the_rules(rule: str, address: str, kind: str) -> None:
-    parsed = routing_rules.parse_ip_rule(f"{rule}\n32766: from all lookup main\n").data
-    rules = [{**one, "usual": one["table"] == "main", "routes": None} for one in sorted(parsed, key=lambda one: one["priority"])]
-    table = routing.RouteTable([{"destination": "10.0.0.0/24", "type": "unicast", "link": "eth0", "metric": 0}], rules)
-    route, is_certain = table.lookup_with_certainty(address)
-    assert (route["type"], is_certain) == (kind, True)
-
-
-@pytest.mark.parametrize(
-    ("destination", "length", "kind"),
-    [("default", 0, "prohibit"), ("default", 8, "prohibit"), ("10.0.0.0/8", 8, "prohibit"), ("10.0.0.0/8", 7, "unicast")],
-)
-def test_a_rule_suppresses_short_prefixes(destination: str, length: int, kind: str) -> None:
-    parsed = routing_rules.parse_ip_rule(f"100: from all lookup main suppress_prefixlength {length}\n200: from all prohibit\n").data
-    rules = [{**rule, "usual": False, "routes": None} for rule in parsed]
-    table = routing.RouteTable([{"destination": destination, "type": "unicast", "link": "eth0", "metric": 0}], rules)
-    assert table.lookup("10.0.0.2")["type"] == kind
-
-
-@pytest.mark.parametrize(
-    ("counts", "verdicts"),
-    [
-        (("tngre-overlay",), {"gre": "accept"}),
-        (("tnvxlan-overlay",), {"udp/6677": "drop"}),
-        ((), {"gre": "accept", "udp/6677": None}),
-        (("tngre-overlay", "tnvxlan-overlay"), {"gre": "accept", "udp/6677": None}),
-    ],
-)
-def test_without_an_api_the_datapath_tells_the_protocol_of_tunnels(
-    every: list[dict[str, Any]], counts: tuple[str, ...], verdicts: dict[str, str | None]
+def test_routers_drop_all_pings_if_tcp_crosses_them_but_no_ping_does(
+    only_tcp_between: set[str], pings_answered_between: set[str], drops_all_pings: bool
 ) -> None:
-    changed = copy.deepcopy([one for one in every if one["host"]["name"] != "a1"])
-    mine = next(one for one in changed if one["host"]["name"] == "c1")
-    table = iptables.parse_iptables_save("*filter\n:INPUT DROP [0:0]\n-A INPUT -p gre -j ACCEPT\nCOMMIT\n").data
-    mine["firewall"] = {**mine["firewall"], **table, "nftables": None}
-    template = next(port for port in mine["datapath"]["ports"] if port["name"].startswith("tn"))
-    kept = [port for port in mine["datapath"]["ports"] if not port["name"].startswith("tn")]
-    mine["datapath"]["ports"] = [*kept, *({**template, "name": name, "rx_packets": 9 if name in counts else 0, "tx_packets": 0}
-                                          for name in tunnels.PORT_OF_TYPE.values())]  # fmt: skip
-    told = {one["key"]: one for one in fleet_facts(changed)["firewall_ports"] if (one["host"], one["service"]) == ("c1", "tunnel")}
-    assert {key: one["verdict"] for key, one in told.items() if not key.endswith(" out")} == verdicts
-    assert all("unknown" in one["reason"] for one in told.values() if one["verdict"] is None)
+    tunnels_between = {frozenset(racks) for racks in (("rack1", "rack2"), ("rack1", "rack3"), ("rack2", "rack3"))}
+    result = server_pings._routers_drop_all_pings({frozenset(only_tcp_between)}, tunnels_between, {frozenset(pings_answered_between)})
+    assert result is drops_all_pings
 
 
 @pytest.mark.parametrize(
-    ("samples", "common"),
+    ("values", "expected"),
     [([1500, 1500, 9000], 1500), ([], None), ([1, 2], 2), ([("a",), ("b",), ("b",)], ("b",))],
 )
-def test_most_common(samples: list[Any], common: Any) -> None:
-    assert majority.most_common(samples) == common
+def test_the_most_common_value_wins_and_in_a_tie_the_larger_one(values: list[Any], expected: Any) -> None:
+    assert majority.most_common(values) == expected
 
 
-@pytest.mark.parametrize(
-    ("tcp_only", "answered", "is_filter"),
-    [("ab", "a", True), ("ab", "bc", False), ("mn", "a", False)],
-    ids=["no ping crosses a router", "some racks answer", "only the management network is known to filter"],
-)
-def test_routers_that_drop_all_pings_excuse_racks_without_a_server(tcp_only: str, answered: str, is_filter: bool) -> None:
-    """Each letter is a subnet. The tunnels run between a, b and c."""
-    routed = {frozenset(pair) for pair in ("ab", "ac", "bc")}
-    assert server_pings._routers_drop_all_pings({frozenset(tcp_only)}, routed, {frozenset(answered)}) is is_filter
+# ---- agents and gateways
+
+
+@pytest.mark.parametrize(("c2_reports_its_id", "twins"), [(True, ["c2"]), (False, None)])
+def test_a_clone_with_another_host_s_id_does_not_get_that_host_s_bindings(c2_reports_its_id: bool, twins: list[str] | None) -> None:
+    """NSDB lists the ID under the name c2, which shows that it is not that of c1."""
+    clone, original = editable_facts("c1"), editable_facts("c2")
+    clone["agent"]["host_id"] = original["agent"]["host_id"]
+    if not c2_reports_its_id:
+        original["agent"]["host_id"] = None
+    facts = facts_with(c1=clone, c2=original)
+    [agent] = entries_of("c1", facts["agents"])
+    assert agent["twins"] == twins
+    assert entries_of("c1", facts["bindings"]) == []
+
+
+@pytest.mark.parametrize(("is_on_same_gateway", "nsdb_as"), [(False, 64513), (True, None)])
+def test_a_bgp_daemon_is_not_compared_with_another_router_that_has_the_same_address(is_on_same_gateway: bool, nsdb_as: int | None) -> None:
+    """If the ports of both routers are bound to g1, it is unknown for which of them its daemon speaks."""
+    hosts = list(healthy_hosts().values())
+    topology = topology_of(hosts)
+    uplink = next(port for port in topology.router_ports if port.address == "203.0.113.14")
+    other = topology.routers["other"] = model.Router(id="other", asn=65001)
+    other.bgp_peers.fill([model.BgpPeer("peer", "203.0.113.1", router_id="other", remote_as=65002)])
+    other.bgp_networks.fill([model.BgpNetwork(id="network", network="198.18.0.0/24")])
+    duplicate = replace(uplink, id="duplicate", device_id="other", device=other, host_id=uplink.host_id if is_on_same_gateway else None)
+    topology.ports["duplicate"] = duplicate
+    topology.router_ports.append(duplicate)
+
+    [daemon] = entries_of("g1", fleet.build(hosts, topology)["bgp_routers"])
+
+    assert daemon["nsdb_as"] == nsdb_as
+    assert not daemon["listed_as_peers"]
+    assert "198.18.0.0" not in json.dumps(daemon)
+
+
+# ---- ZooKeeper
+
+
+def test_a_voter_s_port_counts_as_closed_if_its_peer_reaches_a_voter_outside_the_run() -> None:
+    """That one open connection shows that the timeouts are not the fault of z1 itself."""
+    z1 = editable_facts("z1")
+    attempts = z1["zookeeper"]["peers"]
+    for attempt in attempts:
+        attempt["result"] = "timeout"
+    attempts.insert(0, {**attempts[0], "server": "192.0.2.4:3888", "result": "open"})
+    [z2] = entries_of("z2", fleet_facts([z1, healthy_hosts()["z2"]])["zookeeper_voters"])
+    assert z2["closed_for"] == ["z1"]
+
+
+def test_a_standalone_server_needs_no_myid() -> None:
+    z1 = editable_facts("z1")
+    z1["zookeeper"]["config"].update(servers=[], my_id=None)
+    [server] = fleet_facts([z1])["ensemble_servers"]
+    assert {"my_id_listed": True, "my_id_taken": False, "same_list": True, "reason": None}.items() <= server.items()
+
+
+def test_the_number_of_leaders_is_unknown_if_a_serving_server_does_not_report_its_mode() -> None:
+    leader = editable_facts("z2")
+    leader["zookeeper"]["mode"] = None
+    ensemble = facts_with(z2=leader)["ensemble"]
+    assert ensemble["has_quorum"] is True
+    assert ensemble["leaders"] == []
+    assert ensemble["leader_count"] is None
+    assert "z2" in ensemble["reason"]
+
+
+def test_the_address_of_an_unresponsive_server_is_found_by_elimination() -> None:
+    """The only unresponsive ZooKeeper server must have the only address that belongs to no other host."""
+    hosts = hosts_with({"z1": ({}, {**healthy.host("z1"), "state": "not_reached"})})
+    connections = fleet_facts(hosts.values())["zookeeper_clients"]
+    assert {connection["peer"] for connection in connections if connection["server"] == "10.0.0.16:2181"} == {"z1"}

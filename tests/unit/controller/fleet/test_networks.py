@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ipaddress
 
+import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.hosts import Host
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.index import Fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.required_traffic import _split_server
@@ -28,34 +29,37 @@ def inside(address: str, network: str) -> bool:
 
 
 @given(st.lists(NETWORKS, max_size=6), st.one_of(V4, V6))
-def test_networks(networks: list[str], address: str) -> None:
+def test_an_address_is_in_the_index_exactly_if_one_of_the_networks_has_it(networks: list[str], address: str) -> None:
     assert (address in Networks(networks)) == any(inside(address, network) for network in networks)
 
 
-def test_what_is_no_address_is_in_no_network() -> None:
+def test_an_empty_address_is_in_no_network_and_malformed_networks_are_ignored() -> None:
     assert "" not in Networks(["0.0.0.0/0", "no network", "10.0.0.0/99"])
 
 
-@given(st.lists(st.lists(st.one_of(V4, st.just("?")), max_size=3), max_size=5), NETWORKS)
-def test_inside(addresses: list[list[str]], network: str) -> None:
-    hosts = [
-        Host(
-            complete(
-                {
-                    "host": {"name": f"h{number}"},
-                    "addresses": [{"family": "inet", "address": address, "prefix_length": 24} for address in own],
-                }
-            )
-        )
-        for number, own in enumerate(addresses)
+def host_with(name: str, addresses: list[str]) -> Host:
+    entries = [{"family": "inet", "address": address, "prefix_length": 24} for address in addresses]
+    return Host(complete({"host": {"name": name}, "addresses": entries}))
+
+
+MALFORMED = "?"
+
+
+@given(st.lists(st.lists(st.one_of(V4, st.just(MALFORMED)), max_size=3), max_size=5), NETWORKS)
+def test_the_fleet_finds_the_same_addresses_in_a_network_as_a_linear_search(addresses_of_hosts: list[list[str]], network: str) -> None:
+    by_host = {f"h{number}": addresses for number, addresses in enumerate(addresses_of_hosts)}
+    expected = [
+        (name, address) for name, addresses in by_host.items() for address in addresses if address != MALFORMED and inside(address, network)
     ]
-    every = [(host.name, address) for host, own in zip(hosts, addresses, strict=True) for address in own]
-    wanted = [(name, address) for name, address in every if ":" not in network and address != "?" and inside(address, network)]
-    found = Fleet(hosts, Topology()).addresses_in(network)
-    assert [(one.host.name, one.address) for one in found] == wanted
-    assert found == sorted(found, key=lambda one: one.position)
+    found = Fleet([host_with(name, addresses) for name, addresses in by_host.items()], Topology()).addresses_in(network)
+    assert [(entry.host.name, entry.address) for entry in found] == expected
+    assert found == sorted(found, key=lambda entry: entry.position)
 
 
-def test_a_server_s_port_is_read_behind_any_kind_of_address():
-    ports = {"zk1:2182": 2182, "[fd00::1]:2182": 2182, "zk1": 2181, "fd00::1": 2181, "[fd00::1]": 2181}
-    assert {server: _split_server(server, 2181)[1] for server in ports} == ports
+@pytest.mark.parametrize(
+    ("server", "port"), [("zk1:2182", 2182), ("[fd00::1]:2182", 2182), ("zk1", 2181), ("fd00::1", 2181), ("[fd00::1]", 2181)]
+)
+def test_a_server_s_port_is_read_behind_any_kind_of_address_or_else_is_the_default(server: str, port: int) -> None:
+    default_port = 2181
+    _address, found_port = _split_server(server, default_port)
+    assert found_port == port

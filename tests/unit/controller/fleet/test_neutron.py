@@ -4,16 +4,26 @@
 
 from __future__ import annotations
 
-from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 
+from tests.support import RECORDED
 from tests.support.checks.collected_hosts import CollectedHost, fleet_facts
 from tests.support.clouds import recorded_cloud, recorded_nsdb
 
-RECORDED = Path(__file__).parents[3] / "recorded"
+NEUTRON_LISTS = (RECORDED / "neutron-lists.txt").read_text()
+
+
+def facts_from(*outputs: Output) -> dict[str, Any]:
+    """Build the fleet facts of one API host with these outputs."""
+    evidence = {(output.command_id, 1): output for output in outputs}
+    return fleet_facts([CollectedHost(evidence, {"name": "api1", "groups": ["api"], "state": "complete"})])
+
+
+def copy_in_midonet(release: str) -> str:
+    return (RECORDED / f"midonet-{release}/neutron-copy.txt").read_text()
 
 
 @pytest.mark.parametrize("release", ["2015.06", "5.6.0"])
@@ -24,14 +34,12 @@ RECORDED = Path(__file__).parents[3] / "recorded"
         ('"10.0.0.44"', '"10.0.0.9"', ["has addresses 10.0.0.9 in Neutron but 10.0.0.44 in MidoNet"]),
         ("da93c1a8", "ffffffff", ["exists in MidoNet but not in Neutron", "exists in Neutron but not in MidoNet"]),
     ],
-    ids=["equal", "address", "rule"],
+    ids=["nothing differs", "a port has another address", "a rule has another ID"],
 )
-def test_differences(release: str, old: str, new: str, expected: list[str]) -> None:
-    lists = (RECORDED / "neutron-lists.txt").read_text().replace(old, new)
-    copy = (RECORDED / f"midonet-{release}/neutron-copy.txt").read_text()
-    output = Output("topology.neutron", stdout=f"{lists}{copy}### changing\n")
-    api = CollectedHost({(output.command_id, 1): output}, {"name": "api1", "groups": ["api"], "state": "complete"})
-    assert [one["difference"] for one in fleet_facts([api])["neutron_differences"] if one["difference"]] == expected
+def test_a_change_in_neutron_is_reported_as_a_difference_from_midonet_s_copy(release: str, old: str, new: str, expected: list[str]) -> None:
+    output = Output("topology.neutron", stdout=f"{NEUTRON_LISTS.replace(old, new)}{copy_in_midonet(release)}### changing\n")
+    entries = facts_from(output)["neutron_differences"]
+    assert [entry["difference"] for entry in entries if entry["difference"]] == expected
 
 
 @pytest.mark.parametrize(
@@ -39,28 +47,28 @@ def test_differences(release: str, old: str, new: str, expected: list[str]) -> N
     [
         ({"state": "not_run", "reason": "no time was left"}, "no time was left"),
         ({"state": "timeout"}, "Neutron did not respond in time"),
-        ({"stdout": (RECORDED / "neutron-lists.txt").read_text(), "truncated": True}, "too large to compare"),
+        ({"stdout": NEUTRON_LISTS, "truncated": True}, "too large to compare"),
     ],
     ids=["not run", "timeout", "cut"],
 )
-def test_why_nothing_was_compared(output: dict[str, Any], reason: str) -> None:
-    copy = Output("topology.neutron_copy", stdout=(RECORDED / "midonet-5.6.0/neutron-copy.txt").read_text())
-    outputs = {("topology.neutron", 1): Output("topology.neutron", **output), (copy.command_id, 1): copy}
-    about = fleet_facts([CollectedHost(outputs, {"name": "api1", "groups": ["api"], "state": "complete"})])["about"]["neutron_differences"]
-    assert (about["state"], reason in about["reason"]) == ("unknown", True)
+def test_without_neutron_s_whole_lists_the_comparison_is_unknown_and_says_why(output: dict[str, Any], reason: str) -> None:
+    facts = facts_from(Output("topology.neutron", **output), Output("topology.neutron_copy", stdout=copy_in_midonet("5.6.0")))
+    about = facts["about"]["neutron_differences"]
+    assert about["state"] == "unknown"
+    assert reason in about["reason"]
 
 
-def test_a_cloud_without_neutron_is_not_told_that_it_was_not_compared() -> None:
-    copy = Output(
-        "topology.neutron_copy", stdout="".join(f"### /neutron/{name}\nHTTP/1.1 200 OK\n\n[]\n" for name in ("networks", "ports"))
-    )
-    outputs = {("topology.neutron", 1): Output("topology.neutron", stderr="no credentials"), (copy.command_id, 1): copy}
-    about = fleet_facts([CollectedHost(outputs, {"name": "api1", "groups": ["api"], "state": "complete"})])["about"]["neutron_differences"]
-    assert about["state"] == "not_applicable"
+def test_the_comparison_does_not_apply_if_midonet_s_copy_is_empty() -> None:
+    """Such a cloud does not use Neutron, so missing credentials are no gap."""
+    empty_copy = "".join(f"### /neutron/{name}\nHTTP/1.1 200 OK\n\n[]\n" for name in ("networks", "ports"))
+    facts = facts_from(Output("topology.neutron", stderr="no credentials"), Output("topology.neutron_copy", stdout=empty_copy))
+    assert facts["about"]["neutron_differences"]["state"] == "not_applicable"
 
 
-def test_a_copy_that_was_written_between_the_listings_is_changing() -> None:
+@pytest.mark.parametrize(("window_s", "is_changing"), [(-1, False), (10**10, True)], ids=["no write is that recent", "every write is"])
+def test_a_port_counts_as_changing_if_its_copy_was_written_within_the_window_of_the_listings(window_s: int, is_changing: bool) -> None:
     snapshot = recorded_nsdb.output_of(recorded_nsdb.recording("5.6.0-neutron-tree"))
-    for seconds, is_changing in ((-1, False), (10**10, True)):
-        topology = recorded_cloud.from_outputs([snapshot, Output("topology.neutron", stdout=f"### seconds\n{seconds}\n### changing\n")])
-        assert {port in topology.neutron_answers[0].changing for port in topology.neutron.ports} == {is_changing}
+    listing = Output("topology.neutron", stdout=f"### seconds\n{window_s}\n### changing\n")
+    topology = recorded_cloud.from_outputs([snapshot, listing])
+    changing = topology.neutron_answers[0].changing
+    assert {port in changing for port in topology.neutron.ports} == {is_changing}

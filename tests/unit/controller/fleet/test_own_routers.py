@@ -23,6 +23,7 @@ def router(vrf: str, address: str, state: str, local_as: int, remote_as: int) ->
 
 
 def host(name: str, *routers: Facts) -> Facts:
+    """Return the facts of the host "left" or "right", with these BGP routers."""
     return {
         "host": {"name": name, "groups": [], "without_agent": ["gateway"], "answer": "complete"},
         "about": {"bgp": {"state": "known"}},
@@ -31,32 +32,39 @@ def host(name: str, *routers: Facts) -> Facts:
     }
 
 
-def built(*hosts: Facts) -> dict[str, Any]:
-    told: dict[str, Any] = fleet_facts(complete(one) for one in hosts)
-    return told
+def facts_of(*hosts: Facts) -> Facts:
+    """Build the fleet facts of these hosts."""
+    return fleet_facts(map(complete, hosts))
 
 
-def test_a_session_has_one_name_at_both_ends() -> None:
-    left, right = (host(name, router("default", ADDRESSES[peer], "active", 1, 2)) for name, peer in (("left", "right"), ("right", "left")))
-    told = built(left, right)["bgp_peers"]
-    assert [(one["host"], one["peer"], one["key"]) for one in told] == [
-        ("left", "right", "left and right"),
-        ("right", "left", "left and right"),
-    ]
-    assert [one["key"] for one in built(left)["bgp_peers"]] == ["192.0.2.2 in VRF default"]
+LEFT = host("left", router("default", ADDRESSES["right"], "active", local_as=1, remote_as=2))
+RIGHT = host("right", router("default", ADDRESSES["left"], "active", local_as=1, remote_as=2))
+
+
+def test_a_session_between_two_hosts_has_the_same_key_at_both_ends() -> None:
+    sessions = facts_of(LEFT, RIGHT)["bgp_peers"]
+    assert [(session["host"], session["peer"]) for session in sessions] == [("left", "right"), ("right", "left")]
+    assert {session["key"] for session in sessions} == {"left and right"}
+
+
+def test_a_session_with_an_unknown_peer_is_named_by_its_address_and_vrf() -> None:
+    [session] = facts_of(LEFT)["bgp_peers"]
+    assert session["key"] == "192.0.2.2 in VRF default"
 
 
 @pytest.mark.parametrize(
-    ("state", "routers", "wrong"),
+    ("state", "peer_s_as_by_vrf", "mismatched_peers"),
     [
-        ("active", [("red", 65002)], []),
-        ("active", [("red", 65003)], ["192.0.2.2"]),
-        ("established", [("red", 65003)], []),
-        ("active", [("red", 65002), ("blue", 65003)], []),
+        pytest.param("active", {"red": 65002}, [], id="the numbers match"),
+        pytest.param("active", {"red": 65003}, ["192.0.2.2"], id="they differ"),
+        pytest.param("established", {"red": 65003}, [], id="they differ, but the session works"),
+        pytest.param("active", {"red": 65002, "blue": 65003}, [], id="one of two VRFs matches"),
     ],
-    ids=["right", "wrong", "it works", "two VRFs"],
 )
-def test_the_peer_knows_its_own_as_number(state: str, routers: list[tuple[str, int]], wrong: list[str]) -> None:
-    left = host("left", router("red", ADDRESSES["right"], state, 65001, 65002))
-    right = host("right", *(router(vrf, ADDRESSES["left"], state, number, 65001) for vrf, number in routers))
-    assert next(one["listed_as_peers"] for one in built(left, right)["bgp_routers"] if one["host"] == "left") == wrong
+def test_the_expected_as_number_is_compared_with_the_peer_s_own(
+    state: str, peer_s_as_by_vrf: dict[str, int], mismatched_peers: list
+) -> None:
+    left = host("left", router("red", ADDRESSES["right"], state, local_as=65001, remote_as=65002))
+    peers = [router(vrf, ADDRESSES["left"], state, local_as=number, remote_as=65001) for vrf, number in peer_s_as_by_vrf.items()]
+    [of_left] = [entry for entry in facts_of(left, host("right", *peers))["bgp_routers"] if entry["host"] == "left"]
+    assert of_left["listed_as_peers"] == mismatched_peers

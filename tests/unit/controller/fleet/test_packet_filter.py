@@ -11,8 +11,8 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_filter import stopped_pings, verdict_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_matches import FirstPacket
 
-TUNNEL = FirstPacket("udp", 6677, "172.16.0.12", "172.16.0.11", "eth1")
-CLIENT = FirstPacket("tcp", 2181, "172.16.0.12", "172.16.0.11", "eth1")
+TUNNEL_PACKET = FirstPacket("udp", 6677, "172.16.0.12", "172.16.0.11", "eth1")
+ZOOKEEPER_SYN = FirstPacket("tcp", 2181, "172.16.0.12", "172.16.0.11", "eth1")
 NETWORKS = [("172.16.0.0/24", "eth1"), ("172.17.0.0/16", "docker0")]
 
 
@@ -25,6 +25,7 @@ def iptables(rules: str, policy: str = "ACCEPT") -> dict[str, Any]:
 
 
 def nftables(rules: str, hook: str = "input", policy: str = "accept", objects: str = "") -> dict[str, Any]:
+    """Parse a table with one base chain of these rules, and with `objects` such as sets and other chains."""
     chain = f"chain {hook} {{\n type filter hook {hook} priority filter; policy {policy};\n{rules}\n}}"
     parsed = nft.parse(f"table inet site {{\n{objects}\n{chain}\n}}\n")
     assert (parsed.state, parsed.unparsed) == ("ok", [])
@@ -73,8 +74,8 @@ def nftables(rules: str, hook: str = "input", policy: str = "accept", objects: s
         ("*raw\n:PREROUTING ACCEPT [0:0]\n-A PREROUTING -m rpfilter --invert -j DROP", "ACCEPT", "accept"),
     ],
 )
-def test_iptables(rules: str, policy: str, outcome: str) -> None:
-    assert verdict_of(iptables(rules, policy), TUNNEL).outcome == outcome
+def test_iptables_rules_and_policy_decide_about_a_tunnel_packet(rules: str, policy: str, outcome: str) -> None:
+    assert verdict_of(iptables(rules, policy), TUNNEL_PACKET).outcome == outcome
 
 
 @pytest.mark.parametrize(
@@ -90,8 +91,8 @@ def test_iptables(rules: str, policy: str, outcome: str) -> None:
         ("-A INPUT -p tcp -m tcp --sport 53 -j DROP", "accept"),
     ],
 )
-def test_connections(rules: str, outcome: str) -> None:
-    assert verdict_of(iptables(rules), CLIENT).outcome == outcome
+def test_tcp_flags_and_ports_are_matched_against_the_syn_of_a_zookeeper_client(rules: str, outcome: str) -> None:
+    assert verdict_of(iptables(rules), ZOOKEEPER_SYN).outcome == outcome
 
 
 DNAT = "*nat\n:PREROUTING ACCEPT [0:0]\n-A PREROUTING -p tcp -m tcp --dport 2181 -j DNAT --to-destination 172.17.0.2:2182\n*filter\n"
@@ -110,8 +111,9 @@ REDIRECT = """*nat
         (REDIRECT, "accept"),
     ],
 )
-def test_redirected_packets(rules: str, outcome: str) -> None:
-    assert verdict_of(iptables(rules, "DROP"), CLIENT, NETWORKS).outcome == outcome
+def test_a_packet_is_filtered_with_the_address_and_port_that_nat_gives_it(rules: str, outcome: str) -> None:
+    """After DNAT to a container, the packet passes FORWARD instead of INPUT. Both have the policy DROP."""
+    assert verdict_of(iptables(rules, "DROP"), ZOOKEEPER_SYN, NETWORKS).outcome == outcome
 
 
 @pytest.mark.parametrize(
@@ -137,7 +139,7 @@ def test_redirected_packets(rules: str, outcome: str) -> None:
         ("udp dport 6677 counter packets 3 bytes 300 # xt_REJECT", "input", "reject"),
     ],
 )
-def test_nftables(rules: str, hook: str, outcome: str) -> None:
+def test_nftables_rules_decide_about_a_tunnel_packet(rules: str, hook: str, outcome: str) -> None:
     objects = """ set ports {
   type inet_service
   elements = { 53, 6000-7000 comment "a } b",
@@ -149,20 +151,22 @@ def test_nftables(rules: str, hook: str, outcome: str) -> None:
  }
  chain own {
  }"""
-    assert verdict_of(nftables(rules, hook, objects=objects), TUNNEL).outcome == outcome
+    assert verdict_of(nftables(rules, hook, objects=objects), TUNNEL_PACKET).outcome == outcome
 
 
 def test_a_packet_must_pass_iptables_and_nftables() -> None:
     both = {**iptables("-A INPUT -j ACCEPT"), "nftables": nftables("reject")["nftables"]}
-    assert verdict_of(both, TUNNEL).outcome == "reject"
+    assert verdict_of(both, TUNNEL_PACKET).outcome == "reject"
 
 
-def test_many_marks_take_no_time() -> None:
+def test_thirty_undecidable_marks_do_not_make_the_evaluation_exponential() -> None:
+    """Trying each of the 2**30 combinations would never end."""
     marks = "\n".join(f"-A INPUT -m set --match-set s{n} src -j MARK --set-xmark {1 << n:#x}/{1 << n:#x}" for n in range(30))
-    assert verdict_of(iptables(f"{marks}\n-A INPUT -m mark --mark 0x1/0x1 -j DROP"), TUNNEL).outcome == "undecidable"
+    assert verdict_of(iptables(f"{marks}\n-A INPUT -m mark --mark 0x1/0x1 -j DROP"), TUNNEL_PACKET).outcome == "undecidable"
 
 
-def listed(rule: str) -> dict[str, Any]:
+def iptables_list(rule: str) -> dict[str, Any]:
+    """Parse one rule of INPUT, as `iptables -L -n -v` prints it."""
     parsed = parse_iptables_list(f"Chain INPUT (policy ACCEPT)\ntarget prot opt in out source destination\n{rule}\n")
     assert (parsed.state, parsed.unparsed) == ("ok", [])
     return {**parsed.data, "nftables": None}
@@ -174,9 +178,9 @@ def listed(rule: str) -> dict[str, Any]:
     [
         (iptables, "-A INPUT -i MASK -j DROP"),
         (iptables, "-A INPUT -m state ! --state MASK -j DROP"),
-        (listed, "DROP all -- MASK * 0.0.0.0/0 0.0.0.0/0"),
-        (listed, "DROP all -- * * 0.0.0.0/0 0.0.0.0/0 state !MASK"),
-        (listed, "DROP udp -- * * 0.0.0.0/0 0.0.0.0/0 udp dpt:MASK"),
+        (iptables_list, "DROP all -- MASK * 0.0.0.0/0 0.0.0.0/0"),
+        (iptables_list, "DROP all -- * * 0.0.0.0/0 0.0.0.0/0 state !MASK"),
+        (iptables_list, "DROP udp -- * * 0.0.0.0/0 0.0.0.0/0 udp dpt:MASK"),
         (nftables, 'iifname != "MASK" drop'),
         (nftables, "udp dport MASK drop"),
         (nftables, "udp dport { 53, MASK } drop"),
@@ -184,14 +188,15 @@ def listed(rule: str) -> dict[str, Any]:
         (nftables, 'iifname vmap { "eth1" : "MASK" }'),
     ],
 )
-def test_a_masked_value_is_undecidable(parse: Any, rule: str, mask: str) -> None:
-    assert verdict_of(parse(rule.replace("MASK", mask)), TUNNEL).outcome == "undecidable"
+def test_a_rule_with_a_redacted_value_is_undecidable(parse: Any, rule: str, mask: str) -> None:
+    assert verdict_of(parse(rule.replace("MASK", mask)), TUNNEL_PACKET).outcome == "undecidable"
 
 
 @pytest.mark.parametrize(
     ("icmp_type", "state", "stopped"), [(8, "NEW", "all"), (0, "NEW", "none"), (8, "ESTABLISHED", "none"), (0, "ESTABLISHED", "all")]
 )
-def test_an_untracked_ping_keeps_its_type(icmp_type: int, state: str, stopped: str) -> None:
+def test_an_untracked_ping_is_stopped_only_by_a_rule_for_its_icmp_type(icmp_type: int, state: str, stopped: str) -> None:
+    """The state NEW asks about the request, which has type 8, and ESTABLISHED about the reply, which has type 0."""
     untracked = "*raw\n:PREROUTING ACCEPT [0:0]\n-A PREROUTING -j NOTRACK"
     firewall = iptables(f"-A INPUT -p icmp -m icmp --icmp-type {icmp_type} -j DROP\nCOMMIT\n{untracked}")
     host = SimpleNamespace(facts={"firewall": firewall}, addresses=[])
@@ -211,32 +216,35 @@ def test_an_untracked_ping_keeps_its_type(icmp_type: int, state: str, stopped: s
 )
 def test_a_condition_after_an_nft_statement_applies(statement: str) -> None:
     firewall = nftables(f"{statement} tcp dport 2181 drop")
-    assert [verdict_of(firewall, packet).outcome for packet in (TUNNEL, CLIENT)] == ["accept", "drop"]
-    assert verdict_of(nftables(f"{statement} quota 5 mbytes drop"), CLIENT).outcome == "undecidable"
+    assert verdict_of(firewall, TUNNEL_PACKET).outcome == "accept"
+    assert verdict_of(firewall, ZOOKEEPER_SYN).outcome == "drop"
+    assert verdict_of(nftables(f"{statement} quota 5 mbytes drop"), ZOOKEEPER_SYN).outcome == "undecidable"
 
 
 @pytest.mark.parametrize(
-    ("rule", "outcomes"),
+    ("rule", "for_udp", "for_tcp"),
     [
-        ("ip dscp set cs1 accept", ["accept", "accept"]),
-        ("ct mark set meta mark accept", ["accept", "accept"]),
-        ("meta nftrace set 1 drop\naccept", ["drop", "drop"]),
-        ("meta priority set 1:2 tcp dport 2181 accept", ["drop", "accept"]),
-        ("tcp option maxseg size set 1400 accept", ["drop", "accept"]),
-        ("tcp option maxseg size set rt mtu accept", ["drop", "accept"]),
-        ("tcp option sack-perm exists accept", ["drop", "undecidable"]),
+        ("ip dscp set cs1 accept", "accept", "accept"),
+        ("ct mark set meta mark accept", "accept", "accept"),
+        ("meta nftrace set 1 drop\naccept", "drop", "drop"),
+        ("meta priority set 1:2 tcp dport 2181 accept", "drop", "accept"),
+        ("tcp option maxseg size set 1400 accept", "drop", "accept"),
+        ("tcp option maxseg size set rt mtu accept", "drop", "accept"),
+        ("tcp option sack-perm exists accept", "drop", "undecidable"),
     ],
 )
-def test_the_verdict_after_an_nft_assignment_or_option_applies(rule: str, outcomes: list[str]) -> None:
+def test_the_verdict_after_an_nft_assignment_or_option_applies(rule: str, for_udp: str, for_tcp: str) -> None:
     firewall = nftables(rule, policy="drop")
-    assert [verdict_of(firewall, packet).outcome for packet in (TUNNEL, CLIENT)] == outcomes
+    assert verdict_of(firewall, TUNNEL_PACKET).outcome == for_udp
+    assert verdict_of(firewall, ZOOKEEPER_SYN).outcome == for_tcp
 
 
 @pytest.mark.parametrize(("option", "outcome"), [("-f", "accept"), ("!f", "drop")])
 def test_a_listed_fragment_option_may_be_negated(option: str, outcome: str) -> None:
+    """A first packet is no later fragment, so only the negated option drops it."""
     parsed = parse_iptables_list(
         "Chain INPUT (policy ACCEPT 0 packets, 0 bytes)\n"
         " pkts bytes target     prot opt in     out     source               destination\n"
         f"    9   900 DROP       0    {option}  *      *       0.0.0.0/0            0.0.0.0/0\n"
     )
-    assert verdict_of({**parsed.data, "nftables": None}, TUNNEL).outcome == outcome
+    assert verdict_of({**parsed.data, "nftables": None}, TUNNEL_PACKET).outcome == outcome

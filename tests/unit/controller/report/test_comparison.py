@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import json
-import os
 from collections.abc import Sequence
-from pathlib import Path
 
 import jsonschema
 import pytest
@@ -14,66 +12,67 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.di
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding, Waiver
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.comparison_screen import comparison_screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
-from hypothesis import given, settings
+from hypothesis import given
 from hypothesis import strategies as st
 from msgspec.structs import replace
 from rich.cells import cell_len
 
 from tests.support.reports.comparison_format import Comparison
-from tests.support.reports.report_cases import HOSTS, broken_fleet, finding, healthy_fleet
+from tests.support.reports.report_cases import HOSTS, assert_matches_golden, broken_fleet, finding, healthy_fleet, side_of
 
-GOLDEN = Path(__file__).parent / "golden"
-SCHEMA = schema_of(Comparison)
+VALIDATOR = jsonschema.Draft202012Validator(schema_of(Comparison))
 STATUSES = ("pass", "info", "warn", "fail", "unknown", "skipped", "error")
 
 
-def side(inputs: DiagnosisInput, **more) -> Side:
-    findings: Sequence[Finding] = list(inputs.findings)
-    names = [one.name for one in inputs.hosts]
-    return Side("records/x", diagnosis(inputs), lambda: iter(findings), names, **more)
-
-
 def side_with(*findings: Finding, causes: Sequence[Cause] = (), hosts: Sequence[str] = ("c1",)) -> Side:
-    return side(DiagnosisInput(hosts=[HostSummary(host) for host in hosts], findings=findings, causes=causes))
+    """Return one side of a comparison, for a run with only these findings."""
+    return side_of(DiagnosisInput(hosts=[HostSummary(host) for host in hosts], findings=findings, causes=causes))
 
 
-def compared(before: Side, after: Side, **more) -> dict:
-    result = json.loads(json.dumps(comparison(before, after, **more)))
-    jsonschema.Draft202012Validator(SCHEMA).validate(result)
+def compared(before: Side, after: Side, **options) -> dict:
+    """Compare two sides, validate the result against its schema, and return it."""
+    result = json.loads(json.dumps(comparison(before, after, **options)))
+    VALIDATOR.validate(result)
     return result
 
 
-def names(result: dict, kind: str) -> list[str]:
-    return [one["check"] for one in result["findings"][kind]]
+def changes_of(result: dict) -> dict[str, list[str]]:
+    """Return the checks of the changed findings, by the kind of change. Kinds without any are left out."""
+    return {kind: [entry["check"] for entry in entries] for kind, entries in result["findings"].items() if entries}
 
 
-def test_nothing_changed() -> None:
-    for inputs in (broken_fleet(), healthy_fleet()):
-        result = compared(side(inputs), side(inputs))
-        assert not any(result["findings"].values())
-        assert (result["causes"]["new"], result["causes"]["gone"]) == ([], [])
-        assert len(result["causes"]["still"]) == len(diagnosis(inputs)["causes"])
-        assert (result["values"], result["thresholds"], result["hosts"]) == ([], {}, {"added": [], "removed": [], "changed": []})
-        assert result["verdict"] == {"threshold": "fail", "exceeded": False, "gaps": []}
+@pytest.mark.parametrize("inputs", [broken_fleet(), healthy_fleet()], ids=["broken", "healthy"])
+def test_a_run_compared_with_itself_has_no_change(inputs: DiagnosisInput) -> None:
+    result = compared(side_of(inputs), side_of(inputs))
+    assert changes_of(result) == {}
+    assert result["causes"]["new"] == result["causes"]["gone"] == result["values"] == []
+    assert len(result["causes"]["still"]) == len(diagnosis(inputs)["causes"])
+    assert result["thresholds"] == {}
+    assert result["hosts"] == {"added": [], "removed": [], "changed": []}
+    assert result["verdict"] == {"threshold": "fail", "exceeded": False, "gaps": []}
 
 
-def test_new_problems_are_fixed_in_the_reverse_comparison() -> None:
-    forth = compared(side(healthy_fleet()), side(broken_fleet()))
-    back = compared(side(broken_fleet()), side(healthy_fleet()))
-    assert [one["title"] for one in forth["causes"]["new"]] == [one["title"] for one in back["causes"]["gone"]]
-    assert forth["verdict"]["exceeded"]
-    assert not back["verdict"]["exceeded"]
-    came = {(one["check"], one["subject"]["text"]) for one in forth["findings"]["appeared"]}
-    went = {(one["check"], one["subject"]["text"]) for name in ("cleared", "not_checked") for one in back["findings"][name]}
-    assert came == went
-    assert forth["hosts"]["changed"] == [
+def test_the_problems_that_are_new_in_one_direction_are_gone_in_the_other() -> None:
+    def subjects(entries: list[dict]) -> set[tuple[str, str]]:
+        return {(entry["check"], entry["subject"]["text"]) for entry in entries}
+
+    breaking = compared(side_of(healthy_fleet()), side_of(broken_fleet()))
+    fixing = compared(side_of(broken_fleet()), side_of(healthy_fleet()))
+    assert [cause["title"] for cause in breaking["causes"]["new"]] == [cause["title"] for cause in fixing["causes"]["gone"]]
+    assert subjects(breaking["findings"]["appeared"]) == subjects(fixing["findings"]["cleared"] + fixing["findings"]["not_checked"])
+    assert breaking["verdict"]["exceeded"]
+    assert not fixing["verdict"]["exceeded"]
+
+
+def test_hosts_whose_output_is_no_longer_complete_are_listed_with_the_reason() -> None:
+    assert compared(side_of(healthy_fleet()), side_of(broken_fleet()))["hosts"]["changed"] == [
         {"host": "cassandra1", "before": "complete", "after": "partial", "reason": "round 1: 1 of 9 items timed out"},
         {"host": "compute7", "before": "complete", "after": "not_reached", "reason": "ssh: connection timed out"},
     ]
 
 
 @pytest.mark.parametrize(
-    ("before", "after", "kind"),
+    ("before", "after", "change"),
     [
         ("pass", "fail", "appeared"),
         ("unknown", "fail", "appeared"),
@@ -91,24 +90,32 @@ def test_new_problems_are_fixed_in_the_reverse_comparison() -> None:
         (None, "pass", ""),
     ],
 )
-def test_kinds(before: str | None, after: str | None, kind: str) -> None:
-    then, now = ([finding("a.b", "c1", status)] if status else [] for status in (before, after))
-    result = compared(side_with(*then), side_with(*now))
-    assert {name: len(found) for name, found in result["findings"].items() if found} == ({kind: 1} if kind else {})
+def test_the_kind_of_change_follows_from_the_two_statuses(before: str | None, after: str | None, change: str) -> None:
+    """None stands for a run that does not have the finding at all."""
+    earlier, later = (side_with(finding("a.b", "c1", status)) if status else side_with() for status in (before, after))
+    assert changes_of(compared(earlier, later)) == ({change: ["a.b"]} if change else {})
 
 
-def test_a_problem_that_can_no_longer_be_checked_is_not_fixed() -> None:
-    """This applies both to the finding and to its cause."""
-    root = finding("a.b", "c1")
-    cause = Cause("c1 is broken", (root,))
-    for now in ((), (replace(root, status="unknown", reason="no response"),)):
-        result = compared(side_with(root, causes=[cause]), side_with(*now))
-        (gone,) = result["causes"]["gone"]
-        assert not gone["checked"]
-        assert "no longer seen" in comparison_screen(result)
-        assert "gone" not in comparison_screen(result)
-    (gone,) = compared(side_with(root, causes=[cause]), side_with(replace(root, status="pass")))["causes"]["gone"]
-    assert gone["checked"]
+ROOT_FINDING = finding("a.b", "c1")
+
+
+def compared_after_cause(root: Finding, *later_findings: Finding) -> dict:
+    """Compare a run in which `root` is the only cause with a later run that has these findings."""
+    return compared(side_with(root, causes=[Cause("c1 is broken", (root,))]), side_with(*later_findings))
+
+
+@pytest.mark.parametrize("later_findings", [[], [replace(ROOT_FINDING, status="unknown", reason="no response")]], ids=["absent", "unknown"])
+def test_a_cause_that_can_no_longer_be_checked_is_not_called_gone(later_findings: list[Finding]) -> None:
+    result = compared_after_cause(ROOT_FINDING, *later_findings)
+    [former_cause] = result["causes"]["gone"]
+    assert not former_cause["checked"]
+    assert "no longer seen" in comparison_screen(result)
+    assert "gone" not in comparison_screen(result)
+
+
+def test_a_cause_whose_check_now_passes_is_fixed() -> None:
+    [former_cause] = compared_after_cause(ROOT_FINDING, replace(ROOT_FINDING, status="pass"))["causes"]["gone"]
+    assert former_cause["checked"]
 
 
 @pytest.mark.parametrize(
@@ -122,16 +129,17 @@ def test_a_problem_that_can_no_longer_be_checked_is_not_fixed() -> None:
         ("underlay.link.carrier", {"name": "eth1"}, {"name": "eth2"}, False),
     ],
 )
-def test_a_fix_may_change_the_name_of_its_subject(check: str, broken: dict, healthy: dict, is_fixed: bool) -> None:
-    root = finding(check, "c1", **broken)
-    (gone,) = compared(side_with(root, causes=[Cause("broken", (root,))]), side_with(finding(check, "c1", "pass", **healthy)))["causes"][
-        "gone"
-    ]
-    assert gone["checked"] is is_fixed
+def test_a_pass_with_another_name_fixes_a_cause_only_if_it_is_about_the_same_thing(
+    check: str, broken: dict, healthy: dict, is_fixed: bool
+) -> None:
+    """A fix may rename the subject, for example a misspelt tap, or make it disappear, for example a wrong route."""
+    result = compared_after_cause(finding(check, "c1", "fail", **broken), finding(check, "c1", "pass", **healthy))
+    [former_cause] = result["causes"]["gone"]
+    assert former_cause["checked"] is is_fixed
 
 
-def test_what_a_cause_left_behind_is_not_new() -> None:
-    """A symptom that outlives its cause was already failing in the earlier record."""
+def test_a_symptom_that_outlives_its_cause_is_not_a_new_cause() -> None:
+    """It was already failing in the earlier record."""
     root, symptom = finding("a.b", "c1"), finding("a.c", "c1")
     before = side_with(root, symptom, causes=[Cause("root", (root,), ())])
     result = compared(before, side_with(replace(root, status="pass"), symptom))
@@ -139,44 +147,47 @@ def test_what_a_cause_left_behind_is_not_new() -> None:
     assert not result["verdict"]["exceeded"]
 
 
-def test_waived_problems_are_none() -> None:
-    waived = finding("a.b", "c1", waiver=Waiver("spare", "2027-01-31"))
-    result = compared(side_with(finding("a.b", "c1", "pass")), side_with(waived))
-    assert not any(result["findings"].values())
-    assert names(compared(side_with(waived), side_with(finding("a.b", "c1"))), "appeared") == ["a.b"]
-    assert names(compared(side_with(finding("a.b", "c1")), side_with(waived)), "cleared") == ["a.b"]
+def test_a_waived_failure_counts_as_a_pass() -> None:
+    passing, failing = side_with(finding("a.b", "c1", "pass")), side_with(finding("a.b", "c1", "fail"))
+    waived = side_with(finding("a.b", "c1", "fail", waiver=Waiver("spare", "2027-01-31")))
+    assert changes_of(compared(passing, waived)) == {}
+    assert changes_of(compared(waived, failing)) == {"appeared": ["a.b"]}
+    assert changes_of(compared(failing, waived)) == {"cleared": ["a.b"]}
 
 
 @pytest.mark.parametrize(("status", "threshold", "exceeded"), [("fail", "fail", True), ("warn", "fail", False), ("warn", "warn", True)])
-def test_the_threshold(status: str, threshold: str, exceeded: bool) -> None:
+def test_a_new_problem_fails_the_comparison_if_it_reaches_the_threshold(status: str, threshold: str, exceeded: bool) -> None:
     result = compared(side_with(finding("a.b", "c1", "pass")), side_with(finding("a.b", "c1", status)), threshold=threshold)
     assert result["verdict"]["exceeded"] is exceeded
+
+
+@pytest.mark.parametrize("status", ["fail", "warn"])
+def test_nothing_fails_the_comparison_with_the_threshold_never(status: str) -> None:
     assert not compared(side_with(), side_with(finding("a.b", "c1", status)), threshold="never")["verdict"]["exceeded"]
 
 
-def test_values() -> None:
-    """A changed finding shows its earlier values; for passing findings, changes of numbers are ignored."""
-    then = [
-        finding("a.mtu", "c1", "pass", values={"mtu": 1500, "used": 3, "up": True}),
-        *(finding("a.release", host, "pass", values={"release": "5.2.1", "uptime_s": 1}) for host in ("c1", "c2")),
-    ]
-    now = [
-        finding("a.mtu", "c1", "fail", values={"mtu": 1400, "used": 3, "up": True}),
-        *(finding("a.release", host, "pass", values={"release": "5.2.2", "uptime_s": 2}) for host in ("c1", "c2")),
-    ]
-    result = compared(side_with(*then), side_with(*now))
+def test_a_new_problem_lists_only_the_values_that_changed() -> None:
+    before = finding("a.mtu", "c1", "pass", values={"mtu": 1500, "used": 3, "up": True})
+    after = finding("a.mtu", "c1", "fail", values={"mtu": 1400, "used": 3, "up": True})
+    result = compared(side_with(before), side_with(after))
     assert result["findings"]["appeared"][0]["values"] == {"mtu": {"before": 1500, "after": 1400}}
-    assert result["values"] == [
+    assert result["values"] == []
+
+
+def test_of_passing_findings_a_changed_text_is_listed_once_for_all_hosts_and_a_changed_number_is_not() -> None:
+    before = [finding("a.release", host, "pass", values={"release": "5.2.1", "uptime_s": 1}) for host in ("c1", "c2")]
+    after = [finding("a.release", host, "pass", values={"release": "5.2.2", "uptime_s": 2}) for host in ("c1", "c2")]
+    assert compared(side_with(*before), side_with(*after))["values"] == [
         {"check": "a.release", "value": "release", "before": "5.2.1", "after": "5.2.2", "hosts": ["c1", "c2"], "count": 2}
     ]
 
 
-def test_hosts_checks_and_thresholds() -> None:
-    before = side(
+def test_added_and_removed_hosts_and_checks_and_changed_thresholds_are_listed() -> None:
+    before = side_of(
         DiagnosisInput(hosts=[HostSummary("c1"), HostSummary("c2")], findings=(), assertion_by_check={"a.b": ""}),
         thresholds={"x": 1, "y": 2},
     )
-    after = side(
+    after = side_of(
         DiagnosisInput(hosts=[HostSummary("c2"), HostSummary("c3")], findings=(), assertion_by_check={"a.c": ""}),
         thresholds={"x": 1, "y": 3, "z": 4},
     )
@@ -186,38 +197,38 @@ def test_hosts_checks_and_thresholds() -> None:
     assert result["thresholds"] == {"y": {"before": 2, "after": 3}, "z": {"before": None, "after": 4}}
 
 
-@settings(deadline=None)
-@given(st.data())
-def test_each_finding_is_reported_once_and_swapping_swaps(data) -> None:
-    statuses = st.lists(st.sampled_from((None, *STATUSES)), min_size=6, max_size=6)
-    then, now = data.draw(statuses), data.draw(statuses)
-    sides = [side_with(*(finding("a.b", f"c{at}", status) for at, status in enumerate(one) if status)) for one in (then, now)]
-    forth, back = compared(*sides), compared(*reversed(sides))
-    problems = ("fail", "warn")
-    changed = sum((one in problems or other in problems) and one != other for one, other in zip(then, now, strict=True))
-    for result in (forth, back):
-        assert sum(len(found) for found in result["findings"].values()) == changed
-    assert len(forth["findings"]["appeared"]) == len(back["findings"]["cleared"]) + len(back["findings"]["not_checked"])
-    assert len(forth["findings"]["worse"]) == len(back["findings"]["better"])
+STATUS_ON_SIX_HOSTS = st.lists(st.sampled_from((None, *STATUSES)), min_size=6, max_size=6)
+
+
+def side_with_statuses(statuses: list[str | None]) -> Side:
+    return side_with(*(finding("a.b", f"c{number}", status) for number, status in enumerate(statuses) if status))
+
+
+@given(STATUS_ON_SIX_HOSTS, STATUS_ON_SIX_HOSTS)
+def test_each_changed_problem_is_reported_once_and_swapping_the_runs_mirrors_the_changes(before: list, after: list) -> None:
+    earlier, later = side_with_statuses(before), side_with_statuses(after)
+    forward, backward = compared(earlier, later)["findings"], compared(later, earlier)["findings"]
+    changed_problems = [(old, new) for old, new in zip(before, after, strict=True) if old != new and {old, new} & {"fail", "warn"}]
+    assert sum(map(len, forward.values())) == sum(map(len, backward.values())) == len(changed_problems)
+    assert len(forward["appeared"]) == len(backward["cleared"]) + len(backward["not_checked"])
+    assert len(forward["worse"]) == len(backward["better"])
 
 
 @pytest.mark.parametrize("width", [72, 100])
-def test_golden(width: int) -> None:
-    before = replace(side(healthy_fleet((*HOSTS, "compute9"))), thresholds={"underlay_disk_ratio": 0.9})
-    drawn = comparison_screen(comparison(before, side(broken_fleet(), thresholds={"underlay_disk_ratio": 0.95})), width)
-    path = GOLDEN / f"comparison-{width}.txt"
-    if os.environ.get("GOLDEN_UPDATE"):
-        path.write_text(drawn, "utf-8")
-    assert drawn == path.read_text("utf-8")
+def test_the_screen_matches_its_golden_text(width: int) -> None:
+    before = side_of(healthy_fleet((*HOSTS, "compute9")), thresholds={"underlay_disk_ratio": 0.9})
+    after = side_of(broken_fleet(), thresholds={"underlay_disk_ratio": 0.95})
+    assert_matches_golden(comparison_screen(comparison(before, after), width), f"comparison-{width}")
 
 
-def test_the_screen_fits_and_is_plain_whatever_hosts_say() -> None:
+def test_text_from_a_host_cannot_control_the_terminal_or_widen_the_screen() -> None:
     hostile = "\x1b[2J\x07\u202e" + "x" * 300
     bad = finding("a.b", hostile, message=hostile, name=hostile, values={"v": hostile}, remedy=hostile)
     good = replace(bad, status="pass", values={"v": "fine"})
     after = side_with(bad, causes=[Cause(hostile, (bad,), remedy=hostile)], hosts=(hostile,))
-    drawn = comparison_screen(comparison(side_with(good), after), 80)
-    assert "\x1b" not in drawn
-    assert "\u202e" not in drawn
-    assert max(cell_len(line) for line in drawn.splitlines()) <= 80
-    assert "\x1b[1;31m" in comparison_screen(comparison(side_with(good), after), 80, colour=True)
+    text = comparison_screen(comparison(side_with(good), after), 80)
+    assert "\x1b" not in text
+    assert "\u202e" not in text
+    assert max(cell_len(line) for line in text.splitlines()) <= 80
+    bold_red = "\x1b[1;31m"
+    assert bold_red in comparison_screen(comparison(side_with(good), after), 80, colour=True)

@@ -9,6 +9,7 @@ NSENTER = "nsenter -t 7 -m -p"
 
 
 def gateway(entry: str) -> HostSummary:
+    """Return the host gw1, whose agent is process 7 in a container that this command enters."""
     return HostSummary("gw1", containers=(("agent", 7, entry),))
 
 
@@ -22,7 +23,7 @@ def gateway(entry: str) -> HostSummary:
         ("ip link; nodetool status; ls /etc/cassandra", "ip link; nodetool status; ls /etc/cassandra"),
     ],
 )
-def test_only_what_belongs_to_the_service_is_adapted(command, adapted):
+def test_only_the_tools_and_files_of_the_service_in_the_container_are_redirected_there(command, adapted):
     assert command_for(gateway(DOCKER), command) == adapted
 
 
@@ -34,15 +35,15 @@ def test_only_what_belongs_to_the_service_is_adapted(command, adapted):
         ("See /etc/midolman.", "See /etc/midolman. The files are in a container: while it runs, gw1 has them under /proc/7/root."),
     ],
 )
-def test_remedies(remedy, adapted):
+def test_a_fix_is_reworded_for_the_container_on_that_host_only(remedy, adapted):
     assert remedy_for(gateway(NSENTER), remedy) == adapted
 
 
-def test_a_host_cannot_choose_the_command():
+def test_a_host_cannot_inject_a_command_through_the_way_to_enter_its_container():
     assert command_for(gateway(f"{DOCKER}; reboot"), "mm-trace list") == "mm-trace list"
 
 
-def test_the_cleanup_searches_the_path_of_the_container():
+def test_a_command_that_extends_the_path_runs_in_a_shell_inside_the_container():
     cleanup = "PATH=$PATH:/usr/share/zookeeper/bin zkCleanup.sh -n 3"
     host = HostSummary("zk1", containers=(("zookeeper", 7, DOCKER),))
     assert remedy_for(host, f"`{cleanup}` deletes them.") == f"`{DOCKER} sh -c '{cleanup}'` deletes them."

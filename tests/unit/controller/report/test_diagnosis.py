@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import random
+from collections.abc import Iterator
 
 import jsonschema
 import pytest
@@ -17,31 +18,44 @@ from msgspec.structs import replace
 from tests.support.reports.report_cases import broken_fleet, finding, healthy_fleet, symptoms
 
 SCHEMA = schema_of(Diagnosis)
+VALIDATOR = jsonschema.Draft202012Validator(SCHEMA)
 
 
-def valid(inputs: DiagnosisInput) -> dict:
-    made = diagnosis(inputs)
-    jsonschema.Draft202012Validator(SCHEMA).validate(made)
-    return made
+def validated_diagnosis(inputs: DiagnosisInput) -> dict:
+    """Build the diagnosis, validate it against its schema, and return it."""
+    result = diagnosis(inputs)
+    VALIDATOR.validate(result)
+    return result
 
 
-def test_schema_describes_everything() -> None:
+@pytest.fixture(scope="module")
+def broken() -> dict:
+    """Return the diagnosis of broken_fleet()."""
+    return validated_diagnosis(broken_fleet())
+
+
+def undescribed_fields(schema: object) -> Iterator[str]:
+    if isinstance(schema, dict):
+        yield from (name for name, field in schema.get("properties", {}).items() if "description" not in field and "$ref" not in field)
+        for inner in schema.values():
+            yield from undescribed_fields(inner)
+
+
+def test_the_schema_is_valid_and_describes_every_field() -> None:
     jsonschema.Draft202012Validator.check_schema(SCHEMA)
-
-    def walk(node: object) -> None:
-        if isinstance(node, dict):
-            for name, inner in node.get("properties", {}).items():
-                assert "description" in inner or "$ref" in inner, name
-            for inner in node.values():
-                walk(inner)
-
-    walk(SCHEMA)
+    assert list(undescribed_fields(SCHEMA)) == []
 
 
-def test_broken_fleet() -> None:
-    made = valid(broken_fleet())
-    assert [(cause["number"], cause["explains"]["findings"]) for cause in made["causes"]] == [(1, 18), (2, 3)]
-    assert made["verdict"] == {
+def test_causes_are_numbered_and_sum_up_their_symptoms(broken: dict) -> None:
+    lost_quorum, low_mtu = broken["causes"]
+    assert (lost_quorum["number"], low_mtu["number"]) == (1, 2)
+    assert lost_quorum["explains"]["findings"] == 18
+    assert low_mtu["explains"]["findings"] == 3
+    assert lost_quorum["symptoms"][0]["hosts"] == ["api1", "compute1", "compute2", "compute3", "gateway1", "gateway2"]
+
+
+def test_the_verdict_of_a_broken_fleet_has_its_faults_and_its_gap(broken: dict) -> None:
+    assert broken["verdict"] == {
         "outcome": "faults",
         "source": "live",
         "scope": "",
@@ -58,28 +72,33 @@ def test_broken_fleet() -> None:
         "tool_failed": False,
         "tested_pairs": 0,
     }
-    assert made["coverage"]["hosts"]["total"] == 16
-    (unresponsive,) = [one for one in made["coverage"]["hosts"]["incomplete"] if one["state"] == "not_reached"]
-    assert (unresponsive["not_reached_by"], unresponsive["reached_by"]) == (["compute2", "zk1"], [])
-    assert [(one["reason"], one["count"], one["unresponsive"]) for one in made["unknown"]] == [
-        ("nodetool did not respond within 10 s", 4, False),
-        ("the host was not reached", 2, True),
-    ]
-    assert [one["subject"]["host"] for one in made["waived"]] == ["compute8"]
-    assert [(one["check"], one["count"]) for one in made["warnings"]] == [("underlay.time.offset", 2)]
-    assert made["causes"][0]["symptoms"][0]["hosts"] == ["api1", "compute1", "compute2", "compute3", "gateway1", "gateway2"]
 
 
-def test_healthy_fleet() -> None:
-    made = valid(healthy_fleet())
-    assert made["causes"] == made["unconfirmed"] == made["warnings"] == made["unknown"] == made["next"] == []
-    assert made["verdict"]["worst"] == "pass"
-    assert made["coverage"]["checks"] == {"total": 14, "checked": 13, "partly_checked": 0, "not_checked": 0, "not_applicable": 1}
+def test_an_unresponsive_host_lists_the_peers_that_cannot_reach_it_either(broken: dict) -> None:
+    hosts = broken["coverage"]["hosts"]
+    [unresponsive] = [host for host in hosts["incomplete"] if host["state"] == "not_reached"]
+    assert hosts["total"] == 16
+    assert unresponsive["not_reached_by"] == ["compute2", "zk1"]
+    assert unresponsive["reached_by"] == []
 
 
-def test_nothing_at_all() -> None:
-    made = valid(DiagnosisInput(hosts=[], findings=[]))
-    assert made["verdict"]["worst"] == "pass"
+def test_unknown_findings_are_grouped_by_their_reason(broken: dict) -> None:
+    slow_tool, lost_host = broken["unknown"]
+    assert {"reason": "nodetool did not respond within 10 s", "count": 4, "unresponsive": False}.items() <= slow_tool.items()
+    assert {"reason": "the host was not reached", "count": 2, "unresponsive": True}.items() <= lost_host.items()
+
+
+def test_warnings_are_grouped_by_check_and_waived_failures_are_listed_apart(broken: dict) -> None:
+    [warning], [waived] = broken["warnings"], broken["waived"]
+    assert (warning["check"], warning["count"]) == ("underlay.time.offset", 2)
+    assert waived["subject"]["host"] == "compute8"
+
+
+def test_a_healthy_fleet_has_nothing_to_report_but_its_coverage() -> None:
+    result = validated_diagnosis(healthy_fleet())
+    assert result["causes"] == result["unconfirmed"] == result["warnings"] == result["unknown"] == result["next"] == []
+    assert result["verdict"]["worst"] == "pass"
+    assert result["coverage"]["checks"] == {"total": 14, "checked": 13, "partly_checked": 0, "not_checked": 0, "not_applicable": 1}
 
 
 def test_the_order_of_findings_and_hosts_does_not_matter() -> None:
@@ -91,17 +110,17 @@ def test_the_order_of_findings_and_hosts_does_not_matter() -> None:
     assert json.dumps(diagnosis(replace(inputs, findings=findings, hosts=hosts))) == json.dumps(diagnosis(inputs))
 
 
-def test_no_failure_is_lost() -> None:
-    """Each failure is a cause, a symptom, waived, or set aside on purpose."""
+def test_every_failure_appears_even_if_no_cause_mentions_it() -> None:
+    """Each failure is a cause, a symptom, unconfirmed or waived. One that no cause mentions becomes a cause of its own."""
     stray = finding("operator.own", "compute3", message="three is one too many")
     inputs = broken_fleet()
-    made = valid(replace(inputs, findings=[*inputs.findings, stray]))
-    assert made["causes"][-1]["title"] == "compute3: three is one too many"
-    shown = [one for cause in made["causes"] for one in cause["findings"]]
-    shown += [one for cause in made["causes"] for group in cause["symptoms"] for one in group["findings"]]
-    shown += made["unconfirmed"] + [one for one in made["waived"] if one["status"] == "fail"]
-    failed = [one for one in [*inputs.findings, stray] if one.status == "fail"]
-    assert {(one["check"], one["subject"]["text"]) for one in shown} == {(one.check, str(one.subject)) for one in failed}
+    result = validated_diagnosis(replace(inputs, findings=[*inputs.findings, stray]))
+    assert result["causes"][-1]["title"] == "compute3: three is one too many"
+    shown = [entry for cause in result["causes"] for entry in cause["findings"]]
+    shown += [entry for cause in result["causes"] for group in cause["symptoms"] for entry in group["findings"]]
+    shown += result["unconfirmed"] + [entry for entry in result["waived"] if entry["status"] == "fail"]
+    failed = [entry for entry in [*inputs.findings, stray] if entry.status == "fail"]
+    assert {(entry["check"], entry["subject"]["text"]) for entry in shown} == {(entry.check, str(entry.subject)) for entry in failed}
 
 
 @pytest.mark.parametrize(
@@ -111,38 +130,40 @@ def test_no_failure_is_lost() -> None:
         ("unknown", "warn", False), ("pass", "warn", False), ("info", "warn", False),
     ],
 )  # fmt: skip
-def test_threshold(status: str, threshold: str, exceeded: bool) -> None:
-    made = valid(
+def test_the_verdict_is_exceeded_if_the_worst_status_reaches_the_threshold(status: str, threshold: str, exceeded: bool) -> None:
+    result = validated_diagnosis(
         DiagnosisInput(hosts=[], findings=[finding("a.b", "h", status), finding("a.c", "h", "pass")], run=Run(threshold=threshold))
     )
-    assert (made["verdict"]["worst"], made["verdict"]["exceeded"]) == (status, exceeded)
+    assert (result["verdict"]["worst"], result["verdict"]["exceeded"]) == (status, exceeded)
 
 
-def test_a_waived_failure_counts_for_nothing() -> None:
+def test_a_waived_failure_is_listed_but_is_no_cause_and_leaves_the_verdict_alone() -> None:
     waived = finding("a.b", "h", waiver=Waiver("known", "2027-01-01"))
-    made = valid(DiagnosisInput(hosts=[], findings=[waived]))
-    assert (made["verdict"]["worst"], made["causes"], len(made["waived"])) == ("pass", [], 1)
+    result = validated_diagnosis(DiagnosisInput(hosts=[], findings=[waived]))
+    assert len(result["waived"]) == 1
+    assert result["causes"] == []
+    assert result["verdict"]["worst"] == "pass"
 
 
-def test_a_broken_check_is_the_tools_failure() -> None:
-    broken = finding("a.b", "h", "error", reason="ZeroDivisionError")
-    made = valid(DiagnosisInput(hosts=[], findings=[broken], tool_errors=["facts of h: KeyError"]))
-    assert made["verdict"]["tool_failed"]
-    assert made["tool_errors"] == ["a.b on h: ZeroDivisionError", "facts of h: KeyError"]
+def test_a_crashed_check_is_reported_as_a_failure_of_the_tool() -> None:
+    crashed = finding("a.b", "h", "error", reason="ZeroDivisionError")
+    result = validated_diagnosis(DiagnosisInput(hosts=[], findings=[crashed], tool_errors=["facts of h: KeyError"]))
+    assert result["verdict"]["tool_failed"]
+    assert result["tool_errors"] == ["a.b on h: ZeroDivisionError", "facts of h: KeyError"]
 
 
 def test_a_cause_that_only_warns_is_a_warning() -> None:
     root, effect = finding("a.root", "h", "warn", "one server is down"), finding("a.effect", "h", "warn")
-    made = valid(
+    result = validated_diagnosis(
         DiagnosisInput(hosts=[], findings=[root, effect], causes=[Cause("redundancy is lost", (root,), symptoms([effect], "a.root"))])
     )
-    assert made["causes"] == []
-    assert [(one["check"], one["title"]) for one in made["warnings"]] == [("a.root", "redundancy is lost")]
+    assert result["causes"] == []
+    assert [(entry["check"], entry["title"]) for entry in result["warnings"]] == [("a.root", "redundancy is lost")]
 
 
 def test_warnings_of_a_check_that_differ_are_represented_by_the_first() -> None:
-    found = [finding("a.root", host, "warn", f"{host} gave partial output: {host}.log") for host in ("h1", "h2")]
-    assert [one["title"] for one in valid(DiagnosisInput(hosts=[], findings=found))["warnings"]] == [
+    findings = [finding("a.root", host, "warn", f"{host} gave partial output: {host}.log") for host in ("h1", "h2")]
+    assert [entry["title"] for entry in validated_diagnosis(DiagnosisInput(hosts=[], findings=findings))["warnings"]] == [
         "2 similar warnings, such as: h1 gave partial output: h1.log"
     ]
 
@@ -150,30 +171,34 @@ def test_warnings_of_a_check_that_differ_are_represented_by_the_first() -> None:
 def test_a_symptom_explained_twice_counts_once() -> None:
     root, effect = finding("a.root", "h"), finding("a.effect", "h")
     twice = (*symptoms([effect], "a.root"), *symptoms([effect], "a.middle"))
-    (cause,) = valid(DiagnosisInput(hosts=[], findings=[root, effect], causes=[Cause("t", (root,), twice)]))["causes"]
+    (cause,) = validated_diagnosis(DiagnosisInput(hosts=[], findings=[root, effect], causes=[Cause("t", (root,), twice)]))["causes"]
     assert cause["explains"]["findings"] == 1
     assert cause["symptoms"][0]["explained_by"] == ["a.middle", "a.root"]
 
 
-def test_an_unresponsive_host_that_others_reach() -> None:
-    found = [finding("underlay.ping.peer", "a", "pass", peer="b", kind="pair"), finding("meta.host.answered", "b")]
-    made = valid(DiagnosisInput(hosts=[HostSummary("a"), HostSummary("b", state="not_reached")], findings=found, unconfirmed=[found[1]]))
-    assert made["coverage"]["hosts"]["incomplete"][0]["reached_by"] == ["a"]
+def test_an_unresponsive_host_lists_the_peers_that_do_reach_it() -> None:
+    findings = [finding("underlay.ping.peer", "a", "pass", peer="b", kind="pair"), finding("meta.host.answered", "b")]
+    result = validated_diagnosis(
+        DiagnosisInput(hosts=[HostSummary("a"), HostSummary("b", state="not_reached")], findings=findings, unconfirmed=[findings[1]])
+    )
+    assert result["coverage"]["hosts"]["incomplete"][0]["reached_by"] == ["a"]
 
 
-def test_a_run_without_any_result_is_not_healthy() -> None:
-    verdict = diagnosis(DiagnosisInput(hosts=[], findings=[]))["verdict"]
-    assert (verdict["outcome"], verdict["exceeded"]) == ("incomplete", True)
+def test_a_run_without_any_result_is_incomplete_although_nothing_failed() -> None:
+    verdict = validated_diagnosis(DiagnosisInput(hosts=[], findings=[]))["verdict"]
+    assert verdict["worst"] == "pass"
+    assert verdict["outcome"] == "incomplete"
+    assert verdict["exceeded"] is True
 
 
-def test_the_author_of_a_check_finds_the_missing_fields() -> None:
+def test_an_unknown_finding_names_its_null_fields_for_the_author_of_the_check() -> None:
     unknown = finding("site.mtu", "compute1", "unknown", reason="a value is missing", values={"name": "eth0", "mtu": None})
-    [group] = valid(replace(healthy_fleet(), findings=[unknown]))["unknown"]
+    [group] = validated_diagnosis(replace(healthy_fleet(), findings=[unknown]))["unknown"]
     assert group["missing_fields"] == {"site.mtu": ["mtu"]}
 
 
-def test_what_is_unknown_of_the_whole_cloud_comes_first() -> None:
+def test_a_gap_of_the_whole_cloud_comes_before_those_of_hosts() -> None:
     of_hosts = [finding("underlay.time.offset", host, "unknown", reason="no time daemon") for host in ("compute1", "compute2")]
     of_cloud = finding("topology.sync", "", "unknown", reason="Neutron does not respond")
-    made = valid(replace(healthy_fleet(), findings=[*of_hosts, of_cloud]))
-    assert [group["reason"] for group in made["unknown"]] == ["Neutron does not respond", "no time daemon"]
+    result = validated_diagnosis(replace(healthy_fleet(), findings=[*of_hosts, of_cloud]))
+    assert [group["reason"] for group in result["unknown"]] == ["Neutron does not respond", "no time daemon"]

@@ -23,7 +23,7 @@ OUTPUT = {
 
 
 @pytest.mark.parametrize(
-    ("check", "more", "marked"),
+    ("check", "fields", "highlighted"),
     [
         ("underlay.mtu.path", {"name": "192.0.2.1"}, [LOST]),
         ("underlay.ping.peer", {"name": "192.0.2.10"}, [HALF]),
@@ -36,16 +36,24 @@ OUTPUT = {
         ("site.own", {"name": "192.0.2.1"}, []),
     ],
 )
-def test_marked_lines(check: str, more: dict, marked: list[str]) -> None:
-    found = finding_dict(finding(check, "a", command_ids=OUTPUT, **more))
-    (quoted,) = quotes_of(found, lambda _host, command_id: ("file", OUTPUT[command_id]), CheckDetails())
-    assert [line["text"] for line in quoted["lines"] if line["marked"]] == marked
+def test_only_the_line_that_shows_this_subject_s_fault_is_highlighted(check: str, fields: dict, highlighted: list[str]) -> None:
+    """Each finding cites all of OUTPUT. A name must match as a whole, and is never read as a regular expression."""
+    failure = finding_dict(finding(check, "a", command_ids=OUTPUT, **fields))
+    [quote] = quotes_of(failure, lambda _host, command_id: ("file", OUTPUT[command_id]), CheckDetails())
+    assert [line["text"] for line in quote["lines"] if line["marked"]] == highlighted
 
 
 def test_proofs_name_commands_and_modules_that_exist() -> None:
     commands = "".join(path.read_text() for path in COLLECTION.glob("roles/*/commands.yml"))
+    details = CheckDetails()
     for check in collection_checks():
-        proof = CheckDetails()[check.id].proof
+        proof = details[check.id].proof
+        module = proof.module.split()[0]
         assert not proof.output or f"id: {proof.output}\n" in commands, check.id
-        assert (COLLECTION / "plugins" / "modules" / f"{proof.module.split()[0]}.py").exists(), check.id
-        assert quotes_of(finding_dict(finding(check.id, "a")), lambda _host, _command_id: ("", ""), CheckDetails()) == []
+        assert (COLLECTION / "plugins" / "modules" / f"{module}.py").exists(), check.id
+
+
+def test_a_finding_without_evidence_has_no_quote_whatever_its_check() -> None:
+    details = CheckDetails()
+    for check in collection_checks():
+        assert quotes_of(finding_dict(finding(check.id, "a")), lambda _host, _command_id: ("", ""), details) == [], check.id

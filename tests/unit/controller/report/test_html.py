@@ -5,30 +5,18 @@ from __future__ import annotations
 import base64
 import hashlib
 import re
+from collections import Counter
 from html.parser import HTMLParser
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, HostSummary, diagnosis
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.comparison import Side, comparison
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import Run, Tool
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.comparison import comparison
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import path_screen, vm_page
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import comparison_html, html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.texts.plain import plain
 
-from tests.support.reports.report_cases import HOSTS, broken_fleet, finding, healthy_fleet, symptoms
-
-EVIL = "\"'><script>alert(1)</script><img src=x onerror=alert(2)>{{ 7*7 }}{% raw %}<!--]]>\x1b[2J\u202e\udcff\x00&amp;</style></pre>"
-LABELS = {**{host: {"rack": "rack1", "role": "compute"} for host in (*HOSTS, "b")}, EVIL: {"rack": EVIL, "role": EVIL}}
-PROBES = [
-    finding("underlay.ping.peer", host, status, kind="pair", peer=peer, name="192.0.2.1")
-    for host, peer, status in (("compute1", "compute4", "pass"), ("compute4", "compute1", "fail"), (EVIL, "b", "warn"))
-] + [
-    finding(check, host, status, name=host, values={"state": host, "mode": host, "apart_s": 2.5})
-    for check in ("bgp.session", "zookeeper.mode", "cassandra.ring", "underlay.time.fleet")
-    for host, status in (("zk1", "pass"), ("zk2", "unknown"), ("zk3", "warn"), (EVIL, "fail"))
-]
-DF = "Filesystem Size Used Avail Use% Mounted on\n/dev/sda1 40G 9G 31G 24% /\n/dev/sdb1 10G 10G 0 100% /var/lib/zookeeper\n"
+from tests.support.reports.pages import HOSTILE, LABELS, PROBES, hostile_fleet, quote_full_disk, quote_hostile_text
+from tests.support.reports.report_cases import broken_fleet, healthy_fleet, side_of
 
 
 class Page(HTMLParser):
@@ -57,80 +45,79 @@ class Page(HTMLParser):
             self.text += data
 
 
-def quote(host: str, command_id: str) -> tuple[str, str]:
-    return f"hosts/{host}/{command_id.partition('.')[0]}.evidence", DF if command_id == "underlay.filesystems" else ""
+@pytest.fixture(scope="module", params=["broken", "healthy", "hostile", "empty"])
+def any_report(request: pytest.FixtureRequest) -> str:
+    """Return the HTML of each of four very different reports."""
+    inputs = {
+        "broken": broken_fleet(),
+        "healthy": healthy_fleet(),
+        "hostile": hostile_fleet(),
+        "empty": DiagnosisInput(hosts=[], findings=[]),
+    }
+    quote = quote_hostile_text if request.param == "hostile" else quote_full_disk
+    return html(diagnosis(inputs[request.param]), quote, LABELS, PROBES)
 
 
-def evil() -> DiagnosisInput:
-    said = dict.fromkeys(("message", "kind", "name", "peer", "key", "remedy", "reason"), EVIL)
-    found = [
-        finding("underlay.link.carrier", EVIL, status, values={EVIL: EVIL}, command_ids=(EVIL,), **said)
-        for status in ("fail", "warn", "unknown", "error")
-    ]
-    effect = finding("operator.check", EVIL, message=EVIL, command_ids=(EVIL,))
-    return DiagnosisInput(
-        hosts=[HostSummary(EVIL, (EVIL,), "not_reached", EVIL, (EVIL,)), HostSummary("b", (), "partial", EVIL, (EVIL,))],
-        findings=[*found, effect],
-        causes=[Cause(EVIL, (found[0],), symptoms([effect], EVIL, EVIL), remedy=EVIL, group=EVIL, grouped_by=EVIL)],
-        assertion_by_check={"underlay.link.carrier": EVIL},
-        tool_errors=[EVIL],
-        unread=[EVIL],
-        run=Run(kind=EVIL, tool=Tool(version=EVIL)),
-        times={"started": EVIL, "finished": None, "seconds": 48},
-    )
+@pytest.fixture(scope="module")
+def broken_report() -> str:
+    return html(diagnosis(broken_fleet()))
 
 
-@pytest.mark.parametrize("inputs", [broken_fleet(), healthy_fleet(), evil(), DiagnosisInput(hosts=[], findings=[])])
-def test_one_file_without_external_references(inputs: DiagnosisInput) -> None:
-    text = html(
-        diagnosis(inputs), lambda host, command_id: (EVIL, EVIL * 3) if inputs.run.kind == EVIL else quote(host, command_id), LABELS, PROBES
-    )
-    text.encode("utf-8")
-    page = Page(text)
-    assert [tag for tag, _ in page.tags].count("script") == 1
-    assert [tag for tag, _ in page.tags].count("style") == 1
-    ids = [attributes["id"] for _, attributes in page.tags if "id" in attributes]
+def test_a_report_has_one_script_one_style_sheet_and_no_active_attribute(any_report: str) -> None:
+    tags = Page(any_report).tags
+    counts = Counter(tag for tag, _attributes in tags)
+    attribute_names = {name for _tag, attributes in tags for name in attributes}
+    assert counts["script"] == counts["style"] == 1
+    assert attribute_names.isdisjoint({"src", "style", "action"})
+    assert not any(name.startswith("on") for name in attribute_names)
+
+
+def test_a_report_loads_nothing_from_elsewhere(any_report: str) -> None:
+    tags = {tag for tag, _attributes in Page(any_report).tags}
+    assert tags.isdisjoint({"img", "link", "iframe", "object", "form", "base"})
+    assert "http://" not in any_report
+    assert "https://" not in any_report
+
+
+def test_every_link_leads_to_one_element_of_the_page_or_to_a_file_beside_it(any_report: str) -> None:
+    elements = [attributes for _tag, attributes in Page(any_report).tags]
+    ids = [element["id"] for element in elements if "id" in element]
     assert len(ids) == len(set(ids))
-    for tag, attributes in page.tags:
-        assert tag not in ("img", "link", "iframe", "object", "form", "base")
-        assert not set(attributes) & {"src", "style", "action"}
-        assert "href" not in attributes or attributes["href"].removeprefix("#") in ids or attributes["href"].startswith("./")
-        assert not [name for name in attributes if name.startswith("on")]
-    assert "http://" not in text
-    assert "https://" not in text
-    assert "\x1b" not in text
-    assert "\u202e" not in text
+    for link in (element["href"] for element in elements if "href" in element):
+        assert link.removeprefix("#") in ids or link.startswith("./")
 
 
-def test_a_comparison_lists_causes_first() -> None:
-    def side(inputs: DiagnosisInput) -> Side:
-        return Side("records/1", diagnosis(inputs), lambda: inputs.findings, [host.name for host in inputs.hosts])
+def test_a_report_is_valid_utf_8_without_escape_or_direction_characters(any_report: str) -> None:
+    any_report.encode("utf-8")  # a lone surrogate would raise an error
+    assert "\x1b" not in any_report
+    assert "\u202e" not in any_report
 
-    text = Page(comparison_html(comparison(side(broken_fleet()), side(evil())))).text
+
+def test_a_comparison_lists_new_causes_before_those_that_are_gone() -> None:
+    text = Page(comparison_html(comparison(side_of(broken_fleet()), side_of(hostile_fleet())))).text
     assert text.index("New causes") < text.index("ZooKeeper has no quorum")
-    assert plain(EVIL) in text
+    assert plain(HOSTILE) in text
 
 
-def test_the_policy_allows_exactly_our_script_and_style() -> None:
-    text = html(diagnosis(broken_fleet()))
-    policy = re.search(r'Content-Security-Policy" content="([^"]*)"', text).group(1)
-    for tag in ("script", "style"):
-        body = re.search(rf"<{tag}>(.*?)</{tag}>", text, re.DOTALL).group(1)
-        assert f"{tag}-src 'sha256-{base64.b64encode(hashlib.sha256(body.encode()).digest()).decode()}'" in policy
+@pytest.mark.parametrize("tag", ["script", "style"])
+def test_the_content_security_policy_allows_only_our_own_code_by_its_hash(tag: str, broken_report: str) -> None:
+    policy = re.search(r'Content-Security-Policy" content="([^"]*)"', broken_report)[1]
+    code = re.search(rf"<{tag}>(.*?)</{tag}>", broken_report, re.DOTALL)[1]
+    digest = base64.b64encode(hashlib.sha256(code.encode()).digest()).decode()
     assert policy.startswith("default-src 'none'")
+    assert f"{tag}-src 'sha256-{digest}'" in policy
 
 
-def test_evil_words_are_shown_as_they_are() -> None:
-    page = Page(html(diagnosis(evil()), lambda *_: (EVIL, EVIL), LABELS, PROBES))
-    assert "<script>alert(1)</script>" in page.text
-    assert "{{ 7*7 }}" in page.text
-    assert "\\x1b[2J\\u202e\\xff\\x00" in page.text
+def test_markup_templates_and_control_characters_from_hosts_are_shown_as_text() -> None:
+    text = Page(html(diagnosis(hostile_fleet()), quote_hostile_text, LABELS, PROBES)).text
+    assert "<script>alert(1)</script>" in text
+    assert "{{ 7*7 }}" in text
+    assert "\\x1b[2J\\u202e\\xff\\x00" in text
 
 
-def test_a_check_s_id_leads_to_its_row_and_its_place_in_the_manual() -> None:
-    text = html(diagnosis(broken_fleet()))
-    row = text.partition('id="check-underlay.resource.disk"')[2].partition("</tr>")[0]
-    assert 'href="#check-underlay.resource.disk"' in text
+def test_a_check_s_id_leads_to_its_row_and_from_there_to_the_manual(broken_report: str) -> None:
+    row = broken_report.partition('id="check-underlay.resource.disk"')[2].partition("</tr>")[0]
+    assert 'href="#check-underlay.resource.disk"' in broken_report
     assert "reference/checks.html#underlay.resource.disk" in row
 
 
@@ -139,22 +126,22 @@ def test_a_check_links_to_the_operator_s_copy_of_the_manual(monkeypatch) -> None
     assert 'href="https://docs.example.org/reference/checks.html#underlay.resource.disk"' in html(diagnosis(broken_fleet()))
 
 
-def test_it_quotes_what_proves_a_finding() -> None:
-    text = html(diagnosis(broken_fleet()), quote)
+def test_the_line_that_proves_a_finding_is_highlighted_and_its_file_is_linked() -> None:
+    text = html(diagnosis(broken_fleet()), quote_full_disk)
     assert "<mark>/dev/sdb1 10G 10G 0 100% /var/lib/zookeeper</mark>" in text
     assert 'href="./hosts/zk2/underlay.evidence"' in text
     assert "used ratio: 100%" in text
 
 
-def test_a_cause_has_its_fix_and_a_command_that_proves_it() -> None:
-    text = Page(html(diagnosis(broken_fleet()))).text
+def test_a_cause_has_its_fix_and_a_command_that_proves_it(broken_report: str) -> None:
+    text = Page(broken_report).text
     assert "ip link set eth1 mtu 1500 on compute4" in text
     assert "ansible compute4 -i INVENTORY -m raw -a 'ip -s link show eth1'" in text
 
 
-def test_everything_important_is_in_it() -> None:
-    text = Page(html(diagnosis(broken_fleet()))).text
-    for words in (
+def test_the_report_has_causes_fixes_gaps_warnings_waivers_and_assertions(broken_report: str) -> None:
+    text = Page(broken_report).text
+    for phrase in (
         "ZooKeeper has no quorum",
         "free space on zk2",
         "16 hosts: 14 complete, 1 partial, 1 not reached",
@@ -164,20 +151,9 @@ def test_everything_important_is_in_it() -> None:
         "spare port",
         "No file system is full.",
     ):
-        assert words in text, words
+        assert phrase in text, phrase
 
 
-@pytest.mark.parametrize("causes", [1, 2000])
-def test_ten_thousand_broken_hosts_fit_in_five_megabytes(causes: int) -> None:
-    labels = {f"compute{number}.rack{number // 40}.example.net": {"rack": f"rack{number // 40}"} for number in range(10_000)}
-    found = [finding(f"site.check{number % 19}", host, message="a long message " * 10) for number, host in enumerate(labels)]
-    named = [Cause("title", (found[first],), symptoms(found[first + causes :: causes], "site.root")) for first in range(causes)]
-    text = html(diagnosis(DiagnosisInput(hosts=[], findings=found, causes=named)), None, labels)
-    assert len(text.encode()) < 5_000_000
-    assert text.count('<a class="cell') == len(labels)
-    assert "more in diagnosis.json" in text
-
-
-def test_every_stage_that_is_coloured_on_the_screen_has_a_sign_on_the_page():
+def test_every_status_of_locate_that_is_coloured_on_the_screen_has_an_icon_on_the_page():
     coloured = {status for status, (_mark, style) in path_screen._STAGE_MARKS.items() if style in ("red", "yellow")}
     assert coloured <= vm_page._ICON_BY_STATUS.keys()

@@ -15,16 +15,20 @@ from tests.support.reports.report_cases import HOSTS, broken_fleet, finding, hea
 ROLES = {host: host.rstrip("0123456789") for host in HOSTS}
 
 
-def parsed(inputs: DiagnosisInput) -> ET.Element:
+def junit_of(inputs: DiagnosisInput) -> ET.Element:
+    """Return the root element of the JUnit report."""
     return ET.fromstring(junit(diagnosis(inputs), inputs.findings, ROLES).encode("utf-8"))
 
 
-def test_a_case_for_each_check_and_role() -> None:
-    cases = {
-        (case.get("classname"), case.get("name")): {one.tag: one.get("message") or one.text for one in case}
-        for case in parsed(broken_fleet()).iter("testcase")
-    }
-    assert {" ".join(name) for name, told in cases.items() if "failure" in told} == {
+def results_of(root: ET.Element, classname: str, check: str) -> dict[str, str]:
+    """Return the children of one test case, such as failure or skipped, as {tag: message}."""
+    case = root.find(f".//testcase[@classname='{classname}'][@name='{check}']")
+    return {child.tag: child.get("message") or child.text for child in case}
+
+
+def test_each_root_cause_and_unconfirmed_failure_fails_the_case_of_its_check_and_role() -> None:
+    failed_cases = junit_of(broken_fleet()).findall(".//testcase[failure]")
+    assert {f"{case.get('classname')} {case.get('name')}" for case in failed_cases} == {
         "midonet.simulation.zk zookeeper.process",
         "midonet.underlay.compute meta.host.answered",
         "midonet.underlay.compute underlay.mtu.consistent",
@@ -33,16 +37,20 @@ def test_a_case_for_each_check_and_role() -> None:
         "midonet.underlay.zk underlay.resource.disk",
         "midonet.verdict verdict",
     }
-    assert cases["midonet.simulation.zk", "zookeeper.process"] == {
-        "failure": "1 of 3 failed: ZooKeeper has no quorum: zk2 and zk3 do not serve"
+
+
+def test_a_cause_fails_its_symptom_is_skipped_and_a_warning_is_only_printed() -> None:
+    root = junit_of(broken_fleet())
+    title = "ZooKeeper has no quorum: zk2 and zk3 do not serve"
+    assert results_of(root, "midonet.simulation.zk", "zookeeper.process") == {"failure": f"1 of 3 failed: {title}"}
+    assert results_of(root, "midonet.simulation.compute", "agent.process.midolman") == {
+        "skipped": f"2 of 2 explained: follows from: {title}"
     }
-    quorum = "ZooKeeper has no quorum: zk2 and zk3 do not serve"
-    assert cases["midonet.simulation.compute", "agent.process.midolman"] == {"skipped": f"2 of 2 explained: follows from: {quorum}"}
-    assert cases["midonet.underlay.compute", "underlay.time.offset"]["system-out"].startswith("2 of 2 warned")
+    assert results_of(root, "midonet.underlay.compute", "underlay.time.offset")["system-out"].startswith("2 of 2 warned")
 
 
-def test_counts_agree() -> None:
-    root = parsed(broken_fleet())
+def test_the_counts_of_each_suite_match_its_cases_and_add_up_to_the_totals() -> None:
+    root = junit_of(broken_fleet())
     for suite in root:
         cases = list(suite.iter("testcase"))
         for attribute, tag in (("failures", "failure"), ("errors", "error"), ("skipped", "skipped")):
@@ -52,32 +60,33 @@ def test_counts_agree() -> None:
         assert int(root.get(attribute)) == sum(int(suite.get(attribute)) for suite in root)
 
 
-def test_healthy_fleet_has_its_passes() -> None:
-    root = parsed(healthy_fleet())
-    assert (root.get("tests"), root.get("failures"), root.get("errors"), root.get("skipped")) == ("67", "0", "0", "1")
+def test_a_healthy_fleet_has_a_passing_case_for_each_check_and_role() -> None:
+    """There are 13 checks on 5 roles, one skipped check, and the verdict."""
+    root = junit_of(healthy_fleet())
+    assert {"tests": "67", "failures": "0", "errors": "0", "skipped": "1"}.items() <= root.attrib.items()
     assert root.find("testsuite[@name='underlay']/testcase").get("classname") == "midonet.underlay.api"
 
 
-def test_our_own_failures_are_errors() -> None:
+def test_crashes_of_the_tool_are_errors_and_make_the_verdict_an_error() -> None:
     inputs = healthy_fleet()
-    broken = finding("a.b", "h", "error", reason="boom")
-    root = parsed(replace(inputs, findings=[*inputs.findings, broken], tool_errors=["facts of h: KeyError"]))
+    crashed = finding("a.b", "h", "error", reason="boom")
+    root = junit_of(replace(inputs, findings=[*inputs.findings, crashed], tool_errors=["facts of h: KeyError"]))
     assert [suite.get("name") for suite in root if suite.get("errors") != "0"] == ["verdict", "underlay", "tool"]
 
 
 @given(st.text(), st.binary())
-def test_any_words(text: str, raw: bytes) -> None:
-    words = text + raw.decode("utf-8", "surrogateescape") + "\x00\x1b]]>&<\"'\ufffe\ud800"
-    found = [
-        finding("a.b", words, status, words, reason=words, remedy=words, name=words, peer=words)
+def test_the_xml_is_well_formed_whatever_text_a_host_prints(text: str, raw: bytes) -> None:
+    hostile = text + raw.decode("utf-8", "surrogateescape") + "\x00\x1b]]>&<\"'\ufffe\ud800"
+    findings = [
+        finding("a.b", hostile, status, hostile, reason=hostile, remedy=hostile, name=hostile, peer=hostile)
         for status in ("fail", "warn", "unknown", "error", "pass")
     ]
-    root = parsed(DiagnosisInput(hosts=[], findings=found, tool_errors=[words]))
+    root = junit_of(DiagnosisInput(hosts=[], findings=findings, tool_errors=[hostile]))
     assert (root.get("errors"), root.get("failures")) == ("2", "1")  # the verdict is an error too
 
 
 def test_a_failure_s_message_is_the_title_of_its_cause() -> None:
     cause = diagnosis(broken_fleet())["causes"][0]
-    failure = parsed(broken_fleet()).find(f".//testcase[@name='{cause['findings'][0]['check']}']/failure")
+    failure = junit_of(broken_fleet()).find(f".//testcase[@name='{cause['findings'][0]['check']}']/failure")
     assert failure.get("message").endswith(cause["title"])
     assert cause["findings"][0]["message"] in failure.text

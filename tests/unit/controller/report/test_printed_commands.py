@@ -22,14 +22,17 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import GroupRule
 from printed_commands import LOGIN, flaws_of_fix, flaws_of_proof, nests_quotes
 
-from tests.support.clouds.recorded_cloud import ROLES
+from tests.support import RECORDED, ROOT
 
-FILES = [yaml.load(path.read_bytes(), yaml.CSafeLoader) for path in (*ROLES.glob("*/checks.yml"), *ROLES.glob("*/log_messages.yml"))]
+FILES = [
+    yaml.load(path.read_bytes(), yaml.CSafeLoader) for path in (*ROOT.glob("roles/*/checks.yml"), *ROOT.glob("roles/*/log_messages.yml"))
+]
 CHECKS = [check["id"] for file in FILES for check in file.get("checks", ())]
-CONTROLLER = ROLES.parent / "plugins/plugin_utils/_controller"
+CONTROLLER = ROOT / "plugins/plugin_utils/_controller"
 
 
 def texts_in(data: object) -> Iterator[str]:
+    """Yield every string in plain data."""
     if isinstance(data, str):
         yield data
     elif isinstance(data, dict | list):
@@ -38,6 +41,7 @@ def texts_in(data: object) -> Iterator[str]:
 
 
 def test_every_proof_is_short_and_plain():
+    """Each placeholder gets a long address, or a text as long as a UUID."""
     values = defaultdict(lambda: "203.0.113.100", key="0" * 36)
     details = CheckDetails()
     flaws = []
@@ -49,6 +53,7 @@ def test_every_proof_is_short_and_plain():
 
 
 def test_every_query_names_real_fields_and_is_safe_from_globbing():
+    """Query() raises an error for an unknown field. A query with brackets must be quoted, or the shell would expand it."""
     details = CheckDetails()
     for check in CHECKS:
         module, _option, query = details[check].proof.module.partition(" -a query=")
@@ -100,9 +105,9 @@ def proof_for(check: str, name: str, generation: str = "v5", **values: str) -> s
 
 @pytest.mark.skipif(not shutil.which("ip"), reason="needs iproute2")
 @pytest.mark.parametrize(("address", "is_shown"), [("127.0.0.1", True), ("00:00:00:00:00:00", True), ("27.0.0.1", False)])
-def test_ip_shows_a_duplicate_address_of_either_kind(address, is_shown):
-    done = subprocess.run(["sh", "-c", proof_for("underlay.addr.unique", address)], capture_output=True, text=True, check=False)
-    assert (done.stderr, done.stdout.startswith("1: lo")) == ("", is_shown)
+def test_the_proof_of_a_duplicate_finds_a_whole_ip_or_mac_address_of_the_loopback_interface(address, is_shown):
+    result = subprocess.run(["sh", "-c", proof_for("underlay.addr.unique", address)], capture_output=True, text=True, check=False)
+    assert (result.stderr, result.stdout.startswith("1: lo")) == ("", is_shown)
 
 
 @pytest.mark.parametrize(
@@ -131,30 +136,37 @@ def test_discards_are_shown_where_they_are_counted(place, counter, source):
     assert source in proof_for("underlay.packets.discarded", counter, place=place)
 
 
-def test_a_wrong_arp_flow_is_shown_on_an_old_agent():
-    dump = ROLES.parent / "tests/recorded/agent-2015.06/dpctl/dump.pings.txt"
+def test_the_proof_of_a_wrong_flow_finds_an_arp_flow_in_the_dump_of_a_real_legacy_agent():
+    dump = RECORDED / "agent-2015.06/dpctl/dump.pings.txt"
     command = proof_for("agent.flows.topology", "tap1", "legacy", destination="10.0.0.12")
     assert "tip=10.0.0.12," in subprocess.getoutput(command.replace("mm-dpctl --dump-dp midonet", f"grep KeyARP {dump}"))
 
 
-def test_every_fix_is_plain():
+def test_no_text_has_a_command_that_is_unsafe_to_paste():
     texts = [yaml.load(path.read_bytes(), yaml.CSafeLoader) for path in CONTROLLER.rglob("*.yml")]
     assert [flaw for text in texts_in([FILES, texts]) for flaw in flaws_of_fix(text)] == []
 
 
-def test_a_repair_gets_only_the_options_that_reach_the_hosts():
-    given = {"inventory": ["a.ini"], "become": True, "subset": "gw1", "remote_user": "`x`", "midonet_api_group": "ctl", "midonet_wait": 9}
+def test_a_printed_repair_or_trace_repeats_only_the_options_that_are_needed_to_log_in():
+    run_options = {
+        "inventory": ["a.ini"],
+        "become": True,
+        "subset": "gw1",
+        "remote_user": "`x`",
+        "midonet_api_group": "ctl",
+        "midonet_wait": 9,
+    }
     for playbook in ("ansible-playbook midonet.diagnostics.repair", "ansible-playbook midonet.diagnostics.trace"):
-        assert commands.with_login(f"{playbook} -e a=b", given) == f"{playbook} -i a.ini --become -e midonet_api_group=ctl -e a=b"
+        assert commands.with_login(f"{playbook} -e a=b", run_options) == f"{playbook} -i a.ini --become -e midonet_api_group=ctl -e a=b"
 
 
-def test_the_matrix_s_trace_reads_the_same_source():
-    given = {"inventory": ["my hosts.ini"], "become": True, "subset": "api1"}
-    assert commands.trace_options(given) == "-i 'my hosts.ini' --become"
-    assert commands.trace_options({**given, "midonet_record": "records/a"}) == "-e midonet_record=records/a"
+def test_a_trace_from_the_matrix_page_reads_the_same_inventory_or_record():
+    run_options = {"inventory": ["my hosts.ini"], "become": True, "subset": "api1"}
+    assert commands.trace_options(run_options) == "-i 'my hosts.ini' --become"
+    assert commands.trace_options({**run_options, "midonet_record": "records/a"}) == "-e midonet_record=records/a"
 
 
-def test_an_icmp_rule_has_a_type_under_any_of_its_names():
+def test_the_command_that_creates_an_icmp_rule_gives_a_type_under_any_name_of_the_protocol():
     for protocol in ("icmp", "58", "icmpv6", "ipv6-icmp"):
         rule = GroupRule(id="", group="g", direction="ingress", protocol=protocol, ports="128")
         assert "--icmp-type 128" in str(create_command(rule))
@@ -168,5 +180,6 @@ def test_a_repeated_option_nests_no_quotes(value):
 
 
 def test_a_pipeline_does_not_hide_the_proof_for_the_other_generation():
+    """If the generation is unknown, the legacy command runs when the other fails, although `tail` ends that pipeline with success."""
     command = commands._command_for_generation(Proof(run="false | tail", run_legacy="echo shown"), None)
     assert subprocess.check_output(["sh", "-c", command], text=True) == "shown\n"

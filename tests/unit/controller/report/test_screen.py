@@ -5,9 +5,7 @@ GOLDEN_UPDATE=1 rewrites the golden texts: read them before you commit them.
 
 from __future__ import annotations
 
-import os
 import re
-from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, HostSummary, diagnosis
@@ -20,16 +18,18 @@ from hypothesis import strategies as st
 from msgspec.structs import replace
 from rich.cells import cell_len
 
-from tests.support.reports.report_cases import broken_fleet, finding, healthy_fleet, symptoms
+from tests.support.reports.report_cases import (
+    assert_matches_golden,
+    broken_fleet,
+    finding,
+    fleet_without_carrier,
+    healthy_fleet,
+    lines_that_must_fit,
+)
 
-GOLDEN = Path(__file__).parent / "golden"
+COLOUR_CODE = re.compile(r"\x1b\[[0-9;]*m")
 REPORT = "records/2026-11-22T03-14-07/report.html"
 HOSTILE = "\x1b[2J\x1b]0;owned\x07 do  rm -rf /\r\n 1  \u202efake\u2028\x9b31m\udcff\x00" + "\u0301" * 50 + "主机" * 40
-
-
-def without_paths(drawn: str) -> list[str]:
-    """Return the lines that must fit the screen; paths and commands meant for copying are never cut."""
-    return [line for line in drawn.splitlines() if "report.html" not in line and not line.startswith(("next    ", "    prove "))]
 
 
 def unresponsive_fleet() -> DiagnosisInput:
@@ -60,64 +60,21 @@ def failing_tool() -> DiagnosisInput:
         ("tool-failed", failing_tool(), 100),
     ],
 )
-def test_golden(name: str, inputs: DiagnosisInput, width: int) -> None:
-    drawn = screen(diagnosis(inputs), width, report=REPORT, is_verbose=name.endswith("verbose"))
-    path = GOLDEN / f"{name}.txt"
-    if os.environ.get("GOLDEN_UPDATE"):
-        path.write_text(drawn, "utf-8")
-    assert drawn == path.read_text("utf-8")
-
-
-def fleet_of_size(number: int, causes: int = 3, remedy: str = "plug in the cable") -> DiagnosisInput:
-    """Return a fleet of `number` hosts without carrier, grouped into `causes` causes."""
-    names = [f"rack{index % 7}-compute{index}.example.net" for index in range(number)]
-    roots = [
-        [finding("underlay.link.carrier", name, name="eth0", kind="link", message="no carrier") for name in names[i::causes]]
-        for i in range(causes)
-    ]
-    effects = [
-        [finding(f"operator.check{check}", name, layer="overlay") for name in names[i::causes] for check in range(8)] for i in range(causes)
-    ]
-    named = [
-        Cause(
-            f"{len(root)} hosts have lost their link, and more words",
-            tuple(root),
-            symptoms(effect, "underlay.link.carrier"),
-            remedy=remedy,
-        )
-        for root, effect in zip(roots, effects, strict=True)
-        if root
-    ]
-    unknown = [finding("a.b", name, "unknown", reason=f"reason {index}") for index, name in enumerate(names)]
-    warned = [finding(f"w.w{index}", name, "warn", message="beware " * 50) for index, name in enumerate(names[:100])]
-    summaries = [
-        HostSummary(name, (), "not_reached" if index % 5 == 4 else "complete", f"ssh said {index}") for index, name in enumerate(names)
-    ]
-    flat = [one for several in (*roots, *effects) for one in several]
-    return DiagnosisInput(hosts=summaries, findings=[*flat, *unknown, *warned], causes=named, times={"seconds": 48})
-
-
-@pytest.mark.sweep
-@pytest.mark.parametrize(("number", "causes"), [(1, 1), (10, 3), (10, 12), (1000, 1), (1000, 12), (3000, 3)])
-def test_it_stays_a_screen(number: int, causes: int) -> None:
-    made = diagnosis(fleet_of_size(number, causes))
-    for width in (60, 80, 120):
-        lines = screen(made, width, report=REPORT).splitlines()
-        assert len(lines) <= (45 if causes <= 3 else 60)
-        assert max(map(cell_len, without_paths("\n".join(lines)))) <= width
+def test_the_screen_matches_its_golden_text(name: str, inputs: DiagnosisInput, width: int) -> None:
+    assert_matches_golden(screen(diagnosis(inputs), width, report=REPORT, is_verbose=name.endswith("verbose")), name)
 
 
 @pytest.mark.parametrize("causes", [1, 3, 5])
 def test_every_cause_keeps_its_proof_and_its_whole_fix(causes: int) -> None:
     remedy = "plug in " * 40 + "the cable"
-    words = " ".join(screen(diagnosis(fleet_of_size(10, causes, remedy)), 80, report=REPORT).split())
+    words = " ".join(screen(diagnosis(fleet_without_carrier(host_count=10, cause_count=causes, remedy=remedy)), 80, report=REPORT).split())
     assert words.count(remedy) == causes
     assert words.count("ip -s link show eth0") == causes
 
 
 @pytest.mark.parametrize("colour", [False, True])
 @pytest.mark.parametrize("width", [1, 40, 80, 200])
-def test_hostile_words_do_nothing(colour: bool, width: int) -> None:
+def test_text_from_a_host_cannot_control_the_terminal_fake_a_line_or_widen_the_screen(colour: bool, width: int) -> None:
     found = [
         finding("underlay.link.carrier", HOSTILE, status, HOSTILE, name=HOSTILE, peer=HOSTILE, remedy=HOSTILE, reason=HOSTILE)
         for status in ("fail", "warn", "unknown", "error")
@@ -126,47 +83,49 @@ def test_hostile_words_do_nothing(colour: bool, width: int) -> None:
     inputs = DiagnosisInput(
         hosts=summaries, findings=found, causes=[Cause(HOSTILE, (found[0],), remedy=HOSTILE)], tool_errors=[HOSTILE], unread=[HOSTILE]
     )
-    drawn = screen(diagnosis(inputs), width, colour, report=REPORT)
-    without_colours = re.sub(r"\x1b\[[0-9;]*m", "", drawn) if colour else drawn
+    text = screen(diagnosis(inputs), width, colour, report=REPORT)
+    without_colours = COLOUR_CODE.sub("", text) if colour else text
     assert all(char == "\n" or char.isprintable() for char in without_colours)
-    assert "rm -rf" in drawn.replace("\n", " ")
-    assert not [line for line in drawn.splitlines() if line.startswith("do  rm")]
-    assert max(map(cell_len, without_paths(without_colours))) <= max(width, 40)
-    drawn.encode("utf-8")
+    assert "rm -rf" in text.replace("\n", " ")
+    assert not [line for line in text.splitlines() if line.startswith("do  rm")]
+    assert max(map(cell_len, lines_that_must_fit(without_colours))) <= max(width, 40)
+    text.encode("utf-8")  # a lone surrogate would raise an error
 
 
 def test_a_possible_cause_says_so_at_any_rank_and_width() -> None:
-    made = diagnosis(fleet_of_size(10, 5))
-    for cause in made["causes"]:
+    result = diagnosis(fleet_without_carrier(host_count=10, cause_count=5))
+    for cause in result["causes"]:
         cause["certainty"] = "possible"
-    assert screen(made, 40).count("possible cause: ") == 5
+    assert screen(result, width=40).count("possible cause: ") == 5
 
 
 def test_the_verbose_screen_omits_no_cause_warning_or_gap() -> None:
-    drawn = screen(diagnosis(fleet_of_size(10, 9)), is_verbose=True)
-    assert drawn.count("plug in the cable") == 9
-    assert all(f"w.w{number}" in drawn for number in range(10))
-    assert "reason 8" in drawn
+    text = screen(diagnosis(fleet_without_carrier(host_count=10, cause_count=9)), is_verbose=True)
+    assert text.count("plug in the cable") == 9
+    assert all(f"w.w{number}" in text for number in range(10))
+    assert "reason 8" in text
 
 
 @pytest.mark.parametrize(("hosts_of_checks", "times"), [(["c1"], 1), (["c1", "c2"], 2)])
 def test_the_reason_of_a_gap_is_repeated_only_for_further_hosts(hosts_of_checks: list[str], times: int) -> None:
-    made = diagnosis(healthy_fleet())
+    """The same timeout on c1 is a gap of the verdict, the state of a function, and the reason of two unknown checks."""
+    result = diagnosis(healthy_fleet())
     text = "not checked: 2 checks on c1: the ping to tunnel peers timed out"
-    made["verdict"] |= {"outcome": "incomplete", "not_checked": [{"text": text, "hosts": ["c1"], "fix": ""}]}
-    made["functions"] = [{"name": "tunnels", "state": "unknown", "detail": text}]
-    made["unknown"] = [{"reason": "underlay.ping timed out", "checks": ["a.b", "a.c"], "hosts": hosts_of_checks, "unresponsive": False}]
-    assert screen(made, 200).count("timed out") == times
+    result["verdict"] |= {"outcome": "incomplete", "not_checked": [{"text": text, "hosts": ["c1"], "fix": ""}]}
+    result["functions"] = [{"name": "tunnels", "state": "unknown", "detail": text}]
+    result["unknown"] = [{"reason": "underlay.ping timed out", "checks": ["a.b", "a.c"], "hosts": hosts_of_checks, "unresponsive": False}]
+    assert screen(result, 200).count("timed out") == times
 
 
-def test_colours_only_when_asked() -> None:
-    made = diagnosis(broken_fleet())
-    assert "\x1b" not in screen(made, 100)
-    assert re.sub(r"\x1b\[[0-9;]*m", "", screen(made, 100, colour=True)) == screen(made, 100)
+def test_colours_appear_only_on_request_and_change_no_text() -> None:
+    result = diagnosis(broken_fleet())
+    assert "\x1b" not in screen(result, 100)
+    assert COLOUR_CODE.sub("", screen(result, 100, colour=True)) == screen(result, 100)
 
 
 @given(st.text(), st.integers(1, 60))
-def test_wrap_fits_and_keeps_everything(text: str, width: int) -> None:
+def test_wrapped_text_keeps_every_character_and_wrapped_or_shortened_text_fits(text: str, width: int) -> None:
+    """A wide character takes two cells, even if the width is 1."""
     clean = plain(text)
     lines = wrap(clean, width)
     assert "".join("".join(lines).split()) == "".join(clean.split())
@@ -186,12 +145,12 @@ def test_a_command_is_not_broken_across_lines() -> None:
 
 
 @given(st.text())
-def test_plain_is_printable(text: str) -> None:
+def test_plain_makes_any_text_printable(text: str) -> None:
     assert plain(text).isprintable()
 
 
 @pytest.mark.parametrize(
-    ("names", "words"),
+    ("names", "expected"),
     [
         ([], ""),
         (["a"], "a"),
@@ -202,12 +161,13 @@ def test_plain_is_printable(text: str) -> None:
         (["a1", "b2", "c3"], "a1, b2, c3"),
     ],
 )
-def test_hosts(names: list[str], words: str) -> None:
-    assert hosts(names) == words
+def test_a_list_of_hosts_is_sorted_naturally_and_shortened_with_ranges(names: list[str], expected: str) -> None:
+    assert hosts(names) == expected
 
 
-def test_natural_order_compares_anything() -> None:
-    sorted(["", "1", "a", "a1b2", "²", "٣", "9" * 30, "a10", "a9"], key=natural)
+def test_natural_order_copes_with_empty_names_unusual_digits_and_huge_numbers() -> None:
+    ordered = sorted(["", "1", "a", "a1b2", "²", "٣", "9" * 30, "a10", "a9"], key=natural)
+    assert ordered.index("a9") < ordered.index("a10")
 
 
 def test_hosts_that_are_unresponsive_for_one_reason_are_one_line() -> None:
@@ -215,8 +175,8 @@ def test_hosts_that_are_unresponsive_for_one_reason_are_one_line() -> None:
         HostSummary(f"compute{n}", ("compute",), "not_reached", f"ssh: connect to host 192.0.2.{n} port 22: No route to host (compute{n})")
         for n in range(1, 61)
     ]
-    drawn = screen(diagnosis(DiagnosisInput(hosts=hosts, findings=[])), 140)
-    (line,) = [line for line in drawn.splitlines() if "No route to host" in line]
+    text = screen(diagnosis(DiagnosisInput(hosts=hosts, findings=[])), 140)
+    (line,) = [line for line in text.splitlines() if "No route to host" in line]
     assert "compute1–compute60" in line  # noqa: RUF001
 
 

@@ -19,16 +19,25 @@ SCOPE = Scope({"name": ValueShape({"type": ["string", "null"]})}, {})
 
 
 def test_every_check_has_a_label_of_its_own() -> None:
-    labels = {check.id: CheckDetails().label(check.id) for check in collection_checks()}
+    """A check without a label would be shown by its ID."""
+    details = CheckDetails()
+    labels = {check.id: details.label(check.id) for check in collection_checks()}
     assert [check_id for check_id, label in labels.items() if label == check_id] == []
-    assert len({*labels.values()}) == len(labels)
+    assert len(set(labels.values())) == len(labels)
 
 
-def test_every_noun_that_is_counted_is_listed() -> None:
-    files = [path for path in (COLLECTION / "plugins").rglob("*") if path.suffix in (".py", ".j2")]
-    used = {noun for path in files for noun in re.findall(r"""(?<![\w.])count\([^,\n]+, ["']([a-z ]+)["']\)""", path.read_text())}
-    used |= {*re.findall(r"{\w+:([a-z ]+)}", str(texts.catalogue()))}
-    assert {"host", "command"} <= used <= texts.catalogue()["nouns"].keys()
+def source_texts() -> list[str]:
+    """Return the text of each Python file and template of the plugins."""
+    return [path.read_text() for path in (COLLECTION / "plugins").rglob("*") if path.suffix in (".py", ".j2")]
+
+
+def test_every_noun_that_is_counted_has_its_plural_in_the_catalogue() -> None:
+    count_call = re.compile(r"""(?<![\w.])count\([^,\n]+, ["']([a-z ]+)["']\)""")  # such as count(number, "host")
+    counted_placeholder = re.compile(r"{\w+:([a-z ]+)}")  # such as {number:host}
+    nouns = {noun for source in source_texts() if "count(" in source for noun in count_call.findall(source)}
+    nouns.update(counted_placeholder.findall(str(texts.catalogue())))
+    assert {"host", "command"} <= nouns, "the patterns no longer find the uses"
+    assert nouns <= texts.catalogue()["nouns"].keys()
 
 
 def test_no_template_puts_free_text_in_brackets() -> None:
@@ -45,11 +54,11 @@ def test_nested_brackets_are_noticed_outside_quotations_and_commands(text: str, 
     assert any(printed_commands.nested_brackets({"causes": [{"title": text}]})) == is_nested
 
 
-def test_every_text_that_is_used_exists() -> None:
-    files = [path for path in (COLLECTION / "plugins" / "plugin_utils").rglob("*") if path.suffix in (".py", ".j2")]
-    used = {key for path in files for key in re.findall(r"""\b(?:t|phrase)\(["'](\w+)\.(\w*[a-z])["']""", path.read_text())}
-    assert len(used) > 100
-    assert [(section, name) for section, name in used if name not in texts.catalogue()[section]] == []
+def test_every_text_that_the_code_asks_for_is_in_the_catalogue() -> None:
+    lookup = re.compile(r"""\b(?:t|phrase)\(["'](\w+)\.(\w*[a-z])["']""")  # such as t("section.name")
+    keys = {key for source in source_texts() for key in lookup.findall(source)}
+    assert len(keys) > 100, "the pattern no longer finds the uses"
+    assert [(section, name) for section, name in keys if name not in texts.catalogue()[section]] == []
 
 
 @pytest.mark.parametrize(
@@ -62,7 +71,8 @@ def test_every_text_that_is_used_exists() -> None:
         ("`b`", """Run `ifup ''"'"'b'"'"''` for 'b'."""),
     ],
 )
-def test_a_remedy_is_a_whole_sentence_and_values_cannot_add_commands(name: str | None, remedy: str) -> None:
+def test_a_fix_is_the_first_sentence_that_applies_and_its_values_cannot_add_commands(name: str | None, remedy: str) -> None:
+    """A sentence applies if its condition holds and its values are known."""
     sentences = [Sentence(when="name == 'lo'", text="Leave it."), "Run `ifup {name}` for {name}.", "Find the interface."]
     assert compile_template(sentences, SCOPE, has_commands=True).render(Frame({"name": name}, {})) == remedy
 
@@ -79,7 +89,7 @@ def test_the_names_of_fields_are_noticed_outside_commands() -> None:
     assert field_names.names_in(text) == ["fleet.ensemble.has_quorum", "host_id"]
 
 
-def test_a_fix_that_asks_for_novas_state_has_an_alternative_that_gives_it() -> None:
-    asking = [check for check in collection_checks() if "openstack server show" in str(check.definition.remedy)]
-    assert asking
-    assert [check.id for check in asking if "in_nova" not in check.paths] == []
+def test_a_check_whose_fix_sends_the_operator_to_nova_also_uses_nova_s_state_if_it_is_known() -> None:
+    sending_to_nova = [check for check in collection_checks() if "openstack server show" in str(check.definition.remedy)]
+    assert sending_to_nova
+    assert [check.id for check in sending_to_nova if "in_nova" not in check.paths] == []

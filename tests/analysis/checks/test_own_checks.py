@@ -11,15 +11,16 @@ from typing import Any
 import jsonschema
 import pytest
 import yaml
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import with_own_checks
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import CheckError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.types import Diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
-DEMO = Path(__file__).parents[4] / "tests/inventories/demo-record"
-SITE = """
+from tests.support import TESTS
+
+# In this record, a link has no carrier, and the disk of a ZooKeeper server is full.
+DEMO = TESTS / "inventories/demo-record"
+OWN_CHECKS = """
 report:
   proof: {output: underlay.filesystems}
 checks:
@@ -53,56 +54,59 @@ checks:
 
 @pytest.fixture(scope="module")
 def record(tmp_path_factory: pytest.TempPathFactory) -> Record:
+    """Return the demo record, with the operator's checks in its manifest."""
     record = Record.open(shutil.copytree(DEMO, tmp_path_factory.mktemp("own") / "record"))
-    record.update_manifest({"checks": [{"file": "site.yml", **yaml.safe_load(SITE)}]})
+    record.update_manifest({"checks": [{"file": "site.yml", **yaml.safe_load(OWN_CHECKS)}]})
     return record
 
 
 @pytest.fixture(scope="module")
-def diagnosis(record: Record) -> dict[str, Any]:
-    return Analysis(record).diagnosis
+def analysis(record: Record) -> Analysis:
+    return Analysis(record)
+
+
+@pytest.fixture(scope="module")
+def diagnosis(analysis: Analysis) -> dict[str, Any]:
+    return analysis.diagnosis
 
 
 def test_edges_lead_from_an_own_check_through_ours_to_an_own_check(diagnosis: dict[str, Any]) -> None:
-    assert [cause["findings"][0]["check"] for cause in diagnosis["causes"]] == ["underlay.link.carrier", "site.quota"]
-    because = {group["check"]: group["because"] for group in diagnosis["causes"][1]["symptoms"]}
-    assert because["zookeeper.disk"] == ["Nothing limits the snapshots."]
-    assert because["site.probe"] == ["It serves nobody."]
-    jsonschema.validate(diagnosis, schema_of(Diagnosis))
+    """The chain is site.quota, zookeeper.disk, zookeeper.mode, site.probe."""
+    link, quota = diagnosis["causes"]
+    assert link["findings"][0]["check"] == "underlay.link.carrier"
+    assert quota["findings"][0]["check"] == "site.quota"
+    explanations = {symptom["check"]: symptom["because"] for symptom in quota["symptoms"]}
+    assert explanations["zookeeper.disk"] == ["Nothing limits the snapshots."]
+    assert explanations["site.probe"] == ["It serves nobody."]
 
 
-def test_the_reports_show_label_and_proof(record: Record, diagnosis: dict[str, Any]) -> None:
-    cause = diagnosis["causes"][1]
-    assert "df /var/lib/zookeeper | awk " in cause["proof"][0]
-    assert "{print $5}" in cause["proof"][0]
-    assert cause["look_for"] == "more than 90%"
-    assert Analysis(record).write_reports() == []
+def test_a_diagnosis_with_own_checks_matches_the_schema(diagnosis: dict[str, Any]) -> None:
+    jsonschema.Draft202012Validator(schema_of(Diagnosis)).validate(diagnosis)
+
+
+def test_a_cause_has_the_proof_that_the_own_check_declares(diagnosis: dict[str, Any]) -> None:
+    _link, quota = diagnosis["causes"]
+    assert "df /var/lib/zookeeper | awk " in quota["proof"][0]
+    assert "{print $5}" in quota["proof"][0]
+    assert quota["look_for"] == "more than 90%"
+
+
+def test_the_reports_show_the_label_and_quote_the_evidence_of_an_own_check(analysis: Analysis, record: Record) -> None:
+    assert analysis.write_reports() == []
     assert "monitoring blind" in record.read_text("report.html")
-    _before, _title, of_quota = record.read_text("report.md").partition("### 2.")
-    assert "100% /var/lib/zookeeper" in of_quota
+    _first_cause, _heading, second_cause = record.read_text("report.md").partition("### 2.")
+    assert "100% /var/lib/zookeeper" in second_cause
 
 
-def test_an_own_rate_is_watched_after_a_fix(diagnosis: dict[str, Any]) -> None:
+def test_the_fix_of_an_own_check_that_measures_a_rate_is_confirmed_by_watching(diagnosis: dict[str, Any]) -> None:
+    link, quota = diagnosis["causes"]
+    assert "midonet_minutes" in quota["confirm"][0]
+    assert "midonet_minutes" not in link["confirm"][0]
     assert diagnosis["next"][0]["action"].endswith("-e midonet_minutes=2")
-    assert sum("midonet_minutes" in cause["confirm"][0] for cause in diagnosis["causes"]) == 1
 
 
 def test_a_copy_of_the_record_gives_the_same_diagnosis(record: Record, diagnosis: dict[str, Any], tmp_path: Path) -> None:
+    """The manifest holds the operator's checks, so their file is not needed again."""
     derived = shutil.ignore_patterns("findings", "diagnosis.json")
     copy = Record.open(shutil.copytree(record.path, tmp_path / "record", ignore=derived))
     assert Analysis(copy).diagnosis == diagnosis
-
-
-@pytest.mark.parametrize(
-    ("old", "new", "expected"),
-    [
-        ('line: "{name}"', 'line: "({name}"', "site.quota: report.proof.line: invalid regular expression: missing )"),
-        ("look_for: more than 90%", "module: 'x; reboot'", 'site.quota: report.proof.module: "x; reboot" does not look like'),
-    ],
-)
-def test_a_wrong_proof_is_refused(old: str, new: str, expected: str, tmp_path: Path) -> None:
-    path = tmp_path / "site.yml"
-    path.write_text(SITE.replace(old, new))
-    with pytest.raises(CheckError) as caught:
-        with_own_checks([path])
-    assert expected in str(caught.value)

@@ -11,41 +11,45 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from msgspec import to_builtins
 
-from tests.support.checks.collected_hosts import CollectedHost, fleet_facts
+from tests.support.checks.collected_hosts import CollectedHost, fleet_views
 from tests.support.clouds import recorded_cloud, recorded_nsdb
 
-PAIRS = ("2015.06-agents", "2015.06-every-kind", "5.6.0-agents", "5.6.0-every-kind")
-WHOLE = {"complete": True, "reason": None, "has_broken_nodes": False, "nsdb_failure": ""}
+RECORDINGS = ("2015.06-agents", "2015.06-every-kind", "5.6.0-agents", "5.6.0-every-kind")
+FULLY_READ = {"complete": True, "reason": None, "has_broken_nodes": False, "nsdb_failure": ""}
 
 
 def coverage(outputs: list[Output]) -> dict[str, Any]:
+    """Return the fact topology_coverage for one API host with these outputs."""
     api = CollectedHost({(output.command_id, 1): output for output in outputs}, {"name": "api1", "groups": ["api"], "state": "complete"})
-    return fleet_facts([api])["topology_coverage"]
+    return to_builtins(fleet_views([api])["topology_coverage"])
 
 
-def through_api(bodies: recorded_cloud.Listings) -> dict[str, Any]:
+def coverage_through_api(bodies: recorded_cloud.Listings) -> dict[str, Any]:
+    """Return that fact for a topology that was read from these responses of the API."""
     lists, copy = recorded_cloud.outputs_of(bodies)
     return coverage([lists, copy, replace(lists, command_id="topology.rules")])
 
 
 def without(bodies: recorded_cloud.Listings, path_pattern: str) -> recorded_cloud.Listings:
+    """Return the API's responses, except those whose path matches a regular expression."""
     return {path: body for path, body in bodies.items() if not re.fullmatch(path_pattern, path)}
 
 
-@pytest.mark.parametrize("name", PAIRS)
-def test_a_real_tree_is_whole(name: str) -> None:
+@pytest.mark.parametrize("name", RECORDINGS)
+def test_a_real_zookeeper_tree_counts_as_fully_read(name: str) -> None:
     output = recorded_nsdb.output_of(recorded_nsdb.recording(name)["tree"])
-    assert coverage(recorded_nsdb.redacted(output)) == WHOLE
+    assert coverage(recorded_nsdb.redacted(output)) == FULLY_READ
 
 
-@pytest.mark.parametrize("name", PAIRS)
-def test_real_listings_are_whole(name: str) -> None:
-    assert through_api(recorded_nsdb.recording(name)["api"]) == WHOLE
+@pytest.mark.parametrize("name", RECORDINGS)
+def test_the_responses_of_a_real_api_count_as_fully_read(name: str) -> None:
+    assert coverage_through_api(recorded_nsdb.recording(name)["api"]) == FULLY_READ
 
 
 @pytest.mark.parametrize(
-    ("withheld", "told"),
+    ("withheld", "unread_part"),
     [
         ("/bridges/.*/dhcp/.*/hosts", r"the DHCP entries of (\d+) of \1 subnets"),
         ("/bridges/.*/arp_table", r"the ARP tables of (\d+) of \1 networks"),
@@ -55,25 +59,24 @@ def test_real_listings_are_whole(name: str) -> None:
         ("/vips", "the lists of load balancers"),
     ],
 )
-def test_a_list_that_was_not_read_is_named(withheld: str, told: str) -> None:
-    found = through_api(without(recorded_nsdb.recording("5.6.0-every-kind")["api"], withheld))
+def test_a_list_that_was_not_read_is_named(withheld: str, unread_part: str) -> None:
+    found = coverage_through_api(without(recorded_nsdb.recording("5.6.0-every-kind")["api"], withheld))
     assert not found["complete"]
-    assert re.match(f"{told} could not be read through the API", found["reason"])
+    assert re.match(f"{unread_part} could not be read through the API", found["reason"])
 
 
-def test_the_list_of_containers_counts_only_if_a_port_has_one() -> None:
+def test_the_list_of_containers_is_missed_only_if_a_port_has_a_container() -> None:
     with_container = without(recorded_cloud.listings(), "/service_containers")
-    assert through_api(with_container)["reason"].startswith("the list of service containers could not be read")
-    assert through_api(without(recorded_nsdb.recording("5.6.0-agents")["api"], "/service_containers")) == WHOLE
+    assert coverage_through_api(with_container)["reason"].startswith("the list of service containers could not be read")
+    assert coverage_through_api(without(recorded_nsdb.recording("5.6.0-agents")["api"], "/service_containers")) == FULLY_READ
 
 
-def test_a_deleted_group_is_not_an_unread_one() -> None:
+def test_an_address_group_that_was_deleted_while_it_was_listed_is_no_gap() -> None:
     bodies = recorded_cloud.listings()
     bodies.update({path: recorded_cloud.NOT_FOUND for path in bodies if path.startswith("/ip_addr_groups/")})
-    assert through_api(bodies) == WHOLE
+    assert coverage_through_api(bodies) == FULLY_READ
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize(
     "damage",
     [
@@ -91,7 +94,7 @@ def test_a_failed_request_for_neutrons_copy_is_named(damage: Callable[[Output], 
     assert found["reason"].startswith("MidoNet's copy of Neutron's objects could not be read")
 
 
-def test_an_api_without_neutrons_lists_has_not_failed() -> None:
+def test_an_api_that_has_no_copy_of_neutron_s_objects_counts_as_fully_read() -> None:
     bodies = recorded_cloud.listings()
     bodies.update({path: recorded_cloud.NOT_FOUND for path in bodies if path.startswith("/neutron/")})
-    assert through_api(bodies) == WHOLE
+    assert coverage_through_api(bodies) == FULLY_READ

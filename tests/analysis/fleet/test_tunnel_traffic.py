@@ -6,23 +6,19 @@ from __future__ import annotations
 
 from collections import Counter
 from datetime import datetime, timezone
-from pathlib import Path
 from random import Random
 from typing import NamedTuple
 
 import pytest
 import read_datapath
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks
 from simulator import healthy
 
-from tests.support.checks.collected_hosts import CollectedHost, fleet_views
+from tests.support.checks.collected_hosts import CollectedHost
+from tests.support.checks.small_fleet import evaluate
 
-ROLES = Path(__file__).parents[4] / "roles"
 DELIVERY = "overlay.tunnel.delivery"
 LARGE = "overlay.tunnel.large"
-CHECKS = [check for check in checks.load_checks(sorted(ROLES.glob("*/checks.yml"))) if check.id in (DELIVERY, LARGE)]
-THRESHOLDS = checks.load_thresholds([ROLES / "overlay/defaults/main.yml"])
 BOOTED = 1_800_000_000
 RUNS = 60
 # In these runs, the only busy flow of the receiver ends just before its second sample.
@@ -46,6 +42,7 @@ def downloads(rng: Random) -> list[Packet]:
 
 
 def stream(size: int, pause_s: float, connection: int = 0) -> list[Packet]:
+    """Return packets of one size at regular intervals, from second 600 to second 1100."""
     return [Packet(600 + number * pause_s, size, connection) for number in range(int(500 / pause_s))]
 
 
@@ -68,6 +65,7 @@ def flows_at(now: float, packets: list[Packet], is_sender: bool, seed: int) -> l
 
 
 def flow(packets: list[Packet], is_sender: bool) -> read_datapath.Flow:
+    """Return the datapath's flow that has counted these packets."""
     source, peers = (None, {"172.16.0.12"}) if is_sender else ("172.16.0.11", set())
     used_ms = 1000 * packets[-1].time if packets else 0
     return read_datapath.Flow(2, source, peers, set(), False, len(packets), sum(packet.size for packet in packets), used_ms, False, None)
@@ -86,44 +84,50 @@ def sampled(name: str, packets: list[Packet], times: tuple[float, float], seed: 
     return CollectedHost(evidence, healthy.host(name))
 
 
-def period(rng: Random, apart_s: float) -> tuple[float, float]:
+def sampling_times(rng: Random, apart_s: float) -> tuple[float, float]:
+    """Draw the times of a host's two samples. Those of different hosts begin up to `apart_s` apart."""
     start = 1000 + rng.uniform(0, apart_s)
     return start, start + rng.uniform(17, 21)
 
 
-def statuses(*hosts: dict) -> dict[str, str]:
-    return {finding.check: finding.status for finding in checks.evaluate(CHECKS, hosts, fleet_views(hosts), THRESHOLDS)}
+def statuses(sender: dict, receiver: dict) -> dict[str, str]:
+    """Return the status of each of the two checks, by its ID."""
+    return {finding.check: finding.status for finding in evaluate([DELIVERY, LARGE], {"c1": sender, "c2": receiver})}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("apart_s", [3, 60], ids=["one run", "slices"])
 def test_without_loss_nothing_fails_and_only_arrivals_pass(apart_s: float) -> None:
-    seen: Counter[str] = Counter()
+    """A tunnel may pass only if a packet arrived between the receiver's samples, and in most runs it does."""
+    counts: Counter[str] = Counter()
     for seed in (*range(RUNS), *RARE_SEEDS):
         rng = Random(seed)
         packets = downloads(rng)
-        start, end = period(rng, apart_s)
-        found = statuses(sampled("c1", packets, period(rng, apart_s), seed), sampled("c2", packets, (start, end), seed))
-        assert not {"fail", "error"} & set(found.values()), seed
-        assert found[DELIVERY] != "pass" or any(start < packet.time <= end for packet in packets), seed
-        seen[found[DELIVERY]] += 1
-    assert seen["pass"] > RUNS / 2
+        start, end = sampling_times(rng, apart_s)
+        results = statuses(sampled("c1", packets, sampling_times(rng, apart_s), seed), sampled("c2", packets, (start, end), seed))
+        assert not {"fail", "error"} & set(results.values()), seed
+        assert results[DELIVERY] != "pass" or any(start < packet.time <= end for packet in packets), seed
+        counts[results[DELIVERY]] += 1
+    assert counts["pass"] > RUNS / 2
 
 
-def test_a_dead_tunnel_is_found_although_flows_end() -> None:
-    packets = sorted(packet for connection in range(3) for packet in stream(98, 1, connection))
-    arrived = [packet for packet in packets if packet.time < 990]
-    seen: Counter[str] = Counter()
+def test_a_dead_tunnel_is_nearly_always_found_although_flows_end() -> None:
+    sent = sorted(packet for connection in range(3) for packet in stream(size=98, pause_s=1, connection=connection))
+    arrived = [packet for packet in sent if packet.time < 990]  # the sampling begins at second 1000
+    counts: Counter[str] = Counter()
     for seed in range(RUNS // 2):
         rng = Random(seed)
-        seen[statuses(sampled("c1", packets, period(rng, 3), seed), sampled("c2", arrived, period(rng, 3), seed))[DELIVERY]] += 1
+        sender = sampled("c1", sent, sampling_times(rng, apart_s=3), seed)
+        receiver = sampled("c2", arrived, sampling_times(rng, apart_s=3), seed)
+        counts[statuses(sender, receiver)[DELIVERY]] += 1
     # A flow that ends can cancel out what the others sent.
-    assert set(seen) <= {"fail", "info", "skipped"}
-    assert seen["info"] + seen["skipped"] <= seen["fail"] / 10
+    assert set(counts) <= {"fail", "info", "skipped"}
+    assert counts["info"] + counts["skipped"] <= counts["fail"] / 10
 
 
-@pytest.mark.parametrize(("counted", "status"), [((998, 1022), "fail"), ((998, 1018), "skipped"), ((1002, 1022), "skipped")])
-def test_large_packets_are_lost_only_if_the_receiver_counted_all_the_while(counted: tuple[int, int], status: str) -> None:
-    small = [packet for packet in stream(98, 1) if packet.time > 990]
-    large = [packet for packet in stream(1400, 1, connection=1) if packet.time > 990]
-    assert statuses(sampled("c1", sorted(small + large), (1000, 1020), 0), sampled("c2", small, counted, 0))[LARGE] == status
+@pytest.mark.parametrize(("receiver_s_times", "status"), [((998, 1022), "fail"), ((998, 1018), "skipped"), ((1002, 1022), "skipped")])
+def test_large_packets_count_as_lost_only_if_the_receiver_s_samples_enclose_the_sender_s(receiver_s_times: tuple, status: str) -> None:
+    small = [packet for packet in stream(size=98, pause_s=1) if packet.time > 990]
+    large = [packet for packet in stream(size=1400, pause_s=1, connection=1) if packet.time > 990]
+    sender = sampled("c1", sorted(small + large), times=(1000, 1020), seed=0)
+    receiver = sampled("c2", small, times=receiver_s_times, seed=0)
+    assert statuses(sender, receiver)[LARGE] == status

@@ -4,10 +4,8 @@
 
 from __future__ import annotations
 
-import json
 import re
 from itertools import pairwise
-from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
@@ -18,20 +16,22 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import RunningVms
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
-from tests.support.clouds import cloud_cases
+from tests.support.clouds.known_clouds import CLOUDS
 from tests.support.clouds.recorded_cloud import uuid
-from tests.unit.controller.topology.symbolic.test_agreement import CLOUDS
+from tests.support.scenarios import schema
 
 WEB1 = uuid("port:web1")
 
 
 def outline(node: Node) -> str:
+    """Return a tree as text, with each node's ports and children in brackets."""
     below = ", ".join(map(outline, (*node.ports, *node.children)))
     name = "balancer" if node.kind == "balancer" else node.name
     return f"{name} ({below})" if below else name
 
 
 def page_of(drawing: Drawing, *chosen: str) -> str:
+    """Return the HTML of locate's page with this drawing, in which these ports are chosen."""
     return render(
         "locate",
         CheckDetails(),
@@ -67,7 +67,7 @@ def test_each_device_and_running_vm_belongs_to_one_drawing(name):
     assert {*topology.routers, *topology.bridges, *RunningVms(topology).by_port} <= set(drawn)
 
 
-def test_an_inactive_port_is_marked_but_not_as_broken():
+def test_a_crashed_vm_is_marked_as_failed_and_an_inactive_port_only_as_off():
     topology = CLOUDS["5.6.0"]()
     topology.ports[uuid("port:db1")].active = False
     drawing = Drawings(topology, {topology.ports[WEB1].server: "crashed"}).draw_project(topology.ports[WEB1].project)
@@ -76,6 +76,7 @@ def test_an_inactive_port_is_marked_but_not_as_broken():
 
 
 def test_a_long_list_is_folded_but_not_what_is_chosen_or_broken():
+    """Of 80 ports, 20 are shown. They include the broken p70 and the chosen p60."""
     topology = Topology(is_partial_read=True)
     topology.bridges.fill([Bridge("net")])
     topology.ports.fill(Port(f"p{number}", "bridge", "net", host_id="host", interface=f"tap{number}") for number in range(80))
@@ -98,19 +99,25 @@ def test_a_long_ring_of_routers_is_drawn_in_pieces():
     assert page_of(drawing).count("link to r") == len(links)
 
 
-def test_the_report_draws_the_projects_that_are_affected(tmp_path):
-    case = json.loads((Path(cloud_cases.__file__).parent / "topology/default-route-for-other-sources/case.json").read_text())
-    record = cloud_cases.write_record(case, tmp_path / "record")
+def marks_in(html: str) -> dict[str, tuple[str, str]]:
+    """Return the style and text of the mark on each marked object of the drawings, by the object's name."""
+    marks = re.findall(r'<b>([^<]+)</b>(?: <span[^<]+</span>)* <span class="mark-(\w+)">([^<]+)', html)
+    return {name: (style, text) for name, style, text in marks}
+
+
+def test_the_report_marks_the_faulty_router_and_its_vms_in_the_diagram_and_in_each_affected_project(tmp_path):
+    """The edge router's default route is wrong, which affects three projects."""
+    record = schema.in_file("topology")["default-route-for-other-sources"].base.write_record(tmp_path / "record")
     assert Analysis(record).write_reports() == []
-    page = (record.path / "report.html").read_text()
-    diagram, rest = page.split("</figure>")
-    for part, drawings in ((diagram, 1), (rest, 3)):
-        marks = dict(re.findall(r'<b>([^<]+)</b>(?: <span[^<]+</span>)* <span class="mark-(\w+">[^<]+)', part))
-        assert (marks["edge"], marks["web1"]) == ('fail">cause 1', 'affected">affected by cause 1')
-        assert part.count('class="drawing"') == drawings
+    diagram_of_cause, projects = record.read_text("report.html").split("</figure>")
+    assert diagram_of_cause.count('class="drawing"') == 1
+    assert projects.count('class="drawing"') == 3
+    for marks in (marks_in(diagram_of_cause), marks_in(projects)):
+        assert marks["edge"] == ("fail", "cause 1")
+        assert marks["web1"] == ("affected", "affected by cause 1")
 
 
-def test_an_excerpt_has_a_few_objects_and_the_way_to_them():
+def test_an_excerpt_has_at_most_four_of_the_chosen_ports_and_the_devices_above_them():
     topology = CLOUDS["5.6.0"]()
     drawing = Drawings(topology, {}).draw_project(topology.ports[WEB1].project)
     assert outline(*drawing.excerpt(["elsewhere", WEB1]).trees) == "edge (public (r-alpha (alpha-web (web1))))"
@@ -118,6 +125,7 @@ def test_an_excerpt_has_a_few_objects_and_the_way_to_them():
 
 
 def test_a_router_is_marked_for_its_route_and_for_its_rule():
+    """Routes and rules are not drawn. Cause 1 is about a route of r-alpha, cause 2 about one of its rules, and both affect web1."""
     topology = CLOUDS["5.6.0"]()
     router = topology.routers[uuid("router:r-alpha")]
     impact = {"losses": [{"ports": [WEB1]}]}
@@ -136,9 +144,12 @@ def test_a_router_is_marked_for_its_route_and_for_its_rule():
 
 
 def test_the_report_counts_the_projects_that_it_has_no_room_for():
+    """Of 26 affected projects, one is too large to draw, and only 20 of the others are drawn."""
     topology = Topology()
     projects = ["huge"] * 5000 + [f"small{number}" for number in range(25)]
     topology.ports.fill(Port(str(number), "bridge", "net", project=project) for number, project in enumerate(projects))
     topology.link()
     affected = affected_projects(topology, [{"number": 1, "impact": {"losses": [{"ports": topology.ports}]}, "findings": []}])
-    assert (len(affected.drawings), affected.undrawn, affected.drawings[0].project) == (20, 6, "small0")
+    assert len(affected.drawings) == 20
+    assert affected.undrawn == 6
+    assert affected.drawings[0].project == "small0"

@@ -23,9 +23,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 
 from tests.support.clouds import recorded_cloud
 from tests.support.clouds.compare_cases import has_address, has_service
+from tests.support.clouds.known_clouds import CLOUDS, WHOLE_CLOUD, whole_cloud
 from tests.support.clouds.recorded_cloud import uuid
 from tests.support.reports.chromium import CHROMIUM, DRIVER, Browser
-from tests.unit.controller.topology.symbolic.test_agreement import CLOUDS, WHOLE_CLOUD, whole_cloud
 
 pytestmark = pytest.mark.skipif(not (CHROMIUM and DRIVER), reason="Chromium or its driver is not installed")
 
@@ -50,10 +50,11 @@ def started_browser() -> Iterator[Browser]:
 
 
 def open_page(browser: Browser, topology: Topology, folder: Path) -> None:
+    """Write the matrix page of a topology, and wait until the browser has shown it."""
     page = folder / "matrix.html"
     page.write_text(matrix_html(topology, build_matrix(topology), "2026-11-22T03:14:15Z", LOGIN), "utf-8")
     browser.get(page.as_uri())
-    browser.one("#view[aria-busy=false]")
+    browser.wait_for("#view[aria-busy=false]")
 
 
 def rows_of(browser: Browser, topology: Topology, folder: Path) -> list[dict[str, str]]:
@@ -65,6 +66,7 @@ def rows_of(browser: Browser, topology: Topology, folder: Path) -> list[dict[str
 
 
 def named_cloud() -> Topology:
+    """Return the recorded cloud with names from Nova: an ordinary one, a hostile one, and one that looks like an address."""
     topology = CLOUDS["5.6.0"]()
     for port_name, name in {"web1": "shop-1", "db1": HOSTILE, "tool1": "203.0.113.21"}.items():
         port = topology.ports[uuid(f"port:{port_name}")]
@@ -72,36 +74,39 @@ def named_cloud() -> Topology:
     return topology
 
 
-@pytest.mark.slow
-def test_search_choose_and_follow_a_link_on_a_phone(browser, tmp_path):
+def test_a_user_on_a_phone_goes_from_a_project_to_a_vm_its_peer_and_back(browser, tmp_path):
     shop, database = uuid("port:web1"), uuid("port:db1")
     browser.resize(360)
     open_page(browser, named_cloud(), tmp_path)
     assert browser.texts("h2")[:2] == ["Allowed connections", "Open to the internet"]
     assert not browser.overflows()
-    assert "2026-11-22 03:14 UTC" in browser.one("header").text
+    assert "2026-11-22 03:14 UTC" in browser.wait_for("header").text
 
-    browser.one("#find").send_keys("ACME")
-    browser.one("#found-projects a").click()
-    browser.one("#drawing .legend")
+    # Searching for a project, in any case, leads to its drawing.
+    browser.wait_for("#find").send_keys("ACME")
+    browser.wait_for("#found-projects a").click()
+    browser.wait_for("#drawing .legend")
     assert browser.texts(".flag b") == ["public", "alpha-db", "alpha-web"]
     assert HOSTILE in browser.texts(".box b")
     assert not browser.overflows()
 
-    browser.one(f"#drawing a[href$='{shop}']").click()
-    browser.one("#outgoing input").send_keys("10.0.2.11 tcp/5432")
+    # A service in a VM's list of connections gives the command that traces it.
+    browser.wait_for(f"#drawing a[href$='{shop}']").click()
+    browser.wait_for("#outgoing input").send_keys("10.0.2.11 tcp/5432")
     browser.find_element("xpath", "//*[@id='outgoing']//button[.='tcp/5432']").click()
     options = f"-e midonet_from=10.0.1.11@{shop} -e midonet_to=10.0.2.11@{database} -e midonet_service=tcp/5432"
     assert browser.texts("code") == [f"ansible-playbook midonet.diagnostics.trace -i hosts.ini --become {options}"]
 
-    browser.one(f"#outgoing a[href$='{database}']").click()
-    browser.one(f".chosen[href$='{database}']")
+    # The peer lists the same connection as incoming.
+    browser.wait_for(f"#outgoing a[href$='{database}']").click()
+    browser.wait_for(f".chosen[href$='{database}']")
     assert browser.texts("#port h2") == [HOSTILE]
     assert "shop-1" in browser.texts("#incoming b")
     assert not browser.overflows()
 
+    # Back at the first VM, the folded connections can be shown, and the heading counts them all.
     browser.back()
-    browser.one(f".chosen[href$='{shop}']")
+    browser.wait_for(f".chosen[href$='{shop}']")
     folded = len(browser.texts("#outgoing .connection"))
     for button in browser.find_elements("css selector", "#outgoing .rows + button:not([hidden])"):
         button.click()
@@ -109,20 +114,22 @@ def test_search_choose_and_follow_a_link_on_a_phone(browser, tmp_path):
     assert folded < unfolded
     assert browser.texts("#outgoing h2") == [f"Whom it reaches ({unfolded})"]
 
-    browser.one("#find").send_keys("203.0.113.21")
+    # The VM that has an address comes before a VM that is only named like it.
+    browser.wait_for("#find").send_keys("203.0.113.21")
     assert browser.texts("#found b") == ["shop-1", "203.0.113.21"]
     assert [entry for entry in browser.get_log("browser") if entry["level"] == "SEVERE"] == []
 
 
 def test_the_page_says_what_was_not_simulated(browser, tmp_path):
+    """In this cloud, the VM six1 has only an IPv6 address."""
     open_page(browser, CLOUDS["real Neutron"](), tmp_path)
     assert browser.texts("td.reach-unknown") and not browser.texts("td.reach-closed")
-    assert "at least" in browser.one("#exposure .reach-unknown").text
-    browser.one("#gaps summary").click()
-    assert "1 VM without a known IPv4 address: six1" in browser.one("#gaps").text
-    browser.one("#find").send_keys("six1")
-    browser.one("#found a").click()
-    assert "what it reaches was not computed" in browser.one("#port").text
+    assert "at least" in browser.wait_for("#exposure .reach-unknown").text
+    browser.wait_for("#gaps summary").click()
+    assert "1 VM without a known IPv4 address: six1" in browser.wait_for("#gaps").text
+    browser.wait_for("#find").send_keys("six1")
+    browser.wait_for("#found a").click()
+    assert "what it reaches was not computed" in browser.wait_for("#port").text
 
 
 def grid_of(browser: Browser) -> dict[tuple[str, str], str]:
@@ -137,13 +144,13 @@ def test_the_page_opens_on_a_grid_whose_cells_lead_to_their_connections(browser,
     assert "tcp/5432" in cells["web1", "db1"] and "tcp/80" in cells["Internet", "web1"]
     assert cells["Internet", "app2"] == "blocked"
     browser.find_element("xpath", "//tr[th/b='web1']//a[span='tcp/5432']").click()
-    assert "tcp/5432" in browser.one("#between .services").text
+    assert "tcp/5432" in browser.wait_for("#between .services").text
     assert set(browser.texts("#between b")) == {"web1", "db1"}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("gap", ["no uplink", "unread chains", "unbound VM"])
 def test_a_gap_is_never_shown_as_blocked(gap, browser, tmp_path):
+    """Without a gap, the cell from the internet to app2 says "blocked", as the test above shows."""
     topology = CLOUDS["5.6.0"]()
     if gap == "no uplink":
         for uplink in [port for port in topology.ports.values() if port.is_uplink]:
@@ -172,13 +179,15 @@ def assert_groups_count_their_vms(browser: Browser, rows: list[dict[str, str]]) 
     assert sizes == [5] * 7 + [65]
 
 
-def holds(text: str, address: str) -> bool:
+def covers_address(text: str, address: str) -> bool:
+    """Return whether a text of the page, such as "10.0.0.0/8 but 10.0.1.0/24", includes an address."""
     included, _but, excepted = text.partition(" but ")
     return has_address(included.split(", "), excepted.split(", ") if excepted else [], address)
 
 
 @pytest.mark.parametrize(("name", "has_transits"), [("healthy", False), ("changed-2", True)])
-def test_the_page_has_each_real_connection_and_no_other(name, has_transits, browser, tmp_path, monkeypatch):
+def test_the_page_lists_exactly_the_connections_that_real_packets_made(name, has_transits, browser, tmp_path, monkeypatch):
+    """For each "SENDER ADDRESS SERVICE", packets.json has the reply: the name of the VM that answered, "pong", or nothing."""
     monkeypatch.setattr(builder, "_is_crowded", lambda _senders, _receivers: has_transits)
     topology = whole_cloud(name, tmp_path)
     all_rows = rows_of(browser, topology, tmp_path)
@@ -189,17 +198,19 @@ def test_the_page_has_each_real_connection_and_no_other(name, has_transits, brow
 
     def is_from(row: dict[str, str], sender: str) -> bool:
         if sender in hosts_outside:
-            return row["sender"] == "outside" and holds(row["client"], hosts_outside[sender])
+            return row["sender"] == "outside" and covers_address(row["client"], hosts_outside[sender])
         return names.get(row["sender"]) == sender
 
     for connection, answer in json.loads(lzma.decompress((WHOLE_CLOUD / "packets.json.xz").read_bytes()))[name].items():
         sender, server, service = connection.split()
-        between = [row for row in rows if is_from(row, sender) and holds(row["server"], server)]
-        found = {names.get(row["receiver"], row["receiver"]) for row in between if has_service([row["service"]], parse_service(service))}
+        between = [row for row in rows if is_from(row, sender) and covers_address(row["server"], server)]
+        listed_receivers = {
+            names.get(row["receiver"], row["receiver"]) for row in between if has_service([row["service"]], parse_service(service))
+        }
         if server not in hosts_outside.values():
-            found.discard("outside")
-        assert bool(found) == bool(answer), connection
-        assert not answer or answer == "pong" or found == {answer.split()[0]}, connection
+            listed_receivers.discard("outside")
+        assert bool(listed_receivers) == bool(answer), connection
+        assert not answer or answer == "pong" or listed_receivers == {answer.split()[0]}, connection
 
 
 def verdict_of(topology: Topology, command: str) -> str:
@@ -211,13 +222,14 @@ def verdict_of(topology: Topology, command: str) -> str:
 
 
 def contradicted(topology: Topology, rows: list[dict[str, str]]) -> list[Any]:
+    """Return the rows for which the simulator, run on the row's own trace command, gives another result."""
     expected = {"answered": "reaches", "on_some_paths": "depends", "without_reply": "blocked"}
     verdicts = ((row, verdict_of(topology, row["command"])) for row in rows)
     return [(row, verdict) for row, verdict in verdicts if verdict != expected[row["result"]]]
 
 
 @pytest.mark.parametrize("name", ["5.6.0", "Eucalyptus", "2015.06"])
-def test_trace_confirms_each_command(name, browser, tmp_path, monkeypatch):
+def test_the_trace_command_of_each_row_confirms_its_result(name, browser, tmp_path, monkeypatch):
     monkeypatch.setattr(builder, "_is_crowded", lambda _senders, _receivers: True)
     topology = CLOUDS[name]()
     rows = rows_of(browser, topology, tmp_path)
@@ -225,15 +237,26 @@ def test_trace_confirms_each_command(name, browser, tmp_path, monkeypatch):
     assert contradicted(topology, rows) == []
 
 
-def test_a_transit_passes_the_services_that_both_sides_have(browser, tmp_path):
-    words = ["icmp", "tcp", "tcp/22", "tcp/20-80", "tcp/80-90 from port 5-9 or 53", "tcp from port 9-60", "udp/53", "sctp", "sctp/22"]
-    words += ["protocol 47", "other protocols", "other protocols but 47 and sctp", "other protocols but 48 and 50"]
+def test_the_page_intersects_any_two_services_as_python_does(browser, tmp_path):
+    """The page joins the two halves of a connection through a transit by commonServices(), which also gives an example packet."""
+    descriptions = [
+        "icmp",
+        "tcp",
+        "tcp/22",
+        "tcp/20-80",
+        "tcp/80-90 from port 5-9 or 53",
+        "tcp from port 9-60",
+        "udp/53",
+        "sctp",
+        "sctp/22",
+    ]
+    descriptions += ["protocol 47", "other protocols", "other protocols but 47 and sctp", "other protocols but 48 and 50"]
     services = [*map(Service, (1, 47, 48, 50, 112)), *(Service(*fields) for fields in product((6, 17, 132), (22, 53, 80, 81), (5, 9, 53)))]
     open_page(browser, recorded_cloud.topology(), tmp_path)
-    pairs = list(product(words, words))
+    pairs = list(product(descriptions, descriptions))
     common = "commonServices([parseService(one)], [parseService(other)]).map((both) => [serviceText(both), exampleService(both)])"
     for pair, found in zip(pairs, browser.execute_script(f"return arguments[0].map(([one, other]) => {common})", pairs), strict=True):
         examples = dict(found)
         for service in services:
-            assert has_service(examples, service) == all(has_service([word], service) for word in pair), (pair, service)
-        assert all(has_service([word], parse_service(example)) for word in pair for example in examples.values()), pair
+            assert has_service(examples, service) == all(has_service([description], service) for description in pair), (pair, service)
+        assert all(has_service([description], parse_service(example)) for description in pair for example in examples.values()), pair

@@ -1,26 +1,26 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Test that the screens of real records show each expected phrase exactly once."""
+"""Test the wording of the screens and reports of real records."""
 
 from __future__ import annotations
 
+import copy
+
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import facts_of, topology_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import facts_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import parse_service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import nova_lookup
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import ask
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.vm_state import PortOnHost, find_vm_state
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
+from tests.support.clouds.known_clouds import real_analysis
 from tests.support.records import unpack
-
-
-@pytest.fixture
-def record_named(tmp_path):
-    return lambda name: Record.open(unpack(name, tmp_path))
+from tests.support.runs.nova_stand_in import openstack
 
 
 @pytest.mark.parametrize(
@@ -41,36 +41,42 @@ def record_named(tmp_path):
         ("stale-floating-ip-moved", ["affects 2 VMs: ports web3 and app2"]),
     ],
 )
-def test_each_phrase_is_there_once(record_named, name, phrases):
-    text = " ".join(screen(Analysis(record_named(name)).diagnosis).split())
+def test_the_screen_of_a_real_record_has_each_phrase_exactly_once(name, phrases):
+    text = " ".join(screen(real_analysis(name).diagnosis).split())
     assert {phrase: text.count(phrase) for phrase in phrases} == dict.fromkeys(phrases, 1), text
 
 
-def test_a_function_that_is_not_offered_has_no_exceptions(record_named):
-    functions = Analysis(record_named("gateway-agent-killed")).diagnosis["functions"]
+def test_a_function_that_is_not_offered_has_no_exceptions():
+    """The agent of a gateway is dead, but a function that the cloud does not offer must not read "except on" that gateway."""
+    functions = real_analysis("gateway-agent-killed").diagnosis["functions"]
     details = [function["detail"] for function in functions if function["state"] == "not_offered"]
     assert details
     assert not any("except on" in detail for detail in details)
 
 
-def test_background_is_left_to_the_verbose_screen(record_named):
-    diagnosis = Analysis(record_named("demo-broken")).diagnosis
+def test_background_is_left_to_the_verbose_screen():
+    diagnosis = real_analysis("demo-broken").diagnosis
     short, verbose = screen(diagnosis), screen(diagnosis, is_verbose=True)
     for phrase in ("Replayed 16 of 66", "explains 3 failures", "Changed in the topology", "after each fix", "no test port was created"):
-        assert (phrase in short, phrase in verbose) == (False, True), phrase
+        assert phrase in verbose
+        assert phrase not in short
     assert any("gw1 joined NSDB" in change["text"] for change in diagnosis["changes"])
     assert "joined NSDB" not in short
+
+
+def test_the_statistics_of_a_check_are_on_the_short_screen_if_the_run_asked_for_that_check():
+    diagnosis = real_analysis("demo-broken").diagnosis
     assert "Replayed 16 of 66" in screen({**diagnosis, "selection": {"checks": ["agent.flows.replayed"]}})
 
 
-def test_a_session_keeps_the_namespace_by_which_its_causes_are_joined(record_named):
-    [root] = Analysis(record_named("bgp-peer-down")).diagnosis["causes"][0]["findings"]
+def test_a_failed_bgp_session_keeps_the_namespace_by_which_it_is_joined_to_its_causes():
+    [root] = real_analysis("bgp-peer-down").diagnosis["causes"][0]["findings"]
     assert root["check"] == "bgp.session"
     assert root["values"]["namespace"]
 
 
-def test_a_vm_s_name_cannot_mark_a_command(record_named):
-    libvirt = facts_of(record_named("nova-two-unbound-one-crashed"), "gw1")["libvirt"]
+def test_backticks_in_a_vm_s_name_do_not_become_a_command_in_its_fix():
+    libvirt = copy.deepcopy(facts_of(real_analysis("nova-two-unbound-one-crashed").record, "gw1")["libvirt"])
     port = PortOnHost("gw1", "tapc1f1f8f4-2b")
     find_vm_state(libvirt, port).domain["name"] = "`true`"
     remedy = find_vm_state(libvirt, port).remedy
@@ -78,8 +84,9 @@ def test_a_vm_s_name_cannot_mark_a_command(record_named):
     assert "`" not in remedy
 
 
-def test_a_missing_rule_is_dated_only_by_a_rule_for_its_service(record_named):
-    topology = topology_of(record_named("demo-after-change"))
+def test_a_blocked_trace_mentions_a_recent_change_of_rules_only_for_the_service_that_it_concerns():
+    """In this record, the rule for tcp/5432 was deleted. No rule ever allowed tcp/22."""
+    topology = real_analysis("demo-after-change").topology
     ends = [resolve_endpoint(topology, address) for address in ("10.0.1.11", "10.0.2.11")]
 
     def summary(service: str) -> str:
@@ -87,3 +94,24 @@ def test_a_missing_rule_is_dated_only_by_a_rule_for_its_service(record_named):
 
     assert "before: security group rules" in summary("tcp/5432")
     assert summary("tcp/22").endswith("lets tcp/22 in from 10.0.1.11")
+
+
+def test_a_cause_gets_the_vm_s_name_and_project_once_nova_has_been_asked(tmp_path, monkeypatch):
+    record = Record.open(unpack("cloud-migration-half-done", tmp_path))
+    diagnosis = Analysis(record).diagnosis
+    [cause] = diagnosis["causes"]
+    assert cause["title"] == "db2 runs on gw1, but its port is bound to compute1"
+    [vm] = cause["impact"]["vms"]
+    with openstack({vm["project"]: "acme"}, [{"id": vm["vm_id"], "name": "billing", "tenant_id": vm["project"]}]) as nova:
+        for name, value in nova.environment.items():
+            monkeypatch.setenv(name, value)
+        assert nova_lookup.fetch_vm_names(record, diagnosis, "", pytest.fail)
+    [cause] = Analysis(record).diagnosis["causes"]
+    assert cause["title"] == "acme/billing runs on gw1, but its port is bound to compute1"
+    assert cause["impact"]["projects"][0]["name"] == "acme"
+
+
+def test_the_report_quotes_an_object_of_the_topology_as_a_few_fields_with_host_names(tmp_path):
+    record = Record.open(unpack("demo-broken", tmp_path))
+    Analysis(record).write_reports()
+    assert "<samp>Port: host_id compute1 · interface_name tap9a56d4f9-e1 · admin_state_up true" in record.read_text("report.html")
