@@ -209,7 +209,8 @@ mutants: .venv/.mutants ## count the mutants of a seeded sample that the tests o
 	@.venv/bin/python tools/mutants/run.py $(or $(BASE),HEAD) $(ARGS)
 
 # The only tests whose outcome can depend on the version of Ansible: `make imports` keeps it out of all other packages.
-meets_ansible := tests/unit/controller/actions tests/unit/controller/report/test_html.py tests/unit/modules tests/playbooks
+meets_ansible := tests/unit/controller/actions tests/unit/controller/report/test_html.py tests/unit/modules tests/integration/actions \
+	tests/integration/modules tests/playbooks
 
 units-oldest: .venv-oldest ## the tests that depend on Ansible, with the oldest ansible-core
 	.venv-$(oldest)/bin/python -m pytest $(side_by_side) -m "not newest_only" $(meets_ansible) $(ARGS)
@@ -221,7 +222,7 @@ accuracy: .venv/.lint ## check the diagnosis of larger fleets, with less evidenc
 	ACCURACY_SEED=$(SEED) .venv/bin/python -m pytest -n auto --dist worksteal --durations=15 -p no:cacheprovider tests/accuracy $(ARGS)
 
 .PHONY: same
-same: .venv/.lint ## compare facts, diagnoses and traces with those of another commit (BASE=main; ARGS="--only records" is the quick part)
+same: .venv/.lint ## compare the facts of the real records, and traces with random variants, with another commit (BASE=main; ARGS="--match bgp")
 	@.venv/bin/python tools/same/compare.py "$(or $(BASE),$(error say which commit: make same BASE=main))" $(ARGS)
 
 .PHONY: accuracy-page
