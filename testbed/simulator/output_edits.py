@@ -82,25 +82,43 @@ class OutputEdit(Strict, frozen=True, kw_only=True):
         is_in_round = not self.rounds or round_number in self.rounds
         return is_in_round and any(fnmatchcase(command_id, pattern) for pattern in self.commands)
 
-    def edited(self, output: Output) -> Output:
-        """Return the output after this edit. That of another command or round is returned as it is."""
+    @property
+    def patterns(self) -> set[str]:
+        """The texts and regular expressions that `replace`, `remove_lines` and `regex` look for."""
+        return {old for old, _new in (*self.replace, *self.regex)} | {self.remove_lines} - {""}
+
+    def edited(self, output: Output, matched: set[str] | None = None) -> Output:
+        """Return the output after this edit. That of another command or round is returned as it is.
+
+        Args:
+            matched: A set to which those of `patterns` are added that were found.
+        """
         if not self.applies_to(output.command_id, output.round):
             return output
         if self.failure:
             output = dataclasses.replace(output, **_FAILURES[self.failure])
         ending = {"stderr": self.stderr, "exit_code": self.exit_code, "state": self.state}
         given = {name: value for name, value in ending.items() if value is not UNSET}
-        return dataclasses.replace(output, stdout=self._edited_text(output.stdout), **given)
+        text = self._after_patterns(output.stdout if self.stdout is UNSET else self.stdout, set() if matched is None else matched)
+        return dataclasses.replace(output, stdout=self._after_named_edits(text) + self.append, **given)
 
-    def _edited_text(self, text: str) -> str:
-        if self.stdout is not UNSET:
-            text = self.stdout
+    def _after_patterns(self, text: str, matched: set[str]) -> str:
         for old, new in self.replace:
+            if old in text:
+                matched.add(old)
             text = text.replace(old, new)
         if self.remove_lines:
-            text = "".join(line for line in text.splitlines(keepends=True) if not re.search(self.remove_lines, line))
+            kept = "".join(line for line in text.splitlines(keepends=True) if not re.search(self.remove_lines, line))
+            if kept != text:
+                matched.add(self.remove_lines)
+            text = kept
         for pattern, new in self.regex:
-            text = re.sub(pattern, new, text, flags=re.MULTILINE)
+            text, count = re.subn(pattern, new, text, flags=re.MULTILINE)
+            if count:
+                matched.add(pattern)
+        return text
+
+    def _after_named_edits(self, text: str) -> str:
         if self.remove_link:
             text = re.sub(rf"(?m)^\d+: {re.escape(self.remove_link)}[:@].*\n(?: .*\n)*", "", text)
         for link, counters in self.link_counters.items():
@@ -111,7 +129,7 @@ class OutputEdit(Strict, frozen=True, kw_only=True):
             text = _with_lost_pings(text, address, lost)
         if self.nodes:
             text = with_nodes(text, self.nodes)
-        return text + self.append
+        return text
 
 
 def _with_link_counters(text: str, link: str, counters: Mapping[LinkCounter, int]) -> str:

@@ -1152,7 +1152,7 @@ zookeeper-old-error:
       stdout: "This ZooKeeper instance is not currently serving requests\n"
     - hosts: [zk2]
       command: agent.processes
-      regex: [['(?m)^( +\d+ +1 +)11:16', '\g<1>30-11:16:00'], ['(?m)^( +\d+ +1 +)11:1\d', '\g<1>30-11:16:00']]
+      regex: [['(?m)^( +\d+ +1 +)11:1\d', '\g<1>30-11:16:00']]
     - hosts: [zk2]
       command: zookeeper.log
       regex:

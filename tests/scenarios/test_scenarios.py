@@ -28,12 +28,13 @@ def case(name: str) -> object:
 def test_scenario(name: str, tmp_path: Path, subtests: pytest.Subtests, data_regression) -> None:
     scenario = SCENARIOS[name]
     run = run_scenario(scenario, tmp_path)
-    with subtests.test("the truth holds"):
-        mistakes = truth.mistakes(run)
-        if scenario.known_wrong:
-            assert mistakes, "The truth holds now. Remove known_wrong."
-        else:
-            assert not mistakes, "\n".join([scenario.about, *mistakes, run.screen])
+    print(run.screen)
+    # A verdict that contradicts its truth ends the test here, so that it is never pinned.
+    mistakes = truth.mistakes(run)
+    if scenario.known_wrong:
+        assert mistakes, "The truth holds now. Remove known_wrong."
+    elif mistakes:
+        pytest.fail("\n".join([scenario.about, *mistakes]), pytrace=False)
     with subtests.test("the verdict is as pinned (make pins rewrites it)"):
         pin = schema.VERDICTS / f"{name}.yml"
         pin.parent.mkdir(parents=True, exist_ok=True)

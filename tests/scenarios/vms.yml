@@ -32,7 +32,7 @@ deleted-and-shelved-servers-left-their-bindings:
     - {hosts: [compute1], command: underlay.queues, regex: [['^qdisc .* dev tapf7730318-f8 .*\n(?: .*\n)*', '']]}
     - {hosts: [compute1], command: underlay.ip_neigh, remove_lines: ' fa:16:3e:82:7c:36 '}
     - {hosts: [compute1], command: underlay.kernel_log, remove_lines: tapf7730318-f8}
-    - {hosts: [compute1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tapf7730318-f8''', regex: [['^port 9 drops.*\n', '']]}
+    - {hosts: [compute1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tapf7730318-f8'''}
     - {hosts: [compute1], command: vm.libvirt, remove_lines: ff07f526-2a18-4887-abc1-93133a275a13}
     - hosts: [192.0.2.10]
       command: topology.nsdb
@@ -43,7 +43,7 @@ deleted-and-shelved-servers-left-their-bindings:
     - {hosts: [gw1], command: underlay.queues, regex: [['^qdisc .* dev tap5498e110-63 .*\n(?: .*\n)*', '']]}
     - {hosts: [gw1], command: underlay.ip_neigh, remove_lines: ' fa:16:3e:90:c7:fb '}
     - {hosts: [gw1], command: underlay.kernel_log, remove_lines: tap5498e110-63}
-    - {hosts: [gw1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tap5498e110-63''', regex: [['^port 11 drops.*\n', '']]}
+    - {hosts: [gw1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tap5498e110-63'''}
     - {hosts: [gw1], command: vm.libvirt, remove_lines: 181aa733-18cb-487c-adb2-8baa9654ed6c}
     - hosts: [192.0.2.10]
       command: topology.nsdb
@@ -252,7 +252,7 @@ hard-reboot-failed-four-days-ago:
     - {hosts: [gw1], command: [underlay.ip_link, underlay.ip_addr], remove_link: tap13b4ab58-fa}
     - {hosts: [gw1], command: [underlay.resources, underlay.activity], remove_lines: ^/.*/tap13b4ab58-fa/}
     - {hosts: [gw1], command: underlay.queues, regex: [['^qdisc .* dev tap13b4ab58-fa .*\n(?: .*\n)*', '']]}
-    - {hosts: [gw1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tap13b4ab58-fa''', regex: [['^port 8 drops.*\n', '']]}
+    - {hosts: [gw1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tap13b4ab58-fa'''}
     - {hosts: [compute1], command: overlay.flow_sample, remove_lines: '^in .*fa:16:3e:ee:38:65', regex: [['\A\d+ of', 10 of]]}
     - {hosts: [gw1], command: overlay.flow_sample, remove_lines: '^in .*fa:16:3e:ee:38:65', regex: [['\A\d+ of', 18 of]]}
     - hosts: [gw1]
@@ -319,7 +319,7 @@ nova-does-not-know-a-server-that-runs-unbound:
     - {hosts: [gw1], command: underlay.queues, regex: [['^qdisc .* dev tap5498e110-63 .*\n(?: .*\n)*', '']]}
     - {hosts: [gw1], command: underlay.ip_neigh, remove_lines: ' fa:16:3e:90:c7:fb '}
     - {hosts: [gw1], command: underlay.kernel_log, remove_lines: tap5498e110-63}
-    - {hosts: [gw1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tap5498e110-63''', regex: [['^port 11 drops.*\n', '']]}
+    - {hosts: [gw1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tap5498e110-63'''}
     - {hosts: [gw1], command: vm.libvirt, remove_lines: 181aa733-18cb-487c-adb2-8baa9654ed6c}
     - hosts: [192.0.2.10]
       command: topology.nsdb
@@ -610,7 +610,7 @@ server-with-a-floating-ip-crashed-27-hours-ago:
     - {hosts: [gw1], command: underlay.queues, regex: [['^qdisc .* dev tap4904bb54-19 .*\n(?: .*\n)*', '']]}
     - {hosts: [gw1], command: underlay.ip_neigh, remove_lines: ' fa:16:3e:93:bd:80 '}
     - {hosts: [gw1], command: underlay.kernel_log, remove_lines: tap4904bb54-19}
-    - {hosts: [gw1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tap4904bb54-19''', regex: [['^port 10 drops.*\n', '']]}
+    - {hosts: [gw1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tap4904bb54-19'''}
     - hosts: [gw1]
       command: vm.libvirt
       regex:
@@ -700,7 +700,7 @@ two-fresh-crashes-beside-an-old-one:
     - {hosts: [gw1], command: [underlay.resources, underlay.activity], remove_lines: ^/.*/tapc9d32325-ac/}
     - {hosts: [gw1], command: underlay.queues, regex: [['^qdisc .* dev tapc9d32325-ac .*\n(?: .*\n)*', '']]}
     - {hosts: [gw1], command: underlay.ip_neigh, remove_lines: ' fa:16:3e:51:df:9e '}
-    - {hosts: [gw1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tapc9d32325-ac''', regex: [['^port 11 drops.*\n', '']]}
+    - {hosts: [gw1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tapc9d32325-ac'''}
     - {hosts: [compute1], command: overlay.flow_sample, remove_lines: '^in .*fa:16:3e:51:df:9e', regex: [['\A\d+ of', 9 of]]}
     - {hosts: [gw1], command: overlay.flow_sample, remove_lines: '^in .*fa:16:3e:51:df:9e', regex: [['\A\d+ of', 17 of]]}
     - hosts: [gw1]
@@ -715,7 +715,7 @@ two-fresh-crashes-beside-an-old-one:
     - {hosts: [gw1], command: [underlay.ip_link, underlay.ip_addr], remove_link: tap13b4ab58-fa}
     - {hosts: [gw1], command: [underlay.resources, underlay.activity], remove_lines: ^/.*/tap13b4ab58-fa/}
     - {hosts: [gw1], command: underlay.queues, regex: [['^qdisc .* dev tap13b4ab58-fa .*\n(?: .*\n)*', '']]}
-    - {hosts: [gw1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tap13b4ab58-fa''', regex: [['^port 8 drops.*\n', '']]}
+    - {hosts: [gw1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tap13b4ab58-fa'''}
     - {hosts: [compute1], command: overlay.flow_sample, remove_lines: '^in .*fa:16:3e:ee:38:65', regex: [['\A\d+ of', 8 of]]}
     - {hosts: [gw1], command: overlay.flow_sample, remove_lines: '^in .*fa:16:3e:ee:38:65', regex: [['\A\d+ of', 14 of]]}
     - hosts: [gw1]
@@ -731,7 +731,7 @@ two-fresh-crashes-beside-an-old-one:
     - {hosts: [compute1], command: [underlay.resources, underlay.activity], remove_lines: ^/.*/tap458a3563-3d/}
     - {hosts: [compute1], command: underlay.queues, regex: [['^qdisc .* dev tap458a3563-3d .*\n(?: .*\n)*', '']]}
     - {hosts: [compute1], command: underlay.ip_neigh, remove_lines: ' fa:16:3e:59:15:c7 '}
-    - {hosts: [compute1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tap458a3563-3d''', regex: [['^port 10 drops.*\n', '']]}
+    - {hosts: [compute1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tap458a3563-3d'''}
     - {hosts: [compute1], command: overlay.flow_sample, remove_lines: '^in .*fa:16:3e:59:15:c7', regex: [['\A\d+ of', 7 of]]}
     - {hosts: [gw1], command: overlay.flow_sample, remove_lines: '^in .*fa:16:3e:59:15:c7', regex: [['\A\d+ of', 13 of]]}
     - hosts: [compute1]

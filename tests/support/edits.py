@@ -11,6 +11,7 @@ import dataclasses
 import shutil
 from collections.abc import Callable, Collection, Mapping
 from fnmatch import fnmatchcase
+from functools import partial
 from typing import Any, Literal
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
@@ -25,7 +26,10 @@ Edit = Callable[[Record], None]
 
 
 class ChangeOutput(OutputEdit, frozen=True, kw_only=True):
-    """Change a command's output on some hosts. OutputEdit has the other keys. An edit that changes nothing is an error."""
+    """Change a command's output on some hosts. OutputEdit has the other keys.
+
+    It is an error if a host's output does not change, or if a pattern is found on none of the hosts.
+    """
 
     hosts: list[str] | Literal["all"]
     readings: list[int] = []  # 0 is the first collection, and the others are the confirmation rounds; by default, all
@@ -34,12 +38,15 @@ class ChangeOutput(OutputEdit, frozen=True, kw_only=True):
         return reading.hosts() if self.hosts == "all" else self.hosts
 
     def __call__(self, reading: Record) -> None:
+        matched: set[str] = set()
         for host in self.hosts_in(reading):
             for command in self.commands:
-                if not change_outputs(reading, host, command, self.edited):
+                if not change_outputs(reading, host, command, partial(self.edited, matched=matched)):
                     raise LookupError(f"{host}: the edit changes nothing in {command}")
             if self.failure == "timeout":
                 mark_partial(reading, host)
+        if self.patterns - matched:
+            raise LookupError(f"no output of {self.command} has {sorted(self.patterns - matched)}")
 
 
 class _RecordEdit(Strict, frozen=True, kw_only=True):

@@ -1,6 +1,11 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Reduce a run to its pinned verdict: all that it concluded, without wording. Empty entries are left out."""
+"""Reduce a run to its pinned verdict: all that it concluded, without wording. Empty entries are left out.
+
+The keys are those of diagnosis.json (docs/reference/diagnosis.schema.json). A finding is written as check@host>peer#name, and a port by
+the first eight characters of its UUID. Under `notes` are the checks that gave information but found no fault. `gaps` counts the reasons
+why the run is incomplete.
+"""
 
 from __future__ import annotations
 

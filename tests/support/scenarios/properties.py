@@ -29,11 +29,11 @@ def nothing_crashes(run: ScenarioRun) -> None:
 
 def texts_and_commands_follow_the_rules(run: ScenarioRun) -> None:
     """Titles are short, commands can be pasted, and no sentence shows the name of a field (testbed/printed_commands.py)."""
-    assert list(printed_commands.nested_brackets(run.screen)) == []
+    assert list(printed_commands.nested_brackets(run.screen_in_one_line)) == []
     if run.answer is None:
         assert printed_commands.flaws(run.diagnosis) == []
     else:
-        assert field_names.names_in(run.screen) == []
+        assert field_names.names_in(run.screen_in_one_line) == []
 
 
 def the_next_run_can_read_the_diagnosis(run: ScenarioRun) -> None:

@@ -30,7 +30,7 @@ class ScenarioRun:
     """What came out for a scenario.
 
     Attributes:
-        screen: What the operator sees, with each run of white space reduced to one blank.
+        screen: What the operator sees.
         answer: What locate or trace returned; None for a diagnosis of the whole cloud.
         injected: For a generated fleet, the findings that its fault files expect.
     """
@@ -48,6 +48,11 @@ class ScenarioRun:
         return self.analysis.diagnosis
 
     @property
+    def screen_in_one_line(self) -> str:
+        """The screen with single blanks, in which a phrase is found wherever its lines were broken."""
+        return " ".join(self.screen.split())
+
+    @property
     def is_as_generated(self) -> bool:
         """Whether the cloud is a generated fleet with no other change than its faults and its variant."""
         return self.injected is not None and not self.scenario.base.changes
@@ -62,7 +67,7 @@ def run_scenario(scenario: Scenario, directory: Path) -> ScenarioRun:
         return _run_playbook(scenario, analysis.record.path, directory)
     verdict = analysis.diagnosis["verdict"]
     text = screen(analysis.diagnosis, _SCREEN_WIDTH)
-    return ScenarioRun(scenario, analysis, verdict["outcome"], 2 if verdict["exceeded"] else 0, _in_one_line(text), injected=injected)
+    return ScenarioRun(scenario, analysis, verdict["outcome"], 2 if verdict["exceeded"] else 0, text, injected=injected)
 
 
 def write_record(scenario: Scenario, path: Path) -> Record:
@@ -107,8 +112,4 @@ def _run_playbook(scenario: Scenario, record: Path, directory: Path) -> Scenario
     is_diagnosis = "functions" in (runner.result or {})
     assert ended.code in (0, 2), ended.output
     answer = None if is_diagnosis else json.loads(json.dumps(runner.result))
-    return ScenarioRun(scenario, runner.state.analysis, runner.state.outcome.verdict, ended.code, _in_one_line(ended.output), answer)
-
-
-def _in_one_line(text: str) -> str:
-    return " ".join(text.split())
+    return ScenarioRun(scenario, runner.state.analysis, runner.state.outcome.verdict, ended.code, ended.output, answer)

@@ -43,7 +43,7 @@ def findings_of_groups(groups: Iterable[Mapping[str, Any]]) -> set[str]:
 
 def _unless_equal(key: str, found: object, expected: object) -> Iterator[str]:
     if expected is not UNSET and found != expected:
-        yield f"{key}: {found}, not {expected}"
+        yield f"{key}: found {found}, expected {expected}"
 
 
 def _unless_same_set(key: str, found: Iterable[str], expected: Any) -> Iterator[str]:
@@ -66,10 +66,10 @@ def _findings(truth: Truth, diagnosis: Diagnosis) -> Iterator[str]:
         ("unexplained", findings_of_groups(diagnosis["unexplained"]), unexplained),
     ):
         if expected is not UNSET and not _are_exactly(found, expected):
-            yield f"{key}: {sorted(found)}, not {expected}"
+            yield f"{key}: found {sorted(found)}, expected {expected}"
     first = findings_of(causes[:1])
     if truth.first_cause and not any(fnmatchcase(finding, truth.first_cause) for finding in first):
-        yield f"first_cause: {sorted(first)}, not {truth.first_cause}"
+        yield f"first_cause: found {sorted(first)}, expected {truth.first_cause}"
     if truth.most_causes is not UNSET and len(causes) > truth.most_causes:
         yield f"most_causes: there are {len(causes)}, not at most {truth.most_causes}"
     not_checked = {check for group in diagnosis["unknown"] for check in group["checks"]}
@@ -113,9 +113,10 @@ def _phrases(truth: Truth, diagnosis: Diagnosis) -> Iterator[str]:
 
 
 def _screen(truth: Truth, run: ScenarioRun) -> Iterator[str]:
+    screen = run.screen_in_one_line
     statistics, details = _verbose_texts(run.diagnosis) if run.answer is None else ("", "")
-    yield from (f"screen_says: {phrase!r} is missing" for phrase in truth.screen_says if phrase not in run.screen + statistics)
-    yield from (f"screen_never_says: {phrase!r} is there" for phrase in truth.screen_never_says if phrase in run.screen + details)
+    yield from (f"screen_says: {phrase!r} is missing" for phrase in truth.screen_says if phrase not in screen + statistics)
+    yield from (f"screen_never_says: {phrase!r} is there" for phrase in truth.screen_never_says if phrase in screen + details)
 
 
 def _verbose_texts(diagnosis: Diagnosis) -> tuple[str, str]:
