@@ -700,7 +700,7 @@ two-fresh-crashes-beside-an-old-one:
     - {hosts: [gw1], command: [underlay.resources, underlay.activity], remove_lines: ^/.*/tapc9d32325-ac/}
     - {hosts: [gw1], command: underlay.queues, regex: [['^qdisc .* dev tapc9d32325-ac .*\n(?: .*\n)*', '']]}
     - {hosts: [gw1], command: underlay.ip_neigh, remove_lines: ' fa:16:3e:51:df:9e '}
-    - {hosts: [gw1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tapc9d32325-ac'''}
+    - {hosts: [gw1], command: overlay.datapath, remove_lines: '^Port #\d+ ''tapc9d32325-ac''', regex: [['^port 11 drops.*\n', '']]}
     - {hosts: [compute1], command: overlay.flow_sample, remove_lines: '^in .*fa:16:3e:51:df:9e', regex: [['\A\d+ of', 9 of]]}
     - {hosts: [gw1], command: overlay.flow_sample, remove_lines: '^in .*fa:16:3e:51:df:9e', regex: [['\A\d+ of', 17 of]]}
     - hosts: [gw1]
