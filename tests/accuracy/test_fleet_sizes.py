@@ -72,4 +72,4 @@ def test_losing_a_tenth_of_the_evidence_gives_no_false_cause(fault: str, generat
     if reason := KNOWN_WRONG_WITH_LOST_EVIDENCE.get((fault, generation)):
         request.applymarker(pytest.mark.xfail(reason=reason, strict=True))
     verdict = grading.examine(GeneratedFleet((fault,), generation, MEDIUM, lose=0.1))
-    assert verdict.problems() == []
+    assert verdict.problems() == []  # with lost evidence, a missed cause is no problem; only a wrong one or a crash is

@@ -15,6 +15,7 @@ from simulator.write import write
 from tests.support.fleets.rotation import in_turn
 from tests.support.fleets.sliced import WAYS, gist, merged
 
+# IDs of testbed/faults.
 FAULTS = ("S01", "S03", "S05", "S09", "S10", "S11", "S12", "S13", "S21", "S26", "S35", "S55", "S57", "S59", "S61", "C15")
 
 

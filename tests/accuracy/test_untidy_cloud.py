@@ -85,6 +85,7 @@ def test_a_healthy_fleet_fails_at_most_one_run_in_twenty(tmp_path: Path) -> None
 
 
 def test_one_unbound_vm_is_always_named(tmp_path: Path) -> None:
+    """The fault S76 unbinds the port of the first VM on the host that it calls A."""
     fleet_state, expected = fleet(HOSTS, "v5", 1, ("S76",), ports=PORTS, finish=add_leftovers)
     host = fleet_state.fleet.hosts[expected.hosts["A"]]
     results = {seed: (named(diagnosis), affected_ports(diagnosis)) for seed, diagnosis in series(tmp_path, lambda _seed: fleet_state)}
@@ -107,7 +108,7 @@ def test_a_path_that_loses_a_tenth_is_usually_named(tmp_path: Path) -> None:
     right = [seed for seed in SEEDS if causes[seed] == [{("underlay.ping.quality", *paths[seed])}]]
     wrong = {seed: found for seed, found in causes.items() if found and seed not in right}
     assert wrong == {}
-    assert len(right) >= 17
+    assert len(right) >= 17  # of 20 runs: the target in rates.md
 
 
 def pinged_path(fleet_state: FleetState, seed: int) -> tuple[str, str]:

@@ -1,6 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A confirmation round watches an agent that has received packets but shows no result. The cases edit a real agent that hung."""
+"""A confirmation round watches an agent that has received packets but shows no result. The cases edit a real agent that hung.
+
+Any result clears the agent: processed or sent packets, or changing flows. Metrics that show nothing processed prove that it is hung.
+With neither, the run is incomplete.
+"""
 
 from __future__ import annotations
 

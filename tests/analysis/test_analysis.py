@@ -203,6 +203,7 @@ def test_an_interrupted_run_is_not_healthy(tmp_path: Path) -> None:
 
 
 def test_a_waiver_applies_until_the_day_of_the_run(record: Record) -> None:
+    """The full disk of zk1 fails two checks. The waiver of the cause also covers its symptom, zookeeper.disk."""
     record.update_manifest({"waivers": [{"check": "underlay.resource.*", "host": "zk1", "reason": "known", "until": DAY_OF_RUN}]})
     on_its_last_day = Analysis(record).save_diagnosis()
     assert [finding["check"] for finding in on_its_last_day["waived"]] == ["underlay.resource.disk", "zookeeper.disk"]
@@ -349,7 +350,7 @@ def test_a_crash_in_one_subsystem_is_an_internal_error(record: Record, monkeypat
 def assert_crash_is_reported_and_checks_went_on(diagnosis: Diagnosis) -> None:
     assert any("ZeroDivisionError" in error for error in diagnosis["tool_errors"])
     assert diagnosis["verdict"]["tool_failed"]
-    assert len(diagnosis["counts"]["by_check"]) > 40
+    assert len(diagnosis["counts"]["by_check"]) > 40  # many checks still have results
 
 
 def test_a_crash_in_the_fleet_facts_spares_the_checks_of_hosts(record: Record, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -71,6 +71,7 @@ def test_after_a_change_to_the_record_a_run_has_the_diagnosis_of_a_new_analysis(
 
 
 def test_a_round_that_was_collected_again_replaces_the_earlier_one(record: Record) -> None:
+    """The VM has recovered in the first version of the round, and is still cut off in the second."""
     run = state_of(record)
     set_first_round(record)
     assert run.analysis.diagnosis["verdict"]["outcome"] == "healthy"

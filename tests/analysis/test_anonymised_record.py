@@ -40,7 +40,11 @@ def causes_and_warnings(diagnosis: Diagnosis, rename: Callable[[str], str] = str
     return causes | {("warning", warning["check"], *sorted(map(rename, warning["hosts"]))) for warning in diagnosis["warnings"]}
 
 
-@pytest.mark.parametrize(("fault", "generation"), [("S05", "v5"), ("S28", "legacy"), ("C02", "legacy"), ("S38", "v5")])
+@pytest.mark.parametrize(
+    ("fault", "generation"),
+    [("S05", "v5"), ("S28", "legacy"), ("C02", "legacy"), ("S38", "v5")],
+    ids=["a firewall drops tunnels", "a retired ZooKeeper server", "dropped tunnels and a wrong AS", "too few ZooKeeper connections"],
+)
 def test_anonymising_keeps_the_diagnosis_and_removes_every_name_and_address(fault: str, generation: str, tmp_path: Path) -> None:
     fleet_state, _expected = fleet(max(smallest((fault,), generation), 9), generation, 4, (fault,))
     original = write(fleet_state, tmp_path / "cloud", heavy=True)

@@ -24,7 +24,7 @@ EXPECTED = {
     "healthy": {},
     "healthy-not-root": {},
     "both-passive": {},
-    "active-backup-against-lacp": {},
+    "active-backup-against-lacp": {},  # the switch falls back to one port, so traffic passes
     "arp-target-unreachable": DEGRADED,
     "second-no-carrier": DEGRADED,
     "miimon-not-given-second-no-carrier": DEGRADED,
@@ -32,7 +32,7 @@ EXPECTED = {
     "min-links-not-met": {"underlay.link.failover": "fail"},
     "active-backup-no-monitor-active-dead": {"underlay.link.failover": "fail", **DEGRADED},
     "partner-never-speaks": UNBUNDLED,
-    "partner-never-speaks-not-root": {"underlay.link.aggregation": "info"},
+    "partner-never-speaks-not-root": {"underlay.link.aggregation": "info"},  # only root sees the partner, so a member seems on standby
     "static-port-channel": UNBUNDLED,
     "partner-fell-silent": UNBUNDLED,
     "partner-silent-on-first": UNBUNDLED,
@@ -40,8 +40,8 @@ EXPECTED = {
     "partner-silent-on-second": UNBUNDLED,
     "first-cannot-receive": UNBUNDLED,
     "second-cannot-send": UNBUNDLED,
-    "two-port-channels": UNBUNDLED,
-    "two-switches": {"underlay.link.aggregation": "info"},
+    "two-port-channels": UNBUNDLED,  # of one switch, which should have bundled the members
+    "two-switches": {"underlay.link.aggregation": "info"},  # a standby on a second switch may be intended
 }
 
 

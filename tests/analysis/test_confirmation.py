@@ -44,6 +44,7 @@ def test_a_fault_in_a_torn_snapshot_is_confirmed_without_any_host(tmp_path):
     ("edit", "hosts"), [(INACTIVE, ["compute1"]), (ON_GW1, ["compute1", "gw1"])], ids=["inactive", "bound to another host"]
 )
 def test_a_round_for_a_port_covers_only_its_hosts_and_its_vm(edit, hosts, tmp_path):
+    """The edits change the port of web1, which runs on compute1."""
     plan = next_confirmation_round(record_with(tmp_path, [edit]))
     assert plan.hosts == hosts
     assert set(plan.vm_ids) == {VM_ID}
@@ -66,6 +67,7 @@ def test_a_problem_with_more_hosts_than_a_round_covers_stays_unchecked(tmp_path,
 
 
 def test_a_tunnel_between_slices_does_not_pass_until_both_ends_are_sampled_together(tmp_path):
+    """compute1 sends to gw1, which shows no counters for that tunnel. The round also includes the host that reads the topology."""
     sends_900_packets = replaced("compute1", "overlay.datapath", "to 8 25 2330 .*", "to 8 925 92330 0 114 0 1096052", rounds=[2])
     has_no_tunnel_counters = replaced("gw1", "overlay.datapath", "(?s)### tunnels.*", "")
     record = record_with(tmp_path, [sends_900_packets, has_no_tunnel_counters])
@@ -150,6 +152,7 @@ def booted_in_round(tmp_path) -> Record:
 
 
 def test_a_symlinked_confirmation_round_is_not_followed(booted_in_round, tmp_path):
+    """The round would clear the missing tap. It is ignored, so the tap remains a cause."""
     round_1 = booted_in_round.path / "looks/1"
     round_1.symlink_to(shutil.move(round_1, tmp_path / "outside"))
     assert checks_of_causes(diagnose(booted_in_round)) == ["vm.tap.name"]

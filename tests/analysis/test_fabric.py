@@ -46,6 +46,7 @@ def test_full_size_pings_are_as_large_as_the_vms_tunnel_packets_although_the_upl
 
 
 def test_two_hosts_probe_the_path_to_each_other_if_only_their_full_size_pings_were_lost(tmp_path: Path) -> None:
+    """A link from rack2, which has compute3, to a spine has an MTU of 1500. compute6 is in rack3."""
     plan = analysis_of("fabric-probed-link-fragments", tmp_path).facts.fleet_facts["path_probe_plan"]
     assert plan["compute3"].address in plan["compute6"].peers
     assert plan["compute6"].address in plan["compute3"].peers
@@ -55,8 +56,8 @@ def test_with_the_address_on_lo_dhcp_ignores_the_uplinks(tmp_path: Path) -> None
     """The agent derives the MTU that it offers from the interface with the tunnel address, so the offer no longer fits a tunnel."""
     narrow_uplinks = replaced("compute1", "underlay.ip_link", r"( eth[13]@.* mtu) 9000", r"\1 1500")
     offer = analysis_of("fabric-routed-healthy", tmp_path, narrow_uplinks).facts.fleet_facts["announced_mtus"][0]
-    assert offer.told == 1500
-    assert offer.room == 1500 - VXLAN_OVERHEAD
+    assert offer.told == 1500  # the MTU that DHCP offers
+    assert offer.room == 1500 - VXLAN_OVERHEAD  # the largest VM packet that fits into a tunnel
 
 
 def test_nexthop_objects_show_the_uplinks(tmp_path: Path) -> None:
@@ -68,16 +69,19 @@ def test_nexthop_objects_show_the_uplinks(tmp_path: Path) -> None:
 
 
 def test_tunnels_that_lose_30_percent_are_not_seen_working(tmp_path: Path) -> None:
+    """In this record, the leaves forward no pings, so only the counters of the tunnels can show that they work."""
     diagnosis = analysis_of("fabric-icmp-dropped", tmp_path, receiving_only(0.7, "compute3")).diagnosis
     assert function_named("tunnels", diagnosis)["state"] != "seen_working"
 
 
 def test_lost_pings_are_a_fault_and_no_rate_limit_if_the_tunnels_lose_too(tmp_path: Path) -> None:
+    """In this record, the leaves limit the rate of pings, and the VMs lose nothing."""
     lossy_tunnels = [receiving_only(0.3, f"compute{number}") for number in range(1, 7)]
     assert analysis_of("fabric-icmp-limited", tmp_path, *lossy_tunnels).diagnosis["causes"]
 
 
 def test_a_lost_route_between_two_racks_affects_the_vms_of_both(tmp_path: Path) -> None:
+    """rack2 (compute3 and compute4) cannot reach rack3 (compute5 and compute6). Another fault has cost ZooKeeper its quorum."""
     _lost_quorum, lost_route = analysis_of("fabric-leaf-loses-route", tmp_path).diagnosis["causes"]
     assert {vm["host"] for vm in lost_route["impact"]["vms"]} == {"compute3", "compute4", "compute5", "compute6"}
 
@@ -91,9 +95,9 @@ def test_a_bad_path_and_the_lost_sessions_across_it_are_one_cause(name: str, tmp
 @pytest.mark.parametrize(
     ("name", "faulty_boxes", "faulty_cables"),
     [
-        ("fabric-probed-small-mtu", [], [("10.255.0.4", "rack3")]),
-        ("fabric-probed-lost-route", ["rack2", "rack3"], []),
-        ("fabric-probed-lag-member", ["rack1"], []),
+        ("fabric-probed-small-mtu", [], [("10.255.0.4", "rack3")]),  # the cable from the fourth spine to rack3 has an MTU of 1520
+        ("fabric-probed-lost-route", ["rack2", "rack3"], []),  # the leaf of rack2 has no route to rack3
+        ("fabric-probed-lag-member", ["rack1"], []),  # a leaf's link to a spine drops packets, and no trace gets as far as that spine
     ],
 )
 def test_the_report_draws_the_fabric_and_marks_the_fault(name: str, faulty_boxes: list, faulty_cables: list, tmp_path: Path) -> None:

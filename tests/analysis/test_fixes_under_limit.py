@@ -68,6 +68,10 @@ def other_zone_with_compute1(name: str, kind: str) -> Edit:
 
 @pytest.mark.parametrize("backend", ["nftables", "iptables"])
 def test_firewalld_admits_each_peer_in_its_zone_now_and_permanently(backend: str, tmp_path: Path) -> None:
+    """In the recorded rules, eth1 is in the zone internal, but rack 2's subnet is in dmz.
+
+    There a rich rule drops VXLAN, so the new rule needs the first priority.
+    """
     rule = "family=ipv4 source address=PEER port port=6677 protocol=udp accept"
     internal = f"printf '%s\\n' {RACK_1} | xargs -I PEER firewall-cmd --zone=internal --add-rich-rule='rule {rule}'"
     dmz = f"printf '%s\\n' {RACK_2} | xargs -I PEER firewall-cmd --zone=dmz --add-rich-rule='rule priority=-32768 {rule}'"
@@ -91,11 +95,13 @@ def test_the_rules_that_firewalld_has_after_that_fix_need_no_further_one(tmp_pat
     ],
 )
 def test_the_fix_for_dropped_gre_uses_the_tool_that_manages_the_firewall(rules: Edit, command: str, tmp_path: Path) -> None:
+    """With their chains renamed, the rules no longer look like those of ufw or firewalld, so the fix uses iptables or nft."""
     record = limited_run(tmp_path, rules, in_nsdb(replace=[('"VXLAN"', '"GRE"')]))
     assert command in fixes_of(FIREWALL, record)["gre"]
 
 
 def test_one_denied_peer_outside_the_run_is_found_and_admitted(tmp_path: Path) -> None:
+    """Only 172.16.2.44 is denied. The fix also has the plain form, because ufw skips the insertion if a rule denies exactly that."""
     fix = fixes_of(FIREWALL, limited_run(tmp_path, firewall("ufw-deny-peer")))[VXLAN_PORT]
     assert "' 172.16.2.44 | xargs -I PEER ufw insert 1 allow from PEER" in fix
     assert "' 172.16.2.44 | xargs -I PEER ufw allow from PEER" in fix
@@ -117,6 +123,7 @@ def test_many_peers_are_merged_into_networks_that_admit_no_other_address(max_net
 
 
 def test_zookeeper_admits_its_ensemble_and_the_agents_in_nsdb(tmp_path: Path) -> None:
+    """zk1 is 172.16.1.11, and its firewall has no rule that admits anybody. The clients in the assertion are the agents of rack 2."""
     peers_by_name = replaced("zk1", "zookeeper.config", r"^server.([23])=[\d.]+", r"server.\1=zk\1")
     only_zk2_resolves = ChangeOutput(hosts=["zk1"], command="underlay.names", append="### zk2\n172.16.9.12     zk2\n")
     fixes = fixes_of(FIREWALL, limited_run(tmp_path, firewall("ufw", "zk1"), peers_by_name, only_zk2_resolves, hosts=("zk1", "api1")))
@@ -129,6 +136,7 @@ def test_zookeeper_admits_its_ensemble_and_the_agents_in_nsdb(tmp_path: Path) ->
 
 
 def test_a_cassandra_node_that_is_cut_off_admits_the_ring_and_does_not_guess_its_clients(tmp_path: Path) -> None:
+    """The ring is 172.16.1.16 and 172.16.2.17. Without api1, the run cannot list the agents, so the fix has a placeholder for them."""
     sees_its_peer_down = replaced("cas1", "cassandra.nodetool_status", r"^UN(?= +172\.16\.2\.)", "DN")
     fixes = fixes_of(FIREWALL, limited_run(tmp_path, firewall("ufw", "cas1"), sees_its_peer_down, hosts=("cas1",)))
 
@@ -148,6 +156,7 @@ def test_a_wrong_zone_address_is_replaced_by_the_hosts_address_in_the_other_memb
 
 
 def test_a_host_in_two_zones_leaves_the_one_that_it_does_not_need(tmp_path: Path) -> None:
+    """compute1 is the only member of the zone "old"."""
     [fix] = fixes_of("overlay.zone.member", limited_run(tmp_path, other_zone_with_compute1("old", "GRE"))).values()
     assert f"`midonet-cli -e tunnel-zone {OTHER_ZONE_ID} delete member host {COMPUTE1_ID}`" in fix
 
@@ -158,6 +167,7 @@ def test_a_host_in_two_zones_leaves_the_one_that_it_does_not_need(tmp_path: Path
     ids=["one usable address each", "two"],
 )
 def test_a_new_zone_gets_all_agents_unless_their_addresses_are_ambiguous(management_network: str, text: str, tmp_path: Path) -> None:
+    """Each agent has a tunnel address, and a management address in 10.99.0.0/24. Moved to the loopback range, that is no candidate."""
     no_zone = in_nsdb(nodes=[NodeEdit("TunnelZone", remove=True)], replace=[("10.99.0.", management_network)])
     [fix] = fixes_of("overlay.zone.exists", limited_run(tmp_path, no_zone)).values()
     assert text in fix

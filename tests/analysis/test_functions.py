@@ -72,6 +72,7 @@ def test_a_run_of_the_underlay_alone_leaves_all_functions_out(tmp_path):
 
 
 def test_a_waived_failure_is_named_beside_its_function(tmp_path):
+    """The router edge announces nothing, which concerns only external connectivity ("outside")."""
     waiver = {"check": "topology.promises", "subject": "router edge", "accept_impact": True, "reason": "static", "until": "2999-01-01"}
     diagnosis = diagnose(real_record("cloud-nothing-announced", tmp_path, waivers=[waiver]))
     assert [function["name"] for function in diagnosis["functions"] if "1 failure waived" in function["detail"]] == ["outside"]

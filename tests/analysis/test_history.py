@@ -87,7 +87,7 @@ def test_an_old_outage_stays_ahead_of_a_smaller_new_one_until_that_is_fixed(meta
     cloud = metadata_down_on_day_10
     day_11 = cloud.run(11, [METADATA_DOWN, VM_CUT_OFF])
     assert ages(day_11) == ["since day 10", "new"]
-    assert function_named("metadata", day_11)["causes"] == [1, 2]
+    assert function_named("metadata", day_11)["causes"] == [1, 2]  # the VM that is cut off has no metadata either
     assert "seen since 2026-12-10 03:00 UTC" in screen(day_11)
     assert FIX_FOR_METADATA in screen(day_11)
 
@@ -113,6 +113,7 @@ def test_a_cause_on_a_host_that_missed_a_run_is_neither_fixed_nor_new_afterwards
 
 
 def test_a_run_with_a_limit_does_not_reset_the_age(metadata_down_on_day_10):
+    """The run of day 11 does not find the cause, but it has left out a host."""
     metadata_down_on_day_10.run(11, [], left_out=1)
     assert ages(metadata_down_on_day_10.run(12, [METADATA_DOWN])) == ["since day 10"]
 
@@ -134,6 +135,7 @@ def test_a_replay_is_no_part_of_a_live_clouds_history(metadata_down_on_day_10, d
     ids=["damaged causes", "damaged counts", "another cloud"],
 )
 def test_an_unusable_earlier_diagnosis_is_skipped_with_a_note(changes, note, metadata_down_on_day_10):
+    """The healthy run of day 11 would make the cause new on day 12, if it were not skipped."""
     cloud = metadata_down_on_day_10
     healthy = cloud.run(11, [])
     cloud.record(11).write_json("diagnosis.json", healthy | changes)
@@ -185,6 +187,7 @@ def test_a_cause_is_not_fixed_if_its_check_did_not_run(edits, manifest, reason, 
 
 
 def test_a_cause_is_not_fixed_if_its_check_now_skips_the_subject(cloud):
+    """The check of the datapath's ports skips a tap that is down."""
     all_taps_down = replaced("compute1", "underlay.ip_link", r"(tap[\w-]+: )<[^>]*>", r"\1<BROADCAST,MULTICAST>")
     cloud.run(10, [VM_CUT_OFF])
     [earlier] = cloud.run(11, [VM_CUT_OFF, all_taps_down])["earlier_causes"]
@@ -249,6 +252,8 @@ def test_a_waived_cause_is_not_fixed(cloud):
     ],
 )
 def test_a_cause_is_fixed_even_if_the_fix_changes_the_subject_of_its_check(fault, tmp_path):
+    """The fault lasts for two days, in which no cause is gone, and is fixed on the third."""
+
     def run(day: int, fleet_state) -> set[str]:
         return set(fate_of_earlier_causes(Analysis(write.write(fleet_state, path_of_day(tmp_path, day))).save_diagnosis()))
 

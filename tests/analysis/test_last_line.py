@@ -19,8 +19,8 @@ from tests.support.records import unpack
 @pytest.mark.parametrize(
     ("record_name", "beginning"),
     [
-        ("cloud-migration-half-done", "faults: 1 VM affected; 1 cause"),
-        ("2015.06-tomcat-stopped", "faults: impact on VMs unknown; 1 cause; 1 function broken"),
+        ("cloud-migration-half-done", "faults: 1 VM affected; 1 cause"),  # one VM's port is bound to the wrong host
+        ("2015.06-tomcat-stopped", "faults: impact on VMs unknown; 1 cause; 1 function broken"),  # the API is down
     ],
 )
 def test_the_last_line_begins_with_the_affected_vms(record_name: str, beginning: str, tmp_path: Path) -> None:

@@ -48,6 +48,7 @@ def test_nova_is_not_asked_about_a_container(tmp_path):
 
 @pytest.mark.parametrize(("tunnel_key_of", "causes"), [("the leftover", []), ("another port", ["overlay.tunnel.destination"])])
 def test_packets_that_a_host_drops_are_misdirected_unless_they_are_for_its_leftover(tunnel_key_of, causes, tmp_path, monkeypatch):
+    """A sender tunnels packets to the wrong host, which drops them. FOREIGN_KEY is their tunnel key, which names the port they are for."""
     fleet = generate.fleet(8, "v5", seed=1, laid=(), ports=50)[0].fleet
     receiver, sender, intended = fleet.of("compute")[:3]
     deleted = receiver.vms[-1]

@@ -104,6 +104,7 @@ def test_a_missing_tap_is_a_failure_unless_its_vm_may_be_stopped(libvirt_output,
 
 @pytest.mark.parametrize(("tunnel_key_of", "causes"), [("the stopped VM", []), ("another port", ["overlay.tunnel.destination"])])
 def test_packets_that_a_host_drops_are_misdirected_unless_they_are_for_its_stopped_vm(tunnel_key_of, causes, fleet, tmp_path, monkeypatch):
+    """A sender tunnels packets to the wrong host, which drops them. FOREIGN_KEY is their tunnel key, which names the port they are for."""
     receiver, sender, intended = fleet.of("compute")
     if tunnel_key_of == "the stopped VM":
         topology = Analysis(record_of(deepcopy(fleet), tmp_path / "before")).topology
@@ -147,4 +148,4 @@ def test_a_trace_names_a_vm_that_does_not_run_at_either_end(state, kind, phrase,
         assert result["kind"] == kind
         assert result["hosts"] == [host.name]
         assert phrase in result["answer"]
-        assert ("was not checked" in result["answer"]) == (state == "stopped")
+        assert ("was not checked" in result["answer"]) == (state == "stopped")  # a stopped VM may run on another host

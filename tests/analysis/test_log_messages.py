@@ -48,6 +48,7 @@ def diagnose(directory: Path, *errors: Logged, **options: str) -> dict[str, Any]
     ],
 )
 def test_in_a_healthy_fleet_only_a_known_loss_that_goes_on_is_a_fault(error: Logged, outcome: str, tmp_path: Path) -> None:
+    """The numbers are the ages of the log lines in seconds; by default, the error goes on. It has stopped only after 45 s of silence."""
     diagnosis = diagnose(tmp_path, error)
     assert (diagnosis["verdict"]["outcome"], diagnosis["warnings"]) == (outcome, [])
 
@@ -91,7 +92,11 @@ def test_a_known_defect_is_named_only_in_the_releases_that_have_it(text: str, re
     assert (f"a known defect of MidoNet {release}" in cause["description"]) == has_defect
 
 
-@pytest.mark.parametrize(("ages_s", "change"), [((130, 110, 90), "fixed"), ((), "fixed"), ((5,), "now only a warning")])
+@pytest.mark.parametrize(
+    ("ages_s", "change"),
+    [((130, 110, 90), "fixed"), ((), "fixed"), ((5,), "now only a warning")],
+    ids=["silent for 90 s", "no longer in the log", "logged once, 5 s ago"],
+)
 def test_the_next_run_sees_that_a_loss_has_ended(ages_s: Iterable[int], change: str, tmp_path: Path) -> None:
     first = record_with_errors(tmp_path, Logged("gw1", NO_NAT_BINDING)).path.rename(tmp_path / "2026-12-10T03-00-00")
     Analysis.open(first).save_diagnosis()

@@ -74,7 +74,7 @@ def test_a_host_that_is_off_blocks_the_connectivity_test_unless_it_is_in_mainten
 
     drained.update_manifest({"maintenance": ["compute1"]})
     plan, blockers = plan_connectivity(Analysis(drained), "")
-    assert list(plan.agents) == ["gw1"]
+    assert list(plan.agents) == ["gw1"]  # the only other agent
     assert blockers == {}
 
 
@@ -126,6 +126,7 @@ def test_a_dead_host_with_bound_ports_fails_the_run_without_a_valid_excuse(manif
 
 
 def test_a_host_with_another_name_in_nsdb_is_not_taken_for_empty(tmp_path):
+    """compute1 still has bound ports, although no host of that name has any in NSDB."""
     renamed = nodes({"kind": "Host", "id": COMPUTE1_ID, "set": {"name": "other"}})
     diagnosis = diagnose_with(record_with(tmp_path, [*COMPUTE1_IS_OFF, renamed]), maintenance=["compute1"])
     assert diagnosis["verdict"]["exceeded"]

@@ -18,6 +18,7 @@ from tests.support.fleets.sliced import gist, merged
     ("faults", "slicing"), [pytest.param((), "ours", id="healthy"), pytest.param(("S10",), "awx", id="a rack with a small MTU")]
 )
 def test_merged_slices_get_the_outcome_and_causes_of_a_whole_run(tmp_path: Path, faults: tuple[str, ...], slicing: str) -> None:
+    """The hosts are divided as our playbook does it, or as AWX does: in turn, by name."""
     fleet_state, _expected = fleet(45, "v5", 1, faults)  # so large that each host pings only a sample of its peers
     whole = write(fleet_state, tmp_path / "whole")
     diagnosis, notes = merged(fleet_state, whole, slicing, count=3)

@@ -50,6 +50,7 @@ def test_the_metrics_give_the_causes_outcome_functions_and_time_of_a_run(demo: A
 
 
 def test_causes_with_equal_labels_share_a_series_that_counts_each_vm_once(demo: Analysis) -> None:
+    """The two unbound ports affect different VMs, which add up. The VM of the second uplink cause is among the six of the first."""
     uplink, unbound = demo.diagnosis["causes"]
     another_vm = next(vm for vm in uplink["impact"]["vms"] if vm not in unbound["impact"]["vms"])
     unbound_for_another_vm = {**unbound, "impact": {**unbound["impact"], "vms": [another_vm]}}

@@ -35,6 +35,7 @@ def test_a_dead_tunnel_between_gateways_is_not_seen_working_when_no_flow_is_samp
 
 
 def test_a_stale_agent_is_not_seen_working_once_the_bridges_have_forgotten_its_vms(tmp_path: Path) -> None:
+    """The agent has missed a new rule. Without the MAC tables, its flows cannot be compared with the topology."""
     record = records.copy("stale-rule-added", tmp_path / "record")
     empty_mac_tables = less_evidence.changing(record.hosts(), "topology.nsdb", less_evidence.without_entries("MacEntry"))
     for reading in (record, *record.confirmation_rounds()):

@@ -70,6 +70,7 @@ def confirm(first: simulate.FleetState, later: simulate.FleetState, path: Path, 
 
 
 # The arguments of cloud() for the first collection and for the confirmation rounds, and the extent of each round.
+# Only the first round may read a part. If it shows a new problem, further rounds read everything.
 CASES = {
     "a VM stays cut off": ({"vm": CUT_OFF}, {"vm": CUT_OFF}, [PART]),
     "it recovers": ({"vm": CUT_OFF}, {}, [PART]),

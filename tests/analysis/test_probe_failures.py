@@ -128,7 +128,7 @@ def test_each_access_problem_is_shown_with_its_reason_and_its_own_advice_once(tm
         assert text.count(advice) == 1
 
 
-@pytest.mark.parametrize(("responsive_count", "is_offered"), [(0, False), (13, True)])
+@pytest.mark.parametrize(("responsive_count", "is_offered"), [(0, False), (13, True)], ids=["no login works", "most logins work"])
 def test_accepting_an_incomplete_run_is_offered_only_if_something_was_checked(responsive_count: int, is_offered: bool, tmp_path: Path):
     def refuse_the_other_logins(record: Record) -> None:
         Unreachable(record.hosts()[responsive_count:], "failed", WRONG_PASSWORD)(record)
@@ -138,6 +138,7 @@ def test_accepting_an_incomplete_run_is_offered_only_if_something_was_checked(re
 
 
 def test_a_host_that_refuses_the_login_is_not_called_down(tmp_path: Path) -> None:
+    """No agent can connect to cas1, 172.16.1.16. But sudo has answered there, so the host is up."""
     no_agent_connects = ChangeOutput(hosts=AGENTS, command="nsdb.cassandra_connect", replace=[("1.16 9042 open", "1.16 9042 timeout")])
     diagnosis = diagnose(lab_with(tmp_path, [no_agent_connects, Unreachable(["cas1"], "failed", WRONG_PASSWORD)]))
     assert diagnosis["causes"][0]["title"].startswith("cas1 is up, but")

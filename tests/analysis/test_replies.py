@@ -2,7 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Whether replies from outside arrive, with invented flow samples on the real cloud with two gateways.
 
-Each fault is paired with a healthy cloud that resembles it.
+Each fault is paired with a healthy cloud that resembles it. An uplink is blamed if its connections fail significantly more often than
+those of the other; each server counts once, because all connections to a dead one may be hashed to one gateway. Weaker evidence makes
+the run incomplete. External connectivity is seen working only if both gateways get replies. See docs/internals/replies.md.
 """
 
 from __future__ import annotations
@@ -223,6 +225,7 @@ def test_the_handshakes_through_each_gateway_decide_external_connectivity(flows,
     ids=["the tunnel works", "the tunnel has no counters"],
 )
 def test_only_a_working_tunnel_narrows_the_loss_down_to_flow_state(further_edits, advice, tmp_path):
+    """Flow state travels through the same tunnel as the packets of VMs."""
     [cause] = diagnosis_with(tmp_path, sampled(GW2_DROPS_THE_REPLIES) + further_edits)["causes"]
     assert advice in cause["remedy"]
 
@@ -232,7 +235,7 @@ def test_a_tunnel_whose_connections_get_replies_is_neither_blamed_nor_seen_worki
     answered = replaced("gw1", "overlay.flow_sample", r"(.* tunnel 192\.0\.2\.22 .*)", r"\1 completed 2 failed 0")
     diagnosis = diagnosis_with(tmp_path, [answered], name="ha-tunnel-between-gateways")
     assert diagnosis["causes"] == []
-    assert function_named("tunnels", diagnosis)["hosts"] == ["compute1"]
+    assert function_named("tunnels", diagnosis)["hosts"] == ["compute1"]  # the hosts on which tunnels were seen working
 
 
 @pytest.mark.parametrize(
@@ -241,6 +244,7 @@ def test_a_tunnel_whose_connections_get_replies_is_neither_blamed_nor_seen_worki
     ids=["no gateway drops the replies", "gw1 drops them"],
 )
 def test_an_incomplete_port_group_explains_only_replies_that_are_dropped(drops, is_uplink_blamed, tmp_path):
+    """In this record, gw2's uplink is missing from the edge router's stateful port group, so flow state is not shared with it."""
     diagnosis = diagnosis_with(tmp_path, sampled(MANY_FAIL_THROUGH_GW2 + drops), name="ha-uplink-not-in-group")
     assert (BLACK_HOLE.verdict in result_of(diagnosis).verdict) == is_uplink_blamed
 
@@ -275,7 +279,11 @@ def test_a_few_failed_connections_get_no_fourth_sample(tmp_path):
     assert next_confirmation_round(record_with(tmp_path, *readings, name="ha-healthy")) is None
 
 
-@pytest.mark.parametrize(("drops_by_sample", "verdict"), [([1], "incomplete"), ([1, 1], "healthy"), ([1, 9], NO_FLOW_STATE.verdict)])
+@pytest.mark.parametrize(
+    ("drops_by_sample", "verdict"),
+    [([1], "incomplete"), ([1, 1], "healthy"), ([1, 9], NO_FLOW_STATE.verdict)],
+    ids=["not sampled again", "still the only one", "more follow"],
+)
 def test_one_dropped_connection_is_a_fault_only_if_more_follow(drops_by_sample, verdict, tmp_path):
     def sample(drops: int) -> list[Edit]:
         app1 = VMS["app1"]
@@ -312,7 +320,7 @@ def test_many_dropped_replies_in_a_partial_sample_are_a_fault(tmp_path):
     assert result_of(diagnosis_with(tmp_path, sampled(GW2_DROPS_THE_REPLIES, MANY_FLOWS))) == NO_FLOW_STATE
 
 
-@pytest.mark.parametrize(("sample_count", "expected"), [(1, INCOMPLETE), (2, BLACK_HOLE)])
+@pytest.mark.parametrize(("sample_count", "expected"), [(1, INCOMPLETE), (2, BLACK_HOLE)], ids=["one sample", "two samples"])
 def test_an_uplink_is_blamed_only_after_a_second_sample_has_searched_for_dropped_replies(sample_count, expected, tmp_path):
     readings = [sampled(MANY_FAIL_THROUGH_GW2, MANY_FLOWS)] * sample_count
     assert result_of(diagnosis_with(tmp_path, *readings)) == expected
@@ -342,7 +350,9 @@ def test_the_connectivity_test_shows_only_the_gateways_that_it_used(probes, expe
     assert result_of(diagnosis) == expected
 
 
-@pytest.mark.parametrize(("unused_uplink", "outcome"), [("", "healthy"), ("uplink eth2\n", "incomplete")])
+@pytest.mark.parametrize(
+    ("unused_uplink", "outcome"), [("", "healthy"), ("uplink eth2\n", "incomplete")], ids=["gw2 has one uplink", "and an unused second one"]
+)
 def test_the_connectivity_test_ends_a_doubt_only_if_it_used_all_uplinks_of_the_gateway(unused_uplink, outcome, tmp_path):
     """These real samples were taken seconds after the black hole began, so they still have completed handshakes."""
     listed = rewritten("gw2", "connectivity.stop", lambda text: f"{unused_uplink}\n{text}")

@@ -114,6 +114,7 @@ def test_of_all_real_dumps_only_that_of_the_stale_agent_disagrees_with_its_topol
     assert verdicts.count("disagrees") == wrong_count
 
 
+# A flow is "undecided" if the right action depends on what the snapshot lacks, such as the state of a connection or an ARP reply.
 VERDICTS = {
     "an allowed request is forwarded": (CORRECT_FLOW, "agrees"),
     "it is dropped": (WRONG_DROP, "disagrees"),
@@ -222,6 +223,7 @@ def test_a_wrong_flow_that_is_gone_is_harmless_only_if_the_change_was_still_on_i
 
 
 def test_a_confirmation_round_samples_the_wrong_flows_first_even_in_a_large_fleet(tmp_path):
+    """The wrong flow leads to db1, 10.0.2.11, on tcp/5432. Even a sample of three flows must have it."""
     record = record_with(tmp_path, STALE_SAMPLE)
     plan = next_confirmation_round(record)
     assert not plan.waits_for_flow_expiry

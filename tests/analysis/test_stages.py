@@ -93,6 +93,7 @@ def test_a_run_in_stages_shows_no_false_cause_and_ends_like_an_analysis_in_one_p
 
 
 # The edits to the first collection and to each confirmation round, the events, and the result.
+# Only the verification finds a wrong rule, so that is never shown early. In a torn snapshot, it must be verified a second time.
 ORDERS = {
     "a VM stays cut off": ([[OUT_OF_DATAPATH], [OUT_OF_DATAPATH]], [CONFIRMING, FOUND, VERIFYING], "overlay.datapath.bound_ports"),
     "no round is possible": ([[OUT_OF_DATAPATH]], [FOUND, VERIFYING], "overlay.datapath.bound_ports"),
@@ -241,7 +242,7 @@ def test_compare_does_not_verify_analysed_records_again(tmp_path, log):
     assert result_of(after) == "topology.translation"
 
     assert compare_records(Record.open(before.path), Record.open(after.path))["causes"]["new"]
-    assert log == [VERIFYING] * 2
+    assert log == [VERIFYING] * 2  # once for each record, before the comparison
 
 
 VERIFICATION_CACHE = "findings/promises.json"  # a line with its key and checksum, and a line with the violations

@@ -42,6 +42,7 @@ def statuses_of_discards(directory: Path, edits: list[Edit]) -> set[str]:
 @pytest.mark.parametrize(("share", "sent_by_guest"), [(HALF, 0), (ALL, 0), (ALL, 200)])
 @pytest.mark.parametrize(("tap_count", "status"), [(2, "warn"), (3, "fail")])
 def test_the_number_of_lossy_taps_decides_the_status_whether_they_lose_half_or_all(tap_count, status, share, sent_by_guest, tmp_path):
+    """Two lossy taps may be the fault of their guests. From three on, the host is blamed."""
     assert statuses_of_discards(tmp_path, losing([share] * tap_count, sent_by_guest)) == {status}
 
 
@@ -50,6 +51,7 @@ def test_stalled_taps_and_slow_ones_are_counted_together(tmp_path):
 
 
 def test_one_halted_guest_is_only_a_note(tmp_path):
+    """If only one tap passes nothing while its QEMU runs, the guest has halted or has its interface down."""
     assert statuses_of_discards(tmp_path, losing([ALL])) == {"info"}
 
 

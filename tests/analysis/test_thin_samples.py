@@ -1,6 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A small loss is a fault only if it goes on (docs/internals/rates.md). Each loss by chance is paired with one that does."""
+"""A small loss is a fault only if it goes on (docs/internals/rates.md). Each loss by chance is paired with one that does.
+
+A loss is a fault once its samples add up to 4 pings or 10 counted packets, or if four samples out of four have it. Losing at least two
+packets and half of all, or pings on three paths of one host, is a fault unless further samples clear it.
+"""
 
 from __future__ import annotations
 
@@ -166,6 +170,7 @@ def test_one_lost_full_size_ping_is_not_mentioned(tmp_path, usual_warnings):
     ids=["before", "after"],
 )
 def test_tunnels_with_a_small_loss_are_seen_working_only_after_a_clean_sample(samples, state, detail, tmp_path):
+    """The path has 40 pings, 20 from each end."""
     tunnels = function_named("tunnels", diagnose(record_of(tmp_path, samples)))
     assert tunnels["state"] == state
     assert detail in tunnels["detail"]

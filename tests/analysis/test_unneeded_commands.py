@@ -55,6 +55,7 @@ def test_a_layer_finds_the_same_without_the_unneeded_commands(name: str, layer: 
 
 @pytest.mark.parametrize("is_anonymised", [False, True], ids=["original", "anonymised"])
 def test_a_skipped_command_makes_a_later_analysis_incomplete_only_if_its_layers_need_it(is_anonymised: bool, tmp_path: Path) -> None:
+    """An analysis of all layers needs underlay.ipsec. One of ZooKeeper alone does not, and is merely partial."""
     record = records.copy("demo-healthy", tmp_path / "record")
     host = record.host(record.hosts()[0])
     record.write_host_output(host.name, host.groups, 1, "complete", "", [], skipped=["underlay.ipsec"])

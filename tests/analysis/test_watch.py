@@ -39,8 +39,11 @@ def test_a_watch_of_a_healthy_cloud_checks_its_five_hosts_and_shows_no_outage(wa
 @pytest.mark.parametrize(
     ("name", "patterns"),
     [
+        # compute2 sent nothing for 3 s in every 30.
         ("outage", {"underlay.watch.host@compute2": r"for about 3 s, 3[01] s apart"}),
+        # ZooKeeper on zk1 was suspended every 12 s, and the upstream router cleared its BGP sessions every 15 s.
         ("pause", {"zookeeper.watch.answers@zk1": "every 12 s", "bgp.watch.session@gw1": "15 s apart"}),
+        # eth1 of compute1 was down for 2 s in every 7. BGP on gw1 still remembers the resets of "pause".
         ("flap", {"underlay.watch.link@compute1": "eth1 .* 2 s every 7 s.*all pings of compute1", "bgp.session.stable@gw1": ""}),
     ],
 )
@@ -88,13 +91,17 @@ def pretend_the_watch_sampled_110_seconds(monkeypatch: pytest.MonkeyPatch) -> No
 
 @pytest.mark.parametrize(("turns", "minutes"), [(1, 2), (3, 4), (1000, 120)], ids=["one turn", "three turns", "at most two hours"])
 def test_the_suggested_watch_after_a_fix_covers_more_than_two_periods_in_each_turn(watches, turns, minutes, tmp_path) -> None:
-    """The outage recurs every 30 s. In a large fleet, the hosts take turns in being watched."""
+    """The outage recurs every 30 s. In a large fleet, the hosts take turns in being watched.
+
+    Each turn lasts as long as the recorded watch, a little over a minute. The total is rounded up to whole minutes.
+    """
     command = run_on(10, watches["outage"], tmp_path, turns=turns)["next"][0]["action"]
     assert "diagnostics.troubleshoot" in command
     assert command.endswith(f"-e midonet_minutes={minutes}")
 
 
 def test_a_recurring_loss_stays_open_until_a_watch_was_long_enough_to_see_it(watches, tmp_path, monkeypatch) -> None:
+    """The healthy record has samples for only 24 s, whatever length its manifest claims. The outage recurs every 30 s."""
     title = run_on(10, watches["outage"], tmp_path, finished=None)["causes"][0]["title"]  # ended by Ctrl-C
     healthy = watches["healthy"]
     assert run_on(11, healthy, tmp_path)["history"] == [f"not checked again: {title}; needs a watch with -e midonet_minutes=2"]

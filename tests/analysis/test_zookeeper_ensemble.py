@@ -29,10 +29,11 @@ def records(tmp_path_factory: pytest.TempPathFactory) -> Path:
 @pytest.mark.parametrize(
     ("name", "causes", "phrase"),
     [
-        ("healthy", set(), "purgeInterval=720 overflows"),
-        ("sasl-required", set(), '"outcome": "partial"'),
-        ("log-disk-full", {"zookeeper.disk@zk1"}, "/srv is 100% full"),
-        ("quorum-lost", {"zookeeper.process@zk1", "zookeeper.process@zk2"}, "ZooKeeper has no quorum"),
+        ("healthy", set(), "purgeInterval=720 overflows"),  # the servers have that setting, which is no cause
+        ("sasl-required", set(), '"outcome": "partial"'),  # like all these runs, it checks only the layer zookeeper
+        ("log-disk-full", {"zookeeper.disk@zk1"}, "/srv is 100% full"),  # /srv has the transaction log
+        ("quorum-lost", {"zookeeper.process@zk1", "zookeeper.process@zk2"}, "ZooKeeper has no quorum"),  # zk1 and zk2 are stopped
+        # zk1 and zk2 have no network, and zk4 is stopped.
         ("voters-cut-off", {"zookeeper.peer_ports@zk1", "zookeeper.peer_ports@zk2", "zookeeper.process@zk4"}, "no quorum: zk1 and zk2 are"),
     ],
 )

@@ -82,6 +82,7 @@ def test_every_recorded_state_is_named_and_no_secret_leaves_the_host(state, tmp_
     ],
 )
 def test_the_log_says_how_a_vm_ended(release, log, condition, advice, tmp_path):
+    """Since release 9, libvirt refuses a tap that Nova has already created, so there the advice is virsh and not Nova."""
     files = files_in(f"{release}/destroyed") | {LOG: recorded(f"9.0/log-{log}.txt")}
     vm = vm_state_from(collect(tmp_path, files))
     assert vm.condition == condition
@@ -115,6 +116,7 @@ def test_a_status_file_is_stale_if_its_pid_now_belongs_to_another_vm(tmp_path):
 
 
 def test_the_carrier_decides_if_the_kernel_does_not_show_which_tap_qemu_holds(tmp_path):
+    """The tap was deleted and made anew. The edited fdinfo of QEMU (PID 518) no longer names the tap that it holds."""
     output = collect(tmp_path, files_in("7.0/tap-made-anew") | {"proc/518/fdinfo/30": "pos:\t0\n"})
     assert vm_state_from(output, carrier=False).condition == "cut_off"
     assert vm_state_from(output, tap_exists=True).condition == "running"

@@ -106,6 +106,7 @@ def look_up(cloud, tmp_path, vm_ids: list[str], running: list[str]) -> tuple[dic
 
 @pytest.mark.parametrize("listing_status", [200, 403])
 def test_a_vm_that_a_tenant_cannot_see_is_not_taken_for_deleted(cloud, tmp_path, listing_status):
+    """Nova does not find the VM "foreign". Without the admin role, that may only mean that it belongs to another project."""
     cloud.is_administrator = False
     cloud.failing["/v2.1/servers/detail"] = listing_status
     statuses, notes = look_up(cloud, tmp_path, ["foreign", "own"], running=["own"])

@@ -156,6 +156,7 @@ def add_rule_only_in_neutron(cloud: Cloud, port: tenants.Row) -> None:
 
 
 def test_locate_compares_only_the_vms_own_project_with_neutron(scene: Scene) -> None:
+    """The VM has two faults: a rule that only Neutron has (topology.sync) and a lost NAT rule (topology.translation)."""
     cloud = scene.cloud
     port = injected_faults.lose_nat_rule(cloud)
     add_rule_only_in_neutron(cloud, port)

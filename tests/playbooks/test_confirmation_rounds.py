@@ -22,6 +22,7 @@ HEALTHY = []
 
 @pytest.mark.representative
 def test_smoke_collects_again_until_a_booting_vm_is_up(ansible: AnsibleRunner) -> None:
+    """The record has three readings: the first collection, and confirmation rounds 1 and 2."""
     replay(ansible, record_with(ansible.path, VM_NOT_STARTED, PORT_NOT_ACTIVE, HEALTHY).path)
     ended = ansible.play("smoke", "--tags", "midonet_vm,midonet_agent")
     assert ended.code == EXIT_OK, ended.output

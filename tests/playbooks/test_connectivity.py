@@ -59,6 +59,7 @@ def test_smoke_does_not_run_the_test_by_default(in_process: InProcess) -> None:
     ("limit", "refusal"), [("all", "this job lacks compute2, as a slice does"), ("all:!compute1", "which is more than its limit excludes")]
 )
 def test_an_awx_worker_refuses_the_test_if_its_inventory_is_a_slice(in_process: InProcess, limit: str, refusal: str) -> None:
+    """AWX does not mark a job as sliced. A slice shows in that the job lacks more live agents than --limit explains."""
     set_up_fleet(in_process, "healthy", without="compute2")
     ended = in_process.play("connectivity", "--limit", limit, AWX_ISOLATED_DATA_DIR=str(in_process.path))
     assert ended.code == EXIT_ERROR and refusal in ended.text, ended.output

@@ -17,7 +17,7 @@ UNSUPPORTED = sorted({path.stem for path in ROOT.glob("playbooks/[a-z]*.yml")} -
 
 
 def assert_only_scripts_were_written(runner: AnsibleRunner, ended: RunResult) -> None:
-    """Assert that the record has nothing but the scripts, that each is listed, and that none runs `ip link`."""
+    """Assert that the record has nothing but the scripts, that each is listed, and that none runs the skipped `ip link`."""
     assert ended.code == EXIT_OK and ended.lines[-1].startswith("Nothing was run"), ended.output
     [record] = runner.records()
     assert {path.name for path in record.iterdir()} == {"manifest.json", "plan"}

@@ -91,6 +91,7 @@ def test_a_host_without_vms_passes_the_role_vm_unless_its_checks_were_selected(
     ("batch", "peers"), [(["c2"], ["c3", "c4", "c5"]), (["c4", "c5"], ["c6", "c1", "c2"]), (["zk"], ["c1", "c2", "c3"])]
 )
 def test_a_role_also_collects_from_servers_gateways_and_the_next_three_compute_hosts(batch: list[str], peers: list[str]) -> None:
+    """`peers` are the compute hosts after the batch in the inventory's order, which wraps around from the last host to c1."""
     groups_by_host = {f"c{number}": ["compute"] for number in range(1, 7)} | {"gw": ["compute", "gateway"], "zk": ["zookeeper"]}
     assert layers.hosts_needed(batch, groups_by_host) == sorted({*batch, *peers, "gw", "zk"})
 

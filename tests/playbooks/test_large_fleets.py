@@ -41,6 +41,7 @@ def test_split_gather_and_merge_report_the_slice_that_is_missing(ansible: Ansibl
 
 
 def test_a_slice_pings_the_hosts_of_other_slices(in_process: InProcess) -> None:
+    """The whole fleet has 6 compute hosts and 2 gateways. compute2 pings all the others, although its slice lacks compute6."""
     assert run_job(in_process, "split", *HEALTHY_FLEET).code == EXIT_OK
     in_process.write("slice.ini", SLICE)
     assert run_job(in_process, "gather", "-i", "slice.ini").code == EXIT_OK

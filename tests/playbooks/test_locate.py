@@ -97,6 +97,7 @@ def test_a_failed_arp_probe_is_blamed_on_the_guest_only_if_it_runs(in_process, g
 
 
 def test_a_vm_without_an_egress_rule_still_has_its_replies_checked(in_process: InProcess) -> None:
+    """In this record, the security group of db2 has no egress rule. The added probes show that db2 answers ARP and a ping."""
     record = Record.open(unpack("cloud-healthy", in_process.path))
     vm = resolve_endpoint(Analysis(record).topology, "db2")
     tap, address = vm["interface"], vm["addresses"][0]

@@ -55,6 +55,7 @@ def command_for(outcome: str, directory: Path) -> list[str]:
     ("outcome", "exit_code", "junit_results", "badge", "source"),
     [
         ("healthy", EXIT_OK, [], "healthy", "replay"),
+        # Only this row analyses a record. The others replay one.
         ("unexplained", EXIT_OK, [Skipped], "unexplained", "live"),
         ("partial", EXIT_OK, [Skipped], "partial", "replay"),
         ("incomplete", EXIT_FAILED, [Failure], "incomplete", "replay"),

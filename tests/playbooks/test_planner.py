@@ -186,6 +186,7 @@ def test_no_process_outlives_a_killed_ansible(ansible):
 
 
 def test_a_run_may_have_more_steps_than_there_are_plays(ansible):
+    """Each host runs one job in the first collection. WAITS_13_TIMES adds 12 for compute1 and one for compute2."""
     with started(ansible, "smoke", WAITS_13_TIMES, options=("-vv", "--tags", "midonet_underlay", "-e", "midonet_wait=7200")) as process:
         output = output_of(process)
     assert process.returncode == EXIT_FAILED and THEIR_FAULT in output.partition("Diagnosis")[2], output

@@ -107,6 +107,7 @@ def test_the_examples_of_modules_print_a_table(ansible: AnsibleRunner, module: s
 
 
 def test_one_table_has_all_hosts_and_a_footnote_for_those_without_an_answer(ansible: AnsibleRunner) -> None:
+    """Of the three hosts, only controller runs ZooKeeper."""
     ended = run(ansible, "ansible all -i inventories/real.yml -m midonet.diagnostics.zookeeper_info")
     assert [line.split()[0] for line in ended.lines] == ["queried", "compute1", "controller", "gw1", "?", "-v"]
     _heading, _compute1, controller, _gw1, footnote, _hint = ended.lines

@@ -90,7 +90,7 @@ def test_the_link_is_not_taken_for_the_last_healthy_record(records):
         ("smoke", {"midonet_before": "copy.tgz"}, "is not newer than midonet_before"),
         ("smoke", {"midonet_before": "copy.tgz", "midonet_after": "latest"}, "may be copies of one run"),
         ("smoke", {"midonet_before": "copy.tgz", "midonet_after": ""}, "midonet_after is empty"),
-        ("smoke", {"midonet_before": "2020-01-01T03-00-00"}, "records/2020-01-02T03-00-00/comparison.html"),
+        ("smoke", {"midonet_before": "2020-01-01T03-00-00"}, "records/2020-01-02T03-00-00/comparison.html"),  # the only one that runs
         ("trace", {"midonet_before": "2020-01-01T03-00-00"}, "does not cover the fleet"),
     ],
 )

@@ -46,6 +46,7 @@ def test_the_example_waiver_of_a_full_disk_is_ignored_because_the_server_has_sto
 
 
 def test_the_example_site_checks_become_causes_and_symptoms(record: Path) -> None:
+    """The example check site.mtu demands an MTU of 9000, which no host of this fleet has."""
     diagnosis = read_json(record / "diagnosis.json")
     causes = diagnosis["causes"]
     assert diagnosis["counts"]["by_check"]["site.mtu"]["fail"] == len(Record.open(record).hosts())

@@ -72,6 +72,7 @@ def test_a_selection_that_checks_nothing_is_refused(in_process: InProcess, optio
 
 @pytest.mark.parametrize("layer", ["bgp", "connectivity"])
 def test_a_requested_layer_without_a_result_makes_the_run_incomplete(in_process: InProcess, layer: str) -> None:
+    """The layer bgp needs a gateway, which the limit excludes, and connectivity needs its test, which smoke does not run here."""
     ended = smoke(in_process, "-e", f"midonet_layers=zookeeper,{layer}", "--limit", "controller")
     assert ended.code == EXIT_FAILED, ended.output
     assert ended.lines[-1].startswith(f"incomplete: no check of the layer {layer} produced a result")
@@ -106,6 +107,7 @@ def test_one_hosts_skipped_evidence_makes_the_run_and_its_replay_partial(in_proc
 
 @pytest.mark.parametrize(("limits", "left_out"), [(["controller", "gw1"], 1), (["controller", "gw1,compute1"], 0)])
 def test_merged_records_cover_only_their_hosts(in_process: InProcess, limits: list[str], left_out: int) -> None:
+    """Each limit gives one record. The cloud has three hosts: controller, gw1 and compute1."""
     demo = demo_replaying(unpack("demo-healthy", in_process.path))
     for limit in limits:
         in_process.playbook("gather", *demo, "--limit", limit)
@@ -115,6 +117,7 @@ def test_merged_records_cover_only_their_hosts(in_process: InProcess, limits: li
 
 
 def test_locate_ignores_midonet_layers(in_process: InProcess) -> None:
+    """The uplink of gw1 is down. The expected message is from the layer underlay, which midonet_layers leaves out."""
     options = (*demo_replaying(unpack("demo-broken", in_process.path)), "-e", "midonet_vm=web1", "-e", "midonet_layers=zookeeper")
     ended = in_process.playbook("locate", *options)
     assert ended.code == EXIT_FAILED and "eth1 is administratively down" in ended.output, ended.output
@@ -130,6 +133,7 @@ def test_a_replay_of_a_replay_keeps_the_time_of_the_evidence(in_process: InProce
 
 
 def test_the_analysis_and_the_replay_of_all_layers_are_partial_if_the_record_was_made_for_one(in_process: InProcess) -> None:
+    """A run for the layer underlay does not query Neutron, so its record lacks topology.neutron."""
     smoke(in_process, "-e", "midonet_layers=underlay")
     ended = in_process.read_record("analyse", {"midonet_record": str(in_process.records()[-1])})
     assert (ended.code, in_process.result["verdict"]["outcome"]) == (EXIT_OK, "partial"), ended.output

@@ -123,6 +123,7 @@ def test_a_fault_whose_check_was_not_selected_is_neither_fixed_nor_new(in_proces
 
 
 def test_analyse_uses_the_records_selection_only_on_request(in_process, full_and_partial):
+    """Both records have the evidence of zk2's fault, but the check zookeeper.process does not report it."""
     full, partial = map(str, full_and_partial)
     assert in_process.read_record("analyse", {"midonet_record": partial}).code == EXIT_FAILED
     assert in_process.read_record("analyse", {"midonet_record": partial, "midonet_rules": "record"}).code == EXIT_OK
@@ -131,6 +132,8 @@ def test_analyse_uses_the_records_selection_only_on_request(in_process, full_and
 
 @pytest.mark.newest_only
 def test_a_role_checks_only_its_selection_and_fails_if_that_applies_to_nothing(ansible):
+    """The first play ignores bgp.*, which belongs to another role. The second fails, because zookeeper.watch.* needs a watch."""
+
     def play_with_checks(patterns):
         role = {"role": "midonet.diagnostics.zookeeper", "zookeeper_fail_on": "fail", "vars": {"midonet_checks": patterns}}
         return {"hosts": "zookeeper", "roles": [role]}

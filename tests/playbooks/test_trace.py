@@ -1,6 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""trace and locate on the listings of a real cluster: offline from a record, and against an API that serves them."""
+"""trace and locate on the listings of a real cluster: offline from a record, and against an API that serves them.
+
+web1 (floating IP 203.0.113.21) and app1 both have the address 10.0.1.11, in different networks. 10.0.1.50 is a load balancer.
+tests/recorded/neutron-topology-5.6.0/NOTES.md describes the whole cloud.
+"""
 
 from __future__ import annotations
 
@@ -79,6 +83,7 @@ def test_a_trace_writes_no_diagnosis_and_a_later_analysis_still_finds_the_fault(
 
 
 def test_an_inactive_uplink_is_not_taken(in_process: InProcess) -> None:
+    """The cloud has an uplink on each of gw1 and gw2. In this variant, that of gw1 is inactive."""
     ended = in_process.read_record("trace", record_of("uplink-inactive", in_process.path) | question("web1 external"))
     assert "is delivered to uplink eth2 on gw2" in ended.text, ended.output
     assert "The virtual topology delivers icmp" in ended.text
@@ -101,6 +106,7 @@ def test_an_inactive_uplink_is_not_taken(in_process: InProcess) -> None:
 def test_locate_describes_an_address_from_the_topology_alone(
     variant: str, vm: str, code: int, words: list[str], in_process: InProcess
 ) -> None:
+    """The record has no evidence from the VM's host, so locate cannot pass a VM even in the healthy variant."""
     ended = in_process.read_record("locate", record_of(variant, in_process.path) | {"midonet_vm": vm})
     assert [missing for missing in words if missing not in ended.text] == [], ended.output
     assert ended.code == code

@@ -39,6 +39,7 @@ def test_an_unexplained_message_is_in_every_report_and_fails_only_like_a_warning
 
 @pytest.mark.parametrize("text", [UNKNOWN_ERROR, 'Bad "table" [a-z] {{ x }} \\ in: queue, # ?'], ids=["an exception", "special characters"])
 def test_the_printed_waiver_accepts_its_message_on_all_hosts_and_no_other_message(in_process: InProcess, text: str) -> None:
+    """Two waivers are printed: the first for `text`, which two hosts have logged, and the second for "Wrong state"."""
     record = record_with_errors(in_process.path, Logged(HEALTHY_HOST, text), Logged("gw1", text), Logged("gw1", "Wrong state"))
     first_waiver, second_waiver = re.findall(r"(?m)^- \{.*\n", analyse(in_process, record).output)
 

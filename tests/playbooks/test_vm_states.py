@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""locate and trace for each state of a VM in Nova (recorded/nova/NOTES.md), on edits of a real record."""
+"""locate and trace for each state of a VM in Nova (recorded/nova/NOTES.md), on edits of a real record.
+
+Without edits, the VM runs on compute1, and its port is bound there.
+"""
 
 from __future__ import annotations
 
@@ -95,8 +98,8 @@ def test_trace_advises_to_bind_a_port_on_the_wrong_host_unless_its_vm_is_migrati
         (in_nova("ACTIVE", host="compute1.example.org"), "on compute1, where Nova has the VM"),
         (in_nova("ACTIVE", host="gw1"), "ACTIVE on gw1, with no task. If it should run on compute1"),
         (in_nova("ERROR"), "ERROR on compute1, with no task. If it should run on compute1"),
-        (in_nova("ACTIVE", host=""), "openstack server show"),
-        (in_nova("ACTIVE", vm_id="another"), "openstack server show"),
+        (in_nova("ACTIVE", host=""), "openstack server show"),  # Nova names no host
+        (in_nova("ACTIVE", vm_id="another"), "openstack server show"),  # only the state of another VM is known
     ],
 )
 def test_a_fix_asks_for_novas_state_only_if_it_is_unknown(nova, words: str, in_process: InProcess) -> None:

@@ -99,6 +99,7 @@ def test_the_reports_show_the_label_and_quote_the_evidence_of_an_own_check(analy
 
 
 def test_the_fix_of_an_own_check_that_measures_a_rate_is_confirmed_by_watching(diagnosis: dict[str, Any]) -> None:
+    """site.quota declares `rate: true`, and the link's check does not. The suggested watch lasts two minutes unless a period is known."""
     link, quota = diagnosis["causes"]
     assert "midonet_minutes" in quota["confirm"][0]
     assert "midonet_minutes" not in link["confirm"][0]

@@ -24,7 +24,7 @@ def test_the_example_prints_the_causes_of_the_demo(tmp_path: Path, monkeypatch: 
     exec(example)
 
     titles = [cause["title"] for cause in Analysis.open("records/demo/broken").diagnosis["causes"]]
-    assert len(titles) == 2
+    assert len(titles) == 2  # an uplink is down, and a port is unbound
     assert capsys.readouterr().out.splitlines()[:2] == titles
 
 

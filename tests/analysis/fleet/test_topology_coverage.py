@@ -66,6 +66,7 @@ def test_a_list_that_was_not_read_is_named(withheld: str, unread_part: str) -> N
 
 
 def test_the_list_of_containers_is_missed_only_if_a_port_has_a_container() -> None:
+    """The first cloud has a port with a service container, and 5.6.0-agents has none."""
     with_container = without(recorded_cloud.listings(), "/service_containers")
     assert coverage_through_api(with_container)["reason"].startswith("the list of service containers could not be read")
     assert coverage_through_api(without(recorded_nsdb.recording("5.6.0-agents")["api"], "/service_containers")) == FULLY_READ

@@ -124,7 +124,11 @@ def test_a_dead_tunnel_is_nearly_always_found_although_flows_end() -> None:
     assert counts["info"] + counts["skipped"] <= counts["fail"] / 10
 
 
-@pytest.mark.parametrize(("receiver_s_times", "status"), [((998, 1022), "fail"), ((998, 1018), "skipped"), ((1002, 1022), "skipped")])
+@pytest.mark.parametrize(
+    ("receiver_s_times", "status"),
+    [((998, 1022), "fail"), ((998, 1018), "skipped"), ((1002, 1022), "skipped")],
+    ids=["they enclose them", "they end too early", "they begin too late"],
+)
 def test_large_packets_count_as_lost_only_if_the_receiver_s_samples_enclose_the_sender_s(receiver_s_times: tuple, status: str) -> None:
     small = [packet for packet in stream(size=98, pause_s=1) if packet.time > 990]
     large = [packet for packet in stream(size=1400, pause_s=1, connection=1) if packet.time > 990]

@@ -26,6 +26,7 @@ def fleet_of(demo, *names):
 @pytest.mark.parametrize(
     ("group", "collected", "expected"),
     [("gateway", ["gw1", "api1"], ["gw2"]), ("gateway", ["gw1", "gw2", "api1"], []), ("cassandra", ["cas1"], [])],
+    ids=["one of two gateways", "both gateways", "one of two Cassandra nodes"],
 )
 def test_a_member_outside_the_run_is_unconfirmed_unless_another_member_vouches_for_it(demo, group, collected, expected):
     """A Cassandra node reports the whole ring, but a gateway knows nothing about the other."""
@@ -34,6 +35,7 @@ def test_a_member_outside_the_run_is_unconfirmed_unless_another_member_vouches_f
 
 @pytest.mark.parametrize(("followers_synced", "has_quorum"), [(2, True), (1, None), (None, None)])
 def test_the_leader_alone_proves_a_quorum_only_if_it_reports_both_followers_as_synced(demo, followers_synced, has_quorum, monkeypatch):
+    """zk3 leads an ensemble of three. None means unknown."""
     fleet = fleet_of(demo, "zk3")
     monkeypatch.setitem(fleet.hosts[0].zookeeper, "followers_synced", followers_synced)
     states, _about = ensemble.build_ensemble_states(fleet)

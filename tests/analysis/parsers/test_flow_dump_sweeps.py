@@ -73,7 +73,7 @@ def test_ports_beyond_the_limit_are_summed_as_others():
         assert len(result[table]) == 100
         assert result["others"][table]["flows"] == 29900
         assert sum(row["bytes"] for row in result[table]) + result["others"][table]["bytes"] == result["bytes"]
-    assert [flow["bytes"] for flow in result["top"]] == list(range(30000, 29990, -1))
+    assert [flow["bytes"] for flow in result["top"]] == list(range(30000, 29990, -1))  # the ten largest flows
 
 
 NONSENSE = (b"x", b"\n", b"  Flow:\n", b"{", b"    match keys:\n", b"\x1b[", b"      SetKey{", b"  Flow:\n    match keys:\n")

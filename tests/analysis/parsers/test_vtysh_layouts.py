@@ -133,6 +133,7 @@ def test_a_table_that_is_cut_in_the_indentation_of_its_heading_is_not_empty() ->
 
 
 def test_a_table_of_4000_own_networks_is_kept_whole() -> None:
+    """The weight 32768 marks a network that the router originates itself."""
     own = {"next_hop": "0.0.0.0", "metric": 0, "local_preference": None, "weight": 32768, "as_path": "", "origin": "igp"}
     networks = {f"10.{number // 256}.{number % 256}.0/24": [{**own, "internal": False, "valid": True}] for number in range(4000)}
     summary = vtysh_rib.parse_vtysh_rib_summary(frr_table(networks)).data

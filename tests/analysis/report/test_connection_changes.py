@@ -69,6 +69,7 @@ def with_changes(comparison: dict[str, Any], *variants: dict[str, Any]) -> dict[
 
 
 def test_only_connections_with_the_same_changed_object_share_a_table(deleted_rule):
+    """Tables and rows are sorted worst first: lost, exposed, accepted. So the three separate losses come before the shared table."""
     of_same_object = [{"accepted": True}, {"kind": "opened"}]
     of_other_object = {"object": "a namesake"}
     of_no_object = [{"object": "", "events": [{"text": text}]} for text in ("one write", "another write")]
@@ -92,6 +93,7 @@ def many_changes(deleted_rule) -> dict[str, Any]:
 
 
 def test_many_changes_fit_on_one_screen_that_counts_what_it_leaves_out(many_changes):
+    """The screen shows 2 of 9 names, 4 of 7 rows, and tables for 3 of 122 changes. Of the rest, it names 10 losses and the exposure."""
     screen = comparison_screen(many_changes)
     for count_of_omitted in ("and 7 more", "3 more rows", "119 more changes", "108 more: 108 lost"):
         assert count_of_omitted in screen
@@ -103,7 +105,7 @@ def test_many_losses_do_not_hide_an_exposure(many_changes):
     page = comparison_html(many_changes)
     assert "exposed: a door is open" in comparison_screen(many_changes)
     assert "a door is open" in page
-    assert "121 changes cut connections" in page
+    assert "121 changes cut connections" in page  # the first loss and the 120 others
 
 
 def test_the_name_of_a_vm_cannot_inject_markup_or_control_the_terminal(many_changes):
@@ -113,6 +115,8 @@ def test_the_name_of_a_vm_cannot_inject_markup_or_control_the_terminal(many_chan
 
 
 def test_the_first_rows_show_each_direction_and_pings_come_last(deleted_rule):
+    """The rows of the two directions take turns."""
+
     def direction(*services: str) -> dict[str, Any]:
         return {"blocks": [{"sources": ["a"], "destinations": ["b"], "services": [service], "uniform": True} for service in services]}
 
@@ -220,6 +224,7 @@ def test_only_a_rule_that_was_deleted_through_neutron_can_be_accepted(after, is_
 
 
 def test_the_vms_of_a_failed_host_have_lost_their_connections():
+    """The host of web2 also runs app2, db1 and tool1."""
     host = next(port["hostId"] for port in recorded_cloud.listings()["/ports"] if port["id"] == uuid("port:web2"))
     dead_agent = Change("/hosts", where={"id": host}, set={"alive": False})
     connections = compared(HEALTHY, EditedCloud(changes=[dead_agent]))["connections"]
@@ -238,6 +243,7 @@ def matrix_with_renamed_ports(**names: str) -> Matrix:
 
 
 def test_the_csv_file_begins_with_what_is_open_to_the_outside():
+    """The floating IP of app1 answers pings and SSH from anywhere. A later row has the access of web1 to PostgreSQL on db1, 10.0.2.11."""
     rows = list(csv.DictReader(io.StringIO(matrix_csv(matrix_with_renamed_ports()))))
     assert list(rows[0].values())[:7] == ["app1", uuid("port:app1"), "203.0.113.31", "outside", "all", "answered", "icmp, tcp/22"]
     assert (rows[0]["server_id"], rows[0]["project_id"]) == ("0c8776e7-287f-4d78-b6dd-69f2f16fab95", "987bcab01b929eb2c07877b224215c92")

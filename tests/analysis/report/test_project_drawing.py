@@ -48,6 +48,7 @@ def page_of(drawing: Drawing, *chosen: str) -> str:
 
 
 def test_a_project_is_drawn_with_its_egress_path_and_without_its_neighbours():
+    """web1's project owns the router r-alpha and all below it. Its egress path is the shared network public and the router edge."""
     topology = CLOUDS["5.6.0"]()
     drawing = Drawings(topology, {}).draw_project(topology.ports[WEB1].project)
     [tree] = drawing.trees

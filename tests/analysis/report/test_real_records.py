@@ -27,18 +27,19 @@ from tests.support.runs.nova_stand_in import openstack
     ("name", "phrases"),
     [
         (
-            "connectivity-tcp-dropped",
+            "connectivity-tcp-dropped",  # the tunnel device of gw1 drops incoming TCP
             ["loses bridged TCP", "tunnel.protocols", "gw1 → compute2", "seen working tunnels — except on gw1"],
         ),
-        ("connectivity-delayed", ["took 1350 ms", "took 1328 ms"]),
+        ("connectivity-delayed", ["took 1350 ms", "took 1328 ms"]),  # compute1 delays its tunnel packets
+        # The firewall of compute2 accepts one UDP packet a second.
         ("connectivity-udp-rate-limit", ["fix Check first whether the firewall rules that only compute2 has"]),
-        ("connectivity-no-route-back", ["broken external connectivity"]),
-        ("2015.06-tomcat-stopped", ["which VMs it affects, if any, is not known"]),
+        ("connectivity-no-route-back", ["broken external connectivity"]),  # the upstream router has no route to the cloud
+        ("2015.06-tomcat-stopped", ["which VMs it affects, if any, is not known"]),  # Tomcat runs the API
         ("cloud-edge-disabled-in-neutron", ["last changed 40 s ago"]),
-        ("cloud-changed-while-cluster-down", ["change port db1 last changed 30 min ago"]),
+        ("cloud-changed-while-cluster-down", ["change port db1 last changed 30 min ago"]),  # db1 got a floating IP only in Neutron
         ("nova-two-unbound-one-crashed", ["`openstack server start 06c5c38e-0126-44d4-9546-1c2d0fc00403`", "`mm-ctl --bind-port b56aac0d"]),
-        ("dead-member-under-hash", ["affects 1 VM: port "]),
-        ("stale-floating-ip-moved", ["affects 2 VMs: ports web3 and app2"]),
+        ("dead-member-under-hash", ["affects 1 VM: port "]),  # a member of compute1's bond passes nothing but LACP
+        ("stale-floating-ip-moved", ["affects 2 VMs: ports web3 and app2"]),  # gw1's agent missed the move of a floating IP to web3
     ],
 )
 def test_the_screen_of_a_real_record_has_each_phrase_exactly_once(name, phrases):
@@ -65,6 +66,7 @@ def test_background_is_left_to_the_verbose_screen():
 
 
 def test_the_statistics_of_a_check_are_on_the_short_screen_if_the_run_asked_for_that_check():
+    """The count of replayed flows is a note of agent.flows.replayed, which is otherwise only on the verbose screen."""
     diagnosis = real_analysis("demo-broken").diagnosis
     assert "Replayed 16 of 66" in screen({**diagnosis, "selection": {"checks": ["agent.flows.replayed"]}})
 
@@ -77,7 +79,7 @@ def test_a_failed_bgp_session_keeps_the_namespace_by_which_it_is_joined_to_its_c
 
 def test_backticks_in_a_vm_s_name_do_not_become_a_command_in_its_fix():
     libvirt = copy.deepcopy(facts_of(real_analysis("nova-two-unbound-one-crashed").record, "gw1")["libvirt"])
-    port = PortOnHost("gw1", "tapc1f1f8f4-2b")
+    port = PortOnHost("gw1", "tapc1f1f8f4-2b")  # of the crashed VM
     find_vm_state(libvirt, port).domain["name"] = "`true`"
     remedy = find_vm_state(libvirt, port).remedy
     assert "true" in remedy
@@ -87,7 +89,7 @@ def test_backticks_in_a_vm_s_name_do_not_become_a_command_in_its_fix():
 def test_a_blocked_trace_mentions_a_recent_change_of_rules_only_for_the_service_that_it_concerns():
     """In this record, the rule for tcp/5432 was deleted. No rule ever allowed tcp/22."""
     topology = real_analysis("demo-after-change").topology
-    ends = [resolve_endpoint(topology, address) for address in ("10.0.1.11", "10.0.2.11")]
+    ends = [resolve_endpoint(topology, address) for address in ("10.0.1.11", "10.0.2.11")]  # web1 and db1
 
     def summary(service: str) -> str:
         return ask(topology, build_question(topology, *ends, Traffic(parse_service(service)))).summary

@@ -158,7 +158,7 @@ def senders_of_real_cloud(topology, engine):
 def test_header_space_analysis_has_exactly_the_connections_that_worked_in_a_real_cloud(state):
     """The recording maps "SENDER ADDRESS SERVICE" to the real answer: none, "pong", or a text that begins with the server's name."""
     real_answers = json.loads(lzma.decompress((WHOLE_CLOUD / "packets.json.xz").read_bytes()))[state]
-    assert len(real_answers) == 390
+    assert len(real_answers) == 390  # the recording is complete
     topology = real_topology(f"cloud-{state}")
     vm_names = {vm.port_id: vm.name for vm in RunningVms(topology).running}
     with header_space(topology) as space:

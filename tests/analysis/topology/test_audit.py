@@ -15,8 +15,8 @@ from tests.support.clouds import recorded_cloud
 from tests.support.clouds.problems import Summary, summarise
 from tests.support.clouds.recorded_cloud import chain_id, ingress_chain, midonet_port, parse, prepend_rule, rules, uuid
 
-ALPHA_WEB = ["tool1", "vpn1", "web1", "web2"]
-BEHIND_ALPHA = ["db1", *ALPHA_WEB]
+ALPHA_WEB = ["tool1", "vpn1", "web1", "web2"]  # the VMs on the network alpha-web
+BEHIND_ALPHA = ["db1", *ALPHA_WEB]  # the VMs behind the router r-alpha
 ROUTER, NETWORK, WEB1 = uuid("router:r-alpha"), uuid("net:alpha-web"), uuid("port:web1")
 ROUTES = f"/routers/{ROUTER}/routes"
 DHCP = f"/bridges/{NETWORK}/dhcp"

@@ -115,7 +115,10 @@ def test_a_chain_that_lost_a_rule_is_named_with_its_last_change(tmp_path):
 
 @pytest.mark.parametrize(("record", "shown"), [("cloud-path-mtu-1400", set()), ("cloud-wrong-half-announced", {"edge"})])
 def test_the_screen_shows_only_the_changes_that_touch_a_cause(record, shown):
-    """Both records have recent changes by a connectivity test, which only the full report lists."""
+    """Both records have recent changes by a connectivity test, which only the full report lists.
+
+    The cause of the first is in the underlay. In the second, the router edge was changed to announce the wrong network.
+    """
     diagnosis = real_analysis(record).diagnosis
     on_screen = screen_text(diagnosis)
     assert {change["name"] for change in diagnosis["changes"] if change["text"] in on_screen} == shown

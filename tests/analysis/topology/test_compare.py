@@ -78,6 +78,7 @@ def test_a_case_with_a_harmless_edit_has_no_change(name):
 
 
 def test_four_real_changes_through_neutron_each_get_their_reason():
+    """The last four reasons are one change: web2, which has 10.0.1.12, moved from the security group web to db."""
     comparison = diff.changes(real_topology("cloud-changed-1"), real_topology("cloud-changed-2"))
     without_rule_ids = {reason.split(" of ", 1)[1] if reason.startswith("rule") else reason for reason in reasons(comparison)}
     assert without_rule_ids == {
@@ -93,6 +94,7 @@ def test_four_real_changes_through_neutron_each_get_their_reason():
 
 
 def test_a_moved_floating_ip_is_lost_for_one_vm_and_opens_the_other():
+    """Between these records, 203.0.113.22 moved from web2 to db1."""
     comparison = diff.changes(real_topology("cloud-healthy"), real_topology("cloud-changed-1"))
     inward = [change for change in comparison.changes if is_outside(change.sources[0])]
     assert [(change.kind, change.destinations[0].name) for change in inward] == [("lost", "web2"), ("opened", "db1")]

@@ -112,6 +112,7 @@ def test_a_leftover_address_is_no_fault_if_another_rule_admits_its_owner_anyway(
 
 @pytest.mark.parametrize(("writer", "is_fault"), [("api", True), ("neutron", False)])
 def test_access_by_a_list_that_was_edited_by_hand_is_a_fault(writer, is_fault):
+    """The list admits tool1, which is no member. If Neutron wrote it last, that is a leftover. If MidoNet's API did, it was by hand."""
     topology = parse(with_listed_addresses(OF_TOOL1))
     topology.changes.append(Change(WEB, "IPAddrGroup", age_s=60, writer=writer))
     assert (Kind.TOO_OPEN in problems_by_kind(topology)) == is_fault
@@ -125,6 +126,7 @@ def test_an_address_from_outside_is_a_fault_with_another_repair_than_a_leftover(
 
 
 def test_a_missing_member_is_a_fault_beside_a_leftover():
+    """10.0.1.12 is web2, a member of the group. Its entry is overwritten with an unused address."""
     bodies = with_listed_addresses(FREED)
     next(entry for entry in bodies[f"/ip_addr_groups/{WEB}/ip_addrs"] if entry["addr"] == "10.0.1.12")["addr"] = "10.0.1.78"
     assert "lacks 10.0.1.12" in problems_by_kind(parse(bodies))[Kind.NOT_MADE].text
@@ -166,6 +168,7 @@ def test_compare_fails_for_a_really_deleted_vm_unless_it_accepts_neutrons_change
 
 @pytest.mark.parametrize(("address", "by_neutron"), [("192.168.7.7", True), (FROM_OUTSIDE, False)], ids=["private", "from outside"])
 def test_compare_attributes_a_leftover_and_its_removal_to_neutron_only_if_a_port_may_have_had_it(address, by_neutron):
+    """A private address may be that of a deleted port. A public one from outside the cloud cannot."""
     clean, with_leftover = recorded_cloud.topology(), parse(with_listed_addresses(address))
     for earlier, later in ((clean, with_leftover), (with_leftover, clean)):
         assert {change.cause.edit.by_neutron for change in diff.changes(earlier, later).changes} == {by_neutron}

@@ -113,6 +113,7 @@ def test_the_proof_shows_the_groups_of_both_uplinks(cloud):
 
 
 def test_connections_from_outside_work_although_an_uplink_is_outside_the_group(cloud):
+    """203.0.113.21 is the floating IP of web1."""
     web = next(vm for vm in RunningVms(cloud).running if vm.name == "web1")
     assert ask(cloud, Question(outside(), web.endpoint("203.0.113.21"), HTTP)).verdict.value == "reaches"
 
@@ -193,7 +194,7 @@ def test_a_real_trace_whose_replies_are_lost_blames_the_group_and_not_the_tunnel
     if knows_the_group:  # the record has no port groups
         topology.port_groups.fill([PortGroup(GROUP, stateful=True)])
         topology.port_groups[GROUP].members.fill([GW1])
-    app1, external = (resolve_vm(topology, name)[0] for name in ("10.0.2.12", "external"))
+    app1, external = (resolve_vm(topology, name)[0] for name in ("10.0.2.12", "external"))  # 10.0.2.12 is app1
     facts = {host: host_facts.facts_of(record, host) for host in ("compute1", "gw1", "gw2")}
     captures = {host: read_tool_results(record.outputs(host), [app1, external], {}) for host in facts} if has_captures else {}
 

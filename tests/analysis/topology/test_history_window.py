@@ -116,6 +116,7 @@ def test_a_cloud_that_loses_its_only_uplink_can_be_compared(window):
 
 @pytest.mark.parametrize("since", [at("16:28:02"), at("18:00:00"), Since(ago_s=86400)], ids=["too early", "too late", "a day ago"])
 def test_a_time_outside_the_snapshot_is_refused(window, since):
+    """The error gives both limits: ZooKeeper's files reach back to 16:14, but the snapshot has their log only from START."""
     with pytest.raises(HistoryUnavailable, match=rf"reach back to 16:14:\d\d UTC.*from {START}"):
         HistoryWindow(window.now, since)
 
@@ -160,6 +161,8 @@ def test_the_timeline_has_the_real_expiry_of_an_agents_session(window):
 
 
 def test_sessions_that_expired_together_are_one_event():
+    """Sessions that end in the same way within 30 s are merged, here those of seconds 1 and 9. The timeline is newest first."""
+
     def session_end(host: str, how: str, second: int) -> Transaction:
         node = {"at": [host, host]}
         write = Write("HostAlive", old=node, new=None, node=node)

@@ -82,7 +82,7 @@ VIOLATIONS = {
         new_first_rule(EDGE_IN, type="drop", **tcp(25)),
         Kind.CHOICE,
         "on tcp/25",
-        ["pub1", "tool1", "vpn1", "web1", "web2"],
+        ["pub1", "tool1", "vpn1", "web1", "web2"],  # db1's group and r-beta's firewall already block mail from the other VMs
     ),
     "a port's own filter drops a service": (
         new_first_rule(DB1_INGRESS, type="drop", **tcp(5432)),
@@ -153,6 +153,7 @@ def test_a_default_route_that_bgp_has_not_learned_is_left_to_the_checks_of_bgp()
     ],
 )
 def test_a_hand_made_rule_passes_as_the_operators_policy_on_all_ports_but_not_on_two(rule, vms, kinds):
+    """The rule is added to the ingress filter of each of `vms`. vpn1 has no port security, and so no filter."""
     problems = problems_after(*(new_first_rule(f"OS_PORT_{uuid(f'port:{vm}')}_OUTBOUND", **rule, id=vm) for vm in vms))
     assert {problem.kind for problem in problems} == kinds
 
@@ -175,17 +176,19 @@ def test_a_default_route_with_a_wrong_next_hop_is_the_only_problem(next_hop):
     [problem] = without_choices(intent.problems(parse(bodies)))
     assert problem.kind in (Kind.BROKEN, Kind.NOT_MADE)
     assert problem.subject.id == route["id"]
-    assert "gw 203.0.113.1 " in problem.fix
+    assert "gw 203.0.113.1 " in problem.fix  # the right next hop: the edge router on the external network
     assert "midonet.diagnostics.trace" in problem.example
 
 
 @pytest.mark.parametrize(("announced", "expected"), [(False, {("vip-pair", Kind.DEAD_END)}), (True, set())])
 def test_a_failover_address_is_a_dead_end_until_a_vm_has_announced_it(announced, expected):
+    """The port vip-pair only reserves an address that the VMs ha1 and ha2 share."""
     problems = without_choices(intent.problems(edge_cloud.topology(announced)))
     assert {(problem.subject.name, problem.kind) for problem in problems} == expected
 
 
 def test_a_really_withdrawn_default_route_affects_only_the_vms_that_had_external_connectivity():
+    """The upstream router sends no default route. These six VMs had a way out before."""
     [cause] = real_analysis("cloud-default-route-withdrawn").diagnosis["causes"]
     assert {vm["name"] for vm in cause["impact"]["vms"]} == {"web1", "web2", "app1", "app2", "db1", "pub1"}
     assert [project["vm_count"] for project in cause["impact"]["projects"]] == [3, 2, 1], "most affected project first"
@@ -255,7 +258,7 @@ def new_group_rule(group: str, port: int) -> Change:
 DIFFERENCES = {
     "two rules": ([new_group_rule("db", 8), new_group_rule("db", 9)], "fail", "group db exist in Neutron but not in MidoNet; VMs: db1"),
     "a rule that another covers": (
-        [new_group_rule("web", 80)],
+        [new_group_rule("web", 80)],  # group web already admits tcp/80
         "warn",
         "rule rule-80 (ingress tcp/80 from anywhere) of security group web",
     ),

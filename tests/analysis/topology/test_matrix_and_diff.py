@@ -293,7 +293,7 @@ def from_outside(matrix: Matrix, address: str, result: str = "answered") -> dict
 def test_the_floating_ip_of_a_failover_address_is_open_once_a_vm_has_announced_it():
     before = build_matrix(edge_cloud.topology(announced=False))
     after = build_matrix(edge_cloud.topology(announced=True))
-    for address in ("203.0.113.75", "203.0.113.76", "203.0.113.77"):
+    for address in ("203.0.113.75", "203.0.113.76", "203.0.113.77"):  # the floating IPs of three failover addresses
         assert not from_outside(before, address), address
         assert from_outside(after, address), address
 
@@ -330,6 +330,7 @@ def test_traffic_that_arrives_but_gets_no_reply_is_listed_separately():
     ("prefix", "is_loss"), [("10.77.0", False), ("100.64.0", False), ("198.18.7", True)], ids=["private", "shared address space", "public"]
 )
 def test_a_new_subnet_counts_as_a_loss_of_outside_addresses_only_if_it_is_public(prefix, is_loss):
+    """The subnet 10.0.2.0/24 is renumbered to `prefix`, so web1's packets to that range no longer leave the cloud."""
     renumbered = parse(json.loads(json.dumps(recorded_cloud.listings()).replace("10.0.2.", f"{prefix}.")))
     losses = [change for change in diff.changes(recorded_cloud.topology(), renumbered).changes if change.kind == "lost"]
     from_web1_to_the_outside = uuid("port:web1"), "", f"{prefix}.200", Service(TCP, 80)

@@ -135,6 +135,7 @@ def test_a_repair_of_snat_keeps_a_hand_made_rule_for_the_gateways_address(tmp_pa
 
 @pytest.mark.parametrize("record", ["cloud-edge-disabled-in-neutron", "cloud-edge-enabled-in-midonet-only"])
 def test_a_real_edge_router_that_neutron_has_disabled_is_enabled_in_neutron(record):
+    """Disabling it in MidoNet too would remove the difference, but leave the cloud without its way out."""
     [failure] = [finding for finding in real_analysis(record).findings.by_role["topology"] if finding.status == "fail"]
     assert real_fixes.commands(failure.remedy)[0].startswith("openstack router set --enable ")
 
@@ -163,6 +164,7 @@ def test_a_rule_whose_protocol_midonet_ignores_is_deleted_instead_of_being_sent_
 
 @pytest.mark.parametrize(("is_unedited", "command"), [(True, "group rule delete"), (False, "midonet_repair=rebuild")])
 def test_a_rule_that_is_too_wide_is_sent_again_only_if_it_was_edited_after_its_translation(is_unedited, command):
+    """If the translation itself made the rule too wide, sending it again would give the same result."""
     topology = recorded_cloud.parse(real_fixes.cloud("rule-wider", "drifts").midonet)
     topology.changes = [Change(rule.id, "Rule", age_s=9, created=is_unedited, writer="neutron") for rule in topology.rules.known]
     [fix] = {problem.fix for problem in intent.problems(topology) if "is wider" in problem.text}

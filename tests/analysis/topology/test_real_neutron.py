@@ -199,5 +199,6 @@ def test_a_listing_of_one_project_shows_a_foreign_floating_ip_that_only_neutron_
 
 
 def test_a_listing_of_one_project_leaves_a_foreign_floating_ip_unknown_that_only_midonet_has_on_its_vm(tmp_path):
+    """Neutron lists neither the other project nor, as it is on no port there, this floating IP. None means "not compared"."""
     _port_id, entry = floating_ip_of_another_project(disassociated_in="neutron", path=tmp_path)
     assert entry.difference is None

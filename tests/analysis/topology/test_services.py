@@ -79,6 +79,7 @@ def test_each_bound_port_has_its_role() -> None:
 
 
 def test_a_trace_to_a_physical_machine_names_the_trunk_and_its_vlan() -> None:
+    """The machine is behind the trunk. The cloud cannot see that it was moved to another VLAN, so the verdict is unknown."""
     answer = ask(real_topology("services-trunk-wrong-vlan"), "erp1", "10.0.5.201")
     assert answer.verdict.value == "unknown"
     assert "leaves by trunk eth2 on gw1 in VLAN 100" in answer.summary
@@ -126,6 +127,7 @@ def test_the_inventory_tells_a_monitors_port_from_an_uplink_by_its_interface(int
 
 @pytest.mark.parametrize(("record", "troubles"), [("services-v1-monitor-healthy", set()), ("services-v1-monitor-dead", {"fault"})])
 def test_without_a_mapping_status_the_monitors_port_shows_whether_it_runs(record: str, troubles: set[str]) -> None:
+    """Newer records have the pool's mapping_status, which says whether its monitor runs. These records lack it."""
     topology = editable_topology(record)
     topology.pools[V1_POOL].monitor_id = V1_MONITOR
     assert balancer_conditions(topology) - {"up", "uneven"} == troubles
@@ -162,6 +164,7 @@ def test_a_trace_to_an_empty_pool_names_its_dead_members(source: str) -> None:
 
 
 def test_an_empty_pool_does_not_hide_a_dead_member_of_another_pool() -> None:
+    """In the record, all members of the pool for port 80 are down. The test also takes down one member of the pool for port 81."""
     topology = editable_topology("services-all-members-down")
     member = pool_member(topology, "10.0.1.12", 81)
     member.status, member.status_by_host = "inactive", {}
@@ -223,10 +226,12 @@ def test_a_trace_ends_at_a_vpn_whose_peer_is_outside_the_cloud() -> None:
 
 
 def test_a_router_answers_pings_through_its_vpn() -> None:
+    """10.0.2.1 is router r-alpha, at the other end of the VPN from shop1."""
     assert ask(real_topology("services-healthy"), "shop1", "10.0.2.1@any", "icmp").verdict.value == "reaches"
 
 
 def test_no_fix_for_traffic_that_a_vpn_does_not_carry_attaches_a_subnet_that_has_another_router() -> None:
+    """The subnet of web1 and web2 (10.0.1.12) is behind r-alpha too, but is not part of its VPN."""
     topology = real_topology("services-healthy")
     outward, inward = repr(ask(topology, "web1", SHOP1)), repr(ask(topology, "shop1", "10.0.1.12"))
     assert "the VPN of router r-alpha carries only what comes from 10.0.2.0/24" in outward
@@ -275,6 +280,7 @@ def troubled_service_stages(analysis: Analysis, name: str) -> list[Stage]:
     [("healthy", "web1"), ("healthy", "app1"), ("healthy", V2_VIP), ("vpn-wrong-key", "web1"), ("one-member-down", "app1")],
 )
 def test_locate_blames_no_service_that_works_or_that_the_vm_does_not_use(record: str, name: str) -> None:
+    """web1 is behind a load balancer and uses no VPN. app1 uses the VPN and is in no pool."""
     assert troubled_service_stages(real_analysis(f"services-{record}"), name) == []
 
 

@@ -142,6 +142,7 @@ def test_replies_to_the_receivers_own_connection_are_not_simulated_as_requests()
 
 
 def test_a_stray_dropped_packet_does_not_spoil_traffic_that_works() -> None:
+    """Beside the working connection, one SSH packet is dropped: its flow has no output port, and "more" counts its new packets."""
     connection = Connection(POSTGRES)
     connection.flows_on("c1").append(connection.sent_requests | {"to_port": 22, "out_ports": [], "more": 1})
     assert connection.trace(ANY)["outcome"] == "works"
@@ -189,6 +190,7 @@ def test_a_blocking_group_is_found_without_any_traffic() -> None:
 
 
 def test_the_answer_says_so_if_the_blocked_service_had_to_be_guessed() -> None:
+    """No service is given and no traffic shows one, so the trace falls back to a ping."""
     connection = Connection(POSTGRES, source="db1", destination="tool1")
     connection.stop_all_traffic()
     assert "icmp was simulated because" in connection.trace(ANY)["answer"]
@@ -214,6 +216,7 @@ def test_probes_prove_nothing_about_groups_whose_rules_were_not_read() -> None:
 
 
 def test_a_rule_that_only_neutron_has_is_never_said_to_let_traffic_in() -> None:
+    """In this variant, MidoNet has lost the rule of group web for tcp/80."""
     connection = Connection(HTTP, source=EXTERNAL, destination="web1", topology=recorded_cloud.topology("rule-missing"))
     connection.drop_on_senders_host()
     path = connection.trace()

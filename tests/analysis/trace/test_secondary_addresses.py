@@ -60,10 +60,10 @@ def test_the_answer_is_what_the_real_agent_did(case):
 @pytest.mark.parametrize(
     ("asked", "port_before", "port_after"),
     [
-        ("10.20.1.210", "vip-pair", "ha2"),
-        ("203.0.113.77", "vip-nosec", "box"),
-        ("vip-range", "vip-range", "range1"),
-        ("10.20.1.230", "range1", "range1"),
+        ("10.20.1.210", "vip-pair", "ha2"),  # an allowed address pair of ha1 and ha2
+        ("203.0.113.77", "vip-nosec", "box"),  # the floating IP of an address held by box, which has no port security
+        ("vip-range", "vip-range", "range1"),  # its address is in a network that range1 has as an allowed address pair
+        ("10.20.1.230", "range1", "range1"),  # in that network too, but no port reserves it
     ],
 )
 def test_a_shared_address_resolves_to_the_port_that_reserves_it_until_a_vm_announces_it(asked, port_before, port_after):
@@ -75,6 +75,7 @@ def test_a_shared_address_resolves_to_the_port_that_reserves_it_until_a_vm_annou
 
 @pytest.mark.parametrize(("source", "address"), [("srv", "10.20.1.210"), ("external", "203.0.113.75")])
 def test_a_port_that_reserves_a_shared_address_is_reached_at_its_fixed_ip_from_inside_and_its_floating_ip_from_outside(source, address):
+    """The VM srv is inside the cloud. The port vip-pair has the fixed IP 10.20.1.210 and the floating IP 203.0.113.75."""
     request = ask(edge_cloud.topology(announced=True), source, "vip-pair", "tcp/80").round_trip.request
     assert request.steps[0].packet.destination == address
 
@@ -84,6 +85,7 @@ def test_a_port_that_reserves_a_shared_address_is_reached_at_its_fixed_ip_from_i
     [(False, "ha1", "reaches"), (False, "ha2", "reaches"), (True, "ha1", "blocked"), (True, "ha2", "reaches")],
 )
 def test_either_vm_may_hold_a_shared_address_until_one_announces_it(ha2_has_announced, vm, verdict):
+    """Both ha1 and ha2 have 10.20.1.200 as an allowed address pair."""
     answer = ask(edge_cloud.topology(announced=ha2_has_announced), "srv", f"10.20.1.200@{vm}", "tcp/80")
     assert answer.verdict.value == verdict
 
@@ -99,7 +101,7 @@ def test_an_address_can_be_placed_at_a_vm_but_not_at_a_router():
         resolve_endpoint(edge_cloud.topology(announced=False), f"10.0.0.1@{router}")
 
 
-@pytest.mark.parametrize("address", ["10.20.1.210", "10.20.1.226", "10.20.1.212"])
+@pytest.mark.parametrize("address", ["10.20.1.210", "10.20.1.226", "10.20.1.212"], ids=["pair", "pair is a network", "no port security"])
 def test_the_fix_for_a_failover_address_that_no_vm_has_announced_is_a_gratuitous_arp_reply(address):
     answer = ask(edge_cloud.topology(announced=False), "srv", address, "tcp/80")
     assert "gratuitous ARP reply" in answer.round_trip.explanation.fix

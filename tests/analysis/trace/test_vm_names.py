@@ -81,6 +81,7 @@ def test_a_tenant_cannot_capture_an_identifier_by_naming_a_vm_and_its_port_after
 
 @pytest.mark.parametrize(("asked", "error"), [("shop-1", "has no port in MidoNet"), ("shop-2", "give the VM's UUID")])
 def test_a_vm_without_a_port_is_distinguished_from_an_unknown_one(asked, error):
+    """Nova knows shop-1, but nothing knows shop-2."""
     topology = cloud()
     topology.directory.add([SHOP])
     with pytest.raises(EndpointNotFound, match=error):
@@ -89,6 +90,7 @@ def test_a_vm_without_a_port_is_distinguished_from_an_unknown_one(asked, error):
 
 @pytest.mark.parametrize(("source", "chosen"), [("app2", "app1"), ("web2", "db1"), ("external", "app1")])
 def test_a_trace_to_a_vm_with_two_ports_takes_the_nearest_and_notes_both(source, chosen):
+    """The port app1 is on app2's network, and db1 behind web2's router. Both have a floating IP, so from outside it is a tie."""
     topology = cloud(db1=SHOP, app1=SHOP)
     both_ports = resolve_vm(topology, SHOP_UUID)
     pair = choose_pair(topology, resolve_vm(topology, source), both_ports)
@@ -107,6 +109,7 @@ def test_a_waiver_may_use_any_name_of_a_vm():
 
 
 def test_a_hostile_name_is_escaped_quoted_and_cut_and_stays_out_of_the_subjects_of_findings():
+    """A name is cut to 64 characters: here the 10 hostile ones, 53 times x, and the ellipsis."""
     topology = cloud(web1=replace(SHOP, server_name='a" `id`\n\x1b\u202e' + "x" * 200))
     port = names.port(topology, resolve_endpoint(topology, SHOP_UUID)["port"])
     assert port.name == r'acme/"a\" \x60id\x60\n\x1b\u202e' + "x" * 53 + f'…" at {IP_OF_WEB1}'

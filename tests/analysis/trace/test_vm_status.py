@@ -45,13 +45,13 @@ def editable_topology() -> Topology:
     [
         ("healthy", "web1", "tcp/80", None),
         ("healthy", "web1", "tcp/25", ("ingress", Status.BROKEN, "tenant")),  # no security group admits it
-        ("rule-missing", "web1", "", ("ingress", Status.BROKEN, "operator")),
+        ("rule-missing", "web1", "", ("ingress", Status.BROKEN, "operator")),  # MidoNet lacks a rule that Neutron has
         ("port-down", "db1", "", ("binding", Status.BROKEN, "tenant")),
         ("router-down", "web1", "", ("gateway", Status.BROKEN, "tenant")),
         ("dhcp-disabled", "web1", "", ("dhcp", Status.LIMITED, "tenant")),
         ("snat-disabled", "web2", "", ("egress", Status.LIMITED, "tenant")),
-        ("blackhole-route", "db1", "", ("egress", Status.BROKEN, "operator")),
-        ("chains-by-hand", "web1", "", ("ingress", Status.LIMITED, "operator")),
+        ("blackhole-route", "db1", "", ("egress", Status.BROKEN, "operator")),  # a route made in MidoNet drops traffic to db1
+        ("chains-by-hand", "web1", "", ("ingress", Status.LIMITED, "operator")),  # hand-made chains filter web1's network
     ],
 )
 def test_a_problem_is_the_tenants_only_if_it_was_configured_in_neutron(variant: str, vm: str, service: str, expected: tuple | None) -> None:

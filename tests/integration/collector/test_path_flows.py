@@ -93,11 +93,12 @@ def test_the_drops_of_a_child_qdisc_are_not_counted_twice(tmp_path: Path) -> Non
     tc = f'echo >>"$0.calls"\nn=$(wc -l <"$0.calls")\necho "{listing}"'
     counters = path_facts_of(tmp_path, [PINGS, PINGS], fakes={"tc": tc})["counters"]
     [loopback] = [row for row in counters if row["link"] == "lo"]
-    assert loopback.items() >= {"dropped_in": 0, "dropped_out": 1, "filtered": 1}.items()
+    assert loopback.items() >= {"dropped_in": 0, "dropped_out": 1, "filtered": 1}.items()  # from the root qdisc, and from clsact
 
 
 @pytest.mark.parametrize("generation", ["2015.06", "v5"])
 def test_a_wildcard_flow_from_the_peers_tunnel_is_selected_for_any_vm(generation: str, tmp_path: Path) -> None:
+    """The traced addresses occur in no flow, so only the flows from PEER that match any source and protocol are selected."""
     dump = with_any_source(DUMPS[generation])
     flows = path_facts_of(tmp_path, [dump, dump])["flows"]
     assert {(flow["tunnel_from"], flow["protocol"]) for flow in flows} == {(PEER, None)}
@@ -133,6 +134,7 @@ def test_the_deltas_of_all_flows_are_summed_by_tunnel_key(tmp_path: Path) -> Non
 
 
 def test_a_total_that_falls_because_flows_expired_is_not_new_traffic(tmp_path: Path) -> None:
+    """The second dump has half the flows of the first. "more" is the number of packets that a flow has gained between them."""
     dump = with_any_source(DUMPS["v5"])
     every_flow_twice = dump + dump.partition("\n")[2]
     assert {flow["more"] for flow in path_facts_of(tmp_path, [every_flow_twice, dump])["flows"]} == {0}

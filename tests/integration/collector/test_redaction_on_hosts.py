@@ -199,13 +199,14 @@ def test_the_deadline_interrupts_one_huge_text_and_spares_the_others():
 
 
 def test_sed_gets_about_half_of_the_commands_timeout_as_processor_time():
+    """The fake sed prints its limit, which is half of the 20 s plus one."""
     command = make_command("a", f"echo password={CANARY}", scrub=("ini_secrets",), timeout_s=20)
     assert run_command(command, prefix="sed() { ulimit -t; }\n").stdout == "11\n"
 
 
 def test_if_sed_is_killed_the_command_counts_as_killed_and_has_no_output():
     command = make_command("a", f"echo password={CANARY}", scrub=("ini_secrets",), timeout_s=20)
-    output = run_command(command, prefix="sed() { return 137; }\n")
+    output = run_command(command, prefix="sed() { return 137; }\n")  # 128 + SIGKILL
     assert (output.state, output.stdout) == ("killed", "")
 
 

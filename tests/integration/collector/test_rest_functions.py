@@ -142,6 +142,7 @@ def test_one_login_serves_all_commands(api, tmp_path, shell, password, state):
 
 
 def test_a_login_that_hangs_is_not_repeated(api, tmp_path):
+    """Command a hangs before its request reaches the API. Command b could log in, but must not try."""
     commands = [
         make_command("a", "c_rest() { sleep 60; }; rest_login", lane="slow", timeout_s=1.5),
         make_command("b", "rest_login", lane="slow"),

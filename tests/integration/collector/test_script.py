@@ -399,6 +399,7 @@ SEVERE: Error listenerStart
 
 
 def test_log_records_keeps_warnings_errors_and_matches_with_four_stack_frames(shell, tmp_path):
+    """The arguments of log_records are a limit in bytes, a pattern for further lines to keep, and the files."""
     (tmp_path / "one.log").write_text(LOG)
     (tmp_path / "empty.log").write_text("")
     output = run_command(f"log_records 4000 'event[.]agent[.]' {tmp_path}/o*.log {tmp_path}/empty.log {tmp_path}/none*", shell)
@@ -425,7 +426,7 @@ def test_an_unknown_warning_comes_back_with_its_innermost_exception(shell, tmp_p
     causes = ["Caused by: java.io.IOException: middle", "Caused by: java.net.BindException: inner"]
     (tmp_path / "one.log").write_text("\n".join([*head, *frames, causes[0], *frames, causes[1], *frames, ""]))
     output = Run([make_command("log", f"log_records 4000 '' {tmp_path}/one.log")], shell).outputs["log"]
-    assert output.stdout.splitlines()[2:] == [*head, *frames[:4], causes[1]]
+    assert output.stdout.splitlines()[2:] == [*head, *frames[:4], causes[1]]  # after the time of the last write and the heading
 
 
 @pytest.mark.parametrize(
@@ -458,6 +459,7 @@ def test_a_log_that_is_not_a_regular_file_is_not_read(shell, tmp_path):
     ("family", "address"), [(socket.AF_INET, "127.0.0.1"), (socket.AF_INET6, "::ffff:127.0.0.2"), (socket.AF_INET6, "::")]
 )
 def test_listening_picks_the_first_port_that_has_a_listener(family, address):
+    """`listening` takes a list of ports, and prints where to connect. Nothing listens on port 1."""
     with socket.socket(family) as listener:
         listener.bind((address, 0))
         listener.listen()

@@ -95,6 +95,7 @@ def test_the_tool_ends_and_is_undone_even_if_its_timer_is_killed(tool: Tool) -> 
 
 
 def test_the_next_run_undoes_a_tool_that_lost_its_timer(tool: Tool) -> None:
+    """The undo runs twice: for the abandoned tool when the second one starts, and for the second one at the end of the test."""
     tool.arm()
     tool.kill_timer()
     assert tool.arm().outputs["arm"].state == "ok"

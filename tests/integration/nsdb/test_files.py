@@ -150,6 +150,7 @@ def test_a_change_of_epoch_needs_confirmation(server, copy):
 
 
 def test_files_that_the_server_does_not_write_are_refused(server, copy):
+    """The configuration leads to a copy of the running server's files, which does not get its new transactions."""
     assert read({"zk1": Member(copy.config, server.member.port)}).refusal
 
 
@@ -162,6 +163,7 @@ def test_without_a_quorum_the_member_that_is_furthest_on_gives_an_unconfirmed_st
 
 
 def test_a_member_that_runs_standalone_confirms_nothing(server, copy):
+    """The real server is standalone, but is listed as one of two members, so its state may not be the ensemble's."""
     nsdb = read({"alone": server.member, "other": Member(copy.config, 1)})
     assert (nsdb.host, nsdb.is_confirmed) == ("alone", False)
 

@@ -64,11 +64,13 @@ def test_local_sessions_and_compressed_snapshots_have_a_history(server, tmp_path
     ("zxid", "reason"), [(LAST_ZXID + 1, "damaged"), (LAST_ZXID - 1, "another server's"), (3 << 32, "localSessionsEnabled")]
 )
 def test_files_must_end_at_the_servers_zxid(server, tmp_path, zxid, reason):
+    """The server is ahead of its files, behind them, or at the start of epoch 3, in which it has logged nothing yet."""
     server.zxid = zxid
     assert reason in redacted(read({"zk1": unpack(tmp_path, server)}).refusal)
 
 
 def test_the_log_may_grow_during_the_sync(server, tmp_path):
+    """A log that ends before the server's zxid is refused, unless it catches up while the reader's sync request is answered."""
     member = unpack(tmp_path, server)
     log = tmp_path / "txlog/version-2/log.200000035"
     whole = log.read_bytes()
@@ -124,6 +126,7 @@ def test_an_acl_is_a_reason_and_not_an_empty_cloud(server):
 
 @pytest.mark.parametrize(("setting", "reason"), [("", "only a TLS port (secureClientPort)"), ("clientPort=1", "is unreachable")])
 def test_a_server_with_only_tls_is_named(server, tmp_path, setting, reason):
+    """With a plain port as well, TLS is not blamed: nothing listens on port 1."""
     config = unpack(tmp_path, server).config
     config.write_text((RECORDED / "tls-only.cfg").read_text() + f"dataDir={tmp_path}/data\ndataLogDir={tmp_path}/txlog\n{setting}\n")
     nsdb = read({"zk1": Member(config, 1)})

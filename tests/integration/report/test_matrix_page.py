@@ -176,7 +176,7 @@ def assert_groups_count_their_vms(browser: Browser, rows: list[dict[str, str]]) 
     halves, counts, sizes = browser.execute_script(script)
     pairs = {(row["sender"], row["receiver"]) for row in rows if row["sender"] != row["receiver"]}
     assert counts == [len({to for _from, to in pairs.intersection(product(*ends))}) for ends in product(halves, halves)]
-    assert sizes == [5] * 7 + [65]
+    assert sizes == [5] * 7 + [65]  # 20 projects of 5 VMs make at most 8 groups, so the last one has 13 projects
 
 
 def covers_address(text: str, address: str) -> bool:

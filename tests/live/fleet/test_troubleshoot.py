@@ -161,6 +161,7 @@ def test_hanging_hosts_delay_the_run_only_by_their_deadlines(first_run: Troubles
 
 
 def test_only_a_host_that_has_sent_something_gets_more_time(first_run: TroubleshootRun) -> None:
+    """The host "hung" responds, but some of its commands hang. The other four never send any output."""
     extended = set(re.findall(r"(\w+) overran midonet_host_deadline", first_run.ended.output))
     assert "hung" in extended
     assert extended.isdisjoint(("mute", "refused", "silent", "swallowed"))

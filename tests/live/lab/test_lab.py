@@ -69,6 +69,7 @@ def test_a_fleet_is_verified_and_found_healthy_by_molecule(clean: None) -> None:
 
 @pytest.mark.parametrize("generation", ["v5", "legacy"])
 def test_trace_names_a_dropping_rule_while_the_api_is_stopped(clean: None, generation: str, tmp_path: Path) -> None:
+    """The VM 10.0.0.42 gets a security group that admits only tcp/80, and the trace asks about tcp/22."""
     for words in (
         ("up", *FLEET, "--generation", generation),
         ("exec", "api1", "/opt/lab/service", "api", "stop"),

@@ -205,6 +205,7 @@ def test_a_fault_between_hosts_of_different_slices_is_named() -> None:
 
 @pytest.mark.parametrize("fault", ["S10", "S29", "S22", "S25", "S34"])
 def test_slices_name_the_same_causes_as_a_whole_run(fault: str) -> None:
+    """The faults: a rack's small MTU, a tap outside the datapath, a host in no tunnel zone, a stopped agent, a stopped ZooKeeper."""
     lab("inject", fault)
     try:
         assert_same_causes("faults")

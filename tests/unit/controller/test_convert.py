@@ -53,6 +53,7 @@ def test_valid_data_becomes_the_type() -> None:
     ],
 )
 def test_invalid_data_is_refused_with_the_file_the_place_and_the_mistake(value: Any, message: str) -> None:
+    """The place counts the items of a list from 1."""
     with pytest.raises(FileError) as caught:
         convert(value, Host, "x.yml")
     assert str(caught.value) == f"x.yml: {message}"

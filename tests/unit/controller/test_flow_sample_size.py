@@ -16,6 +16,7 @@ DUMPS = RECORDED / "nova/flows"
 
 
 def test_a_sample_of_three_flows_has_one_from_each_of_three_ports():
+    """Most flows in the dump enter at datapath port 8, but the ports take turns."""
     _heading, *lines = sample_of((DUMPS / "healthy-with-flows.compute1.txt").read_text("utf-8"), 3).splitlines()
     input_ports = [int(line.split()[1]) for line in lines]
     assert sorted(input_ports) == [8, 9, 11]
@@ -35,6 +36,7 @@ def test_flows_that_have_been_idle_for_over_a_minute_are_not_sampled():
     ],
 )
 def test_the_hosts_share_a_budget_of_flows(playbook, host_count, sample_size, tmp_path):
+    """A run has a budget of 6000 flows, and each host samples between 10 and 200."""
     run = state_of(Record.create(tmp_path / "record", {"kind": playbook}))
     jobs = round_1_jobs(run, [f"compute{number}" for number in range(host_count)], {})
     assert jobs["compute1"].params == {"sample_size": sample_size}

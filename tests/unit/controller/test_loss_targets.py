@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 
 from tests.support import ROOT
 
-PATHS_IN_LARGE_FLEET = 2610
+PATHS_IN_LARGE_FLEET = 2610  # 290 agents ping 9 peers each
 THRESHOLDS = checks.load_thresholds([ROOT / "roles/underlay/defaults/main.yml"])
 CERTAIN_LOSS = THRESHOLDS["underlay_ping_loss_least"]  # so many lost pings in one sample are a fault at once
 PATH = Subject("pair", "a", "10.0.0.2", "b")
@@ -56,4 +56,5 @@ def test_losing_one_ping_in_a_thousand_fails_less_than_one_run_in_a_hundred(sent
 
 @pytest.mark.parametrize(("sent", "least_chance"), [(20, 0.84), (40, 0.91), (ONE_WAY_PINGS, 0.94)])
 def test_a_path_that_loses_a_tenth_is_usually_named(sent, least_chance):
+    """`sent` is the number of pings in one sample. The more there are, the likelier it is that the first sample shows the loss."""
     assert chance_of_fault(sent, loss_rate=0.1) > least_chance

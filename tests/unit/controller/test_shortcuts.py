@@ -61,5 +61,6 @@ def test_logs_parse_the_same_without_the_fast_path(evidence_files: list[str], mo
 
 
 def test_the_output_of_grep_is_split_into_files_with_their_whole_lines_in_order() -> None:
+    """Each line is PATH:TEXT. The last one has no newline, so it was cut and is left out."""
     output = "/a:1\r\n/a:/a:2\n/ab:3\nnoise\n/a:4\n/a:cut"
     assert grep.files(output) == {"/a": "1\n/a:2\n4\n", "/ab": "3\n"}

@@ -21,6 +21,7 @@ def sections(pattern: str) -> str:
 
 
 def test_a_check_shows_its_own_thresholds_and_folds_its_expressions() -> None:
+    """The threshold nsdb_disconnects_warn belongs to another check."""
     prose, folded = sections("zookeeper.disk").split("<details>")
     assert "`zookeeper_disk_fail_ratio` = `0.95`" in prose
     assert "nsdb_disconnects_warn" not in prose

@@ -14,20 +14,20 @@ MAP = "neighbor 203.0.113.2 route-map M out\n"
 @pytest.mark.parametrize(
     ("config", "denying_filter"),
     [
-        (LIST, "prefix-list L"),
-        ("neighbor UP prefix-list L in", None),
+        (LIST, "prefix-list L"),  # an undefined list denies
+        ("neighbor UP prefix-list L in", None),  # the other direction
         ("address-family ipv6 unicast\n" + LIST, None),
         (LIST + "ip prefix-list L seq 5 permit any", None),
-        (LIST + "ip prefix-list L seq 5 permit 198.51.0.0/16", "prefix-list L"),
+        (LIST + "ip prefix-list L seq 5 permit 198.51.0.0/16", "prefix-list L"),  # permits only the /16 itself
         (LIST + "ip prefix-list L seq 5 permit 198.51.0.0/16 le 24", None),
         (LIST + "ip prefix-list L seq 5 permit 198.51.0.0/16 ge 25", "prefix-list L"),
-        (LIST + "ip prefix-list L seq 5 permit ***", None),
-        ("neighbor UP filter-list 1 out\nip as-path access-list 1 permit ^64512$", "filter-list 1"),
+        (LIST + "ip prefix-list L seq 5 permit ***", None),  # redacted, so unknown
+        ("neighbor UP filter-list 1 out\nip as-path access-list 1 permit ^64512$", "filter-list 1"),  # our own route has an empty AS path
         ("neighbor UP filter-list 1 out\nbgp as-path access-list 1 seq 5 permit ^$", None),
-        (MAP, "route-map M"),
-        (MAP + "route-map M permit 10\n match ip address prefix-list L", "route-map M"),
+        (MAP, "route-map M"),  # an undefined map denies
+        (MAP + "route-map M permit 10\n match ip address prefix-list L", "route-map M"),  # L is undefined, so nothing matches
         (MAP + "route-map M deny 10\nroute-map M permit 20", "route-map M"),
-        (MAP + "route-map M deny 10\n match community C\nroute-map M permit 20", None),
+        (MAP + "route-map M deny 10\n match community C\nroute-map M permit 20", None),  # the match cannot be evaluated
     ],
 )
 def test_a_filter_is_named_only_if_it_certainly_denies_the_announcement(config: str, denying_filter: str | None) -> None:

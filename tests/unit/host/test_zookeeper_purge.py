@@ -11,12 +11,12 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.zookeepe
 @pytest.mark.parametrize(
     ("interval", "version", "effect"),
     [
-        ("596", "3.10.0", "on"),
+        ("596", "3.10.0", "on"),  # without a unit, hours
         ("597", "3.10.0", "overflows"),
         ("30d", "3.10.0", "overflows"),
-        ("720m", "3.10.0", "on"),
+        ("720m", "3.10.0", "on"),  # minutes
         ("1440", "3.10.0", "on"),  # it wraps around to ten days
-        ("720", None, "overflows"),
+        ("720", None, "overflows"),  # an unknown version is taken for 3.10 or later
         ("720", "3.9.4", "overflows_after_upgrade"),
         ("0", "3.4.8", "off"),
         (None, "3.4.8", "unset"),

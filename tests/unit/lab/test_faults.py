@@ -177,6 +177,7 @@ def test_a_fault_waits_for_an_expected_check_that_does_not_exist_yet(tmp_path: P
 
 
 def test_a_step_on_a_rack_runs_on_each_of_its_hosts(tmp_path: Path) -> None:
+    """The default fleet has five hosts in rack 2. "fabric" is no group of hosts, so its step stays as it is."""
     data = fault_data(inject=[{"on": "rack2", "run": "break"}, {"on": "fabric", "run": "cut"}])
     expanded = faults.meant(fault_file.read(write_fault(tmp_path, data)), FLEET)
     on_rack2 = [Step(host, "break") for host in ("zk2", "zk3", "gw2", "compute3", "compute4")]
@@ -223,6 +224,7 @@ def test_a_fault_that_needs_something_the_lab_lacks_is_refused(tmp_path: Path, c
     ],
 )
 def test_an_indicator_classifies_output_by_its_two_patterns(healthy_pattern: str, broken_pattern: str, output: str, state: str) -> None:
+    """If only one pattern is given, output that does not match it is in the opposite state."""
     assert Indicator(on="x", run="x", healthy=healthy_pattern, broken=broken_pattern).shows(output) == state
 
 

@@ -87,6 +87,7 @@ def places_with_the_ssh_rule(topology: dict[str, Any]) -> set[str]:
 
 
 def test_a_lost_rule_stays_only_in_neutron_unless_the_agents_are_stale() -> None:
+    """A lost rule is one that Neutron has and MidoNet lacks. Stale agents enforce a rule whatever the API shows."""
     topology = load("default").topology()
     vm = topology["vm_ports"][0]
 

@@ -87,6 +87,7 @@ def test_bridged_flows_differ_by_protocol_and_not_by_address() -> None:
 
 
 def test_a_flow_keeps_counting_when_a_stream_starts_again() -> None:
+    """A count that falls from 20 to 3 means that the stream has started again."""
     _dump, ledger = installed({REPLY: 20})
     [flow], _ledger = installed({REPLY: 3}, ledger)
     assert flow["packets"] == 20 + 3

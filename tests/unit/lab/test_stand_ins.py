@@ -245,6 +245,7 @@ def test_open_vswitch_flows_that_differ_only_in_tcp_ports_are_added_up(tool_outp
 
 
 def test_open_vswitch_rules_give_the_port_and_tunnel_peer_of_each_unicast_mac(tool_output: dict[str, str]) -> None:
+    """0xac10012a is 172.16.1.42. The third rule is for multicast."""
     tool_output["ovs-ofctl"] = OVS_RULES
     assert openvswitch.places() == {"fa:16:3e:00:00:29": ("tapedc185e2-34", None), "fa:16:3e:00:00:2a": ("tnvxlan-overlay", "172.16.1.42")}
 

@@ -40,6 +40,7 @@ def test_a_datapath_name_that_is_not_a_plain_word_is_refused(name):
 
 
 def test_a_heavy_dump_is_refused_unless_forced(tmp_path, monkeypatch):
+    """FLOWS is the count that the fake mm-dpctl shows for the datapath. Its dump always has 200 flows."""
     calls = install_dpctl(tmp_path, monkeypatch, "new", f"cat {NEW}/dump-06.txt")
     monkeypatch.setenv("FLOWS", "1340149")
     with pytest.raises(source.SourceError, match=r"^datapath midonet has 1340149 flows, more than limit_flows=200000; force=true .*"):

@@ -19,6 +19,7 @@ def check_of(finding: str) -> str:
 
 
 def test_a_cause_that_cannot_be_named_yet_has_a_reason_and_no_check() -> None:
+    """`waits` maps each such cause to the reason why no check names it."""
     has_a_check_anyway = {"C03", "S54"}  # the fault hides its own cause, or the evidence is collected only on request
     for fault in inject.every():
         assert all(fault.waits.values()), fault.id
@@ -27,6 +28,7 @@ def test_a_cause_that_cannot_be_named_yet_has_a_reason_and_no_check() -> None:
 
 
 def test_only_a_fault_that_waits_for_a_check_has_substitute_causes() -> None:
+    """The key "meanwhile" lists what the diagnosis names until that check exists."""
     assert [fault.id for fault in inject.every() if "meanwhile" in fault.expect and not fault.waits] == []
 
 

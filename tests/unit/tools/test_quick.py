@@ -61,6 +61,7 @@ def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
     ],
 )
 def test_a_changed_file_selects_its_nearest_tests(project: Path, monkeypatch: pytest.MonkeyPatch, changed: str, chosen: set[str]) -> None:
+    """Tests are chosen by the name of the file or of a folder above it, and by their imports, which FILES has."""
     monkeypatch.setattr(quick, "ROOT", project)
     assert quick.tests_of(Path(changed), TESTS) == chosen
 

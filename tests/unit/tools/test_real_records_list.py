@@ -19,6 +19,7 @@ def test_the_featured_records_exist_and_are_diagnosed_correctly() -> None:
 
 @pytest.mark.parametrize(("argument", "code"), [("", 0), ("misspelt", 1), ("--all", 0)])
 def test_the_list_is_short_unless_all_are_requested(capsys: pytest.CaptureFixture[str], argument: str, code: int) -> None:
+    """An unknown name also gets the short list, but with the exit code 1."""
     assert main(argument) == code
     listed = re.findall(r"(?m)^  (\S+)", capsys.readouterr().out)
     assert sorted(listed) == sorted(archives() if argument == "--all" else FEATURED)

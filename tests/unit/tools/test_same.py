@@ -46,6 +46,7 @@ def test_a_rewording_is_listed_but_is_no_difference(tmp_path: Path, capsys: pyte
 
 
 def test_an_archive_is_an_input_only_if_it_holds_a_record() -> None:
+    """The pattern matches two archives, but files.tar.xz holds only ZooKeeper's data directory."""
     data_directory_of_zookeeper = inputs.ROOT / "tests/recorded/zookeeper-3.10/files.tar.xz"
     assert data_directory_of_zookeeper.exists()
     assert [record.name for record in inputs.real_records("^(gateway-agent-killed|files)$")] == ["gateway-agent-killed"]

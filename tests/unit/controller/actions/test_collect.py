@@ -16,6 +16,7 @@ ROUND_2 = select(loaders.commands(), ["compute"], 2, params=PARAMS)
 
 
 def test_a_trace_samples_flows_before_any_other_slow_command() -> None:
+    """overlay.path samples the flows. The script's function c_slow runs the slow commands, each by its index."""
     commands = collect.adapt_to_playbook(ROUND_2, playbook_named("trace"))
     index_of_sample = [command.id for command in commands].index("overlay.path")
     script = compile_script(commands, "f" * 16, 30, PARAMS)
@@ -32,6 +33,7 @@ def test_troubleshoot_runs_the_commands_as_they_are_declared() -> None:
         pytest.param({"overlay.datapath"}, 0.5, 1.5, id="too early"),
         pytest.param({"overlay.datapath"}, 60, 0, id="late enough"),
         pytest.param({"overlay.datapath"}, -3600, 2, id="the clock was set back"),
+        # A trace waits between two samples of its own.
         pytest.param({"overlay.datapath", "overlay.path"}, 0.5, 0, id="a trace"),
         pytest.param({"zookeeper.srvr"}, 0.5, 0, id="no datapath"),
     ],

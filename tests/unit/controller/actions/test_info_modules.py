@@ -131,6 +131,7 @@ def test_facts_are_known_if_their_only_gap_is_a_command_that_was_left_out(other_
 
 
 def test_nsdb_info_reads_the_configuration_and_then_connects_to_its_servers(collector_calls):
+    """The two addresses are the Cassandra servers in the configuration of compute1."""
     run_module("nsdb_info", variables_of("compute1"))
     first, second = collector_calls
     assert first == CollectorCall(1, ["agent.config", "agent.log", "api.log", "nsdb.sessions"], {})
@@ -313,7 +314,7 @@ def test_the_hosts_groups_are_those_of_the_inventory_whatever_is_gathered():
     gathered = gather(["host", "bgp", "files"], "compute1")
     assert gathered["host"]["groups"] == ["compute"]
     assert gathered["files"]["needed"]
-    assert gather(["host"], "compute1", group_names=["mine"])["host"]["groups"] == []
+    assert gather(["host"], "compute1", group_names=["mine"])["host"]["groups"] == []  # "mine" is no MidoNet group
 
 
 def test_the_hosts_address_is_that_of_the_inventory():

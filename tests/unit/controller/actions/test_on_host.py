@@ -31,7 +31,7 @@ NONCE = "ab" * 16
         (["!all", "links"], ["host", "links"]),
         (["!all", "!min"], []),
         (["!min", "!all"], []),
-        (["!agent", "!all", "links", "agent"], ["host", "links"]),
+        (["!agent", "!all", "links", "agent"], ["host", "links"]),  # an exclusion wins
         ([], ALL_SUBSYSTEMS),
         (["all", "!agent"], ["host", "links"]),
         (["network"], []),
@@ -70,6 +70,7 @@ def test_the_collectors_stream_is_split_into_the_outputs_of_its_commands(monkeyp
         *[("out 2 10", ""), ("err 2 127 5", "not found"), ("end 2", "")],
     )
     passes, too_long, missing, never_started = on_host.read(stream, NONCE).outputs
+    # It started 1500 ms after the Unix time in the frame "hello".
     assert (passes.state, passes.stdout, passes.duration_ms, passes.started) == ("ok", "text\n", 20, "2001-09-09T01:46:42Z")
     assert (too_long.state, too_long.stdout, too_long.truncated) == ("ok", "abc", True)
     assert (missing.state, missing.exit_code, missing.stderr) == ("failed", 127, "not found")

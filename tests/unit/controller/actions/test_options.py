@@ -72,16 +72,16 @@ def test_a_value_is_parsed_to_the_type_of_its_option(name, value, parsed):
         ("midonet_host_deadline", True),
         ("midonet_host_deadline", [30]),
         ("midonet_fail_on", "always"),
-        ("midonet_layers", "report"),
-        ("midonet_compute_group", "nova:!broken"),
+        ("midonet_layers", "report"),  # a role, but no layer
+        ("midonet_compute_group", "nova:!broken"),  # a pattern, not a group's name
         ("midonet_record_dir", "a\nb"),
-        ("midonet_log_bytes", "10"),
+        ("midonet_log_bytes", "10"),  # too few
         ("midonet_log_age_s", "1h"),
         ("midonet_log_age_s", True),
         ("midonet_log_age_s", "1.5"),
         ("midonet_wait", "inf"),
         ("midonet_probe", "maybe"),
-        ("midonet_slice", "8/7"),
+        ("midonet_slice", "8/7"),  # slice 8 of 7
         ("midonet_slice", ""),
         ("midonet_handover", "bastion:/srv/*"),
         ("midonet_external_address", "203.0.113"),

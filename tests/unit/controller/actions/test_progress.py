@@ -28,6 +28,7 @@ def test_the_counter_names_the_first_three_hosts_that_it_waits_for() -> None:
 
 
 def test_for_the_last_hosts_the_counter_shows_the_time_until_the_latest_deadline() -> None:
+    """compute0 and compute1 end without a response. gw1 starts at 100 s, so its deadline is at 130 s."""
     counter = counter_with_started_hosts(999, hosts=1000, deadline_s=30)
     for number in range(998):
         counter.done(f"compute{number}", responded=number not in (0, 1))
@@ -66,6 +67,7 @@ def test_other_output_erases_the_status_line_once(capfd: pytest.CaptureFixture[s
 
 
 def test_a_log_gets_each_activity_but_few_of_its_updates(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The activity is the text before the colon. An update of it is logged only after _LOG_INTERVAL_S."""
     monkeypatch.setattr(display, "_IS_TERMINAL", False)
     logged: list[str] = []
     action = base.BaseAction.__new__(base.BaseAction)

@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Test which hosts try to read the topology, and how their attempts are recorded."""
+"""Test which hosts try to read the topology, and how their attempts are recorded.
+
+Up to four hosts try to read NSDB, taken in turn from the groups api, zookeeper, gateway and compute. The API is the fallback.
+"""
 
 from __future__ import annotations
 
@@ -132,6 +135,7 @@ def test_without_nsdb_the_first_api_that_listed_is_queried_for_details(run):
 
 
 def test_a_slow_zookeeper_is_not_read_again_from_another_host(run, capsys):
+    """No further host tries NSDB once the failed attempts have taken 15 s."""
     run.round_1()
     run.fail_nsdb("a1", state="timeout", duration_ms=26_000)
     run.read_topology()
@@ -153,6 +157,7 @@ def test_skipped_commands_are_not_run(run):
 
 
 def test_a_new_snapshot_replaces_that_of_another_host(run):
+    """z1 reads the first snapshot, because a1 fails. a1 reads the second."""
     run.round_1()
     run.fail_nsdb("a1")
     run.read_topology()
@@ -190,7 +195,7 @@ def test_a_run_that_waits_reads_again_only_for_what_depends_on_the_topology(run,
 
 
 def test_a_run_that_waits_spends_at_most_a_tenth_of_its_time_on_reading(run):
-    """Reading took 2 s."""
+    """Reading took 2 s, so the pause is nine times as long."""
     run.round_1()
     run.read_topology()
     assert waiting.pause_s(100, 0, topology_readers.Progress.of(run.record).reading_s) == 18
@@ -215,6 +220,7 @@ def test_a_run_that_waits_reads_again_before_it_ends_as_healthy(run, monkeypatch
 
 @pytest.mark.parametrize("caller", ["controller", "a1"])
 def test_neutrons_lists_are_kept_with_the_host_that_reads(run, caller):
+    """`caller` lists Neutron's objects; the controller tries first. z1 reads NSDB, so the lists are stored with its output."""
     run.neutron = {"a1": ['[{"id":"1"}]'], caller: ['[{"id":"1"}]']}
     run.round_1(a1="failed")
     run.fail_nsdb("a1")
@@ -244,6 +250,7 @@ def test_zookeepers_files_are_preferred_and_are_read_under_the_root_that_the_cli
 
 
 def test_a_confirmation_round_tries_the_server_whose_files_were_read_before_the_client_and_the_api(run):
+    """The source "root" finds NSDB's root path, "whole" reads ZooKeeper's files, and "nsdb" is our ZooKeeper client."""
     run.files = lambda _host, _request: Output(FILES)
     run.read_topology()
     attempts = topology_readers.confirmation_attempts(run.record, HOSTS)

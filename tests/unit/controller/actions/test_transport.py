@@ -43,7 +43,7 @@ def test_all_commands_run_in_one_call_with_the_script_on_standard_input():
     assert abs(collected.clock["skew_s"]) <= collected.clock["skew_error_s"] < 5
     [call] = action.calls
     assert call.command.startswith("FLAVOUR=vanilla MIDONET_COLLECTOR=") and call.command.endswith("/ /bin/sh -s")
-    assert len(call.stdin) > 40000
+    assert len(call.stdin) > 40000  # two of the commands have 20,000 characters each
 
 
 def test_no_log_and_pipelining_are_turned_on_for_the_call_only():
@@ -73,6 +73,7 @@ NEEDS_TTY = "sudo: sorry, you must have a tty to run sudo"
 
 @pytest.mark.parametrize("refuse", [exiting(1, stderr=f"{NEEDS_TTY}\n"), raising(AnsibleError(f"x\n{NEEDS_TTY}"))], ids=["exits", "raises"])
 def test_if_sudo_requires_a_terminal_the_script_is_sent_again_in_command_lines(refuse):
+    """The first call uses standard input and is refused. The script then needs two command lines."""
     action = FakeAction(lambda command, stdin: local_shell(command, stdin) if stdin is None else refuse(), become=SUDO)
     assert collect(action).complete
     assert [call.stdin is None for call in action.calls] == [False, True, True]
@@ -258,6 +259,7 @@ def test_a_command_is_not_run_again_if_that_is_unsafe_or_hopeless(first, first_s
 
 
 def test_the_longer_deadline_is_not_spent_on_a_command_that_has_had_its_time(monkeypatch):
+    """a.two has reached its own timeout. a.three was cut short by the host's deadline of 30 s, and gets three times that."""
     _collected, retries = run_with_retry(monkeypatch, {"a.two": TIMED_OUT, "a.three": CUT_SHORT}, first_s=27)
     assert retries == [(["a.three"], 90)]
 

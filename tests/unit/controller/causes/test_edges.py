@@ -99,7 +99,7 @@ def test_an_operator_s_check_may_have_traits_without_changing_those_of_the_colle
     edges = edges_with(tmp_path, "causes: {ruled_out_by: [underlay.mtu.path], shows_partition: {rank: 1.5}}")
     assert edges.traits["site.mtu"].ruled_out_by == ["underlay.mtu.path"]
     by_rank = probing_checks(FindingIndex([], edges.traits))
-    assert by_rank[:2] == ["underlay.ping.peer", "site.mtu"]
+    assert by_rank[:2] == ["underlay.ping.peer", "site.mtu"]  # the ping has rank 1, and the next checks have rank 2
     assert "site.mtu" not in collection_edges().traits.having("ruled_out_by")
 
 
@@ -159,6 +159,7 @@ def test_a_cycle_through_the_collection_s_edges_is_refused(tmp_path: Path) -> No
 
 @pytest.mark.parametrize(("line", "layer"), [("", "underlay"), ("role: bgp", "topology"), ("layer: overlay", "overlay")])
 def test_the_layer_follows_from_the_role_unless_it_is_given(line: str, layer: str, tmp_path: Path) -> None:
+    """A site's check is in the layer underlay by default. The role bgp belongs to the layer topology."""
     path = tmp_path / "site.yml"
     path.write_text(f"{OWN_CHECK}    {line}\n")
     checks, _edges = with_own_checks([path])

@@ -114,7 +114,7 @@ def test_a_lost_quorum_explains_only_an_agent_that_has_shut_itself_down(ending: 
 
 @pytest.mark.parametrize(("ratio_on_healthy_host", "cause"), [(0.301, "zookeeper.latency@a"), (0.6, "underlay.resource.iowait@a")])
 def test_an_unusual_value_explains_nothing_if_a_healthy_host_has_nearly_the_same(ratio_on_healthy_host: float, cause: str) -> None:
-    """ZooKeeper is slow on host a, whose I/O wait is 0.302."""
+    """ZooKeeper is slow on host a, whose I/O wait is 0.302. Ratios are compared in whole percents."""
     ratios = {"a": 0.302, "b": ratio_on_healthy_host}
     waiting = [finding("underlay.resource.iowait", "info", host=host, **{"delta.iowait_ratio": ratio}) for host, ratio in ratios.items()]
     assert roots([finding("zookeeper.latency", "fail", host="a"), *waiting]) == [[cause]]
@@ -205,6 +205,7 @@ def test_a_fault_of_a_host_explains_only_the_lost_pings_from_and_to_it() -> None
 
 
 def test_a_stopped_server_does_not_explain_a_refusal_by_another_server() -> None:
+    """The remaining cause on host a is the refusal by z2."""
     findings = [STOPPED_Z1, connection("a", "z1", "refused"), connection("a", "z2", "refused"), connection("b", "z2", "open")]
     assert roots(findings) == [["zookeeper.process@z1"], ["nsdb.zookeeper.connect@a"]]
 
@@ -274,6 +275,7 @@ def test_a_lost_quorum_explains_why_all_agents_have_stopped() -> None:
 
 @pytest.mark.parametrize(("exit_code", "is_own_cause"), [(114, True), (0, False)])
 def test_a_lost_quorum_does_not_explain_restarts_whose_exit_code_gives_another_reason(exit_code: int, is_own_cause: bool) -> None:
+    """The agent exits with 114 if its packet thread has died."""
     restarts = finding("agent.process.uptime", "fail", host="a", last_exit_code=exit_code)
     assert (["agent.process.uptime@a"] in roots([*TWO_OF_THREE_SERVERS_STOPPED, restarts])) == is_own_cause
 
@@ -483,6 +485,7 @@ def test_clients_that_all_reach_nothing_are_one_cause() -> None:
 
 
 def test_a_host_that_loses_all_its_pings_is_isolated() -> None:
+    """The ten findings are the five pings from c and the five to it."""
     pings = ping_mesh(hosts="abcdef", unreachable={"c"})
     assert groupings(pings) == [Grouping("isolated", "c", finding_count=10)]
 
@@ -557,6 +560,7 @@ def test_failures_on_a_part_of_a_rack_stay_separate() -> None:
 
 
 def test_a_failure_outside_a_failed_rack_is_a_second_cause() -> None:
+    """All of rack r1 (a, b and c) is one cause, and d is the other."""
     assert len(causes_of(agents("abcdefghi", stopped="abcd"), RACK_R1_IS_ABC)) == 2
 
 

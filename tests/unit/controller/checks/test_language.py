@@ -366,6 +366,7 @@ def test_a_check_for_one_generation_is_unknown_on_a_host_of_unknown_generation(t
 
 @pytest.mark.parametrize(("up", "statuses"), [(False, ["pass"]), (None, ["unknown", "pass"])])
 def test_where_drops_a_subject_only_if_it_is_known_to_be_false(up: bool | None, statuses: list[str], tmp_path: Path) -> None:
+    """The second link always passes. The first is dropped if it is down, and unknown if its state is."""
     findings = evaluate(tmp_path, check_with("where: up"), host(links=[link(up=up), link(up=True)]))
     assert [finding.status for finding in findings] == statuses
 

@@ -37,6 +37,7 @@ def test_the_number_of_peers_does_not_grow_with_the_size_of_the_racks() -> None:
 
 
 def test_a_thousand_racks_of_one_host_give_each_at_most_20_peers() -> None:
+    """Each rack chooses 10 others (log2 of 1000, rounded up), and is chosen by 10."""
     assert most_peers(in_racks(*[1] * 1000)) == 20
 
 

@@ -1,6 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Test the fleet facts of the small fleet: their schema, the plan of the second round, and single facts."""
+"""Test the fleet facts of the small fleet: their schema, the plan of the second round, and single facts.
+
+Each host is 10.0.0.N, and an agent's tunnel address is 172.16.0.N. N is 11 to 13 for the compute hosts c1 to c3, 14 and 15 for the gateways
+g1 and g2, 16 to 18 for ZooKeeper on z1 to z3, 19 and 20 for Cassandra on k1 and k2, and 21 for the API host a1.
+"""
 
 from __future__ import annotations
 
@@ -240,8 +244,8 @@ def test_a_machine_that_the_inventory_names_twice_holds_its_addresses_once(uptim
     [
         ("172.23.0.1", "bgp-072db73_br", True),
         ("172.23.0.5", "mbgp1_vty", True),
-        ("172.23.0.1", "eth1", False),
-        ("203.0.113.31", "bgp-072db73", False),
+        ("172.23.0.1", "eth1", False),  # the console's address, but on an ordinary link
+        ("203.0.113.31", "bgp-072db73", False),  # a BGP link, but not the console's address
         ("172.17.0.1", "docker0", True),
         ("127.0.0.1", "eth0", True),
     ],
@@ -256,7 +260,7 @@ def test_imprecise_measurements_of_most_clocks_do_not_make_a_right_clock_look_wr
     imprecise = {"skew_s": 0.5, "skew_error_s": 0.6}
     hosts = [{**facts, "clock": facts["clock"] | precise.get(name, imprecise)} for name, facts in healthy_hosts().items()]
     apart_s = {clock["host"]: clock["apart_s"] for clock in fleet_facts(hosts)["clocks"] if clock["apart_s"]}
-    assert apart_s == {"c2": 2.89}
+    assert apart_s == {"c2": 2.89}  # the median may be as low as -0.1 s, and c2's own error is 0.01 s
 
 
 @pytest.mark.parametrize(
@@ -270,6 +274,7 @@ def test_imprecise_measurements_of_most_clocks_do_not_make_a_right_clock_look_wr
 def test_routers_drop_all_pings_if_tcp_crosses_them_but_no_ping_does(
     only_tcp_between: set[str], pings_answered_between: set[str], drops_all_pings: bool
 ) -> None:
+    """Each set names the subnets at the two ends of a path. A set of one is a path within a subnet, which crosses no router."""
     tunnels_between = {frozenset(racks) for racks in (("rack1", "rack2"), ("rack1", "rack3"), ("rack2", "rack3"))}
     result = server_pings._routers_drop_all_pings({frozenset(only_tcp_between)}, tunnels_between, {frozenset(pings_answered_between)})
     assert result is drops_all_pings
@@ -301,7 +306,7 @@ def test_a_clone_with_another_host_s_id_does_not_get_that_host_s_bindings(c2_rep
 
 @pytest.mark.parametrize(("is_on_same_gateway", "nsdb_as"), [(False, 64513), (True, None)])
 def test_a_bgp_daemon_is_not_compared_with_another_router_that_has_the_same_address(is_on_same_gateway: bool, nsdb_as: int | None) -> None:
-    """If the ports of both routers are bound to g1, it is unknown for which of them its daemon speaks."""
+    """If the ports of both routers are bound to g1, it is unknown for which of them its daemon speaks. Its own router has AS 64513."""
     hosts = list(healthy_hosts().values())
     topology = topology_of(hosts)
     uplink = next(port for port in topology.router_ports if port.address == "203.0.113.14")

@@ -57,8 +57,8 @@ def nftables(rules: str, hook: str = "input", policy: str = "accept", objects: s
         ("-A INPUT -m set --match-set own src -j RETURN\n-A INPUT -j DROP", "ACCEPT", "undecidable"),
         ("-A INPUT -m limit --limit 5/s -j ACCEPT\n-A INPUT -j ACCEPT", "DROP", "accept"),
         ("-A INPUT -m limit --limit 5/s -j DROP\n-A INPUT -j DROP", "ACCEPT", "drop"),
-        ("[0:0] -A INPUT -m set --match-set own src -j DROP", "ACCEPT", "accept"),
-        ("-A INPUT -j a\n-A a -j b\n-A b -j a", "ACCEPT", "undecidable"),
+        ("[0:0] -A INPUT -m set --match-set own src -j DROP", "ACCEPT", "accept"),  # the counter shows that it has never matched
+        ("-A INPUT -j a\n-A a -j b\n-A b -j a", "ACCEPT", "undecidable"),  # a loop
         ("-A INPUT -j LOG\n-A INPUT -j NFQUEUE --queue-num 0", "DROP", "accept"),
         # A new packet from the wire has no mark, is not a fragment, and does not arrive on a tap.
         ("-A INPUT -m mark --mark 0x8000/0x8000 -j DROP", "ACCEPT", "accept"),
@@ -120,13 +120,13 @@ def test_a_packet_is_filtered_with_the_address_and_port_that_nat_gives_it(rules:
     ("rules", "hook", "outcome"),
     [
         ("drop", "input", "drop"),
-        ("drop", "forward", "accept"),
+        ("drop", "forward", "accept"),  # a packet for the host itself is not forwarded
         ("drop", "prerouting", "drop"),
         ("meta l4proto { tcp, udp } th dport { 22, 6677 } drop", "input", "drop"),
         ('iifname { "lo", "eth*" } ip saddr 172.16.0.0/16 drop', "input", "drop"),
         ("ip saddr != { 172.16.0.0/16, 10.0.0.0/8 } drop", "input", "accept"),
         ("ip saddr . udp dport { 172.16.0.12 . 6677, 172.16.0.13 . 1-99 } drop", "input", "drop"),
-        ("udp dport vmap { 53 : accept, 6677 : goto own }\ndrop", "input", "accept"),
+        ("udp dport vmap { 53 : accept, 6677 : goto own }\ndrop", "input", "accept"),  # the goto skips the drop
         ("udp dport @ports drop", "input", "drop"),
         ("ip saddr . udp dport vmap @pairs", "input", "drop"),
         ("ip saddr @unknown drop", "input", "undecidable"),
@@ -215,6 +215,7 @@ def test_an_untracked_ping_is_stopped_only_by_a_rule_for_its_icmp_type(icmp_type
     ],
 )
 def test_a_condition_after_an_nft_statement_applies(statement: str) -> None:
+    """Only ZOOKEEPER_SYN matches the port. Whether a quota is used up cannot be known."""
     firewall = nftables(f"{statement} tcp dport 2181 drop")
     assert verdict_of(firewall, TUNNEL_PACKET).outcome == "accept"
     assert verdict_of(firewall, ZOOKEEPER_SYN).outcome == "drop"

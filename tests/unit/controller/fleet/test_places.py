@@ -83,6 +83,7 @@ def test_a_tap_whose_name_is_not_derived_from_a_port_s_id_is_not_matched_across_
     ids=["a has no such tap", "a has it too", "a has it without a carrier"],
 )
 def test_a_tap_whose_port_is_bound_to_another_host_is_compared_with_that_host(links_of_a: list[Facts], works_on_a: bool) -> None:
+    """The tap is on host b, and its port is bound to host a. `works_there` is about the tap of the same name on a."""
     hosts = [host("a", links=links_of_a), host("b", links=[link(TAP)])]
     taps = fleet_fact("taps", hosts, bindings=[{"host_id": "id-a", "interface": TAP, "port": PORT}])
     [tap_on_b] = [tap for tap in taps if tap["host"] == "b"]
@@ -151,4 +152,4 @@ def test_only_a_v5_agent_limits_the_mtu_that_it_offers_to_what_its_tunnel_link_c
         "announced_mtus", [agent], **zones(a="zone1"), ports=[bridge_port("net", "a")], bridges=[{"id": "net"}], subnets=[subnet]
     )
     assert entry["told"] == offered
-    assert entry["room"] == 1350
+    assert entry["room"] == 1350  # what fits through the tunnel

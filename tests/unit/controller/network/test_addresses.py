@@ -112,7 +112,7 @@ def test_a_range_is_split_as_in_the_standard_library(ends):
         ("10.0.0.0/29", True),
         ("10.0.0.1-10.0.0.7", True),
         ("10.0.0.8-10.0.0.9", False),
-        ("10.0.0.9-10.0.0.1", False),
+        ("10.0.0.9-10.0.0.1", False),  # a reversed range is empty
         ("::/0", False),
         ("@trusted", None),
         ("10.0.0.1-", None),

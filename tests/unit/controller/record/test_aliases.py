@@ -14,7 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 
 HOST = "node-7.fra.acmecloud.net"
-# In the line of JSON, the host's name follows an escaped newline.
+# In the line of JSON, the host's name follows an escaped newline, and "rg" is the end of a name with an escaped umlaut.
 EVIDENCE = """\
 ==== underlay.names round=1
 ### node-7.fra.acmecloud.net

@@ -53,6 +53,7 @@ def test_rewriting_keeps_what_is_unknown_or_invalid(tmp_path):
 
 
 def test_an_invalid_value_is_read_in_the_way_that_makes_the_run_stricter(tmp_path):
+    """The connectivity test counts as requested, the slice as missing, and the waiver as absent."""
     waiver_without_reason = {"check": "*"}
     record = record_with_manifest(
         tmp_path, connectivity="yes", slices={"missing": [7]}, waivers=[waiver_without_reason], judged_by={"waivers": "none"}

@@ -73,7 +73,10 @@ def manifest(*hosts: str) -> dict:
 
 @pytest.fixture
 def record(tmp_path: Path) -> Record:
-    """Return a record of two hosts. compute1 has answered two commands in round 1, and compute2 has no output."""
+    """Return a record of two hosts. compute1 has answered two commands in round 1, and compute2 has no output.
+
+    A host's `rounds` has the rounds that gave output, each with the reason why it is incomplete, or "".
+    """
     created = Record.create(tmp_path / "records" / "one", manifest("compute1", "compute2"))
     clock = {"skew_s": 0.5, "skew_error_s": 0.1}
     created.write_host_output("compute1", ["compute"], 1, "complete", "", [output(), output("agent.config", "x")], clock)

@@ -13,6 +13,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 
 from tests.support.reports.report_cases import broken_fleet, finding, symptoms
 
+# c0 to c99 are in rack0, c100 to c199 in rack1, and the rest in rack2.
 LABELS = {f"c{number}": {"rack": f"rack{number // 100}", "role": "compute"} for number in range(300)}
 
 

@@ -121,12 +121,13 @@ def test_a_cause_whose_check_now_passes_is_fixed() -> None:
 @pytest.mark.parametrize(
     ("check", "broken", "healthy", "is_fixed"),
     [
-        ("vm.tap.name", {"name": "tab1", "key": "p1"}, {"name": "tap1", "key": "p1"}, True),
-        ("vm.tap.name", {"name": "tab1", "key": "p1"}, {"name": "tap2", "key": "p2"}, False),
+        ("vm.tap.name", {"name": "tab1", "key": "p1"}, {"name": "tap1", "key": "p1"}, True),  # the same port
+        ("vm.tap.name", {"name": "tab1", "key": "p1"}, {"name": "tap2", "key": "p2"}, False),  # another port
         ("underlay.mtu.consistent", {"name": "eth1"}, {"name": "eth1", "key": "zone1"}, True),
         ("overlay.datapath.exists", {}, {"name": "midonet"}, True),
+        # This check has one passing finding for all healthy routes of a host.
         ("underlay.route.peers", {"name": "192.0.2.2", "peer": "c2"}, {"name": "192.0.2.3", "peer": "c3"}, True),
-        ("underlay.link.carrier", {"name": "eth1"}, {"name": "eth2"}, False),
+        ("underlay.link.carrier", {"name": "eth1"}, {"name": "eth2"}, False),  # another link
     ],
 )
 def test_a_pass_with_another_name_fixes_a_cause_only_if_it_is_about_the_same_thing(

@@ -49,8 +49,8 @@ def test_the_schema_is_valid_and_describes_every_field() -> None:
 def test_causes_are_numbered_and_sum_up_their_symptoms(broken: dict) -> None:
     lost_quorum, low_mtu = broken["causes"]
     assert (lost_quorum["number"], low_mtu["number"]) == (1, 2)
-    assert lost_quorum["explains"]["findings"] == 18
-    assert low_mtu["explains"]["findings"] == 3
+    assert lost_quorum["explains"]["findings"] == 18  # the quorum, 12 connections, 2 agents, 2 BGP sessions and the API
+    assert low_mtu["explains"]["findings"] == 3  # paths from or to the host with that MTU
     assert lost_quorum["symptoms"][0]["hosts"] == ["api1", "compute1", "compute2", "compute3", "gateway1", "gateway2"]
 
 
@@ -75,6 +75,7 @@ def test_the_verdict_of_a_broken_fleet_has_its_faults_and_its_gap(broken: dict) 
 
 
 def test_an_unresponsive_host_lists_the_peers_that_cannot_reach_it_either(broken: dict) -> None:
+    """In broken_fleet(), compute7 is down, and the pings to it from compute2 and zk1 are lost."""
     hosts = broken["coverage"]["hosts"]
     [unresponsive] = [host for host in hosts["incomplete"] if host["state"] == "not_reached"]
     assert hosts["total"] == 16
@@ -89,6 +90,7 @@ def test_unknown_findings_are_grouped_by_their_reason(broken: dict) -> None:
 
 
 def test_warnings_are_grouped_by_check_and_waived_failures_are_listed_apart(broken: dict) -> None:
+    """In broken_fleet(), two clocks are off, and the lost carrier of a spare port on compute8 is waived."""
     [warning], [waived] = broken["warnings"], broken["waived"]
     assert (warning["check"], warning["count"]) == ("underlay.time.offset", 2)
     assert waived["subject"]["host"] == "compute8"

@@ -31,7 +31,10 @@ def test_other_protocols_include_all_but_their_exceptions():
 
 
 def test_a_vm_counts_once_and_for_every_service_in_its_ranges():
-    """The VM "web" has two ports, "wide" is open on all TCP ports, and "db" receives only an ICMP error, which is no connection."""
+    """The VM "web" has two ports, "wide" is open on all TCP ports, and "db" receives only an ICMP error, which is no connection.
+
+    "mute" counts as restricted, because it cannot reply. A required source port is no restriction, because a client can choose its own.
+    """
     assert summary_of(
         vm("web", "tcp/22", clients="192.0.2.0/24"),
         vm("web", "tcp/80 from port 53"),
@@ -52,6 +55,7 @@ def test_caveats_follow_the_summary():
 
 
 def test_omitted_services_are_counted():
+    """The table shows ten of the 120 services."""
     assert summary_of(vm("web", *(f"tcp/{port}" for port in range(1, 121))))[-1] == "… and 110 more"
 
 

@@ -94,6 +94,7 @@ def test_a_report_is_valid_utf_8_without_escape_or_direction_characters(any_repo
 
 
 def test_a_comparison_lists_new_causes_before_those_that_are_gone() -> None:
+    """The lost quorum is a cause only in the earlier record. The later one has a cause whose title is HOSTILE."""
     text = Page(comparison_html(comparison(side_of(broken_fleet()), side_of(hostile_fleet())))).text
     assert text.index("New causes") < text.index("ZooKeeper has no quorum")
     assert plain(HOSTILE) in text

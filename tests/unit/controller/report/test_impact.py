@@ -55,6 +55,7 @@ def test_a_broken_gateway_affects_the_vms_with_external_connectivity() -> None:
 
 
 def test_a_failed_test_of_external_connectivity_affects_all_vms_that_have_it() -> None:
+    """The test ran on compute9, which has no VMs."""
     assert affected_by(finding("connectivity.gateway.outside", "compute9")) == ["web1", "db1"]
 
 
@@ -73,7 +74,7 @@ def test_vms_are_counted_by_project_and_all_their_ports_are_in_the_csv() -> None
     assert 'affects 601 VMs: 600 in project "=[x](y)", 1 in project b' in screen(result, 100)
     assert "[x](y)" not in markdown(result)
     rows = csv.DictReader(affected_csv(result["causes"], vms).splitlines())
-    assert Counter(row["project"] for row in rows) == {"'=[x](y)": 1200, "": 1}
+    assert Counter(row["project"] for row in rows) == {"'=[x](y)": 1200, "": 1}  # project b has no name
 
 
 @pytest.mark.parametrize(

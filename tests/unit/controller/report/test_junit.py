@@ -27,6 +27,7 @@ def results_of(root: ET.Element, classname: str, check: str) -> dict[str, str]:
 
 
 def test_each_root_cause_and_unconfirmed_failure_fails_the_case_of_its_check_and_role() -> None:
+    """The root causes are a full disk, a stopped ZooKeeper and a low MTU. That compute7 answers neither SSH nor pings is unconfirmed."""
     failed_cases = junit_of(broken_fleet()).findall(".//testcase[failure]")
     assert {f"{case.get('classname')} {case.get('name')}" for case in failed_cases} == {
         "midonet.simulation.zk zookeeper.process",
@@ -40,6 +41,7 @@ def test_each_root_cause_and_unconfirmed_failure_fails_the_case_of_its_check_and
 
 
 def test_a_cause_fails_its_symptom_is_skipped_and_a_warning_is_only_printed() -> None:
+    """ZooKeeper is stopped on one of three servers, which explains two failed agents. Two clocks are slightly off."""
     root = junit_of(broken_fleet())
     title = "ZooKeeper has no quorum: zk2 and zk3 do not serve"
     assert results_of(root, "midonet.simulation.zk", "zookeeper.process") == {"failure": f"1 of 3 failed: {title}"}
@@ -69,7 +71,7 @@ def test_a_healthy_fleet_has_a_passing_case_for_each_check_and_role() -> None:
 
 def test_crashes_of_the_tool_are_errors_and_make_the_verdict_an_error() -> None:
     inputs = healthy_fleet()
-    crashed = finding("a.b", "h", "error", reason="boom")
+    crashed = finding("a.b", "h", "error", reason="boom")  # in the layer underlay, by default
     root = junit_of(replace(inputs, findings=[*inputs.findings, crashed], tool_errors=["facts of h: KeyError"]))
     assert [suite.get("name") for suite in root if suite.get("errors") != "0"] == ["verdict", "underlay", "tool"]
 

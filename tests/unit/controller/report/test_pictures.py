@@ -34,14 +34,14 @@ def cause_of(*findings):
 
 def test_each_host_of_the_broken_fleet_is_drawn_in_its_worst_state() -> None:
     expected = {
-        "zk2": "cause",
-        "compute4": "cause",
-        "compute7": "silent",
-        "gateway1": "affected",
-        "compute5": "warning",
-        "cassandra1": "partial",
-        "zk1": "unconfirmed",
-        "cassandra2": None,
+        "zk2": "cause",  # its disk is full
+        "compute4": "cause",  # its MTU is too low
+        "compute7": "silent",  # SSH timed out
+        "gateway1": "affected",  # it cannot connect to ZooKeeper
+        "compute5": "warning",  # its clock is slightly off
+        "cassandra1": "partial",  # a command timed out
+        "zk1": "unconfirmed",  # its ping to compute7 was lost
+        "cassandra2": None,  # healthy
     }
     states = host_states(diagnosis(broken_fleet()))
     assert {host: states.get(host) for host in expected} == expected
@@ -53,6 +53,7 @@ def test_the_host_that_all_lost_pings_have_in_common_is_at_fault() -> None:
 
 
 def test_hosts_behind_a_faulty_router_are_not_at_fault() -> None:
+    """A cause that is grouped as a partition blames the network between its hosts."""
     findings = [probe(host, "compute9", status="fail") for host in ("compute1", "compute2", "compute3")]
     assert hosts_at_fault({**cause_of(*findings), "grouped_by": "partition"}) == set()
 
@@ -65,6 +66,7 @@ def test_an_unreachable_server_is_at_fault_and_its_clients_fail() -> None:
 
 
 def test_a_host_whose_failure_has_no_cause_is_not_drawn_as_affected() -> None:
+    """The unconfirmed failure is a gap in the verdict, so the host counts as partly checked."""
     findings = [finding("agent.log.errors", "compute1")]
     assert host_states(diagnosis(DiagnosisInput(hosts=[], findings=findings, causes=[], unconfirmed=findings))) == {"compute1": "partial"}
 
@@ -88,6 +90,7 @@ def ring_of_pings(lost_from: int) -> list:
 
 
 def test_the_tunnel_matrix_of_a_few_hosts_has_a_cell_for_each_measured_pair() -> None:
+    """A cell shows its pair's worst result: a failed MTU probe is "narrow", and a warning "slow". An unknown result gives no cell."""
     findings = [
         probe("a", "b"),
         probe("a", "b", "underlay.mtu.path", "fail"),
@@ -100,6 +103,7 @@ def test_the_tunnel_matrix_of_a_few_hosts_has_a_cell_for_each_measured_pair() ->
 
 
 def test_the_tunnel_matrix_of_many_hosts_has_a_cell_for_each_pair_of_racks() -> None:
+    """The last digit of a host's number is its rack, so 30 pings go from rack4 to rack5."""
     findings = ring_of_pings(lost_from=14)
     picture = matrix(tunnels(findings, CheckDetails()), RACKS)
     assert picture.by_rack
@@ -124,6 +128,7 @@ def pictures_of(*findings, labels=None) -> dict:
 
 
 def test_gateways_are_drawn_with_their_sessions_and_the_worst_first() -> None:
+    """A gateway without any session, such as gw3, counts as the worst."""
     pictures = pictures_of(
         finding("bgp.session", "gw1", "pass", name="192.0.2.1", values={"session.state": "established"}),
         finding("bgp.prefixes", "gw1", "warn", name="192.0.2.1", values={"session.prefixes_received": 190}),

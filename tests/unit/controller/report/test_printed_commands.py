@@ -106,6 +106,7 @@ def proof_for(check: str, name: str, generation: str = "v5", **values: str) -> s
 @pytest.mark.skipif(not shutil.which("ip"), reason="needs iproute2")
 @pytest.mark.parametrize(("address", "is_shown"), [("127.0.0.1", True), ("00:00:00:00:00:00", True), ("27.0.0.1", False)])
 def test_the_proof_of_a_duplicate_finds_a_whole_ip_or_mac_address_of_the_loopback_interface(address, is_shown):
+    """The command runs on this machine. 27.0.0.1 is only a part of the loopback address, and must not match."""
     result = subprocess.run(["sh", "-c", proof_for("underlay.addr.unique", address)], capture_output=True, text=True, check=False)
     assert (result.stderr, result.stdout.startswith("1: lo")) == ("", is_shown)
 

@@ -59,6 +59,7 @@ def test_a_binding_is_proved_by_its_port(check: str) -> None:
     ("object_id", "ending"), [("g1", "topology_info -a id=g1"), ("g1; reboot", "topology_info -v"), ("", "topology_info -v")]
 )
 def test_a_module_gets_only_a_plain_word_as_its_argument(object_id: str, ending: str) -> None:
+    """With an unsafe or empty ID, the module runs without an argument, and -v shows all of its result."""
     problem = {"kind": "not_made", "name": "n", "key": object_id, "problem": "p", "fix": "f", "vm_ports": ["v"], "vms": "v"}
     checks = [check for check in collection_checks() if check.id == "topology.translation"]
     findings = evaluate(checks, [], {"topology_problems": [problem], "about": {}})

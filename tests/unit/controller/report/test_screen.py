@@ -100,6 +100,7 @@ def test_a_possible_cause_says_so_at_any_rank_and_width() -> None:
 
 
 def test_the_verbose_screen_omits_no_cause_warning_or_gap() -> None:
+    """Each cause has the fix "plug in the cable". Host number N has the warning w.wN and an unknown check with "reason N"."""
     text = screen(diagnosis(fleet_without_carrier(host_count=10, cause_count=9)), is_verbose=True)
     assert text.count("plug in the cable") == 9
     assert all(f"w.w{number}" in text for number in range(10))

@@ -64,11 +64,11 @@ def test_every_text_that_the_code_asks_for_is_in_the_catalogue() -> None:
 @pytest.mark.parametrize(
     ("name", "remedy"),
     [
-        ("eth1", "Run `ifup eth1` for eth1."),
+        ("eth1", "Run `ifup eth1` for eth1."),  # not lo, so the second sentence applies
         ("lo", "Leave it."),
-        (None, "Find the interface."),
-        ("a;b", "Run `ifup 'a;b'` for a;b."),
-        ("`b`", """Run `ifup ''"'"'b'"'"''` for 'b'."""),
+        (None, "Find the interface."),  # only the last sentence needs no name
+        ("a;b", "Run `ifup 'a;b'` for a;b."),  # quoted for the shell inside the command
+        ("`b`", """Run `ifup ''"'"'b'"'"''` for 'b'."""),  # backticks become apostrophes, which are then quoted
     ],
 )
 def test_a_fix_is_the_first_sentence_that_applies_and_its_values_cannot_add_commands(name: str | None, remedy: str) -> None:

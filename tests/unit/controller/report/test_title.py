@@ -30,6 +30,15 @@ def title_and_details_of(message: str, where: str = "", vm_name: str = PORT, **v
         (f"{LONG}, but this is the point", [f"{LONG}, but this is the point"]),
         (f"the VM of port {PORT} is down", ["the VM of port 4e7b5493 is down"]),
     ],
+    ids=[
+        "a semicolon always cuts",
+        "but not in quotes or parentheses",
+        "a long title loses its last clause",
+        "it is cut before nested parentheses",
+        "a remark in the middle is removed, and the details repeat the whole",
+        "a clause with but is never cut off",
+        "a UUID is shortened",
+    ],
 )
 def test_a_title_is_cut_between_clauses_and_the_rest_becomes_its_details(message, expected):
     assert title_and_details_of(message) == expected

@@ -37,9 +37,9 @@ def assert_commands(fix, phrases):
     [
         (DOWN, DOWN, [ENABLE_IN_NEUTRON]),
         (NOT_READ, DOWN, [ENABLE_IN_NEUTRON]),
-        (UP, DOWN, [RESEND_FROM_NEUTRON]),
-        (UP, UP, [ENABLE_IN_MIDONET]),
-        (NOT_READ, NOT_READ, [ENABLE_IN_NEUTRON, ENABLE_IN_MIDONET]),
+        (UP, DOWN, [RESEND_FROM_NEUTRON]),  # the copy is out of date
+        (UP, UP, [ENABLE_IN_MIDONET]),  # it was disabled in MidoNet alone
+        (NOT_READ, NOT_READ, [ENABLE_IN_NEUTRON, ENABLE_IN_MIDONET]),  # either side may have disabled it
     ],
 )
 def test_an_object_that_is_down_in_midonet_is_enabled_on_the_side_that_disabled_it(noun, in_neutron, in_copy, commands):

@@ -48,13 +48,13 @@ def ask(topology: Topology, source: str, destination: str, service: Service = PI
     [
         ("web1", "db1", POSTGRES),
         ("tool1", "web1", SSH),
-        ("outside", "web1", HTTP),
-        ("tool1", "outside", PING),
-        ("app1", "web1", HTTP),
-        ("pub1", "web1", HTTP),
+        ("outside", "web1", HTTP),  # at its floating IP
+        ("tool1", "outside", PING),  # through SNAT
+        ("app1", "web1", HTTP),  # from another project
+        ("pub1", "web1", HTTP),  # from the external network
         ("tool1", VIP, HTTP),
-        ("db1", "192.168.50.7", HTTPS),
-        ("web1", "10.0.1.1", PING),
+        ("db1", "192.168.50.7", HTTPS),  # r-alpha routes this network to the VM vpn1
+        ("web1", "10.0.1.1", PING),  # its router
         ("web1", "dhcp", PING),
         ("web1", "metadata", PING),
     ],
@@ -101,6 +101,32 @@ def test_the_healthy_cloud_carries_what_its_tenants_allow(source, destination, s
         ("chains-by-hand", "tool1", "web1", Service(TCP, 81), "rule 93a4", "choice", "delete rule"),
         ("routes-by-hand", "tool1", "192.168.70.1", PING, "route 192.168.70.0/24 from 10.0.1.30/32", "choice", "delete route"),
     ],
+    ids=[
+        "no ingress rule admits tool1",
+        "no egress rule lets db1 out",
+        "the firewall of r-beta stops SMTP going out",
+        "the firewall of r-beta stops port 8080 coming in",
+        "tool1 has no floating IP",
+        "SNAT cannot translate GRE",
+        "the address is reserved by an unbound port",
+        "nobody has the address",
+        "MidoNet has lost Neutron's rule for port 80",
+        "Neutron never had a rule for port 443",
+        "no default route for the request",
+        "no default route for the reply",
+        "the receiver's network was detached in Neutron",
+        "the sender's network was detached in Neutron",
+        "SNAT is disabled",
+        "the DNAT rule of web1 is lost",
+        "DHCP is disabled",
+        "a black hole covers db1",
+        "the receiver's port is disabled",
+        "the DHCP client's port is disabled",
+        "the address group of web lacks web1",
+        "the router is disabled",
+        "a hand-made rule",
+        "a hand-made route for tool1 alone",
+    ],
 )
 def test_a_blocked_trace_names_the_deciding_object_and_its_fix(variant, source, destination, service, blamed, nature, fix):
     """`variant` is a recorded state of the cloud. The object blocks by a fault, or by somebody's choice."""
@@ -117,6 +143,7 @@ def test_a_blocked_trace_names_the_deciding_object_and_its_fix(variant, source, 
 
 
 def test_agents_disagree_about_a_deleted_chain():
+    """The deleted chain belongs to other ports, but an agent that starts later cannot load their network, which tool1 is on too."""
     answer = ask(recorded_cloud.topology("chain-deleted"), "tool1", "vpn1")
     assert answer.verdict is Reachability.DEPENDS
     assert "if the agent started after the chain was deleted: security group web has lost a chain" in answer.summary
@@ -131,6 +158,7 @@ def test_a_deleted_chain_is_noticed_without_the_rules_of_the_ports_that_use_it()
 
 
 def test_the_narration_shows_the_headers_after_each_nat():
+    """app1 and web1 both have 10.0.1.11, in different projects. The floating IP of app1 is 203.0.113.31, and that of web1 203.0.113.21."""
     topology = recorded_cloud.topology()
     narration = traceroute.narrate(topology, ask(topology, "app1", "web1", HTTP).round_trip)
     assert [(str(line.device), line.headers) for line in narration.request if line.headers] == [
@@ -172,6 +200,7 @@ def test_with_the_dhcp_port_unbound_metadata_needs_the_agents_proxy(agent_serves
 
 @pytest.mark.parametrize(("enabled", "gateway"), [(True, "10.0.1.20"), (False, "10.0.1.1")])
 def test_the_router_option_of_a_lease_counts_only_while_dhcp_is_enabled(enabled, gateway):
+    """10.0.1.1 is the subnet's own gateway."""
     bodies = recorded_cloud.listings()
     dhcp = f"/bridges/{uuid('net:alpha-web')}/dhcp"
     bodies[dhcp][0] |= {"enabled": enabled, "opt121Routes": []}

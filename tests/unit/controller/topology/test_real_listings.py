@@ -50,6 +50,7 @@ def test_the_api_lists_every_port_chain_and_rule_that_zookeeper_has(version):
 
 @pytest.mark.parametrize("version", VERSIONS)
 def test_a_working_cloud_has_only_its_true_problems(version):
+    """The recorded cloud really had these two: no port has 10.0.0.20, and no DHCP agent ran behind 10.0.0.2."""
     assert problems(recording(f"{version}-agents")["api"]) == [
         "DHCP on network net1 announces a route to 192.168.50.0/24 via 10.0.0.20, which no port has",
         "VMs on network net1 are told to fetch their metadata via 10.0.0.2, whose port dhcp-net1 is not active",

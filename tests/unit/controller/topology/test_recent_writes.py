@@ -45,6 +45,7 @@ def finding_about(*vms: str, key: str = "a route") -> Finding:
     ],
 )
 def test_a_recent_write_may_explain_only_the_findings_of_its_own_project(clock: str, doubted: list[str]) -> None:
+    """The updated ports are db2 and then app2. A finding is doubted if the write at `clock` may explain it."""
     writes = RecentWrites.before(with_only_the_writes_of(clock))
     in_doubt = [vm for vm in ("web1", "app1") if writes.may_affect(finding_about(vm))]
     assert in_doubt == doubted

@@ -62,6 +62,7 @@ def test_a_set_is_split_by_client_and_server(space):
 
 
 def test_addresses_that_cannot_be_servers_are_not_listed_as_exceptions(space):
+    """The set lacks 10.0.0.0/8, but so does `all_servers`, so the text has no "but 10.0.0.0/8"."""
     outside = ~space.server.within(Prefix("10.0.0.0/8"))
     half = outside & space.server.within(Prefix("0.0.0.0/1"))
     assert list(map(str, SetFormatter(space).blocks(half, all_servers=outside))) == ["all, their fragments to 0.0.0.0/1"]

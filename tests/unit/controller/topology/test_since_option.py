@@ -34,5 +34,6 @@ def test_a_time_of_day_lies_within_the_last_day():
 
 @pytest.mark.parametrize("value", ["2", "0h", "yesterday", "2999-01-01T03:00", ""])
 def test_any_other_value_is_refused_with_an_example(value):
+    """A duration needs a unit and must not be zero, and a date must not lie in the future."""
     with pytest.raises(UserError, match="such as 2h"):
         read_since(value)

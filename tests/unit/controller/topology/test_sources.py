@@ -74,7 +74,7 @@ def test_the_linked_ports_of_a_network_lead_to_its_router_and_have_no_vm():
 @pytest.mark.parametrize(
     ("model_class", "raw", "given", "expected"),
     [
-        (model.Router, {"id": "r", "asNumber": -1}, {}, {"asn": None}),
+        (model.Router, {"id": "r", "asNumber": -1}, {}, {"asn": None}),  # -1 means no AS number
         (model.Port, {"id": "p", "type": "ExteriorRouter", "deviceId": "r"}, {}, {"kind": "router", "active": None}),
         (model.Port, {"id": "p", "type": "Bridge", "deviceId": "b", "insertionIds": ["i"], "rtrPortVni": 0}, {}, {"redirects": True}),
         (model.Interface, {"name": "eth0", "status": 1, "addresses": ["/10.0.0.1"]}, {}, {"link": False, "addresses": ["10.0.0.1"]}),
@@ -136,6 +136,17 @@ def test_of_two_truncated_snapshots_the_longer_one_is_used():
         ("TunnelZone", "hosts", [{"host_id": "h", "ip": "nope"}]),
         ("Dhcp", "hosts", [{"mac": "fa:16:3e:00:00:01", "ip_address": "10.0.3.0/24"}]),
         ("ArpEntry", "entry", ["10.9.9.9", "junk"]),
+    ],
+    ids=[
+        "an invalid MAC",
+        "a route without a destination",
+        "a peer without an address",
+        "a jump without a target",
+        "NAT without its data",
+        "an incomplete fixed IP",
+        "an invalid tunnel address",
+        "a prefix as a lease's address",
+        "an invalid MAC in an ARP entry",
     ],
 )
 def test_a_value_that_agents_cannot_use_is_malformed(kind, key, value):

@@ -89,6 +89,7 @@ def test_a_black_hole_for_some_sources_is_a_block_list_and_no_fault(topology):
 
 
 def test_a_forwarded_port_within_the_range_of_snat_is_no_fault(topology):
+    """Port 8080 of r-alpha's own SNAT address, 203.0.113.10, is forwarded to port 80 of web2."""
     inbound, outbound = rules_of(topology, "OS_PRE_ROUTING"), rules_of(topology, "OS_POST_ROUTING")
     condition = Condition(protocol=TCP, destination="203.0.113.10/32", destination_ports=[8080, 8080])
     target = NatTarget("10.0.1.12", None, 80, 80)

@@ -124,7 +124,7 @@ CASES = {
     "at the other host": Case(unanswered_pings(up_to=TUNNEL_EXIT), "not_delivered", "reach the interface of c2"),
     "no answer": Case(unanswered_pings(), "no_answer", "does not answer"),
     "return path": Case(answered_pings(replies_up_to=TUNNEL_ENTRY), "lost_between", "Only the return path is broken. c2 sends"),
-    "a few": Case(answered_pings(count=48) + unanswered_pings(up_to=TUNNEL_ENTRY, count=2, first=50), "lossy", "About 4%"),
+    "a few": Case(answered_pings(count=48) + unanswered_pings(up_to=TUNNEL_ENTRY, count=2, first=50), "lossy", "About 4%"),  # 2 of 50
     "large ones": Case(
         answered_pings() + unanswered_pings(up_to=TUNNEL_ENTRY, size=1400, first=20),
         "too_large",
@@ -164,7 +164,7 @@ CASES = {
     "offloaded": Case(
         acknowledged_upload(3000) + [segment(IP_A, 30001, ACK, seq=seq, size=9000, up_to=TUNNEL_ENTRY) for seq in (1, 9000)],
         "lossy",
-        "About 29%",
+        "About 29%",  # 2 of 7 segments are lost
     ),
     "flooded replies": Case(unanswered_pings() + echo(IP_B, ECHO_REPLY, to_mac="02:00:00:00:00:09"), "wrong_mac", "02:00:00:00:00:09"),
     "both ways": Case(
@@ -172,7 +172,7 @@ CASES = {
         + unanswered_pings(up_to=TUNNEL_ENTRY, count=5, first=20)
         + answered_pings(replies_up_to=TUNNEL_ENTRY, count=5, first=30),
         "lossy",
-        "return path is affected too: About 33%",
+        "return path is affected too: About 33%",  # 5 of 15 replies are lost
     ),
     "before the other capture began": Case(unanswered_pings(up_to=TUNNEL_ENTRY, time=99.5) + answered_pings(first=20), **WORKS),
     "after it ended": Case(answered_pings() + unanswered_pings(up_to=SENDER_TAP, time=105.5, first=20), **WORKS),
@@ -196,7 +196,7 @@ def test_the_captures_show_the_kind_of_loss_and_only_a_loss_has_a_fix(cloud: Two
 def test_a_failed_capture_never_leads_to_a_wrong_loss_or_turns_a_loss_into_works(cloud: TwoVms, name: str, failed_point: Any) -> None:
     case = CASES[name]
     path = trace(cloud, case.packets, failed_point=failed_point)
-    vaguer_kinds = ["", "hidden", "no_replies"]
+    vaguer_kinds = ["", "hidden", "no_replies"]  # no loss, or one whose place is unknown
     second_fault = ["no_answer"] if name == "two faults" else []
     assert path["kind"] in (case.kind, *vaguer_kinds, *second_fault)
     if case.kind:
@@ -253,11 +253,13 @@ def test_malformed_rows_change_nothing(cloud: TwoVms, junk: str) -> None:
 
 
 def test_a_vm_that_sent_packets_only_before_the_sampling_window_is_not_called_silent(cloud: TwoVms) -> None:
+    """The hosts sample from 100 to 105."""
     assert trace(cloud, unanswered_pings(up_to=SENDER_TAP, time=99.0))["outcome"] == "unknown"
 
 
 @pytest.mark.parametrize(("lost_syns", "outcome"), [(3, "works"), (6, "broken")])
 def test_a_few_lost_syns_from_an_external_scanner_do_not_break_inbound_traffic(cloud: TwoVms, lost_syns: int, outcome: str) -> None:
+    """An external address that sends at most three packets is taken for a scanner, and ignored."""
     # Make c1 a gateway, and put a's address outside the cloud.
     cloud.port_a["kind"] = "router"
     cloud.sketch["subnets"][0]["network"] = f"{IP_B}/32"

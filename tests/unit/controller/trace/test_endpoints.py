@@ -125,5 +125,6 @@ def test_a_silent_vm_is_found_on_its_unbound_port_by_the_name_of_its_tap(silent_
 
 
 def test_the_port_of_a_silent_vm_is_never_guessed(silent_vms: TwoVms) -> None:
+    """The MAC addresses of the taps are not listed by name here, so either port on c1 could be b's."""
     with pytest.raises(EndpointNotFound, match="has a DHCP entry"):
         silent_vms.endpoint(IP_B)

@@ -67,6 +67,7 @@ def test_only_a_certain_or_possible_block_has_an_explanation(verdict, is_certain
     [("blocked", False, True, False), ("blocked", True, False, True), ("unknown", False, False, False), ("unknown", True, False, False)],
 )
 def test_a_blocking_rule_stops_either_the_request_or_the_reply(verdict, has_reply, drops_request, loses_reply):
+    """A simulation has a reply only if the request got through."""
     simulated = simulation(verdict, by_rule=True, has_reply=has_reply)
     assert simulated.rule_drops_request == drops_request
     assert simulated.loses_reply == loses_reply

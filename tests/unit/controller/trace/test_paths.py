@@ -120,7 +120,7 @@ def test_missing_facts_may_hide_a_fault_but_never_lead_to_a_wrong_one(host: str,
             cloud.facts[host][missing] = None
         path = cloud.trace()
 
-        vaguer_kinds = ["", "hidden", "no_replies", *(["some_lost"] if kind == "lossy" else [])]
+        vaguer_kinds = ["", "hidden", "no_replies", *(["some_lost"] if kind == "lossy" else [])]  # no loss, or one whose place is unknown
         assert path["kind"] in (kind, *vaguer_kinds), kind
         if path["outcome"] == "works":
             assert all(hop["seen"] for hop in path["hops"]), kind
@@ -169,6 +169,7 @@ def test_flows_suffice_when_the_rounds_were_too_close_for_the_datapaths_counters
 
 
 def test_a_host_in_no_tunnel_zone_explains_a_drop_and_the_fix_has_its_address_in_the_zones_subnet(cloud: TwoVms) -> None:
+    """Of c2's two addresses, 192.0.2.77 is in the same subnet as c1's address in the zone."""
     c1_in_zone, c2_in_zone, _c3_in_zone = cloud.sketch["members"]
     cloud.sketch["members"].remove(c2_in_zone)
     c1_in_zone["address"] = "192.0.2.1"
@@ -226,6 +227,7 @@ def test_replies_that_the_senders_tap_does_not_count_are_not_delivered(cloud: Tw
 def test_packets_missing_on_a_busy_tap_are_the_five_replies_only_if_the_number_fits(
     cloud: TwoVms, missing: int, outcome: str, words: str
 ) -> None:
+    """The flows output 50 packets to a's tap, of which five are the traced replies. The tap counts `missing` fewer."""
     cloud.set_flow_totals("c1", from_vm=50, to_vm=50)
     cloud.set_tap_counters("c1", to_vm=50 - missing)
     path = cloud.trace()
@@ -252,6 +254,7 @@ def firewall_that_drops(match: str, hook: str, family: str = "netdev") -> dict[s
 def test_a_rule_on_the_receivers_tap_explains_missing_replies_if_it_matches(
     cloud: TwoVms, hook: str, match: str, kind: str, is_quoted: bool
 ) -> None:
+    """A tap's egress leads to its VM, and its ingress comes from it. Without a rule that certainly drops, the kind is no_answer_seen."""
     cloud.remove(cloud.sent_replies)
     cloud.facts["c2"]["firewall"] = firewall_that_drops(match, hook)
     path = cloud.trace()
@@ -346,6 +349,7 @@ def test_a_direct_route_is_mentioned_if_the_other_host_goes_through_a_router(
 
 @pytest.mark.parametrize(("size", "kind"), [(1464, "lost_between"), (1514, "too_large")])
 def test_the_hosts_own_mtu_is_blamed_if_the_lost_frames_exceed_it_in_the_tunnel(cloud: TwoVms, size: int, kind: str) -> None:
+    """With the tunnel's headers, a frame of 1464 bytes still fits the MTU of 1500."""
     cloud.remove(cloud.arrived_requests)
     cloud.sent_requests["mean_bytes"] = size
     cloud.facts["c1"]["links"].append({"name": "eth1", "mtu": 1500})
@@ -363,6 +367,7 @@ def test_a_vm_is_not_blamed_when_only_the_last_fragments_arrive(cloud: TwoVms) -
 
 @pytest.mark.parametrize(("network_of_b", "kind"), [("net", "wrong_host"), ("other", "")], ids=["bridged", "routed"])
 def test_only_routed_packets_may_be_tunnelled_to_a_gateway(cloud: TwoVms, network_of_b: str, kind: str) -> None:
+    """The requests go to c3, which has an uplink. They are routed if b is not in a's network, "net"."""
     cloud.sketch["ports"].append({**cloud.port_a, "id": "uplink", "kind": "router", "host_id": "id-c3"})
     cloud.endpoint_changes[IP_B] = {"network": network_of_b}
     cloud.sent_requests["tunnel_to"] = [IP_C3]
@@ -390,6 +395,7 @@ def test_a_loss_rate_comes_with_its_sample_size(cloud: TwoVms) -> None:
 
 
 def test_a_small_loss_of_pings_is_reported_without_a_direction(cloud: TwoVms) -> None:
+    """Two hosts never sample at the same instant, so 36 of 40 proves no loss in the tunnel. But c1 alone counts four replies too few."""
     cloud.update_replies(more=36)
     cloud.sent_requests["more"], cloud.arrived_requests["more"] = 40, 36
     assert cloud.trace()["kind"] == "some_lost"
@@ -417,6 +423,7 @@ def test_udp_from_the_receiver_is_no_answer_to_pings(cloud: TwoVms) -> None:
     ("reply_size", "kind"), [(54, "refused"), (SYN_SIZE, "no_handshake"), (200, "")], ids=["resets", "SYN-ACKs", "data"]
 )
 def test_resets_and_unfinished_handshakes_are_not_a_working_service(cloud: TwoVms, reply_size: int, kind: str) -> None:
+    """The kind of reply is inferred from its mean size."""
     cloud.update_requests(protocol=TCP, mean_bytes=SYN_SIZE)
     cloud.update_replies(protocol=TCP, mean_bytes=reply_size)
     assert cloud.trace(SSH)["kind"] == kind
@@ -429,6 +436,7 @@ def test_an_icmp_error_quotes_only_the_start_of_a_large_packet(cloud: TwoVms) ->
 
 
 def test_unanswered_udp_is_a_certain_fault_only_for_a_service_that_needs_replies(cloud: TwoVms) -> None:
+    """UDP in general may be one-way, but DNS on port 53 is not."""
     silence_b(cloud)
     cloud.update_requests(protocol=UDP)
     cloud.update_replies(protocol=UDP)
@@ -438,6 +446,7 @@ def test_unanswered_udp_is_a_certain_fault_only_for_a_service_that_needs_replies
 
 
 def test_working_pings_and_unanswered_ssh_are_told_apart(cloud: TwoVms) -> None:
+    """SSH has flows for its requests only, and nothing at all is sent to port 23."""
     ssh = {"protocol": TCP, "from_port": 40000, "to_port": 22}
     cloud.flows_on("c1").append(cloud.sent_requests | ssh)
     cloud.flows_on("c2").append(cloud.arrived_requests | ssh)
@@ -449,6 +458,7 @@ def test_working_pings_and_unanswered_ssh_are_told_apart(cloud: TwoVms) -> None:
 
 @pytest.mark.parametrize("replies", [5, 10])
 def test_flows_for_any_port_do_not_prove_that_one_port_works(cloud: TwoVms, replies: int) -> None:
+    """The flows name no port, so their packets need not be SSH."""
     cloud.update_requests(protocol=TCP, more=10)
     cloud.update_replies(protocol=TCP, more=replies)
     assert cloud.trace(Service(TCP))["outcome"] == "works"
@@ -574,6 +584,7 @@ def test_pings_under_security_groups_leave_no_flow(cloud: TwoVms) -> None:
 def test_tap_counters_stand_in_for_the_flows_of_pings(
     cloud: TwoVms, from_a: int, from_other_vm: int, reply_size: int, outcome: str
 ) -> None:
+    """Five packets arrive on c2. A ping has 98 bytes, and an ICMP error that quotes it has 126."""
     cloud.use_security_groups()
     cloud.set_tap_counters("c1", from_vm=from_a)
     cloud.arrived_replies["mean_bytes"] = reply_size
@@ -601,6 +612,7 @@ def test_the_topology_explains_lost_pings_that_left_no_flow(cloud: TwoVms, servi
 
 @pytest.mark.parametrize(("pings", "kind"), [(5, "no_replies"), (0, "no_answer_seen")])
 def test_five_arrivals_in_a_shared_flow_are_the_syns_only_if_the_vm_sent_no_pings(cloud: TwoVms, pings: int, kind: str) -> None:
+    """The kind no_replies leaves open whether the SYNs arrived, while no_answer_seen says that they did."""
     cloud.use_security_groups()
     cloud.flows_on("c1").append(cloud.sent_requests | {"protocol": TCP, "mean_bytes": SYN_SIZE, "more": 5})
     cloud.set_tap_counters("c1", from_vm=5 + pings)
@@ -617,6 +629,7 @@ def test_a_busy_vm_answers_flowless_pings_if_every_one_has_a_reply(cloud: TwoVms
 
 
 def test_a_busy_vm_ignores_flowless_pings_if_flows_account_for_all_that_it_sends(cloud: TwoVms) -> None:
+    """The tap of a counts five packets more than its flows: the pings. That of b counts none more, so b sent no reply."""
     cloud.use_security_groups()
     cloud.remove(cloud.arrived_replies)
     cloud.set_flow_totals("c1", from_vm=40, to_vm=0)
@@ -645,6 +658,7 @@ def test_large_replies_in_a_shared_flow_are_not_large_requests(cloud: TwoVms) ->
 
 
 def test_small_frames_in_a_shared_flow_suggest_a_low_mtu_only_while_bytes_are_missing(cloud: TwoVms) -> None:
+    """Five frames of 1400 bytes are sent, and the arrivals average 98 bytes. Five of those cannot include them, but 200 can."""
     cloud.sent_requests["mean_bytes"] = 1400
     cloud.arrived_requests.update(ANY_ADDRESS, protocol=None)
     assert "MTU may be too low" in cloud.trace()["answer"]
@@ -706,6 +720,7 @@ def announce_floating_ips(cloud: TwoVms, **state: Any) -> None:
 
 @pytest.mark.parametrize(("from_outside", "kind"), [(50, "hidden"), (2, "never_came")], ids=["busy uplink", "quiet uplink"])
 def test_pings_unanswered_from_outside_point_to_the_upstream_router(cloud: TwoVms, from_outside: int, kind: str) -> None:
+    """On a busy uplink the replies may be among the other packets, so the place of the loss is unknown ("hidden")."""
     cloud.make_c2_a_gateway()
     cloud.give_floating_ip(IP_A)
     cloud.remove(cloud.sent_replies, cloud.arrived_replies)
@@ -765,6 +780,7 @@ def test_bgp_is_blamed_for_missing_inbound_packets_if_the_floating_ip_is_not_ann
 
 @pytest.mark.parametrize(("refused", "kind"), [(1, "never_came"), (9, "at_uplink")])
 def test_the_outside_is_not_blamed_while_the_uplink_drops_packets(cloud: TwoVms, refused: int, kind: str) -> None:
+    """`refused` counts the uplink's incoming drops and errors. It takes five to blame the uplink."""
     cloud.port_b["kind"] = "router"
     cloud.flows_on("c2").clear()
     cloud.set_tap_counters("c2", refused=refused)
@@ -798,6 +814,7 @@ def test_only_replies_to_snat_need_its_state_on_the_other_gateway(cloud: TwoVms,
 
 @pytest.mark.parametrize(("carrier", "words"), [(True, "tap-c3 of c3 dropped 9 incoming"), (False, "tap-c3 of c3 is down")])
 def test_the_other_uplink_is_checked_before_the_outside_is_blamed(cloud: TwoVms, carrier: bool, words: str) -> None:
+    """Nothing arrives at either gateway. The uplink of c3 drops incoming packets, or is down as well."""
     cloud.make_c2_a_gateway()
     announce_floating_ips(cloud)
     cloud.flows_on("c2").clear()

@@ -18,6 +18,7 @@ def test_a_working_vm_is_not_healthy_after_an_undo_that_was_not_confirmed() -> N
 
 
 def test_a_tenants_mistake_does_not_hide_the_operators_outage() -> None:
+    """The verdict keeps one deciding stage for each owner."""
     verdict = decide([Stage("gateway", Status.BROKEN, "", owner) for owner in ("tenant", "tenant", "operator")])
     assert [stage.owner for stage in verdict.deciding] == ["tenant", "operator"]
 

@@ -24,6 +24,7 @@ LIVE, DEAD = "192.0.2.2", "192.0.2.3"
     ],
 )
 def test_only_a_peer_that_answers_gets_more_pings(tmp_path: Path, uid: int, params: dict, expected_counts: dict) -> None:
+    """The default is 20, and a large zone asks for more. Without root, or to a dead peer, more would not end within the timeout."""
     path = path_with_fakes(tmp_path, {"ping": f'echo "$*"; case $* in *{DEAD}) exit 1; esac', "id": f"echo {uid}", "ip": ":"})
     all_params = {**params, "tunnel_address": "192.0.2.1", "tunnel_peers": [LIVE, DEAD]}
     output = run_command(COMMANDS["underlay.ping"], params=all_params, path=path).stdout

@@ -80,6 +80,7 @@ def test_a_failed_dump_is_not_an_empty_one(reply: bytes, monkeypatch: pytest.Mon
 
 @pytest.mark.parametrize(("mac", "peer_lines"), [("fa163e000011", 1), ("d2a67e010002", 0)], ids=["VM", "our connectivity test"])
 def test_only_the_flows_of_vms_are_summed(mac: str, peer_lines: int) -> None:
+    """A flow of our own connectivity test is recognised by its MAC address."""
     key = attribute(KEY_ETHERNET, bytes.fromhex(mac) + bytes(6)) + attribute(KEY_TUNNEL, attribute(TUNNEL_SOURCE, PEER))
     flow = read_datapath.read_flow({FLOW_KEY: key, FLOW_ACTIONS: b""}, set())
     _heading, *totals = read_datapath.totals([flow], [], 0)

@@ -39,10 +39,10 @@ def test_the_client_ports_are_those_of_the_own_server_line(ending: str, plain: i
     [
         ("zookeeper", b"srvr", b"Zxid: 0x1\nMode: follower\n", "served"),
         ("zookeeper", b"srvr", b"This ZooKeeper instance is not currently serving requests\n", "failed"),
-        ("cassandra", b"\4\0\0\0\5\0\0\0\0", b"\x84\0\0\0\6\0\0\0\x11\0\1\0\x0bCQL_VERSION\0\0", "served"),
+        ("cassandra", b"\4\0\0\0\5\0\0\0\0", b"\x84\0\0\0\6\0\0\0\x11\0\1\0\x0bCQL_VERSION\0\0", "served"),  # OPTIONS, then SUPPORTED
         ("cassandra", b"\4", b"", "failed"),
-        ("api", b"GET /midonet-api/ HTTP/1.0\r\n", b"HTTP/1.1 401 Unauthorized\r\n\r\n", "served"),
-        ("api", b"GET", b"HTTP/1.1 200 OK\r\nContent-Type: text/html\r\n\r\n", "failed"),
+        ("api", b"GET /midonet-api/ HTTP/1.0\r\n", b"HTTP/1.1 401 Unauthorized\r\n\r\n", "served"),  # the probe has no token
+        ("api", b"GET", b"HTTP/1.1 200 OK\r\nContent-Type: text/html\r\n\r\n", "failed"),  # a web page, not the API
     ],
 )
 def test_a_remote_probe_needs_the_reply_of_a_working_server(service: str, request_start: bytes, reply: bytes, result: str) -> None:

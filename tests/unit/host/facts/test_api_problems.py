@@ -137,6 +137,7 @@ def test_our_own_requests_do_not_count_as_api_errors() -> None:
     ],
 )
 def test_the_watchdogs_log_shows_each_death_of_the_agent_with_its_exit_status(name: str, events: list[tuple[str, int | None]]) -> None:
+    """In the recordings, the child exits with 7, crashes (139), or hangs and is killed (137). A stop by SIGTERM is no death."""
     found = watchdog_log.parse("1797612211 2026-12-18 16:54:00 +0000\n" + recorded(name)).data["events"]
     assert [(event["event"], event["status"]) for event in found] == events
 

@@ -67,6 +67,7 @@ def test_a_loaded_openvswitch_module_matches_the_running_kernel(healthy: dict[st
 
 
 def test_the_clock_combines_date_ntpq_and_the_measured_skew(healthy: dict[str, Any]) -> None:
+    """The host's `date` shows Tokyo time, its ntpd follows 203.0.113.20, and HOST has the skew."""
     assert healthy["clock"] == {
         "utc_offset_s": 9 * 3600,
         "timezone": "JST",
@@ -90,6 +91,7 @@ def test_a_firewall_chain_has_its_policy_and_counters(healthy: dict[str, Any]) -
 
 
 def test_the_agents_process_comes_from_ps_and_its_restarts_from_the_watchdog(healthy: dict[str, Any]) -> None:
+    """The watchdog's log has three deaths. Two are within the last hour, and the latest has the status 137."""
     assert healthy["agent"].items() >= {"running": True, "count": 1, "pid": 1440, "uptime_s": 8035, "watchdog": True}.items()
     assert healthy["agent"].items() >= {"restarts_last_hour": 2, "last_exit_code": 137}.items()
 
@@ -110,7 +112,7 @@ def test_the_agents_log_is_reduced_to_counts_and_known_signatures(healthy: dict[
     log = healthy["agent"]["log"]
     assert (log["errors"], log["warnings"]) == (2, 2)
     assert [entry["signature"] for entry in log["signatures"]] == ["flow_create_failed", "zookeeper_exit", "zookeeper_session_lost"]
-    assert log["signatures"][2]["age_s"] == pytest.approx(574.877)
+    assert log["signatures"][2]["age_s"] == pytest.approx(574.877)  # logged at 22:01:07.123, read at 22:10:42
 
 
 def test_a_full_size_ping_keeps_its_icmp_error(healthy: dict[str, Any]) -> None:
@@ -244,7 +246,7 @@ class TestTwoSamples:
             "tx_errors": 0,
             "tx_dropped": 0,
             "error_ratio": 0.0,
-            "drop_ratio": 0.01,
+            "drop_ratio": 0.01,  # 10 dropped and 990 received
         }
         assert deltas["eth1"]["drop_ratio"] == 0.0
 
@@ -280,6 +282,7 @@ class TestClock:
         assert self.clock("### ntp-ctl\n" + fixture_text("ntp_ctl", "1.9_source_lost")) == ("ntpd-rs", False, None)
 
     def test_systemd_does_not_speak_for_ntpd_rs(self) -> None:
+        """The daemon of ntpd-rs runs, but its tool printed nothing. The "yes" of timedatectl is then not trusted."""
         assert self.clock("### ntp-ctl\n### running\nntp-daemon\n### timedatectl\nSystem clock synchronized: yes\n") == (None, None, None)
 
     def test_chrony_is_synced_only_if_its_tracking_says_so(self) -> None:
@@ -386,12 +389,12 @@ class TestAgent:
     ("dpctl_output", "packages", "from_collector", "generation"),
     [
         ("", "midolman 5.2.2 ii \n", None, "v5"),
-        ("", "midolman 2:5.4.6 ii \n", None, "v5"),
-        ("", "midolman 2014.11 ii \n", None, "legacy"),
+        ("", "midolman 2:5.4.6 ii \n", None, "v5"),  # "2:" is the package's epoch
+        ("", "midolman 2014.11 ii \n", None, "legacy"),  # releases were numbered by year before 5.0
         ("", "midolman 1.8.2 ii \n", None, "legacy"),
-        ("Datapath name   : midonet\n", "", None, "legacy"),
+        ("Datapath name   : midonet\n", "", None, "legacy"),  # only the old mm-dpctl prints this
         ("Name: midonet\n", "", "legacy", "legacy"),
-        ("Name: midonet\n", "", None, None),
+        ("Name: midonet\n", "", None, None),  # the format of 5.x, but our own reader prints it on every host
         ("", "", "legacy", "legacy"),
         ("", "", None, None),
     ],

@@ -48,6 +48,7 @@ def datapath_after(changes: dict[str, str]) -> dict[str, Any]:
 
 
 def test_the_datapath_keeps_its_first_counters_and_their_growth() -> None:
+    """The ratio is that of 3 lost packets to 300 misses."""
     datapath = datapath_after({"Lost   0": "Lost   3", "Misses 62": "Misses 362"})
     assert datapath.items() >= {"exists": True, "name": "midonet", "index": 17, "lost": 0}.items()
     assert datapath["delta"] == {"seconds": 30.0, "hits": 0, "lost": 3, "misses": 300, "lost_ratio": 0.01, "flows": 0, "sent_packets": 0}
@@ -162,9 +163,9 @@ def zookeeper(state: str, host: str, **more: Any) -> dict[str, Any]:
     ("state", "host", "serving", "mode", "read_only", "followers_synced"),
     [
         ("healthy", "zk1", True, "follower", False, None),
-        ("healthy", "zk3", True, "leader", False, 2),
+        ("healthy", "zk3", True, "leader", False, 2),  # only a leader counts followers
         ("quorum_lost", "zk3", False, None, None, None),
-        ("quorum_lost_early", "zk3", False, "read-only", True, None),
+        ("quorum_lost_early", "zk3", False, "read-only", True, None),  # read-only mode does not count as serving
         ("zk1_partitioned", "zk1", False, None, None, None),
         ("recovered2", "zk2", True, "follower", False, None),
     ],

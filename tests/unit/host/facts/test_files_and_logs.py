@@ -56,6 +56,7 @@ def test_files_that_could_not_be_listed_are_not_missing() -> None:
 
 
 def test_an_inaccessible_file_is_not_missing() -> None:
+    """Of the agent's three needed files, only midolman.conf is listed. After the error, the other two are unknown."""
     found = build_facts(
         "compute",
         agent__files=command_output(CLOCK + "1795349442 100 644 root /etc/midolman/midolman.conf\n", "/root: Permission denied\n"),
@@ -166,8 +167,8 @@ def test_a_missing_or_unreadable_log_is_unknown_and_an_empty_one_has_no_errors()
 @pytest.mark.parametrize(
     ("heading_suffix", "reaches_back_s", "session_lost"),
     [
-        ("", None, False),
-        (" from 2026-11-22 20:00:00", 7842.0, False),
+        ("", None, False),  # the whole file was read
+        (" from 2026-11-22 20:00:00", 7842.0, False),  # the clock shows 22:10:42
         (" from 2026.11.22 22:00:42", 600.0, None),
         # Without a start time, the oldest record is used. It may be the first in the part that was read.
         (" from ?", 574.877, None),
@@ -549,6 +550,7 @@ PROCESSES = """\
 
 
 def test_processes_are_identified_by_file_or_class() -> None:
+    """Processes 14, 17 and 19 only mention a service in their arguments. A `ps` that exits with 1 but no error has found nothing."""
     found = build_facts("compute", agent__processes=PROCESSES)["processes"]
     assert [(process["pid"], process["program"]) for process in found] == [
         (10, "watchdog"),
@@ -560,7 +562,7 @@ def test_processes_are_identified_by_file_or_class() -> None:
         (16, "neutron_ovs_agent"),
         (18, "tomcat"),
     ]
-    assert found[0]["age_s"] == 7865
+    assert found[0]["age_s"] == 7865  # 02:11:05
     assert build_facts("compute", agent__processes=command_output("", "", 1))["processes"] == []
     assert build_facts("compute", agent__processes=command_output("", "ps: unknown option\n", 1))["processes"] is None
 

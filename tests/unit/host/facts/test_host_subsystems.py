@@ -24,6 +24,7 @@ RESOURCES = (
 
 
 def test_swapped_processes_are_sorted_by_size_and_only_services_are_summed() -> None:
+    """In the output of ps, 1440 is the agent, and 77 is no known program."""
     memory = build_facts("compute", underlay__resources=RESOURCES, agent__processes=fixture_text("ps", "procps"))["memory"]
     assert memory["total_bytes"] == 25276502016
     assert memory["available_ratio"] == pytest.approx(0.911860)
@@ -102,6 +103,7 @@ def activity(iowait: int, drops: int, changes: int) -> str:
 
 
 def test_two_samples_give_the_growth_of_iowait_drops_and_carrier_changes() -> None:
+    """The samples are 10 s apart. Of the processor's ticks only I/O wait grows, so its ratio is 1."""
     later = command_output(activity(iowait=300, drops=12, changes=7), started="2026-11-22T03:14:17Z")
     found = build_facts(
         "compute", underlay__resources=RESOURCES, underlay__activity=activity(iowait=200, drops=9, changes=2), underlay__activity_2=later
@@ -246,6 +248,7 @@ def test_nftables_is_empty_if_not_loaded_and_unknown_without_usable_output() -> 
 
 
 def test_the_sources_of_chrony_and_ntpd_get_the_same_states() -> None:
+    """Chrony marks its five sources with ?, +, x, ~ and -. "answered" counts the replies to the last eight polls."""
     chrony = (
         "### chronyc\n" + fixture_text("chronyc", "tracking_4.3") + "### chronyc_sources\n" + fixture_text("chronyc_sources", "many_states")
     )

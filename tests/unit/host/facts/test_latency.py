@@ -25,8 +25,10 @@ def cons(*latest_ms: int) -> str:
         pytest.param({"srvr": srvr(924, 760)}, None, id="only an average"),
         pytest.param({"srvr": srvr(924, 760), "request": "4 ms\n"}, 4, id="slow after its start"),
         pytest.param({"srvr": srvr(0, 10**9), "request": "800 ms\n", "cons": cons(0)}, 800, id="slow writes after a quick year"),
-        pytest.param({"srvr": srvr(0, 10**9), "cons": cons(0, 700, 900)}, 700, id="slow without Python"),
+        pytest.param({"srvr": srvr(0, 10**9), "cons": cons(0, 700, 900)}, 700, id="slow without Python"),  # the clients' median
+        # Of two clients, the faster one counts as the median.
         pytest.param({"srvr": srvr(646, 1095), "srvr_2": srvr(582, 1212), "cons": cons(1, 900)}, 1, id="falling average"),
+        # The bound is (new average * new count - (old average + 1) * old count) / new requests.
         pytest.param({"srvr": srvr(0, 10**9), "srvr_2": srvr(1, 10**9 + 50)}, 1, id="truncation"),
         pytest.param({"srvr": srvr(0, 10**9), "srvr_2": srvr(0, 10**9 + 50)}, None, id="too few new requests to show"),
         pytest.param({"srvr": srvr(9, 900), "srvr_2": srvr(99, 1000), "request": "4 ms\n"}, 900, id="slow between the samples"),

@@ -36,5 +36,6 @@ def test_a_service_runs_only_if_java_has_its_class_as_the_main_class(service: st
 
 @pytest.mark.parametrize(("parent", "count"), [(1, 2), (7, 1)])
 def test_a_fork_of_the_agent_is_no_second_agent(parent: int, count: int) -> None:
+    """The agent is process 7. Process 8 is its fork if 7 is its parent, and a second agent if init is."""
     command = "java org.midonet.midolman.Midolman"
     assert facts_of(f"7 1 10:00 {command}\n8 {parent} 00:00 {command}\n")["agent"]["count"] == count

@@ -115,6 +115,7 @@ def test_open_vswitch_has_facts_only_if_it_is_installed(output: str | None, expe
 
 
 def test_clients_are_counted_by_address_without_our_own_query() -> None:
+    """The fixture has a third connection, from 10.0.0.9. It has no session, so it is our query."""
     found = build_facts("zookeeper", **{"zookeeper.ruok": "imok", "zookeeper.cons": fixture_text("zookeeper_cons", "3.4")})["zookeeper"]
     assert found["clients"] == [
         {"address": "0:0:0:0:0:0:0:1", "connections": 1, "queued": 2, "latency_max_ms": 5},

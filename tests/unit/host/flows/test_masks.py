@@ -35,10 +35,10 @@ def test_a_flow_out_of_a_tunnel_has_no_ethertype(dump: bytes) -> None:
 @pytest.mark.parametrize(
     ("wanted", "exact", "by_wildcard"),
     [
-        ({"src": "10.0.0.12"}, [], [0, 2]),
-        ({"src": "10.0.1.13"}, [2], [0]),
+        ({"src": "10.0.0.12"}, [], [0, 2]),  # flows out of a tunnel may carry any packet
+        ({"src": "10.0.1.13"}, [2], [0]),  # the source of flow 2's first packet
         ({"address": "10.0.0.12"}, [4], [0, 2]),
-        ({"dst": "10.0.1.13", "in_port": 7}, [1], []),
+        ({"dst": "10.0.1.13", "in_port": 7}, [1], []),  # port 7 is the VM's tap, which rules out the tunnels' flows
         ({"dst_port": 22}, [], [0, 2]),
         ({"dst_port": 22, "in_port": 7}, [], []),
         ({"src_mac": "fa:16:3e:00:00:12", "out_port": 7}, [], [0, 2]),

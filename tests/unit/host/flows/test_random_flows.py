@@ -118,6 +118,7 @@ def test_a_dump_of_20_flows_is_incomplete_only_if_more_were_announced(layout: st
 
 @pytest.mark.parametrize("layout", flow_printer.LAYOUTS)
 def test_what_follows_the_last_flow_is_reported(layout: str) -> None:
+    """Text without a final newline may be a flow that was cut off, while a whole line is merely unknown."""
     data = flow_printer.dump(random_flows(7, 20), layout)
     result = read(data + b"Aborting")
     assert (result["flows"], result["complete"]) == (20, False)

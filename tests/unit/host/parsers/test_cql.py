@@ -27,6 +27,7 @@ def test_a_supported_frame_lists_the_protocol_versions() -> None:
 
 
 def test_an_older_server_refuses_the_version_and_thereby_responds() -> None:
+    """The error of Cassandra 2.1 names the versions that it supports, and that of 2.0 does not."""
     old, newer = cql.parse_frame(text_of("error_2.0")), cql.parse_frame(text_of("error_2.1"))
     assert (old.state, old.data["native_answers"], old.data["native_versions"]) == ("ok", True, None)
     assert (newer.state, newer.data["native_answers"], newer.data["native_versions"]) == ("ok", True, [1, 2, 3])

@@ -143,6 +143,7 @@ def test_a_truncated_list_gives_exactly_the_records_before_the_cut(path: Path) -
     ],
 )
 def test_reading_ends_at_the_first_damage(damaged: str, names: list[str]) -> None:
+    """`names` are the links that come before the damaged place."""
     assert damaged != THREE_LINKS
     parsed = parse_links(damaged)
     assert [link["name"] for link in parsed.data] == names
@@ -186,6 +187,7 @@ def read_links(text: str) -> tuple[str, list[str], list[tuple[int, int]]]:
     ],
 )
 def test_text_around_or_inside_a_list_is_reported_with_its_position(text: str, expected: Any) -> None:
+    """Columns 56 and 57 are the comma between the two links and the character after it. An unusable but valid element is skipped."""
     assert read_links(text) == expected
 
 
@@ -220,6 +222,7 @@ def test_deep_nesting_never_raises_and_takes_linear_work(depth: int) -> None:
 
 
 def test_a_record_that_is_nested_absurdly_is_unparsed() -> None:
+    """The limit is 40 levels."""
     records, unparsed = json_text.records('[{"a":' + "[" * 50 + "]" * 50 + '},{"a":[[]]}]')
     assert (records, len(unparsed)) == ([{"a": [[]]}], 1)
 

@@ -17,10 +17,11 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services
         ("Close of session 0x0\njava.io.IOException: Len error 1195725856", None, True),  # "GET ", from a port scanner
         ("Close of session 0x1a\njava.io.IOException: Len error 1200055", "zookeeper_frame_too_long", False),
         ("Exception causing close of session 0x1a due to java.io.IOException: Len error 1200055", "zookeeper_frame_too_long", False),
-        ("Close of session 0x1a\njava.net.SocketException: Connection reset", None, True),
-        ("Close of session 0x0\njava.lang.IllegalStateException: odd", None, False),
+        ("Close of session 0x1a\njava.net.SocketException: Connection reset", None, True),  # a client went away
+        ("Close of session 0x0\njava.lang.IllegalStateException: odd", None, False),  # an unknown exception is never benign
         ("Send worker leaving thread\njava.lang.RuntimeException: java.io.IOException: Too many open files", "out_of_files", False),
-        ("Exception causing close of session 0x0: Too many open files", None, False),
+        ("Exception causing close of session 0x0: Too many open files", None, False),  # no exception class is named
+        # The OutOfMemoryError is only mentioned in the text of another exception.
         ("Bad path\njava.lang.IllegalArgumentException: no node is called java.lang.OutOfMemoryError", None, False),
     ],
 )
@@ -42,4 +43,5 @@ def test_a_message_is_classified_by_its_innermost_exception(text: str, signature
     ],
 )
 def test_a_regular_message_is_overdue_sooner_than_an_irregular_one(ages_s: Iterable[int], expected: bool) -> None:
+    """The silence must exceed 45 s, and also the mean interval plus a margin: half of it, or four standard deviations if that is more."""
     assert is_overdue(ages_s) == expected

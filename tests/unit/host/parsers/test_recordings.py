@@ -63,7 +63,7 @@ def test_every_state_of_the_repository_has_a_truth() -> None:
 
 @pytest.mark.parametrize("output", OUTPUTS, ids=str)
 def test_a_truncated_recording_keeps_the_records_before_the_cut(output: RecordedOutput) -> None:
-    """Truncation at eight offsets never raises, and only removes records from the end of a list."""
+    """Truncation at seven offsets never raises, and only removes records from the end of a list."""
     whole = output.parse(output.text).data
     for eighth in range(1, 8):
         cut = output.text[: len(output.text) * eighth // 8]

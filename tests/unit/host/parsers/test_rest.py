@@ -50,12 +50,14 @@ def test_a_truncated_response_keeps_its_complete_objects() -> None:
 
 
 def test_an_object_that_is_not_a_host_is_reported_as_unparsed() -> None:
+    """The first object lacks "alive"."""
     parsed = rest.parse_rest_hosts('[\n {"id": "x"},\n {"id":"y","alive":true}]')
     assert (parsed.state, parsed.data) == ("partial", ["y"])
     assert [(entry.line, entry.column) for entry in parsed.unparsed] == [(2, 2)]
 
 
 def test_a_long_list_on_one_line_takes_linear_work() -> None:
+    """Four times as many hosts may take little more than four times as many calls."""
     host = json.loads(fixture("rest_hosts/v5.2.txt"))[0]
     small, large = (json.dumps([host] * count) for count in (200, 800))
     assert len(rest.parse_rest_hosts(large).data) == 800

@@ -26,6 +26,7 @@ def test_a_comment_in_a_file_is_no_header() -> None:
 
 
 def test_unparsed_lines_are_counted_from_the_start_of_the_whole_text() -> None:
+    """Line 4 is a single word, which passes as a device name on a line of its own. So only line 5 is unparsed."""
     text = "x\n### inodes\nFilesystem Inodes IUsed IFree IUse% Mounted on\nnonsense\nnonsense too\n"
     part = sections(text)[-1]
     assert part is not None

@@ -124,6 +124,7 @@ def test_having_no_neighbours_is_a_valid_result(text: str) -> None:
 
 
 def test_neighbours_inherit_from_their_peer_group() -> None:
+    """10.0.0.3 is left out, because IPv4 is not activated for it. The prefix list NONE is undefined, so it denies everything."""
     text = (
         "router bgp 64512\n no bgp default ipv4-unicast\n neighbor UP peer-group\n neighbor UP remote-as 64513\n neighbor UP shutdown\n"
         " neighbor 10.0.0.2 peer-group UP\n neighbor 10.0.0.3 remote-as 64514\n"

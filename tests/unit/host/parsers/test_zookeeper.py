@@ -52,6 +52,7 @@ def test_mntr_of_3_4_gives_the_mode_and_the_synced_followers() -> None:
 
 @pytest.mark.parametrize("parse", [four_letter_words.parse_srvr, four_letter_words.parse_mntr, four_letter_words.parse_isro])
 def test_a_word_that_is_not_allowed_says_nothing_about_serving(parse: Any) -> None:
+    """The fixture is ZooKeeper's refusal of a four-letter word that is not on its whitelist."""
     parsed = parse(text_of("not_allowed"))
     assert (parsed.state, set(parsed.data.values())) == ("ok", {None})
     limits = four_letter_words.parse_conf(text_of("not_allowed"))

@@ -85,6 +85,7 @@ def test_another_protocol_port_or_address_is_routed(cloud, balancer, packet):
     ],
 )
 def test_a_disabled_or_foreign_vip_is_an_ordinary_address(cloud, balancer, kind, fields):
+    """The router then sends the packet along its default route. "other" is a load balancer that is not this router's."""
     balancer[kind] |= fields
     assert delivered(cloud.send("web", routed(VIP)), "uplink").destination == VIP
 

@@ -57,6 +57,7 @@ def test_multicast_is_flooded_without_the_mac_table(cloud):
 
 
 def test_each_copy_of_a_flood_passes_its_own_ports_chain(cloud):
+    """The chain of web2 rewrites its copy and drops it. The copy for third keeps its destination."""
     cloud.add_port("third", "front", host_id="compute2", interface="tap3")
     cloud.filter_out("web2", rule("dnat", targets=[DB], target_ports=[[0, 0]], action="continue"), rule("drop"))
     outcome = cloud.send("web", switched(destination_mac=BROADCAST_MAC))
@@ -65,6 +66,7 @@ def test_each_copy_of_a_flood_passes_its_own_ports_chain(cloud):
 
 
 def test_a_flood_without_another_port_is_dropped(cloud):
+    """The VM db is the only one on its network."""
     assert drop_reason(cloud.send("db", switched(source_mac=MAC["db"], destination_mac=BROADCAST_MAC))) == "no other port"
 
 
@@ -90,6 +92,7 @@ def test_a_frame_is_not_sent_back_to_its_own_port(cloud):
 
 
 def test_a_learned_mac_replaces_the_tables_entry(cloud):
+    """Port third sends a frame with the MAC address of web2 as its source."""
     cloud.add_port("third", "front", host_id="compute2", interface="tap3")
     moved = cloud.send("third", switched().reply())
     assert receivers(cloud.send("web", switched(), moved.state)) == ["third"]

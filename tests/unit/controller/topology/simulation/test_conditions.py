@@ -102,6 +102,7 @@ def test_the_inversion_of_an_empty_field_means_nothing(cloud):
 
 @pytest.mark.parametrize(("fields", "expected"), [({}, False), ({"protocol": TCP}, False), ({"protocol": UDP}, True)])
 def test_the_whole_condition_can_be_inverted(cloud, fields, expected):
+    """The packet is TCP, so only the condition for UDP fails, and matches once it is inverted."""
     assert matches(cloud, switched(), inverted=["all"], **fields) is expected
 
 
@@ -207,6 +208,7 @@ def test_a_rewritten_destination_counts_only_on_the_device_that_rewrote_it(cloud
     ],
 )
 def test_snat_has_two_outcomes_only_if_a_rule_splits_its_range_of_ports(cloud, dropped_ports, receivers_by_outcome):
+    """An outcome without receivers is a drop."""
     cloud.filter_out("r", rule("snat", targets=[UPLINK], target_ports=[[1024, 2047]], action="accept"))
     cloud.filter_out("db", rule("drop", source_ports=dropped_ports))
     assert [receivers(outcome) for outcome in cloud.outcomes("web", routed())] == receivers_by_outcome

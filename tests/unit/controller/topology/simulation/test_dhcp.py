@@ -102,6 +102,7 @@ def test_an_entry_without_an_address_is_ignored(cloud, lease):
 
 
 def test_only_a_bound_bridge_port_is_served(cloud, lease):
+    """A request that the agent does not serve is an ordinary broadcast: a bridge floods it, and a router drops it."""
     cloud.ports["web"]["host_id"] = None
     assert receivers(cloud.send("web", DISCOVER)) == ["web2"]
     assert drop_reason(cloud.send("uplink", DISCOVER)) == "wrong mac"
@@ -119,11 +120,13 @@ def test_the_first_subnet_with_the_mac_decides_even_if_it_is_disabled(cloud, sub
 
 
 def test_an_ipv6_subnet_breaks_dhcp_on_its_network(cloud, subnet, lease):
+    """The real agent parses every subnet of the bridge as IPv4, and fails."""
     cloud.other_lists["subnets"].append(subnet | {"network": "fd00::/64"})
     assert drop_reason(cloud.send("web", DISCOVER)) == "dhcp beside ipv6"
 
 
 def test_a_deleted_chain_breaks_dhcp_on_an_agent_that_starts_later(cloud, lease):
+    """The first outcome is for an agent that started after the deletion, and the second for one that was already running."""
     cloud.filter_in("web2", rule("jump", jump_chain="deleted"))
     assert [outcome.disposition for outcome in cloud.outcomes("web", DISCOVER)] == [Disposition.DROPPED, Disposition.ANSWERED]
 
@@ -145,9 +148,9 @@ def test_option_121_repeats_the_gateway_as_a_default_route(cloud, subnet, lease,
         ("INTERFACE_MTU", "1300", {"mtu": 1300}),
         ("121", "10.1.0.0/16,10.0.1.3,10.2.0.0/16,10.0.1.4", {"routes": (("10.1.0.0/16", "10.0.1.3"), ("10.2.0.0/16", "10.0.1.4"))}),
         ("classless-static-routes", "10.1.0.0/16,10.0.1.3", {"routes": (("10.1.0.0/16", "10.0.1.3"),)}),
-        ("26", "large", {}),
+        ("26", "large", {}),  # not a number
         ("23", "64", {}),  # the default TTL, not to be mistaken for an MTU
-        ("121", "10.1.0.0/16", {}),
+        ("121", "10.1.0.0/16", {}),  # a route without a gateway
         ("42", "10.0.0.1,10.0.0.2", {}),  # NTP servers, not to be mistaken for a route
         ("dns-server", "10.0.0.1", {}),  # dnsmasq's name, which the agent does not know
     ],

@@ -173,6 +173,7 @@ def test_a_ping_keeps_its_type_and_identifier_through_dynamic_snat(cloud):
 
 @pytest.mark.parametrize("packet", [routed(OUTSIDE, **GRE), ping(OUTSIDE, source_port=TIMESTAMP_REQUEST)], ids=["gre", "icmp timestamp"])
 def test_dynamic_nat_skips_what_has_no_port_or_identifier(cloud, packet):
+    """The packet passes the SNAT rule untranslated, and meets the drop rule after it."""
     add_snat(cloud)
     assert dropping_rule(cloud.send("web", packet)) == "r-out/2"
 
@@ -248,6 +249,7 @@ def test_an_icmp_error_through_dynamic_dnat_changes_its_source_only_if_that_was_
 
 
 def test_each_target_and_port_of_dynamic_dnat_is_an_outcome(cloud):
+    """Targets and port ranges are paired: web has the ports 81 and 82, and db only 83."""
     cloud.filter_in("r", rule("dnat", targets=[WEB, f"{DB}-{DB}"], target_ports=[[81, 82], [83, 0]], action="accept"))
     outcomes = cloud.outcomes("uplink", incoming(FLOATING))
     assert {destination_of(outcome.deliveries[0].packet): outcome.conditions for outcome in outcomes} == {

@@ -116,6 +116,7 @@ def test_a_deleted_chain_stops_the_whole_network_on_an_agent_that_starts_later(c
 
 
 def test_a_deleted_chain_spares_other_networks(cloud):
+    """The packet goes from web to web2, and never enters the network of db."""
     cloud.filter_in("db", rule("jump", jump_chain="deleted"))
     assert receivers(cloud.send("web", switched())) == ["web2"]
 

@@ -149,6 +149,7 @@ def test_the_longest_destination_beats_a_lower_weight(cloud):
 
 @pytest.mark.parametrize("weight", [99, 0, None])
 def test_a_lower_weight_beats_a_longer_source(cloud, weight):
+    """The other routes to this network have the default weight of 100."""
     cloud.add_route("10.0.2.0/24", source=f"{WEB}/32", type="blackhole")
     lightest = cloud.add_route("10.0.2.0/24", port="r-back", weight=weight)
     assert taken_route(cloud.send("web", routed())).id == lightest["id"]
@@ -347,12 +348,14 @@ def test_without_an_arp_answer_the_packet_is_dropped_silently(cloud, destination
 
 @pytest.mark.parametrize(("gateway", "error"), [("192.0.2.99", NETWORK_UNREACHABLE), (None, HOST_UNREACHABLE)])
 def test_a_next_hop_outside_the_uplinks_subnet_is_unreachable(cloud, gateway, error):
+    """The uplink is in 203.0.113.0/24. Without a gateway, the next hop is the destination itself."""
     cloud.default_route["gateway"] = gateway
     outcome = cloud.send("web", routed(OUTSIDE))
     assert (drop_reason(outcome), icmp_error(outcome)) == ("next hop off link", error)
 
 
 def test_the_bridge_learns_the_port_of_an_arp_answer(cloud):
+    """Otherwise the packet would be flooded, and reach port third too."""
     cloud.remove_from_tables("db")
     cloud.add_port("third", "back", host_id="compute2", interface="tap3")
     assert receivers(cloud.send("web", routed(), arp_answers={"db": {DB: MAC["db"]}})) == ["db"]
@@ -381,4 +384,5 @@ def test_an_address_that_neutron_gave_to_nobody_is_assumed_to_be_unused(cloud):
 
 
 def test_arp_towards_a_port_that_neutron_does_not_know_is_not_simulated(cloud):
+    """Without a Neutron port for db, it is unknown which addresses db answers for."""
     assert "asks for 10.0.2.99 by ARP" in why_not_simulated(cloud.send("web", routed("10.0.2.99")))

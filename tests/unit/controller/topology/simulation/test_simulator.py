@@ -47,6 +47,7 @@ def test_an_unknown_port_is_not_simulated(cloud):
 
 @pytest.mark.parametrize(("ports", "unsimulated"), [(64, 0), (65, 1), (5000, 1)])
 def test_outcomes_beyond_64_stand_as_one_that_is_not_simulated(cloud, ports, unsimulated):
+    """Each port that DNAT may pick is one outcome."""
     cloud.filter_in("r", rule("dnat", targets=[DB], target_ports=[[1, ports]], action="accept"))
     dispositions = [outcome.disposition for outcome in cloud.outcomes("web", routed())]
     assert dispositions == [Disposition.DELIVERED] * 64 + [Disposition.NOT_SIMULATED] * unsimulated

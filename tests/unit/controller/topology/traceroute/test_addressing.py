@@ -55,6 +55,7 @@ def test_a_vm_without_a_floating_ip_is_addressed_by_its_fixed_address_from_outsi
 
 @pytest.mark.parametrize(("source", "expected"), [("web2", WEB), ("db", WEB), ("stranger", FLOATING), ("outside", FLOATING)])
 def test_the_floating_ip_is_used_only_from_beyond_the_vms_own_router(cloud, source, expected):
+    """web2 and db share router r with web. The network of stranger is not connected to it."""
     cloud.add_floating_ip()
     cloud.add_bridge("far")
     cloud.add_port("stranger", "far")
@@ -112,6 +113,7 @@ def test_the_gateway_comes_from_the_lease_or_else_the_dhcp_subnet_or_else_neutro
     "dhcp", [{"enabled": False}, {"gateway": None}, {"network": "10.0.7.0/24"}], ids=["disabled", "no gateway", "another prefix"]
 )
 def test_subnets_that_do_not_apply_to_the_vm_leave_the_router_as_its_next_hop(cloud, dhcp):
+    """Of Neutron's two subnets, one is on another network, and the other does not contain web's address."""
     cloud.add_dhcp(lease=None, **{"gateway": IN_DHCP_SUBNET} | dhcp)
     cloud.add_subnet(network="back", gateway="10.0.1.5")
     cloud.add_subnet(prefix="10.0.7.0/24", gateway="10.0.7.1")
@@ -128,7 +130,7 @@ def test_the_longest_host_route_wins_whatever_its_source(cloud, add_routes):
     assert next_hop_of_web(cloud, DB) == "10.0.1.24"
     assert next_hop_of_web(cloud, "10.9.9.9") == "10.0.1.8"
     assert next_hop_of_web(cloud, WEB2) == WEB2
-    assert next_hop_of_web(cloud, FLOATING) == FRONT_GATEWAY
+    assert next_hop_of_web(cloud, FLOATING) == FRONT_GATEWAY  # no host route matches
 
 
 @pytest.mark.parametrize("routers_network", [None, "10.0.7.0/24"])
@@ -138,6 +140,7 @@ def test_every_address_is_on_link_if_no_subnet_or_router_port_contains_the_vm(cl
 
 
 def test_a_subnet_without_a_gateway_gives_no_next_hop(cloud):
+    """The router's port is moved to another prefix, so that it cannot stand in as the gateway."""
     cloud.ports["r-front"]["network"] = "10.0.7.0/24"
     cloud.add_subnet(gateway=None)
     assert next_hop_of_web(cloud) is None

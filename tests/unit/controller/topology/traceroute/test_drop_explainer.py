@@ -39,6 +39,7 @@ def cloud():
     ],
 )
 def test_a_problem_is_blamed_only_if_the_packet_met_its_place_and_one_of_its_prefixes(cloud, prefixes, place, is_blamed):
+    """Without these routes, the packet from web to db ends at router r. A problem without a place applies everywhere."""
     cloud.remove_routes("0.0.0.0/0", "10.0.2.0/24")
     cloud.add_problem(AUDITED, *prefixes, place=place)
     assert (cloud.explain("web", "db").text == AUDITED) == is_blamed
@@ -252,6 +253,7 @@ def test_a_trace_from_outside_to_the_fixed_address_points_to_the_floating_ip(iso
 
 
 def test_a_vm_on_a_network_of_the_edge_router_lacks_a_route_and_not_a_floating_ip(cloud):
+    """Router r has the uplink itself, so db needs no floating IP."""
     cloud.remove_routes("0.0.0.0/0", "10.0.2.0/24")
     assert cloud.explain(OUTSIDE, "db").text == "router r has no route to 10.0.2.0/24"
 
@@ -280,6 +282,7 @@ def test_a_missing_router_interface_is_named_although_the_default_route_takes_th
 
 
 def test_a_missing_interface_is_not_blamed_for_a_packet_that_dnat_sends_elsewhere(cloud):
+    """A text that begins with "the packet" only says where it went, and blames no object."""
     detach_the_router_from_dbs_network(cloud)
     cloud.add_floating_ip("db", DB)
     cloud.filter_in("r", nat("dnat", OUTSIDE.address, destination=f"{FLOATING}/32"))
@@ -300,5 +303,6 @@ def test_the_fix_for_a_missing_route_does_not_use_another_routers_port(cloud):
 
 
 def test_a_packet_that_no_router_saw_is_not_blamed_on_one(cloud):
+    """The gateway of web is web2. A text that begins with "the packet" only says where it went."""
     cloud.add_subnet(gateway=WEB2)
     assert cloud.explain("web", "db").text.startswith("the packet (")

@@ -65,6 +65,7 @@ def test_the_summary_names_the_traffic(cloud, service, traffic):
 
 
 def test_the_summary_mentions_the_reply_only_if_the_request_arrived(cloud):
+    """A port's inbound chain filters what its VM sends, so db receives but cannot send."""
     cloud.filter_in("db", rule("drop"))
     to_db = cloud.ask("web", "db")
     assert to_db.round_trip.arrival.port == "db"
@@ -183,12 +184,14 @@ def test_an_outside_address_is_reached_at_the_uplink(cloud, destination):
 
 
 def test_a_vm_is_not_mistaken_for_the_outside(cloud):
+    """The route sends the outside's address to db."""
     cloud.add_route("198.51.100.0/24", port="r-back", gateway=DB)
     assert "goes to port db instead" in cloud.explain("web", OUTSIDE).text
 
 
 @pytest.mark.parametrize("destination", [OUTSIDE, address(DB)], ids=["the outside", "its own address"])
 def test_a_port_that_neutron_does_not_know_may_lead_anywhere(cloud, destination):
+    """The route sends the outside's address to db."""
     cloud.add_route("198.51.100.0/24", port="r-back", gateway=DB)
     cloud.remove_neutron_port("db")
     assert cloud.ask("web", destination).round_trip.arrival.port == "db"
@@ -232,6 +235,7 @@ def test_a_port_that_neutron_does_not_know_may_answer_arp_for_any_address(cloud)
 
 
 def test_arp_is_unanswered_on_a_network_without_other_ports(cloud):
+    """The VM db is the only one on network back, and asks for a gateway that nobody has."""
     cloud.add_subnet("back", "10.0.2.0/24", gateway="10.0.2.99")
     assert cloud.explain("db", "web").text == "no active port of network back has the address 10.0.2.99"
 
@@ -281,6 +285,7 @@ def test_a_flood_is_explained_by_its_copy_for_the_receiver(cloud):
 
 
 def test_a_flood_on_another_network_does_not_blame_an_unbound_port(cloud):
+    """The gateway of web is web2, so the frame is flooded on network front and never reaches the network of the unbound db."""
     cloud.ports["db"]["host_id"] = None
     forget_mac_entry(cloud, "web2")
     cloud.add_subnet(gateway=WEB2)
@@ -293,6 +298,7 @@ def test_a_flood_on_another_network_does_not_blame_an_unbound_port(cloud):
     ids=["plain", "allowed address pair", "no port security"],
 )
 def test_a_vm_ignores_frames_for_another_mac_unless_it_may_have_several(cloud, fields, verdict):
+    """Neutron gives web2 a new MAC address, while the bridge's tables still have the old one."""
     cloud.neutron_port("web2").update(mac=MAC["unknown"], **fields)
     assert cloud.verdict("web", "web2") == verdict
 
@@ -336,6 +342,7 @@ def test_a_routers_answer_does_not_count_as_reaching_a_vm(cloud):
 
 
 def test_the_address_of_an_unconnected_router_is_not_reached_at_the_uplink(cloud):
+    """The default route takes the packet to the uplink, although the address belongs to router far."""
     cloud.add_router("far")
     cloud.add_router_port("far-port", "far", "192.0.2.77")
     assert "instead" in cloud.explain("web", address("192.0.2.77")).text

@@ -60,6 +60,7 @@ def test_a_result_gets_the_simulation_attached_and_is_not_compared_twice():
 
 
 def test_a_block_replaces_a_loss_and_the_hops_that_only_follow_from_it():
+    """The hop on c2 that missed the packets is removed, and only that on c1 remains."""
     result = compare(broken("VM_DOES_NOT_REPLY"), BLOCKED)
     assert result.reason is LossReason.BLOCKED_BY_TOPOLOGY
     assert (result.hosts, result.fix) == (("c1",), "the fix")
@@ -154,6 +155,7 @@ def test_a_total_loss_in_the_tunnel_stays_beside_a_block_if_a_flow_forwards_the_
 
 
 def test_an_inactive_port_is_the_same_fault_as_one_of_its_own_host():
+    """The port of b is on c2. A broken tap on c1 is therefore a second fault."""
     assert reasons_concluded_as(("broken", []), **PORT_OF_B_IS_INACTIVE) == HOST_FAULTS
     assert conclusion(broken("TAP_DOWN", hosts=("c1",)), **PORT_OF_B_IS_INACTIVE) == ("broken", ["also"])
 
@@ -206,6 +208,7 @@ def test_the_topology_does_not_prove_the_metadata_service():
 
 
 def test_checking_an_address_is_advised_unless_a_virtual_router_answers_for_it():
+    """In REACHES the request arrives at no port, as when a virtual router answers it."""
     delivered_to_a_port = simulation("reaches", has_reply=True)
     assert conclusion_by_topology(delivered_to_a_port, b_kind="address") == ("unknown", ["only_address"], ["only_address"])
     assert conclusion_by_topology(REACHES, b_kind="address") == ("unknown", ["only_address"], [])

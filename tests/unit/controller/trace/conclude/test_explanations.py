@@ -54,11 +54,13 @@ def test_a_cause_must_have_a_host_or_peer_on_the_path():
 
 
 def test_a_cause_must_come_from_a_check_that_the_result_lists():
+    """The result lists only the underlay's checks."""
     assert not explains(cause_on("c1", check="bgp.peer"), DEAD_TUNNEL)
 
 
 @pytest.mark.parametrize(("interface", "expected"), [("tap-a", True), ("eth0", True), ("tap-x", False)])
 def test_a_cause_must_not_be_about_the_tap_of_another_vm(interface, expected):
+    """tap-a belongs to the traced VM, and tap-x to another."""
     assert explains(cause_on("c1", name=interface), DEAD_TUNNEL) == expected
 
 
@@ -74,6 +76,7 @@ def test_both_ends_of_a_pair_or_route_must_lie_on_the_path(kind):
     ("host", "blocked", "stops_c1_to_c2"), [("c1", "gre out", True), ("c1", "gre", False), ("c2", "gre out", False), ("c2", "gre", True)]
 )
 def test_a_firewall_must_stop_the_tunnel_in_the_direction_of_the_loss_if_that_is_known(host, blocked, stops_c1_to_c2):
+    """The rule "gre out" stops outgoing packets, and "gre" incoming ones. An unlocated loss has no known direction."""
     firewall = cause_on(host, check="underlay.firewall", name="tunnel", key=blocked)
     assert explains(firewall, DEAD_TUNNEL) == stops_c1_to_c2
     assert explains(firewall, trace_result("UNLOCATED"))
@@ -153,6 +156,7 @@ def test_a_rule_explains_the_losses_on_its_side_of_the_tunnel(host, blocks, expe
 
 
 def test_the_first_hop_that_missed_the_packets_gives_the_direction():
+    """That hop is a reply's, and replies go from c2 to c1, where an incoming rule stops them."""
     replies_are_lost = trace_result(ALL_LOST, request_hop("c1", seen=None), reply_hop("c1", seen=False), request_hop("c2", seen=False))
     assert sentences_added(replies_are_lost, on="c1") == ["rule_drops"]
 

@@ -76,6 +76,7 @@ def hints(reason, measured=None, **options):
     ],
 )
 def test_the_sentence_is_about_the_sender_unless_the_receivers_tap_is_at_fault(at_receiver, expected):
+    """The placeholders a and x are the VM that the sentence is about and its host; b and y are the other VM and its host."""
     values = placeholders("TAP_DOWN", at_receiver=at_receiver)
     assert {name: values[name] for name in expected} == expected
 
@@ -159,9 +160,9 @@ def test_a_loss_that_brings_its_own_fix_keeps_it_and_needs_no_checks():
 @pytest.mark.parametrize(
     ("reason", "hosts"),
     [
-        (ALL_LOST, ("c1", "c2")),
-        ("WRONG_DESTINATION_MAC", ("c1",)),
-        ("REFUSED_BY_RESET", ("c2",)),
+        (ALL_LOST, ("c1", "c2")),  # both ends of the tunnel
+        ("WRONG_DESTINATION_MAC", ("c1",)),  # the sender's host
+        ("REFUSED_BY_RESET", ("c2",)),  # the receiver's host
         ("NO_BGP_ROUTES", ("c2",)),
         ("RECEIVER_AGENT_DOWN", ("c9",)),  # by default, the host of the last hop
     ],
@@ -175,6 +176,7 @@ def test_a_host_with_both_vms_is_named_once():
 
 
 def test_a_drop_by_the_edge_router_points_to_routing_on_its_gateway():
+    """The router "edge" has its uplink on c3."""
     result = described(AGENT_DROPS, a_to_b(b_external=True), expected=simulation("blocked", blames="edge"))
     assert (result.hosts, result.checks) == (("c3",), ROUTING_CHECKS)
 
@@ -189,6 +191,15 @@ def test_a_drop_by_the_edge_router_points_to_routing_on_its_gateway():
         ("edge", {"b_external": True}, Suspects(("c3",), ROUTING_CHECKS)),
         ("edge", {}, None),
         ("net", {"a_external": True}, None),
+    ],
+    ids=[
+        "the sender's inactive port",
+        "the receiver's inactive port",
+        "the blamed port is not the inactive one",
+        "from outside, and the edge router's uplink is on c3",
+        "to the outside",
+        "the edge router, but between two VMs",
+        "a network has no gateways",
     ],
 )
 def test_a_block_points_to_the_host_of_an_inactive_port_or_to_the_gateways_of_external_traffic(blamed, options, expected):
@@ -238,6 +249,7 @@ def test_requests_are_not_said_to_arrive_without_any_hop_or_if_they_are_what_is_
         (request_hop("c2", evidence=LINKS), {}, ()),
         (request_hop("c2", seen=None), {}, ()),
     ],
+    ids=["seen on the receiver's host", "both VMs on one host", "seen only on the sender's host", "not seen by a flow", "unchecked"],
 )
 def test_the_answer_about_the_receivers_tap_says_if_a_flow_saw_the_packets_reach_its_host(hop, options, expected):
     assert opening(lost("TAP_DOWN", a_to_b(**options), (hop,), at_receiver=True)) == expected
@@ -394,6 +406,7 @@ def test_a_loss_is_broken_unless_no_reply_is_due(qualifier, outcome, last_senten
         (lost(ALL_LOST), lost("NOT_ON_WIRE", b_to_a()), "also"),
         (lost(AGENT_DROPS), lost(AGENT_DROPS), "also"),
     ],
+    ids=["the same loss on the return path", "the same direction", "another loss on the return path", "two drops in one direction"],
 )
 def test_the_same_loss_on_the_return_path_is_one_fault_and_any_other_is_a_second(first, second, sentence):
     assert phrase_keys(conclude(replace(first, further_faults=(second,))).answer) == [sentence]

@@ -82,6 +82,7 @@ def sample(failed, passed):
 
 
 def test_the_failure_share_is_that_of_the_worst_service():
+    """Two of eight pings fail. The datagrams are another service, and do not count."""
     assert sample(failed=pings(2), passed=pings(6) + datagrams(9)).failure_share() == 2 / 8
 
 
@@ -101,6 +102,7 @@ def test_the_failing_service_is_the_one_with_most_failures():
     ("smallest_failed", "largest_passed", "description"), [(501, 500, "sizes"), (500, 84, "share"), (900, 900, "share")]
 )
 def test_size_is_blamed_if_all_failed_packets_exceed_500_bytes_and_all_that_passed(smallest_failed, largest_passed, description):
+    """The key "sizes" says that only large packets fail, and "share" only says how many do."""
     packets = sample(failed=pings(1, size=smallest_failed) + pings(1, size=1400), passed=pings(1, size=largest_passed) + pings(1))
     assert phrase_keys(packets.describe_affected()) == [description]
 
@@ -157,6 +159,7 @@ def test_the_hops_end_at_the_first_capture_that_missed_the_packets(point, hops):
 
 
 def test_a_loss_is_unlocated_if_both_ends_of_the_tunnel_lack_a_capture():
+    """The hops are the three of a's tap, both ends of the tunnel, b's interface, and the capture on b's tap."""
     lost = locate(Captured(pings(5), up_to=SENDER_TAP), no_capture_at=WIRES, b_datapath=None)
     assert loss_reason(lost) == "UNLOCATED"
     assert hop_marks(lost) == "+++??+-"
@@ -164,6 +167,7 @@ def test_a_loss_is_unlocated_if_both_ends_of_the_tunnel_lack_a_capture():
 
 
 def test_each_capture_point_counts_the_packets_that_it_saw():
+    """The points are a's tap, the tunnel's entry and its exit, which only the three answered pings reach."""
     _interface, _datapath_port, *capture_points = locate(Captured(pings(2), up_to=TUNNEL_ENTRY), answered(pings(3, first=3))).observations
     assert [point.packets for point in capture_points] == [5, 5, 3]
 
@@ -234,6 +238,7 @@ def test_misdirected_flows_and_a_tap_without_carrier_explain_a_loss_on_their_hos
 
 
 def test_routed_packets_that_are_tunnelled_to_a_gateway_are_inconclusive():
+    """c3 is the gateway. The packets may leave the cloud there and come back."""
     assert isinstance(locate(Captured(pings(5), up_to=SENDER_TAP), sent_flow(tunnel_to=[IP_C3]), b_network="other"), Inconclusive)
 
 
@@ -266,7 +271,7 @@ def test_incomplete_captures_give_no_result_unless_flows_show_a_loss_in_the_tunn
 def test_sctp_is_followed_by_its_port():
     to_port_9 = [packet(number, SCTP, 40000, 9) for number in range(1, 6)]
     assert reason_for(Captured(to_port_9, up_to=TUNNEL_EXIT), service=Service(SCTP, 9)) == "LOST_IN_RECEIVER_HOST"
-    assert reason_for(Captured(to_port_9), service=Service(SCTP, 9)) is None
+    assert reason_for(Captured(to_port_9), service=Service(SCTP, 9)) is None  # all are delivered
     assert reason_for(Captured(to_port_9), service=Service(SCTP, 10)) is not None  # nothing is sent to that port
 
 
@@ -329,6 +334,7 @@ def test_a_wrong_destination_mac_explains_a_loss_on_either_host_and_missing_repl
 
 
 def test_a_capture_shows_the_wrong_tunnel_destination_if_both_hosts_are_in_a_tunnel_zone():
+    """A host without a tunnel address is in no zone, which is reported as a drop by the sender's agent."""
     tunnelled_to_c3 = Captured(pings(5, tunnel_to=IP_C3), up_to=TUNNEL_ENTRY)
     assert reason_for(tunnelled_to_c3) == "TUNNELLED_TO_WRONG_HOST"
     assert reason_for(tunnelled_to_c3, a_tunnel_addresses=[]) == "SENDER_AGENT_DROPS"
@@ -439,6 +445,7 @@ def test_reassembly_is_blamed_only_if_every_lost_packet_was_fragmented():
     ],
 )
 def test_a_taps_queue_may_drop_packets_after_they_were_captured(dropped, delivered, unanswered, expected):
+    """Ten pings were captured on b's tap. `dropped` and `delivered` are that tap's counters."""
     measured = a_to_b(Captured(pings(10)), b_tap_dropped_out=dropped, b_tap_to_vm=delivered)
     assert loss_reason(check_tap_queue_drops(measured, unanswered)) == expected
 
@@ -466,6 +473,7 @@ def test_the_queue_of_the_receivers_tap_explains_unanswered_pings():
 
 
 def test_the_queue_of_the_senders_tap_may_drop_the_replies():
+    """On the return path, a is the receiver."""
     assert reason_for(answered(pings(10)), a_tap_dropped_out=10) == "RECEIVER_TAP_DROPS"
 
 
@@ -473,6 +481,7 @@ def test_the_queue_of_the_senders_tap_may_drop_the_replies():
 
 
 def test_the_first_two_faults_are_reported_in_the_order_of_the_path():
+    """Two pings are lost on the receiver's host, and two on the sender's. Two more get no reply, which would be the third fault."""
     lost = locate(Captured(pings(2), up_to=TUNNEL_EXIT), Captured(pings(2, first=3), up_to=SENDER_TAP), Captured(pings(2, first=5)))
     [second_fault] = lost.further_faults
     assert loss_reason(lost) == "LOST_IN_SENDER_HOST"
@@ -489,6 +498,7 @@ def test_the_hops_of_lost_replies_follow_those_of_the_requests_only_if_these_arr
 
 
 def test_no_reply_is_due_to_a_datagram_that_has_lost_a_fragment():
+    """The lost fragments have the IP IDs of the unanswered pings. Lost whole packets with such an ID do not excuse a missing reply."""
     unanswered = Captured(pings(2))
     lost_fragments = Captured(pings(2, later_fragment=True), up_to=TUNNEL_ENTRY)
     assert len(locate(unanswered, lost_fragments).further_faults) == 0
@@ -547,6 +557,7 @@ def test_a_reset_in_reply_to_a_syn_is_a_refusal():
 
 @pytest.mark.parametrize(("reset", "expected"), [(2, None), (3, "REFUSED_BY_RESET")])
 def test_resets_of_data_are_a_refusal_only_if_most_data_gets_one(reset, expected):
+    """Beside the `reset` segments that get a reset, two are acknowledged."""
     assert reason_for(answered(data_segments(reset), RST), answered(data_segments(2, first=5))) == expected
 
 
@@ -677,6 +688,7 @@ def test_replies_to_another_mac_are_no_fault_if_the_sender_may_accept_them(evide
 
 @pytest.mark.parametrize(("abandoned", "completed", "is_ignoring"), [(2, 0, False), (3, 0, True), (3, 3, True), (3, 4, False)])
 def test_the_sender_ignores_replies_if_it_leaves_three_and_half_of_its_handshakes_open(abandoned, completed, is_ignoring):
+    """The receiver accepts every SYN, but the sender sends the final ACK only on the `completed` connections."""
     accepted_syns = answered(syns(abandoned + completed), SYN | ACK)
     final_acks = Captured(data_segments(completed, data=0))
     assert (reason_for(accepted_syns, final_acks) == "REPLIES_IGNORED") == is_ignoring
@@ -707,6 +719,7 @@ def test_the_sender_ignores_replies_if_it_repeats_acknowledged_data(count, data,
 
 
 def test_retransmissions_are_not_timed_against_acks_that_another_host_captured():
+    """The data is two seconds later than its ACKs, but these were captured on c3, and not on the tap that sent the data."""
     measured = a_to_b(answered(data_segments(2, time=104), time=102))
     measured.context.tools["c3"] = measured.context.tools["c1"]
     replies_through_c3 = replace(opposite_direction(measured), receiver=replace(measured.sender, host="c3"))
@@ -761,6 +774,7 @@ def test_the_loss_of_the_receivers_own_requests_is_no_fault_while_the_sender_has
 
 
 def test_an_empty_capture_proves_silence_whatever_flows_and_drop_counters_show():
+    """If the tap has counted any packets, the VM is only silent towards the receiver."""
     assert reason_for(Captured([])) == "VM_SENDS_NOTHING"
     assert reason_for(Captured([]), *request_flows()) == "NOTHING_SENT_TO_RECEIVER"
     assert (
@@ -840,6 +854,7 @@ def locate_by_both(*evidence, **options):
 
 
 def test_captures_are_reliable_if_complete_and_most_packets_are_distinct():
+    """pings(1) repeats the first ping, so two of three packets are distinct, and then only two of four."""
     assert captures_are_reliable([a_to_b(Captured(pings(2) + pings(1)))])
     assert not captures_are_reliable([a_to_b(Captured(pings(2) + pings(1) + pings(1)))])
     assert not captures_are_reliable([a_to_b(Captured(pings(2)), full_captures=["b_wire"])])

@@ -117,6 +117,7 @@ def test_a_wrong_mac_on_replies_is_blamed_unless_the_sender_uses_it():
     ],
 )
 def test_each_tap_can_lose_packets_in_each_direction(counters, reason, direction):
+    """The reason is relative to the direction: on the return path, b is the sender and a the receiver."""
     lost = locate(*WORKING_PINGS, **counters)
     assert loss_reason(lost) == reason
     assert lost.trace.measured.direction is direction
@@ -332,6 +333,7 @@ def test_packets_through_another_gateway_are_not_lost_in_this_tunnel(arrived, ex
 
 
 def test_the_loss_is_given_for_the_worse_direction_and_rounded_to_tens():
+    """18 of 50 replies are lost, which is 36 %."""
     lost = locate(*round_trip(sent=100, arrived=100, replied=50, returned=32, protocol=UDP))
     assert lost.loss == Loss(LossReason.SOME_LOST_IN_TUNNEL, percent=40, sample=50)
     assert not lost.trace.measured.is_forward
@@ -372,6 +374,7 @@ def test_lost_packets_are_large_if_far_more_bytes_than_packets_are_missing(sent_
 
 
 def test_counts_are_not_compared_if_a_receiving_flow_is_newer_than_the_first_sample():
+    """A flow is newer if its lifetime total equals its count between the samples. It may have missed earlier packets."""
     sent_requests, arrived_requests, sent_replies, arrived_replies = HALF_LOST_IN_TUNNEL
     old_and_new = [arrived_flow(25, protocol=UDP), arrived_flow(25, protocol=UDP, lifetime_packets=25)]
     assert reason_for(sent_requests, *old_and_new, sent_replies, arrived_replies) is None
@@ -420,6 +423,7 @@ def test_pings_that_an_external_host_does_not_answer_are_lost_outside():
 
 
 def test_a_busy_tap_is_blamed_for_unanswered_pings_if_it_counts_too_few_packets():
+    """Flows give the tap 60 packets, and it counts 55: as many are missing as pings are unanswered."""
     other_traffic = arrived_flow(50, sources=[FOREIGN_IP])
     assert reason_for(*request_flows(10), *reply_flows(5), other_traffic, b_tap_to_vm=55) == "RECEIVER_TAP_DROPS"
 
@@ -478,5 +482,6 @@ def test_ten_flowless_pings_need_eight_replies_that_are_sent_and_arrive(replied,
 
 
 def test_flowless_pings_are_weighed_against_the_senders_flows_and_not_the_receivers():
+    """The tap of a counts five packets beyond its flows: half of the 10 that a sends, but only a tenth of the 50 that b sends."""
     dns = round_trip(sent=10, arrived=10, replied=50, returned=50, protocol=UDP, from_port=53, to_port=53)
     assert locate(*dns, a_security_groups=True, a_tap_from_vm=15).caveats == (phrase("trace_answer.maybe_pings_fail", a="a", b="b"),)

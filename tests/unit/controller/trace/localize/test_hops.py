@@ -54,6 +54,7 @@ def test_no_hop_can_be_checked_if_neither_host_has_responded():
         ({"a_datapath": None}, "NOTHING_SENT_TO_RECEIVER"),
         ({"a_external": True}, "NOTHING_FROM_OUTSIDE"),
     ],
+    ids=["the tap counts nothing", "the tap counts other traffic", "no counters", "no datapath", "an uplink"],
 )
 def test_only_the_counters_of_a_vms_tap_prove_that_it_sends_nothing_at_all(options, expected):
     assert reason_for(**options) == expected
@@ -261,8 +262,8 @@ def test_an_address_pair_is_advised_for_a_foreign_mac_only_if_the_sender_has_sec
     [
         ([FOREIGN_MAC], {}, ["no_router_mac"]),
         ([FOREIGN_MAC, None], {}, ["no_router_mac"]),  # None is a flow for any MAC
-        ([FOREIGN_MAC, MAC_ROUTER], {}, []),
-        ([MAC_B], {}, []),
+        ([FOREIGN_MAC, MAC_ROUTER], {}, []),  # one flow does go to a router
+        ([MAC_B], {}, []),  # the receiver's own MAC
         ([None], {}, []),
         ([FOREIGN_MAC], {"b_network": "net"}, []),  # not routed
         ([FOREIGN_MAC], {"a_external": True}, []),

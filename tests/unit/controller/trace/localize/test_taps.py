@@ -104,6 +104,7 @@ def test_the_destination_port_of_a_reply_is_left_open():
 
 
 def test_all_four_protocols_are_tried_if_the_service_is_unknown():
+    """They are ICMP, TCP, UDP and SCTP."""
     assert len(packets_tried(taps.check_ingress_filter)) == 4
 
 
@@ -189,9 +190,9 @@ def test_a_tap_without_counters_shows_no_drops():
     ("traced", "dropped", "all_missing", "expected"),
     [
         (10, 10, True, EGRESS_DROPS),
-        (10, 9, True, SUSPECTED),
-        (10, 10, False, SUSPECTED),
-        (0, 10, True, SUSPECTED),
+        (10, 9, True, SUSPECTED),  # too few drops for all traced packets
+        (10, 10, False, SUSPECTED),  # some traced packets got through
+        (0, 10, True, SUSPECTED),  # no traced packet reached the tap
         (2, 2, True, NO_HINT),  # fewer than three drops never count
     ],
 )
@@ -246,6 +247,7 @@ def test_packets_missing_on_a_busy_tap_are_taken_for_the_requests_only_if_these_
 
 @pytest.mark.parametrize(("on_tap", "passed"), [(103, 3), (50, 0)])
 def test_the_hop_of_a_busy_tap_assumes_that_the_missing_packets_are_the_traced_ones(on_tap, passed):
+    """Of 110 packets, 7 or 60 are missing. They are subtracted from the ten traced ones."""
     result = taps.check_delivery(a_to_b(*TEN_TRACED_OF_110, b_tap_to_vm=on_tap), answered=False)
     assert result.observations[0].packets == passed
 
@@ -257,6 +259,7 @@ def test_packets_missing_on_a_busy_tap_are_taken_for_the_ten_replies_if_at_most_
 
 
 def test_a_rule_on_the_receivers_tap_is_tried_only_if_packets_may_get_there():
+    """They may if a flow outputs them to the tap, or if both VMs share a host. The tap's datapath port must be known."""
     assert delivery_outcome(arrived_flow(), **CERTAIN_RULE) == EGRESS_DROPS
     assert delivery_outcome(b_runs_on="c1", **CERTAIN_RULE) == EGRESS_DROPS
     assert delivery_outcome(**CERTAIN_RULE) == NO_HINT
@@ -277,6 +280,7 @@ def test_a_rule_is_added_to_a_counted_loss_as_its_reason_or_as_a_caveat():
 
 @pytest.mark.parametrize(("size", "expected"), [(1018, NO_HINT), (1019, "TAP_MTU_EXCEEDED")])
 def test_the_taps_mtu_explains_unanswered_frames_that_exceed_it_by_more_than_their_header(size, expected):
+    """The Ethernet header has 18 bytes with a VLAN tag."""
     assert delivery_outcome(*request_flows(10, size=size), b_tap_mtu=1000, answered=False) == expected
 
 

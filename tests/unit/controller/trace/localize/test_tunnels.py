@@ -51,6 +51,7 @@ def mtu_outcome(*flows, **options):
 
 
 def test_packets_must_enter_the_tunnel_to_the_receivers_host():
+    """One flow to the receiver's host, c2, suffices."""
     assert entry_outcome(sent_flow(), TUNNELLED_TO_C3) == PASSED
     assert tunnels.check_tunnel_entry(a_to_b(TUNNELLED_TO_C3)).loss == Loss(LossReason.TUNNELLED_TO_WRONG_HOST, peers=("c3",))
 
@@ -71,6 +72,7 @@ def test_routed_packets_between_vms_may_detour_through_a_gateway():
 
 
 def test_there_is_no_detour_for_external_traffic_or_through_a_compute_host():
+    """c3 is a gateway, and c1 a compute host."""
     assert entry_outcome(TUNNELLED_TO_C3, a_external=True) == "TUNNELLED_TO_WRONG_HOST"
     assert entry_outcome(TUNNELLED_TO_C3, b_external=True) == "TUNNELLED_TO_WRONG_HOST"
     assert entry_outcome(sent_flow(tunnel_to=[IP_C1]), b_network="other") == "TUNNELLED_TO_WRONG_HOST"
@@ -120,6 +122,7 @@ def test_the_senders_underlay_mtu_explains_a_dead_tunnel_if_frames_and_28_bytes_
 
 
 def test_the_underlay_mtu_is_that_of_the_route_to_the_receivers_host():
+    """The route leads through eth0, whose MTU is 1500."""
     assert exit_outcome(sent_flow(9, size=1500), a_routes=[route(f"{IP_C2}/32")]) == TOO_LARGE
 
 
@@ -134,6 +137,7 @@ def test_an_unknown_underlay_mtu_is_not_blamed():
 
 
 def test_the_mtu_of_a_link_that_is_down_is_not_blamed():
+    """The first route leads through eth0, whose MTU of 1500 is too small for the frame."""
     assert check_underlay_mtu(a_to_b(a_routes=[route()]), frame_size=1514)
     assert not check_underlay_mtu(a_to_b(a_routes=[route(linkdown=True), route(link="eth1", metric=9)]), frame_size=1514)
 
@@ -211,10 +215,12 @@ def test_three_missing_packets_that_must_be_large_confirm_a_small_mtu(arrivals, 
 
 @pytest.mark.parametrize(("small_arrivals", "expected"), [(1, TOO_LARGE), (2, SUSPECTED)])
 def test_a_shared_flow_confirms_a_small_mtu_only_if_the_missing_packets_can_hold_the_missing_bytes(small_arrivals, expected):
+    """Nine missing frames, allowed a fifth more than 1100 bytes each, can hold the missing bytes. Eight cannot."""
     assert mtu_outcome(sent_flow(10, size=1100), arrived_flow(small_arrivals, size=100, **ANY_ADDRESS)) == expected
 
 
 def test_a_flow_that_is_newer_than_a_download_proves_no_small_mtu():
+    """A flow whose lifetime total equals its count began after the first sample, so the download may have passed before it."""
     download_and_pings = (sent_flow(20, size=1400), sent_flow(5, size=98))
     assert mtu_outcome(*download_and_pings, arrived_flow(5, size=98, **ANY_ADDRESS)) == TOO_LARGE
     assert mtu_outcome(*download_and_pings, arrived_flow(5, size=98, lifetime_packets=5, **ANY_ADDRESS)) != TOO_LARGE
@@ -239,6 +245,7 @@ def test_an_arrival_is_not_doubted_if_the_flow_is_not_shared_or_the_sender_has_n
 
 @pytest.mark.parametrize(("count", "size", "expected"), [(14, 98, True), (15, 98, False), (10, 99, False)])
 def test_a_shared_flow_proves_arrival_if_it_has_the_same_size_and_hardly_more_packets(count, size, expected):
+    """The count must stay below that of the sent packets plus a fifth plus three, which is 15."""
     assert arrival_is_proven(sent_flow(10, size=98), arrived_flow(count, size=size, **ANY_ADDRESS)) == expected
 
 
@@ -247,6 +254,7 @@ TEN_SENT_AND_FIFTY_SHARED = (sent_flow(10), arrived_flow(50, size=60, **ANY_ADDR
 
 @pytest.mark.parametrize(("from_vm", "expected"), [(54, True), (55, False)])
 def test_a_shared_flow_proves_arrival_if_too_little_of_the_vms_traffic_is_missing_to_be_half_of_the_traced(from_vm, expected):
+    """Of all that a's tap counted, 50 packets arrive. Four missing ones are less than half of the ten traced packets, and five are not."""
     assert arrival_is_proven(*TEN_SENT_AND_FIFTY_SHARED, a_other_vms_sent=0, a_tap_from_vm=from_vm) == expected
 
 
@@ -439,6 +447,7 @@ def test_bgp_is_blamed_for_an_unexplained_outbound_loss_on_a_host_if_it_has_lear
 
 
 def test_bgp_is_not_blamed_for_a_loss_with_a_known_cause():
+    """Drops on the receiver's tap get another name if that is an uplink."""
     for reason in LOST_ON_A_HOST:
         assert outbound_reason(reason, LEARNT_NO_ROUTES, known_cause="a rule") == reason
     assert outbound_reason("RECEIVER_TAP_DROPS", LEARNT_NO_ROUTES, known_cause="a rule") == "UPLINK_DROPS_OUTGOING"
@@ -471,5 +480,6 @@ def test_a_loss_in_the_tunnel_or_at_a_vm_keeps_its_reason():
     [("0.0.0.0/0", "port-b", "LOST_IN_SENDER_HOST"), ("192.0.2.0/30", "port-b", "NO_BGP_ROUTES"), ("0.0.0.0/0", "other", "NO_BGP_ROUTES")],
 )
 def test_an_uplink_with_its_own_static_default_route_needs_no_routes_from_bgp(destination, port, expected):
+    """The uplink is port-b. A route that is no default route, or that uses another port, does not help."""
     static_route = Route("edge", "normal", destination, port_id=port)
     assert outbound_reason("LOST_IN_SENDER_HOST", LEARNT_NO_ROUTES, routes=[static_route]) == expected

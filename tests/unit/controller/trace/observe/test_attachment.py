@@ -93,6 +93,7 @@ def test_the_interval_between_flow_samples_is_at_least_a_second():
 
 
 def test_a_taps_packets_in_flows_are_the_larger_of_its_traced_flows_and_its_total():
+    """A port's totals are from the datapath's side: "received" came from the VM, and "sent" went to it."""
     totals = [{"number": TAP_A, "received": 30, "sent": 2}, {"number": OTHER_TAP, "received": 500, "sent": 500}]
     vm = attachment(sent_flow(10), arrived_reply_flow(4), port_totals=totals, tap_from_vm=35, tap_to_vm=1)
     assert vm.tap_packets_in_flows(FROM_VM) == 30
@@ -109,6 +110,7 @@ def test_counts_are_zero_without_the_datapath_or_the_counters():
 
 @pytest.mark.parametrize(("window", "flowless"), [([100, 110], 40 / 2 - 10), ([100, 102], 40 - 10), ([], 40 - 10)])
 def test_the_taps_counter_is_scaled_down_to_the_interval_of_the_flows_but_never_up(window, flowless):
+    """The tap counts 40 packets during `window`, and the flows count 10 in five seconds."""
     assert attachment(sent_flow(10), interval_s=5, tap_from_vm=40, window=window).estimate_flowless_packets() == flowless
 
 
@@ -161,6 +163,7 @@ def test_it_is_known_whether_a_host_sent_full_size_pings():
 
 
 def test_the_route_is_the_longest_prefix_with_the_lowest_metric():
+    """The tunnel address of c2 is 172.16.0.2."""
     default, wide, unrelated = route("default"), route("172.16.0.0/16"), route("10.0.0.0/30")
     best, costly = route("172.16.0.0/24", metric=5), route("172.16.0.0/24", metric=9)
     assert attachment(routes=[default, wide, costly, best, unrelated]).route_to(VM_ON_C2) == best

@@ -116,6 +116,7 @@ def test_the_payload_size_allows_for_tcp_options_and_is_never_negative(size, pay
 
 
 def test_offloading_splits_only_tcp_into_full_segments():
+    """A full segment is taken to have 1450 bytes, the usual MTU of a VM behind VXLAN."""
     assert segment(1, ACK, data=9000).wire_size == 1450
     assert replace(ECHO, size=9000).wire_size == 9000
 
@@ -125,6 +126,7 @@ WRAPPING_SEGMENT = segment(1, ACK, seq=2**32 - 5, data=10)
 
 @pytest.mark.parametrize(("seq", "expected"), [(2**32 - 5, False), (2**32 - 4, True), (4, True), (5, False)])
 def test_a_segment_contains_the_start_of_a_later_one_across_the_wrap_of_sequence_numbers(seq, expected):
+    """The ten bytes of WRAPPING_SEGMENT are numbered from 2**32 - 5 to 4. A segment that starts with the same byte is not a later one."""
     assert WRAPPING_SEGMENT.contains_start_of(segment(2, ACK, seq=seq)) == expected
 
 
@@ -183,6 +185,7 @@ PING_AT = {time: pings(1, first=number, time=time)[0] for number, time in enumer
     ],
 )
 def test_a_packet_is_absent_only_if_the_capture_provably_ran_when_it_was_sent(captured_at, hit_limit, window, absent_at):
+    """Pings are sent at the six times in PING_AT. Those that are neither captured nor in `absent_at` are unknown."""
     copies = {time: PING_AT[time] for time in captured_at}
     matches = Capture(list(copies.values()), hit_limit).find_copies(list(PING_AT.values()), window)
     assert dict(zip(PING_AT, matches, strict=True)) == dict.fromkeys(PING_AT, UNKNOWN) | dict.fromkeys(absent_at, ABSENT) | copies
@@ -192,6 +195,7 @@ EARLY_ECHO = replace(ECHO, time=BEFORE_WINDOW)
 
 
 def test_identical_packets_do_not_share_one_copy():
+    """The first packet inside the window gets the only copy. For the early one, the capture may not have been running."""
     assert Capture([ECHO]).find_copies([EARLY_ECHO, ECHO, ECHO], WINDOW) == [UNKNOWN, ECHO, ABSENT]
 
 
@@ -320,6 +324,7 @@ def last_seen_and_missed(*paths):
 
 
 def test_a_packet_is_lost_at_the_first_point_that_missed_it_after_the_last_that_saw_it():
+    """The four points are the sender's tap, the tunnel's entry, its exit and the receiver's tap."""
     assert PacketTrace(None, (ECHO, UNKNOWN, ABSENT, ABSENT)).missed_at is Point.TUNNEL_EXIT
     assert not PacketTrace(None, (ECHO, ABSENT, ECHO, UNKNOWN)).is_lost
 

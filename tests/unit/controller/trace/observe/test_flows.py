@@ -56,7 +56,7 @@ def test_one_wildcard_flow_among_others_is_noticed():
         ({"protocol": 1, "arp": True}, Direction.FORWARD, True),  # every service needs ARP
         ({"protocol": UDP}, Direction.FORWARD, False),
         ({"protocol": TCP, "from_port": 80, "to_port": 22}, Direction.FORWARD, False),
-        ({"protocol": TCP, "from_port": 9, "to_port": 80}, Direction.RETURN, False),
+        ({"protocol": TCP, "from_port": 9, "to_port": 80}, Direction.RETURN, False),  # replies come from port 80
     ],
 )
 def test_a_flow_can_carry_http_unless_it_matches_another_protocol_or_port(fields, direction, expected):

@@ -27,6 +27,7 @@ def flowless(*evidence, **options):
 
 
 def test_the_context_knows_the_gateways_of_a_router():
+    """The router "edge" has its uplink on c3, and "net" is a bridge."""
     context = a_to_b().context
     assert context.gateway_addresses == {IP_C3}
     assert context.gateways_of("edge") == ("c3",)
@@ -65,6 +66,7 @@ def test_the_outside_has_every_address_that_is_not_the_clouds_and_not_special(di
     outside = measured.receiver if measured.is_forward else measured.sender
     assert measured.may_be_addresses_of([FOREIGN_IP], outside)
     assert not measured.may_be_addresses_of([FOREIGN_IP, IP_B], outside)  # NAT translates it into the cloud
+    # 10.0.9.5 is in another subnet of the cloud.
     for address in (FLOATING_IP, "10.0.9.5", "224.0.0.18", "255.255.255.255", "0.0.0.0", "169.254.169.254"):
         assert not measured.may_be_addresses_of([address], outside), address
 
@@ -155,6 +157,7 @@ SERVING_HTTPS = sent_flow(50, protocol=TCP, from_port=443, to_port=50000)
 
 
 def test_the_busiest_flow_that_forwards_requests_is_simulated():
+    """The two busier flows do not count: one carries replies from port 443, and the other drops."""
     http, ssh = sent_flow(5, protocol=TCP, from_port=40000, to_port=80), sent_flow(2, protocol=TCP, from_port=40000, to_port=22)
     assert a_to_b(ssh, http, SERVING_HTTPS, sent_flow(99, **DROPPING)).expected.traffic == Traffic(HTTP, target_address=IP_B)
 
@@ -322,6 +325,7 @@ def test_arrivals_in_a_shared_flow_are_the_senders_if_other_vms_provably_sent_le
 
 @pytest.mark.parametrize(("on_tap", "expected"), [(0, False), (1, True), (2 * 10 + 3, True), (2 * 10 + 4, False)])
 def test_the_tap_confirms_delivery_if_the_traced_packets_are_about_half_of_its_count_or_more(on_tap, expected):
+    """The tap must count something, and at most twice the ten traced packets plus three."""
     assert a_to_b(arrived_flow(10), b_tap_to_vm=on_tap).tap_confirms_delivery == expected
 
 

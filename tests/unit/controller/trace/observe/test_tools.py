@@ -44,6 +44,7 @@ def plan(tool, service=ANY, **options):
 
 
 def test_debug_logging_is_planned_on_the_host_of_the_first_vm():
+    """Endpoint a is on c1 and b on c2. An external endpoint is no VM."""
     assert list(plan("debug_minutes")) == ["c1"]
     assert list(plan("debug_minutes", a_external=True)) == ["c2"]
     assert plan("debug_minutes", a_external=True, b_external=True) == {}
@@ -72,6 +73,7 @@ def test_a_capture_of_ipv6_is_refused():
     ],
 )
 def test_mm_trace_matches_packets_as_they_enter_before_any_nat(service, options, expected):
+    """SCTP's number, 132, does not fit mm-trace's signed byte, so it is left out. An external sender uses the floating IP."""
     params = plan("mm_trace", service, b_floating=[FLOATING_IP], **options)["c1"]
     assert " ".join(params["tracer_match"]) == expected
 
@@ -82,6 +84,7 @@ def capture_points(**options):
 
 
 def test_each_host_captures_on_its_tap_and_on_one_tunnel_to_the_other():
+    """Of the two tunnel addresses of b's host, the lower one is used."""
     assert capture_points(b_tunnel_addresses=[IP_C3, IP_C2]) == {
         "c1": ["from:tap-a", f"tunnel:{IP_C2}"],
         "c2": ["to:tap-b", f"tunnel:{IP_C1}"],
@@ -93,6 +96,7 @@ def test_vms_on_one_host_need_no_capture_of_a_tunnel():
 
 
 def test_an_uplink_has_a_second_capture_for_bgp():
+    """The uplink is called tap-b. There is no tunnel capture, because a's host has no tunnel address."""
     assert capture_points(b_external=True, a_tunnel_addresses=[])["c2"] == ["bgp:tap-b", "uplink:tap-b"]
 
 
@@ -125,12 +129,14 @@ def test_a_capture_point_has_a_label_for_the_report(point, label):
     ],
 )
 def test_the_capture_filter_allows_for_nat(options, sources, destinations):
+    """Any source must match if a may be behind SNAT: it has no floating IP, and may be sending to a floating or external address."""
     params = plan("capture", **options)["c1"]
     assert (params["capture_from"], params["capture_to"]) == (sources, destinations)
 
 
 @pytest.mark.parametrize(("service", "protocol_and_port"), [(ANY, [0, 0]), (HTTP, [TCP, 80])])
 def test_the_capture_filter_has_the_traced_service(service, protocol_and_port):
+    """A protocol or port of 0 matches any."""
     assert plan("capture", service)["c1"]["capture_service"] == protocol_and_port
 
 
@@ -152,6 +158,7 @@ def test_probes_need_the_fixed_addresses_of_two_vms(options):
 
 
 def test_each_vm_gets_a_probe_that_seems_to_come_from_the_other():
+    """The ports are chosen so that a's reply goes to port 80, and b's reply comes from it."""
     assert plan("probe", HTTP) == {
         "c1": {"probe_packets": ["tap-a", build_probe_frame("fa163e000001", IP_B, IP_A, (80, PROBE_ID))]},
         "c2": {"probe_packets": ["tap-b", build_probe_frame("fa163e000002", IP_A, IP_B, (PROBE_ID, 80))]},
@@ -159,6 +166,7 @@ def test_each_vm_gets_a_probe_that_seems_to_come_from_the_other():
 
 
 def test_no_probe_is_planned_for_an_interface_that_is_no_tap_an_unknown_mac_or_udp():
+    """If only a is unsuitable, b on c2 still gets its probe."""
     assert list(plan("probe", a_interface="eth1")) == ["c2"]
     assert list(plan("probe", a_mac=None)) == ["c2"]
     assert plan("probe", Service(UDP, 53)) == {}
@@ -324,6 +332,7 @@ def report_lines(tool, undo_output="", **start):
 
 
 def test_a_tool_that_failed_to_start_shows_its_first_real_error():
+    """The second line appears because vm.undo printed nothing, so the undo is not confirmed."""
     lines = report_lines("probe", state="failed", stderr="log4j: noise\n\nno tap\nmore")
     assert lines == [t("tool.not_started", why="no tap"), t("tool.not_undone")]
 
@@ -375,6 +384,7 @@ def test_the_state_of_debug_logging_is_reported(undo_output, expected):
 
 
 def test_a_capture_is_summarised_by_outer_addresses_without_arp():
+    """Point x saw a plain and a tunnelled ping, y saw only ARP and hit its packet limit, and tcpdump failed at z."""
     ping = f"to:x 1.0 - - {IP_A} {IP_B} 1 84,1,0 0"
     tunnelled_ping = f"{ping} {IP_C1} {IP_C2} 0"
     arp = f"to:y 1.0 - - {IP_A} {IP_B} {ARP} 28,0,0 1"
