@@ -83,7 +83,7 @@ def test_a_server_that_fails_a_client_too_is_down(server: Server, tmp_path: Path
     diagnosis = diagnose(lab_with(tmp_path, [no_answer(server), remote_probe_of(server, "failed")]))
     assert checks_of_causes(diagnosis) == [server.check]
     assert "could not query" not in screen(diagnosis, 200)
-    assert diagnosis["verdict"]["exceeded"] or server is CAS1
+    assert diagnosis["verdict"]["exceeded"]
 
 
 def test_a_confirmation_round_without_a_remote_probe_keeps_the_result_of_the_first(tmp_path: Path) -> None:

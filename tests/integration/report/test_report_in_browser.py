@@ -107,7 +107,8 @@ def test_no_text_from_a_host_becomes_an_image(measured: dict[str, dict]) -> None
     assert [name for name, page in measured.items() if page["images"]] == []
 
 
-def test_axe_finds_no_violation_if_it_is_installed(measured: dict[str, dict]) -> None:
+@pytest.mark.skipif(not AXE.exists(), reason="axe-core is not installed")
+def test_axe_finds_no_violation(measured: dict[str, dict]) -> None:
     assert [violation for page in measured.values() for violation in page.get("axe", ())] == []
 
 

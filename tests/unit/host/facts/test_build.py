@@ -368,7 +368,7 @@ class TestAgent:
 
     def test_a_fast_restart_loop_counts_every_death(self) -> None:
         deaths = "".join(f"[wdog] 2026-11-22 22:0{minute}:07 Child died with status 1\n" for minute in range(9))
-        loop = "".join(f"[wdog] 2026-11-22 22:09:{deltas_after:02} Child died with status 1\n" for deltas_after in range(0, 60, 15))
+        loop = "".join(f"[wdog] 2026-11-22 22:09:{second:02} Child died with status 1\n" for second in range(0, 60, 15))
         assert self.agent("agent.watchdog_log", stdout=fixture_text("watchdog_log", "quiet") + deaths + loop)["restarts_last_hour"] == 9 + 4
 
     def test_no_configuration_is_not_an_empty_one(self) -> None:

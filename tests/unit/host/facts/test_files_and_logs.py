@@ -111,17 +111,16 @@ def test_the_effective_settings_are_read_from_mn_conf() -> None:
     assert (settings["max_flow_count"], settings["cassandra_servers"], settings["vxlan_vtep_udp_port"]) == (1500000, [], None)
 
 
-@pytest.mark.parametrize(
-    ("output", "reason"),
-    [
-        (command_output("", "", 127), ""),
-        (command_output("### local\n", "[mn-conf] Could not connect to zookeeper at '10.0.0.1:2181'\n", 1), "Could not connect"),
-    ],
-)
-def test_the_settings_are_unknown_if_mn_conf_is_missing_or_fails(output: Any, reason: str) -> None:
+def test_the_settings_are_unknown_if_mn_conf_is_missing() -> None:
+    found = build_facts("compute", agent__settings=command_output("", "", 127), agent__config=CONFIG)
+    assert found["agent"]["settings"] is None
+
+
+def test_the_settings_are_unknown_with_the_reason_if_mn_conf_fails() -> None:
+    output = command_output("### local\n", "[mn-conf] Could not connect to zookeeper at '10.0.0.1:2181'\n", 1)
     found = build_facts("compute", agent__settings=output, agent__config=CONFIG)
     assert found["agent"]["settings"] is None
-    assert reason in found["about"]["agent"]["reason"]
+    assert "Could not connect" in found["about"]["agent"]["reason"]
 
 
 # --- logs
