@@ -16,7 +16,7 @@ SCHEMA_FILE = ROOT / "docs/reference/diagnosis.schema.json"
 
 sys.path.insert(0, str(ROOT / ".build"))
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis import types  # noqa: E402
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import diagnosis as types  # noqa: E402
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of  # noqa: E402
 
 

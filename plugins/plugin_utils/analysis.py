@@ -8,8 +8,8 @@ This is the collection's only public Python module. Everything in _controller ma
 from __future__ import annotations
 
 from ._controller.analysis.analysis import Analysis
-from ._controller.diagnosis.types import Diagnosis
 from ._controller.model import Finding
+from ._controller.record.diagnosis import Diagnosis
 from ._controller.record.record import RecordError
 from ._controller.schema import FileError
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Annotated, Any, Literal
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.types import Outcome
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.diagnosis import Outcome
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import OneOrMore, Strict, Text
 from msgspec import UNSET, Meta, UnsetType
 

@@ -10,8 +10,8 @@ from pathlib import Path
 from msgspec.structs import replace
 
 from ..diagnosis.build import diagnosis as build_diagnosis
-from ..diagnosis.types import Diagnosis
 from ..record.cache import Cache
+from ..record.diagnosis import Diagnosis
 from ..record.record import Record
 from ..report.metrics import CauseSeries
 from ..topology.model import Topology

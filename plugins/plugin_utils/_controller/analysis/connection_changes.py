@@ -13,10 +13,10 @@ from msgspec import Struct
 from ..diagnosis.commands import with_record
 from ..diagnosis.comparison import not_compared, without_topology
 from ..diagnosis.entries import change_entry
-from ..diagnosis.types import ConnectionBlock, ConnectionChange, ConnectionChanges, ConnectionEnd
 from ..fleet.topology.problems import coverage_of
 from ..inventory.nova_vms import NovaState
 from ..model import Finding, Subject, Waiver
+from ..record.diagnosis import ConnectionBlock, ConnectionChange, ConnectionChanges, ConnectionEnd
 from ..record.record import Record
 from ..texts import t
 from ..texts.plain import natural

@@ -16,7 +16,6 @@ from .. import fleet
 from ..checks.evaluate import Evaluation
 from ..diagnosis.entries import change_entry
 from ..diagnosis.inputs import HostSummary
-from ..diagnosis.types import NotChecked, RecentChange, TimelineRow
 from ..diagnosis.verdict import gap
 from ..fleet import probe_failures
 from ..fleet.index import Fleet, index_hosts
@@ -25,6 +24,7 @@ from ..fleet.topology.problems import Focus, recent_changes
 from ..fleet.topology.vms import all_vms, hosts_with_unknown_vms
 from ..model import Function, RedundancyGroup, Vm, crash_text
 from ..record.commands import with_labels
+from ..record.diagnosis import NotChecked, RecentChange, TimelineRow
 from ..record.record import Record
 from ..report import timeline
 from ..texts import t

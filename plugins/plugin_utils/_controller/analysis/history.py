@@ -18,9 +18,9 @@ from msgspec import Struct
 from ..diagnosis.build import diagnosis as build_diagnosis
 from ..diagnosis.entries import FindingKey, absent_hosts, entry_key, findings_of
 from ..diagnosis.inputs import DiagnosisInput
-from ..diagnosis.types import Diagnosis, EarlierCause, NumberedCause
 from ..diagnosis.verdict import is_partial
 from ..model import EVALUATED
+from ..record.diagnosis import Diagnosis, EarlierCause, NumberedCause
 from ..record.names import records_in
 from ..record.record import Record, RecordError
 from ..report.metrics import METRICS_FILE, CauseSeries, parse_cause_series

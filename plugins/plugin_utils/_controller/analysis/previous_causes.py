@@ -12,11 +12,11 @@ from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.comparison import is_same_subject
 from ..diagnosis.entries import absent_hosts, cause_titles, entry_key, finding_key, subject_of, unresponsive_hosts
 from ..diagnosis.intermittent import is_intermittent, minutes_to_watch, seconds_to_watch
-from ..diagnosis.types import CauseEntry, Diagnosis, EarlierCause, FindingEntry, FixOutcome
 from ..diagnosis.verdict import times
 from ..fleet.topology.problems import coverage_of
 from ..model import EVALUATED, Finding, Subject
 from ..record.commands import with_labels
+from ..record.diagnosis import CauseEntry, Diagnosis, EarlierCause, FindingEntry, FixOutcome
 from ..record.findings import CheckResults
 from ..record.record import Record
 from ..texts import plain, t

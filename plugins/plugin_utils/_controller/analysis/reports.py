@@ -16,9 +16,9 @@ from typing import Any
 from ..checks.check import Check
 from ..checks.load import known_schemas
 from ..diagnosis.check_details import CheckDetails
-from ..diagnosis.types import Diagnosis
 from ..diagnosis.verdict import last_line, with_tool_errors
 from ..model import Finding, crash_text
+from ..record.diagnosis import Diagnosis
 from ..record.findings import CheckResults
 from ..record.record import Record, RecordError, evidence_file_of
 from ..report.affected_projects import AffectedProjects, affected_projects

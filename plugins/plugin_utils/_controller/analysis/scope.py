@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ..diagnosis.types import EvidenceSource, Scope
+from ..record.diagnosis import EvidenceSource, Scope
 from ..record.manifest import Criteria, Run
 from ..record.record import HostEntry, Record
 from ..topology.sources import neutron

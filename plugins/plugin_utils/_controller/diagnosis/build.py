@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Build the Diagnosis (types.py) that every report is rendered from.
+"""Build the Diagnosis (record/diagnosis.py) that every report is rendered from.
 
 The output is deterministic: lists are sorted, and timestamps are kept under "times".
 """
@@ -32,19 +32,7 @@ from ..model import (
     Symptom,
     Vm,
 )
-from ..texts import t
-from ..texts.plain import hosts as host_list
-from ..texts.plain import natural, natural_order
-from ..topology.model import group_by
-from . import verdict
-from .cloud_functions import Functions
-from .commands import look_for, on_hosts, prove, rerun, trace, waiver_for
-from .entries import absent_hosts, finding_key, fix_with_former_value
-from .impact import affected_ports, count_vms
-from .inputs import DiagnosisInput, HostSummary
-from .intermittent import minutes_to_watch, seconds_to_watch
-from .title import title_and_details
-from .types import (
+from ..record.diagnosis import (
     FORMAT,
     CauseEntry,
     CheckCoverage,
@@ -66,6 +54,18 @@ from .types import (
     VmState,
     WarningGroup,
 )
+from ..texts import t
+from ..texts.plain import hosts as host_list
+from ..texts.plain import natural, natural_order
+from ..topology.model import group_by
+from . import verdict
+from .cloud_functions import Functions
+from .commands import look_for, on_hosts, prove, rerun, trace, waiver_for
+from .entries import absent_hosts, finding_key, fix_with_former_value
+from .impact import affected_ports, count_vms
+from .inputs import DiagnosisInput, HostSummary
+from .intermittent import minutes_to_watch, seconds_to_watch
+from .title import title_and_details
 
 _AddAge = Callable[[NumberedCause], NumberedCause]
 

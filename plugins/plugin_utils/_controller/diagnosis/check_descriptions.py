@@ -7,10 +7,10 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from ..record.commands import with_labels
+from ..record.diagnosis import PossibleCause
 from ..texts import count, t
 from ..texts.plain import hosts, plain
 from .check_details import CheckDetails, assertion_of
-from .types import PossibleCause
 
 _PROPER_NOUNS = ("Cassandra", "Neutron", "Nova")  # names such as ZooKeeper are recognised by their inner capitals
 

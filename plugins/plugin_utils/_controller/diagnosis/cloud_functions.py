@@ -15,13 +15,13 @@ from msgspec.structs import replace
 
 from ....module_utils._host.overlay import flow_sample
 from ..model import FUNCTIONS, UNREPORTED, Finding, Function, Vm
+from ..record.diagnosis import FunctionState, FunctionStatus, NotChecked, NumberedCause
 from ..texts import t
 from ..texts.plain import hosts, listed, natural_order
 from . import verdict
 from .entries import finding_key
 from .impact import affected_ports, count_vms
 from .inputs import DiagnosisInput
-from .types import FunctionState, FunctionStatus, NotChecked, NumberedCause
 
 # The inventory groups that a function needs in addition to the hosts that provide it.
 _SERVER_GROUPS: Mapping[Function, Sequence[str]] = {"changes": ("api", "zookeeper")}

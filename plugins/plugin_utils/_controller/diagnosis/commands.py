@@ -20,13 +20,13 @@ import yaml
 from ....module_utils._host.underlay.probes import PING_HEADERS
 from ..check_files.definition import Proof
 from ..model import PLACEHOLDER, Finding
+from ..record.diagnosis import CauseEntry, FindingEntry
 from ..texts import t
 from ..topology.model import group_by
 from .check_details import CheckDetails
 from .containers import command_for
 from .entries import proof_values
 from .inputs import HostSummary
-from .types import CauseEntry, FindingEntry
 
 _MAX_COMMANDS = 3  # per cause
 _MAX_HOSTS_PER_COMMAND = 3

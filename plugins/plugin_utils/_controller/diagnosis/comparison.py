@@ -17,12 +17,12 @@ from msgspec import Struct, field
 
 from ..model import EVALUATED, Finding, Subject, Threshold
 from ..record.commands import with_labels
+from ..record.diagnosis import ConnectionChanges, Diagnosis
 from ..texts import t
 from ..texts.plain import natural
 from .build import finding_dict
 from .check_details import CheckDetails
 from .entries import FindingKey, cause_titles, entry_key, finding_key
-from .types import ConnectionChanges, Diagnosis
 from .verdict import unmet_requirements
 
 FORMAT = 3

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Helpers for reading the entries of a diagnosis (types.py)."""
+"""Helpers for reading the entries of a diagnosis (record/diagnosis.py)."""
 
 from __future__ import annotations
 
@@ -9,12 +9,7 @@ from typing import Any
 
 from ..host_access import access_problem
 from ..model import Finding, Subject
-from ..texts import t
-from ..texts.plain import moment, plain
-from ..topology.explain import names
-from ..topology.explain.events import Event
-from ..topology.model.history import as_datetime
-from .types import (
+from ..record.diagnosis import (
     CauseEntry,
     Diagnosis,
     FindingEntry,
@@ -24,6 +19,11 @@ from .types import (
     OutOfServiceEntry,
     RecentChange,
 )
+from ..texts import t
+from ..texts.plain import moment, plain
+from ..topology.explain import names
+from ..topology.explain.events import Event
+from ..topology.model.history import as_datetime
 
 _MAX_NAMED = 3  # VMs or projects
 

@@ -15,12 +15,12 @@ from typing import Any
 from msgspec import Struct, field
 
 from ..model import AFFECTED_PORTS, FUNCTIONS, Cause, Finding, Function, RedundancyGroup, Subject, Vm
+from ..record.diagnosis import AffectedProject, AffectedVm, CauseEntry, ImpactEntry, NumberedCause
 from ..texts import t
 from ..texts.plain import natural
 from ..topology.model import group_by
 from .check_details import CheckDetails
 from .entries import subject_of
-from .types import AffectedProject, AffectedVm, CauseEntry, ImpactEntry, NumberedCause
 
 _MAX_LISTED_VMS = 1000  # VM ports described in full for each cause
 _PAIR_KINDS = ("pair", "neighbour")  # kinds of subject

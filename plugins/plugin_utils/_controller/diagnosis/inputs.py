@@ -12,11 +12,11 @@ from collections.abc import Collection, Mapping, Sequence
 from msgspec import Struct, field
 
 from ..model import EVALUATED, Cause, Finding, Message
+from ..record.diagnosis import EvidenceSource, NotChecked, OutOfServiceEntry, RecentChange, Scope, TimelineRow, Times
 from ..record.manifest import Run
 from .check_details import CheckDetails
 from .entries import FindingKey
 from .impact import Impact
-from .types import EvidenceSource, NotChecked, OutOfServiceEntry, RecentChange, Scope, TimelineRow, Times
 
 
 class HostSummary(Struct, frozen=True):

@@ -7,8 +7,8 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable
 
+from ..record.diagnosis import CauseEntry, TimelineRow
 from .check_details import CheckDetails
-from .types import CauseEntry, TimelineRow
 
 MAX_WATCH_MINUTES = 120
 

@@ -18,9 +18,9 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from ..model import OTHER_HOST, SERVERS, Finding, Subject
+from ..record.diagnosis import OutOfServiceEntry
 from ..texts import plain, t
 from .impact import FunctionLoss, Impact, blamed_hosts, count_vms
-from .types import OutOfServiceEntry
 from .waivers import WaiverRule
 
 SymptomLookup = Callable[[Iterable[Finding]], list[Finding]]  # returns the findings that the given findings explain

@@ -14,13 +14,13 @@ from typing import Final
 
 from ..host_access import REFUSALS, access_problem
 from ..model import Finding, duration
+from ..record.diagnosis import Diagnosis, FunctionStatus, IncompleteHost, NotChecked, Outcome, Scope, Times
 from ..record.manifest import Run
 from ..texts import count, t
 from ..texts.plain import hosts, listed, moment, natural, plain
 from .check_descriptions import not_checked
 from .entries import is_excluded
 from .inputs import HostSummary
-from .types import Diagnosis, FunctionStatus, IncompleteHost, NotChecked, Outcome, Scope, Times
 
 FAULTS: Final = "faults"
 INCOMPLETE: Final = "incomplete"

@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Read and write records: the directories that hold the collected output and the results of a run.
 
-Start with record.py, which describes the layout and has the Record class. manifest.py, text.py and findings.py define the file formats, and
-cache.py stores computed results. A record may come from a stranger, so files.py, names.py and untrusted.py guard every access. merge.py,
-archive.py and anonymous.py combine, pack and anonymise records. playbooks.py lists the properties of each kind of run.
+Start with record.py, which describes the layout and has the Record class. manifest.py, text.py, findings.py and diagnosis.py define the
+file formats, and cache.py stores computed results. A record may come from a stranger, so files.py, names.py and untrusted.py guard every
+access. merge.py, archive.py and anonymous.py combine, pack and anonymise records. playbooks.py lists the properties of each kind of run.
 upgrade.py converts the content of older records as it is read.
 """

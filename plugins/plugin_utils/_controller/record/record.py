@@ -26,9 +26,8 @@ from typing import Any, Literal, TypeVar, cast, get_args
 from msgspec import Struct, field, structs
 
 from ....module_utils._host.collector.command import Output
-from ..diagnosis import types
 from ..schema import FileError, convert
-from . import text
+from . import diagnosis, text
 from .files import Directory
 from .manifest import FORMAT, Criteria, PlannedHost, Run
 from .names import is_safe, name_of, safe_name
@@ -280,7 +279,7 @@ class Record:
         numbers = takewhile(lambda number: self.files.names(CONFIRMATION_DIR, number), CONFIRMATION_ROUNDS)
         return [Record(self.path / CONFIRMATION_DIR / number) for number in numbers]
 
-    def stored_diagnosis(self) -> types.Diagnosis | None:
+    def stored_diagnosis(self) -> diagnosis.Diagnosis | None:
         """Read the diagnosis that the last analysis saved, in the current format; return None if the record has none.
 
         Raises:
@@ -293,9 +292,9 @@ class Record:
         if not isinstance(content, dict):
             raise RecordError(f"{path} cannot be read")
         version = content.get("format")
-        if isinstance(version, int) and version > types.FORMAT:
-            raise RecordError(f"{path} is a diagnosis of format {version}; this version reads up to {types.FORMAT}")
-        return convert(upgrade_diagnosis(content), types.Diagnosis, f"{path} is damaged", RecordError)
+        if isinstance(version, int) and version > diagnosis.FORMAT:
+            raise RecordError(f"{path} is a diagnosis of format {version}; this version reads up to {diagnosis.FORMAT}")
+        return convert(upgrade_diagnosis(content), diagnosis.Diagnosis, f"{path} is damaged", RecordError)
 
     # ---- hosts
 

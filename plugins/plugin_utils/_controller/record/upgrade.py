@@ -16,8 +16,8 @@ from typing import Any, get_args, get_origin, get_type_hints, is_typeddict
 
 from ....module_utils._host.collector.command import Output
 from ..check_files.definition import Reporting, Traits
-from ..diagnosis import types
 from ..host_access import NO_OUTPUT
+from . import diagnosis as types
 from .untrusted import as_dict
 
 # A host's outputs, by (command ID, round).

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from msgspec import Struct
 
 from ..diagnosis.impact import affected_ports
-from ..diagnosis.types import NumberedCause
+from ..record.diagnosis import NumberedCause
 from ..texts import t
 from ..topology.explain import names
 from ..topology.model import Topology

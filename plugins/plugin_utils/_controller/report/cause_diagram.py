@@ -17,8 +17,8 @@ from msgspec.structs import replace
 from ..causes.labels import LOCATION_LABELS, Labels, hosts_by_label
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import subject_of, symptoms_of
-from ..diagnosis.types import Diagnosis, NumberedCause
 from ..model import Subject
+from ..record.diagnosis import Diagnosis, NumberedCause
 from ..texts import catalogue, count, t
 from ..texts.plain import hosts, natural, with_short_ids
 from ..topology.model import group_by

@@ -11,7 +11,7 @@ from typing import TypeVar
 
 from msgspec import Struct
 
-from ..diagnosis.types import ConnectionChange
+from ..record.diagnosis import ConnectionChange
 from ..texts import t
 
 # Worst first. A connection that is waived or accepted has the status "suppressed", and any other has its kind.

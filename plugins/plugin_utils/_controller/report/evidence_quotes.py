@@ -16,8 +16,8 @@ import msgspec
 from ..check_files.definition import Proof
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import proof_values
-from ..diagnosis.types import CauseEntry, FindingEntry
 from ..model import PLACEHOLDER, UUID
+from ..record.diagnosis import CauseEntry, FindingEntry
 from ..texts.plain import plain, shorten, with_short_ids
 
 # Looks up collected output: takes (host, command ID) and returns (path in the record, output), or two empty strings.

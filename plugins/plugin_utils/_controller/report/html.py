@@ -24,8 +24,8 @@ from ..diagnosis.check_descriptions import label, perhaps_from, why
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import age_of, context_lines, entry_key, impact_of, is_excluded, symptoms_of
 from ..diagnosis.impact import hosts_at_fault
-from ..diagnosis.types import Diagnosis, FindingEntry, NumberedCause
 from ..model import STATUSES, Finding
+from ..record.diagnosis import Diagnosis, FindingEntry, NumberedCause
 from ..record.names import safe_name
 from ..texts import catalogue, count, t
 from ..texts.plain import hosts, moment, plain, value_text, with_commands, with_short_ids

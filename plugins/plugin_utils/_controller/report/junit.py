@@ -17,9 +17,9 @@ from msgspec import Struct, field
 from ..diagnosis.check_descriptions import perhaps_from, why
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import FindingKey, cause_titles, entry_key, finding_key
-from ..diagnosis.types import Diagnosis, FunctionStatus
 from ..diagnosis.verdict import HEALTHY, INCOMPLETE, describe_function, last_line
 from ..model import LAYERS, Finding, Subject, UnreportedCount
+from ..record.diagnosis import Diagnosis, FunctionStatus
 from ..texts import t
 from ..texts.plain import plain
 

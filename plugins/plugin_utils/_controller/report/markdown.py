@@ -13,8 +13,8 @@ from collections.abc import Iterator, Sequence
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import age_of, context_lines, impact_of, is_excluded, unresponsive_hosts
 from ..diagnosis.impact import hosts_at_fault
-from ..diagnosis.types import Diagnosis, NumberedCause
 from ..diagnosis.verdict import describe_evidence, describe_function
+from ..record.diagnosis import Diagnosis, NumberedCause
 from ..texts import count, t
 from ..texts.plain import hosts, plain, with_commands
 from .evidence_quotes import Quote, key_lines

@@ -20,7 +20,7 @@ from prometheus_client.registry import Collector
 
 from ..diagnosis.entries import absent_hosts, entry_key, subject_of, unresponsive_hosts
 from ..diagnosis.impact import blamed_hosts
-from ..diagnosis.types import CauseEntry, Diagnosis, EarlierCause, FunctionState, NumberedCause, Outcome, Scope
+from ..record.diagnosis import CauseEntry, Diagnosis, EarlierCause, FunctionState, NumberedCause, Outcome, Scope
 from ..texts.plain import natural, plain
 from ..topology.model import group_by
 

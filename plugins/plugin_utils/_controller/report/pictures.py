@@ -17,8 +17,8 @@ from ..check_files.needed_values import PICTURE_VALUES
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import findings_of, subject_of, symptoms_of, unresponsive_hosts
 from ..diagnosis.impact import hosts_at_fault
-from ..diagnosis.types import Diagnosis, FindingEntry, NumberedCause
 from ..model import STATUSES, Finding, Status
+from ..record.diagnosis import Diagnosis, FindingEntry, NumberedCause
 from ..texts import t, term
 from ..texts.plain import natural
 from ..topology.model import group_by

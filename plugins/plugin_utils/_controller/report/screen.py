@@ -19,7 +19,9 @@ from rich.cells import cell_len
 from ..diagnosis.check_descriptions import label, not_checked, perhaps_from, why
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import age_of, changes_touching, context_lines, impact_of, is_excluded, unresponsive_hosts
-from ..diagnosis.types import (
+from ..diagnosis.verdict import HEALTHY, PARTIAL, can_be_accepted, coverage, has_output, headline, witnesses
+from ..host_access import access_problem
+from ..record.diagnosis import (
     Diagnosis,
     FindingEntry,
     FunctionStatus,
@@ -33,8 +35,6 @@ from ..diagnosis.types import (
     UnknownGroup,
     WarningGroup,
 )
-from ..diagnosis.verdict import HEALTHY, PARTIAL, can_be_accepted, coverage, has_output, headline, witnesses
-from ..host_access import access_problem
 from ..record.playbooks import playbook_named
 from ..texts import t
 from ..texts.clauses import split_details, without_names

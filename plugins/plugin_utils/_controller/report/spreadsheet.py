@@ -8,8 +8,8 @@ import csv
 import io
 from collections.abc import Iterable
 
-from ..diagnosis.types import NumberedCause
 from ..model import Vm
+from ..record.diagnosis import NumberedCause
 from ..texts.plain import plain
 
 _AFFECTED_COLUMNS = (

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime, timezone
 from typing import Any
 
-from ..diagnosis.types import TimelineRow
+from ..record.diagnosis import TimelineRow
 from ..texts.plain import natural
 
 _MAX_ROWS = 40

@@ -20,9 +20,9 @@ from ..analysis.findings import Findings, with_suppression
 from ..analysis.root_causes import find_causes, with_unselected_suspect
 from ..diagnosis.entries import FindingKey, entry_key, finding_key, symptoms_of
 from ..diagnosis.title import title_and_details
-from ..diagnosis.types import Diagnosis
 from ..model import Cause, Finding, Vm
 from ..record.cache import Cache
+from ..record.diagnosis import Diagnosis
 from ..record.record import Record
 from ..texts import t
 from ..texts.plain import plain

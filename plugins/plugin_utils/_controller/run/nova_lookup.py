@@ -15,12 +15,12 @@ from msgspec import structs
 from ....module_utils._host.redaction.outputs import Pseudonymiser
 from ..analysis.analysis import Analysis
 from ..analysis.vm_names import directory_of, late_names, owner_of
-from ..diagnosis.types import Diagnosis
 from ..inventory import nova
 from ..inventory.client import ApiError
 from ..inventory.login import has_openstack_settings
 from ..inventory.nova_vms import NovaState, NovaVm
 from ..network.endpoint import extract_vm_name
+from ..record.diagnosis import Diagnosis
 from ..record.manifest import NovaHosts
 from ..record.record import Record
 from ..texts import plain, t

@@ -10,7 +10,7 @@ from pathlib import Path
 from msgspec import structs
 
 from ...analysis.scope import scope_of
-from ...diagnosis.types import Diagnosis, Scope
+from ...record.diagnosis import Diagnosis, Scope
 from ...record.files import Directory
 from ...record.manifest import Run
 from ...report.metrics import is_narrowed, metrics

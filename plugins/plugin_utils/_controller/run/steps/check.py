@@ -14,10 +14,10 @@ from ...analysis.analysis import Analysis
 from ...analysis.check_config import collection_checks
 from ...analysis.check_results import statuses_by_host
 from ...checks import Check
-from ...diagnosis.types import Diagnosis
 from ...fleet import redundancy_groups
 from ...model import EVALUATED, Finding, Status
 from ...record.commands import with_labels
+from ...record.diagnosis import Diagnosis
 from ...record.findings import CheckResults
 from ...report import check_list
 from ...report.screen import screen

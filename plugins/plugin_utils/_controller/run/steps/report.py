@@ -8,8 +8,8 @@ from collections.abc import Iterator
 from typing import Any
 
 from ...diagnosis.impact import failing_hosts
-from ...diagnosis.types import Diagnosis
 from ...diagnosis.verdict import last_line, with_tool_errors
+from ...record.diagnosis import Diagnosis
 from ...record.record import COLLECTED, RecordError
 from ...report.screen import screen
 from ...texts import plain

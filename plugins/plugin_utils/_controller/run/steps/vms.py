@@ -20,7 +20,6 @@ from ...analysis.command_line import command_line
 from ...analysis.host_facts import facts_of, topology_of
 from ...diagnosis.commands import with_login
 from ...diagnosis.containers import remedy_for
-from ...diagnosis.types import Diagnosis
 from ...diagnosis.verdict import HEALTHY, PARTIAL, describe_evidence, describe_scope, exceeded, is_partial
 from ...fleet.agent.vms import VmLookup
 from ...fleet.underlay.packet_filter import host_rule, link_rule
@@ -28,6 +27,7 @@ from ...inventory.nova_vms import NovaState
 from ...model import UUID, Finding
 from ...network.service import Service
 from ...record.commands import with_labels
+from ...record.diagnosis import Diagnosis
 from ...record.manifest import Lookup, QueriedName
 from ...record.record import COLLECTED, Record, RecordError, evidence_file_of
 from ...report.html import path_html

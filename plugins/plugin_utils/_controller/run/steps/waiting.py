@@ -13,9 +13,9 @@ from datetime import datetime
 from ...analysis.layers import GROUPS
 from ...diagnosis.check_details import CheckDetails
 from ...diagnosis.entries import findings_of
-from ...diagnosis.types import Diagnosis, FindingEntry
 from ...diagnosis.verdict import FAULTS, INCOMPLETE
 from ...host_access import REFUSALS, access_problem
+from ...record.diagnosis import Diagnosis, FindingEntry
 from ...record.record import Record
 from ...texts import plain, t
 from ...topology import progress

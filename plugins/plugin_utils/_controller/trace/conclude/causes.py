@@ -8,8 +8,8 @@ from collections.abc import Iterable, Sequence
 
 from msgspec.structs import replace
 
-from ...diagnosis.types import FindingEntry, NumberedCause, SubjectEntry
 from ...model import AFFECTED_PORTS
+from ...record.diagnosis import FindingEntry, NumberedCause, SubjectEntry
 from ..endpoints.resolve import ResolvedEndpoint
 from ..localize.loss_reason import LossReason
 from ..phrases import phrase

@@ -11,8 +11,8 @@ from ...diagnosis.check_descriptions import not_checked
 from ...diagnosis.check_details import CheckDetails
 from ...diagnosis.entries import symptoms_of
 from ...diagnosis.impact import affected_ports
-from ...diagnosis.types import Diagnosis, FindingEntry, NumberedCause, WarningGroup
 from ...model import AFFECTED_PORTS, Function
+from ...record.diagnosis import Diagnosis, FindingEntry, NumberedCause, WarningGroup
 from ...texts import t
 from ...topology.model import Topology
 from ...topology.vm_state import ActionOwner

@@ -12,8 +12,8 @@ from msgspec import Struct
 from msgspec.structs import asdict, replace
 
 from .....module_utils._host.facts import HostFacts
-from ...diagnosis.types import Diagnosis
 from ...network.service import Service
+from ...record.diagnosis import Diagnosis
 from ...texts import t
 from ...texts.plain import with_commands
 from ...topology.model import Topology, group_by

@@ -8,7 +8,7 @@ from typing import Annotated, Any, Literal, TypedDict
 
 from ..model import Function, Layer, Status, Threshold
 
-# Raise this when a field is renamed or removed or changes its meaning, and upgrade the older format in record/upgrade.py.
+# Raise this when a field is renamed or removed or changes its meaning, and upgrade the older format in upgrade.py.
 FORMAT = 3
 
 Outcome = Literal["faults", "incomplete", "partial", "unexplained", "healthy"]
