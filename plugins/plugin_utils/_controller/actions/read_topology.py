@@ -14,7 +14,7 @@ from msgspec.structs import replace
 
 from ....module_utils._host.collector import nsdb_journal
 from ....module_utils._host.collector.command import Output
-from ..analysis.host_facts import topology_of
+from ..analysis.analysis import Analysis
 from ..analysis.vm_names import directory_of_lookup
 from ..fleet.topology.neutron_scope import omits_floating_ip
 from ..network.service import ANY
@@ -163,7 +163,7 @@ class TopologyReader:
         # A confirmation round, which sets progress.part, decides for itself whether its part was enough.
         is_for_locate_or_trace = bool(user_queries) and not progress.part
         if is_for_locate_or_trace and nsdb_partial_read.is_partial_read(outputs):
-            part = topology_of(Record.open(self._record.path))
+            part = Analysis(Record.open(self._record.path)).topology
             needs_whole_listing = _needs_whole_listing(part, listed or {})
             if needs_whole_listing:
                 self._list_neutron(host, user_queries=[])

@@ -51,7 +51,10 @@ def subsystem_of(record: Record, host: str, name: str) -> Any:
 
 @without_garbage_collection()
 def topology_of(record: Record) -> Topology:
-    """Return the cloud's virtual topology, with the record's names of VMs and projects attached."""
+    """Return the cloud's virtual topology, with the record's names of VMs and projects attached.
+
+    Code outside this package reads Analysis.topology instead.
+    """
     readers = _topology_key(record)
     topology = record.memo("topology", readers, lambda: loading.load(_read_host_output(record, host) for host in readers))
     if topology.unaddressed_vm_ports:

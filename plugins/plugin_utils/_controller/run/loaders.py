@@ -14,10 +14,9 @@ from typing import Any
 
 from ....module_utils._host.collector.command import Command
 from ..analysis import layers
-from ..analysis.host_facts import topology_of
+from ..analysis.analysis import Analysis
 from ..checks import load_thresholds
 from ..record.commands import load_commands
-from ..record.record import Record
 from ..schema import FileError, did_you_mean
 from ..topology.diff.history_window import HistoryUnavailable, HistoryWindow
 from ..topology.model.history import Since
@@ -86,14 +85,14 @@ def with_limits(command: Command, options: CommandOptions) -> Command:
     return replace(command, cap_bytes=options.api_bytes or command.cap_bytes, timeout_s=timeout_s)
 
 
-def history_window_of(record: Record, since: Since) -> HistoryWindow:
+def history_window_of(analysis: Analysis, since: Since) -> HistoryWindow:
     """Return the topology's history from midonet_since until the record's snapshot.
 
     Raises:
         UserError: The recorded history does not reach back that far.
     """
     try:
-        return HistoryWindow(topology_of(record), since, topology_readers.Progress.of(record).ensemble.failure)
+        return HistoryWindow(analysis.topology, since, topology_readers.Progress.of(analysis.record).ensemble.failure)
     except HistoryUnavailable as error:
         raise UserError(f"midonet_since: {error}") from None
 

@@ -13,10 +13,9 @@ from multiprocessing.connection import Connection
 
 import msgspec
 
-from ..analysis.host_facts import topology_of
+from ..analysis.analysis import Analysis
 from ..analysis.intent_verification import violations_cache
 from ..fleet.topology.problems import TopologyProblem, verify
-from ..record.record import Record
 from ..topology import progress
 from .errors import log_internal_error
 
@@ -27,10 +26,9 @@ class Verification:
     The process sends JSON messages through a pipe: progress lines as strings, and finally the list of violations.
     """
 
-    def __init__(self, record: Record) -> None:
+    def __init__(self, analysis: Analysis) -> None:
         """Fork a process that verifies the intents of the record's topology, and reports back through a pipe."""
-        self._record = record
-        self._topology = topology_of(record)
+        self._topology = analysis.topology
         self._topology.rules.load()  # decode the chain rules once, before the fork, as both processes need them
         self._vm_names_at_start = dict(self._topology.directory.vms)
         self._messages, sender = multiprocessing.Pipe(duplex=False)
@@ -38,13 +36,16 @@ class Verification:
         self._process.start()
         sender.close()
 
-    def finish(self, say: Callable[[str], None]) -> None:
+    def finish(self, analysis: Analysis, say: Callable[[str], None]) -> None:
         """Wait for the process, print its progress with `say`, and cache its result.
 
         The result is discarded if the topology or the VM names have changed since the process started. If the process has died, an internal
         error is logged. In both cases find_violations() later repeats the work.
+
+        Args:
+            analysis: The analysis of the record as it is now.
         """
-        record = self._record
+        record = analysis.record
         try:
             while isinstance(message := json.loads(self._messages.recv_bytes()), str):
                 if not self._messages.poll():  # skip a progress line if a newer message is waiting
@@ -54,7 +55,7 @@ class Verification:
             return
         finally:
             self._process.join()
-        topology = topology_of(record)
+        topology = analysis.topology
         if topology is self._topology and topology.directory.vms == self._vm_names_at_start:
             violations_cache(record, record).write(msgspec.convert(message, list[TopologyProblem]))
 

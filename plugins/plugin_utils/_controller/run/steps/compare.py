@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from ...analysis.analysis import Analysis
 from ...analysis.comparison import compare_records
 from ...record.record import Record
 from ...report.change_tables import change_tables
@@ -54,7 +55,7 @@ def _build_comparison(run: RunState, before: Record | None, after: Record) -> di
     for record in filter(None, (before, after)):
         # Choose the thresholds and waivers for analysing this record, without saving them in it.
         record.override_manifest({"judged_by": criteria_for(run, record, note_prefix=f"{short_path(record.path)}: ")})
-    earlier = before or loaders.history_window_of(after, options.since or LAST_HOUR)
+    earlier = before or loaders.history_window_of(Analysis(after), options.since or LAST_HOUR)
     # Nova knows only the present, so it is not queried for a record of an earlier run.
     is_live = not options.after and not topology_readers.Progress.of(after).is_replayed
     if is_live and isinstance(earlier, HistoryWindow):

@@ -45,7 +45,7 @@ def start_verifying_intents(run: RunState) -> None:
     checks = analysis.config.checks_of(*roles_of(record))
     needs_simulation = any(check.definition.not_in_trace for check in checks)
     if needs_simulation and not intent_verification.is_verified(record):
-        run.verification = Verification(record)
+        run.verification = Verification(analysis)
 
 
 def check_and_confirm(run: RunState) -> Iterator[Step]:
@@ -102,7 +102,7 @@ def plan_rounds(run: RunState, available: Collection[str] | None) -> Iterator[Ro
             preliminary = run.analysis.confirmation(is_preliminary=True)
         show_early_causes(preliminary)
         if run.verification:
-            run.verification.finish(progress.announce)
+            run.verification.finish(run.analysis, progress.announce)
 
     confirmation = run.analysis.confirmation()
     while plan := next_plan(confirmation):

@@ -17,7 +17,7 @@ from ...analysis import vm_names
 from ...analysis.analysis import Analysis
 from ...analysis.check_results import findings_of
 from ...analysis.command_line import command_line
-from ...analysis.host_facts import facts_of, topology_of
+from ...analysis.host_facts import facts_of
 from ...diagnosis.commands import with_login
 from ...diagnosis.containers import remedy_for
 from ...diagnosis.verdict import HEALTHY, PARTIAL, describe_evidence, describe_scope, exceeded, is_partial
@@ -120,13 +120,14 @@ def choose_hosts(run: RunState) -> Iterator[Step]:
     _load_vm_states(run)
     record, options = run.record, run.options
     endpoints, _choices, _history_window = _resolve(run)
-    hosts_by_id = _hosts_by_id(record)
+    hosts_by_id = _hosts_by_id(run.analysis)
     unplugged = [port for port in endpoints if port["server"] and (port["active"] is False or not port["host_id"])]
     for uuid, ports in sorted(group_by(unplugged, lambda port: port["server"]).items()):
         yield from _search_unplugged(record, uuid, {_host_of(port, hosts_by_id) for port in ports}, hosts_by_id)
     # Traffic is only followed between taps and uplinks.
     attached_endpoints = list(filter(has_attachment, endpoints))
-    attachments = [_attachments_in_inventory(_require_topology(record), endpoint, hosts_by_id) for endpoint in attached_endpoints]
+    topology = _require_topology(run.analysis)
+    attachments = [_attachments_in_inventory(topology, endpoint, hosts_by_id) for endpoint in attached_endpoints]
     plan = _plan_locate if options.vm else _plan_trace
     for task in plan(run, attached_endpoints, attachments):
         _announce(run, task.host, task.description)
@@ -142,7 +143,7 @@ def _load_vm_states(run: RunState) -> None:
     if topology_readers.Progress.of(record).is_replayed:
         run.open(Record.open(record.path))  # the worker that replayed the topology has added them to the manifest
         return
-    vm_ids = _named_vm_ids(_require_topology(record), _endpoint_names(run))
+    vm_ids = _named_vm_ids(_require_topology(run.analysis), _endpoint_names(run))
     nova_lookup.fetch_vm_states(record, vm_ids, run.invocation.cloud, run.note)
 
 
@@ -196,7 +197,7 @@ def _plan_locate(run: RunState, ports: _Ports, attachments: Sequence[Sequence[At
     run.record.update_manifest({"probe": True, "focus": _port_ids(ports)})
     tasks = plan_tools([all_attachments], options.service, structs.asdict(options))
     if options.probe:
-        tasks += plan_vm_probes(topology_of(run.record), all_attachments, options.service)
+        tasks += plan_vm_probes(run.analysis.topology, all_attachments, options.service)
     return tasks
 
 
@@ -362,9 +363,10 @@ def _endpoint_names(run: RunState) -> Sequence[str]:
     return run.options.question(run.invocation.playbook)
 
 
-def _hosts_by_id(record: Record) -> Mapping[str, str | None]:
+def _hosts_by_id(analysis: Analysis) -> Mapping[str, str | None]:
     """Return the inventory name for each host UUID in NSDB, or None where no host of the inventory matches."""
-    return inventory_names(_require_topology(record), {host: record.host(host).address for host in record.hosts()})
+    record = analysis.record
+    return inventory_names(_require_topology(analysis), {host: record.host(host).address for host in record.hosts()})
 
 
 def _resolve_to_show(run: RunState) -> tuple[Topology, list[tuple[ResolvedEndpoint, str | None]], HistoryWindow | None]:
@@ -376,8 +378,9 @@ def _resolve_to_show(run: RunState) -> tuple[Topology, list[tuple[ResolvedEndpoi
     endpoints, choices, window = _resolve(run)
     for choice in choices:
         run.note(plain(choice))
-    hosts_by_id = _hosts_by_id(run.record)
-    return _require_topology(run.record), [(endpoint, _host_of(endpoint, hosts_by_id)) for endpoint in endpoints], window
+    analysis = run.analysis
+    hosts_by_id = _hosts_by_id(analysis)
+    return _require_topology(analysis), [(endpoint, _host_of(endpoint, hosts_by_id)) for endpoint in endpoints], window
 
 
 def _blames_firewall(causes: Iterable[Mapping[str, Any]]) -> bool:
@@ -508,9 +511,9 @@ def _resolve(run: RunState) -> tuple[list[ResolvedEndpoint], list[str], HistoryW
         UserError: An endpoint cannot be resolved. If it existed at midonet_since, the message says what happened to it.
     """
     names = _endpoint_names(run)
-    options = run.options
-    topology = _require_topology(run.record)
-    window = loaders.history_window_of(run.record, options.since) if options.since else None
+    options, analysis = run.options, run.analysis
+    topology = _require_topology(analysis)
+    window = loaders.history_window_of(analysis, options.since) if options.since else None
     try:
         return *_resolve_endpoints(topology, names), window
     except UserError as error:
@@ -544,9 +547,9 @@ def _has_host_evidence(record: Record, host: str) -> bool:
     return record.host(host).state in COLLECTED and bool(files - {_TOPOLOGY_FILE})
 
 
-def _require_topology(record: Record) -> Topology:
+def _require_topology(analysis: Analysis) -> Topology:
     """Return the virtual topology from the host that read most of it. Raises UserError if no host could read the ports."""
-    topology = topology_of(record)
+    record, topology = analysis.record, analysis.topology
     if topology.ports.was_read:
         return topology
     reasons = [

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Simulate how MidoNet handles one packet, from the topology alone. Start with simulate() in simulator.py.
 
-    outcomes = simulate(topology_of(record), port_id, packet)
+    outcomes = simulate(analysis.topology, port_id, packet)
 
 The simulation is a pure function that needs no traffic and no host. If the topology does not determine the result, there are several
 outcomes, each with the conditions under which it applies. Anything that is not modelled or was not read gives Disposition.NOT_SIMULATED.

@@ -4,7 +4,7 @@
 
 Start with ask():
 
-    topology = topology_of(record)
+    topology = analysis.topology
     question = Question(vm(topology, web_port), vm(topology, db_port), Service(TCP, 5432))
     answer = ask(topology, question)        # verdict, summary, the object responsible and its fix
     narrate(topology, answer.round_trip)    # the steps of the request and of its reply, as sentences
