@@ -29,6 +29,27 @@ UNREPORTED: tuple[Status, ...] = ("pass", "skipped")
 RUN_CHECK_PREFIX = "meta."  # begins the ID of each check about the run itself, which says nothing about the cloud
 EVALUATED: tuple[Status, ...] = ("pass", "info", "warn", "fail")
 
+# How far a finding's status can be trusted. docs/internals/confirmation.md has a table of them.
+FindingState = Literal[
+    "definite",  # the status needs no qualification
+    "transitional",  # it is about a VM that is booting, migrating or otherwise changing
+    "thin",  # the share of lost packets is that of a fault, but they are so few that chance may explain them
+    # The status is "unknown":
+    "no_evidence",  # data is missing, and nothing suggests a fault
+    "doubtful",  # the check's `unknown_when` holds, or a warning could not be confirmed. The message doubles as the reason
+    "inconclusive",  # likewise, but the traffic suggests a fault
+    "unsettled",  # confirmation could neither prove a suspected fault nor rule it out
+    # The status is "info":
+    "gone",  # a confirmation round no longer showed it
+    "overtaken",  # a change during the run explains it
+]
+# States in which the check had its evidence, and could not decide.
+IN_DOUBT: tuple[FindingState, ...] = ("doubtful", "inconclusive")
+# States of a possible fault, which make the run incomplete.
+SUSPECTED: tuple[FindingState, ...] = ("inconclusive", "unsettled")
+# States that another run may well not show.
+PROVISIONAL: tuple[FindingState, ...] = ("transitional", "unsettled", "gone", "overtaken")
+
 # Key in Finding.values of a warning that became a failure because it applies to all subjects. It says what the cloud lacks as a result.
 CONSEQUENCE = "true_of_all"
 
@@ -42,14 +63,9 @@ BLOCKER = "obstacle"
 # Key in Finding.values for a VM's transitional state, such as "migrating" (fleet/agent/transitional_states.py).
 TRANSITIONAL_STATE = "transit"
 
-# Key in Finding.values that marks an unconfirmed finding (analysis/confirmation).
-# Its value is "gone", "overtaken" by a change, or "unsettled" if it may be a fault.
-CONFIRMATION = "confirmation"
 # Keys in Finding.values for the hosts and addresses whose flows a confirmation round samples if too little traffic was seen.
 SAMPLE_HOSTS = "sample_hosts"
 SAMPLE_ADDRESSES = "sample_addresses"
-# Key in Finding.values that marks a loss of fewer packets than the minimum of its check's `sample` (analysis/confirmation/thin_samples.py).
-THIN_SAMPLE = "thin_sample"
 
 # A {name} in a check's proof command or patterns, to be replaced with a value of the finding. Other braces, such as awk's, do not match.
 PLACEHOLDER = re.compile(r"{([a-z_][\w.]*)}")
@@ -126,6 +142,14 @@ class Waiver(Struct, frozen=True):
     until: str  # the last day on which it applies, YYYY-MM-DD
 
 
+class ThinSample(Struct, frozen=True):
+    """The counts of a loss of fewer packets than the minimum of its check's `sample`."""
+
+    lost: float
+    minimum: float
+    is_running_count: bool  # the next collection counts the same packets again
+
+
 class Finding(Struct):
     """A check's outcome on one subject."""
 
@@ -139,46 +163,8 @@ class Finding(Struct):
     values: dict[str, Any] = field(default_factory=dict)  # by their names in the check; see check_files/needed_values.py
     evidence: tuple[Evidence, ...] = ()
     waiver: Waiver | None = None
-
-    @property
-    def is_doubt(self) -> bool:
-        """Whether the status is unknown because a condition in the check says so, rather than because data is missing.
-
-        In that case the check's message doubles as the reason.
-        """
-        return self.status == "unknown" and self.message == self.reason
-
-    @property
-    def lacks_evidence(self) -> bool:
-        """Whether the status is unknown only because data is missing, with nothing to suggest a fault."""
-        return self.status == "unknown" and not self.is_doubt and not self.is_unsettled
-
-    @property
-    def is_inconclusive(self) -> bool:
-        """Whether the observed traffic suggests packet loss, but the sample is too small to be sure."""
-        requests_another_sample = SAMPLE_HOSTS in self.values
-        return self.is_doubt and requests_another_sample
-
-    @property
-    def is_thin(self) -> bool:
-        """Whether the share of lost packets is that of a fault, but they are so few that chance may explain them."""
-        return THIN_SAMPLE in self.values
-
-    @property
-    def is_provisional(self) -> bool:
-        """Whether the finding is about a VM in a transitional state, such as migrating, or was rechecked and not confirmed."""
-        return TRANSITIONAL_STATE in self.values or CONFIRMATION in self.values
-
-    @property
-    def is_unsettled(self) -> bool:
-        """Whether the finding may be a fault that could be neither confirmed nor ruled out, which makes the run incomplete.
-
-        That is so if collecting again did not decide it, if too little traffic was sampled, or if the check itself declares its result for
-        a traffic flow unknown.
-        """
-        if self.values.get(CONFIRMATION) == "unsettled" or self.is_inconclusive:
-            return True
-        return self.subject.kind == "flow" and self.is_doubt
+    state: FindingState = "definite"
+    sample: ThinSample | None = None  # only in the state "thin"
 
 
 class UnreportedCount(Struct, frozen=True, array_like=True):

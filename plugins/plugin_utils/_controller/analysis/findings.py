@@ -104,7 +104,7 @@ class FindingIndex:
     def covered_unknowns(self, check_config: CheckConfig) -> Iterator[Finding]:
         """Yield the findings that lack evidence, but whose host or pair of hosts has passed a check in their `covered_by`."""
         for check, substitutes in check_config.details.having("covered_by").items():
-            unchecked = [finding for results in self._results for finding in results.reported(check) if finding.lacks_evidence]
+            unchecked = [finding for results in self._results for finding in results.reported(check) if finding.state == "no_evidence"]
             if unchecked:
                 passed = {pair for results in self._results for other in substitutes for pair in results.fully_passed_pairs(other)}
                 yield from (finding for finding in unchecked if (finding.subject.host, finding.subject.peer) in passed)

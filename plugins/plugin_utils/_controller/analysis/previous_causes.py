@@ -14,7 +14,7 @@ from ..diagnosis.entries import absent_hosts, cause_titles, entry_key, finding_k
 from ..diagnosis.intermittent import is_intermittent, minutes_to_watch, seconds_to_watch
 from ..diagnosis.verdict import times
 from ..fleet.topology.problems import coverage_of
-from ..model import EVALUATED, Finding, Subject
+from ..model import EVALUATED, PROVISIONAL, Finding, Subject
 from ..record.commands import with_labels
 from ..record.diagnosis import CauseEntry, Diagnosis, EarlierCause, FindingEntry, FixOutcome
 from ..record.findings import CheckResults
@@ -187,7 +187,7 @@ class PreviousCauses:
                 yield t("unchecked.waived")
             elif finding.status not in EVALUATED:
                 yield finding.reason or finding.status
-            elif finding.status == "fail" or finding.is_provisional:
+            elif finding.status == "fail" or finding.state in PROVISIONAL:
                 yield t("unchecked.unconfirmed")
             elif finding.status == "info" and self._check_config.details[finding.check].shows:
                 # This check shows that a network function works, but "info" means that it saw no traffic in either direction.

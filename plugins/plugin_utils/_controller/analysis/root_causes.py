@@ -79,6 +79,6 @@ def with_unselected_suspect(cause: Cause, edges: causes.Edges, left_out: Mapping
         return cause
     layers = sorted({left_out[check] for check in unselected} & set(LAYERS), key=LAYERS.index)
     reason = t("selection.suspect", n=len(unselected), layers=", ".join(layers))
-    finding = Finding("", Subject("fleet"), "unknown", cause.findings[0].layer, "", reason=reason)
+    finding = Finding("", Subject("fleet"), "unknown", cause.findings[0].layer, "", reason=reason, state="no_evidence")
     suspect = PossibleCause(finding, t("selection.because", checks=listed(unselected)))
     return replace(cause, certainty="possible", suspects=(*cause.suspects, suspect))

@@ -17,14 +17,12 @@ from msgspec import Struct
 from ..model import (
     AFFECTED_PORTS,
     BLOCKER,
-    CONFIRMATION,
     CONSEQUENCE,
     LAST_ERROR,
     OTHER_HOST,
     PLACEHOLDER,
     SAMPLE_ADDRESSES,
     SAMPLE_HOSTS,
-    THIN_SAMPLE,
     TRANSITIONAL_STATE,
 )
 from . import mechanisms
@@ -82,9 +80,9 @@ KNOWN_VALUES = (
     KnownValues(("source", "destination", "traffic", "sampled_at", "outdated_at"), "if kept", lambda check: check.subject.kind == "flow"),
     # report/pictures.py
     *map(_values_of_picture, PICTURE_VALUES),
-    # checks/evaluate.py and confirmation/
+    # checks/evaluate.py
     KnownValues(("running",), "if kept", lambda check: check.log),
-    KnownValues((LAST_ERROR, BLOCKER, CONSEQUENCE, CONFIRMATION, THIN_SAMPLE), "added"),
+    KnownValues((LAST_ERROR, BLOCKER, CONSEQUENCE), "added"),
     # titles, remedies and the screen
     KnownValues(("message", "changed", "others", "vms"), "if quoted"),
 )

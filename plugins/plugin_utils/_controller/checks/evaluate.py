@@ -13,7 +13,22 @@ from typing import Any
 
 from msgspec import Struct, field
 
-from ..model import AFFECTED_PORTS, BLOCKER, CONSEQUENCE, LAST_ERROR, THIN_SAMPLE, UNREPORTED, Evidence, Finding, Status, Subject, duration
+from ..model import (
+    AFFECTED_PORTS,
+    BLOCKER,
+    CONSEQUENCE,
+    LAST_ERROR,
+    SAMPLE_HOSTS,
+    TRANSITIONAL_STATE,
+    UNREPORTED,
+    Evidence,
+    Finding,
+    FindingState,
+    Status,
+    Subject,
+    ThinSample,
+    duration,
+)
 from ..texts import t
 from .check import Check
 from .expression import Expression, Frame, field_of
@@ -380,18 +395,20 @@ def _mark_thin_sample(finding: Finding, verdict: Verdict) -> None:
     lost, minimum, total = map(verdict.count, (sample.lost, sample.minimum, sample.total))
     if lost is None or minimum is None or lost >= minimum:
         return
-    finding.values[THIN_SAMPLE] = {"lost": lost, "minimum": minimum, "is_running_count": sample.total is None}
+    finding.state = "thin"
+    finding.sample = ThinSample(lost, minimum, is_running_count=sample.total is None)
     has_lost_most = total is not None and lost > 1 and 2 * lost >= total
     if not has_lost_most:
         finding.status = "warn"
 
 
 def _accept_shared_loss(findings: Sequence[Finding]) -> None:
-    """Remove the mark of a thin sample from one check's failures if there are several, because they confirm each other."""
+    """Make one check's thin failures definite if it has several failures, because they confirm each other."""
     failures = [finding for finding in findings if finding.status == "fail"]
     if len(failures) > 1:
         for failure in failures:
-            failure.values.pop(THIN_SAMPLE, None)
+            if failure.state == "thin":
+                failure.state, failure.sample = "definite", None
 
 
 # --- wording
@@ -416,12 +433,28 @@ def _build_finding(verdict: Verdict) -> Finding:
     _overrule_by_observed_traffic(finding, frame)
     _mark_for_escalation(finding, check, frame)
     finding.values = verdict.values()
+    finding.state = _state_of(finding)
     _mark_thin_sample(finding, verdict)
     finding.evidence = _evidence(verdict)
     if check.definition.log and finding.status == "fail":
         _add_last_error(finding, verdict)
         _add_blocker(finding, verdict)
     return finding
+
+
+def _is_doubt(finding: Finding) -> bool:
+    """Return whether the check's `unknown_when` decided the status, in which case the message doubles as the reason."""
+    return finding.status == "unknown" and finding.message == finding.reason
+
+
+def _state_of(finding: Finding) -> FindingState:
+    """Return the state that follows from a new finding's status, message and values."""
+    if _is_doubt(finding):
+        is_about_traffic = SAMPLE_HOSTS in finding.values or finding.subject.kind == "flow"
+        return "inconclusive" if is_about_traffic else "doubtful"
+    if finding.status == "unknown":
+        return "no_evidence"
+    return "transitional" if TRANSITIONAL_STATE in finding.values else "definite"
 
 
 def _add_message(finding: Finding, check: Check, frame: Frame) -> None:
@@ -450,7 +483,7 @@ def _read_declared_fields(finding: Finding, check: Check, frame: Frame) -> None:
 
     Reading a field records it in the frame, from which the finding later gets its values.
     """
-    if finding.status not in ("fail", "warn", "info") and not finding.is_doubt:
+    if finding.status not in ("fail", "warn", "info") and not _is_doubt(finding):
         return
     for kept_field in check.kept_fields:
         kept_field.run(frame)

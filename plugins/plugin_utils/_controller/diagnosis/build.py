@@ -18,11 +18,12 @@ from msgspec.structs import asdict, replace
 from ..host_access import access_problem
 from ..model import (
     AFFECTED_PORTS,
-    CONFIRMATION,
     EVALUATED,
     LAYERS,
+    PROVISIONAL,
     RUN_CHECK_PREFIX,
     STATUSES,
+    SUSPECTED,
     TRANSITIONAL_STATE,
     Cause,
     Finding,
@@ -153,6 +154,7 @@ def finding_dict(finding: Finding, with_evidence: bool = True) -> FindingEntry:
         "check": finding.check,
         "subject": cast(SubjectEntry, {**asdict(subject), "text": str(subject)}),
         "status": finding.status,
+        "state": finding.state,
         "layer": finding.layer,
         "message": finding.message,
         "remedy": finding.remedy,
@@ -170,7 +172,7 @@ def _notes(infos: Sequence[Finding], inputs: DiagnosisInput) -> list[Note]:
     `note` or that midonet_checks selects.
     """
     notes = _provisional_notes(infos) + _note_on_thin_samples(infos)
-    infos = [info for info in infos if not info.is_provisional and not info.is_thin]
+    infos = [info for info in infos if info.state == "definite"]
     without_agent = {info.subject.host for info in infos if info.check == "meta.inventory.agent"}
     if without_agent:
         notes.append({"check": "meta.inventory.agent", "message": t("gap.no_agent", hosts=host_list(without_agent)), "remedy": ""})
@@ -184,7 +186,7 @@ def _notes(infos: Sequence[Finding], inputs: DiagnosisInput) -> list[Note]:
 
 def _note_on_thin_samples(infos: Sequence[Finding]) -> list[Note]:
     """Return one note for all the small losses that further samples did not show."""
-    thin = [info for info in infos if info.is_thin]
+    thin = [info for info in infos if info.state == "thin"]
     if not thin:
         return []
     first = thin[0]
@@ -199,7 +201,7 @@ def _note_on_stale_topology(inputs: DiagnosisInput) -> list[Note]:
 
 def _provisional_entries(index: _FindingIndex) -> list[FindingEntry]:
     """List the findings that are about VMs in a transitional state, or that a confirmation round did not confirm."""
-    return [finding_dict(finding) for status in STATUSES for finding in index.with_status(status) if finding.is_provisional]
+    return [finding_dict(finding) for status in STATUSES for finding in index.with_status(status) if finding.state in PROVISIONAL]
 
 
 def _provisional_notes(infos: Sequence[Finding]) -> list[Note]:
@@ -208,14 +210,14 @@ def _provisional_notes(infos: Sequence[Finding]) -> list[Note]:
     The note names the VMs in a transitional state, migrating VMs first. If there are none, it counts the findings that did not persist in a
     confirmation round.
     """
-    transitional = [info for info in infos if TRANSITIONAL_STATE in info.values]
+    transitional = [info for info in infos if info.state == "transitional"]
     transitional.sort(key=lambda info: info.values[TRANSITIONAL_STATE] != "migrating")
     message_by_vm = {info.values.get("server_id") or info.subject.key: info.message for info in transitional}
     vm_messages = list(message_by_vm.values())
     if vm_messages:
         message = t("confirmation.transitional", vms="; ".join(vm_messages[:_NOTES_PER_CHECK]), more=len(vm_messages[_NOTES_PER_CHECK:]))
         return [{"check": transitional[0].check, "message": message, "remedy": ""}]
-    vanished = [info for info in infos if CONFIRMATION in info.values]
+    vanished = [info for info in infos if info.state in ("gone", "overtaken")]
     if not vanished:
         return []
     return [{"check": vanished[0].check, "message": t("confirmation.changed", n=len(vanished)), "remedy": ""}]
@@ -479,8 +481,7 @@ def _vms_by_state(inputs: DiagnosisInput, index: _FindingIndex, causes: Sequence
 
 def _is_about_changing_subject(finding: Finding) -> bool:
     """Return whether a finding is about a VM in a transitional state, or the cloud changed before the finding could be confirmed."""
-    changed_before_confirmation = finding.values.get(CONFIRMATION) == "overtaken"
-    return TRANSITIONAL_STATE in finding.values or changed_before_confirmation
+    return finding.state in ("transitional", "overtaken")
 
 
 def _vm_state(vm: Vm, *, affected: set[str], changing: set[str], waived: Collection[str], unchecked: set[str]) -> VmState:
@@ -506,12 +507,12 @@ def _vm_state(vm: Vm, *, affected: set[str], changing: set[str], waived: Collect
 def _unchecked_ports(inputs: DiagnosisInput, unknown: Iterable[Finding]) -> set[str]:
     """Return the UUIDs of the VM ports that cannot be called healthy because a check's result is unknown.
 
-    These are the ports that would be affected if the unknown findings were failures. A finding counts only if it is a suspected fault
-    (unsettled), or if new connections depend on its check. A run with midonet_checks calls no port healthy.
+    These are the ports that would be affected if the unknown findings were failures. A finding counts only if it is a suspected fault,
+    or if new connections depend on its check. A run with midonet_checks calls no port healthy.
     """
     if inputs.run.options.checks:
         return set(inputs.impact.by_port)
-    relevant = (finding for finding in unknown if finding.is_unsettled or "connections" in inputs.details[finding.check].needed_for)
+    relevant = (finding for finding in unknown if finding.state in SUSPECTED or "connections" in inputs.details[finding.check].needed_for)
     losses = inputs.impact.losses(replace(finding, status="fail") for finding in relevant)
     return {vm.port for loss in losses for vm in loss.vms}
 

@@ -14,7 +14,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from ....module_utils._host.overlay import flow_sample
-from ..model import FUNCTIONS, UNREPORTED, Finding, Function, Vm
+from ..model import FUNCTIONS, SUSPECTED, UNREPORTED, Finding, Function, Vm
 from ..record.diagnosis import FunctionState, FunctionStatus, NotChecked, NumberedCause
 from ..texts import t
 from ..texts.plain import hosts, listed, natural_order
@@ -221,7 +221,7 @@ class Functions:
         """
         if finding_key(undecided) in self._inputs.covered_unknowns:
             return False
-        may_break = undecided.is_unsettled and function in self._details[undecided.check].broken_functions
+        may_break = undecided.state in SUSPECTED and function in self._details[undecided.check].broken_functions
         return may_break or (undecided.check in self._inputs.role_by_needed_check and function in self._details[undecided.check].needed_for)
 
     def _needed_checks(self, function: Function) -> dict[str, str]:
@@ -283,7 +283,7 @@ class Functions:
         For a pair of hosts or the whole fleet, a command must have been lost. A large fleet always has pairs whose traffic was too little,
         too much or badly timed, and many runs have no credentials for Neutron.
         """
-        if not unknown.lacks_evidence or finding_key(unknown) in self._inputs.covered_unknowns:
+        if unknown.state != "no_evidence" or finding_key(unknown) in self._inputs.covered_unknowns:
             return False
         subject = unknown.subject
         commands = {source.command_id for source in unknown.evidence}
@@ -299,7 +299,8 @@ class Functions:
         tunnels that lost the few packets that they carried.
         """
         observing = self._checks_observing_traffic(function)
-        thin = [warning for warning in self._findings_by_status.get("warn", ()) if warning.is_thin or warning.check in observing]
+        warnings = self._findings_by_status.get("warn", ())
+        thin = [warning for warning in warnings if warning.state == "thin" or warning.check in observing]
         silent = [info for info in self._findings_by_status.get("info", ()) if info.values.get("arrived") is False and info.subject.peer]
         return [finding for finding in thin + silent if self._would_break(function, replace(finding, status="fail"))]
 

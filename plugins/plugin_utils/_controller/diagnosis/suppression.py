@@ -17,7 +17,7 @@ from functools import cached_property
 from msgspec import Struct
 from msgspec.structs import replace
 
-from ..model import OTHER_HOST, SERVERS, Finding, Subject
+from ..model import OTHER_HOST, SERVERS, SUSPECTED, Finding, Subject
 from ..record.diagnosis import OutOfServiceEntry
 from ..texts import plain, t
 from .impact import FunctionLoss, Impact, blamed_hosts, count_vms
@@ -181,10 +181,10 @@ class Suppression(Struct, frozen=True, dict=True):
             return [host]
         other_hosts = {finding.subject.peer, finding.values.get(OTHER_HOST)}
         if finding.status == "unknown":
-            is_needed = finding.is_unsettled or self.impact.details[finding.check].needed_for
+            is_needed = finding.state in SUSPECTED or self.impact.details[finding.check].needed_for
             # If no cloud function depends on the result, it is enough that the reason for missing data mentions the host.
             # A doubt's reason is only the wording of its check.
-            if not is_needed and not finding.is_doubt:
+            if not is_needed and finding.state == "no_evidence":
                 other_hosts.update(_WORD.findall(finding.reason))
             return sorted(self._hosts_allowed_down & other_hosts)
         return sorted(self._hosts_allowed_down & other_hosts) if finding.check in self.effect_only_checks else []
@@ -376,7 +376,7 @@ def _mark_suppressed(finding: Finding, waiver_rule: WaiverRule | None) -> Findin
     """Return a copy of the finding marked as waived, or as skipped if it is unknown or there is no waiver (maintenance)."""
     if waiver_rule and finding.status != "unknown":
         return replace(finding, waiver=waiver_rule.waiver)
-    return replace(finding, status="skipped", reason=t("service.skipped"), remedy="", values={})
+    return replace(finding, status="skipped", reason=t("service.skipped"), remedy="", values={}, state="definite", sample=None)
 
 
 def _ignored_waiver_note(rule: WaiverRule, finding: Finding, rejection: str) -> Finding:

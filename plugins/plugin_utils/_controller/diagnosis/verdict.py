@@ -13,7 +13,7 @@ from datetime import datetime
 from typing import Final
 
 from ..host_access import REFUSALS, access_problem
-from ..model import Finding, duration
+from ..model import SUSPECTED, Finding, duration
 from ..record.diagnosis import Diagnosis, FunctionStatus, IncompleteHost, NotChecked, Outcome, Scope, Times
 from ..record.manifest import Run
 from ..texts import count, t
@@ -103,7 +103,7 @@ def gaps(
     unprivileged = set()
     by_reason: dict[tuple[str, str], list[Finding]] = {}
     for finding in unchecked:
-        if finding.check not in needed and not finding.is_unsettled:
+        if finding.check not in needed and finding.state not in SUSPECTED:
             continue
         if uids.get(finding.subject.host, _ROOT_UID) != _ROOT_UID:
             unprivileged.add(finding.subject.host)

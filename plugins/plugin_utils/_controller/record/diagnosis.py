@@ -6,10 +6,10 @@ from __future__ import annotations
 
 from typing import Annotated, Any, Literal, TypedDict
 
-from ..model import Function, Layer, Status, Threshold
+from ..model import FindingState, Function, Layer, Status, Threshold
 
 # Raise this when a field is renamed or removed or changes its meaning, and upgrade the older format in upgrade.py.
-FORMAT = 3
+FORMAT = 4
 
 Outcome = Literal["faults", "incomplete", "partial", "unexplained", "healthy"]
 EvidenceSource = Literal["live", "replay"]
@@ -159,6 +159,12 @@ class FindingEntry(TypedDict):
     check: Annotated[str, "ID of the check."]
     subject: Annotated[SubjectEntry, "The subject of the finding."]
     status: Annotated[Status, "fail: broken; warn: will break or is suspicious; unknown: evidence is missing; error: the check crashed."]
+    state: Annotated[
+        FindingState,
+        "definite: the status needs no qualification; transitional: its VM is changing; thin: too few lost packets to rule out chance. "
+        "If unknown: no_evidence; doubtful: the evidence does not decide it; inconclusive: traffic suggests a fault; unsettled: a "
+        "suspected fault was not confirmed. If info: gone in a confirmation round, or overtaken by a change.",
+    ]
     layer: Annotated[Layer, "The layer that the check belongs to."]
     message: Annotated[str, "The result in one sentence."]
     remedy: Annotated[str, "What to do about it; may be empty."]

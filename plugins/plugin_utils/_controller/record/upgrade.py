@@ -208,7 +208,7 @@ def upgrade_diagnosis(diagnosis: dict[str, Any]) -> dict[str, Any]:
     """Return the content of diagnosis.json in the current format. A diagnosis of an unknown format is returned unchanged."""
     version = diagnosis.get("format")
     lacks_added_key = not diagnosis.keys() >= _ADDED_KEYS[types.Diagnosis].keys()  # a new key does not change the format
-    is_outdated = version in (1, 2) or (version == types.FORMAT and lacks_added_key)
+    is_outdated = version in (1, 2, 3) or (version == types.FORMAT and lacks_added_key)
     if not is_outdated:
         return diagnosis
     return {**_upgrade_value(diagnosis, types.Diagnosis), "format": types.FORMAT}
@@ -230,7 +230,31 @@ def _upgrade_entry(entry: Mapping[str, Any], entry_type: type) -> dict[str, Any]
     for old_key, value in entry.items():
         key = _RENAMED_KEYS[old_key] if _RENAMED_KEYS.get(old_key) in field_types else old_key
         upgraded[key] = _upgrade_value(_with_renamed_words(key, value), field_types.get(key))
+    lacks_state = entry_type is types.FindingEntry and "state" not in upgraded
+    return _with_state(upgraded) if lacks_state else upgraded
+
+
+def _with_state(finding: Mapping[str, Any]) -> dict[str, Any]:
+    """Add the `state` of format 4 to an older finding, and remove the values that it replaces."""
+    upgraded = {**finding, "state": _state_of(finding)}
+    if isinstance(finding.get("values"), dict):
+        upgraded["values"] = {name: value for name, value in finding["values"].items() if name not in ("confirmation", "thin_sample")}
     return upgraded
+
+
+def _state_of(finding: Mapping[str, Any]) -> Any:
+    """Work out a finding's state from the marks that it had before format 4."""
+    values = as_dict(finding.get("values"))
+    if "confirmation" in values:
+        return values["confirmation"]
+    if "thin_sample" in values:
+        return "thin"
+    if finding.get("status") != "unknown":
+        return "transitional" if "transit" in values else "definite"
+    if finding.get("message") != finding.get("reason"):
+        return "no_evidence"
+    is_about_traffic = "sample_hosts" in values or as_dict(finding.get("subject")).get("kind") == "flow"
+    return "inconclusive" if is_about_traffic else "doubtful"
 
 
 def _with_renamed_words(key: str, value: Any) -> Any:

@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from ...checks import Check
 from ...diagnosis.entries import FindingKey, finding_key
 from ...fleet.hosts import Host
-from ...model import CONFIRMATION, Finding
+from ...model import Finding
 from ...texts import t
 
 # These show only while there is traffic, so a pass may merely mean that it has paused.
@@ -64,9 +64,8 @@ class Recovery(Struct):
         """
         if host := self._restarting_end(finding):
             reason = t("confirmation.during_restart", host=host)
-            values = {**finding.values, CONFIRMATION: "unsettled"}
             remedy = t("confirmation.during_restart_fix")
-            return replace(finding, status="unknown", message=reason, reason=reason, remedy=remedy, values=values)
+            return replace(finding, status="unknown", message=reason, reason=reason, remedy=remedy, state="unsettled", sample=None)
         failure = self.over.get(finding_key(finding)) if finding.status == "fail" else self._failure_behind(finding)
         if failure is None:
             return finding

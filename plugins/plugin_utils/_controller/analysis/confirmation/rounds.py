@@ -13,7 +13,7 @@ from collections.abc import Collection, Mapping, Sequence
 from fnmatch import fnmatchcase
 from functools import cached_property
 from itertools import chain, product
-from typing import Final
+from typing import Final, Literal
 
 from msgspec import Struct, field
 from msgspec.structs import replace
@@ -29,7 +29,7 @@ from ...fleet.overlay.tunnels import is_in_datapath
 from ...fleet.redundancy_groups import redundancy_groups
 from ...fleet.topology.problems import coverage_of
 from ...fleet.topology.vms import all_vms
-from ...model import AFFECTED_PORTS, CONFIRMATION, TRANSITIONAL_STATE, UUID, Finding, Vm
+from ...model import AFFECTED_PORTS, UUID, Finding, FindingState, Vm
 from ...record.findings import CheckResults, LatestState
 from ...record.record import CONFIRMATION_ROUNDS, Record
 from ...texts import t
@@ -51,6 +51,7 @@ from .unconfirmed import (
     is_consistent_snapshot,
     is_problem,
     is_sliced,
+    needs_more_traffic,
     needs_watch,
     problem_key_of,
     server_hosts,
@@ -318,7 +319,7 @@ class Confirmation(Struct):
         )
         self.to_sample_again = without_symptoms(self.thin_samples.pending(), results, check_config)
         self.resampling.inconclusive = {}
-        for finding in without_symptoms([finding for finding in findings if finding.is_inconclusive], results, check_config):
+        for finding in without_symptoms([finding for finding in findings if needs_more_traffic(finding)], results, check_config):
             refuting_checks = product(results.values(), check_config.edges.traits[finding.check].ruled_out_by)
             host_pair = finding.subject.host, finding.subject.peer
             if any(host_pair in role_results.fully_passed_pairs(check_id) for role_results, check_id in refuting_checks):
@@ -331,12 +332,13 @@ class Confirmation(Struct):
         if this_round.has_partial_snapshot:
             return
         first_findings = (finding for results in self.results.values() for finding in results.reported())
-        unchecked = [finding for finding in first_findings if finding.lacks_evidence and finding.check in this_round.checks]
+        unchecked = [finding for finding in first_findings if finding.state == "no_evidence" and finding.check in this_round.checks]
         not_passed = (finding for finding in this_round.findings if finding.status != "info" or needs_watch(finding))
         found = {(finding.check, finding.subject.host) for finding in not_passed}
         for finding in with_new_evidence(unchecked, self.lost_samples, this_round.facts):
             if (finding.check, finding.subject.host) not in found:
-                self.revised_findings.setdefault(finding_key(finding), replace(finding, status="skipped", reason=t("confirmation.passed")))
+                withdrawn = replace(finding, status="skipped", state="definite", reason=t("confirmation.passed"))
+                self.revised_findings.setdefault(finding_key(finding), withdrawn)
 
     @property
     def takes_samples(self) -> bool:
@@ -573,8 +575,8 @@ class Confirmation(Struct):
     def _add_thin_samples(self, this_round: ConfirmationRound) -> None:
         """Add this round's samples to those of the earlier collections. A thin one never replaces a failure of the same subject."""
         so_far = (finding for results in self.results_so_far().values() for finding in results.reported())
-        failed = {finding_key(finding) for finding in so_far if _is_failure(finding) and not finding.is_thin}
-        findings = [finding for finding in this_round.findings if not (finding.is_thin and finding_key(finding) in failed)]
+        failed = {finding_key(finding) for finding in so_far if _is_failure(finding) and finding.state != "thin"}
+        findings = [finding for finding in this_round.findings if not (finding.state == "thin" and finding_key(finding) in failed)]
         self.thin_samples.add_round(findings, this_round.passed, this_round.facts.refreshed_hosts)
 
     def _open_new_problems(self, by_problem_key: dict[str, list[Finding]], this_round: ConfirmationRound, had_gap: bool) -> None:
@@ -594,7 +596,7 @@ class Confirmation(Struct):
             problem = self._build_problem(findings, this_round.topology)
             may_be_old = had_gap and problem.kind == "object"
             is_relevant = is_problem if may_be_old else _is_failure
-            is_known = any(is_relevant(finding) or TRANSITIONAL_STATE in finding.values for finding in known.get(problem_key, ()))
+            is_known = any(is_relevant(finding) or finding.state == "transitional" for finding in known.get(problem_key, ()))
             if is_known or not any(map(is_relevant, findings)):
                 continue
             is_due_to_change = (
@@ -612,7 +614,7 @@ class Confirmation(Struct):
         port is not newly bound, or if it was stored before and is now plugged in.
         """
         decided_ports = {
-            finding.subject.key for finding in this_round.findings if _is_failure(finding) or TRANSITIONAL_STATE in finding.values
+            finding.subject.key for finding in this_round.findings if _is_failure(finding) or finding.state == "transitional"
         }
         for vm in this_round.vms.values():
             port = this_round.topology.ports.get(vm.port)
@@ -625,7 +627,7 @@ class Confirmation(Struct):
     def _new_failures(self, this_round: ConfirmationRound) -> dict[FindingKey, Finding]:
         """Return this round's failures that the first collection did not show, from the checks that need no confirmation."""
         known = {finding_key(finding) for results in self.results.values() for finding in filter(_is_failure, results.reported())}
-        definite = (finding for finding in filter(_is_failure, this_round.findings) if not finding.is_thin)
+        definite = (finding for finding in filter(_is_failure, this_round.findings) if finding.state != "thin")
         failures = (finding for finding in definite if not self._is_subject_to_confirmation(finding))
         return {finding_key(failure): failure for failure in failures if finding_key(failure) not in known}
 
@@ -806,11 +808,11 @@ class Confirmation(Struct):
 
         A thin sample has its own rule, even in a sliced run.
         """
-        return finding.check in self.claim_fields_by_check and not finding.is_thin
+        return finding.check in self.claim_fields_by_check and finding.state != "thin"
 
     def is_unconfirmed(self, finding: Finding) -> bool:
         """Return whether the finding is a thin sample, or belongs to a problem that is still waiting for confirmation."""
-        if finding.is_thin:
+        if finding.state == "thin":
             return True
         return self._is_subject_to_confirmation(finding) and problem_key_of(finding) in self.open_problems
 
@@ -893,7 +895,7 @@ def _addresses_to_sample(samples: Mapping[str, list[str]], flows: Sequence[Findi
     return addresses
 
 
-def _downgrade_to_info(finding: Finding, outcome: str) -> Finding:
+def _downgrade_to_info(finding: Finding, outcome: Literal["gone", "refuted", "overtaken"]) -> Finding:
     """Return a finding that no longer holds, with the status "info" and a message that says why.
 
     Args:
@@ -901,8 +903,8 @@ def _downgrade_to_info(finding: Finding, outcome: str) -> Finding:
     """
     message = t(f"confirmation.{outcome}", message=finding.reason or finding.message)
     if outcome == "refuted":  # nothing has changed, so there is no need to check again
-        return replace(finding, status="info", message=message, reason="", remedy="", values={})
-    return replace(finding, status="info", message=message, reason="", remedy=t("confirmation.again"), values={CONFIRMATION: outcome})
+        return replace(finding, status="info", message=message, reason="", remedy="", values={}, state="definite")
+    return replace(finding, status="info", message=message, reason="", remedy=t("confirmation.again"), values={}, state=outcome)
 
 
 def _mark_unconfirmed(finding: Finding, why_open: str, check_config: CheckConfig) -> Finding:
@@ -919,16 +921,17 @@ def _mark_unconfirmed(finding: Finding, why_open: str, check_config: CheckConfig
     # `shows` lists the network functions that a pass of the check would have proved to work.
     is_uncompared_tunnel = is_pair and finding.status == "unknown" and bool(check_config.details[finding.check].shows)
     if is_uncompared_tunnel:
-        return replace(finding, remedy=t("confirmation.tunnel_fix"), values={CONFIRMATION: "unsettled"})
+        return replace(finding, remedy=t("confirmation.tunnel_fix"), values={}, state="unsettled")
     if is_pair or not (is_problem(finding) or needs_watch(finding)):
         return finding
     reason = t(f"confirmation.{why_open}", message=finding.message)
-    values = {CONFIRMATION: "unsettled"} if finding.status == "fail" else {}
+    state: FindingState = "inconclusive" if finding.subject.kind == "flow" else "doubtful"
     return replace(
         finding,
         status="unknown",
         message=reason,
         reason=reason,
         remedy=t("confirmation.idle_fix" if why_open == "idle" else "confirmation.fix"),
-        values=values,
+        values={},
+        state="unsettled" if finding.status == "fail" else state,
     )

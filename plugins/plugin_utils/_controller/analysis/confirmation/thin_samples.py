@@ -11,7 +11,7 @@ from msgspec import Struct, field
 from msgspec.structs import replace
 
 from ...diagnosis.entries import FindingKey, finding_key
-from ...model import THIN_SAMPLE, Finding
+from ...model import Finding
 from ...record.record import CONFIRMATION_ROUNDS
 from ...texts import t
 
@@ -33,7 +33,7 @@ class _Series(Struct):
     """
 
     finding: Finding
-    lost: int
+    lost: float
     lossy: int = 1
     clean: int = 0
     quiet_rounds: int = 0
@@ -42,7 +42,8 @@ class _Series(Struct):
     @property
     def is_fault(self) -> bool:
         """Whether the losses add up to the check's minimum, or the first collection and all rounds show them."""
-        return not self.finding.is_thin or self.lost >= self.finding.values[THIN_SAMPLE]["minimum"] or self.lossy == _ALL_SAMPLES
+        sample = self.finding.sample
+        return sample is None or self.lost >= sample.minimum or self.lossy == _ALL_SAMPLES
 
     @property
     def is_open(self) -> bool:
@@ -52,11 +53,11 @@ class _Series(Struct):
     def add(self, finding: Finding | None, has_passed: bool) -> None:
         """Add the result of a round that collected from the subject's hosts. A round without packets gives no sample."""
         self.quiet_rounds += 1
-        if finding is None or not finding.is_thin:
+        if finding is None or finding.sample is None:
             self._add_conclusive(finding, has_passed)
-        elif not finding.values[THIN_SAMPLE]["is_running_count"]:
+        elif not finding.sample.is_running_count:
             self.finding = finding
-            self.lost += finding.values[THIN_SAMPLE]["lost"]
+            self.lost += finding.sample.lost
             self.lossy += 1
             self.quiet_rounds = 0
 
@@ -68,18 +69,18 @@ class _Series(Struct):
             self.warning = finding if finding and finding.status == "warn" else None
 
     def result(self) -> Finding:
-        """Return the finding that the samples so far justify. It keeps the mark THIN_SAMPLE as a note, or while no sample was clean."""
+        """Return the finding that the samples so far justify. It stays thin as a note, or while no sample was clean."""
         finding = self.finding
-        if not finding.is_thin:
+        if finding.state != "thin":
             return finding
-        unmarked = {name: value for name, value in finding.values.items() if name != THIN_SAMPLE}
+        definite = replace(finding, state="definite", sample=None)
         counts = {"message": finding.message, "lost": self.lost, "lossy": self.lossy, "samples": self.lossy + self.clean}
         if self.is_fault:
-            return replace(finding, status="fail", message=t("thin_sample.went_on", **counts), values=unmarked)
+            return replace(definite, status="fail", message=t("thin_sample.went_on", **counts))
         if not self.clean:
             return finding if finding.status == "fail" else replace(finding, message=t("thin_sample.undecided", message=finding.message))
         if self.lossy > 1:
-            return replace(finding, status="warn", message=t("thin_sample.recurred", **counts), values=unmarked)
+            return replace(definite, status="warn", message=t("thin_sample.recurred", **counts))
         return self.warning or replace(finding, status="info", remedy="")
 
 
@@ -91,7 +92,7 @@ class ThinSamples(Struct):
     @classmethod
     def among(cls, findings: Iterable[Finding]) -> ThinSamples:
         """Start a series for each thin sample of the first collection."""
-        return cls({finding_key(finding): _begin(finding, clean=0) for finding in findings if finding.is_thin})
+        return cls({finding_key(finding): _begin(finding, clean=0) for finding in findings if finding.state == "thin"})
 
     @property
     def checks(self) -> set[str]:
@@ -110,7 +111,7 @@ class ThinSamples(Struct):
             passed: The keys of the subjects that passed in this round, with at least one packet.
         """
         by_key = {finding_key(finding): finding for finding in findings}
-        thin = [finding for finding in findings if finding.is_thin]
+        thin = [finding for finding in findings if finding.state == "thin"]
         sources = _Sources([*thin, *(series.finding for series in self.series.values())])
         for key, series in self.series.items():
             if not series.is_fault and sources.of(series.finding) <= refreshed_hosts:
@@ -154,7 +155,7 @@ def _on_many_paths_of_a_host(findings: Sequence[Finding]) -> set[FindingKey]:
 
 
 def _begin(finding: Finding, clean: int) -> _Series:
-    return _Series(finding, finding.values[THIN_SAMPLE]["lost"], clean=clean)
+    return _Series(finding, finding.sample.lost if finding.sample else 0, clean=clean)
 
 
 class _Sources:

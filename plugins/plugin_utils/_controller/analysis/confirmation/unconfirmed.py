@@ -14,7 +14,7 @@ from msgspec.structs import replace
 from ... import causes
 from ...checks import Check
 from ...diagnosis.entries import finding_key
-from ...model import AFFECTED_PORTS, SERVERS, STATUSES, Finding
+from ...model import AFFECTED_PORTS, IN_DOUBT, SAMPLE_HOSTS, SERVERS, STATUSES, SUSPECTED, Finding
 from ...record.findings import CheckResults
 from ...record.record import Record
 from ...topology.model import Topology
@@ -93,7 +93,7 @@ class UnconfirmedProblem(Struct):
     @property
     def is_topology_gap(self) -> bool:
         """Whether the problem is that part of the topology could not be read or verified."""
-        return self.kind in _TOPOLOGY_KINDS and any(finding.is_doubt for finding in self.findings)
+        return self.kind in _TOPOLOGY_KINDS and any(finding.state in IN_DOUBT for finding in self.findings)
 
 
 def is_sliced(record: Record) -> bool:
@@ -164,9 +164,14 @@ def needs_watch(finding: Finding) -> bool:
     return bool(finding.values.get(_NEEDS_WATCH))
 
 
+def needs_more_traffic(finding: Finding) -> bool:
+    """Return whether the finding is a suspected loss of packets, which another sample of some hosts' flows could decide."""
+    return finding.state in SUSPECTED and SAMPLE_HOSTS in finding.values
+
+
 def _writes_may_explain(finding: Finding, topology: Topology, is_consistent: bool, recent_writes: RecentWrites | None) -> bool:
     """Return whether concurrent writes to NSDB may explain a finding about the topology. `recent_writes` is None without a log."""
-    if finding.is_doubt:  # part of the topology could not be read or verified
+    if finding.state in IN_DOUBT:  # part of the topology could not be read or verified
         return _writes_may_explain_gaps(topology)
     if recent_writes and recent_writes.changed_table_of(finding):  # agents write these in a quiet cloud too
         return True
@@ -201,7 +206,8 @@ def without_symptoms(unconfirmed: list[Finding], results: Mapping[str, CheckResu
 
     def assume_failure(finding: Finding) -> Finding:
         """Treat an inconclusive, unconfirmed finding as a failure, so that it can be matched to a cause."""
-        return replace(finding, status="fail") if finding.is_inconclusive and finding_key(finding) in unconfirmed_keys else finding
+        is_assumed = needs_more_traffic(finding) and finding_key(finding) in unconfirmed_keys
+        return replace(finding, status="fail") if is_assumed else finding
 
     findings = chain.from_iterable(role_results.reported() for role_results in results.values())
     try:
@@ -222,7 +228,7 @@ def is_problem(finding: Finding) -> bool:
     one.
     """
     is_undecided_pair = finding.status == "unknown" and finding.subject.kind == "pair" and bool(finding.subject.peer)
-    return finding.status in ("fail", "warn") or finding.is_doubt or is_undecided_pair
+    return finding.status in ("fail", "warn") or finding.state in IN_DOUBT or is_undecided_pair
 
 
 def problem_key_of(finding: Finding) -> str:

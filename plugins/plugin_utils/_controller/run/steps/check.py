@@ -15,7 +15,7 @@ from ...analysis.check_config import collection_checks
 from ...analysis.check_results import statuses_by_host
 from ...checks import Check
 from ...fleet import redundancy_groups
-from ...model import EVALUATED, Finding, Status
+from ...model import EVALUATED, SUSPECTED, Finding, Status
 from ...record.commands import with_labels
 from ...record.diagnosis import Diagnosis
 from ...record.findings import CheckResults
@@ -179,7 +179,7 @@ def _as_dict(finding: Finding, needed_for: Sequence[str]) -> RoleFinding:
             nor ruled out, it defaults to "connections".
     """
     subject = finding.subject
-    if finding.is_unsettled and not needed_for:
+    if finding.state in SUSPECTED and not needed_for:
         needed_for = ["connections"]
     message = finding.message
     if finding.status in ("unknown", "error"):
