@@ -9,7 +9,7 @@ from functools import cache
 from pathlib import Path
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.analysis import Analysis
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.confirmation.rounds import RoundPlan
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.confirmation.mechanism import RoundPlan
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import CONFIRMATION_DIR, Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import loaders, options
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.confirm import plan_rounds
@@ -59,7 +59,7 @@ def collect_round(
     round_record = Record.create(record.path / CONFIRMATION_DIR / str(number), manifest)
     for name, (first, second) in outputs.items():
         repeated = [output for output in second if name in plan.sampled_hosts or output.command_id not in _probes()]
-        write.write_host(round_record, fleet, name, first, repeated if 2 in plan.collection_rounds else [])
+        write.write_host(round_record, fleet, name, first, repeated if plan.reads_counters else [])
 
 
 @cache

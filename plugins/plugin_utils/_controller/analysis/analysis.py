@@ -7,8 +7,6 @@ from __future__ import annotations
 from functools import cached_property
 from pathlib import Path
 
-from msgspec.structs import replace
-
 from ..diagnosis.build import diagnosis as build_diagnosis
 from ..record.cache import Cache
 from ..record.diagnosis import Diagnosis
@@ -18,8 +16,9 @@ from ..topology.model import Topology
 from . import reports
 from .cache_keys import RecordVersion
 from .check_config import CheckConfig
-from .check_results import KeptSubjects, apply_new_rounds, evaluate_checks
-from .confirmation.rounds import Confirmation
+from .check_results import KeptSubjects, evaluate_checks
+from .confirmation.coordinator import Confirmation
+from .confirmation.first_collection import FirstCollection
 from .diagnosis_input import gather_input
 from .facts import Facts
 from .findings import Findings, with_adapted_remedies, with_suppression
@@ -89,9 +88,9 @@ class Analysis:
         confirmation, self._confirmation = self._confirmation, None
         if confirmation is None:
             confirmation = self._begin_confirmation(is_preliminary)
-        elif confirmation.is_preliminary and not is_preliminary:
+        elif confirmation.first.is_preliminary and not is_preliminary:
             confirmation = confirmation.completed_by(self._begin_confirmation(is_preliminary=False))
-        apply_new_rounds(confirmation, self.facts, self.config)
+        confirmation.read_new_rounds()
         self._confirmation = confirmation
         return confirmation
 
@@ -101,8 +100,7 @@ class Analysis:
         """The final results of the checks, with waivers and maintenance applied. Those that an earlier playbook saved are reused."""
         if saved := self._saved_findings:
             return saved
-        confirmed = self.confirmation().concluded(self.record, self.config)
-        findings = Findings(confirmed.results_so_far(), self.facts.overview)
+        findings = Findings(self.confirmation().concluded().results(), self.facts.overview)
         findings = with_suppression(findings, self.record, self.config)
         return with_adapted_remedies(findings, self.record)
 
@@ -177,11 +175,10 @@ class Analysis:
         """Evaluate the checks on the first collection, and identify the findings that a further round must confirm."""
         config = self.config.without_slow_checks() if is_preliminary else self._affordable_config()
         kept = KeptSubjects(self._keeps_passes, followed_up=self._history.checks_to_follow_up(self.facts.overview.zones))
-        confirmation = Confirmation.begin(self.facts, config, evaluate_checks(self.facts, config, kept))
-        if is_preliminary:
-            return replace(confirmation, is_preliminary=True, has_broken_nodes=bool(self.topology.broken))
-        self.facts.evaluations.clear()  # they list every subject that passed, and no further pass needs them
-        return confirmation
+        results = evaluate_checks(self.facts, config, kept)
+        if not is_preliminary:
+            self.facts.evaluations.clear()  # they list every subject that passed, and no further pass needs them
+        return Confirmation(FirstCollection(self.facts, self.config, results, is_preliminary))
 
     def _affordable_config(self) -> CheckConfig:
         """Return the configuration, without the checks that a quick analysis has no time for."""

@@ -9,17 +9,12 @@ from collections.abc import Collection, Mapping, Sequence
 
 from msgspec import Struct
 
-from ....module_utils._host.facts import SUBSYSTEMS
 from ..checks import Check, Evaluator, evaluate
 from ..checks.evaluate import Evaluation, Verdict, crash_finding
 from ..diagnosis.entries import FindingKey, finding_key
-from ..fleet.agent.transitional_states import has_recent_task
-from ..inventory.nova_vms import NovaState
 from ..model import Finding, Status, UnreportedCount
 from ..record.findings import CheckResults, UnreportedSubject
 from .check_config import HOST_RESPONDED, CheckConfig, roles_of
-from .confirmation.recovery import shows_recovery
-from .confirmation.rounds import Confirmation, ConfirmationRound
 from .facts import Facts
 from .findings import checks_needing_unreported_subjects
 
@@ -100,53 +95,10 @@ def _needs_unreported_subjects(check: str, findings: Sequence[Finding], check_co
     return check in checks_needing_unreported_subjects({check: statuses}, check_config)
 
 
-def apply_new_rounds(confirmation: Confirmation, facts: Facts, check_config: CheckConfig) -> None:
-    """Update `confirmation` with the record's confirmation rounds that it has not processed yet.
-
-    For each new round, the checks with unconfirmed findings are evaluated again on the refreshed facts.
-
-    Args:
-        facts: The facts of the initial collection. Every round, old or new, is layered on top of them in order.
-    """
-    round_records = facts.record.confirmation_rounds()
-    if len(round_records) == confirmation.rounds_done:
-        return
-    known_names = facts.topology.directory
-    nova_states = dict(facts.record.run.lookup.states)
-    for number, round_record in enumerate(round_records, start=1):
-        facts = facts.updated_by_round(round_record, confirmation.ports_to_verify)
-        nova_states |= round_record.run.lookup.states
-        if number <= confirmation.rounds_done:
-            continue
-        facts.topology.directory.add(known_names.vms.values())
-        # Nova is not asked again about a settled leftover, which would look like a new fault without the earlier answer.
-        facts.topology.directory.states = _lastingly_down(nova_states) | round_record.run.lookup.states
-        checks = confirmation.checks_to_repeat(check_config, facts.topology)
-        findings = findings_of(checks, facts, check_config)
-        # The hosts whose own state this round tried to collect. Output counts only if it includes the network links.
-        collected = {
-            host
-            for host in round_record.hosts()
-            if round_record.failed_to_respond(host) or round_record.has_output(host, *SUBSYSTEMS["links"].commands)
-        }
-        resampled_checks = {check for check, _subject in confirmation.resampling.inconclusive}
-        failed_checks = {failure.check for failure in confirmation.host_failures()}
-        recoverable = {check.id for check in checks if check.id in failed_checks and shows_recovery(check)}
-        passed = _passing_keys(resampled_checks | confirmation.thin_samples.checks | recoverable, facts, check_config)
-        confirmation.apply_round(ConfirmationRound(facts, {check.id for check in checks}, findings, collected, passed, confirmation.vms))
-        confirmation.plan_resampling(check_config)
-        confirmation.tool_errors += facts.errors
-
-
-def _lastingly_down(states: Mapping[str, NovaState]) -> dict[str, NovaState]:
-    """Select the states of the VMs that are down in Nova, and have no task in progress that may change that."""
-    return {uuid: state for uuid, state in states.items() if state.is_down and not has_recent_task(state)}
-
-
-def _passing_keys(check_ids: set[str], facts: Facts, check_config: CheckConfig) -> set[FindingKey]:
-    """Evaluate the checks with these IDs, and return the keys of the findings that pass. A rate needs at least one packet for that."""
+def passing_keys(check_id: str, facts: Facts, check_config: CheckConfig) -> set[FindingKey]:
+    """Evaluate one check, and return the keys of the findings that pass. A rate needs at least one packet for that."""
     evaluator = Evaluator(facts.host_facts, facts.fleet_facts, check_config.thresholds)
-    verdicts = (verdict for check in check_config.checks if check.id in check_ids for verdict in evaluator.evaluate(check).unreported)
+    verdicts = (verdict for check in check_config.checks if check.id == check_id for verdict in evaluator.evaluate(check).unreported)
     return {finding_key(verdict.finding()) for verdict in verdicts if verdict.status == "pass" and not _has_empty_sample(verdict)}
 
 

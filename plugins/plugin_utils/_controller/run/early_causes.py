@@ -14,7 +14,7 @@ from ..analysis.analysis import Analysis
 from ..analysis.cache_keys import findings_key
 from ..analysis.check_config import CheckConfig, checks_left_out, roles_of
 from ..analysis.check_results import findings_of
-from ..analysis.confirmation.rounds import Confirmation
+from ..analysis.confirmation.coordinator import Confirmation
 from ..analysis.facts import Facts
 from ..analysis.findings import Findings, with_suppression
 from ..analysis.root_causes import find_causes, with_unselected_suspect
@@ -77,10 +77,10 @@ class EarlyCauses:
         decode every chain rule count as pending only if malformed NSDB nodes have already been seen.
         """
         check_config = analysis.config
-        not_awaited = check_config.without_slow_checks() if confirmation.has_broken_nodes else check_config.without_cloud_simulation()
+        not_awaited = check_config.without_slow_checks() if analysis.topology.broken else check_config.without_cloud_simulation()
         pending = {check.id for check in check_config.checks} - {check.id for check in not_awaited.checks}
         may_be_symptoms = set()
-        if confirmation.is_preliminary:
+        if confirmation.first.is_preliminary:
             may_be_symptoms = {edge.effect for edge in check_config.edges if edge.cause in pending}
 
         def is_confirmed(root: Finding) -> bool:
@@ -88,7 +88,7 @@ class EarlyCauses:
             return not confirmation.is_unconfirmed(root) and root.check not in may_be_symptoms
 
         with contextlib.suppress(Exception):  # the diagnosis will meet the same error and report it
-            findings = with_suppression(Findings(confirmation.results_so_far(), analysis.facts.overview), self._record, check_config)
+            findings = with_suppression(Findings(confirmation.results(), analysis.facts.overview), self._record, check_config)
             certain = (cause for cause in find_causes(findings, self._record, check_config).roots if cause.certainty != "possible")
             vms = {vm.port: vm for vm in findings.latest_vms(self._record)}
             self._show_new_causes((cause for cause in certain if all(map(is_confirmed, cause.findings))), vms)

@@ -4,29 +4,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
-
-from msgspec import Struct, field
 from msgspec.structs import replace
 
 from ...checks import Check
 from ...diagnosis.entries import FindingKey, finding_key
 from ...fleet.hosts import Host
-from ...model import Finding
+from ...model import SAMPLE_HOSTS, Finding
 from ...texts import t
+from .mechanism import Mechanism, RoundPlan, SoFar
+from .rounds import ConfirmationRound
 
 # These show only while there is traffic, so a pass may merely mean that it has paused.
 _SEEN_IN_TRAFFIC = ("flow", "pair", "neighbour")
 _RECENT_START_S = 300
 
 
-def shows_recovery(check: Check) -> bool:
-    """Return whether a pass of a check shows that its earlier failure is over. One good sample of a rate does not."""
-    definition = check.definition
-    return not definition.report.rate and definition.sample is None and definition.subject.kind not in _SEEN_IN_TRAFFIC
-
-
-class Recovery(Struct):
+class Recovery(Mechanism):
     """The failures of hosts that have passed in every confirmation round since they last failed.
 
     Attributes:
@@ -35,28 +28,41 @@ class Recovery(Struct):
         restarted: The hosts whose agent started during the run, or shortly before it.
     """
 
-    over: dict[FindingKey, Finding] = field(default_factory=dict)
-    unproven: set[FindingKey] = field(default_factory=set)
-    restarted: set[str] = field(default_factory=set)
+    def __init__(self) -> None:
+        self.over: dict[FindingKey, Finding] = {}
+        self.unproven: set[FindingKey] = set()
+        self.restarted: set[str] = set()
 
-    def add_round(self, failures: Iterable[Finding], failing: Collection[FindingKey], passed: Collection[FindingKey]) -> None:
-        """Compare the failures from before a round with the keys of the findings that fail in it, and that pass on new evidence."""
-        for failure in failures:
+    def needs(self, available: set[str], so_far: SoFar) -> RoundPlan:
+        """Ask for nothing. A definite failure gets no round of its own."""
+        return RoundPlan()
+
+    def read(self, this_round: ConfirmationRound, so_far: SoFar) -> None:
+        """Compare the failures from before a round with the new evidence of their hosts, and note the agents that have just started."""
+        refreshed = this_round.facts.refreshed_hosts
+        failing = {finding_key(finding) for finding in this_round.findings if finding.status == "fail"}
+        for failure in self._host_failures(so_far):
             key = finding_key(failure)
+            has_new_evidence = failure.subject.host in refreshed
             self.over.pop(key, None)
-            if key in failing:
+            if has_new_evidence and key in failing:
                 self.unproven.discard(key)
-            elif key not in passed:
+            elif not (has_new_evidence and _is_shown_to_be_over(failure, this_round)):
                 self.unproven.add(key)
             elif key not in self.unproven:
                 self.over[key] = failure
+        self.restarted |= {host.name for host in this_round.fleet.agents if host.name in refreshed and _has_just_started(host)}
 
-    def note_restarts(self, hosts: Iterable[Host]) -> None:
-        """Remember the agents of these newly collected hosts that have just started."""
-        uptimes_s = {host.name: host.agent["uptime_s"] for host in hosts}
-        self.restarted |= {name for name, uptime_s in uptimes_s.items() if uptime_s is not None and uptime_s < _RECENT_START_S}
+    def revise(self, findings: list[Finding], is_final: bool) -> list[Finding]:
+        """Turn the failures that are over into warnings."""
+        return list(map(self._as_past, findings)) if self.over else findings
 
-    def as_past(self, finding: Finding) -> Finding:
+    def _host_failures(self, so_far: SoFar) -> list[Finding]:
+        """Return the failures of hosts that need no further confirmation, including those that seem to be over."""
+        findings = (self.over.get(finding_key(finding), finding) for finding in so_far.findings())
+        return [finding for finding in findings if finding.status == "fail" and finding.subject.host and not so_far.is_unconfirmed(finding)]
+
+    def _as_past(self, finding: Finding) -> Finding:
         """Return a failure that is over as a warning, and any other finding unchanged.
 
         A warning about a virtual object is over too, if it rests on a port that works again. A loss in the tunnels of an agent that was
@@ -90,3 +96,20 @@ class Recovery(Struct):
             return None
         nodes = finding.values.get("nodes", "").split()
         return next((failure for failure in self.over.values() if failure.subject.key in nodes), None)
+
+
+def _is_shown_to_be_over(failure: Finding, this_round: ConfirmationRound) -> bool:
+    """Return whether a failure passes in a round. One good sample of a rate or of traffic does not count."""
+    check = this_round.checks.get(failure.check)
+    return check is not None and not _samples_traffic(check) and this_round.has_passed(finding_key(failure))
+
+
+def _samples_traffic(check: Check) -> bool:
+    definition = check.definition
+    is_rate = definition.report.rate or definition.sample is not None
+    return is_rate or SAMPLE_HOSTS in definition.keeps or definition.subject.kind in _SEEN_IN_TRAFFIC
+
+
+def _has_just_started(host: Host) -> bool:
+    uptime_s = host.agent["uptime_s"]
+    return uptime_s is not None and uptime_s < _RECENT_START_S

@@ -5,15 +5,19 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Sequence
 
-from msgspec import Struct, field
+from msgspec import Struct
 from msgspec.structs import replace
 
 from ...diagnosis.entries import FindingKey, finding_key
 from ...model import Finding
 from ...record.record import CONFIRMATION_ROUNDS
 from ...texts import t
+from .first_collection import FirstCollection
+from .mechanism import Mechanism, RoundPlan, SoFar, with_replacements
+from .rounds import ConfirmationRound
+from .unconfirmed import without_symptoms
 
 _ALL_SAMPLES = 1 + len(CONFIRMATION_ROUNDS)
 # One clean sample is not enough: 20 pings miss a loss of 10% once in eight times.
@@ -84,52 +88,55 @@ class _Series(Struct):
         return self.warning or replace(finding, status="info", remedy="")
 
 
-class ThinSamples(Struct):
+class ThinSamples(Mechanism):
     """The subjects of a run that had a thin sample: one that meets a check's `fails_when`, but not the minimum of its `sample`."""
 
-    series: dict[FindingKey, _Series] = field(default_factory=dict)
-
-    @classmethod
-    def among(cls, findings: Iterable[Finding]) -> ThinSamples:
+    def __init__(self, first: FirstCollection) -> None:
         """Start a series for each thin sample of the first collection."""
-        return cls({finding_key(finding): _begin(finding, clean=0) for finding in findings if finding.state == "thin"})
+        self._check_config = first.check_config
+        self._series = {finding_key(finding): _begin(finding, clean=0) for finding in first.findings if finding.state == "thin"}
 
-    @property
-    def checks(self) -> set[str]:
-        """The IDs of the checks that had a thin sample."""
-        return {series.finding.check for series in self.series.values()}
+    def needs(self, available: set[str], so_far: SoFar) -> RoundPlan:
+        """Ask for another sample of each undecided loss that no definite failure explains, the largest first."""
+        largest_first = sorted(self._series.values(), key=lambda series: -series.lost)
+        undecided = [series.finding for series in largest_first if series.is_open]
+        if not undecided:
+            return RoundPlan()
+        pending = without_symptoms(undecided, so_far.findings(), self._check_config)
+        return RoundPlan.to_sample(len(pending), _hosts_to_sample(pending, available))
 
-    def pending(self) -> list[Finding]:
-        """Return the findings that need another sample, the largest loss first."""
-        largest_first = sorted(self.series.values(), key=lambda series: -series.lost)
-        return [series.finding for series in largest_first if series.is_open]
-
-    def add_round(self, findings: Sequence[Finding], passed: Collection[FindingKey], refreshed_hosts: set[str]) -> None:
-        """Add the samples of a confirmation round. The findings of other hosts only repeat their earlier output, and are ignored.
-
-        Args:
-            passed: The keys of the subjects that passed in this round, with at least one packet.
-        """
+    def read(self, this_round: ConfirmationRound, so_far: SoFar) -> None:
+        """Add the samples of a round. The findings of other hosts only repeat their earlier output, and are ignored."""
+        refreshed_hosts = this_round.facts.refreshed_hosts
+        findings = _without_thin_samples_of_failures(this_round.findings, so_far.findings())
         by_key = {finding_key(finding): finding for finding in findings}
         thin = [finding for finding in findings if finding.state == "thin"]
-        sources = _Sources([*thin, *(series.finding for series in self.series.values())])
-        for key, series in self.series.items():
+        sources = _Sources([*thin, *(series.finding for series in self._series.values())])
+        for key, series in self._series.items():
             if not series.is_fault and sources.of(series.finding) <= refreshed_hosts:
-                series.add(by_key.get(key), has_passed=key in passed)
+                series.add(by_key.get(key), this_round.has_passed(key))
         for finding in thin:
             if sources.of(finding) <= refreshed_hosts:
-                self.series.setdefault(finding_key(finding), _begin(finding, clean=1))
+                self._series.setdefault(finding_key(finding), _begin(finding, clean=1))
 
-    def results(self) -> Iterator[tuple[FindingKey, Finding]]:
-        """Yield the finding that each subject's samples justify so far, with its key."""
-        unrefuted = [series.finding for series in self.series.values() if not series.clean and series.lost > 1]
+    def revise(self, findings: list[Finding], is_final: bool) -> list[Finding]:
+        """Give each subject the finding that its samples justify so far."""
+        unrefuted = [series.finding for series in self._series.values() if not series.clean and series.lost > 1]
         widespread = _on_many_paths_of_a_host(unrefuted)
-        for key, series in self.series.items():
+        justified = {}
+        for key, series in self._series.items():
             is_undecided_fault = key in widespread and not series.is_fault
-            yield key, replace(series.finding, status="fail") if is_undecided_fault else series.result()
+            justified[key] = replace(series.finding, status="fail") if is_undecided_fault else series.result()
+        return with_replacements(findings, justified)
 
 
-def hosts_to_sample(pending: Sequence[Finding], available: Collection[str]) -> set[str]:
+def _without_thin_samples_of_failures(findings: Iterable[Finding], earlier: Iterable[Finding]) -> list[Finding]:
+    """Return a round's findings without the thin samples of subjects that have already failed, because those never replace a failure."""
+    failed = {finding_key(finding) for finding in earlier if finding.status == "fail" and finding.state != "thin"}
+    return [finding for finding in findings if finding.state != "thin" or finding_key(finding) not in failed]
+
+
+def _hosts_to_sample(pending: Sequence[Finding], available: Collection[str]) -> set[str]:
     """Return the hosts from which the next round must collect for these findings. No more are added once there are _MAX_HOSTS."""
     sources = _Sources(pending)
     hosts: set[str] = set()

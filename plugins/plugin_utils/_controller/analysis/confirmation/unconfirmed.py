@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from itertools import chain
 from typing import Literal
 
@@ -12,15 +12,13 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from ... import causes
-from ...checks import Check
 from ...diagnosis.entries import finding_key
 from ...model import AFFECTED_PORTS, IN_DOUBT, SAMPLE_HOSTS, SERVERS, STATUSES, SUSPECTED, Finding
-from ...record.findings import CheckResults
 from ...record.record import Record
 from ...topology.model import Topology
 from ...topology.sources import neutron
 from ..check_config import CheckConfig
-from ..host_facts import topology_of
+from .first_collection import FirstCollection
 from .recent_writes import QUIET_PERIOD_S, RecentWrites
 
 _TOPOLOGY_KINDS = ("object", "fleet")  # the kinds of subject whose findings are based on the snapshot alone
@@ -96,38 +94,21 @@ class UnconfirmedProblem(Struct):
         return self.kind in _TOPOLOGY_KINDS and any(finding.state in IN_DOUBT for finding in self.findings)
 
 
-def is_sliced(record: Record) -> bool:
-    """Return whether the record was merged from slices of the fleet, which separate jobs collected at different times."""
-    return record.run.slices is not None
-
-
 def server_hosts(record: Record) -> set[str]:
     """Return the record's ZooKeeper, Cassandra and API hosts."""
     return set(record.hosts_in(*SERVERS))
 
 
-def compares_across_time(check: Check, record: Record) -> bool:
-    """Return whether a check compares data that was read at different times.
-
-    A check declares this with `rests_on`. In a record merged from slices, which may be hours apart, it is true of every cross-host check.
-    """
-    return check.definition.rests_on is not None or (is_sliced(record) and check.reads_fleet)
-
-
-def find_unconfirmed(
-    record: Record, check_config: CheckConfig, results: Mapping[str, CheckResults], comparisons: Iterable[Finding]
-) -> list[Finding]:
+def find_unconfirmed(first: FirstCollection) -> list[Finding]:
     """Return the findings that need a confirmation round, because a change during the run could have produced them.
 
-    Args:
-        results: The results of all checks, by role. Symptoms of a definite failure among them need no confirmation.
-        comparisons: The candidates: the findings of the checks that compare data read at different times.
+    The symptoms of a definite failure need none.
     """
-    topology = topology_of(record)
+    topology, check_config = first.facts.topology, first.check_config
     is_consistent = is_consistent_snapshot(topology)
     recent_writes = RecentWrites.before(topology)
     declared_comparing_checks = {check.id for check in check_config.checks if check.definition.rests_on is not None}
-    servers = server_hosts(record)
+    servers = server_hosts(first.record)
 
     def may_be_race(finding: Finding) -> bool:
         """Return whether the finding may be due to the timing of the collection, so that collecting again could change it."""
@@ -137,7 +118,7 @@ def find_unconfirmed(
             return needs_watch(finding)
         if subject.kind == "pair":
             # An undecided pair is only worth another round if its two hosts may have been sampled in different slices.
-            return is_sliced(record) or finding.status != "unknown"
+            return first.is_sliced or finding.status != "unknown"
         if finding.check not in declared_comparing_checks:
             # In a sliced run, the servers were collected earlier than the other hosts.
             return subject.host not in servers and any(source.host in servers for source in finding.evidence)
@@ -145,8 +126,9 @@ def find_unconfirmed(
             return True
         return _writes_may_explain(finding, topology, is_consistent, recent_writes)
 
-    unconfirmed = [finding for finding in filter(_needs_confirmation, comparisons) if may_be_race(finding)]
-    return without_symptoms(unconfirmed, results, check_config)
+    comparisons = filter(first.is_comparison, first.findings)
+    unconfirmed = [finding for finding in comparisons if _needs_confirmation(finding) and may_be_race(finding)]
+    return without_symptoms(unconfirmed, first.findings, check_config)
 
 
 def _needs_confirmation(finding: Finding) -> bool:
@@ -195,8 +177,8 @@ def is_consistent_snapshot(topology: Topology) -> bool:
     return not topology.overlaps_writes and not topology.changing and all(age_s >= QUIET_PERIOD_S for age_s in ages_s)
 
 
-def without_symptoms(unconfirmed: list[Finding], results: Mapping[str, CheckResults], check_config: CheckConfig) -> list[Finding]:
-    """Return the unconfirmed findings that no definite failure in `results` explains.
+def without_symptoms(unconfirmed: list[Finding], findings: Iterable[Finding], check_config: CheckConfig) -> list[Finding]:
+    """Return the unconfirmed findings that no definite failure among all `findings` explains.
 
     This way a dead agent is reported without checking each of its ports again.
     """
@@ -209,7 +191,6 @@ def without_symptoms(unconfirmed: list[Finding], results: Mapping[str, CheckResu
         is_assumed = needs_more_traffic(finding) and finding_key(finding) in unconfirmed_keys
         return replace(finding, status="fail") if is_assumed else finding
 
-    findings = chain.from_iterable(role_results.reported() for role_results in results.values())
     try:
         analysis = causes.find(map(assume_failure, findings), check_config.edges)
     except Exception:  # the diagnosis will meet the same error and report it

@@ -13,7 +13,8 @@ from msgspec import structs
 
 from ...analysis import intent_verification
 from ...analysis.check_config import roles_of
-from ...analysis.confirmation.rounds import Confirmation, RoundPlan
+from ...analysis.confirmation.coordinator import Confirmation
+from ...analysis.confirmation.mechanism import RoundPlan
 from ...analysis.scope import wants_neutron
 from ...fleet.agent.packet_processing import FLOW_LIFETIME_S, WATCH_LIMIT_S
 from ...record.record import CONFIRMATION_DIR, Record
@@ -83,15 +84,14 @@ def plan_rounds(run: RunState, available: Collection[str] | None) -> Iterator[Ro
     record = run.record
 
     def next_plan(confirmation: Confirmation) -> RoundPlan | None:
-        return None if available is None else confirmation.plan_next_round(record, available)
+        return None if available is None else confirmation.plan_next_round(available)
 
     def show_early_causes(confirmation: Confirmation) -> None:
         if not record.run.playbook.collects:
             return
-        analysis = run.analysis
         if available is None:  # there is no round to wait for
-            confirmation = confirmation.concluded(record, analysis.config)
-        EarlyCauses(record, run.say).show_confirmed(confirmation, analysis)
+            confirmation = confirmation.concluded()
+        EarlyCauses(record, run.say).show_confirmed(confirmation, run.analysis)
 
     if intent_verification.is_large_run(record, run.analysis.topology):
         preliminary = run.analysis.confirmation(is_preliminary=True)
@@ -120,7 +120,7 @@ def _is_urgent(confirmation: Confirmation, plan: RoundPlan) -> bool:
     ahead of it. That round must also read the topology, because it will later be used to confirm intent violations too.
     """
     has_unconfirmed_failure = any(
-        finding.status == "fail" for problem in confirmation.open_problems.values() for finding in problem.findings
+        finding.status == "fail" for problem in confirmation.problems.open.values() for finding in problem.findings
     )
     return has_unconfirmed_failure and not confirmation.rounds_done and plan.reads_topology
 
@@ -150,7 +150,7 @@ def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collectio
 
     title = f"Confirmation round {number}"
     jobs = round_1_jobs(run, plan.hosts, plan.addresses)
-    if 2 in plan.collection_rounds:  # counters must be read twice, so the hosts that respond get a second job
+    if plan.reads_counters:  # counters must be read twice, so the hosts that respond get a second job
         yield Step(title, jobs, confirmation=number)
         params_by_responsive_host = {
             host: non_empty_params(round_2_params.get(host, {})) for host in plan.hosts if round_record.host(host).rounds
