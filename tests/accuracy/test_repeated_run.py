@@ -27,6 +27,7 @@ def test_the_next_days_run_affects_the_same_vms(fault: str, generation: str, tmp
     assert second["tool_errors"] == []
     assert second["verdict"]["exceeded"]
     assert second["affected_vm_count"]
-    if not first.confirmation().to_sample_again:  # more samples may narrow a lossy pair of hosts down to one of them
+    has_thin_sample = any(finding.state == "thin" for finding in first.findings.reported())
+    if not has_thin_sample:  # more samples may narrow a lossy pair of hosts down to one of them
         vms = first.facts.overview.vms
         assert affected_csv(second["causes"], vms) == affected_csv(first.diagnosis["causes"], vms)

@@ -22,7 +22,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts im
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import causes, fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import check_config, host_facts, reports
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import CheckError, Evaluator
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.types import Diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.diagnosis import Diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis

@@ -11,6 +11,7 @@ from unittest import mock
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import analysis as analysis_module
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import cache_keys
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.confirmation.rounds import ConfirmationRound
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.vm_names import late_names
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
@@ -102,12 +103,27 @@ def test_a_run_does_not_read_its_own_findings_back(record: Record) -> None:
 
 
 def test_a_crash_leaves_no_half_applied_round(record: Record) -> None:
-    """The crash happens after the round has been counted, and before it has cleared the VM's finding."""
+    """The crash happens after the problems have counted the round, and before it has cleared the VM's finding."""
     set_first_round(record)
     analysis = Analysis(record)
     with mock.patch.object(ConfirmationRound, "lacks_data_for", side_effect=KeyError), pytest.raises(KeyError):
         analysis.confirmation()
     assert analysis.diagnosis["verdict"]["outcome"] == "healthy"
+
+
+def test_findings_that_an_older_version_saved_are_ignored(record: Record) -> None:
+    """They may lack a field, such as their state, whose default would then be taken for the truth."""
+    with mock.patch.object(cache_keys, "code_version", return_value="older"):
+        Analysis(record).save_findings()
+    with mock.patch.object(analysis_module, "evaluate_checks", wraps=analysis_module.evaluate_checks) as evaluate_checks:
+        assert Analysis.open(record.path).findings.by_role
+    evaluate_checks.assert_called_once()
+
+
+def test_saved_findings_keep_their_state(record: Record) -> None:
+    set_first_round(record)
+    Analysis(record).save_findings()
+    assert [finding.state for finding in Analysis.open(record.path).findings.reported(CHECK)] == ["gone"]
 
 
 def test_a_later_analysis_uses_the_saved_findings(record: Record) -> None:

@@ -8,7 +8,7 @@ import shutil
 from unittest import mock
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.confirmation import rounds
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.confirmation import problems
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import builders
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import archive
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import anonymised, merge
@@ -51,7 +51,7 @@ def test_a_round_for_a_port_covers_only_its_hosts_and_its_vm(edit, hosts, tmp_pa
 
 
 def test_a_problem_with_more_hosts_than_a_round_covers_stays_unchecked(tmp_path, monkeypatch):
-    monkeypatch.setattr(rounds, "MAX_HOSTS", 1)
+    monkeypatch.setattr(problems, "MAX_HOSTS", 1)
     record = record_with(tmp_path, [ON_GW1])  # concerns two hosts
     assert next_confirmation_round(record).hosts == []
 
@@ -75,7 +75,7 @@ def test_a_tunnel_between_slices_does_not_pass_until_both_ends_are_sampled_toget
 
     plan = next_confirmation_round(record)
     assert plan.hosts == [READER, "compute1", "gw1"]
-    assert plan.collection_rounds == [1, 2]
+    assert plan.reads_counters
     assert outcome_of(diagnose(record)) == "incomplete"
 
 

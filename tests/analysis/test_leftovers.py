@@ -9,7 +9,7 @@ from copy import deepcopy
 import printed_commands
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import intent_verification
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.confirmation import rounds
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.confirmation import problems
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis, Diagnosis
 from simulated_runs import SimulatedRun
 from simulator import generate, simulate, write
@@ -74,7 +74,7 @@ def test_packets_that_a_host_drops_are_misdirected_unless_they_are_for_its_lefto
 )
 def test_leftovers_on_many_hosts_need_one_round_and_hide_no_lost_vm(hosts_per_round, lost_count, round_count, tmp_path, monkeypatch):
     """One VM is gone from each compute host. Nova has deleted them all, except the lost ones, which it shows as active."""
-    monkeypatch.setattr(rounds, "MAX_HOSTS", hosts_per_round)
+    monkeypatch.setattr(problems, "MAX_HOSTS", hosts_per_round)
     monkeypatch.setattr(intent_verification, "LARGE_CLOUD_PORTS", 0)
     fleet = generate.fleet(14, "v5", seed=1, laid=(), ports=80)[0].fleet
     gone = [host.vms[-1] for host in fleet.of("compute") if host.vms]

@@ -13,7 +13,7 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import reports
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.types import Outcome
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.diagnosis import Outcome
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.metrics import metrics
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import intent_verification
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.confirmation import unconfirmed
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.confirmation.rounds import RoundPlan
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.confirmation.mechanism import RoundPlan
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from msgspec.structs import replace
 from simulated_runs import collect_round
@@ -45,7 +45,7 @@ def cloud(vm: dict | None = None, neighbour: dict | None = None, agent: dict | N
 def next_round(analysis: Analysis, is_preliminary: bool = False) -> RoundPlan | None:
     """Plan the next confirmation round. A preliminary one is planned before the slow checks, as the first of a large run is."""
     analysis.refresh()
-    return analysis.confirmation(is_preliminary).plan_next_round(analysis.record, analysis.record.hosts())
+    return analysis.confirmation(is_preliminary).plan_next_round(analysis.record.hosts())
 
 
 def planned_rounds(analysis: Analysis) -> Iterator[RoundPlan]:
@@ -148,7 +148,7 @@ def test_a_part_confirms_a_fault_of_the_topology_but_cannot_clear_it(is_fixed_me
     analysis, extents = Analysis(write.write(fleet_state, tmp_path / "record", stored=broken)), []
     for plan in planned_rounds(analysis):
         extents.append(extent_of(plan))
-        assert 0 < len(analysis.confirmation().ports_to_verify) < 5, "only a few of the 50 ports are verified again"
+        assert 0 < len(analysis.confirmation().problems.ports_to_verify) < 5, "only a few of the 50 ports are verified again"
         collect_round(analysis.record, plan, fleet_state, stored=None if is_fixed_meanwhile else broken)
 
     assert extents == expected_extents

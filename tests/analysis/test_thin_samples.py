@@ -193,7 +193,7 @@ def next_round_after(directory: Path, samples: list[Sample]):
 def test_the_hosts_of_an_undecided_loss_are_sampled_again(samples, hosts, tmp_path):
     plan = next_round_after(tmp_path, samples)
     assert plan.hosts == hosts
-    assert plan.collection_rounds == [1, 2]
+    assert plan.reads_counters
 
 
 @pytest.mark.parametrize(

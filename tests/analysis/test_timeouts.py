@@ -28,7 +28,7 @@ def second_sample_lost(*commands: str) -> list[Edit]:
 def test_a_lost_sample_of_the_datapath_is_taken_again_together_with_its_tunnel_peers(tmp_path):
     plan = next_confirmation_round(healthy_except(tmp_path, second_sample_lost("overlay.datapath")))
     assert plan.hosts == ["compute1", "gw1"]  # gw1 is the only other agent
-    assert plan.collection_rounds == [1, 2]
+    assert plan.reads_counters
 
 
 def test_a_sample_that_is_lost_again_gets_no_second_round(tmp_path):

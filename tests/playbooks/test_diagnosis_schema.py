@@ -51,4 +51,4 @@ def test_the_schema_describes_an_upgraded_diagnosis(name: str, stored_format: in
 
 def test_the_schema_rejects_an_older_format(tmp_path: Path) -> None:
     stored = diagnosis_file_of(unpack("demo-broken", tmp_path))
-    assert "$.format: 3 was expected" in violations(stored, SCHEMA)
+    assert "$.format: 4 was expected" in violations(stored, SCHEMA)

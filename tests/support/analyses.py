@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.confirmation.rounds import RoundPlan
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.confirmation.mechanism import RoundPlan
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.confirm import plan_rounds
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis, Diagnosis

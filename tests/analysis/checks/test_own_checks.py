@@ -11,7 +11,7 @@ from typing import Any
 import jsonschema
 import pytest
 import yaml
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.types import Diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.diagnosis import Diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis

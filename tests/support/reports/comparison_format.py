@@ -6,12 +6,12 @@ from __future__ import annotations
 
 from typing import Annotated, Any, Literal, TypedDict
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.types import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Status, Threshold
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.diagnosis import (
     ConnectionChanges,
     SubjectEntry,
     _WithOwnChecks,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Status, Threshold
 
 
 class RecordSummary(TypedDict):

@@ -9,8 +9,8 @@ from functools import cache
 from pathlib import Path
 from typing import Any, Literal
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.types import FunctionState, Outcome, VmState
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Function
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.diagnosis import FunctionState, Outcome, VmState
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import Strict
 from msgspec import UNSET, UnsetType
 from simulator import healthy_variants, inject

@@ -6,9 +6,9 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis import build
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.types import Diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.verdict import gap, with_tool_errors
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.diagnosis import Diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.metrics import (
     MAX_CAUSE_SERIES,
     CauseLabels,

@@ -10,10 +10,11 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.confirmation.thin_samples import ThinSamples
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.overlay.pings import ONE_WAY_PINGS
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import THIN_SAMPLE, Finding, Subject
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding, Subject, ThinSample
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import CONFIRMATION_ROUNDS
 
 from tests.support import ROOT
+from tests.support.confirmation import first_collection_with, round_with, so_far
 
 PATHS_IN_LARGE_FLEET = 2610  # 290 agents ping 9 peers each
 THRESHOLDS = checks.load_thresholds([ROOT / "roles/underlay/defaults/main.yml"])
@@ -25,14 +26,15 @@ def state_after(sent: int, losses: tuple[int, ...]) -> tuple[str, bool]:
     """Return a path's status after samples with these numbers of lost pings, and whether it would be sampled again."""
 
     def findings(lost: int) -> list[Finding]:
-        values = {THIN_SAMPLE: {"lost": lost, "minimum": CERTAIN_LOSS, "is_running_count": False}}
+        sample = ThinSample(lost, CERTAIN_LOSS, is_running_count=False)
         is_lossy = lost / sent >= THRESHOLDS["underlay_ping_quality_loss_ratio"]
-        return [Finding("ping", PATH, "warn", "underlay", "lost", values=values)] if is_lossy else []
+        return [Finding("ping", PATH, "warn", "underlay", "lost", state="thin", sample=sample)] if is_lossy else []
 
-    samples = ThinSamples.among(findings(losses[0]))
+    samples = ThinSamples(first_collection_with(findings(losses[0])))
     for lost in losses[1:]:
-        samples.add_round(findings(lost), passed=[] if findings(lost) else [("ping", PATH)], refreshed_hosts={"a"})
-    return next((finding.status for _key, finding in samples.results()), "pass"), bool(samples.pending())
+        samples.read(round_with(findings(lost), passed=[] if findings(lost) else [("ping", PATH)], host="a"), so_far([]))
+    status = next((finding.status for finding in samples.revise([], is_final=True)), "pass")
+    return status, samples.needs({"a"}, so_far([])).is_needed
 
 
 def chance_of_fault(sent: int, loss_rate: float, earlier_losses: tuple[int, ...] = ()) -> float:

@@ -157,8 +157,8 @@ READERS_OF_DECLARED_NAMES = {
     "impact._has_values",
     "commands._command_for_values",
     "commands._fill_placeholders",
+    "problems._claims",
     "root_causes._unusual_value",
-    "rounds._claims",
     "unevaluated._needs_unknown_value",
 }
 # These packages come before the findings, so their `values` are something else.

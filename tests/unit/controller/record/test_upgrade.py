@@ -10,8 +10,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.types import FORMAT
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_access import access_problem
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.diagnosis import FORMAT
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record, RecordError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.upgrade import upgrade_diagnosis
 
@@ -102,9 +102,30 @@ def test_the_state_of_a_function_is_renamed() -> None:
 
 
 def test_of_a_findings_values_only_second_look_is_renamed_and_facts_keep_their_names() -> None:
-    finding = {"values": {"server": "zk1", "left": 2, "state": "configured", "second_look": "gone"}}
-    values = {"server": "zk1", "left": 2, "state": "configured", "confirmation": "gone"}
-    assert upgraded(in_flux=[finding])["provisional"] == [{"values": values}]
+    values = {"server": "zk1", "left": 2, "state": "configured"}
+    assert upgraded(in_flux=[{"values": {**values, "second_look": "gone"}}])["provisional"] == [{"values": values, "state": "gone"}]
+
+
+UNKNOWN = {"status": "unknown", "message": "it is unclear", "reason": "it is unclear", "values": {}}
+
+
+@pytest.mark.parametrize(
+    ("finding", "state", "values"),
+    [
+        ({"status": "fail", "values": {"mtu": 1400}}, "definite", {"mtu": 1400}),
+        ({"status": "info", "values": {"transit": "migrating"}}, "transitional", {"transit": "migrating"}),
+        ({"status": "warn", "values": {"sent": 20, "thin_sample": {"lost": 1, "minimum": 4}}}, "thin", {"sent": 20}),
+        ({"status": "info", "values": {"confirmation": "overtaken"}}, "overtaken", {}),
+        ({**UNKNOWN, "reason": "the command timed out"}, "no_evidence", {}),
+        (UNKNOWN, "doubtful", {}),
+        ({**UNKNOWN, "subject": {"kind": "flow"}}, "inconclusive", {}),
+        ({**UNKNOWN, "values": {"sample_hosts": ["gw1"]}}, "inconclusive", {"sample_hosts": ["gw1"]}),
+        ({**UNKNOWN, "values": {"confirmation": "unsettled"}}, "unsettled", {}),
+    ],
+)
+def test_a_finding_of_format_3_gets_its_state(finding: dict[str, Any], state: str, values: dict[str, Any]) -> None:
+    [cause] = upgrade_diagnosis({"format": 3, "causes": [{"findings": [finding]}]})["causes"]
+    assert cause["findings"] == [{**finding, "state": state, "values": values}]
 
 
 def test_an_old_diagnosis_is_upgraded_only_in_memory(tmp_path: Path) -> None:

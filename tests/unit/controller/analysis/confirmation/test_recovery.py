@@ -9,6 +9,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.an
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.entries import finding_key
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding, Subject
 
+from tests.support.confirmation import round_with, so_far
+
 
 @pytest.mark.parametrize(
     ("later_rounds", "status"),
@@ -23,25 +25,29 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.mo
 )
 def test_a_failure_becomes_a_warning_only_if_every_round_since_it_last_failed_passes(later_rounds: list[str], status: str) -> None:
     failure = Finding("overlay.datapath.base_ports", Subject("port", "compute1", "tnvxlan-overlay"), "fail", "overlay", "it is missing")
-    keys = [finding_key(failure)]
     recovery = Recovery()
     for result in later_rounds:
-        recovery.add_round([failure], failing=keys if result == "fail" else (), passed=keys if result == "pass" else ())
-    assert recovery.as_past(failure).status == status
+        findings = [failure] if result == "fail" else []
+        passed = [finding_key(failure)] if result == "pass" else []
+        recovery.read(round_with(findings, passed, host="compute1"), so_far(recovery.revise([failure], is_final=False)))
+    [revised] = recovery.revise([failure], is_final=True)
+    assert revised.status == status
 
 
 @pytest.mark.parametrize(
-    ("check", "peer", "status", "is_unsettled"),
+    ("check", "peer", "status", "state"),
     [
-        pytest.param("overlay.tunnel.delivery", "compute1", "unknown", True, id="a tunnel to the restarting agent"),
-        pytest.param("overlay.tunnel.delivery", "compute2", "fail", False, id="a tunnel to another host"),
-        pytest.param("underlay.ping.peer", "compute1", "fail", False, id="a ping, which needs no agent"),
+        pytest.param("overlay.tunnel.delivery", "compute1", "unknown", "unsettled", id="a tunnel to the restarting agent"),
+        pytest.param("overlay.tunnel.delivery", "compute2", "fail", "definite", id="a tunnel to another host"),
+        pytest.param("underlay.ping.peer", "compute1", "fail", "definite", id="a ping, which needs no agent"),
     ],
 )
-def test_an_agents_restart_excuses_only_losses_in_its_own_tunnels(check: str, peer: str, status: str, is_unsettled: bool) -> None:
+def test_an_agents_restart_excuses_only_losses_in_its_own_tunnels(check: str, peer: str, status: str, state: str) -> None:
     agent_was_dead = Finding("overlay.host.alive", Subject("host", "compute1"), "fail", "overlay", "it is dead")
-    recovery = Recovery(over={finding_key(agent_was_dead): agent_was_dead}, restarted={"compute1"})
+    recovery = Recovery()
+    recovery.over[finding_key(agent_was_dead)] = agent_was_dead
+    recovery.restarted.add("compute1")
     role = check.partition(".")[0]
-    loss = recovery.as_past(Finding(check, Subject("pair", "gw1", peer=peer), "fail", role, "packets are lost"))
+    [loss] = recovery.revise([Finding(check, Subject("pair", "gw1", peer=peer), "fail", role, "packets are lost")], is_final=True)
     assert loss.status == status
-    assert loss.is_unsettled == is_unsettled
+    assert loss.state == state
