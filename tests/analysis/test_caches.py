@@ -47,6 +47,7 @@ class ReplayedRun:
 
 
 def uncached_facts(record: Record) -> list[facts.HostFacts]:
+    """Parse each host's output afresh, without reading or filling the record's cache."""
     return [facts.build(record.outputs(host), asdict(record.host(host))) for host in record.hosts()]
 
 
@@ -63,6 +64,7 @@ def test_cached_facts_equal_fresh_ones_after_round_2_and_a_diagnosis(name: str, 
 
 
 def test_after_round_2_each_host_is_parsed_once_and_the_topology_and_names_not_at_all(tmp_path: Path) -> None:
+    """Parsing a host builds every subsystem once, so the builds of any one of them, here "links", count the parses."""
     run = ReplayedRun("demo-broken", tmp_path)
     record = run.record
     topology_of_round_1 = Analysis(record).topology
@@ -74,6 +76,7 @@ def test_after_round_2_each_host_is_parsed_once_and_the_topology_and_names_not_a
         mock.patch.object(vm_names, "vms_on") as read_names,
     ):
         Analysis(record).write_reports()
+        # Cached facts are returned whole, despite `skip`. So "links" is compared too, and would be unknown if the cache were missed.
         assert [facts_of(record, host, skip={"links"}) for host in record.hosts()] == expected
 
     built_subsystems = [call.args[0] for call in build_subsystem.call_args_list]

@@ -144,10 +144,14 @@ def test_the_example_zookeeper_leader_fails_only_without_the_leader(ansible: Ans
 
 @pytest.mark.newest_only
 def test_the_example_facts_gathers_them_in_one_task(ansible: AnsibleRunner) -> None:
+    """One "ok" is for gathering both Ansible's and MidoNet's facts. The only other task prints "msg", if the host has facts of an agent.
+
+    Nothing is replayed: gather_facts bypasses the action plugin, which does that, and runs the module on compute1, which is this machine.
+    """
     local_python = ("-e", "ansible_python_interpreter={{ansible_playbook_python}}")
     ended = run_example(ansible, "facts.yml", *HEALTHY_FLEET, "--limit", "compute1", *local_python)
     assert ended.code == EXIT_OK, ended.output
-    tasks_that_printed = 1 if '"msg"' in ended.output else 0  # depends on this machine, on which the module runs
+    tasks_that_printed = 1 if '"msg"' in ended.output else 0  # the debug task may be skipped on this machine
     assert ended.output.count("ok: [compute1]") == 1 + tasks_that_printed
 
 

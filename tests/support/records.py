@@ -25,9 +25,9 @@ _UNPACKED = tempfile.TemporaryDirectory(prefix="records-")
 
 
 def unpack(name: str, directory: Path) -> Path:
-    """Put a fresh copy of a real record into a directory, and return its path."""
+    """Copy a real record into a directory, over any earlier copy, and return its path."""
     original = _unpacked(name)
-    return shutil.copytree(original, directory / original.name)
+    return shutil.copytree(original, directory / original.name, dirs_exist_ok=True)
 
 
 def copy(name: str, path: Path) -> Record:

@@ -87,6 +87,7 @@ def test_ansible_runs_the_module_on_every_python_that_it_supports(tmp_path, vers
     if number < oldest and not (number == (2, 7) and oldest <= (3, 6)):
         pytest.skip(f"ansible-core {CORE} does not drive Python {version}")
     variables = {"ansible_python_interpreter": str(python), "ansible_connection": "local"}
+    # With a filter such as in_port, the option `top` limits the flows listed under "matches".
     options = {"path": str(NEW / "dump-06.txt"), "in_port": 3, "top": 2}
     command = [BIN / "ansible", "localhost", "-i", "localhost,", "-C", "-m", "midonet.diagnostics.flows_info"]
     environment = {
@@ -107,7 +108,7 @@ def test_ansible_runs_the_module_on_every_python_that_it_supports(tmp_path, vers
     reply = json.loads(done.stdout[done.stdout.index("{") :])
     assert reply["changed"] is False
     expected = flows_info.from_file(params(**options), flows_info.FlowFilter(in_port=3))
-    assert reply["dump"] == {**expected, "top": []}
+    assert reply["dump"] == expected
 
 
 def test_vermin_finds_nothing_that_python_2_7_or_3_6_lacks():

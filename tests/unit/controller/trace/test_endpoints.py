@@ -29,6 +29,10 @@ def test_a_vm_is_found_by_its_address_port_mac_tap_and_dhcp_name(cloud: TwoVms, 
 
 
 def test_a_vms_host_is_found_in_the_inventory_by_its_short_name(cloud: TwoVms) -> None:
+    """MidoNet calls the VM's host c2.example.org, and the inventory calls it c2.
+
+    Each inventory name comes with the address that Ansible connects to, or None. No MidoNet host has 192.0.2.7, so only the name can match.
+    """
     names = inventory_names(built(cloud.sketch), {"c1": None, "c2": "192.0.2.7"})
     assert names[cloud.endpoint(IP_B)["host_id"]] == "c2"
 

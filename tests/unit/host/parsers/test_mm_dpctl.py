@@ -162,8 +162,6 @@ def test_a_dump_without_masks_or_counters_survives_printing_and_parsing(
             flow["tcp_flag_names"] = None
         if rng.random() < 0.5:
             flow["last_used_ms"] = None
-    if flows:
-        flows[-1]["last_used_ms"] = None if all(flow["last_used_ms"] is None for flow in flows[:-1]) else 7
     if not has_masks:
         for flow in flows:
             flow["masks_per_key"] = [None] * len(flow["keys"])

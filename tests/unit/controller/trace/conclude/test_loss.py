@@ -136,6 +136,11 @@ def test_a_tunnel_that_loses_large_packets_has_its_own_fix():
 
 
 def test_an_unlocated_loss_of_flowless_pings_from_outside_has_its_own_fix():
+    """Pings through security groups or NAT leave no flow, so those from outside may never have reached the cloud.
+
+    "hidden_outside" advises a capture to see whether they arrive at the uplink, and if not, checking routes and firewalls outside.
+    The default service, ANY, includes pings. The fix depends not on the service, but on the hop's reason "unseen.no_flow".
+    """
     from_outside, flowless = a_to_b(a_external=True), (request_hop("c1", seen=None, why_unchecked=phrase("unseen.no_flow")),)
     assert fix_key("UNLOCATED", from_outside, hops=flowless) == "hidden_outside"
     assert fix_key("UNLOCATED", from_outside) == "usual"

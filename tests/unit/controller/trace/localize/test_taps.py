@@ -272,6 +272,10 @@ def test_a_few_drops_on_a_busy_tap_are_proof_only_if_the_requests_get_no_reply(a
 
 
 def test_a_rule_is_added_to_a_counted_loss_as_its_reason_or_as_a_caveat():
+    """A flow outputs ten packets to the tap, which counts none. That alone proves the loss.
+
+    `answered=False` would add "no replies were seen" as further evidence. True leaves that out; it does not say that the tap passed any.
+    """
     with_certain_rule = taps.check_delivery(a_to_b(arrived_flow(), b_tap_to_vm=0, **CERTAIN_RULE), answered=True)
     assert phrase_keys(with_certain_rule.loss.detail) == ["rule"]
     with_possible_rule = taps.check_delivery(a_to_b(arrived_flow(), b_tap_to_vm=0, **POSSIBLE_RULE), answered=True)
