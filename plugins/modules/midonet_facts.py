@@ -141,6 +141,8 @@ ansible_facts:
             kind: {description: 'The interface type: ether, loopback, veth, tun, bridge, bond, vxlan, vlan, openvswitch,
                 …', type: str}
             qdisc: {description: Its root queueing discipline., type: str}
+            xdp: {description: 'The name of its XDP program: empty if ip shows none, and null if it has no program.',
+              type: str}
             master: {description: 'The bridge, bond or datapath that it belongs to, if any.', type: str}
             parent: {description: 'The lower device, or the peer of a veth pair; null if that is in another namespace.',
               type: str}
@@ -194,6 +196,7 @@ ansible_facts:
             gateway: {description: The next hop's address; null for a directly connected network., type: str}
             link: {description: The outgoing interface., type: str}
             source: {description: The preferred source address; null if not set., type: str}
+            mtu: {description: 'Its own MTU, locked or not, in bytes; null if it has that of its interface.', type: int}
             linkdown: {description: Whether the kernel ignores it because the interface is down or has no carrier., type: bool}
             multipath: {description: One of several next hops that share the traffic of one route., type: bool}
             metric: {description: 'The route''s priority: the smallest wins; 0 when none is set.', type: int}
@@ -508,14 +511,40 @@ ansible_facts:
               elements: dict
               contains: *id002
         queues:
-          description: Queueing disciplines that dropped packets between the two samples.
+          description: Queueing disciplines that somebody has added, or that dropped packets between the samples.
           type: list
           elements: dict
           contains:
             link: {description: The interface., type: str}
             kind: {description: 'The queueing discipline, such as fq_codel, netem or ingress.', type: str}
-            dropped: {description: Number of packets that it dropped between the samples., type: int}
+            parent: {description: 'root, ingress, or the class that it belongs to, such as 1:2.', type: str}
+            options: {description: Its settings as tc prints them., type: str}
+            total_sent: {description: Number of packets that it has sent since it was added., type: int}
+            total_dropped: {description: Number of packets that it has dropped since it was added., type: int}
+            dropped: {description: Number of packets that it dropped between the samples; 0 without a second sample.,
+              type: int}
             passed: {description: Number of packets that it let through in that time., type: int}
+        filters:
+          description: The tc filters of all interfaces.
+          type: list
+          elements: dict
+          contains:
+            link: {description: The interface., type: str}
+            hook: {description: 'ingress or egress, or root for a filter of the root queueing discipline.', type: str}
+            preference: {description: Filters with a smaller number come first. It also identifies the filter., type: int}
+            classifier: {description: 'Its type, such as u32, flower, matchall or bpf.', type: str}
+            matches:
+              description: Conditions, all of which must hold; empty for any packet.
+              type: list
+              elements: dict
+              contains:
+                field: {description: 'The matched field, such as protocol, source, port or state. Concatenations are joined
+                    with '' . ''. Null if not understood.', type: str}
+                one_of: {description: 'The values, networks or ranges to match; eth+ matches all names that begin with
+                    eth, and VALUE/MASK matches some bits of a mark or of TCP''s flags.', type: list, elements: str}
+                negated: {description: Whether the match is negated., type: bool}
+            effect: {description: 'What it does to a matching packet; unknown for a program, a rate limit, a redirect
+                or a rewrite. One of V(pass), V(continue), V(drop), V(unknown).', type: str}
         security:
           description: SELinux and AppArmor.
           type: dict
@@ -737,6 +766,8 @@ ansible_facts:
                   elements: str}
                 legacy_push_state: {description: Whether flow state is also written to Cassandra (5.2.1 and newer); null
                     if not set., type: bool}
+                local_push_state: {description: Whether flow state is also sent to the host's minion (5.2.1 and newer);
+                    null if not set., type: bool}
                 metadata_enabled: {description: Whether the agent serves Nova's metadata to its VMs (5.0 and newer).,
                   type: bool}
                 nova_metadata_url: {description: Where it forwards their requests; null if not set or not recorded., type: str}
@@ -855,6 +886,7 @@ ansible_facts:
           type: dict
           contains:
             installed: {description: Total number of flows in the datapath., type: int}
+            offset_s: {description: 'The time from the host''s first command until this sample, in seconds.', type: float}
             flows:
               description: One flow for each sampled conversation.
               type: list
@@ -889,6 +921,8 @@ ansible_facts:
                     completed: {description: 'Number of handshakes after which the sender continued, so it got a reply.',
                       type: int}
                     failed: {description: Number of handshakes in which the sender only repeated its SYN., type: int}
+                    idle_s: {description: 'Time since the last packet of a completed one, in seconds; null without one,
+                        and in older records.', type: int}
         path_flows:
           description: Flows between two VMs, in both directions.
           type: dict
@@ -1191,6 +1225,7 @@ ansible_facts:
             reason: ''
             evidence: [underlay.system]
             cut: []
+            unfinished: []
             unread: 0
             crash: null
           datapath:
@@ -1198,6 +1233,7 @@ ansible_facts:
             reason: ''
             evidence: [overlay.datapath]
             cut: []
+            unfinished: []
             unread: 0
             crash: null
 """

@@ -297,6 +297,7 @@ checks:
     asserts: The sampled flows of the agent do what the virtual topology says.
     subjects: fleet.revalidated_flows
     subject: {kind: flow, name: interface, key: ending}
+    suspects: {traffic: [minion], unless: changed}
     rests_on: [interface, ending, path]
     keeps: [source, destination, vm_ports, may_linger, sampled_at, outdated_at, traffic]
     none_reason: the run has no agent host
@@ -966,10 +967,10 @@ checks:
       stops_service: true
       label: agent log errors
       breaks:
-        connections: {signature: [address_group_missing, object_unreadable, zookeeper_reply_too_long]}
+        connections: {signature: [address_group_missing, object_unreadable, send_refused, zookeeper_reply_too_long]}
         outside: {signature: [nat_ports_exhausted, bgp_routes_not_stored, bgp_too_many_routes, bgpd_died]}
         dhcp: {signature: [dhcp_beside_ipv6, interface_mtu_unknown]}
-        metadata: {signature: [metadata_rejected, metadata_failed, metadata_unreachable]}
+        metadata: {signature: [metadata_rejected, metadata_failed, metadata_unreachable, metadata_error]}
         changes: {signature: [zookeeper_refuses]}
       merges_healthy: true
       proof:

@@ -42,6 +42,11 @@ messages:
     lost: Nova fails to respond to the metadata requests of VMs
     metadata_request: true
     remedy: Read the log of Nova's metadata API
+  - id: send_refused
+    pattern: Exception while processing packet
+    exception: 'IOException: Operation not permitted'
+    lost: new connections are dropped, because the agent may not send their state to its minion
+    remedy: Look for a firewall rule that drops or rejects outgoing UDP to 127.0.0.1:6688
   - id: bgp_too_many_routes
     pattern: Max number of peer routes reached
     lost: further routes from BGP peers are ignored
@@ -119,6 +124,13 @@ messages:
     metadata_request: true
     refuted_by: nova_connection
     remedy: Check that Nova's metadata API responds at agent.openstack.metadata.nova_metadata_url in mn-conf
+  # The proxy answers with an error whatever the exception is.
+  - id: metadata_error
+    pattern: [/meta-data/, /meta_data.json]
+    exception: \w+Exception
+    lost: the metadata requests of VMs fail
+    metadata_request: true
+    remedy: Fix what the exception says about the connection to agent.openstack.metadata.nova_metadata_url in mn-conf
   - id: bgpd_died
     pattern:
       - BGP daemon died, restarting

@@ -186,6 +186,7 @@ checks:
     asserts: Connections that leave through an uplink get replies, through any uplink.
     subjects: fleet.uplink_traffic
     subject: {kind: port, name: interface, key: key}
+    suspects: {traffic: [uplink]}
     keeps: [sample_hosts, sample_addresses]
     none_reason: needs an active uplink and a sample of flows
     skip_when: not shares_state and has_dropped_replies

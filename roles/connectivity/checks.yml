@@ -93,6 +93,7 @@ checks:
     asserts: Test packets arrive through the tunnel, on each of several flows.
     subjects: fleet.probed_paths
     subject: {kind: pair}
+    suspects: {traffic: [tunnel]}
     none_reason: &no_pair no two hosts with a working agent share a tunnel zone
     # The test's endpoints are gone before a confirmation round, so a small loss without a pattern cannot be sampled again.
     fails_when: loss != 'none' and (loss != 'scattered' or lost >= limit('connectivity_tunnel_lost_least'))
@@ -180,6 +181,7 @@ checks:
     asserts: The tunnel carries packets as large as the MTU that DHCP offers.
     subjects: fleet.probed_paths
     subject: {kind: pair}
+    suspects: {traffic: [tunnel]}
     none_reason: *no_pair
     skip_when: not works_both_ways or mtu == 0 or 'bridged UDP' in unanswered
     skip_reason: needs a tunnel that carries small packets, and an MTU from DHCP

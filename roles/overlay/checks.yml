@@ -545,6 +545,7 @@ checks:
     guide: [G16]
     subjects: fleet.tunnel_ports
     subject: {kind: port, name: name}
+    suspects: {traffic: [tunnel]}
     none_reason: the run has no agent host
     skip_when: not present or (present and not known(port.delta))
     skip_reason: needs the port and a second sample of its counters
@@ -573,6 +574,7 @@ checks:
     guide: [G16]
     subjects: fleet.tunnel_ports
     subject: {kind: port, name: name}
+    suspects: {traffic: [tunnel]}
     none_reason: the run has no agent host
     skip_when: not present or (present and not known(port.delta))
     skip_reason: needs the port and a second sample of its counters
@@ -612,6 +614,7 @@ checks:
     guide: [G16]
     subjects: fleet.tunnel_ports
     subject: {kind: port, name: name}
+    suspects: {traffic: [tunnel]}
     none_reason: the run has no agent host
     # What gateways send may come back by another one.
     skip_when: >-
@@ -650,6 +653,7 @@ checks:
     guide: [G16]
     subjects: fleet.tunnel_traffic
     subject: {kind: pair, name: to_address}
+    suspects: {traffic: [tunnel]}
     keeps: [sample_hosts, sample_addresses]
     none_reason: no tunnel carried a packet between the two samples
     where: peer != ''
@@ -769,11 +773,26 @@ checks:
         because: The gateway drops the replies for which it has no state.
         when: [{cause: at_uplink, in: [true]}]
 
+  - id: overlay.tunnel.suspect
+    asserts: Where a tunnel may be losing packets, its hosts have no setting that could drop them.
+    subjects: fleet.suspects
+    subject: {kind: setting, name: setting}
+    where: traffic == 'tunnel'
+    none_reason: the effect of every setting on the tunnels' way is known
+    # A loss that is certain names the setting in its own remedy.
+    warns_when: known(fewest_lost) and fewest_lost < limit('overlay_tunnel_delivery_least')
+    message: "a tunnel of {host} may be losing packets, and {setting} could drop them"
+    remedy: Rule this out before you search the network. midonet.diagnostics.connectivity tests the tunnel with packets of its own.
+    report:
+      label: possible packet filters
+      proof: {run: ip -d link show; tc -s qdisc show; iptables-save -c, look_for: the setting that is named above}
+
   - id: overlay.tunnel.large
     asserts: Large tunnel packets arrive as well as small ones.
     guide: [G20]
     subjects: fleet.tunnel_traffic
     subject: {kind: pair, name: to_address}
+    suspects: {traffic: [tunnel]}
     none_reason: no tunnel carried a packet between the two samples
     where: peer != ''
     skip_when: >-

@@ -42,8 +42,10 @@ checks:
   - id: underlay.link.admin_up
     asserts: Interfaces in use are administratively up.
     guide: [G02]
-    subjects: fleet.used_links
+    subjects: fleet.hops
     subject: {kind: link, name: name}
+    # vm.tap.up and agent.metadata.proxy ask this of the others.
+    where: not any(use in ['vm', 'metadata'] for use in used_for)
     fails_when: not interface.admin_up
     message: "{name} is administratively down; it is used for {used_for:words}"
     remedy: Run `ip link set {name} up` on {host}, make it permanent, and restore its static routes.
@@ -148,8 +150,8 @@ checks:
     fails_when: interface.delta.error_ratio >= limit('underlay_link_error_fail_ratio')
     sample:
       lost: errors
-      total: errors + interface.delta.rx_packets + interface.delta.tx_packets
-      minimum: limit('underlay_link_error_least')
+      total: errors + passed
+      minimum: limit('underlay_loss_least')
     warns_when: errors > 0
     keeps: [used_for]
     unknown_reason: the interface's counters could not be compared
@@ -195,13 +197,9 @@ checks:
     subject: {kind: link, name: name}
     skip_when: known(name) and not known(interface.delta)
     skip_reason: needs a second sample of the counters
-    # The kernel also counts as dropped what no program wants, as the announcements of switches: some in a minute.
-    fails_when: >-
-      interface.delta.drop_ratio >= limit('underlay_link_drop_fail_ratio')
-      and interface.delta.rx_dropped + interface.delta.tx_dropped >= limit('underlay_link_drop_least')
-    warns_when: >-
-      interface.delta.drop_ratio >= limit('underlay_link_drop_warn_ratio')
-      and interface.delta.rx_dropped + interface.delta.tx_dropped >= limit('underlay_link_drop_least')
+    fails_when: drops > 0 and drops >= (drops + passed) * limit('underlay_link_drop_fail_ratio')
+    sample: {lost: drops, total: drops + passed, minimum: "limit('underlay_loss_least')"}
+    warns_when: drops >= limit('underlay_link_drop_least') and drops >= (drops + passed) * limit('underlay_link_drop_warn_ratio')
     keeps: [used_for]
     unknown_reason: the interface's counters could not be compared
     message: >-
@@ -446,6 +444,125 @@ checks:
       label: uplinks with LRO
       proof: {run: 'ethtool -k {name}'}
 
+  - id: underlay.link.queue
+    asserts: No queueing discipline is set to drop the packets that must pass an interface.
+    subjects: fleet.hops
+    subject: {kind: link, name: name}
+    fails_when: is_blocked_by_queue
+    keeps: [used_for, vm_ports]
+    message:
+      - when: known(vm)
+        text: "{queue.name} on {name}, the tap of {vm}, {queue.effect}"
+      - "{queue.name} on {name} {queue.effect}; it is used for {used_for:words}"
+    remedy: Unless it is there on purpose, run `{queue.removal:remedy}` on {host}, which deletes it, and remove it from whatever set it.
+    report:
+      label: blocking queues
+      caption: queue drops packets
+      breaks: &carried_functions
+        tunnels: {used_for: [tunnel, vm]}
+        outside: {used_for: [uplink, vm]}
+        connections: {used_for: [trunk, vm]}
+        metadata: {used_for: [metadata, vm]}
+      proof: {run: 'tc -s qdisc show dev {name}', output: underlay.queues, line: ' dev {name} '}
+    explains: &lost_on_hop
+      - checks: [underlay.packets.discarded, underlay.link.drops]
+        join: same
+        because: The interface counts the packets that it drops.
+      - checks: [overlay.tunnel.delivery, overlay.tunnel.large, overlay.tunnel.traffic, overlay.tunnel.errors, overlay.tunnel.dropped,
+                 underlay.mtu.path, underlay.paths.delivery, connectivity.tunnel.delivery, connectivity.tunnel.full_size]
+        join: pair
+        because: The host itself drops the tunnel packets.
+        when: [{cause: used_for, contains_any: [tunnel]}]
+      - through: [packet_loss, isolation, timeouts]
+        because: The host itself drops the packets on that interface.
+        when:
+          - {cause: used_for, contains_any: [tunnel, zookeeper, cassandra]}
+          - {cause: in_datapath, in: [false]}
+      - checks: [bgp.session, bgp.session.stable, bgp.neigh, bgp.uplink.forwarding, bgp.uplink.delivery]
+        join: same
+        because: The host itself drops the packets on its uplink.
+        when: [{cause: used_for, contains_any: [uplink]}]
+      - checks: [bgp.uplink.replies, connectivity.gateway.outside]
+        join: all
+        because: The gateway itself drops the packets on its uplink.
+        when: [{cause: used_for, contains_any: [uplink]}]
+
+  - id: underlay.link.filter
+    asserts: No filter of an interface drops the packets that must pass it.
+    subjects: fleet.hops
+    subject: {kind: link, name: name}
+    fails_when: is_blocked_by_filter
+    keeps: [used_for, vm_ports]
+    message:
+      - when: known(vm)
+        text: "{filter.name} on {name}, the tap of {vm}, {filter.effect}"
+      - "{filter.name} on {name} {filter.effect}; it is used for {used_for:words}"
+    remedy:
+      - Unless it is there on purpose, run `{filter.removal:remedy}` on {host}, which deletes it, and remove it from whatever set it.
+      - Allow this traffic ahead of that rule on {host}, then make it permanent.
+    report:
+      label: blocking filters
+      caption: filter drops packets
+      breaks: *carried_functions
+      proof:
+        run: for at in ingress egress root; do tc -s filter show dev {name} $at; done
+        look_for: the filter that is named above; a firewall rule is in nft list ruleset
+        output: underlay.filters
+        section: '{name} '
+    explains: *lost_on_hop
+
+  - id: underlay.mtu.port
+    asserts: Tunnel ports and trunks have room for a full-size VM packet.
+    subjects: fleet.hops
+    subject: {kind: link, name: name}
+    where: in_datapath and not any(use in ['vm', 'uplink'] for use in used_for)
+    none_reason: no host lists a tunnel port or a trunk as an interface
+    fails_when: interface.mtu < packet_bytes
+    keeps: [used_for]
+    message: "{name} has MTU {interface.mtu}, too small for {packet_bytes}-byte packets from VMs; it is used for {used_for:words}"
+    remedy: >-
+      Run `ip link set {name} mtu {packet_bytes}` on {host}, and keep the network manager away from that interface. Some cards interrupt
+      the link for a moment.
+    report:
+      label: low MTU in the datapath
+      breaks: {tunnels: {used_for: [tunnel]}, connections: {used_for: [trunk]}}
+      proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
+    explains:
+      - checks: [overlay.tunnel.errors, overlay.tunnel.dropped, underlay.link.errors]
+        join: same
+        because: The datapath counts each packet that does not fit as a transmit error.
+      - checks: [overlay.tunnel.large, overlay.tunnel.delivery, connectivity.tunnel.full_size, connectivity.tunnel.bulk]
+        join: pair
+        because: Large packets do not fit the tunnel port.
+        when: [{cause: used_for, contains_any: [tunnel]}]
+
+  - id: underlay.mtu.route
+    asserts: No route to a tunnel peer has an MTU that is too small for the tunnel.
+    subjects: fleet.routes_to
+    subject: {kind: route, name: address}
+    where: purpose == 'tunnel' and (known(mtu) or not known(found))
+    none_reason: no route to a tunnel peer has an MTU of its own
+    fails_when: mtu < packet_bytes
+    keeps: [link]
+    message: the route to {address} has MTU {mtu}, but tunnels need {packet_bytes}
+    remedy: Find the route with `ip route show to match {address}` on {host}. Replace it by one without an MTU, and correct whatever set it.
+    report:
+      label: low route MTU
+      breaks: [tunnels]
+      proof: {run: 'ip route get {name}', output: underlay.ip_route, line: ' mtu '}
+    explains:
+      - checks: [underlay.mtu.path, overlay.tunnel.large, overlay.tunnel.errors, overlay.tunnel.dropped, connectivity.tunnel.full_size]
+        join: pair
+        because: Full-size tunnel packets do not fit the route.
+      - checks: [underlay.paths.delivery]
+        join: pair
+        because: Full-size probes do not fit either.
+        when: [{effect: loss, in: [large]}]
+      - checks: [underlay.packets.discarded]
+        join: same
+        because: Full-size tunnel packets do not fit the route.
+        when: [{effect: place, in: [too_large]}]
+
   - id: underlay.mtu.headroom
     asserts: The tunnel interface has room for a full-size VM packet plus the tunnel overhead.
     guide: [G20]
@@ -566,6 +683,7 @@ checks:
     guide: [G20]
     subjects: fleet.tunnel_pairs
     subject: {kind: pair, name: to_address}
+    suspects: {traffic: [tunnel]}
     none_reason: no host has a tunnel peer to probe
     # The small pings are needed only to interpret a loss of large ones.
     skip_when: >-
@@ -814,10 +932,13 @@ checks:
     subjects: fleet.routes_to
     subject: {kind: route, name: address}
     none_reason: no host has peers or servers
-    fails_when: not found or type in ['blackhole', 'unreachable', 'prohibit'] or link == 'lo' or linkdown
+    fails_when: >-
+      not found or type in ['blackhole', 'unreachable', 'prohibit'] or link == 'lo' or linkdown or (purpose == 'metadata' and link != 'metadata')
     warns_when: known(tunnel_link) and link != tunnel_link
     message:
       fail:
+        - when: purpose == 'metadata'
+          text: "the route to 169.254.0.0/16 does not use the interface metadata: the proxy's answers never reach the VMs of {host}"
         - when: not found
           text: there is no route to {address} ({purpose:words})
         - when: linkdown
@@ -827,6 +948,10 @@ checks:
         - the route to {address} ({purpose:words}) is of type {type}
       warn: the route to {address} ({purpose:words}) uses {link}, but the tunnel address is on {tunnel_link}
     remedy:
+      - when: purpose == 'metadata'
+        text: >-
+          Run `ip route replace 169.254.0.0/16 dev metadata` on {host}, and keep the network manager away from that interface. If
+          `ip route get {address} from 169.254.169.254` still shows another way, remove the route or rule that overrides it.
       - when: linkdown
         text: The route exists, but {link} on {host} has no carrier. Restore that link, or route {address} over another.
       - when: is_host_route and type in ['blackhole', 'unreachable', 'prohibit']
@@ -840,7 +965,7 @@ checks:
     report:
       label: broken routes
       caption: broken route
-      breaks: {tunnels: {purpose: [tunnel]}}
+      breaks: {tunnels: {purpose: [tunnel]}, metadata: {purpose: [metadata]}}
       merges_healthy: true
       proof: {run: 'ip route show to match {name}; ip route get {name}', output: underlay.ip_route, line: '^(\w+ )?{name}'}
     causes:
@@ -987,11 +1112,11 @@ checks:
     # An entry may point to a proxy on purpose.
     info_when: known(actual_mac)
     keeps: [link]
-    message: "the permanent ARP entry for {address} on {link} is out of date: that address is at {actual_mac}"
+    message: "the {state} ARP entry for {address} on {link} is out of date: that address is at {actual_mac}"
     remedy: Run `ip neigh del {address} dev {link}` on {host} to delete the entry, and remove it from whatever set it.
     report:
       label: outdated ARP entries
-      proof: {run: 'ip neigh show {name}', output: underlay.ip_neigh, line: '^{name} .*(FAILED|INCOMPLETE|PERMANENT)'}
+      proof: {run: 'ip neigh show {name} nud all', output: underlay.ip_neigh, line: '^{name} .*(PERMANENT|NOARP)'}
     causes:
       circumstantial: [address, link, actual_mac]
     explains:
@@ -1008,6 +1133,7 @@ checks:
     guide: [G04, G23]
     subjects: fleet.tunnel_pairs
     subject: {kind: pair, name: to_address}
+    suspects: {traffic: [tunnel]}
     none_reason: no host has a tunnel peer to probe
     skip_when: filtered == 'all'
     skip_reason: a firewall drops pings between the two hosts, which is not a fault
@@ -1081,6 +1207,7 @@ checks:
     guide: [G04]
     subjects: fleet.tunnel_pairs
     subject: {kind: pair, name: to_address}
+    suspects: {traffic: [tunnel]}
     none_reason: no host has a tunnel peer to probe
     skip_when: ping.loss_ratio >= 1 or both_ways_sent < limit('underlay_ping_quality_least_sent') or may_have_bad_path
     skip_reason: too few pings were sent or answered to measure loss, or ICMP may be limited
@@ -1370,13 +1497,21 @@ checks:
     guide: [G05]
     subjects: fleet.firewall_ports
     subject: {kind: service, name: service, key: key}
-    fails_when: verdict in ['drop', 'reject'] or (known(new_packets) and new_packets >= limit('underlay_link_drop_least'))
+    fails_when: >-
+      verdict in ['drop', 'reject'] or (known(new_packets) and (new_packets >= limit('underlay_link_drop_least')
+      or (known(passed) and new_packets > 0 and new_packets >= (new_packets + passed) * limit('underlay_link_drop_fail_ratio'))))
+    keeps: [length]
+    sample: {lost: new_packets, total: new_packets + passed, minimum: "limit('underlay_loss_least')"}
     warns_when: >-
       is_aimed and service == 'tunnel' and not known(new_packets) and known(packets) and packets >= limit('underlay_link_drop_least')
     # Half of all rule sets have something that no record tells, as the members of an ipset. When traffic fails, it is measured.
     info_when: verdict == 'undecidable'
     message:
       fail:
+        - when: is_reply and verdict != 'undecidable'
+          text: "the firewall stops the answers to {key} ({service:words}): {rule}"
+        - when: known(length) and verdict != 'undecidable'
+          text: "the firewall stops packets of {key} ({service:words}) with a length such as {length} bytes: {rule}"
         - when: verdict == 'drop'
           text: "the firewall drops {key} ({service:words}): {rule}"
         - when: verdict == 'undecidable'
@@ -1385,6 +1520,8 @@ checks:
       warn: "the firewall has stopped {packets} packets of {key} ({service:words}) since its counters were reset, and may or may not still do so: {rule}"
       info: "the firewall may block {key} ({service:words}), but the rules alone are not conclusive: {rule}"
     remedy:
+      - when: is_reply
+        text: Allow the answers to {key} ahead of that rule on {host}, then make it permanent. Don't disable the firewall.
       - when: has_placeholder
         text: >-
           Allow {key} on {host} with `{accept_command:remedy}`, and make sure that the rule is permanent. Fill in the ADDRESSES of its
@@ -1404,7 +1541,7 @@ checks:
     report:
       label: blocked ports
       caption: blocked by the firewall
-      breaks: {tunnels: {service: [tunnel]}, metadata: {service: [metadata]}}
+      breaks: {tunnels: {service: [tunnel]}, metadata: {service: [metadata]}, connections: {service: [minion]}}
       proof:
         run: iptables-save -c; nft list ruleset 2>/dev/null || true
         look_for: the rule that is quoted above; its counter grows, if it has one
@@ -1413,10 +1550,23 @@ checks:
     causes:
       predicted: true
     explains:
-      - checks: [overlay.tunnel.delivery]
+      - checks: [overlay.tunnel.delivery, overlay.tunnel.large]
         join: pair
         because: A firewall rule blocks tunnels.
-        when: [{cause: protocol, in: [udp, gre, all]}]
+        when: [&of_tunnel {cause: service, in: [tunnel]}]
+      - checks: [underlay.mtu.path]
+        join: pair
+        because: A firewall rule blocks long packets.
+        when: [*of_tunnel, {cause: length, at_least: 1}]
+      # The send fails in the thread that handles the packet, and the agent then installs a flow that drops.
+      - checks: [agent.flows.topology, connectivity.agent.forwarding]
+        join: same
+        because: The agent drops each new connection whose state it cannot send to its minion.
+        when: [&of_minion {cause: service, in: [minion]}]
+      - checks: [agent.log.errors]
+        join: same
+        because: The agent logs each failure to send to its minion.
+        when: [*of_minion, {effect: signature, in: [send_refused]}]
       - checks: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
         join: pair
         because: A firewall rule blocks this port.
@@ -1439,12 +1589,12 @@ checks:
       - checks: [overlay.tunnel.traffic]
         join: pair
         because: A firewall rule blocks tunnels.
-        when: [{cause: protocol, in: [udp, gre, all]}]
+        when: [*of_tunnel]
       # The kernel counts packets that its own firewall drops on the tunnel port.
       - checks: [overlay.tunnel.dropped, overlay.tunnel.errors]
         join: same
         because: A firewall rule blocks outgoing tunnel packets.
-        when: [{cause: protocol, in: [udp, gre, all]}]
+        when: [*of_tunnel]
       - checks: [underlay.time.sources]
         join: pair
         because: A firewall rule blocks NTP.
@@ -1958,7 +2108,9 @@ checks:
     subject: {kind: counter, name: counter, key: counter}
     skip_when: not sampled_twice
     skip_reason: needs a second sample of the counters
-    fails_when: dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_link_drop_fail_ratio') and victims == 'vms'
+    fails_when: >-
+      victims == 'vms' and ratio >= limit('underlay_link_drop_fail_ratio') and (dropped >= limit('underlay_link_drop_least') or not is_ordinary)
+    sample: {lost: dropped, total: dropped + passed, minimum: "limit('underlay_loss_least')"}
     warns_when: dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_discard_warn_ratio') and victims in ['vms', 'maybe_vms']
     info_when: dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_discard_warn_ratio')
     keeps: [policy_id, link, vm_ports]
@@ -1983,6 +2135,8 @@ checks:
         text: "the queueing discipline {counter} dropped {dropped} of {dropped + passed} packets in {seconds:.0f} s"
       - when: place == 'vm'
         text: "{link} dropped {dropped} of {dropped + passed} packets in {seconds:.0f} s: its VM or container does not take them"
+      - when: place == 'tap_mtu'
+        text: "{link} dropped {dropped} of {dropped + passed} packets in {seconds:.0f} s as transmit errors, probably because of its MTU"
       - when: place == 'agent'
         text: "the agent dropped {dropped} packets of new connections in the last minute ({counter})"
       - "the kernel discarded {dropped} of {dropped + passed} packets in {seconds:.0f} s ({counter})"
@@ -1994,7 +2148,7 @@ checks:
           tx-udp_tnl-segmentation, tx-checksum-ip-generic). If all senders are affected, turn off rx-checksum on {host}.
       - when: place == 'ipsec'
         text: Compare `ip xfrm policy` on {host} and its peers, and check that their IPsec services are running and have established their connections.
-      - when: place == 'too_large'
+      - when: place in ['too_large', 'tap_mtu']
         text: Compare the MTU of the VMs with that of the interfaces and routes on {host} (`ip link; ip route`).
       - when: known(policy_id)
         text: If the limit is too low, raise it in QoS policy {policy_id}, or give the port another policy. The agent sets the tap's limit from it.

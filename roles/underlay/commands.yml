@@ -38,8 +38,8 @@ commands:
 
   - id: underlay.ip_neigh
     label: the neighbour table
-    describes: The neighbour table.
-    command: ip -4 neigh show
+    describes: The neighbour table, with the NOARP entries that ip hides by default.
+    command: ip -4 neigh show && ip -4 neigh show nud noarp
     cap: 262144
     redact: table
 
@@ -333,3 +333,25 @@ commands:
     example: |
       qdisc noqueue 0: dev lo root refcnt 2
        Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)
+
+  - id: underlay.filters
+    label: the list of tc filters
+    describes: The filters of the queueing disciplines that somebody has added, if tc is installed.
+    groups: [compute, gateway]
+    command: |
+      command -v tc >/dev/null || exit 0
+      tc qdisc show | while read -r _ kind _ _ link parent _; do
+        case $kind:$parent in
+          noop:* | noqueue:* | pfifo_fast:* | fq_codel:* | fq:* | mq:*) ;;
+          ingress:*) section "$link ingress"; tc filter show dev "$link" parent ffff: ;;
+          clsact:*) for hook in ingress egress; do section "$link $hook"; tc filter show dev "$link" "$hook"; done ;;
+          *:root) section "$link root"; tc filter show dev "$link" ;;
+        esac
+      done
+      true
+    lane: slow
+    timeout: 10
+    cap: 524288
+    only_for: [underlay]
+    redact: table
+    example: ""

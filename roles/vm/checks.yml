@@ -220,6 +220,39 @@ checks:
         because: No VM takes the packets.
         when: [{effect: place, in: [vm]}]
 
+  - id: vm.tap.mtu
+    asserts: A VM's tap has room for the packets that the VM may receive.
+    subjects: fleet.hops
+    subject: {kind: link, name: name, key: interface.mtu}
+    where: "'vm' in used_for"
+    none_reason: no tap is bound to a virtual port
+    # The agent gives taps an MTU of 65000, but only when it plugs them in. A VM has the MTU of DHCP, or that of Neutron from its metadata.
+    fails_when: >-
+      (known(packet_bytes) and interface.mtu < packet_bytes)
+      or (interface.mtu < largest_vm_mtu and known(interface.delta.tx_errors) and interface.delta.tx_errors > 0)
+    warns_when: interface.mtu < largest_vm_mtu
+    keeps: [vm_ports]
+    message:
+      fail:
+        - "{name} of {vm} has MTU {interface.mtu}: it drops larger packets for the VM, whose MTU is {largest_vm_mtu}"
+        - "{name} has MTU {interface.mtu}: it drops larger packets for its VM, whose MTU is {largest_vm_mtu}"
+      warn:
+        - "{name} has MTU {interface.mtu}: that is enough if its VM uses {packet_bytes}, but not if it uses {largest_vm_mtu}"
+        - "{name} has MTU {interface.mtu}: its VM's own MTU is unknown, but is usually {largest_vm_mtu}"
+    remedy: Run `ip link set {name} mtu {largest_vm_mtu}` on {host}, which interrupts nothing, and keep the network manager away from taps.
+    report:
+      label: low tap MTU
+      caption: tap MTU too small
+      breaks: [connections]
+      proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
+    causes:
+      group_by: key    # a network manager resets all taps alike
+    explains:
+      - checks: [underlay.packets.discarded]
+        join: same
+        because: The tap counts each packet that does not fit.
+        when: [{effect: place, in: [tap_mtu]}]
+
   - id: vm.tap.datapath
     asserts: The interface of a VM or container is in the datapath.
     guide: [G17]

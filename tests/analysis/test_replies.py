@@ -369,3 +369,12 @@ def test_a_black_hole_behind_gw2_is_fixed_only_if_the_next_test_uses_that_gatewa
     run(10, [])
     [black_hole] = run(11, all_probes_answered(probes) + sampled([]))["earlier_causes"]
     assert black_hole["outcome"] == outcome
+
+
+@pytest.mark.parametrize(("idle", "is_from_before"), [(" idle 59", True), (" idle 0", False), ("", False)], ids=["old", "fresh", "no age"])
+def test_handshakes_from_before_the_run_are_called_so(idle, is_from_before, tmp_path):
+    """A flow outlives its connection by a minute, so the fault may have come after it."""
+    with_ages = replaced("compute1", "overlay.flow_sample", r"completed [1-9]\d* failed 0$", rf"completed 9 failed 0{idle}")
+    connections = function_named("connections", diagnosis_with(tmp_path, [*sampled(BOTH_WORK), with_ages]))
+    assert connections["state"] == "seen_working"
+    assert ("s before this run" in connections["detail"]) == is_from_before

@@ -256,3 +256,24 @@ one-metadata-request-failed:
         9ea5663c-c713-45a6-a161-b3df9c79b19b: {status: ACTIVE, host: gw1, unchanged_s: 3000}
         319e855b-29ea-4668-b76d-4165bf58ff3b: {status: ACTIVE, host: gw1, unchanged_s: 3000}
   truth: {outcome: unexplained, causes: [], broken: []}
+
+certificate-of-novas-metadata-expired:
+  about: the certificate of Nova's metadata API has expired; both agents keep logging failed handshakes. The layout of Jetty's lines
+    is written from memory
+  why: a cause that names the certificate
+  guards_against: only some ways of losing metadata are known
+  source: apache/pulsar-helm-chart 359
+  base: demo-healthy
+  confirmation_rounds: 3
+  edits:
+    - hosts: [compute1]
+      command: agent.log
+      replace:
+        - - "### /var/log/midolman/minions.log\n"
+          - !file outputs/metadata/certificate-of-novas-metadata-expired-compute1.txt
+    - hosts: [gw1]
+      command: agent.log
+      replace:
+        - - "### /var/log/midolman/minions.log\n"
+          - !file outputs/metadata/certificate-of-novas-metadata-expired-gw1.txt
+  truth: {outcome: faults, causes: [agent.log.errors@*], broken: [metadata], says: [CertificateExpiredException]}

@@ -237,3 +237,22 @@ second-sample-of-a-hung-agent-made-up-for:
   edits:
     - {hosts: [compute1], command: overlay.datapath, readings: [0], rounds: [2], failure: timeout}
   truth: {outcome: faults}
+
+half-of-the-connections-listed:
+  about: the list of compute1's connections timed out after one line, which is not about ZooKeeper
+  guards_against: the output of a command that did not finish is taken for complete
+  base: demo-healthy
+  edits:
+    - hosts: [compute1]
+      command: nsdb.sessions
+      failure: timeout
+      stdout: "0 0 127.0.0.1:45212 127.0.0.1:7200 users:((\"java\",pid=1234,fd=45))\n"
+  truth: {outcome: healthy, causes: [], not_checked: [nsdb.zookeeper.session]}
+
+half-of-the-interfaces-listed-and-one-is-down:
+  about: both lists of gw1's interfaces timed out, but they show that its uplink is down
+  why: unfinished output still proves what it shows
+  base: demo-healthy
+  edits:
+    - {hosts: [gw1], command: underlay.ip_link, regex: [['(eth1: <.*),UP,LOWER_UP', '\1'], ['(?s)^\d+: tap.*', '']], state: timeout, exit_code: 143}
+  truth: {outcome: faults, first_cause: underlay.link.admin_up@gw1}

@@ -77,6 +77,7 @@ class Evidence:
         unparsed_line_count: The number of lines that no parser understood.
         gaps: The reasons why the facts are incomplete.
         incomplete_commands: The commands whose output was cut short or only partly parsed, so that a missing entry proves nothing.
+        blank_facts: The facts that require_any() has refused, if any.
     """
 
     def __init__(self, outputs: Outputs, host: Mapping[str, Any]) -> None:
@@ -86,6 +87,8 @@ class Evidence:
         self.unparsed_line_count = 0
         self.gaps: list[str] = []
         self.incomplete_commands: set[str] = set()
+        self._interpreted_timeouts: set[str] = set()
+        self.blank_facts: dict[str, object] | None = None
 
     # The host
 
@@ -176,7 +179,10 @@ class Evidence:
         A command that was stopped by the deadline for the whole host does not count, because it did not get its full time.
         """
         output = self.output(command_id)
-        return output is not None and output.state == "timeout" and not (output.reason or "").startswith(DEADLINE_PASSED)
+        has_timed_out = output is not None and output.state == "timeout" and not (output.reason or "").startswith(DEADLINE_PASSED)
+        if has_timed_out:
+            self._interpreted_timeouts.add(command_id)
+        return has_timed_out
 
     def ended_early(self, command_id: str) -> bool:
         """Return whether the command's round 1 output is incomplete, because it hit its size limit or the command did not finish."""
@@ -184,6 +190,14 @@ class Evidence:
         if output is None:
             return False
         return bool(output.truncated) or output.state in _UNFINISHED_STATES
+
+    def unfinished_commands(self) -> list[str]:
+        """Return the sorted IDs of the commands whose output was read although they did not finish in round 1.
+
+        A command is left out if the builder has asked timed_out() about it, because a server that stops answering is then itself the fact.
+        """
+        uninterpreted = self.command_ids - self._interpreted_timeouts
+        return sorted(command_id for command_id in uninterpreted if _stopped_half_way(self._outputs.get((command_id, 1))))
 
     def rounds_of(self, command_id: str) -> list[int]:
         """Return the numbers of the collection rounds that have output of the command, in ascending order."""
@@ -204,6 +218,12 @@ class Evidence:
         if start is None or end is None or end <= start:
             return None
         return round(end - start, 6)
+
+    def seconds_before(self, command_id: str) -> float | None:
+        """Return the seconds from the start of the host's first command to that of this one, or None if a time is unknown."""
+        own = self._outputs.get((command_id, 1))
+        first_start = min((output.started for output in self._outputs.values() if output.started), default="")
+        return age_s(epoch_seconds(first_start), epoch_seconds(own.started) if own else None)
 
     # Checked output
 
@@ -378,6 +398,7 @@ class Evidence:
             default_reason: The exception's message if no reason for missing data has been noted.
         """
         if not has_any_value(facts, ignored_field):
+            self.blank_facts = dict(facts)
             raise Missing(self.describe_gaps() or default_reason)
 
 
@@ -547,6 +568,11 @@ def with_finished_samples_first(outputs: Outputs) -> Outputs:
     return {**outputs, **swapped} if swapped else outputs
 
 
+def without_stdout(outputs: Outputs, command_ids: Iterable[str]) -> Outputs:
+    """Return a host's outputs as they would be if these commands had printed nothing in round 1."""
+    return {**outputs, **{(command_id, 1): replace(outputs[command_id, 1], stdout="") for command_id in command_ids}}
+
+
 def _lost_samples(outputs: Outputs) -> list[str]:
     sampled_twice = [command_id for command_id, round_number in outputs if round_number == 2 and (command_id, 1) in outputs]
     return [
@@ -554,6 +580,10 @@ def _lost_samples(outputs: Outputs) -> list[str]:
         for command_id in sampled_twice
         if (outputs[command_id, 1].state in FINISHED) != (outputs[command_id, 2].state in FINISHED)
     ]
+
+
+def _stopped_half_way(output: Output | None) -> bool:
+    return output is not None and output.state in _UNFINISHED_STATES and bool(_stdout(output).strip())
 
 
 def _stdout(output: Output | None) -> str:

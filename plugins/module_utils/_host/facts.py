@@ -28,7 +28,7 @@ from .bgp.routers import Bgp
 from .cassandra.facts import Cassandra
 from .collector.command import ALL_COMMANDS_EXCLUDED
 from .connectivity.results import Connectivity
-from .evidence import DECLARED_SUBSYSTEMS, Evidence, Missing, NotApplicable, Outputs, Subsystem, with_finished_samples_first
+from .evidence import DECLARED_SUBSYSTEMS, Evidence, Missing, NotApplicable, Outputs, Subsystem, with_finished_samples_first, without_stdout
 from .nsdb.connections import Nsdb
 from .overlay.datapath import Datapath, Upcalls
 from .overlay.flow_sample import FlowSample
@@ -45,7 +45,7 @@ from .underlay.ipsec import Policy
 from .underlay.kernel import Kernel
 from .underlay.kernel_log import KernelLog
 from .underlay.link_settings import LinkSettings
-from .underlay.links import DroppingQueue, Link
+from .underlay.links import Link
 from .underlay.listening import NamespaceSocket
 from .underlay.memory import Memory
 from .underlay.name_resolution import Name
@@ -56,6 +56,8 @@ from .underlay.processors import Processors
 from .underlay.routes import Route
 from .underlay.routing_rules import RoutingRule
 from .underlay.security import Security
+from .underlay.tc_filter import Filter
+from .underlay.tc_qdisc import Queue
 from .underlay.watch import Series
 from .vm.libvirt import Libvirt
 from .zookeeper.facts import Zookeeper
@@ -76,6 +78,10 @@ class CollectionStatus(TypedDict):
     cut: Annotated[
         list[str],
         "IDs of commands whose output was truncated or only partly understood. Lists built from them may be incomplete.",
+    ]
+    unfinished: Annotated[
+        list[str],
+        "IDs of commands that timed out or were killed, and without which the facts would be null. They show what exists, but not what doesn't.",
     ]
     unread: Annotated[int, "Lines of evidence that no parser understood (count)."]
     crash: Annotated[str | None, "The internal error and its location; null if there was none."]
@@ -103,7 +109,8 @@ class HostFacts(TypedDict):
     processors: Processors | None
     conntrack: Conntrack | None
     stack: Stack | None
-    queues: Annotated[list[DroppingQueue] | None, "Queueing disciplines that dropped packets between the two samples."]
+    queues: Annotated[list[Queue] | None, "Queueing disciplines that somebody has added, or that dropped packets between the samples."]
+    filters: Annotated[list[Filter] | None, "The tc filters of all interfaces."]
     security: Security | None
     kernel_log: KernelLog | None
     names: Annotated[
@@ -180,12 +187,37 @@ def _with_actual_groups(outputs: Outputs, host: Mapping[str, Any]) -> Mapping[st
 def build_subsystem(name: str, outputs: Outputs, host: Mapping[str, Any]) -> tuple[Any, CollectionStatus]:
     """Run the builder of one subsystem, such as "bgp", on a host's command results.
 
+    The output of a command that did not finish proves presence, but never absence. So the builder runs again without that output, and
+    whatever it then cannot tell is only kept if it is not False, 0 or empty.
+
     Returns:
         (facts, collection status). The facts are None if the host lacks the subsystem, the output is unavailable or the builder crashed;
         the status gives the reason.
     """
     subsystem = DECLARED_SUBSYSTEMS[name]
     evidence = Evidence(outputs, host)
+    facts, status = _run_builder(subsystem, evidence, outputs)
+    unfinished = evidence.unfinished_commands()
+    if facts is None or not unfinished:
+        return facts, status
+    finished_outputs = without_stdout(outputs, unfinished)
+    finished_evidence = Evidence(finished_outputs, host)
+    certain_facts, certain_status = _run_builder(subsystem, finished_evidence, finished_outputs)
+    facts = _without_absences(facts, finished_evidence.blank_facts or certain_facts)
+    if facts is None:
+        return None, certain_status
+    return facts, {**status, "unfinished": unfinished if certain_facts is None else []}
+
+
+def _without_absences(facts: Any, certain_facts: Any) -> Any:
+    """Return the facts with None in place of each False, 0 or empty value that is unknown in `certain_facts`."""
+    if isinstance(facts, dict) and isinstance(certain_facts, dict):
+        return {field: _without_absences(value, certain_facts.get(field, value)) for field, value in facts.items()}
+    return None if certain_facts is None and not facts else facts
+
+
+def _run_builder(subsystem: Subsystem, evidence: Evidence, outputs: Outputs) -> tuple[Any, CollectionStatus]:
+    host = evidence.host
     if not _may_have_subsystem(subsystem, outputs, host):
         return None, _collection_status(evidence, "not_applicable", f"only collected from hosts in {', '.join(subsystem.groups)}")
     try:
@@ -233,7 +265,13 @@ def _cached_status(
     The status is the same on most hosts, so they share one object.
     """
     return CollectionStatus(
-        state=state, reason=reason, evidence=sorted(command_ids), cut=sorted(incomplete_commands), unread=unparsed_line_count, crash=crash
+        state=state,
+        reason=reason,
+        evidence=sorted(command_ids),
+        cut=sorted(incomplete_commands),
+        unfinished=[],
+        unread=unparsed_line_count,
+        crash=crash,
     )
 
 

@@ -209,6 +209,8 @@ Certainty = Literal["direct evidence", "inferred", "possible"]
 
 # Key in Finding.values for the ports of the affected VMs. Unlike other lists there, it is never truncated.
 AFFECTED_PORTS = "vm_ports"
+# The field in which the subject of a check that shows a function working says how long before the run its evidence was, in seconds.
+EVIDENCE_AGE = "evidence_age_s"
 
 
 # How a VM's port is attached to the network:

@@ -63,7 +63,8 @@ Headers = namedtuple("Headers", "protocol tos ttl source_mac source source_port 
 # out_port: None if the flow drops. peer: the tunnel's destination, if any. handshake: the result of read_handshake().
 Decision = namedtuple("Decision", "in_port received sent out_port peer handshake")
 # Flows that differ only in the client's port. example: the Decision of one flow. handshakes: a Counter of their handshake results.
-Conversation = namedtuple("Conversation", "example handshakes")
+# idle_s: the seconds since the last packet of any flow with a completed handshake, or None if there is no such flow.
+Conversation = namedtuple("Conversation", "example handshakes idle_s")
 
 
 def sample(channel, size, *addresses):
@@ -124,6 +125,7 @@ def conversations(flows, now_ms):
     packets = Counter()
     examples = {}
     handshakes = defaultdict(Counter)
+    idle_s = {}
     for flow in flows:
         decision = read_decision(flow)
         if decision is None:
@@ -142,9 +144,12 @@ def conversations(flows, now_ms):
         conversation = (decision.in_port, ends, decision.sent.destination, decision.out_port, decision.peer)
         packets[conversation] += 1 + hits
         handshakes[conversation][decision.handshake] += 1
+        if decision.handshake == "completed":
+            seconds = max(0, now_ms - used_ms) // 1000
+            idle_s[conversation] = min(seconds, idle_s.get(conversation, seconds))
         if received.is_opening or decision.handshake or conversation not in examples:
             examples[conversation] = decision
-    return [Conversation(examples[key], handshakes[key]) for key, _count in packets.most_common()]
+    return [Conversation(examples[key], handshakes[key], idle_s.get(key)) for key, _count in packets.most_common()]
 
 
 def read_decision(flow):
@@ -239,7 +244,8 @@ def describe_conversation(conversation):
     text = describe_decision(conversation.example)
     if conversation.example.handshake is None:
         return text
-    return text + " completed %(completed)d failed %(failed)d" % conversation.handshakes
+    text += " completed %(completed)d failed %(failed)d" % conversation.handshakes
+    return text if conversation.idle_s is None else "%s idle %d" % (text, conversation.idle_s)
 
 
 def describe_decision(decision):

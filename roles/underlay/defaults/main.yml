@@ -5,14 +5,14 @@
 # crawl.
 underlay_link_error_fail_ratio: 0.01
 
-# Errors from which one sample is a fault. With fewer, the interface is sampled again.
-underlay_link_error_least: 10
+# Errors or drops from which one sample of a counter is a fault. With fewer, the host is sampled again.
+underlay_loss_least: 10
 
 # Fraction of packets (0 to 1) that an interface may drop between the two samples.
 underlay_link_drop_warn_ratio: 0.001
 underlay_link_drop_fail_ratio: 0.05
 
-# Ignore fewer drops than this. A few are normal.
+# Fewer drops than this are ordinary in a full queue, in the agent's queue, and below the ratio at which a counter fails.
 underlay_link_drop_least: 100
 
 # Fraction of packets (0 to 1) that the kernel, a queue or a tap may discard without a warning. It fails at underlay_link_drop_fail_ratio.

@@ -22,10 +22,11 @@ argument_specs:
         default: 0.01
         description: Fraction of packets with errors between the two samples (0 to 1) at which an interface fails. Any error
           is a warning; 1% makes TCP crawl. Must be a number.
-      underlay_link_error_least:
+      underlay_loss_least:
         type: raw
         default: 10
-        description: Errors from which one sample is a fault. With fewer, the interface is sampled again. Must be a number.
+        description: Errors or drops from which one sample of a counter is a fault. With fewer, the host is sampled again.
+          Must be a number.
       underlay_link_drop_warn_ratio:
         type: raw
         default: 0.001
@@ -37,7 +38,8 @@ argument_specs:
       underlay_link_drop_least:
         type: raw
         default: 100
-        description: Ignore fewer drops than this. A few are normal. Must be a number.
+        description: Fewer drops than this are ordinary in a full queue, in the agent's queue, and below the ratio at which
+          a counter fails. Must be a number.
       underlay_discard_warn_ratio:
         type: raw
         default: 0.01

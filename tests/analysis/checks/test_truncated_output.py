@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Test that a healthy host's output raises no alarm when it is cut at its size limit."""
+"""Test that a healthy host's output raises no alarm when it is cut at its size limit, or by a timeout."""
 
 from __future__ import annotations
 
@@ -34,13 +34,14 @@ def alarms_with(name: str, facts: CollectedHost) -> set[tuple[str, str]]:
     return {(finding.check, finding.message) for finding in findings if finding.status in ("fail", "warn", "error")}
 
 
+@pytest.mark.parametrize("ending", [{"truncated": True}, {"state": "killed", "exit_code": None}], ids=["size limit", "killed"])
 @pytest.mark.parametrize(("host", "command_id"), [*commands_of("c1", "g1"), *commands_of("a1", "k1", "z1")])
-def test_truncated_output_raises_no_alarm(host: str, command_id: str) -> None:
+def test_truncated_output_raises_no_alarm(host: str, command_id: str, ending: dict[str, object]) -> None:
     evidence = healthy.evidence(host)
     whole = evidence[command_id, 1]
     already_checked = [healthy_hosts()[host]]
     for text in truncations(whole.stdout):
-        evidence[command_id, 1] = replace(whole, stdout=text, truncated=True)
+        evidence[command_id, 1] = replace(whole, stdout=text, **ending)
         facts = CollectedHost(evidence, healthy.host(host))
         # The topology is not among a host's facts, so it may differ although they are equal.
         if facts not in already_checked or command_id.startswith("topology."):

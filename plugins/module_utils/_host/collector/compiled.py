@@ -28,7 +28,7 @@ COMMANDS: list[dict[str, Any]] = [
      'redact': 'config',
      'scrub': ('config_secrets',),
      'settings': ('*loggers.root', 'max_flow_count', 'vxlan_*_udp_port', 'dhcp_mtu', 'max_bgp_peer_routes', 'servers',
-                  'nova_metadata_url', 'legacy_push_state')},
+                  'nova_metadata_url', 'legacy_push_state', 'local_push_state')},
     {'id': 'agent.files', 'timeout_s': 5, 'cap_bytes': 32768, 'redact': 'table', 'scrub': ()},
     {'id': 'agent.host_id', 'timeout_s': 5, 'cap_bytes': 4096, 'redact': 'config', 'scrub': (), 'settings': ('host_uuid',)},
     {'id': 'agent.watchdog_log', 'timeout_s': 5, 'cap_bytes': 65536, 'redact': 'log', 'scrub': ()},
@@ -91,6 +91,7 @@ COMMANDS: list[dict[str, Any]] = [
     {'id': 'underlay.names', 'timeout_s': 5, 'cap_bytes': 16384, 'redact': 'table', 'scrub': ()},
     {'id': 'underlay.activity', 'timeout_s': 5, 'cap_bytes': 524288, 'redact': 'table', 'scrub': ()},
     {'id': 'underlay.queues', 'timeout_s': 5, 'cap_bytes': 524288, 'redact': 'table', 'scrub': ()},
+    {'id': 'underlay.filters', 'timeout_s': 10, 'cap_bytes': 524288, 'redact': 'table', 'scrub': ()},
     {'id': 'vm.libvirt', 'timeout_s': 25, 'cap_bytes': 2097152, 'redact': 'fields', 'scrub': ()},
     {'id': 'zookeeper.config',
      'timeout_s': 5,
@@ -207,7 +208,7 @@ _READ_DATAPATH = (
 
 # The script without its prefix, which sets nonce, key, soft and token_key.
 SCRIPT: str = (
-    "\nbuffer=157544256\nopen='\x1e' close='\x1f'\n"
+    "\nbuffer=158088544\nopen='\x1e' close='\x1f'\n"
     'c_sed_config_secrets=\'x\n/./!b fresh\nG\n/\\n### /b ended\n/\\n[A-Za-z4][A-Za-z0-9_.-]* *= *[^=\\"\'\\\'\'[:space:]][^\\"\'\\\'\']*$/'
     'b ended\n/\\\\[[:cntrl:]]\\{0,1\\}\\n[[:blank:]]*[^[:cntrl:]]*[[:space:]]*$/b continued\n/\x12"[^"\\\\]*\\(\\\\.[^"\\\\]*\\)*\\n[[:bla'
     'nk:]]*[^[:cntrl:]]*[[:space:]]*$/b continued\n/\x12\'\\\'\'[^\'\\\'\']*\\n[[:blank:]]*[^[:cntrl:]]*[[:space:]]*$/b continued\n/\x12"""'
@@ -490,7 +491,7 @@ SCRIPT: str = (
     '>&1 || exit 0\nip -4 rule show\nif grep -qsx 0 /proc/sys/net/ipv4/nexthop_compat_mode; then\nsection nexthops\nip nexthop show\nfi\nfo'
     "r table in $(ip -4 rule show 2>/dev/null | sed -n '\\''s/.* lookup \\([^ ]*\\).*/\\1/p'\\'' | sort -u); do\ncase $table in\nlocal | ma"
     'in | default | \\[*) ;;\n*)\nsection "table $table"\nip -4 route show table "$table" 2>/dev/null\n;;\nesac\ndone\'\n'
-    "c_39='ip -4 neigh show'\n"
+    "c_39='ip -4 neigh show && ip -4 neigh show nud noarp'\n"
     'c_40=\'places=-l\ntext=$(df -l -P -k)\nif [ -z "$text" ]; then\nplaces=$(while read -r device mount type rest; do\ncase $type in nfs* '
     '| cifs | smb* | fuse* | ceph | gluster* | 9p | afs | autofs | gfs* | ocfs*) continue ;; esac\ncase $device:$type:$mount in\n*[][*?\\\\'
     ']*) ;;\n/*:*:* | *:tmpfs:* | *:overlay:*) printf \'\\\'\'%s\\n\'\\\'\' "$mount" ;;\nesac\ndone </proc/mounts)\ntext=$(df -P -k $places'
@@ -554,7 +555,11 @@ SCRIPT: str = (
     "c_52='grep -s -H -E '\\''^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|Xfrm|[0-9])'\\'' /proc/stat /proc/net/snmp /proc/net/netstat /proc/net/xf"
     "rm_stat \\\n  /sys/class/net/*/carrier_changes /sys/class/net/*/bonding_slave/link_failure_count'\n"
     "c_53='! command -v tc >/dev/null || tc -s qdisc show | grep -E '\\''^qdisc|^ Sent'\\''\ntrue'\n"
-    "c_54='find_service libvirt\ndefinitions=$service_root/etc/libvirt/qemu\nlogs=$service_root/var/log/libvirt/qemu\nstatuses=$service_roo"
+    "c_54='command -v tc >/dev/null || exit 0\ntc qdisc show | while read -r _ kind _ _ link parent _; do\n  case $kind:$parent in\n    noo"
+    'p:* | noqueue:* | pfifo_fast:* | fq_codel:* | fq:* | mq:*) ;;\n    ingress:*) section "$link ingress"; tc filter show dev "$link" pare'
+    'nt ffff: ;;\n    clsact:*) for hook in ingress egress; do section "$link $hook"; tc filter show dev "$link" "$hook"; done ;;\n    *:ro'
+    'ot) section "$link root"; tc filter show dev "$link" ;;\n  esac\ndone\ntrue\'\n'
+    "c_55='find_service libvirt\ndefinitions=$service_root/etc/libvirt/qemu\nlogs=$service_root/var/log/libvirt/qemu\nstatuses=$service_roo"
     't/run/libvirt/qemu\n[ -d "$service_root/run/libvirt" ] || statuses=$service_root/var/run/libvirt/qemu\n'
     'require_readable() {\n[ -e "$1" ] && [ ! -r "$1" ] || return 0\necho "$1: Permission denied" >&2\nexit 1\n}\nfor place in "${definitio'
     'ns%/*}" "$definitions" "${statuses%/*}" "$statuses"; do\nrequire_readable "$place"\ndone\nif [ ! -d "$definitions" ] && [ ! -d "$statu'
@@ -604,16 +609,16 @@ SCRIPT: str = (
     'name = substr(rest, 1, index(rest, ".log:") - 1)\nends[name] = end_after(ends[name], substr(rest, length(name ".log:") + 1))\nnext\n}'
     '\n/\\/carrier:1$/ { carriers[$0] = 1 }\n$2 == "(libvirt)" { version = $3 }\nEND {\nfor (position = 1; position <= count; position++) p'
     'rint_domain(names[position])\nprint "{\\"installed\\":true" field("version", version) "}"\n}\n\'\\\'\'\'\n'
-    "c_55='file=$(zookeeper_config)\nfind_service zookeeper\n"
+    "c_56='file=$(zookeeper_config)\nfind_service zookeeper\n"
     'setting() { sed -n "s/^[[:space:]]*$1[[:space:]]*=[[:space:]]*//p" "$file" | tail -n 1; }\ncat "$file"\necho\nservers=$(setting dynami'
     'cConfigFile)\n[ -z "$servers" ] || cat "$service_root$servers"\necho\nsection myid\ncat "$service_root$(setting dataDir)/myid"\'\n'
-    "c_56='printf ruok | say $(zookeeper_at)'\n"
-    "c_57='printf srvr | say $(zookeeper_at)'\n"
-    "c_58='printf mntr | say $(zookeeper_at)'\n"
-    "c_59='printf isro | say $(zookeeper_at)'\n"
-    "c_60='printf cons | say $(zookeeper_at)'\n"
-    "c_61='printf conf | say $(zookeeper_at)'\n"
-    "c_62='find_python 2>/dev/null || exit 0\nZOO_CFG=$(zookeeper_config 2>/dev/null)\nexport ZOO_CFG\nrun_python '\\''import sys\nimport c"
+    "c_57='printf ruok | say $(zookeeper_at)'\n"
+    "c_58='printf srvr | say $(zookeeper_at)'\n"
+    "c_59='printf mntr | say $(zookeeper_at)'\n"
+    "c_60='printf isro | say $(zookeeper_at)'\n"
+    "c_61='printf cons | say $(zookeeper_at)'\n"
+    "c_62='printf conf | say $(zookeeper_at)'\n"
+    "c_63='find_python 2>/dev/null || exit 0\nZOO_CFG=$(zookeeper_config 2>/dev/null)\nexport ZOO_CFG\nrun_python '\\''import sys\nimport c"
     'ollections\nimport random\nimport re\nimport socket\nimport struct\nimport time\nimport collections\nimport itertools\nimport os\nimpo'
     'rt re\nimport socket\nimport struct\nimport time\nCONFIG_FILES = ("~/.midonetrc", "/etc/midonet/midonet.conf", "/etc/midolman/midolman'
     '.conf", "/usr/share/midonet-api/WEB-INF/web.xml")\nOLD_ROOT = "/midonet/v1"\nGET_DATA = 4\nGET_CHILDREN = 8\nSYNC = 9\nCLOSE_SESSION ='
@@ -689,7 +694,7 @@ SCRIPT: str = (
     '(address).mode in ("leader", "follower", "observer", "standalone"):\n  latency_ms = measure_latency(address, is_local=own_config().has'
     '("localSessionsEnabled", "true"))\n  if latency_ms is not None:\n   sys.stdout.write("%d ms\\n" % latency_ms)\nif __name__ == "__main_'
     '_":\n main()\n\'\\\'\' "$(zookeeper_at)"\'\n'
-    "c_63='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfind_service zookeeper\nlogs=$service_root/var/log/zookeeper\nlog_records 40000 '\\''Re"
+    "c_64='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfind_service zookeeper\nlogs=$service_root/var/log/zookeeper\nlog_records 40000 '\\''Re"
     'fusing session\'\\\'\' "$logs"/zookeeper*.log "$logs"/zookeeper*.out\'\numask 077\nLC_ALL=C LANG=C LANGUAGE=C TERM=dumb PATH="${PATH:-'
     '/usr/bin:/bin}:/usr/local/sbin:/usr/sbin:/sbin"\nPYTHONIOENCODING=utf-8\nPYTHONDONTWRITEBYTECODE=1\nJAVA_AGENT="$JAVA_AGENT -Duser.hom'
     'e=/dev/null -XX:TieredStopAtLevel=1"\nexport LC_ALL LANG LANGUAGE TERM PATH PYTHONIOENCODING PYTHONDONTWRITEBYTECODE JAVA_AGENT\nunset'
@@ -1045,21 +1050,21 @@ SCRIPT: str = (
     'c_digest=${c_digest##*= }\n'
     'c_digest=${c_digest%"${c_digest#????????}"}\ncase $c_digest in\n????????) case $c_digest in *[!0-9a-f]*) ;; *) c_name="***REDACTED(len'
     '=${#c_value},sha8=$c_digest)***" ;; esac ;;\nesac\n}\n\n'
-    'c_serial() {\nc_run 42 500 1025\nc_run 62 800 4097\nc_low\nc_run 0 500 524289 \'c_scrub "$c_sed_process_arguments"\'\nc_run 1 500 1638'
+    'c_serial() {\nc_run 42 500 1025\nc_run 63 800 4097\nc_low\nc_run 0 500 524289 \'c_scrub "$c_sed_process_arguments"\'\nc_run 1 500 1638'
     '5\nc_run 2 500 65537 \'c_scrub "$c_sed_config_secrets$nl$c_sed_process_arguments$nl$c_sed_xml_secrets"\'\nc_run 4 500 32769\nc_run 5 5'
     '00 4097\nc_run 6 500 65537\nc_run 8 500 65537\nc_run 11 500 65537 \'c_scrub "$c_sed_config_secrets$nl$c_sed_xml_secrets"\'\nc_run 12 8'
     '00 131073 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 13 500 65537\nc_run 14 500 262145\nc_run 15 500 262145\nc_run 16 500 65537\nc_run 22'
     ' 500 262145 \'c_scrub "$c_sed_config_secrets$nl$c_sed_process_arguments"\'\nc_run 23 800 65537\nc_run 27 500 131073\nc_run 29 1000 163'
     '85\nc_run 35 500 16385\nc_run 36 500 1048577\nc_run 37 500 524289\nc_run 38 500 262145\nc_run 39 500 262145\nc_run 41 500 131073\nc_ru'
-    'n 44 500 1048577\nc_run 45 500 262145\nc_run 46 500 524289\nc_run 47 500 524289\nc_run 52 500 524289\nc_run 53 500 524289\nc_run 55 50'
-    '0 65537 \'c_scrub "$c_sed_config_secrets"\'\nc_run 56 500 4097\nc_run 57 500 65537\nc_run 58 500 131073\nc_run 59 500 4097\nc_run 60 5'
-    '00 1048577\nc_run 61 500 16385\n}\n'
+    'n 44 500 1048577\nc_run 45 500 262145\nc_run 46 500 524289\nc_run 47 500 524289\nc_run 52 500 524289\nc_run 53 500 524289\nc_run 56 50'
+    '0 65537 \'c_scrub "$c_sed_config_secrets"\'\nc_run 57 500 4097\nc_run 58 500 65537\nc_run 59 500 131073\nc_run 60 500 4097\nc_run 61 5'
+    '00 1048577\nc_run 62 500 16385\n}\n'
     'c_slow() {\nc_low\nc_run 9 1400 65537\nc_ended 9 0 10 && c_run 10 1600 65537\nc_ended 9 0 30 && c_run 30 2000 67108865\nc_ended 30 0 3'
     '1 && c_run 31 1000 8388609\nc_ended 30 0 32 && c_run 32 1500 33554433\nc_ended 30 0 33 && c_run 33 1500 8388609\nc_ended 30 0 34 && c_'
     'run 34 2000 33554433\nc_run 3 1000 65537 \'c_scrub "$c_sed_config_secrets"\'\nc_run 7 800 196609 \'c_scrub "$c_sed_ini_secrets"\'\nc_r'
     'un 17 1000 262145\nc_run 18 1000 262145 \'c_scrub "$c_sed_quagga_secrets"\'\nc_run 19 1000 262145\nc_run 20 1500 262145\nc_run 21 800 '
     '98305 \'c_scrub "$c_sed_quagga_secrets"\'\nc_run 24 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_room 25 && c_run 25 1500 262145\nc_r'
     'oom 26 && c_run 26 2000 131073\nc_run 28 2500 1048577\nc_run 40 500 65537\nc_run 43 500 16385\nc_run 48 500 262145\nc_run 49 500 26214'
-    '5\nc_run 50 500 131073\nc_run 51 500 16385\nc_run 54 2500 2097153\nc_run 63 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\n}\n{\nexec 3>&'
-    '1 </dev/null 2>/dev/null\nc_main\nexit 0\n}\n'
+    '5\nc_run 50 500 131073\nc_run 51 500 16385\nc_run 54 1000 524289\nc_run 55 2500 2097153\nc_run 64 800 98305 \'c_scrub "$c_sed_ini_secr'
+    'ets"\'\n}\n{\nexec 3>&1 </dev/null 2>/dev/null\nc_main\nexit 0\n}\n'
 )

@@ -10,6 +10,7 @@ from typing import TypedDict
 from ..annotated import Annotated
 from ..evidence import Evidence, subsystem
 from ..parsing.lines import Scan
+from ..parsing.numbers import optional_int
 from ..parsing.parsed import Parsed
 
 
@@ -29,6 +30,7 @@ class Handshakes(TypedDict):
 
     completed: Annotated[int, "Handshakes after which the sender continued, so it got a reply (count)."]
     failed: Annotated[int, "Handshakes in which the sender only repeated its SYN (count)."]
+    idle_s: Annotated[int | None, "Time since the last packet of a completed one, in seconds; null without one, and in older records."]
 
 
 class SampledFlow(TypedDict):
@@ -50,6 +52,7 @@ class FlowSample(TypedDict):
     """A sample of the flows that enter at local ports."""
 
     installed: Annotated[int, "Total number of flows in the datapath (count)."]
+    offset_s: Annotated[float | None, "The time from the host's first command until this sample, in seconds."]
     flows: Annotated[list[SampledFlow], "One flow for each sampled conversation."]
 
 
@@ -62,7 +65,7 @@ _FLOW = re.compile(
     r"in (?P<in_port>[0-9]{1,10}) (?P<state>new|any) (?P<protocol>tcp|udp|icmp|arp) tos (?P<tos>[0-9]{1,3}) ttl (?P<ttl>[0-9]{1,3}) "
     rf"(?P<received>{_ENDPOINT} > {_ENDPOINT}) "
     rf"(?:drop|(?:out (?P<out_port>[0-9]{{1,10}})|tunnel (?P<peer>{_ADDRESS})) (?P<sent>{_ENDPOINT} > {_ENDPOINT}))"
-    r"(?: completed (?P<completed>[0-9]{1,6}) failed (?P<failed>[0-9]{1,6}))?"
+    r"(?: completed (?P<completed>[0-9]{1,6}) failed (?P<failed>[0-9]{1,6})(?: idle (?P<idle>[0-9]{1,6}))?)?"
 )
 
 
@@ -74,7 +77,8 @@ def build(evidence: Evidence) -> FlowSample:
         Missing: The command's output is unusable.
     """
     evidence.require_command(COMMAND)
-    return evidence.read(COMMAND, parse_flow_sample, allow_empty=False)
+    sample = evidence.read(COMMAND, parse_flow_sample, allow_empty=False)
+    return {**sample, "offset_s": evidence.seconds_before(COMMAND)}
 
 
 def parse_flow_sample(text: str) -> Parsed[FlowSample]:
@@ -95,7 +99,7 @@ def parse_flow_sample(text: str) -> Parsed[FlowSample]:
             installed = int(heading[1])
         else:
             scan.reject(line)
-    return scan.result(FlowSample(installed=installed or 0, flows=flows), understood=installed is not None)
+    return scan.result(FlowSample(installed=installed or 0, offset_s=None, flows=flows), understood=installed is not None)
 
 
 def _parse_flow(match: re.Match[str]) -> SampledFlow:
@@ -110,8 +114,12 @@ def _parse_flow(match: re.Match[str]) -> SampledFlow:
         sent=_parse_ends(match["sent"]) if match["sent"] else None,
         out_port=int(match["out_port"]) if match["out_port"] else None,
         tunnel_to=match["peer"],
-        handshakes=Handshakes(completed=int(match["completed"]), failed=int(match["failed"])) if match["failed"] else None,
+        handshakes=_parse_handshakes(match) if match["failed"] else None,
     )
+
+
+def _parse_handshakes(match: re.Match[str]) -> Handshakes:
+    return Handshakes(completed=int(match["completed"]), failed=int(match["failed"]), idle_s=optional_int(match["idle"]))
 
 
 def _parse_ends(text: str) -> Ends:

@@ -44,6 +44,7 @@ class Link(TypedDict):
     mac: Annotated[str | None, "The MAC address in lower case."]
     kind: Annotated[str | None, "The interface type: ether, loopback, veth, tun, bridge, bond, vxlan, vlan, openvswitch, …"]
     qdisc: Annotated[str | None, "Its root queueing discipline."]
+    xdp: Annotated[str | None, "The name of its XDP program: empty if ip shows none, and null if it has no program."]
     master: Annotated[str | None, "The bridge, bond or datapath that it belongs to, if any."]
     parent: Annotated[str | None, "The lower device, or the peer of a veth pair; null if that is in another namespace."]
     udp_port: Annotated[int | None, "The UDP port of a vxlan or geneve device; null for other devices or if ip does not show it."]
@@ -94,6 +95,7 @@ _KINDS = frozenset(
 )
 _UDP_TUNNEL_KINDS = ("vxlan", "geneve")
 _WORD = re.compile(r"[a-z][a-z0-9_-]*")
+_XDP_PROGRAM = re.compile(r"prog/xdp\w* id [0-9]+ name ([\w.]{1,16}) ")
 _NON_LOCAL_PARENT = re.compile(r"if[0-9]+|NONE")
 # iproute2 4.x prints the end of a bond member's details on a separate, unindented line.
 _BOND_PORT_CONTINUATION = re.compile(r"ad_(?:actor|partner)_oper_port_state [0-9]{1,3} *")
@@ -211,13 +213,15 @@ def _parse_settings(text: str) -> Link | None:
     if not bracket:
         return None
     words = rest.split()
-    if len(words) > 2 and words[2].startswith("xdp"):  # follows the MTU, and has no value
+    has_xdp = len(words) > 2 and words[2].startswith("xdp")  # follows the MTU, and has no value
+    if has_xdp:
         del words[2]
     # Pair keywords and values by position. Searching for a keyword could find a value, such as a bridge named "state".
     settings = dict(zip(words[::2], words[1::2]))
     link = _new_link(name="", index=None, flags=list(filter(None, flags.split(","))))
     link["mtu"] = maybe_integer(settings.get("mtu", ""))
     link["qdisc"] = settings.get("qdisc")
+    link["xdp"] = "" if has_xdp else None
     link["master"] = settings.get("master")
     if settings.get("state") in _OPER_STATES:
         link["oper_state"] = settings["state"]
@@ -242,6 +246,8 @@ def _read_detail(link: Link, line: str) -> bool:
         if link["mac"] is None and link["kind"] is None:  # a later "link/" line must not overwrite them
             _read_link_layer(link, line)
         return True
+    if link["xdp"] == "" and (program := _XDP_PROGRAM.search(line)):
+        link["xdp"] = program[1]
     if first_word in _DETAIL_KEYWORDS or first_word.startswith("prog/"):
         return True
     # Recognise an unlisted type by the text that follows every type, or by being alone on its line (iproute2 3.x).

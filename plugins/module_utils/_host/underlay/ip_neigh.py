@@ -30,6 +30,7 @@ class Neighbour(TypedDict):
 
 _COMMAND = "underlay.ip_neigh"
 _STATES = frozenset("INCOMPLETE REACHABLE STALE DELAY PROBE FAILED NOARP PERMANENT NONE".split())
+_GROUP_MAC_PREFIXES = ("01:00:5e:", "ff:ff:ff:")
 _ADDRESS = re.compile(r"[0-9]{1,3}(?:\.[0-9]{1,3}){3}|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]{1,41}")
 
 
@@ -56,9 +57,13 @@ def _parse_neighbour(line: str) -> Neighbour | None:
 
 @subsystem("neighbours", [_COMMAND])
 def build(evidence: Evidence) -> list[Neighbour]:
-    """List the host's neighbour table, which may be empty.
+    """List the host's neighbour table, which may be empty, without the kernel's own entries for lo, multicast and broadcast.
 
     Raises:
         Missing: `ip neigh` gave no usable output.
     """
-    return evidence.read(_COMMAND, parse)
+    return [neighbour for neighbour in evidence.read(_COMMAND, parse) if not _is_implicit(neighbour)]
+
+
+def _is_implicit(neighbour: Neighbour) -> bool:
+    return neighbour["state"] == "NOARP" and (neighbour["link"] == "lo" or (neighbour["mac"] or "").startswith(_GROUP_MAC_PREFIXES))

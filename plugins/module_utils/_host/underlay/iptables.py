@@ -58,6 +58,7 @@ _FIELD_BY_OPTION: dict[str, str] = {
     "--pkt-type": "packet_type",
     "--physdev-in": "bridge_port",
     "--mark": "mark",
+    "--length": "length",
     "--icmp-type": "icmp_type",
 }
 # Options without a value, and the (field, values) that each one matches.
@@ -68,7 +69,9 @@ _VALUELESS_OPTIONS: dict[str, tuple[str, list[str]]] = {
     "--physdev-is-in": ("bridge_port", ["+"]),
 }
 # Match extensions whose options are in the tables above. Others (set, limit, recent, …) cannot be evaluated.
-_SUPPORTED_EXTENSIONS = frozenset("tcp udp sctp dccp icmp multiport state conntrack comment iprange addrtype pkttype physdev mark".split())
+_SUPPORTED_EXTENSIONS = frozenset(
+    "tcp udp sctp dccp icmp multiport state conntrack comment iprange addrtype pkttype physdev mark length".split()
+)
 _TARGET_OPTIONS = ("--to-destination", "--to-ports", "--set-xmark", "--set-mark", "--notrack")
 
 
@@ -292,13 +295,13 @@ def _option_match(option: str, value: str, second_value: str) -> Match | None:
     if field == "protocol" and value in ("all", "0"):
         return None
     values = list(filter(None, value.split(",")))
-    if field in ("port", "source_port"):
+    if field in ("port", "source_port", "length"):
         return _port_match(field, values)
     return new_condition(field, values)
 
 
 def _port_match(field: str, ports: list[str]) -> Match:
-    """Return a condition on ports, rewriting "1:1023" as "1-1023". Service names cannot be evaluated, so they give the field None."""
+    """Return a condition on ports or lengths, rewriting "1:1023" as "1-1023". Service names give the field None."""
     are_numeric = all(map(_PORTS.fullmatch, ports))
     return new_condition(field if are_numeric else None, [port.replace(":", "-") for port in ports])
 

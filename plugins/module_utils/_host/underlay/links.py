@@ -1,17 +1,14 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Build the facts about interfaces and their queues, including how their counters changed between two samples."""
+"""Build the facts about interfaces, including how their counters changed between two samples."""
 
 from __future__ import annotations
 
-import re
 from typing import Any, Mapping, TypedDict
 
 from ..annotated import Annotated
 from ..connectivity.probe_resources import is_test_interface
 from ..evidence import Evidence, counter_deltas, subsystem
-from ..parsing.lines import Scan
-from ..parsing.parsed import Parsed
 from . import ip_link
 
 
@@ -125,80 +122,3 @@ def _bad_share(bad: int | None, good: int | None) -> float | None:
     if bad is None or good is None:
         return None
     return round(bad / (bad + good), 6) if bad else 0.0
-
-
-class Qdisc(TypedDict):
-    """One queueing discipline. The counters are None if their line is missing."""
-
-    kind: str
-    link: str
-    is_top: bool  # the root or the ingress discipline, whose counters include its children's
-    sent: int | None  # packets
-    dropped: int | None
-
-
-_QDISC = re.compile(r"qdisc (\S{1,32}) [0-9a-f]{0,4}: dev (\S{1,64}) (root|parent \S{1,12})(?: .*)?")
-_QDISC_COUNTERS = re.compile(r"Sent [0-9]{1,20} bytes ([0-9]{1,20}) pkts? \(dropped ([0-9]{1,20}),.*")
-_TOP_LEVEL_PARENTS = ("root", "parent ffff:fff1")
-
-
-def parse_tc_qdisc(text: str) -> Parsed[list[Qdisc]]:
-    """Parse `tc -s qdisc show` into a list of queueing disciplines with their counters, in the order printed.
-
-    Example input:
-        qdisc fq_codel 0: dev eth1 root refcnt 2 limit 10240p flows 1024
-         Sent 8552 bytes 112 pkt (dropped 3, overlimits 0 requeues 0)
-    """
-    scan = Scan(text)
-    qdiscs: list[Qdisc] = []
-    for line, stripped in scan.complete_lines():
-        if head := _QDISC.fullmatch(stripped):
-            kind, link, parent = head.groups()
-            qdiscs.append(Qdisc(kind=kind, link=link, is_top=parent in _TOP_LEVEL_PARENTS, sent=None, dropped=None))
-        elif qdiscs and (counters := _QDISC_COUNTERS.fullmatch(stripped)):
-            qdiscs[-1]["sent"], qdiscs[-1]["dropped"] = map(int, counters.groups())
-        else:
-            scan.reject(line)
-    return scan.result(qdiscs, understood=bool(qdiscs))
-
-
-class DroppingQueue(TypedDict):
-    """A queueing discipline that dropped packets between the two samples."""
-
-    link: Annotated[str, "The interface."]
-    kind: Annotated[str, "The queueing discipline, such as fq_codel, netem or ingress."]
-    dropped: Annotated[int, "Packets that it dropped between the samples (count)."]
-    passed: Annotated[int, "Packets that it let through in that time (count)."]
-
-
-_QUEUES_COMMAND = "underlay.queues"
-
-
-@subsystem("queues", [_QUEUES_COMMAND], groups=["compute", "gateway"])
-def build_queues(evidence: Evidence) -> list[DroppingQueue]:
-    """List the queueing disciplines that dropped packets between the two samples.
-
-    Only root and ingress disciplines are considered, because their counters include their children's. The list is empty without a second
-    sample, or without tc.
-
-    Raises:
-        NotApplicable: The command was not run on this host.
-        Missing: The first sample is unusable.
-    """
-    evidence.require_command(_QUEUES_COMMAND)
-    first_sample = {(qdisc["link"], qdisc["kind"]): qdisc for qdisc in evidence.read(_QUEUES_COMMAND, parse_tc_qdisc) if qdisc["is_top"]}
-    dropping = []
-    for qdisc in evidence.read_second_sample(_QUEUES_COMMAND, parse_tc_qdisc) or ():
-        before = first_sample.get((qdisc["link"], qdisc["kind"]))
-        if not before or not qdisc["is_top"]:
-            continue
-        deltas = counter_deltas(before, qdisc, ("sent", "dropped"))
-        if deltas and deltas["dropped"]:
-            passed = _packets_passed(qdisc["kind"], deltas["sent"] or 0, deltas["dropped"])
-            dropping.append(DroppingQueue(link=qdisc["link"], kind=qdisc["kind"], dropped=deltas["dropped"], passed=passed))
-    return dropping
-
-
-def _packets_passed(kind: str, sent: int, dropped: int) -> int:
-    """Return how many packets got through a queueing discipline. One that only holds filters counts its drops as sent too."""
-    return max(0, sent - dropped) if kind in ("ingress", "clsact") else sent

@@ -8,7 +8,7 @@ import re
 from typing import TypedDict
 
 from ..annotated import Annotated
-from ..evidence import COMMAND_NOT_FOUND, Evidence, Missing, subsystem
+from ..evidence import COMMAND_NOT_FOUND, FINISHED, Evidence, Missing, subsystem
 from ..parsing.lines import Scan
 from ..parsing.parsed import Parsed
 from ..parsing.sections import Section
@@ -48,7 +48,7 @@ def build(evidence: Evidence) -> list[Name]:
     if not lookups:
         raise Missing(f"{_COMMAND}: cut off before the first result")
     names = [_lookup_result(evidence, lookup, is_own_hostname=index == 0) for index, lookup in enumerate(lookups)]
-    if output.state == "timeout" and not output.truncated and not names[-1]["resolves"]:
+    if output.state not in FINISHED and not output.truncated and not names[-1]["resolves"]:
         # The last lookup was still running, so its result is unknown.
         names[-1]["resolves"] = None
     return names

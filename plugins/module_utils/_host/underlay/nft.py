@@ -62,6 +62,8 @@ _FIELD_BY_EXPRESSION = {
     "ip daddr": "destination",
     "ip protocol": "protocol",
     "ip frag-off": "fragment",
+    "ip length": "length",
+    "meta length": "length",
     "meta iifname": "in_link",
     "meta iif": "in_link",
     "meta oifname": "out_link",

@@ -23,6 +23,7 @@ class _NextHop(TypedDict):
     gateway: Annotated[str | None, "The next hop's address; null for a directly connected network."]
     link: Annotated[str | None, "The outgoing interface."]
     source: Annotated[str | None, "The preferred source address; null if not set."]
+    mtu: Annotated[int | None, "Its own MTU, locked or not, in bytes; null if it has that of its interface."]
     linkdown: Annotated[bool, "The kernel ignores it because the interface is down or has no carrier."]
     multipath: Annotated[bool, "One of several next hops that share the traffic of one route."]
 
@@ -96,6 +97,7 @@ def _to_route_fact(route: ListedRoute) -> Route:
         gateway=route["gateway"],
         link=route["link"],
         source=route["source"],
+        mtu=route["mtu"],
         # iproute2 prints an IPv4 metric only when it is not zero.
         metric=route["metric"] or 0,
         # The kernel marks a next hop as "dead" when its interface is disabled.
@@ -264,6 +266,8 @@ def _read_attributes(route: ListedRoute, words: list[str]) -> _ParsedRoute:
     route["table"] = values.get("table", route["table"])
     if "metric" in values:
         route["metric"] = maybe_integer(values["metric"])
+    if "mtu" in values:
+        route["mtu"] = maybe_integer(values["mtu"]) or None
     return _ParsedRoute(route, unknown_word)
 
 

@@ -11,8 +11,9 @@ from msgspec import Struct
 
 from ..checks import Check, Evaluator, evaluate
 from ..checks.evaluate import Evaluation, Verdict, crash_finding
+from ..checks.expression import field_of
 from ..diagnosis.entries import FindingKey, finding_key
-from ..model import Finding, Status, UnreportedCount
+from ..model import EVIDENCE_AGE, Finding, Status, UnreportedCount
 from ..record.findings import CheckResults, UnreportedSubject
 from .check_config import HOST_RESPONDED, CheckConfig, roles_of
 from .facts import Facts
@@ -76,6 +77,10 @@ def _add_passed_and_skipped(
         hosts.add(host)
         counts[host_roles.get(host, "fleet"), verdict.status, verdict.reason] += 1
     results.quiet_counts += [UnreportedCount(check.id, check.layer, *key, number) for key, number in sorted(counts.items())]
+    if check.definition.report.shows:
+        ages = [field_of(verdict.frame.entry, EVIDENCE_AGE) for verdict in evaluation.unreported if verdict.status == "pass"]
+        if ages and None not in ages:
+            results.evidence_ages_s[check.id] = min(ages)
     if results.every or _needs_unreported_subjects(check.id, evaluation.findings, check_config):
         value_names = None if results.every else check_config.values_of_unreported_subjects(check.id)  # None keeps all
         results.quiet_subjects[check.id] = [

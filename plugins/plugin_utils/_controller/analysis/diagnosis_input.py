@@ -64,6 +64,7 @@ def gather_input(findings: Findings, causes: Causes, record: Record, check_confi
         hosts_not_awaited=frozenset(host for host in unresponsive if run.is_interrupted and not record.failed_to_respond(host)),
         hosts_lacking_commands=[host.name for host in entries if host.name in responsive and not unneeded.issuperset(host.skipped)],
         passing_hosts_by_check={check: results.hosts_that_passed(check) for check in check_config.details.having("shows")},
+        evidence_ages_s=results.evidence_ages_s,
         covered_unknowns={finding_key(finding) for finding in covered if finding.subject.host in responsive},
         role_by_needed_check=_needed_checks(check_config, suppression.impact),
         role_by_check={check.id: role_of(check) for check in check_config.checks},

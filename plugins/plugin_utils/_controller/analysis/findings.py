@@ -71,11 +71,13 @@ class FindingIndex:
         self.findings: list[Finding] = []
         self.status_counts_by_check: dict[str, dict[str, int]] = {}
         self.assertion_by_check: dict[str, str] = {}
+        self.evidence_ages_s: dict[str, int] = {}
         self.tool_errors: list[str] = []
         for role_results in self._results:
             self.findings += role_results.reported()
             self.status_counts_by_check.update(role_results.counts)
             self.assertion_by_check.update(role_results.asserts)
+            self.evidence_ages_s.update(role_results.evidence_ages_s)
             self.tool_errors += role_results.tool_errors
         self._checks_whose_passes_matter = checks_needing_unreported_subjects(self.status_counts_by_check, check_config)
         self._probing_checks = check_config.details.having("probes_peer")

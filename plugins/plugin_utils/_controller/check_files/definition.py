@@ -229,6 +229,13 @@ class Sample(Strict, frozen=True):
     total: Text = ""  # without it, `lost` is a running count of failures, as in a log
 
 
+class Suspects(Strict, frozen=True):
+    """Which settings of its hosts a finding's remedy names as the thing to rule out first (fleet.suspects)."""
+
+    traffic: OneOrMore[Text]  # the kinds of traffic whose loss the check shows
+    unless: FieldName = ""  # a field whose value, if it has one, already explains the finding
+
+
 class Definition(Strict, frozen=True):
     """One check as written in its file, with the defaults of the file and of its role applied."""
 
@@ -257,6 +264,7 @@ class Definition(Strict, frozen=True):
     unknown_when: Text = ""  # the subject cannot be checked although its facts are known
     unknown_reason: Text = ""  # the reason to show if a value is missing although the evidence was read
     log: Literal["agent", "api", "bgp", "cassandra", "zookeeper"] | None = None  # this service's last error is reported with a failure
+    suspects: Suspects | None = None
     keeps: list[Text] = []  # fields that are always among a finding's values, such as those that needed_values.py marks "if kept"
     # For a check that compares data read at different times: the fields that must be unchanged in a confirmation round.
     rests_on: list[Text] | None = None

@@ -30,11 +30,13 @@ from ..model import (
     duration,
 )
 from ..texts import t
+from ..texts.plain import listed
 from .check import Check
 from .expression import Expression, Frame, field_of
 
 NOTHING_TO_CHECK = "there is nothing to check"
 _MAX_LIST_LENGTH = 20  # entries of a list that are kept among a finding's values
+_MAX_SUSPECTS = 3
 _SCALARS = (str, int, float, type(None))
 
 Facts = Mapping[str, Any]
@@ -167,12 +169,15 @@ class Evaluator:
         self._fleet_context = Context(fleet, variables={"fleet": fleet}, host={})
         self._host_contexts = []
         self._lost_samples: dict[str, list[str]] = {}  # command IDs by host
+        self._unfinished: dict[str, set[str]] = {}  # command IDs by host
         for facts in hosts:
             host = facts.get("host") or {}
             variables = {"fleet": fleet, "facts": facts, "host": host.get("name", "")}
             self._host_contexts.append(Context(facts, variables, host))
             if host.get("lost_samples"):
                 self._lost_samples[host["name"]] = host["lost_samples"]
+            if unfinished := {command_id for status in (facts.get("about") or {}).values() for command_id in status.get("unfinished", ())}:
+                self._unfinished[host["name"]] = unfinished
 
     def evaluate(self, check: Check) -> Evaluation:
         """Evaluate one check for all of its subjects, in host order.
@@ -185,6 +190,8 @@ class Evaluator:
             for verdict in self._verdicts(check, context):
                 if self._lost_samples:
                     self._mark_lost_sample(verdict)
+                if self._unfinished:
+                    self._doubt_pass(verdict)
                 if verdict.status in UNREPORTED:
                     unreported.append(verdict)
                 else:
@@ -202,6 +209,18 @@ class Evaluator:
         lost = [source.command_id for source in _evidence(verdict) if source.command_id in self._lost_samples[verdict.host]]
         if lost:
             verdict.status, verdict.reason = "unknown", t("gap.lost_sample", command=lost[0])
+
+    def _doubt_pass(self, verdict: Verdict) -> None:
+        """Make a pass unknown if it only found nothing in the output of a command that did not finish. The fault may be in the rest."""
+        if verdict.status != "pass" or verdict.host not in self._unfinished or any(verdict.frame.values_read.values()):
+            return
+        if verdict.check.has_fleet_subjects:
+            commands = [source.command_id for source in _evidence(verdict) if source.command_id in self._unfinished[verdict.host]]
+        else:
+            sections = _sections(verdict.check.subjects_path, *verdict.frame.values_read)
+            commands = [command_id for section in sections for command_id in verdict.context.provenance_of(section).get("unfinished", ())]
+        if commands:
+            verdict.status, verdict.reason = "unknown", t("gap.not_obtained", command=commands[0])
 
     def _contexts(self, check: Check) -> list[Context]:
         """Return the facts to evaluate the check against: the fleet's, or those of each host in the check's groups."""
@@ -439,6 +458,8 @@ def _build_finding(verdict: Verdict) -> Finding:
     if check.definition.log and finding.status == "fail":
         _add_last_error(finding, verdict)
         _add_blocker(finding, verdict)
+    if finding.status in ("fail", "warn") or _is_doubt(finding):
+        _add_suspects(finding, verdict)
     return finding
 
 
@@ -553,15 +574,32 @@ def _add_blocker(finding: Finding, verdict: Verdict) -> None:
     finding.evidence = tuple(dict.fromkeys([*finding.evidence, Evidence(blocker.host, blocker.item)]))
 
 
+def _add_suspects(finding: Finding, verdict: Verdict) -> None:
+    """Begin the remedy of a loss with the settings of its hosts that may drop that traffic."""
+    wanted = verdict.check.definition.suspects
+    if wanted is None or (wanted.unless and field_of(verdict.frame.entry, wanted.unless)):
+        return
+    hosts = dict.fromkeys(filter(None, (finding.subject.host, finding.subject.peer)))
+    suspects = (suspect for host in hosts for suspect in _entries_of_host(verdict, "suspects", host) if suspect.traffic in wanted.traffic)
+    # Backticks mark commands to paste, and a firewall rule must not be able to pose as one.
+    settings = [t("obstacle.on_host", setting=suspect.setting.replace("`", "'"), host=suspect.host) for suspect in suspects]
+    if settings:
+        text = "obstacle.rule_out_or" if finding.status == "unknown" else "obstacle.rule_out"
+        finding.remedy = t(text, settings=listed(list(dict.fromkeys(settings))[:_MAX_SUSPECTS]), remedy=finding.remedy)
+
+
+def _entries_of_host(verdict: Verdict, fact: str, host: str) -> Sequence[Any]:
+    """Return a host's entries in a fleet fact that is sorted by host."""
+    entries: Sequence[Any] = verdict.context.variables["fleet"].get(fact) or ()
+    return entries[bisect_left(entries, host, key=attrgetter("host")) : bisect_right(entries, host, key=attrgetter("host"))]
+
+
 def _entry_of_service(verdict: Verdict, fact: str) -> Any:
     """Look up the verdict's host and service in a fleet fact, or return None if there is no such entry.
 
     The service is the one in the check's `log` key. `fact` must name a list that is sorted by host.
     """
-    entries = verdict.context.variables["fleet"].get(fact) or ()
-    start = bisect_left(entries, verdict.host, key=attrgetter("host"))
-    end = bisect_right(entries, verdict.host, key=attrgetter("host"))
-    for entry in entries[start:end]:
+    for entry in _entries_of_host(verdict, fact, verdict.host):
         if entry.service == verdict.check.definition.log:
             return entry
     return None

@@ -261,7 +261,8 @@ class Functions:
             where=self._format_host_share(function, seen_on),
             pairs=pairs,
         )
-        return _Assessment("seen_working", detail, seen_on)
+        age_s = min(self._inputs.evidence_ages_s.get(check, 0) for check in evidence_by_check)
+        return _Assessment("seen_working", t("function_detail.before_run", detail=detail, seconds=age_s), seen_on)
 
     def _unchecked_ways_to_break(self, function: Function) -> list[Finding]:
         """Return the findings that lack evidence and would break the function as failures.

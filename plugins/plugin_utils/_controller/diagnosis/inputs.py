@@ -59,6 +59,7 @@ class DiagnosisInput(Struct, frozen=True):
         scope: The part of the cloud that the run was asked to check.
         topology_gap: The gap that arises if the checks need the virtual topology, and it was not read.
         passing_hosts_by_check: For each check that can show a function working, the hosts on which it passed; "" is the fleet.
+        evidence_ages_s: For such a check, how long before the run its newest evidence was, if that is known.
         covered_unknowns: The unknown findings that leave nothing in doubt, because a check in their `covered_by` has passed.
         connection_options: Ansible's connection options: inventory, user and privileges.
         playbook_options: The playbook options to repeat after a fix.
@@ -92,6 +93,7 @@ class DiagnosisInput(Struct, frozen=True):
     source: EvidenceSource = "live"
     topology_gap: NotChecked | None = None
     passing_hosts_by_check: Mapping[str, Collection[str]] = field(default_factory=dict)
+    evidence_ages_s: Mapping[str, int] = field(default_factory=dict)
     covered_unknowns: Collection[FindingKey] = ()
     connection_options: str = "-i INVENTORY"
     playbook_options: str = ""

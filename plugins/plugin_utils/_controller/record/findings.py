@@ -48,6 +48,7 @@ class CheckResults(Struct):
         quiet_counts: The numbers of unreported subjects.
         quiet_subjects: The unreported subjects that root cause analysis or diagrams need.
         followed_up: The unreported subjects, without values, of the checks that found the previous run's causes.
+        evidence_ages_s: For a check that shows a function working, how long before the run its newest evidence was; 0 if during the run.
         latest: The changes to the cloud that confirmation found. They are the same for all roles.
     """
 
@@ -60,6 +61,7 @@ class CheckResults(Struct):
     quiet_counts: list[UnreportedCount] = field(default_factory=list)
     quiet_subjects: dict[str, list[UnreportedSubject]] = field(default_factory=dict)
     followed_up: dict[str, list[UnreportedSubject]] = field(default_factory=dict)
+    evidence_ages_s: dict[str, int] = field(default_factory=dict)
     latest: LatestState = field(default_factory=LatestState)
 
     @property

@@ -224,6 +224,24 @@ blocker:
   fix_accepted: "For {host}: {fix}."
 
 # A message in a log.
+# What drops packets inside a host, or may do so.
+obstacle:
+  queue: the queueing discipline {kind}
+  filter: the {classifier} filter {preference} ({hook})
+  xdp: ["the XDP program {program}", the XDP program]
+  rule: "the firewall rule \"{rule}\""
+  on_link: "{name} on {link}"
+  on_host: "{setting} of {host}"
+  drops_all: drops every packet
+  unclassified: has no filter, so it drops every packet
+  never_sent: ["has dropped {n:packet} and has never sent one", has never sent a packet]
+  random_loss: loses or damages {percent}% of the packets on purpose
+  too_large: drops packets of more than {bytes} bytes
+  drops_outgoing: drops outgoing {service}
+  drops_incoming: drops incoming {service}
+  rule_out: First rule out {settings}, which may drop these packets. {remedy}
+  rule_out_or: first rule out {settings}, which may drop these packets, or {remedy}
+
 message:
   ongoing:
     - "{consequence}; {writer} keeps logging ({n:time} in {span}, last {age} ago)"
@@ -344,6 +362,7 @@ function_detail:
   vms: ["for {n:VM}", ""]
   share: on {n} of {total:host}
   seen: ["by {means}, {where}; {pairs:host pair} tested", "by {means}, {where}", "by {means}"]
+  before_run: ["{detail}; last {seconds} s before this run", "{detail}"]
   cause: ["{where}: cause {numbers}", "cause {numbers}"]
   causes: ["{where}: causes {numbers}", "causes {numbers}"]
   except_idle: ["except on {hosts}, where no VM depends on it", "{detail}"]
@@ -1800,6 +1819,8 @@ terms:
   default_route: the default route
   trunk: a VLAN trunk
   gateway: the gateway
+  minion: the agent's flow state
+  vm: a VM
   log: logs
   system: the system
   tunnel: tunnels

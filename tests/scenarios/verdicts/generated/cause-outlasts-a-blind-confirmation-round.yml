@@ -84,12 +84,16 @@ not_checked:
     underlay: time.sources time.synced
   compute07 compute10 compute14 compute15 compute21 zk1:
     underlay: kernel.conntrack link.aggregation link.bond link.failover resource.memory
+  compute08:
+    underlay: link.queue
   compute09 compute11:
     underlay: kernel.ovs_loaded
   compute09 compute11 gw1:
     underlay: kernel.ovs_matches
   compute09 compute15:
     nsdb: zookeeper.connect
+  compute09 compute17:
+    underlay: link.filter
   compute09 compute18:
     underlay: resource.load
   compute11:

@@ -4603,7 +4603,7 @@
 - check: underlay.firewall.ports
   about: it has stopped counting
   edits:
-    - &half_understood {hosts: [c1], command: underlay.firewall, regex: [['^(:OUTPUT .*\n)', '\1[7000:900] -A INPUT -p udp -m udp --dport 6677 -m length --length 1200:65535 -j DROP\n']]}
+    - &half_understood {hosts: [c1], command: underlay.firewall, regex: [['^(:OUTPUT .*\n)', '\1[7000:900] -A INPUT -p udp -m udp --dport 6677 -m ttl --ttl-lt 64 -j DROP\n']]}
   expect: {status: info, host: c1, name: tunnel}
 - check: underlay.firewall.ports
   edits:
@@ -4620,21 +4620,21 @@
   about: strangers are kept out
   edits:
     - *half_understood
-    - {hosts: [c1], command: underlay.firewall, replace: [["-m length --length 1200:65535", "-m set ! --match-set peers src"]]}
+    - {hosts: [c1], command: underlay.firewall, replace: [["-m ttl --ttl-lt 64", "-m set ! --match-set peers src"]]}
     - {hosts: [c1], command: underlay.firewall, rounds: [2], replace: [["[7000:", "[7450:"]]}
   expect: {status: info, host: c1, name: tunnel}
 - check: underlay.firewall.ports
   about: a limit on all traffic
   edits:
     - *half_understood
-    - {hosts: [c1], command: underlay.firewall, replace: [["-p udp -m udp --dport 6677 -m length --length 1200:65535", "-m hashlimit --hashlimit-above 200/sec"]]}
+    - {hosts: [c1], command: underlay.firewall, replace: [["-p udp -m udp --dport 6677 -m ttl --ttl-lt 64", "-m hashlimit --hashlimit-above 200/sec"]]}
     - {hosts: [c1], command: underlay.firewall, rounds: [2], replace: [["[7000:", "[7450:"]]}
   expect: {status: fail, host: c1, name: tunnel}
 - check: underlay.firewall.ports
   about: the packets may be anybody's
   edits:
     - *half_understood
-    - {hosts: [c1], command: underlay.firewall, replace: [["-p udp -m udp --dport 6677 -m length --length 1200:65535", "-m length --length 0:28"]]}
+    - {hosts: [c1], command: underlay.firewall, replace: [["-p udp -m udp --dport 6677 -m ttl --ttl-lt 64", "-m ttl --ttl-lt 2"]]}
     - {hosts: [c1], command: underlay.firewall, rounds: [2], replace: [["[7000:", "[7450:"]]}
   expect: {status: info, host: c1, name: tunnel}
 
@@ -5478,3 +5478,219 @@
   edits:
     - {hosts: [a1], command: topology.neutron, rounds: [1], stdout: *only_midonet_s_copy, stderr: Neutron returned HTTP 403}
   expect: {status: skipped, host: fleet}
+
+# The hops inside a host.
+- check: underlay.link.admin_up
+  about: the tunnel port
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, regex: [['(tnvxlan-overlay: <.*),UP,LOWER_UP', '\1']]}
+  expect: {status: fail, host: c1, name: tnvxlan-overlay}
+- check: underlay.link.queue
+  edits:
+    - {hosts: [c1], command: underlay.queues, append: "qdisc drr 8001: dev eth1 root refcnt 2\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
+  expect: {status: fail, host: c1, name: eth1, says: has no filter, fix_says: tc qdisc del dev eth1 root}
+- check: underlay.link.queue
+  about: a filter may give its packets a class
+  edits:
+    - {hosts: [c1], command: underlay.queues, append: "qdisc drr 8001: dev eth1 root refcnt 2\n Sent 90 bytes 1 pkt (dropped 0, overlimits 0 requeues 0)\n"}
+    - {hosts: [c1], command: underlay.filters, stdout: "### eth1 root\nfilter protocol ip pref 1 flower chain 0 handle 0x1\n  dst_port 25\n\taction order 1: gact action drop\n"}
+  expect: {status: pass, host: c1, name: eth1}
+- check: underlay.link.queue
+  about: on a tap
+  edits:
+    - {hosts: [c1], command: underlay.queues, append: "qdisc netem 8001: dev tap11f2c21f-6b root refcnt 2 limit 1000 loss 30%\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
+  expect: {status: fail, host: c1, name: tap11f2c21f-6b, says: 30% of the packets}
+- check: underlay.link.queue
+  about: a slight loss is left to the counters
+  edits:
+    - {hosts: [c1], command: underlay.queues, append: "qdisc netem 8001: dev eth1 root refcnt 2 limit 1000 loss 0.1%\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
+  expect: {status: pass, host: c1, name: eth1}
+- check: underlay.link.queue
+  about: one class of several, which may get none of the cloud's packets
+  edits:
+    - {hosts: [c1], command: underlay.queues, append: "qdisc prio 8001: dev eth1 root refcnt 2 bands 3\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
+    - {hosts: [c1], command: underlay.queues, append: "qdisc netem 8001: dev eth1 parent 8001:3 limit 1000 loss 100%\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
+  expect: {status: pass, host: c1, name: eth1}
+- check: underlay.link.queue
+  about: one queue of the card
+  edits:
+    - {hosts: [c1], command: underlay.queues, append: "qdisc netem 8001: dev eth1 parent :3 limit 1000 loss 100%\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
+  expect: {status: fail, host: c1, name: eth1, fix_says: "parent :3"}
+- check: underlay.link.queue
+  about: the tunnel's headers do not fit
+  edits:
+    - {hosts: [c1], command: underlay.queues, append: "qdisc tbf 8001: dev eth1 root refcnt 2 rate 1Gbit burst 1480b lat 1ms\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
+  expect: {status: fail, host: c1, name: eth1, says: more than 1480 bytes}
+- check: underlay.link.queue
+  about: a bandwidth limit
+  edits:
+    - {hosts: [c1], command: underlay.queues, append: "qdisc tbf 8001: dev tap11f2c21f-6b root refcnt 2 rate 1Mbit burst 5Kb lat 10ms\n Sent 900 bytes 10 pkt (dropped 500, overlimits 0 requeues 0)\n"}
+  expect: {status: pass, host: c1, name: tap11f2c21f-6b}
+- check: underlay.link.queue
+  edits:
+    - {hosts: [c1], command: underlay.queues, failure: timeout}
+  expect: {status: unknown, host: c1, name: eth1}
+- check: underlay.link.filter
+  about: the tunnel to one peer
+  edits:
+    - {hosts: [c1], command: underlay.filters, stdout: "### eth1 egress\nfilter protocol ip pref 1 flower chain 0 handle 0x1\n  ip_proto udp\n  dst_ip 172.16.0.13\n\taction order 1: gact action drop\n"}
+  expect: {status: fail, host: c1, name: eth1, says: drops outgoing udp/6677, fix_says: tc filter del dev eth1 egress pref 1}
+- check: underlay.link.filter
+  about: an address that is no peer
+  edits:
+    - {hosts: [c1], command: underlay.filters, stdout: "### eth1 egress\nfilter protocol ip pref 1 flower chain 0 handle 0x1\n  ip_proto udp\n  dst_ip 172.16.0.99\n\taction order 1: gact action drop\n"}
+  expect: {status: pass, host: c1, name: eth1}
+- check: underlay.link.filter
+  about: all TCP from a VM
+  edits:
+    - {hosts: [c1], command: underlay.filters, stdout: "### tap11f2c21f-6b ingress\nfilter protocol ip pref 1 flower chain 0 handle 0x1\n  ip_proto tcp\n\taction order 1: gact action drop\n"}
+  expect: {status: fail, host: c1, name: tap11f2c21f-6b, says: drops incoming tcp}
+- check: underlay.link.filter
+  about: a gateway keeps mail in
+  edits:
+    - {hosts: [g1], command: underlay.filters, stdout: "### eth2 egress\nfilter protocol ip pref 1 flower chain 0 handle 0x1\n  ip_proto tcp\n  dst_port 25\n\taction order 1: gact action drop\n"}
+  expect: {status: pass, host: g1, name: eth2}
+- check: underlay.link.filter
+  about: ARP on an uplink
+  edits:
+    - {hosts: [g1], command: underlay.filters, stdout: "### eth2 ingress\nfilter protocol arp pref 1 flower chain 0 handle 0x1\n\taction order 1: gact action drop\n"}
+  expect: {status: fail, host: g1, name: eth2, says: drops incoming arp}
+- check: underlay.link.filter
+  about: the minion's datagram is lost silently
+  edits:
+    - {hosts: [c1], command: underlay.filters, stdout: "### lo egress\nfilter protocol all pref 1 matchall chain 0 handle 0x1\n\taction order 1: gact action drop\n"}
+  expect: {status: pass, host: c1, name: eth1}
+- check: underlay.link.filter
+  about: an XDP program is only a suspect
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, regex: [['(eth1: <.*> mtu 1500)', '\1 xdp']]}
+  expect: {status: pass, host: c1, name: eth1}
+- check: underlay.link.filter
+  about: nftables on the tap's own hook
+  edits:
+    - {hosts: [c1], command: underlay.firewall, regex: [['(?s)### nft\n.*', "### nft\ntable netdev t {\nchain c {\ntype filter hook egress device \"tap11f2c21f-6b\" priority 0;\ndrop\n}\n}\n"]]}
+  expect: {status: fail, host: c1, name: tap11f2c21f-6b, says: drops outgoing tcp}
+- check: underlay.link.filter
+  edits:
+    - {hosts: [c1], command: underlay.filters, failure: timeout}
+  expect: {status: unknown, host: c1, name: eth1}
+- check: underlay.mtu.port
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, regex: [['(tnvxlan-overlay: <.*> mtu) 65535', '\1 1449']]}
+  expect: {status: fail, host: c1, name: tnvxlan-overlay, says: too small for 1450-byte}
+- check: underlay.mtu.port
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, regex: [['(tnvxlan-overlay: <.*> mtu) 65535', '\1 1450']]}
+  expect: {status: pass, host: c1, name: tnvxlan-overlay}
+- check: underlay.mtu.port
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, failure: timeout}
+  expect: {status: unknown, host: c1}
+- check: underlay.mtu.route
+  edits:
+    - {hosts: [c1], command: underlay.ip_route, replace: [["### rules", "172.16.0.12 dev eth1 scope link mtu lock 1499\n### rules"]]}
+  expect: {status: fail, host: c1, name: 172.16.0.12, says: tunnels need 1500}
+- check: underlay.mtu.route
+  edits:
+    - {hosts: [c1], command: underlay.ip_route, replace: [["### rules", "172.16.0.12 dev eth1 scope link mtu 1500\n### rules"]]}
+  expect: {status: pass, host: c1, name: 172.16.0.12}
+- check: underlay.mtu.route
+  edits:
+    - {hosts: [c1], command: underlay.ip_route, failure: timeout}
+  expect: {status: unknown, host: c1}
+- check: underlay.neigh.static
+  about: an entry that ip hides by default
+  edits:
+    - {hosts: [c1], command: underlay.ip_neigh, append: "172.16.0.12 dev eth1 lladdr 02:00:00:99:99:99 NOARP\n"}
+  expect: {status: info, host: c1, name: 172.16.0.12}
+- check: vm.tap.mtu
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, regex: [['(tap11f2c21f-6b: <.*> mtu) 65000', '\1 1449']]}
+  expect: {status: fail, host: c1, name: tap11f2c21f-6b, fix_says: mtu 1450}
+- check: vm.tap.mtu
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, regex: [['(tap11f2c21f-6b: <.*> mtu) 65000', '\1 1450']]}
+  expect: {status: pass, host: c1, name: tap11f2c21f-6b}
+- check: vm.tap.mtu
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, failure: timeout}
+  expect: {status: unknown, host: c1}
+- check: underlay.firewall.ports
+  about: long tunnel packets, although short ones arrive
+  edits:
+    - {hosts: [c1], command: underlay.firewall, regex: [['^(:OUTPUT .*\n)', '\1[0:0] -A INPUT -p udp -m length --length 1200:65535 -j DROP\n']]}
+  expect: {status: fail, host: c1, name: tunnel, says: such as 1200 bytes}
+- check: underlay.firewall.ports
+  about: no tunnel packet is so short
+  edits:
+    - {hosts: [c1], command: underlay.firewall, regex: [['^(:OUTPUT .*\n)', '\1[0:0] -A INPUT -p udp -m length --length 0:28 -j DROP\n']]}
+  expect: {status: pass, host: c1, name: tunnel}
+- check: underlay.firewall.ports
+  about: no SYN is so long
+  edits:
+    - {hosts: [c1], command: underlay.firewall, regex: [['^(:OUTPUT .*\n)', '\1[0:0] -A OUTPUT -p tcp -m tcp --tcp-flags FIN,SYN,RST,ACK SYN -m length --length 200:65535 -j DROP\n']]}
+  expect: {status: pass, host: c1, name: zookeeper}
+- check: underlay.firewall.ports
+  about: long requests to ZooKeeper
+  edits:
+    - {hosts: [c1], command: underlay.firewall, regex: [['^(:OUTPUT .*\n)', '\1[0:0] -A OUTPUT -p tcp -m tcp --dport 2181 -m length --length 200:65535 -j DROP\n']]}
+  expect: {status: fail, host: c1, name: zookeeper}
+- check: underlay.firewall.ports
+  about: the agent cannot send to its minion
+  edits:
+    - {hosts: [c1], command: underlay.firewall, regex: [['^(:OUTPUT .*\n)', '\1[0:0] -A OUTPUT -o lo -p udp -j REJECT\n']]}
+  expect: {status: fail, host: c1, name: minion}
+- check: underlay.firewall.ports
+  about: the minion's datagram is lost after it was sent
+  edits:
+    - {hosts: [c1], command: underlay.firewall, regex: [['^(:OUTPUT .*\n)', '\1[0:0] -A INPUT -i lo -p udp -j DROP\n']]}
+  expect: {status: pass, host: c1, name: minion}
+- check: underlay.firewall.ports
+  about: a rule for the VMs' addresses never sees their packets
+  edits:
+    - {hosts: [c1], command: underlay.firewall, regex: [['^(:OUTPUT .*\n)', '\1[0:0] -A OUTPUT -d 192.168.0.0/16 -j DROP\n']]}
+  expect: {status: pass, host: c1, name: minion}
+- check: underlay.link.drops
+  about: fewer than a hundred, but a large share
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, rounds: [1], link_counters: {eth1: {rx_packets: 0, tx_packets: 0}}}
+    - {hosts: [c1], command: underlay.ip_link, rounds: [2], link_counters: {eth1: {rx_packets: 0, tx_packets: 100, tx_dropped: 12}}}
+  expect: {status: fail, host: c1, name: eth1}
+- check: underlay.packets.discarded
+  about: the ordinary drops of a full queue
+  edits:
+    - {hosts: [c1], command: underlay.queues, rounds: [1], append: "qdisc fq_codel 8001: dev eth1 root refcnt 2\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
+    - {hosts: [c1], command: underlay.queues, rounds: [2], append: "qdisc fq_codel 8001: dev eth1 root refcnt 2\n Sent 9 bytes 200 pkt (dropped 50, overlimits 0 requeues 0)\n"}
+  expect: {status: pass, host: c1}
+- check: underlay.packets.discarded
+  about: as many drops in a filter
+  edits:
+    - {hosts: [c1], command: underlay.queues, rounds: [1], append: "qdisc clsact 8001: dev eth1 parent ffff:fff1\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
+    - {hosts: [c1], command: underlay.queues, rounds: [2], append: "qdisc clsact 8001: dev eth1 parent ffff:fff1\n Sent 9 bytes 250 pkt (dropped 50, overlimits 0 requeues 0)\n"}
+  expect: {status: fail, host: c1}
+- check: underlay.packets.discarded
+  about: a tap's transmit errors
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, rounds: [2], link_counters: {tap11f2c21f-6b: {tx_errors: 900}}}
+  expect: {status: fail, host: c1, says: transmit errors}
+- check: overlay.tunnel.delivery
+  about: a suspect is named first, and the advice stays
+  edits:
+    - *partial_loss
+    - {hosts: [c1], command: underlay.ip_link, regex: [['(eth1: <.*> mtu 1500)', '\1 xdp']]}
+  expect: {status: warn, host: c1, name: 172.16.0.12, fix_says: "First rule out the XDP program on eth1 of c1, which may drop these packets. Run again"}
+- check: overlay.tunnel.suspect
+  about: no tunnel loses packets
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, regex: [['(eth1: <.*> mtu 1500)', '\1 xdp']]}
+  expect: {status: pass, host: c1}
+- check: overlay.tunnel.suspect
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, regex: [['(eth1: <.*> mtu 1500)', '\1 xdp']]}
+    - {hosts: [c1], command: overlay.datapath, rounds: [2], replace: [[172.16.0.12 to 1 600 840000, 172.16.0.12 to 1 302 422800]]}
+    - {hosts: [c2], command: overlay.datapath, rounds: [2], replace: [[172.16.0.11 from 1 600 840000 600 1400 0 864019600, 172.16.0.11 from 1 300 420000 300 1400 0 864009600]]}
+  expect: {status: warn, host: c1}
+- check: overlay.tunnel.suspect
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, failure: timeout}
+  expect: {status: unknown, host: c1}

@@ -152,6 +152,7 @@ def test_the_facts_of_an_unreached_host_are_unknown_and_give_the_reason() -> Non
         "reason": "the host was not reached",
         "evidence": ["underlay.ip_link"],
         "cut": [],
+        "unfinished": [],
         "unread": 0,
         "crash": None,
     }

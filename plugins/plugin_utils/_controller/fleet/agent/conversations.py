@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from math import ceil
 from typing import Annotated
 
 from msgspec import Struct
@@ -21,6 +22,9 @@ from .flows import MAX_FLOWS, FlowReplay, sample_size, with_sample_provenance
 
 _NAT_BLOCK_PORTS = 64  # SNAT leases its ports to the agents in blocks of this size
 _MAX_FLOWS_READ = 20_000  # the most flows that roles/overlay/files/sample_flows.py reads
+
+
+EvidenceAge = Annotated[int | None, "How long before the run the completed ones last carried a packet, in seconds; 0 if during the run."]
 
 
 class Conversation(Struct, frozen=True):
@@ -68,6 +72,7 @@ class NewConnections(HostEntry, kw_only=True):
 
     completed: Annotated[int, "Sampled TCP connections that its VMs opened, and that got a reply (count)."]
     failed: Annotated[int, "Those that got none (count)."]
+    evidence_age_s: EvidenceAge = None
 
 
 def has_whole_sample(fleet: Fleet, host: Host) -> bool:
@@ -85,6 +90,19 @@ def has_conclusive_sample(fleet: Fleet, host: Host) -> bool:
     It would if it covers all conversations, or if it comes from a confirmation round, which samples the addresses in question.
     """
     return has_whole_sample(fleet, host) or (host.is_collected_again and host.is_complete("flow_sample"))
+
+
+def evidence_age_s(conversations: Iterable[Conversation]) -> int | None:
+    """Return how long before the run the completed connections last carried a packet: 0 if during the run, and None if that is unknown.
+
+    A flow stays in the datapath for a minute, so a handshake can be older than a fault.
+    """
+    ages = []
+    for replay in (conversation.replay for conversation in conversations):
+        sample = replay.host.facts["flow_sample"]
+        if sample and replay.handshakes and replay.handshakes["idle_s"] is not None:
+            ages.append(max(0, replay.handshakes["idle_s"] - ceil(sample["offset_s"] or 0)))
+    return min(ages, default=None)
 
 
 def addresses_of(conversations: Iterable[Conversation]) -> list[str]:
@@ -170,7 +188,10 @@ def build_new_connections(fleet: Fleet, conversations: list[Conversation]) -> Bu
     by_host = group_by(filter(is_counted, conversations), lambda conversation: conversation.host)
     entries = [
         NewConnections(
-            host=host, completed=sum(request.completed for request in requests), failed=sum(request.failed for request in requests)
+            host=host,
+            completed=sum(request.completed for request in requests),
+            failed=sum(request.failed for request in requests),
+            evidence_age_s=evidence_age_s(requests),
         )
         for host, requests in by_host.items()
     ]

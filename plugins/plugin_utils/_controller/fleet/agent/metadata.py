@@ -43,6 +43,7 @@ class MetadataProxy(HostEntry, kw_only=True):
 INTERFACE = "metadata"
 NETWORK = "169.254.0.0/16"  # the agent gives each VM a source address from this range for its requests
 ADDRESS = "169.254.169.254"
+CLIENT_ADDRESS = "169.254.0.5"  # a typical one
 PORT = 9697
 
 _EVIDENCE = ("agent.settings", "underlay.ip_link", "underlay.ip_addr", "underlay.sockets")

@@ -174,6 +174,19 @@ def writes_to_cassandra(host: Host) -> bool | None:
     return settings["legacy_push_state"] if settings else None
 
 
+def sends_to_minion(host: Host) -> bool:
+    """Return whether the agent is known to send the state of each new connection to its minion, over the loopback interface.
+
+    5.2.0 always does, and later releases do unless local_push_state is off (FlowStateReplicator).
+    """
+    version = _package_version(host, _AGENT_PACKAGE)
+    settings = host.agent["settings"]
+    setting = settings["local_push_state"] if settings else None
+    if version is None:
+        return bool(setting)
+    return version.chronological_key() >= _Version(5, 2, 0).chronological_key() and setting is not False
+
+
 def installed_release(host: Host, service: str) -> str:
     """Return the installed version of the "agent" or "api" service, such as "2015.06.0", or "" if it is unknown."""
     packages = _API_PACKAGES if service == "api" else (_AGENT_PACKAGE,)

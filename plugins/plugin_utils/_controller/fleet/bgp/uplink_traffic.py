@@ -18,7 +18,7 @@ from msgspec import Struct
 from ...topology.announcements import is_peer_of
 from ...topology.flow_state import FlowState
 from ...topology.model import Port, group_by
-from ..agent.conversations import Conversation, addresses_of, has_conclusive_sample, has_whole_sample
+from ..agent.conversations import Conversation, EvidenceAge, addresses_of, evidence_age_s, has_conclusive_sample, has_whole_sample
 from ..agent.flows import with_sample_provenance
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry
@@ -45,6 +45,7 @@ class UplinkTraffic(HostEntry, kw_only=True):
     p_value: Annotated[float, "The probability of this many failures if it were as good as the other uplinks, as a ratio."]
     sample_hosts: Annotated[list[str], "The hosts whose flows can tell more."]
     sample_addresses: Annotated[list[str], "The addresses of those flows."]
+    evidence_age_s: EvidenceAge = None
     shares_state: Annotated[bool, "Every gateway at which its replies may enter is sent their flow state."] = True
     has_dropped_replies: Annotated[bool, "A gateway drops replies to what left through it."] = False
     has_bgp: Annotated[bool, "It has a BGP session, so the upstream router notices when it is shut down."] = False
@@ -130,6 +131,7 @@ def _traffic_entry(
         key=uplink.id,
         completed=_count_connections(via_uplink).successes,
         failed=_count_connections(via_uplink).failures,
+        evidence_age_s=evidence_age_s(via_uplink),
         answered_requests=_count_connections(requests).successes,
         silent_addresses=_count_addresses(comparable).failures,
         silent_servers=_count_addresses(requests).failures,

@@ -11,7 +11,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Annotated
 
+from msgspec import Struct
+
 from ..agent.agents import setting
+from ..agent.bindings import Purposes
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -31,6 +34,7 @@ class AnnouncedMtu(HostEntry, kw_only=True):
 
 _TUNNEL_HEADROOM_BYTES = 50  # the agent subtracts this for the tunnel, whatever its type
 _SHIPPED_DHCP_MTU = 1500
+USUAL_VM_MTU = _SHIPPED_DHCP_MTU - _TUNNEL_HEADROOM_BYTES
 _NO_BRIDGE = ""
 _SUBNETS_COMMAND = "topology.subnets"
 
@@ -76,6 +80,51 @@ def largest_tunnel_packet(announced_mtus: Iterable[AnnouncedMtu]) -> int | None:
     """
     offers = [entry.told for entry in announced_mtus if entry.told]
     return max(offers) + _TUNNEL_HEADROOM_BYTES if offers else None
+
+
+class VmMtus(Struct, frozen=True):
+    """The MTUs that VMs are known to be given, in bytes.
+
+    Attributes:
+        by_port: For each bound port of a VM, the MTU that DHCP offers and that of its network in Neutron, as far as they are known.
+        largest: The largest MTU that any VM has for certain, or the usual one if none is known.
+    """
+
+    by_port: dict[str, list[int]]
+    largest: int
+
+    def in_tunnels_of(self, endpoint: Endpoint) -> int:
+        """Return the largest VM packet that a host's tunnels must carry and have room for. Other checks report a lack of room."""
+        return min(self.largest, _overlay_mtu(endpoint) or self.largest)
+
+    def with_tunnel_headers(self, endpoint: Endpoint) -> int:
+        """Return the size of that packet on the underlay."""
+        return self.in_tunnels_of(endpoint) + (endpoint.overhead or _TUNNEL_HEADROOM_BYTES)
+
+
+@intermediate("vm_mtus")
+def find_vm_mtus(fleet: Fleet, endpoints: list[Endpoint], purposes: Purposes) -> VmMtus:
+    """Look up the MTUs of all VMs on inventory hosts."""
+    topology = fleet.topology
+    endpoint_by_host = {endpoint.host: endpoint for endpoint in endpoints}
+    subnet_mtus = _subnet_mtus(fleet) or {}
+    bridges_with_dhcp = {subnet.bridge_id for subnet in topology.subnets.known if subnet.enabled is not False}
+    neutron_mtus = {network.id: network.mtu for answer in topology.neutron_answers for network in answer.objects.networks.values()}
+    by_port = {}
+    for binding, purpose in purposes.items():
+        port = topology.ports.get(binding.port)
+        if purpose == "vm" and port is not None:
+            endpoint = endpoint_by_host.get(binding.host) or Endpoint(host=binding.host)
+            has_dhcp = port.device_id in bridges_with_dhcp
+            offer = _offer(fleet.by_name[binding.host], endpoint, subnet_mtus.get(port.device_id)) if has_dhcp else None
+            by_port[port.id] = list(filter(None, (offer, neutron_mtus.get(port.device_id))))
+    return VmMtus(by_port, largest=max((min(mtus) for mtus in by_port.values() if mtus), default=USUAL_VM_MTU))
+
+
+def _offer(host: Host, endpoint: Endpoint, subnet_mtu: int | None) -> int | None:
+    """Return the MTU that a host's agent offers on a subnet, which may set its own; None if it is unknown."""
+    uncapped = subnet_mtu or _default_mtu(host, endpoint)
+    return _largest_vm_mtu(host, endpoint, [uncapped], has_all_subnets=True) if uncapped else None
 
 
 def _overlay_mtu(endpoint: Endpoint) -> int | None:

@@ -14,6 +14,7 @@ from msgspec import Struct, field
 from msgspec.structs import replace
 
 from .....module_utils._host.underlay.links import Delta, Link
+from .....module_utils._host.underlay.tc_qdisc import DEFAULT_KINDS, FILTER_KINDS
 from ...topology.explain import names
 from ...topology.relations import bandwidth_limit
 from ..agent.packet_processing import has_stopped
@@ -25,7 +26,7 @@ from ..hosts import Host
 from ..index import Fleet
 from .links import LinkUses
 
-Place = Literal["checksum", "ipsec", "too_large", "stack", "queue", "vm", "agent"]
+Place = Literal["checksum", "ipsec", "too_large", "stack", "queue", "vm", "tap_mtu", "agent"]
 Victims = Literal["vms", "maybe_vms", "strays"]
 
 
@@ -38,6 +39,7 @@ class DiscardCounter(HostEntry, kw_only=True):
         Victims | None,
         "Whose packets they are: vms; maybe_vms, or another program's, a busy VM's, or dropped on purpose; strays, which nobody wants.",
     ] = None
+    is_ordinary: Annotated[bool, "A healthy host discards a few such packets whenever it is busy, as a full queue does."] = False
     link: Annotated[str | None, "The interface, if the counter belongs to one."] = None
     vm: Annotated[str | None, "The name of the VM or port on that interface, for a queue on a tap."] = None
     vm_ports: Annotated[list[str], "The UUID of that port, if there is one."] = field(default_factory=list)
@@ -60,6 +62,7 @@ class _CounterIncrease(Struct, frozen=True):
     dropped: int
     passed: int | None
     link: str | None = None
+    is_ordinary: bool = False
     seconds: float | None = None  # None means the time between the host's two samples
 
 
@@ -82,7 +85,6 @@ _STRAY_COUNTERS = ("IpInAddrErrors", "IpInUnknownProtos", "IpOutNoRoutes", "UdpN
 # Tunnels use no socket buffers, so these count a local program's losses, possibly those of our own ping.
 _SOCKET_COUNTER_PREFIXES = ("IpOutDiscards", "TcpExt", "UdpRcvbuf", "UdpSndbuf", "UdpMem", "UdpInErrors")
 _PLACES: dict[str, Place] = {"UdpInCsumErrors": "checksum", "IpFragFails": "too_large"}
-_QDISCS_WITHOUT_LIMIT = ("pfifo_fast", "fq_codel", "fq", "mq")  # they limit nothing, and overflow only if the interface is slow
 _LOSING_TAP_DROP_RATIO = 0.05
 _MIN_LOSING_TAPS = 3
 _METRICS_WINDOW_S = 60
@@ -162,6 +164,7 @@ def _counter_entry(host: Host, delta: _CounterIncrease) -> DiscardCounter:
         counter=delta.counter,
         place=delta.place,
         victims=delta.victims,
+        is_ordinary=delta.is_ordinary,
         link=delta.link,
         sampled_twice=True,
         dropped=delta.dropped,
@@ -199,13 +202,17 @@ def _queue_discards(host: Host, link_uses: LinkUses) -> Iterator[_CounterIncreas
     Drops count as lost VM traffic if the cloud uses the interface or its master (they are in `link_uses`), or if the queue is blocked.
     """
     for queue in host.facts["queues"] or ():
+        if not queue["dropped"] or queue["parent"] not in ("root", "ingress"):  # their counters include those of their children
+            continue
         link = host.link(queue["link"])
         is_used = queue["link"] in link_uses or (link is not None and link["master"] in link_uses)
         # On a tap, a queue that drops is usually the VM's bandwidth limit. But a limit lets some packets pass, so a queue that
         # passes none is blocked, unless it has no rate limit and is only waiting for the VM to read.
-        waits_for_vm = queue["link"] in host.taps and queue["kind"] in _QDISCS_WITHOUT_LIMIT
+        waits_for_vm = queue["link"] in host.taps and queue["kind"] in DEFAULT_KINDS
         is_blocked = queue["passed"] == 0 and not waits_for_vm
         victims: Victims = "vms" if is_used or is_blocked else "maybe_vms"
+        is_on_way = is_used or queue["link"] in host.taps
+        drops_by_rule = is_blocked or queue["kind"] in (*FILTER_KINDS, "netem")
         yield _CounterIncrease(
             f"{queue['kind']} on {queue['link']}",
             place="queue",
@@ -213,6 +220,7 @@ def _queue_discards(host: Host, link_uses: LinkUses) -> Iterator[_CounterIncreas
             dropped=queue["dropped"],
             passed=queue["passed"],
             link=queue["link"],
+            is_ordinary=not (is_on_way and drops_by_rule),
         )
 
 
@@ -256,14 +264,13 @@ def _vm_interface_discards(host: Host, link_uses: LinkUses, transitional_taps: C
     taps = _count_losing_taps(host, transitional_taps)
     for name, link in sorted(host.all_links.items()):
         delta = link["delta"]
-        if not delta or not delta["drop_ratio"] or not _leads_to_vm(host, link, link_uses):
+        if not delta or not _leads_to_vm(host, link, link_uses):
             continue
-        dropped = (delta["rx_dropped"] or 0) + (delta["tx_dropped"] or 0)
         passed = (delta["rx_packets"] or 0) + (delta["tx_packets"] or 0)
-        victims = _victims_at_vm(host, link, delta, taps)
-        yield _CounterIncrease(
-            counter=name, place="vm", victims=victims, dropped=dropped, passed=passed, link=name, seconds=delta["seconds"]
-        )
+        if dropped := (delta["rx_dropped"] or 0) + (delta["tx_dropped"] or 0):
+            yield _CounterIncrease(name, "vm", _victims_at_vm(host, link, delta, taps), dropped, passed, name, seconds=delta["seconds"])
+        elif delta["tx_errors"]:
+            yield _CounterIncrease(name, "tap_mtu", "vms", delta["tx_errors"], passed, name, seconds=delta["seconds"])
 
 
 def _agent_discards(host: Host) -> Iterator[_CounterIncrease]:
@@ -277,4 +284,4 @@ def _agent_discards(host: Host) -> Iterator[_CounterIncrease]:
         # If the agent has stalled, its full queues are only a symptom.
         if dropped > 0 and not has_stopped(host):
             victims: Victims = "maybe_vms" if name == "htbDrops" else "vms"  # a port's rate limit drops on purpose
-            yield _CounterIncrease(counter=name, place="agent", victims=victims, dropped=dropped, passed=None, seconds=_METRICS_WINDOW_S)
+            yield _CounterIncrease(name, "agent", victims, dropped, passed=None, is_ordinary=True, seconds=_METRICS_WINDOW_S)

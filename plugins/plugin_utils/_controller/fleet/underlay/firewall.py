@@ -13,24 +13,22 @@ from msgspec.structs import replace
 
 from .....module_utils._host.underlay.firewall import Firewall
 from ...topology.model import group_by
-from ..builders import fleet_fact, intermediate
+from ..builders import fleet_fact
 from ..entry import UNMEASURED, Built, HostEntry, Measured, about
 from ..hosts import Host
 from ..index import Fleet
-from ..overlay.tunnels import Endpoint
 from .firewall_fixes import fix_for
 from .observed_traffic import Traffic
-from .packet_filter import FilterResult, is_aimed_at, is_unfiltered, source_classes, source_networks, verdict_of
+from .packet_filter import FilterResult, is_aimed_at, is_unfiltered, lengths_to_try, source_classes, source_networks, verdict_of
 from .packet_matches import FirstPacket
-from .peers import PeerLists
-from .required_traffic import RequiredTraffic, networks_of, required_client_traffic, required_server_traffic, required_tunnel_traffic
+from .required_traffic import RequiredTraffic, networks_of
 
 
 class FirewallPort(HostEntry, kw_only=True):
     """A host firewall's verdict on the traffic of one service, in one direction."""
 
     service: Annotated[
-        str, "The service: tunnel, zookeeper, zookeeper_peers, zookeeper_election, cassandra, cassandra_gossip, api or metadata."
+        str, "The service: tunnel, zookeeper, zookeeper_peers, zookeeper_election, cassandra, cassandra_gossip, api, metadata or minion."
     ]
     key: Annotated[str, "Protocol and port, followed by 'out' for outgoing traffic."]
     outgoing: Annotated[bool, "Whether the host sends this traffic rather than receives it."]
@@ -38,12 +36,15 @@ class FirewallPort(HostEntry, kw_only=True):
     port: Annotated[int | None, "Destination port; null for a protocol without ports."] = None
     source: Annotated[str | None, "Address of a host that sends such packets; null for anywhere."] = None
     verdict: Annotated[Literal["accept", "drop", "reject", "undecidable"] | None, "The firewall's verdict."] = None
+    is_reply: Annotated[bool, "The verdict is on the server's answers; the requests pass."] = False
+    length: Annotated[int | None, "If packets of other lengths pass, a length that does not, in bytes."] = None
     rule: Annotated[str | None, "The rule or policy that decides."] = None
     packets: Annotated[int | None, "The packet counter of that rule or policy."] = None
     is_aimed: Annotated[bool, "The verdict is undecidable, but the rule's counter is taken to include this service's packets."] = False
     new_packets: Annotated[
         int | None, "Packets that such a rule stopped between the two samples (count); null without a second sample."
     ] = None
+    passed: Annotated[int | None, "For tunnels, the packets that their port carried in that direction and time (count)."] = None
     measured: Annotated[Measured, "The measured result for this traffic, which overrides the rules."]
     accept_command: Annotated[str | None, "A command that accepts this traffic from its peers; null if no safe one is known."] = None
     is_permanent: Annotated[bool, "The command also changes the stored configuration."] = False
@@ -57,6 +58,7 @@ class _PacketTest(Struct, frozen=True):
     packet: FirstPacket
     verdict: FilterResult
     clients: list[str] | None = None  # the senders that the verdict applies to; None for all
+    depends_on_length: bool = False  # packets of other lengths pass
 
 
 # The rank of each (verdict of the rules, measured outcome), worst first. "live" means that only existing connections work.
@@ -77,33 +79,19 @@ _RANKS: dict[tuple[str | None, str | None], int] = {
 _HARMLESS_RANK = 7
 
 
-@intermediate("is_limited")
-def assume_whole_fleet() -> bool:
-    """Return False, the default for whether the run left out inventory hosts (--limit). A recorded run's manifest overrides it."""
-    return False
-
-
 @fleet_fact("firewall_ports")
 def build_firewall_ports(
-    fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], probed_peers: Mapping[str, list[str]], traffic: Traffic, is_limited: bool
+    fleet: Fleet, required_traffic: Mapping[str, list[list[RequiredTraffic]]], traffic: Traffic
 ) -> Built[Iterable[FirewallPort]]:
-    """List each host firewall's verdict on the new connections that the host's roles need.
+    """List each host firewall's verdict on the traffic that the host's roles need.
 
-    This covers incoming traffic, outgoing tunnel packets, and the agent's connections to ZooKeeper and Cassandra.
+    This covers incoming traffic, outgoing tunnel packets, and the agent's connections to ZooKeeper, Cassandra and its minion.
     """
     ports: list[FirewallPort] = []
-    peer_lists = PeerLists(fleet, is_limited)
     for host in fleet.hosts:
         firewall = _HostFirewall(host, traffic)
-        if host.is_agent:
-            ports += map(
-                firewall.evaluate, required_tunnel_traffic(fleet, host, endpoint_by_host, probed_peers.get(host.name, ()), peer_lists)
-            )
-        ports += map(firewall.evaluate, required_server_traffic(fleet, host, traffic, peer_lists))
-        if host.is_agent:
-            # Keep only the worst result among the servers on a port. The quoted rule shows which of them it blocks.
-            for servers in required_client_traffic(host, one_per_port=not firewall.filters_outgoing):
-                ports.append(min(map(firewall.evaluate, servers), key=_severity_rank))
+        # Keep only the worst result among the servers on a port. The quoted rule shows which of them it blocks.
+        ports += (min(map(firewall.evaluate, servers), key=_severity_rank) for servers in required_traffic[host.name])
     return ports, about(evidence=["underlay.firewall"], shared=fleet.topology_evidence("topology.rest"))
 
 
@@ -113,20 +101,15 @@ def _severity_rank(port: FirewallPort) -> int:
 
 
 class _HostFirewall:
-    """An evaluator for one host's firewall rules.
-
-    Attributes:
-        filters_incoming: Whether the rules were collected and could block incoming packets.
-        filters_outgoing: The same for outgoing packets.
-    """
+    """An evaluator for one host's firewall rules."""
 
     def __init__(self, host: Host, traffic: Traffic) -> None:
         self._host = host
         self._traffic = traffic
         self._rules = host.facts["firewall"]
         self._why_rules_unknown = _why_rules_are_unknown(host, self._rules)
-        self.filters_incoming = self._rules is not None and not is_unfiltered(self._rules, outgoing=False)
-        self.filters_outgoing = self._rules is not None and not is_unfiltered(self._rules, outgoing=True)
+        self._filters_incoming = self._rules is not None and not is_unfiltered(self._rules, outgoing=False)
+        self._filters_outgoing = self._rules is not None and not is_unfiltered(self._rules, outgoing=True)
 
     def evaluate(self, service: RequiredTraffic) -> FirewallPort:
         """Return the firewall's verdict on a service's traffic, with a command that admits it if it may be blocked.
@@ -137,19 +120,20 @@ class _HostFirewall:
         blank_entry = _without_verdict(self._host, service)
         if self._rules is None or self._why_rules_unknown:
             return replace(blank_entry, reason=self._why_rules_unknown)
-        is_filtered = self.filters_outgoing if service.packet.outgoing else self.filters_incoming
-        if not is_filtered:
+        packets = [service.packet, service.packet.reply()] if service.has_reply else [service.packet]
+        filtered = [packet for packet in packets if (self._filters_outgoing if packet.outgoing else self._filters_incoming)]
+        if not filtered:
             return replace(blank_entry, verdict="accept", rule="no rule can stop it")
         networks = list(networks_of(self._host))
-        if service.senders_guessed:
-            tests = [_try_guessed_senders(self._rules, service, networks)]
-        else:
-            tests = _try_known_senders(self._rules, service, networks)
-        worst = min((self._with_verdict(blank_entry, test) for test in tests), key=_severity_rank)
+        tests = [test for packet in filtered for test in _try_lengths(self._rules, replace(service, packet=packet), networks)]
+        results = [(self._with_verdict(blank_entry, test), test.packet) for test in tests]
+        worst, packet = min(results, key=lambda result: _severity_rank(result[0]))
         doubt = self._why_untrusted(service, worst)
         if doubt:
             return replace(blank_entry, reason=doubt)
-        fix = None if worst.verdict == "accept" else fix_for(self._host, self._rules, service)
+        if worst.verdict == "accept" or packet.is_reply:
+            return worst
+        fix = fix_for(self._host, self._rules, replace(service, packet=packet))
         if fix is None:
             return worst
         return replace(
@@ -166,17 +150,22 @@ class _HostFirewall:
         measured = UNMEASURED
         if verdict.outcome != "accept":
             measured = self._traffic.observed_outcome(port.host, port.key, test.clients, stopped_by=verdict.blocking_action)
+        if test.depends_on_length and measured.outcome != "fails":  # what got through may have had another length
+            measured = UNMEASURED
         is_tunnel = port.service == "tunnel"
         if self._rules and verdict.outcome == "undecidable" and is_aimed_at(self._rules, verdict.rule, test.packet, is_tunnel):
-            port = replace(port, is_aimed=True, new_packets=_newly_stopped_packets(self._rules, verdict.rule))
+            passed = self._traffic.tunnel_packets(port.host, port.key)
+            port = replace(port, is_aimed=True, new_packets=_newly_stopped_packets(self._rules, verdict.rule), passed=passed)
             # A rate limit lets some packets through. So ignore working traffic, unless the rule is known to have stopped nothing.
             may_have_stopped_packets = port.new_packets != 0  # None means unknown
             if may_have_stopped_packets and measured.outcome != "fails":
                 measured = UNMEASURED
         return replace(
             port,
-            source=test.packet.source or None,
+            source=port.source if test.packet.is_reply else test.packet.source or None,
             verdict=verdict.outcome,
+            is_reply=test.packet.is_reply,
+            length=test.packet.length if test.depends_on_length else None,
             rule=verdict.rule,
             packets=verdict.packets,
             measured=measured,
@@ -234,6 +223,27 @@ def _without_verdict(host: Host, service: RequiredTraffic) -> FirewallPort:
         source=service.packet.source or None,
         measured=UNMEASURED,
     )
+
+
+def _try_lengths(firewall: Firewall, service: RequiredTraffic, networks: list[tuple[str, str]]) -> list[_PacketTest]:
+    """Evaluate the firewall for a service's packet from all its senders, in every length that the rules tell apart."""
+    lengths = lengths_to_try(firewall, service.lengths)
+    if not lengths:
+        return _try_senders(firewall, service, networks)
+    shortest = replace(service.packet, length=service.lengths.start)
+    packets = dict.fromkeys([shortest, *map(service.packet.with_length, lengths)])
+    tests = [test for packet in packets for test in _try_senders(firewall, replace(service, packet=packet), networks)]
+    some_pass = any(test.verdict.outcome == "accept" for test in tests)
+    return [replace(test, depends_on_length=some_pass) for test in tests]
+
+
+def _try_senders(firewall: Firewall, service: RequiredTraffic, networks: list[tuple[str, str]]) -> list[_PacketTest]:
+    if service.senders_guessed:
+        return [_try_guessed_senders(firewall, service, networks)]
+    if service.packet.outgoing:
+        packets = service.packets_on(service.packet.link) if service.senders else [service.packet]
+        return [_PacketTest(packet, verdict_of(firewall, packet, networks)) for packet in packets]
+    return _try_known_senders(firewall, service, networks)
 
 
 def _try_known_senders(firewall: Firewall, service: RequiredTraffic, networks: list[tuple[str, str]]) -> list[_PacketTest]:

@@ -6,18 +6,20 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
-from math import isclose
-from typing import Annotated
+from math import ceil, isclose
+from typing import Annotated, cast
 
 from msgspec import Struct
 
 from .....module_utils._host.underlay.links import Delta, Link
 from ...network.ip import host_of
+from ..agent import metadata
 from ..builders import fleet_fact, intermediate
-from ..entry import Built, Entry, HostEntry, about
+from ..entry import Built, Entry, Facts, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..majority import lower
+from ..overlay.dhcp import VmMtus
 from ..overlay.tunnels import Endpoint
 from .observed_traffic import Traffic
 from .peer_routes import NextHop, RouteFinder, RouteTo, Target, actual_macs, is_unremarkable, next_hops
@@ -32,12 +34,16 @@ class UsedLink(HostEntry, kw_only=True):
     name: Annotated[str | None, "Name of the interface."] = None
     interface: Annotated[Link | None, "Its flags, settings and counters. Its delta leaves out what standby members discard."] = None
     errors: Annotated[int | None, "Receive and transmit errors between the samples (count)."] = None
+    drops: Annotated[int | None, "Packets dropped between the samples, less the stray frames that any link receives (count)."] = None
+    passed: Annotated[int | None, "Packets received and sent between the samples (count)."] = None
     oper_state: Annotated[str | None, "Operational state as ip prints it, in small letters."] = None
     is_stray_bridge: Annotated[bool | None, "It is a bridge without ports and without the default route, as docker0 may be."] = None
     used_for: Annotated[list[str] | None, "Why it matters: tunnel, default_route, zookeeper, cassandra, uplink, trunk."] = None
 
 
 _STACKED_KINDS = ("vlan", "macvlan", "ipvlan")
+# The kernel counts a frame that no program wants as dropped. Spanning tree alone sends one every two seconds.
+_STRAY_FRAMES_PER_S = 1
 
 
 class RouteLookups(Struct, frozen=True):
@@ -81,6 +87,7 @@ def look_up_routes(
     probed_peers: Mapping[str, list[str]],
     traffic: Traffic,
     bound_links: Mapping[str, dict[str, str]],
+    vm_mtus: VmMtus,
 ) -> RouteLookups:
     """Look up each host's routes to its tunnel peers and NSDB servers, with the next hops and interfaces that they use.
 
@@ -111,7 +118,10 @@ def look_up_routes(
         for route in routes + other_routes:
             if route.found is False:
                 route.usual_destination, route.usual_gateway = usual_routes.suggest_route(host, str(route.address))
+            if route.mtu and route.purpose == "tunnel" and endpoint:
+                route.packet_bytes = vm_mtus.with_tunnel_headers(endpoint)
         routes_to.extend(routes + [route for route in other_routes if not is_unremarkable(route)])
+        routes_to.extend(finder.all_routes(_metadata_targets(host)))
         neighbours.extend(next_hops(host, routes, get_actual_macs))
         used_links.extend(_used_links(host, routes + other_routes, endpoint, bound_links.get(host.name, {})))
     return RouteLookups(used_links, routes_to, neighbours)
@@ -148,6 +158,14 @@ def _server_targets(fleet: Fleet, host: Host) -> Iterator[Target]:
         for server in host.configured_servers(service):
             address = host_of(server)
             yield Target(address, service, fleet.name_by_address(address))
+
+
+def _metadata_targets(host: Host) -> Iterator[Target]:
+    """Yield a VM's metadata address, if the host's proxy is ready to answer. Its own check reports an interface that is not."""
+    link = host.link(metadata.INTERFACE)
+    has_address = any(source.address == metadata.ADDRESS and source.link == metadata.INTERFACE for source in host.source_addresses)
+    if link and link["admin_up"] and has_address and metadata.is_enabled(host):
+        yield Target(metadata.CLIENT_ADDRESS, "metadata", peer="")
 
 
 def _flow_targets(fleet: Fleet, host: Host) -> Iterator[Target]:
@@ -245,22 +263,31 @@ def _add_lower_links(host: Host, uses: dict[str, set[str]]) -> None:
 
 def _used_link(host: Host, link: Link, used_for: list[str]) -> UsedLink:
     """Build the entry for an interface that the cloud depends on. `used_for` lists its purposes, such as "tunnel"."""
+    interface = _without_standby_drops(host, link)
     return UsedLink(
         host=host.name,
         name=link["name"],
-        interface=_without_standby_drops(host, link),
-        errors=_new_errors(link),
+        interface=interface,
+        errors=_sum_of_deltas(link, "rx_errors", "tx_errors"),
+        drops=_drops_without_strays(interface),
+        passed=_sum_of_deltas(link, "rx_packets", "tx_packets"),
         oper_state=lower(link["oper_state"]),
         is_stray_bridge=_is_stray_bridge(host, link, used_for),
         used_for=used_for,
     )
 
 
-def _new_errors(link: Link) -> int | None:
+def _sum_of_deltas(link: Link, *counters: str) -> int | None:
+    deltas = [cast(Facts, link["delta"] or {}).get(counter) for counter in counters]
+    return None if None in deltas else sum(cast(list[int], deltas))
+
+
+def _drops_without_strays(link: Link) -> int | None:
     delta = link["delta"]
-    if not delta or delta["rx_errors"] is None or delta["tx_errors"] is None:
+    if not delta or delta["rx_dropped"] is None or delta["tx_dropped"] is None:
         return None
-    return delta["rx_errors"] + delta["tx_errors"]
+    strays = ceil(delta["seconds"] * _STRAY_FRAMES_PER_S)
+    return max(0, delta["rx_dropped"] - strays) + delta["tx_dropped"]
 
 
 def _without_standby_drops(host: Host, link: Link) -> Link:

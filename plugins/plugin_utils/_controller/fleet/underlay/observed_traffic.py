@@ -241,6 +241,13 @@ class Traffic:
         """Return, by sender, whether its tunnel packets reached the host ("open") or not ("lost")."""
         return self._tunnel_results.get(host, {})
 
+    def tunnel_packets(self, host: str, key: str) -> int | None:
+        """Return the packets that a host's tunnel port carried between the samples, for a key such as "gre out"; None if unknown."""
+        delta = self._tunnel_port_delta(host, key.removesuffix(" out"))
+        if delta is None:
+            return None
+        return delta["tx_packets"] if key.endswith(" out") else delta["rx_packets"]
+
     def _tunnel_port_delta(self, host_name: str, key: str) -> LinkDelta | None:
         """Return the counter deltas of the host's tunnel port for a key such as "gre" or "udp/6677", or None if there are none."""
         host = self._fleet.by_name[host_name]

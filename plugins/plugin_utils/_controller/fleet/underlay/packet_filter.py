@@ -22,7 +22,7 @@ from ...network import ip
 from ...topology.model import group_by
 from ..entry import Facts
 from ..hosts import Host
-from .packet_matches import CONCATENATION, FirstPacket, fields_of, rule_matches, set_mark
+from .packet_matches import CONCATENATION, FirstPacket, fields_of, meets_conditions, number_range, set_mark
 
 Outcome = Literal["accept", "drop", "reject", "undecidable"]
 # How many packets of one kind a firewall blocks. "some" is the effect of a rate limit.
@@ -165,7 +165,7 @@ def link_rule(firewall: Facts, hook: str, packet: Facts) -> tuple[str, bool]:
         return "", False
     # Reuse the simulation of incoming packets: attach this hook's chains to "ingress", and detach all other chains.
     chains = [{**chain, "hook": "ingress" if chain["hook"] == hook else None} for chain in nftables["chains"]]
-    return host_rule({**nftables, "chains": chains}, packet)
+    return host_rule({**nftables, "chains": chains}, {**packet, "outgoing": False})
 
 
 def is_unfiltered(firewall: Firewall, outgoing: bool) -> bool:
@@ -191,7 +191,7 @@ def stopped_pings(host: Host | None, source: str, address: str, state: str = "NE
     if not firewall:
         return "none"
     link = next((assigned["link"] for assigned in host.addresses if assigned["address"] == address), "")
-    ping = FirstPacket("icmp", source=source, destination=address, link=link or "", state=state, is_echo_reply=state != "NEW")
+    ping = FirstPacket("icmp", source=source, destination=address, link=link or "", state=state, is_reply=state != "NEW")
     outcome = verdict_of(firewall, ping).outcome
     if outcome in ("drop", "reject"):
         return "all"
@@ -206,7 +206,7 @@ def _limits_rate(rule: Rule, packet: FirstPacket) -> bool:
     only_logs = rule["target"] in (None, "LOG", "NFLOG")
     if only_logs or not _RATE_LIMIT.search(rule["text"]):
         return False
-    return rule_matches(rule, packet) is not False
+    return meets_conditions(rule["matches"], packet) is not False
 
 
 def is_aimed_at(firewall: Firewall, rule_text: str, packet: FirstPacket, is_tunnel: bool) -> bool:
@@ -242,6 +242,13 @@ def source_networks(firewall: Firewall) -> Iterator[str]:
     for rule in _rules(firewall):
         for match in rule["matches"]:
             yield from _source_values(match)
+
+
+def lengths_to_try(firewall: Firewall, lengths: range) -> list[int]:
+    """Return one of these packet lengths for each stretch that the rules treat alike. The list is empty if no rule tests lengths."""
+    tested = (value for rule in _rules(firewall) for match in rule["matches"] if match["field"] == "length" for value in match["one_of"])
+    starts = {start for first, last in map(number_range, tested) for start in (first, last + 1)}
+    return [length for length in sorted({lengths.start, *starts}) if length in lengths] if starts else []
 
 
 def source_classes(firewall: Firewall, addresses: tuple[str, ...]) -> list[list[str]]:
@@ -378,7 +385,7 @@ class _Traversal:
         arriving = branches.continuing
         branches.continuing = set()
         for packet in arriving:
-            matches = rule_matches(rule, packet)
+            matches = meets_conditions(rule["matches"], packet)
             if matches is not True:
                 branches.continuing.add(packet)
             if matches is not False:

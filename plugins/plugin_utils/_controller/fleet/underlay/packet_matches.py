@@ -7,11 +7,12 @@ Results are three-valued: None means that the match cannot be decided from what 
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 
 from msgspec import Struct
+from msgspec.structs import replace
 
-from .....module_utils._host.underlay.packet_filter import Match, Rule
+from .....module_utils._host.underlay.packet_filter import Match
 from ...network import ip
 from ...three_valued import all_of, any_of, negate
 
@@ -28,17 +29,19 @@ _ECHO_REPLY = ("any", "0", "0/0", "echo-reply", "pong")
 
 
 class FirstPacket(Struct, frozen=True):
-    """The first packet of a connection to or from a host, unfragmented and initially unmarked.
+    """A packet to or from a host, unfragmented and initially unmarked. By default, it is the first of its connection.
 
     An empty source, destination or link means that the value is unknown.
 
     Attributes:
-        port: The destination port, or None if the protocol has no ports.
+        port: The server's port, or None if the protocol has no ports or it may be any.
         link: The ingress interface, or the egress interface of an outgoing packet.
         mark: The firewall mark, or None after a rule has set it to an unknown value.
         state: The conntrack state.
         forward_link: The interface through which the packet leaves again after DNAT, or None if it is not forwarded.
-        is_echo_reply: Whether an ICMP packet is the reply to a ping, rather than the request.
+        is_reply: Whether it goes from the server to the client, or is the reply to a ping.
+        flags: The flags of a TCP packet, in lower case.
+        length: The length of the IP packet in bytes, or None if it may be any.
     """
 
     protocol: str
@@ -50,19 +53,31 @@ class FirstPacket(Struct, frozen=True):
     mark: int | None = 0
     state: str = "NEW"
     forward_link: str | None = None
-    is_echo_reply: bool = False
+    is_reply: bool = False
+    flags: frozenset[str] = frozenset({"syn"})
+    length: int | None = None
 
     def reversed(self) -> FirstPacket:
         """Return the first packet of a connection to the same port in the opposite direction."""
-        return FirstPacket(self.protocol, self.port, self.destination, self.source, self.link, not self.outgoing)
+        return replace(self, source=self.destination, destination=self.source, outgoing=not self.outgoing)
+
+    def reply(self) -> FirstPacket:
+        """Return the server's answer to this first packet of a TCP connection."""
+        return replace(self.reversed(), is_reply=True, state="ESTABLISHED", flags=frozenset({"syn", "ack"}))
+
+    def with_length(self, length: int) -> FirstPacket:
+        """Return a packet of this length from the same connection. In TCP, only the packets after the handshake carry data."""
+        if self.protocol != "tcp":
+            return replace(self, length=length)
+        return replace(self, length=length, state="ESTABLISHED", flags=frozenset({"ack"}))
 
 
 _EPHEMERAL_PORTS = range(32768, 61000)
 
 
-def rule_matches(rule: Rule, packet: FirstPacket) -> bool | None:
-    """Return whether the packet meets all conditions of a rule, or None if that cannot be decided."""
-    return all_of([_match_condition(match, packet) for match in rule["matches"]])
+def meets_conditions(matches: Iterable[Match], packet: FirstPacket) -> bool | None:
+    """Return whether the packet meets all conditions of a rule or filter, or None if that cannot be decided."""
+    return all_of([_match_condition(match, packet) for match in matches])
 
 
 def fields_of(match: Match) -> list[str]:
@@ -174,7 +189,7 @@ def _match_bridge_port(value: str, _packet: FirstPacket) -> bool | None:
 # --- ports, flags and states
 
 
-def _port_range(value: str) -> tuple[int, int]:
+def number_range(value: str) -> tuple[int, int]:
     """Parse "22", "2000-3000" or a service name into (first port, last port).
 
     Only the names of the cloud's own ports are known. Any other name, such as "ssh", gives (0, 0).
@@ -187,27 +202,37 @@ def _port_range(value: str) -> tuple[int, int]:
     return port, port
 
 
-def _match_port(value: str, packet: FirstPacket) -> bool:
-    """Return whether the packet's destination port matches a rule's port, port range or service name."""
-    first, last = _port_range(value)
-    return packet.port is not None and first <= packet.port <= last
+def _match_port(value: str, packet: FirstPacket, of_server: bool) -> bool | None:
+    """Return whether the server's or the client's port matches a rule's port, port range or service name, or None if it may.
 
-
-def _match_source_port(value: str, packet: FirstPacket) -> bool | None:
-    """Return whether the client's source port is in a rule's port range, or None if it may be.
-
-    The source port is ephemeral and unknown. A range of privileged ports never matches, and one with all ephemeral ports always does.
+    The client's port is ephemeral and unknown. A range with all the ephemeral ports of Linux always matches, and one below them does
+    not. The kernel's tunnels may use any unprivileged port.
     """
-    first, last = _port_range(value)
-    if packet.port is None or last < _FIRST_UNPRIVILEGED_PORT:
+    first, last = number_range(value)
+    if packet.port is None:
+        return None if packet.protocol in ("tcp", "udp") else False
+    if of_server:
+        return first <= packet.port <= last
+    if last < (_EPHEMERAL_PORTS[0] if packet.protocol == "tcp" else _FIRST_UNPRIVILEGED_PORT):
         return False
     if first <= _EPHEMERAL_PORTS[0] and last >= _EPHEMERAL_PORTS[-1]:
         return True
     return None
 
 
+def _match_length(value: str, packet: FirstPacket) -> bool | None:
+    """Return whether the packet's length is in a rule's range, or None if it may have any length."""
+    first, last = number_range(value)
+    return None if packet.length is None else first <= packet.length <= last
+
+
+def _match_family(value: str, packet: FirstPacket) -> bool:
+    """Return whether a rule's name for the protocol above Ethernet, such as "ipv4", fits the packet."""
+    return value.lower() in (("arp",) if packet.protocol == "arp" else ("ipv4", "ip"))
+
+
 def _match_tcp_flags(value: str, packet: FirstPacket) -> bool | None:
-    """Return whether a SYN packet matches a rule's TCP flags, such as "syn" or "SYN/FIN,SYN,RST,ACK" (flags/mask).
+    """Return whether a packet matches a rule's TCP flags, such as "syn" or "SYN/FIN,SYN,RST,ACK" (flags/mask).
 
     The result is None (undecidable) if the mask is not a list of flag names.
     """
@@ -215,11 +240,10 @@ def _match_tcp_flags(value: str, packet: FirstPacket) -> bool | None:
         return False
     wanted, _slash, mask = value.lower().partition("/")
     if not mask:
-        return wanted == "syn"
+        return wanted in packet.flags
     if not mask.replace(",", "").isalpha():
         return None
-    examines_syn = mask == "all" or "syn" in mask.split(",")
-    flags_under_mask = {"syn"} if examines_syn else set()
+    flags_under_mask = packet.flags if mask == "all" else packet.flags.intersection(mask.split(","))
     wanted_flags = set(wanted.split(",")) - {"none", "0x0", "0", ""}
     return flags_under_mask == wanted_flags
 
@@ -232,7 +256,7 @@ def _match_state(value: str, packet: FirstPacket) -> bool:
 
 def _match_icmp_type(value: str, packet: FirstPacket) -> bool:
     """Return whether a ping or its reply has the ICMP type that a rule names."""
-    names = _ECHO_REPLY if packet.is_echo_reply else _ECHO_REQUEST
+    names = _ECHO_REPLY if packet.is_reply else _ECHO_REQUEST
     return packet.protocol == "icmp" and value in names
 
 
@@ -285,14 +309,15 @@ _MATCHERS: dict[str, Callable[[str, FirstPacket], bool | None]] = {
     "in_link": _match_in_link,
     "out_link": _match_out_link,
     "bridge_port": _match_bridge_port,
-    "port": _match_port,
-    "source_port": _match_source_port,
+    "port": lambda value, packet: _match_port(value, packet, of_server=not packet.is_reply),
+    "source_port": lambda value, packet: _match_port(value, packet, of_server=packet.is_reply),
+    "length": _match_length,
     "flags": _match_tcp_flags,
     "state": _match_state,
     "icmp_type": _match_icmp_type,
     "mark": _match_mark,
     "fragment": lambda value, _packet: value != "yes",  # the packet is whole; "0/0x1fff" also means "not a fragment"
-    "family": lambda value, _packet: value.lower() in ("ipv4", "ip"),
+    "family": _match_family,
     "packet_type": lambda value, _packet: value.lower() in ("host", "unicast"),
     "reverse_path": lambda value, _packet: value not in ("missing", "0", "false"),
 }

@@ -11,6 +11,7 @@ from msgspec import Struct
 
 from .....module_utils._host.underlay.routes import Route
 from ...network import ip
+from ..agent import metadata
 from ..entry import UNMEASURED, Measured, PairEntry
 from ..hosts import Host
 from ..index import Fleet
@@ -24,12 +25,14 @@ class RouteTo(PairEntry, kw_only=True):
     """The route from a host to one of its tunnel peers or servers."""
 
     address: Annotated[str, "Address to be reached."]
-    purpose: Annotated[str, "The purpose: tunnel, zookeeper or cassandra."]
+    purpose: Annotated[str, "The purpose: tunnel, zookeeper, cassandra, or metadata for the answers to a VM."]
     found: Annotated[bool | None, "Whether a route matches."] = None
     type: Annotated[str | None, "Type of the route: unicast, blackhole, unreachable, prohibit, …"] = None
     is_host_route: Annotated[bool, "The route is in the main table and covers only this address, so deleting it affects no other."]
     link: Annotated[str | None, "Interface by which it leaves."] = None
     gateway: Annotated[str | None, "Next hop; null when the address is on link."] = None
+    mtu: Annotated[int | None, "The route's own MTU, in bytes; null if it has that of its interface."] = None
+    packet_bytes: Annotated[int | None, "For a tunnel's route with its own MTU, the largest packet that must pass, in bytes."] = None
     usual_destination: Annotated[str | None, "If there is no route, the destination of the one that hosts in its networks use."] = None
     usual_gateway: Annotated[str | None, "The gateway of that route."] = None
     linkdown: Annotated[bool | None, "Whether the kernel marks the route's interface as down."] = None
@@ -41,7 +44,7 @@ class Target(Struct, frozen=True):
     """An address that a host must reach."""
 
     address: str
-    purpose: str  # tunnel, zookeeper or cassandra
+    purpose: str  # as in RouteTo
     peer: str  # the inventory name of the host with this address; empty if unknown
 
 
@@ -53,7 +56,7 @@ def is_unremarkable(route_to: RouteTo) -> bool:
     """
     if route_to.found is None:
         return True
-    is_usable = route_to.found and route_to.type in (None, "unicast") and not route_to.linkdown
+    is_usable = route_to.found and route_to.type in (None, "unicast") and not route_to.linkdown and not route_to.mtu
     return is_usable and route_to.tunnel_link in (None, route_to.link)
 
 
@@ -115,7 +118,7 @@ class RouteFinder:
         """
         if target.purpose == "tunnel":
             return self._table.lookup_with_certainty(target.address, self._tunnel_source, self._tunnel_link)
-        return self._table.lookup_with_certainty(target.address)
+        return self._table.lookup_with_certainty(target.address, metadata.ADDRESS if target.purpose == "metadata" else "")
 
     def _build_entry(self, target: Target, route: Route | None, is_certain: bool) -> RouteTo:
         """Build the entry for a target from the result of its route lookup.
@@ -146,6 +149,7 @@ class RouteFinder:
             route_to.link = route["link"]
             route_to.gateway = route["gateway"]
             route_to.linkdown = route["linkdown"]
+            route_to.mtu = route["mtu"]
         if not _is_usable(route):
             route_to.measured = self._traffic.evidence_of_reply(self._host.name, target.address)
         return route_to
@@ -166,6 +170,9 @@ def _required_link(host: Host, endpoint: Endpoint) -> str | None:
     return None
 
 
+_STATIC_STATES = ("PERMANENT", "NOARP")  # the kernel never corrects such entries
+
+
 class NextHop(PairEntry, kw_only=True):
     """A next hop towards a host's peers or servers, with its state in the neighbour table."""
 
@@ -174,7 +181,7 @@ class NextHop(PairEntry, kw_only=True):
     purpose: Annotated[str, "Its role: gateway, tunnel, zookeeper or cassandra."]
     listed: Annotated[bool | None, "Whether the neighbour table has an entry."] = None
     state: Annotated[str | None, "State of the entry as ip prints it, in small letters; null when there is none."] = None
-    actual_mac: Annotated[str | None, "The real hardware address, where a permanent entry has another; else null."] = None
+    actual_mac: Annotated[str | None, "The real hardware address, where a permanent or NOARP entry has another; else null."] = None
 
 
 def next_hops(host: Host, routes: Iterable[RouteTo], get_actual_macs: Callable[[], dict[str, str]]) -> Iterator[NextHop]:
@@ -200,7 +207,7 @@ def next_hops(host: Host, routes: Iterable[RouteTo], get_actual_macs: Callable[[
         if neighbour:
             hop.listed = True
             hop.state = lower(neighbour["state"])
-            if neighbour["state"] == "PERMANENT":
+            if neighbour["state"] in _STATIC_STATES:
                 actual_mac = get_actual_macs().get(address)
                 hop.actual_mac = None if actual_mac == neighbour["mac"] else actual_mac
         yield hop
@@ -224,7 +231,7 @@ def actual_macs(fleet: Fleet) -> dict[str, str]:
     reported = {}
     for host in fleet.hosts:
         for neighbour in host.neighbours:
-            if neighbour["mac"] and neighbour["state"] != "PERMANENT":
+            if neighbour["mac"] and neighbour["state"] not in _STATIC_STATES:
                 learnt[neighbour["address"]] = neighbour["mac"]
         for assigned in host.addresses:
             link = host.link(assigned["link"])

@@ -1,9 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The traffic that a host must receive and send for its roles, as packets to try on its firewall."""
+"""The traffic that a host must receive and send for its roles, as packets to try on its firewall and its interfaces."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from functools import lru_cache
 
@@ -13,6 +14,8 @@ from msgspec.structs import replace
 from .....module_utils._host.overlay.mm_dpctl import Port
 from ...network.ip import host_of, is_address
 from ..agent import agents, metadata
+from ..agent.software import sends_to_minion
+from ..builders import intermediate
 from ..hosts import Host
 from ..index import Fleet, FleetAddress
 from ..overlay import tunnels
@@ -25,8 +28,11 @@ from .peers import PeerLists, Peers
 from .routing import egress
 
 _AGENT_GROUPS = ("compute", "gateway")
-# The agent gives each VM an address of this network for its metadata requests.
-_METADATA_CLIENT = "169.254.0.5"
+_MINION_DATAGRAM = FirstPacket("udp", 6688, "127.0.0.1", "127.0.0.1", "lo", outgoing=True)
+# The lengths of IP packets, in bytes: from a bare TCP segment, in a tunnel or not, to a full Ethernet frame.
+_TUNNEL_LENGTHS = range(102, 1501)
+_TCP_LENGTHS = range(52, 1501)
+_KERNEL_RELEASE = re.compile(r"([0-9]{1,3})\.([0-9]{1,3})")
 # By service, the groups whose hosts may connect to it.
 _CLIENT_GROUPS = {
     "zookeeper": (*_AGENT_GROUPS, "api"),
@@ -41,11 +47,12 @@ class RequiredTraffic(Struct):
     Attributes:
         name: The service, such as "tunnel" or "zookeeper".
         packet: A typical client's packet. If its source is empty, it may come from anywhere.
-        senders: The address of each known client, keyed by its name or else by the address.
+        senders: The address of each known client, keyed by its name or else by the address. For outgoing tunnels, these are the receivers.
         senders_guessed: Whether the senders are only candidates, because no configuration lists the clients.
         unmeasured_senders: The addresses of further senders, whose traffic the run did not measure.
         peers: All the addresses that a firewall fix must admit.
         why_maybe_unneeded: Why the host may not need this traffic. Empty if it certainly does.
+        has_reply: Whether the way of the TCP server's answer is known too. A server in a container answers through other hooks.
     """
 
     name: str
@@ -55,6 +62,22 @@ class RequiredTraffic(Struct):
     unmeasured_senders: tuple[str, ...] = ()
     peers: Peers = field(default_factory=Peers)
     why_maybe_unneeded: str = ""
+    has_reply: bool = False
+
+    @property
+    def lengths(self) -> range:
+        """The lengths that its IP packets have, in bytes; empty if they are unknown."""
+        if self.name == "tunnel":
+            return _TUNNEL_LENGTHS
+        return _TCP_LENGTHS if self.packet.protocol == "tcp" else range(0)
+
+    def packets_on(self, link: str) -> Iterator[FirstPacket]:
+        """Yield its first packet from or to each known peer, and any reply, as they pass an interface."""
+        packet = replace(self.packet, link=link)
+        peer_field = "destination" if packet.outgoing else "source"
+        yield from [replace(packet, **{peer_field: address}) for address in self.senders.values()] or [packet]
+        if self.has_reply:
+            yield packet.reply()
 
     @property
     def key(self) -> str:
@@ -74,10 +97,31 @@ def networks_of(host: Host) -> Iterator[tuple[str, str]]:
             yield f"{source.address}/{source.prefix_length}", source.link
 
 
+@intermediate("is_limited")
+def assume_whole_fleet() -> bool:
+    """Return False, the default for whether the run left out inventory hosts (--limit). A recorded run's manifest overrides it."""
+    return False
+
+
+@intermediate("required_traffic")
+def find_required_traffic(
+    fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], probed_peers: Mapping[str, list[str]], traffic: Traffic, is_limited: bool
+) -> dict[str, list[list[RequiredTraffic]]]:
+    """Return the traffic that each host needs, by host name. The connections to all servers on one port share an inner list."""
+    peer_lists = PeerLists(fleet, is_limited)
+    required = {}
+    for host in fleet.hosts:
+        services = list(_server_traffic(fleet, host, traffic, peer_lists))
+        if host.is_agent:
+            services[:0] = _tunnel_traffic(fleet, host, endpoint_by_host, probed_peers.get(host.name, ()), peer_lists)
+        required[host.name] = [[service] for service in services] + list(_agent_traffic(host))
+    return required
+
+
 # --- tunnels
 
 
-def required_tunnel_traffic(
+def _tunnel_traffic(
     fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint], probed_peers: Sequence[str], peer_lists: PeerLists
 ) -> Iterator[RequiredTraffic]:
     """Yield the incoming and the outgoing tunnel traffic that an agent host needs.
@@ -90,7 +134,8 @@ def required_tunnel_traffic(
     incoming = [_zone_tunnel(fleet, host, endpoints, probed_peers, peer_lists)] if is_zone_member else _guessed_tunnels(fleet, host)
     for received in incoming:
         yield received
-        yield RequiredTraffic(received.name, received.packet.reversed(), why_maybe_unneeded=received.why_maybe_unneeded)
+        receivers = {} if received.senders_guessed else received.senders
+        yield RequiredTraffic(received.name, received.packet.reversed(), receivers, why_maybe_unneeded=received.why_maybe_unneeded)
 
 
 def _zone_tunnel(
@@ -149,8 +194,22 @@ def tunnel_packet(host: Host, zone_type: str | None, source: str = "", destinati
     An empty source, destination or link means that the value is unknown.
     """
     if zone_type == "gre":
-        return FirstPacket("gre", source=source, destination=destination, link=link)
+        return FirstPacket("gre", source=source, destination=destination, link=link, state="INVALID" if _cannot_track_gre(host) else "NEW")
     return FirstPacket("udp", agents.tunnel_udp_port(host), source, destination, link)
+
+
+def _cannot_track_gre(host: Host) -> bool:
+    """Return whether the host's connection tracking lacks its module for GRE, and therefore calls GRE packets INVALID.
+
+    That is so from Linux 3.18 until 5.1, which has the module built in. The version of Red Hat's kernels says nothing about it.
+    """
+    release = host.info["kernel"] or ""
+    version = _KERNEL_RELEASE.match(release)
+    modules = host.facts["kernel"]["modules"] if host.facts["kernel"] and host.is_complete("kernel") else None
+    if version is None or modules is None or ".el" in release:
+        return False
+    needs_module = (3, 18) <= (int(version[1]), int(version[2])) < (5, 1)
+    return needs_module and "nf_conntrack" in modules and "nf_conntrack_proto_gre" not in modules
 
 
 def _has_traffic(port: Port | None) -> bool:
@@ -160,7 +219,7 @@ def _has_traffic(port: Port | None) -> bool:
 # --- connections to the host's servers
 
 
-def required_server_traffic(fleet: Fleet, host: Host, traffic: Traffic, peer_lists: PeerLists) -> Iterator[RequiredTraffic]:
+def _server_traffic(fleet: Fleet, host: Host, traffic: Traffic, peer_lists: PeerLists) -> Iterator[RequiredTraffic]:
     """Yield the incoming traffic that the host's ZooKeeper, Cassandra, API and metadata services need.
 
     Ports come from the host's configuration, or else are the defaults.
@@ -176,7 +235,8 @@ def required_server_traffic(fleet: Fleet, host: Host, traffic: Traffic, peer_lis
         peers = Peers(gap="nothing lists the API's clients, such as Neutron's servers")
         yield RequiredTraffic("api", FirstPacket("tcp", api_port(host)), senders, senders_guessed=True, peers=peers)
     if host.is_in("compute") and metadata.is_enabled(host):
-        yield RequiredTraffic("metadata", FirstPacket("tcp", metadata.PORT, _METADATA_CLIENT, metadata.ADDRESS, metadata.INTERFACE))
+        request = FirstPacket("tcp", metadata.PORT, metadata.CLIENT_ADDRESS, metadata.ADDRESS, metadata.INTERFACE)
+        yield RequiredTraffic("metadata", request, has_reply=True)
 
 
 def _nsdb_client_traffic(fleet: Fleet, host: Host, name: str, port: int, traffic: Traffic, peer_lists: PeerLists) -> RequiredTraffic:
@@ -305,23 +365,21 @@ def _any_client_address(fleet: Fleet, host: Host, groups: tuple[str, ...]) -> st
 # --- connections from the host's agent
 
 
-def required_client_traffic(host: Host, one_per_port: bool) -> Iterator[list[RequiredTraffic]]:
-    """Yield the agent's outgoing connections to its configured NSDB servers, as one list for each service and port.
-
-    Args:
-        one_per_port: Keep only the first server on each port, for a firewall that treats all servers alike.
-    """
+def _agent_traffic(host: Host) -> Iterator[list[RequiredTraffic]]:
+    """Yield an agent's connections to its configured NSDB servers and to its minion, as one list for each service and port."""
+    if not host.is_agent:
+        return
     for name, default_port in DEFAULT_CLIENT_PORTS.items():
         by_port: dict[int, list[RequiredTraffic]] = {}
         for server in host.configured_servers(name):
             address, port = _split_server(server, default_port)
-            if one_per_port and port in by_port:
-                continue
             route = egress(host, address)
             destination = address if is_address(address) else ""
             packet = FirstPacket("tcp", port, route.source, destination, route.link, outgoing=True)
-            by_port.setdefault(port, []).append(RequiredTraffic(name, packet))
+            by_port.setdefault(port, []).append(RequiredTraffic(name, packet, has_reply=True))
         yield from by_port.values()
+    if sends_to_minion(host):
+        yield [RequiredTraffic("minion", _MINION_DATAGRAM)]
 
 
 @lru_cache(maxsize=256)

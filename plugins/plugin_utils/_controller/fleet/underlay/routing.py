@@ -11,6 +11,7 @@ from itertools import chain
 
 from msgspec import Struct
 
+from .....module_utils._host.parsing.parsed import blank
 from .....module_utils._host.underlay.routes import Route
 from .....module_utils._host.underlay.routing_rules import RoutingRule
 from ...network import ip
@@ -155,7 +156,7 @@ def _affects_remote_traffic(rule: RoutingRule) -> bool:
 
 def _route_for_action(action: str) -> Route:
     """Build a default route with the same effect as a policy rule's action, such as "blackhole", that looks up no table."""
-    return Route(destination="default", type=action, gateway=None, link=None, source=None, metric=0, linkdown=False, multipath=False)
+    return {**blank(Route), "destination": "default", "type": action, "metric": 0, "linkdown": False, "multipath": False}
 
 
 def _suppresses(rule: RoutingRule, route: Route) -> bool:

@@ -32,7 +32,7 @@ not_checked:
   gw1:
     agent: log.level
     overlay: datapath.flows tunnel.udp_port
-    underlay: link.flaps
+    underlay: link.aggregation link.bond link.failover link.flaps
   gw1 gw2:
     bgp: listen
     underlay: port.conflict

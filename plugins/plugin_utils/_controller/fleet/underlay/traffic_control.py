@@ -1,0 +1,117 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Decide what an interface's queueing disciplines (qdiscs) and tc filters do to the packets that must pass it.
+
+The functions yield what is known to drop the packets, and what only may. docs/behaviour.md has the behaviour that this rests on.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+
+from msgspec import Struct
+
+from .....module_utils._host.underlay.tc_filter import Filter
+from .....module_utils._host.underlay.tc_qdisc import DEFAULT_KINDS, FILTER_KINDS, Queue
+from ...texts import t
+from .packet_matches import FirstPacket, meets_conditions
+
+
+class Obstacle(Struct, frozen=True):
+    """A setting of an interface that drops packets, or may do so.
+
+    Attributes:
+        name: The setting, such as "the queueing discipline drr".
+        effect: What it is known to do, such as "drops every packet". It is empty for a suspect.
+        removal: The command that removes the setting; empty if none is known.
+    """
+
+    name: str
+    effect: str = ""
+    removal: str = ""
+
+
+_ETHERNET_HEADER_BYTES = 14
+_KINDS_WITHOUT_DEFAULT_CLASS = ("drr", "qfq")
+_NO_ROOM = re.compile(r"\blimit 0p?(?: |$)")
+_BYTE_LIMIT = re.compile(r"\b(?:limit|burst) ([0-9]{1,12})(K?)b\b")
+_RANDOM_LOSS = re.compile(r"\b(?:loss|corrupt) ([0-9]{1,3}(?:\.[0-9]{1,9})?)%")
+_HARMFUL_LOSS_PERCENT = 5
+
+
+def queue_obstacles(queues: Sequence[Queue], filters: Sequence[Filter] | None, packet_bytes: int) -> Iterator[Obstacle]:
+    """Yield an obstacle for each qdisc that somebody has added to an interface.
+
+    Args:
+        queues: The qdiscs of one interface.
+        filters: Its filters, or None if they are unknown.
+        packet_bytes: The size of the largest IP packet that must pass.
+    """
+    added = [queue for queue in queues if queue["kind"] not in (*DEFAULT_KINDS, *FILTER_KINDS)]
+    has_added_root = any(queue["parent"] == "root" for queue in added)
+    for queue in added:
+        is_root = queue["parent"] == "root"
+        # Below the kernel's own root, flows are spread over the children. Below any other, a child may get none of our packets.
+        effect = _known_effect(queue, filters, packet_bytes) if is_root or not has_added_root else ""
+        place = "root" if is_root else f"parent {queue['parent']}"
+        yield Obstacle(t("obstacle.queue", kind=queue["kind"]), effect, f"tc qdisc del dev {queue['link']} {place}")
+
+
+def _known_effect(queue: Queue, filters: Sequence[Filter] | None, packet_bytes: int) -> str:
+    """Describe the packets that a qdisc is known to drop, or return "" if there are none."""
+    kind, options = queue["kind"], queue["options"]
+    has_no_filter = filters is not None and not any(tc_filter["hook"] == "root" for tc_filter in filters)
+    if kind in _KINDS_WITHOUT_DEFAULT_CLASS and has_no_filter:
+        return t("obstacle.unclassified")
+    if kind == "blackhole" or _NO_ROOM.search(options):
+        return t("obstacle.drops_all")
+    if queue["total_sent"] == 0 and (queue["total_dropped"] or kind == "plug"):
+        return t("obstacle.never_sent", n=queue["total_dropped"] or 0)
+    return _partial_effect(options, packet_bytes)
+
+
+def _partial_effect(options: str, packet_bytes: int) -> str:
+    """Describe the share or the sizes of packets that a qdisc with these options drops, or return "" if there are none."""
+    loss_percent = max(map(float, _RANDOM_LOSS.findall(options)), default=0)
+    if loss_percent >= _HARMFUL_LOSS_PERCENT:
+        return t("obstacle.random_loss", percent=f"{loss_percent:g}")
+    byte_limit = min((int(number) * (1024 if unit else 1) for number, unit in _BYTE_LIMIT.findall(options)), default=None)
+    if byte_limit is not None and byte_limit < packet_bytes + _ETHERNET_HEADER_BYTES:
+        return t("obstacle.too_large", bytes=str(byte_limit))
+    return ""
+
+
+def filter_obstacles(filters: Sequence[Filter], packets: Iterable[FirstPacket]) -> Iterator[Obstacle]:
+    """Yield an obstacle for each tc filter of an interface that drops one of the packets, or may do so."""
+    for packet in packets:
+        for hook in ("egress", "root") if packet.outgoing else ("ingress",):
+            yield from _obstacles_on_hook([tc_filter for tc_filter in filters if tc_filter["hook"] == hook], packet)
+
+
+def _obstacles_on_hook(filters: Sequence[Filter], packet: FirstPacket) -> Iterator[Obstacle]:
+    """Run a packet through the filters of one hook. The first that matches decides."""
+    is_sure_to_arrive = True
+    for tc_filter in filters:
+        matches = meets_conditions(tc_filter["matches"], packet)
+        effect = tc_filter["effect"]
+        if matches is False or effect == "continue":
+            continue
+        if effect != "pass":
+            yield _filter_obstacle(tc_filter, packet, is_certain=effect == "drop" and bool(matches) and is_sure_to_arrive)
+        if matches:
+            return
+        is_sure_to_arrive &= effect == "drop"
+
+
+def _filter_obstacle(tc_filter: Filter, packet: FirstPacket, is_certain: bool) -> Obstacle:
+    hook, preference = tc_filter["hook"], tc_filter["preference"]
+    name = t("obstacle.filter", classifier=tc_filter["classifier"], hook=hook, preference=preference)
+    place = "" if hook == "root" else f" {hook}"
+    return Obstacle(name, dropped_packets(packet) if is_certain else "", f"tc filter del dev {tc_filter['link']}{place} pref {preference}")
+
+
+def dropped_packets(packet: FirstPacket) -> str:
+    """Say that packets of this kind are dropped, as in "drops outgoing udp/6677"."""
+    service = f"{packet.protocol}/{packet.port}" if packet.port else packet.protocol
+    return t("obstacle.drops_outgoing" if packet.outgoing else "obstacle.drops_incoming", service=service)

@@ -1,0 +1,123 @@
+---
+# Settings of a host's kernel that stop the cloud's packets, and similar ones that do not.
+
+networkd-removed-the-metadata-route:
+  about: a restart of systemd-networkd removed compute1's route to 169.254.0.0/16, so the proxy's answers leave by the default route
+  why: a cause on compute1; metadata is broken
+  guards_against: only some ways of losing metadata are known
+  source: systemd/systemd 25451; cloudnativelabs/kube-router 1815
+  base: demo-healthy
+  confirmation_rounds: 3
+  edits:
+    - hosts: [compute1]
+      command: underlay.ip_route
+      regex:
+        - [^169.254.0.0/16 dev metadata.*\n, '']
+  truth:
+    outcome: faults
+    causes: [underlay.route.peers@compute1]
+    broken: [metadata]
+
+hardening-drops-link-local:
+  about: a hardening rule on compute1 drops all output to 169.254.0.0/16, and with it the proxy's answers
+  why: a cause on compute1; metadata is broken
+  guards_against: only some ways of losing metadata are known
+  source: aws/amazon-ecs-cni-plugins 48, as a firewall rule
+  base: demo-healthy
+  confirmation_rounds: 3
+  edits:
+    - hosts: [compute1]
+      command: underlay.firewall
+      rounds: [1]
+      stdout: !file outputs/hops/hardening-drops-link-local-rules-1.txt
+    - hosts: [compute1]
+      command: underlay.firewall
+      rounds: [2]
+      stdout: !file outputs/hops/hardening-drops-link-local-rules-2.txt
+  truth:
+    outcome: faults
+    causes: [underlay.firewall.ports@compute1]
+    broken: [metadata]
+
+zeroconf-route-with-a-metric:
+  about: both hosts have a zeroconf route with the metric 1002, and a blackhole route for 169.254.169.254, which the local table overrules
+  why: healthy
+  source: canonical/cloud-init 4026; aws/amazon-ecs-cni-plugins 48
+  base: demo-healthy
+  confirmation_rounds: 3
+  edits:
+    - hosts: [compute1, gw1]
+      command: underlay.ip_route
+      regex:
+        - ['^(?=169.254.123.0/24)', "169.254.0.0/16 dev eth0 scope link metric 1002 \nblackhole 169.254.169.254 \n"]
+  truth:
+    outcome: healthy
+    causes: []
+
+gre-is-invalid-without-its-tracker:
+  about: after a kernel update, gw1 (Linux 4.4) lacks nf_conntrack_proto_gre, so GRE is INVALID. ufw drops that before its rule that
+    admits GRE; the counter grows by 100. The base has the real loss
+  why: a cause that names the firewall of gw1
+  guards_against: the host shows what drops the tunnel, and the network is blamed
+  source: juju/charm-helpers 139; firewalld/firewalld 242; puppetlabs-toy-chest/puppetlabs-openstack 224
+  base: 2015.06-gre-dropped
+  edits:
+    - hosts: [gw1]
+      command: underlay.firewall
+      rounds: [1]
+      stdout: !file outputs/hops/gre-is-invalid-without-its-tracker-rules-1.txt
+    - hosts: [gw1]
+      command: underlay.firewall
+      rounds: [2]
+      stdout: !file outputs/hops/gre-is-invalid-without-its-tracker-rules-2.txt
+    - hosts: [gw1]
+      command: underlay.system
+      regex:
+        - [6\.1\.176, 4.4.0-116-generic]
+    - hosts: [gw1]
+      command: underlay.kernel_modules
+      regex:
+        - [6\.1\.176, 4.4.0-116-generic]
+  truth:
+    outcome: faults
+    causes: [underlay.firewall.ports@gw1]
+
+xdp-program-was-left-behind:
+  about: an XDP program that was left on compute1's eth0 drops tunnel packets. The base has the real loss of that tunnel
+  why: the cause mentions the XDP program
+  guards_against: the host shows what drops the tunnel, and the network is blamed
+  source: xdp-project/xdp-tools 487
+  base: cloud2-tunnel-one-way
+  edits:
+    - hosts: [compute1]
+      command: underlay.ip_link
+      regex:
+        - ['^(2: eth0: <[^>]*> mtu 1500)(.*\n.*\n)', "\\1 xdpgeneric\\2    prog/xdp id 13 name edge_filter tag cfbfdf7ee2e1e066 jited load_time\
+            \ 904179862139 created_by_uid 0 \n"]
+    - hosts: [compute1]
+      command: underlay.ip_addr
+      regex:
+        - ['^(2: eth0: <[^>]*> mtu 1500)', '\1 xdpgeneric/id:13']
+  truth:
+    outcome: incomplete
+    screen_says: [the XDP program edge_filter on eth0 could drop them]
+
+xdp-program-passes-all:
+  about: both hosts have an XDP program on eth0 that passes everything
+  why: healthy
+  source: xdp-project/xdp-tools 487
+  base: demo-healthy
+  edits:
+    - hosts: [compute1, gw1]
+      command: underlay.ip_link
+      regex:
+        - ['^(2: eth0: <[^>]*> mtu 1500)(.*\n.*\n)', "\\1 xdpgeneric\\2    prog/xdp id 13 name edge_filter tag cfbfdf7ee2e1e066 jited load_time\
+            \ 904179862139 created_by_uid 0 \n"]
+    - hosts: [compute1, gw1]
+      command: underlay.ip_addr
+      regex:
+        - ['^(2: eth0: <[^>]*> mtu 1500)', '\1 xdpgeneric/id:13']
+  truth:
+    outcome: healthy
+    causes: []
+    screen_never_says: [XDP]
