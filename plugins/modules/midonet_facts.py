@@ -545,6 +545,8 @@ ansible_facts:
                 negated: {description: Whether the match is negated., type: bool}
             effect: {description: 'What it does to a matching packet; unknown for a program, a rate limit, a redirect
                 or a rewrite. One of V(pass), V(continue), V(drop), V(unknown).', type: str}
+            mtu: {description: 'The size above which its policer drops every packet, in bytes; null if tc prints none
+                in bytes.', type: int}
         security:
           description: SELinux and AppArmor.
           type: dict

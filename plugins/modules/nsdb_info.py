@@ -111,8 +111,8 @@ about:
     evidence: {description: IDs of the commands that were read., type: list, elements: str}
     cut: {description: IDs of commands whose output was truncated or only partly understood. Lists built from them may
         be incomplete., type: list, elements: str}
-    unfinished: {description: 'IDs of commands that timed out or were killed, and without which the facts would be null.
-        They show what exists, but not what doesn''t.', type: list, elements: str}
+    unfinished: {description: 'IDs of commands that did not finish, and without which the facts would be null. Their output
+        proves no absence.', type: list, elements: str}
     unread: {description: Number of lines of evidence that no parser understood., type: int}
     crash: {description: The internal error and its location; null if there was none., type: str}
 """

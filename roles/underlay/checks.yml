@@ -2135,8 +2135,8 @@ checks:
         text: "the queueing discipline {counter} dropped {dropped} of {dropped + passed} packets in {seconds:.0f} s"
       - when: place == 'vm'
         text: "{link} dropped {dropped} of {dropped + passed} packets in {seconds:.0f} s: its VM or container does not take them"
-      - when: place == 'tap_mtu'
-        text: "{link} dropped {dropped} of {dropped + passed} packets in {seconds:.0f} s as transmit errors, probably because of its MTU"
+      - when: place == 'tap_errors'
+        text: "{link} dropped {dropped} of {dropped + passed} packets in {seconds:.0f} s as transmit errors"
       - when: place == 'agent'
         text: "the agent dropped {dropped} packets of new connections in the last minute ({counter})"
       - "the kernel discarded {dropped} of {dropped + passed} packets in {seconds:.0f} s ({counter})"
@@ -2148,7 +2148,7 @@ checks:
           tx-udp_tnl-segmentation, tx-checksum-ip-generic). If all senders are affected, turn off rx-checksum on {host}.
       - when: place == 'ipsec'
         text: Compare `ip xfrm policy` on {host} and its peers, and check that their IPsec services are running and have established their connections.
-      - when: place in ['too_large', 'tap_mtu']
+      - when: place in ['too_large', 'tap_errors']
         text: Compare the MTU of the VMs with that of the interfaces and routes on {host} (`ip link; ip route`).
       - when: known(policy_id)
         text: If the limit is too low, raise it in QoS policy {policy_id}, or give the port another policy. The agent sets the tap's limit from it.

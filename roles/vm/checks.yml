@@ -251,7 +251,7 @@ checks:
       - checks: [underlay.packets.discarded]
         join: same
         because: The tap counts each packet that does not fit.
-        when: [{effect: place, in: [tap_mtu]}]
+        when: [{effect: place, in: [tap_errors]}]
 
   - id: vm.tap.datapath
     asserts: The interface of a VM or container is in the datapath.

@@ -9,7 +9,7 @@ Checks read another fact from the same output, with which the list would be empt
   [api.config.files, bgp.namespaces, datapath.samples, files.found, files.needed, kernel.modules, links.flags, names.addresses,
    nsdb.sessions, processes, zookeeper.samples]
 Established sessions or answered pings show that what it configures works:
-  [bgp.routers.configured.neighbours, bgp.routers.configured.networks, routes, routing_rules, "nsdb:BgpPeer", "nsdb:BgpStatus"]
+  [bgp.routers.configured.neighbours, bgp.routers.configured.networks, routing_rules, "nsdb:BgpPeer", "nsdb:BgpStatus"]
 The screen says that a check could not run, or warns, and no function needs that check:
   [agent.config.zookeeper_servers, bgp.routers.sessions, clock.sources, nsdb.zookeeper, probes.ping_full_size, zookeeper.clients]
 It describes the host, and helps to explain failures that other facts show:

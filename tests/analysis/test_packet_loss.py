@@ -22,7 +22,7 @@ WITHOUT_SCALE = {
         zookeeper.replica.progress zookeeper.ruok
     """,
     "they find a reason for loss, and not its rate": """
-        agent.metadata.nova bgp.config overlay.tunnel.destination underlay.firewall.ports underlay.kernel.messages
+        agent.metadata.nova bgp.config overlay.tunnel.destination overlay.tunnel.suspect underlay.kernel.messages
     """,
     "the generated fleets have no fabric; test_fabric_faults.py has a model of one": "underlay.paths.delivery underlay.paths.fabric",
     "they watch a state": """

@@ -39,8 +39,8 @@ def test_a_watch_of_a_healthy_cloud_checks_its_five_hosts_and_shows_no_outage(wa
 @pytest.mark.parametrize(
     ("name", "patterns"),
     [
-        # compute2 sent nothing for 3 s in every 30.
-        ("outage", {"underlay.watch.host@compute2": r"for about 3 s, 3[01] s apart"}),
+        # A qdisc let compute2 send nothing for 3 s in every 30. It was in place when the run began.
+        ("outage", {"underlay.watch.host@compute2": r"for about 3 s, 3[01] s apart", "underlay.link.queue@compute2": "pfifo"}),
         # ZooKeeper on zk1 was suspended every 12 s, and the upstream router cleared its BGP sessions every 15 s.
         ("pause", {"zookeeper.watch.answers@zk1": "every 12 s", "bgp.watch.session@gw1": "15 s apart"}),
         # eth1 of compute1 was down for 2 s in every 7. BGP on gw1 still remembers the resets of "pause".
@@ -102,9 +102,10 @@ def test_the_suggested_watch_after_a_fix_covers_more_than_two_periods_in_each_tu
 
 def test_a_recurring_loss_stays_open_until_a_watch_was_long_enough_to_see_it(watches, tmp_path, monkeypatch) -> None:
     """The healthy record has samples for only 24 s, whatever length its manifest claims. The outage recurs every 30 s."""
-    title = run_on(10, watches["outage"], tmp_path, finished=None)["causes"][0]["title"]  # ended by Ctrl-C
+    qdisc, title = (cause["title"] for cause in run_on(10, watches["outage"], tmp_path, finished=None)["causes"])  # ended by Ctrl-C
     healthy = watches["healthy"]
-    assert run_on(11, healthy, tmp_path)["history"] == [f"not checked again: {title}; needs a watch with -e midonet_minutes=2"]
+    still_open = f"not checked again: {title}; needs a watch with -e midonet_minutes=2"
+    assert run_on(11, healthy, tmp_path)["history"] == [still_open, f"fixed: {qdisc}"]
     assert run_on(12, healthy, tmp_path, watch_s=120)["history"] == [f"not checked again: {title}; the watch sampled only 24 s"]
 
     pretend_the_watch_sampled_110_seconds(monkeypatch)

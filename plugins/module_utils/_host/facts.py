@@ -81,7 +81,7 @@ class CollectionStatus(TypedDict):
     ]
     unfinished: Annotated[
         list[str],
-        "IDs of commands that timed out or were killed, and without which the facts would be null. They show what exists, but not what doesn't.",
+        "IDs of commands that did not finish, and without which the facts would be null. Their output proves no absence.",
     ]
     unread: Annotated[int, "Lines of evidence that no parser understood (count)."]
     crash: Annotated[str | None, "The internal error and its location; null if there was none."]

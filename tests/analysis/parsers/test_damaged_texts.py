@@ -111,6 +111,7 @@ ANYTHING_GOES = {
     "nft/1.0.6": "the inside of a set",
     "shell_variables": "a file of the shell's language",
     "timedatectl/systemd_229": "a warning goes on over several lines",
+    "tc_filter": "a filter's unknown line is a condition that cannot be evaluated",
     "watchdog_log": "a log",
     "web_xml": "the inside of an element",
     "zoo_cfg": "Java's properties: two words are a name and its value",

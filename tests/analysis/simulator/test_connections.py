@@ -104,8 +104,8 @@ class Conversation(NamedTuple):
 def conversations(record: str) -> list[Conversation]:
     """Return the conversations in the flow sample of the generated compute1."""
     lines = [line.split() for line in generated(record)["compute1"].sample.splitlines() if re.match(REQUEST + ".* completed", line)]
-    # Words 10 and 19 are the source port before and after NAT.
-    return [Conversation(words[1], words[16], words[10] != words[19], int(words[-3]), int(words[-1])) for words in lines]
+    # Words 10 and 19 are the source port before and after NAT, and words 25 and 27 the handshakes that completed and failed.
+    return [Conversation(words[1], words[16], words[10] != words[19], int(words[25]), int(words[27])) for words in lines]
 
 
 @pytest.mark.parametrize(("uses_snat", "gateway_count"), [(False, 1), (True, 2)], ids=["floating IP", "SNAT"])

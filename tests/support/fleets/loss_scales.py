@@ -25,7 +25,7 @@ from simulator.generate import fleet
 from simulator.model import Counters, Fleet, Host, Loss, Traffic, drawn
 
 from tests.support import ROOT
-from tests.support.edits import rewritten
+from tests.support.edits import ChangeOutput, rewritten
 from tests.support.fleets.grading import SEVERITY, affected_ports
 from tests.support.records import record_with
 
@@ -256,6 +256,18 @@ def _test_connections(share: float, directory: Path) -> Analysis:
     return Analysis(record_with(directory, edits, name="ha2-black-hole-connectivity"))
 
 
+def _firewall_rule(share: float, directory: Path) -> Analysis:
+    """Let a rule of compute1 drop tunnel packets at random. Only its counter shows that."""
+
+    def listing(dropped: int) -> str:
+        rule = f"[{dropped}:0] -A INPUT -p udp -m statistic --mode random --probability {share:.9f} -j DROP"
+        return f"*filter\n:INPUT ACCEPT [0:0]\n{rule}\nCOMMIT\n"
+
+    counts = {1: 1, 2: 1 + math.ceil(share * _OFFERED)}
+    edits = [ChangeOutput(hosts=["compute1"], command="underlay.firewall", rounds=[n], stdout=listing(counts[n])) for n in counts]
+    return Analysis(record_with(directory, edits, name="demo-healthy"))
+
+
 def _lose_samples(text: str, series: str, share: float) -> str:
     """Rewrite a watch's output, so that the series which match a pattern lose a share of their samples, and all others none."""
     spans: dict[str, list[tuple[int, int, int]]] = {}
@@ -324,6 +336,7 @@ SCALES = {
         partial(_entering_tunnel_port, field="more_dropped"), "overlay.tunnel.dropped", "overlay.tunnel.traffic"
     ),
     "drops of a tunnel port, outbound": _generated(partial(_leaving_tunnel_port, field="more_dropped"), "overlay.tunnel.dropped"),
+    "a firewall rule": Scale(("underlay.firewall.ports",), _firewall_rule),
     "upcalls": _generated(_upcalls, "overlay.datapath.lost"),
     "the taps of a host": _generated(_taps, "underlay.packets.discarded"),
     "metadata requests": _generated(_metadata_requests, "agent.log.errors"),

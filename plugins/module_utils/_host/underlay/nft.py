@@ -71,6 +71,7 @@ _FIELD_BY_EXPRESSION = {
     "meta l4proto": "protocol",
     "meta nfproto": "family",
     "meta protocol": "family",
+    "ether type": "family",
     "meta mark": "mark",
     "meta pkttype": "packet_type",
     "ct state": "state",

@@ -37,6 +37,7 @@ class Filter(TypedDict):
     classifier: Annotated[str, "Its type, such as u32, flower, matchall or bpf."]
     matches: Annotated[list[Match], "Conditions, all of which must hold; empty for any packet."]
     effect: Annotated[Effect, "What it does to a matching packet; unknown for a program, a rate limit, a redirect or a rewrite."]
+    mtu: Annotated[int | None, "The size above which its policer drops every packet, in bytes; null if tc prints none in bytes."]
 
 
 _COMMAND = "underlay.filters"
@@ -47,10 +48,11 @@ _HEADING = re.compile(r"(?: fh [0-9a-f]+: ht divisor [0-9]+)?")
 _U32_KEY = re.compile(r"match ([0-9a-f]{8})/([0-9a-f]{8}) at (\S+)")
 _ACTION = re.compile(r"(?:action order [0-9]+: +|(?=police ))(.*)")
 _IGNORED_LINE = re.compile(r"(?:not_in_hw|in_hw|skip_hw|skip_sw|index|ref|random type none|used_hw_stats|no_percpu|cookie)\b.*")
-_HARMLESS_ACTION = re.compile(r"mirred \(\w+ Mirror|skbedit|csum|connmark|ctinfo|sample|Simple")
-_GENERIC_ACTION = re.compile(r"gact action (\w+)")
-_EFFECT_OF_GENERIC_ACTION: dict[str, Effect] = {"pass": "pass", "pipe": "pass", "continue": "continue", "drop": "drop", "trap": "drop"}
-_EFFECTS_BY_WEIGHT: tuple[Effect, ...] = ("pass", "continue", "unknown", "drop")
+# These leave the packet's way as it is, so the control word at their end decides.
+_HARMLESS_ACTION = re.compile(r"gact |mirred \(\w+ Mirror|skbedit|csum|connmark|ctinfo|sample|Simple")
+_CONTROL_WORD = re.compile(r"\b(pass|pipe|continue|drop|trap|reclassify|goto|jump|stolen)\b")
+_EFFECT_OF_CONTROL_WORD: dict[str, Effect] = {"pass": "pass", "continue": "continue", "drop": "drop", "trap": "drop"}
+_POLICED_SIZE = re.compile(r"police .* mtu ([0-9]{1,9})b action drop\b")
 _READABLE_CLASSIFIERS = ("matchall", "u32", "flower", "basic")
 _FLOWER_FIELDS = {
     "eth_type": "family",
@@ -86,6 +88,7 @@ class _Reader:
         self.place: tuple[str, str] | None = None  # the interface and the hook
         self._current: Filter | None = None
         self._is_in_actions = False
+        self._is_decided = False  # an action of the current filter has ended the list of actions
         self._has_hash_tables = False
 
     def read(self, line: str, is_indented: bool) -> bool:
@@ -121,25 +124,34 @@ class _Reader:
         elif " link " in rest:
             effect = "continue"
         link, hook = place
-        self._current = Filter(link=link, hook=hook, preference=int(preference), classifier=classifier, matches=matches, effect=effect)
-        self._is_in_actions = False
+        self._current = Filter(
+            link=link, hook=hook, preference=int(preference), classifier=classifier, matches=matches, effect=effect, mtu=None
+        )
+        self._is_in_actions = self._is_decided = False
         self.filters.append(self._current)
 
     def _read_detail(self, tc_filter: Filter, line: str) -> None:
         """Add a condition or an action to a filter. The conditions are printed first."""
         if action := _ACTION.fullmatch(line):
             self._is_in_actions = True
-            tc_filter["effect"] = max(tc_filter["effect"], _effect_of(action[1]), key=_EFFECTS_BY_WEIGHT.index)
+            if not self._is_decided:
+                self._read_action(tc_filter, action[1])
         elif line.startswith("random type"):
             tc_filter["effect"] = "unknown"
         elif not self._is_in_actions:
             tc_filter["matches"] += _conditions(line)
 
-
-def _effect_of(action: str) -> Effect:
-    if generic := _GENERIC_ACTION.match(action):
-        return _EFFECT_OF_GENERIC_ACTION.get(generic[1], "unknown")
-    return "pass" if _HARMLESS_ACTION.match(action) else "unknown"
+    def _read_action(self, tc_filter: Filter, action: str) -> None:
+        """Apply the next action of a filter. The control word "pipe" hands the packet on to the one after it."""
+        control = _CONTROL_WORD.search(action)
+        word = control[1] if control else "pipe"
+        is_harmless = _HARMLESS_ACTION.match(action)
+        if is_harmless and word == "pipe":
+            return
+        self._is_decided = True
+        tc_filter["effect"] = _EFFECT_OF_CONTROL_WORD.get(word, "unknown") if is_harmless else "unknown"
+        if size := _POLICED_SIZE.match(action):
+            tc_filter["mtu"] = int(size[1])
 
 
 def _conditions(line: str) -> list[Match]:

@@ -38,6 +38,7 @@ FILTER_KINDS = ("ingress", "clsact")  # they queue nothing, and only hold filter
 _COMMAND = "underlay.queues"
 _QDISC = re.compile(r"qdisc (\S{1,32}) [0-9a-f]{0,4}: dev (\S{1,64}) (?:root|parent (\S{1,12}))(?: refcnt [0-9]+)?(?: +(.*))?")
 _COUNTERS = re.compile(r"Sent [0-9]{1,20} bytes ([0-9]{1,20}) pkts? \(dropped ([0-9]{1,20}),.*")
+_NO_ROOM = re.compile(r"\blimit 0p?(?: |$)")
 _PARENT_NAMES = {"": "root", "ffff:fff1": "ingress"}
 _MAX_OPTIONS_LENGTH = 200
 
@@ -86,7 +87,17 @@ def build(evidence: Evidence) -> list[Queue]:
     first_sample = evidence.read(_COMMAND, parse_tc_qdisc)
     second_sample = {_identity(qdisc): qdisc for qdisc in evidence.read_second_sample(_COMMAND, parse_tc_qdisc) or ()}
     queues = (_with_deltas(qdisc, second_sample.get(_identity(qdisc))) for qdisc in first_sample)
-    return [queue for queue in queues if queue["dropped"] or queue["kind"] not in DEFAULT_KINDS]
+    return [queue for queue in queues if queue["dropped"] or is_added(queue)]
+
+
+def is_added(qdisc: Qdisc) -> bool:
+    """Return whether somebody has added a queueing discipline, or has made a default one useless."""
+    return qdisc["kind"] not in DEFAULT_KINDS or has_no_room(qdisc)
+
+
+def has_no_room(qdisc: Qdisc) -> bool:
+    """Return whether a queueing discipline may hold no packet at all."""
+    return _NO_ROOM.search(qdisc["options"]) is not None
 
 
 def _identity(qdisc: Qdisc) -> tuple[str, str, str]:

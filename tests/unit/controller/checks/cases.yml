@@ -5519,7 +5519,7 @@
 - check: underlay.link.queue
   about: the tunnel's headers do not fit
   edits:
-    - {hosts: [c1], command: underlay.queues, append: "qdisc tbf 8001: dev eth1 root refcnt 2 rate 1Gbit burst 1480b lat 1ms\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
+    - {hosts: [c1], command: underlay.queues, append: "qdisc tbf 8001: dev eth1 root refcnt 2 rate 10Mbit burst 1480b lat 1ms\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
   expect: {status: fail, host: c1, name: eth1, says: more than 1480 bytes}
 - check: underlay.link.queue
   about: a bandwidth limit
@@ -5569,7 +5569,7 @@
   about: nftables on the tap's own hook
   edits:
     - {hosts: [c1], command: underlay.firewall, regex: [['(?s)### nft\n.*', "### nft\ntable netdev t {\nchain c {\ntype filter hook egress device \"tap11f2c21f-6b\" priority 0;\ndrop\n}\n}\n"]]}
-  expect: {status: fail, host: c1, name: tap11f2c21f-6b, says: drops outgoing tcp}
+  expect: {status: fail, host: c1, name: tap11f2c21f-6b, says: drops outgoing}
 - check: underlay.link.filter
   edits:
     - {hosts: [c1], command: underlay.filters, failure: timeout}
@@ -5663,11 +5663,19 @@
     - {hosts: [c1], command: underlay.queues, rounds: [2], append: "qdisc fq_codel 8001: dev eth1 root refcnt 2\n Sent 9 bytes 200 pkt (dropped 50, overlimits 0 requeues 0)\n"}
   expect: {status: pass, host: c1}
 - check: underlay.packets.discarded
-  about: as many drops in a filter
+  about: as many drops in a filter that may match tunnel packets
   edits:
     - {hosts: [c1], command: underlay.queues, rounds: [1], append: "qdisc clsact 8001: dev eth1 parent ffff:fff1\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
     - {hosts: [c1], command: underlay.queues, rounds: [2], append: "qdisc clsact 8001: dev eth1 parent ffff:fff1\n Sent 9 bytes 250 pkt (dropped 50, overlimits 0 requeues 0)\n"}
+    - {hosts: [c1], command: underlay.filters, append: "### eth1 ingress\nfilter protocol ip pref 1 flower chain 0 handle 0x1\n  ip_ttl 63\n\taction order 1: gact action drop\n"}
   expect: {status: fail, host: c1}
+- check: underlay.packets.discarded
+  about: as many drops in a filter for scans
+  edits:
+    - {hosts: [c1], command: underlay.queues, rounds: [1], append: "qdisc clsact 8001: dev eth1 parent ffff:fff1\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
+    - {hosts: [c1], command: underlay.queues, rounds: [2], append: "qdisc clsact 8001: dev eth1 parent ffff:fff1\n Sent 9 bytes 250 pkt (dropped 50, overlimits 0 requeues 0)\n"}
+    - {hosts: [c1], command: underlay.filters, append: "### eth1 ingress\nfilter protocol ip pref 1 flower chain 0 handle 0x1\n  ip_proto tcp\n  dst_port 23\n\taction order 1: gact action drop\n"}
+  expect: {status: pass, host: c1}
 - check: underlay.packets.discarded
   about: a tap's transmit errors
   edits:
@@ -5694,3 +5702,59 @@
   edits:
     - {hosts: [c1], command: underlay.ip_link, failure: timeout}
   expect: {status: unknown, host: c1}
+- check: underlay.link.queue
+  about: a default kind without room
+  edits:
+    - {hosts: [c1], command: underlay.queues, append: "qdisc fq 8001: dev eth1 root refcnt 2 limit 0p flow_limit 100p\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
+  expect: {status: fail, host: c1, name: eth1}
+- check: underlay.link.queue
+  about: at a high rate, tc prints less than the real burst
+  edits:
+    - {hosts: [c1], command: underlay.queues, append: "qdisc tbf 8001: dev eth1 root refcnt 2 rate 25Gbit burst 0b lat 50ms\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
+  expect: {status: pass, host: c1, name: eth1}
+- check: underlay.link.filter
+  about: the only port of a bridge
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, append: "40: eno1: <UP,LOWER_UP> mtu 1500 qdisc mq master eth1 state UP\n"}
+    - {hosts: [c1], command: underlay.filters, append: "### eno1 ingress\nfilter protocol all pref 1 matchall chain 0 handle 0x1\n\taction order 1: gact action drop\n"}
+  expect: {status: fail, host: c1, name: eno1}
+- check: underlay.link.filter
+  about: one of two members
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, append: "40: eno1: <UP,LOWER_UP> mtu 1500 qdisc mq master eth1 state UP\n"}
+    - {hosts: [c1], command: underlay.ip_link, append: "41: eno2: <UP,LOWER_UP> mtu 1500 qdisc mq master eth1 state UP\n"}
+    - {hosts: [c1], command: underlay.filters, append: "### eno1 ingress\nfilter protocol all pref 1 matchall chain 0 handle 0x1\n\taction order 1: gact action drop\n"}
+  expect: {status: pass, host: c1, name: eth1}
+- check: underlay.link.filter
+  about: a VLAN's parent drops untagged IP
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, regex: [['^3: eth1(: .*\n.*\n)', '3: eth1@eno1\1    vlan protocol 802.1Q id 100\n']], append: "40: eno1: <UP,LOWER_UP> mtu 1500 qdisc mq state UP\n"}
+    - {hosts: [c1], command: underlay.filters, append: "### eno1 ingress\nfilter protocol ip pref 1 matchall chain 0 handle 0x1\n\taction order 1: gact action drop\n"}
+  expect: {status: pass, host: c1, name: eno1}
+- check: underlay.link.filter
+  about: a VLAN's parent drops tagged frames
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, regex: [['^3: eth1(: .*\n.*\n)', '3: eth1@eno1\1    vlan protocol 802.1Q id 100\n']], append: "40: eno1: <UP,LOWER_UP> mtu 1500 qdisc mq state UP\n"}
+    - {hosts: [c1], command: underlay.filters, append: "### eno1 ingress\nfilter protocol 802.1Q pref 1 matchall chain 0 handle 0x1\n\taction order 1: gact action drop\n"}
+  expect: {status: fail, host: c1, name: eno1}
+- check: underlay.link.filter
+  about: an egress rule that names its interface
+  edits:
+    - {hosts: [c1], command: underlay.firewall, regex: [['(?s)### nft\n.*', "### nft\ntable netdev t {\nchain c {\ntype filter hook egress device eth1 priority 0;\noifname eth1 udp dport 6677 drop\n}\n}\n"]]}
+  expect: {status: fail, host: c1, name: eth1}
+- check: underlay.link.filter
+  about: nftables drops ARP
+  edits:
+    - {hosts: [c1], command: underlay.firewall, regex: [['(?s)### nft\n.*', "### nft\ntable netdev t {\nchain c {\ntype filter hook ingress device eth1 priority 0;\nether type arp drop\n}\n}\n"]]}
+  expect: {status: fail, host: c1, name: eth1, says: incoming arp}
+- check: underlay.link.filter
+  about: against spoofing, beside a ZooKeeper server on the same host
+  edits:
+    - {hosts: [c1], command: agent.config, replace: [['10.0.0.16:2181', '10.0.0.11:2181']]}
+    - {hosts: [c1], command: underlay.filters, append: "### eth0 ingress\nfilter protocol ip pref 1 flower chain 0 handle 0x1\n  src_ip 10.0.0.11\n\taction order 1: gact action drop\n"}
+  expect: {status: pass, host: c1, name: eth0}
+- check: underlay.firewall.ports
+  about: local addresses are allowed by their type
+  edits:
+    - {hosts: [c1], command: underlay.firewall, regex: [['^(:OUTPUT .*\n)', '\1[0:0] -A OUTPUT -m addrtype --dst-type LOCAL -j ACCEPT\n[0:0] -A OUTPUT -o lo -j DROP\n']]}
+  expect: {status: pass, host: c1, name: minion}

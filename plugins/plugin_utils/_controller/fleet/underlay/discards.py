@@ -24,9 +24,10 @@ from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
+from .hops import Hop
 from .links import LinkUses
 
-Place = Literal["checksum", "ipsec", "too_large", "stack", "queue", "vm", "tap_mtu", "agent"]
+Place = Literal["checksum", "ipsec", "too_large", "stack", "queue", "vm", "tap_errors", "agent"]
 Victims = Literal["vms", "maybe_vms", "strays"]
 
 
@@ -93,14 +94,28 @@ _FRESH_METRICS_S = 300
 
 @fleet_fact("discards")
 def build_discards(
-    fleet: Fleet, link_uses: Mapping[str, LinkUses], transitional_states: TransitionalStates
+    fleet: Fleet, link_uses: Mapping[str, LinkUses], transitional_states: TransitionalStates, hops: Iterable[Hop]
 ) -> Built[Iterable[DiscardCounter]]:
     """List the counters of discarded packets that grew, with a placeholder entry for each host where none did."""
     counters = []
     transitional_taps = {state.interface for state in transitional_states.values()}
     for host in fleet.hosts:
         counters.extend(_host_counters(host, link_uses.get(host.name, {}), transitional_taps))
+    hop_by_link = {(hop.host, hop.name): hop for hop in hops}
+    counters = [_judged_by_filters(counter, hop_by_link.get((counter.host, counter.link))) for counter in counters]
     return list(_with_vms(fleet, counters)), about(evidence=_EVIDENCE)
+
+
+def _judged_by_filters(counter: DiscardCounter, hop: Hop | None) -> DiscardCounter:
+    """Return the counter of an interface's tc filters with what is known about them. Any other counter is returned as it is.
+
+    Filters that cannot match the cloud's packets drop strays, such as scans. Among the VMs' own packets, a few may break a policy.
+    """
+    if hop is None or counter.place != "queue" or not str(counter.counter).startswith(FILTER_KINDS):
+        return counter
+    if hop.filters_our_packets is False:
+        return replace(counter, victims="strays")
+    return replace(counter, is_ordinary=hop.filters_our_packets is None or bool(hop.in_datapath))
 
 
 def _with_vms(fleet: Fleet, counters: Collection[DiscardCounter]) -> Iterator[DiscardCounter]:
@@ -212,7 +227,7 @@ def _queue_discards(host: Host, link_uses: LinkUses) -> Iterator[_CounterIncreas
         is_blocked = queue["passed"] == 0 and not waits_for_vm
         victims: Victims = "vms" if is_used or is_blocked else "maybe_vms"
         is_on_way = is_used or queue["link"] in host.taps
-        drops_by_rule = is_blocked or queue["kind"] in (*FILTER_KINDS, "netem")
+        drops_by_rule = is_blocked or queue["kind"] == "netem"
         yield _CounterIncrease(
             f"{queue['kind']} on {queue['link']}",
             place="queue",
@@ -267,10 +282,11 @@ def _vm_interface_discards(host: Host, link_uses: LinkUses, transitional_taps: C
         if not delta or not _leads_to_vm(host, link, link_uses):
             continue
         passed = (delta["rx_packets"] or 0) + (delta["tx_packets"] or 0)
-        if dropped := (delta["rx_dropped"] or 0) + (delta["tx_dropped"] or 0):
+        dropped, errors = (delta["rx_dropped"] or 0) + (delta["tx_dropped"] or 0), delta["tx_errors"] or 0
+        if errors > dropped:
+            yield _CounterIncrease(name, "tap_errors", "vms", errors, passed, name, seconds=delta["seconds"])
+        elif dropped:
             yield _CounterIncrease(name, "vm", _victims_at_vm(host, link, delta, taps), dropped, passed, name, seconds=delta["seconds"])
-        elif delta["tx_errors"]:
-            yield _CounterIncrease(name, "tap_mtu", "vms", delta["tx_errors"], passed, name, seconds=delta["seconds"])
 
 
 def _agent_discards(host: Host) -> Iterator[_CounterIncrease]:

@@ -230,11 +230,14 @@ def _try_lengths(firewall: Firewall, service: RequiredTraffic, networks: list[tu
     lengths = lengths_to_try(firewall, service.lengths)
     if not lengths:
         return _try_senders(firewall, service, networks)
-    shortest = replace(service.packet, length=service.lengths.start)
-    packets = dict.fromkeys([shortest, *map(service.packet.with_length, lengths)])
+    packets = map(service.packet.with_length, lengths)
     tests = [test for packet in packets for test in _try_senders(firewall, replace(service, packet=packet), networks)]
     some_pass = any(test.verdict.outcome == "accept" for test in tests)
-    return [replace(test, depends_on_length=some_pass) for test in tests]
+    tests = [replace(test, depends_on_length=some_pass) for test in tests]
+    if service.packet.protocol != "tcp":
+        return tests
+    handshake = replace(service.packet, length=service.lengths.start)
+    return [*_try_senders(firewall, replace(service, packet=handshake), networks), *tests]
 
 
 def _try_senders(firewall: Firewall, service: RequiredTraffic, networks: list[tuple[str, str]]) -> list[_PacketTest]:

@@ -13,12 +13,13 @@ from functools import cached_property
 from typing import Annotated, cast
 
 from msgspec import Struct, field
-from msgspec.structs import asdict
+from msgspec.structs import asdict, replace
 
 from .....module_utils._host.underlay.links import Link
 from .....module_utils._host.underlay.tc_filter import Filter
 from .....module_utils._host.underlay.tc_qdisc import Queue
 from ...texts import t
+from ...three_valued import certain
 from ...topology.explain import names
 from ...topology.model import group_by
 from ..agent import metadata
@@ -59,6 +60,7 @@ class Hop(HostEntry, kw_only=True):
     queue: Annotated[Blocker | None, "That queueing discipline."] = None
     is_blocked_by_filter: Annotated[bool | None, "A tc filter, or an nftables rule of the interface itself, is known to drop them."] = None
     filter: Annotated[Blocker | None, "That filter or rule."] = None
+    filters_our_packets: Annotated[bool | None, "A filter drops the cloud's packets or may do so; null if no filter is known."] = None
     suspects: Annotated[list[str], "Settings that may drop them, such as an XDP program."] = field(default_factory=list)
 
 
@@ -144,6 +146,13 @@ class _HostPath:
         for way in self._ways:
             if link := self._host.link(way.name):
                 yield self._hop(way, link)
+                yield from (self._hop(replace(way, name=member["name"]), member) for member in self._only_member(way.name))
+
+    def _only_member(self, name: str) -> list[Link]:
+        """Return the one enabled member of a bond or port of a bridge, which all its packets pass, unless there are several."""
+        members = [member for member in self._members.get(name, ()) if member["admin_up"]]
+        is_listed = any(way.name == member["name"] for way in self._ways for member in members)
+        return members if len(members) == 1 and not is_listed else []
 
     def _hop(self, way: _Way, link: Link) -> Hop:
         queues = list(self._queue_obstacles(way, way.name))
@@ -165,6 +174,7 @@ class _HostPath:
             queue=queue,
             is_blocked_by_filter=bool(tc_filter) or self._certainly_not("filters"),
             filter=tc_filter,
+            filters_our_packets=certain(bool(filters), self._host.lists_all("filters") and way.name in self._filters),
             suspects=list(dict.fromkeys([*suspects, *self._member_suspects(way)])),
             reason=self._host.collection_error("queues") or self._host.collection_error("filters") or None,
         )
@@ -175,7 +185,7 @@ class _HostPath:
         return False if is_known else None
 
     def _member_suspects(self, way: _Way) -> Iterator[str]:
-        """Yield the obstacles of a bond's members and a bridge's ports. They are only suspects, because packets may take another one."""
+        """Yield the obstacles of a bond's members and a bridge's ports as suspects, because packets may take another one."""
         for member in self._members.get(way.name, ()):
             for obstacle in (*self._queue_obstacles(way, member["name"]), *self._filter_obstacles(way, member["name"])):
                 yield t("obstacle.on_link", name=obstacle.name, link=member["name"])
@@ -194,7 +204,7 @@ class _HostPath:
         if program is not None:
             yield Obstacle(t("obstacle.xdp", program=program))
         if link in self._filters:
-            yield from filter_obstacles(self._filters[link], self._packets(way, link))
+            yield from filter_obstacles(self._filters[link], self._packets(way, link), way.packet_bytes or USUAL_VM_MTU)
         if link in self._links_with_chains:
             yield from self._netfilter_obstacles(way, link)
 
@@ -207,7 +217,7 @@ class _HostPath:
     def _netfilter_obstacles(self, way: _Way, link: str) -> Iterator[Obstacle]:
         for packet in self._packets(way, link):
             # The firewall's own check follows the host's incoming packets through this hook.
-            if packet.protocol == "arp" or not (packet.outgoing or way.in_datapath):
+            if not (packet.outgoing or way.in_datapath or packet.protocol == "arp"):
                 continue
             hook = "egress" if packet.outgoing else "ingress"
             rule, is_certain = link_rule(cast(Facts, self._host.facts["firewall"]), hook, asdict(packet))
@@ -216,14 +226,24 @@ class _HostPath:
 
     def _packets(self, way: _Way, link: str) -> Iterator[FirstPacket]:
         """Yield examples of the packets that must pass a hop, in both directions, as the interface `link` sees them."""
+        vlans = (other for other in self._ways if self._is_vlan_on(other.name, way.name))
+        tagged_uses = {use for vlan in vlans for use in vlan.used_for}
+        for use in way.used_for:
+            yield from (replace(packet, is_tagged=use in tagged_uses) for packet in self._packets_of(use, way, link))
+
+    def _is_vlan_on(self, name: str, parent: str) -> bool:
+        link = self._host.link(name)
+        return link is not None and link["kind"] == "vlan" and link["parent"] == parent
+
+    def _packets_of(self, use: str, way: _Way, link: str) -> Iterator[FirstPacket]:
         is_tunnel_port = way.name in PORT_OF_TYPE.values()
-        if not is_tunnel_port and way.used_for != ["default_route"]:  # the agent answers the VMs' ARP requests itself
+        if not is_tunnel_port and use != "default_route":  # the agent answers the VMs' ARP requests itself
             yield from (FirstPacket("arp", link=link, outgoing=outgoing) for outgoing in (True, False))
         if way.in_datapath:
             yield from self._vm_packets(way, link, is_tunnel_port)
             return
         for service in self._traffic:
-            if service.name in way.used_for and not service.why_maybe_unneeded:
+            if service.name == use and service.packet.link != "lo" and not service.why_maybe_unneeded:
                 yield from service.packets_on(link)
 
     def _vm_packets(self, way: _Way, link: str, is_tunnel_port: bool) -> Iterator[FirstPacket]:

@@ -163,9 +163,10 @@ def link_rule(firewall: Facts, hook: str, packet: Facts) -> tuple[str, bool]:
     nftables = firewall.get("nftables")
     if not nftables:
         return "", False
-    # Reuse the simulation of incoming packets: attach this hook's chains to "ingress", and detach all other chains.
-    chains = [{**chain, "hook": "ingress" if chain["hook"] == hook else None} for chain in nftables["chains"]]
-    return host_rule({**nftables, "chains": chains}, {**packet, "outgoing": False})
+    # Reuse the simulation of the host's own packets: attach this hook's chains to the first one that they pass, and detach all others.
+    first_hook = _hooks(packet.get("outgoing", False))[0]
+    chains = [{**chain, "hook": first_hook if chain["hook"] == hook else None} for chain in nftables["chains"]]
+    return host_rule({**nftables, "chains": chains}, packet)
 
 
 def is_unfiltered(firewall: Firewall, outgoing: bool) -> bool:

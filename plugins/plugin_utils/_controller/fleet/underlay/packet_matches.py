@@ -41,6 +41,7 @@ class FirstPacket(Struct, frozen=True):
         forward_link: The interface through which the packet leaves again after DNAT, or None if it is not forwarded.
         is_reply: Whether it goes from the server to the client, or is the reply to a ping.
         flags: The flags of a TCP packet, in lower case.
+        is_tagged: Whether it has a VLAN tag, as it does on the parent of a VLAN interface.
         length: The length of the IP packet in bytes, or None if it may be any.
     """
 
@@ -55,6 +56,7 @@ class FirstPacket(Struct, frozen=True):
     forward_link: str | None = None
     is_reply: bool = False
     flags: frozenset[str] = frozenset({"syn"})
+    is_tagged: bool = False
     length: int | None = None
 
     def reversed(self) -> FirstPacket:
@@ -130,7 +132,8 @@ def _match_source_type(value: str, packet: FirstPacket) -> bool:
 
 def _match_destination_type(value: str, packet: FirstPacket) -> bool:
     """Return whether the destination has the address type in a --dst-type match; it is local if the packet is for this host."""
-    return _match_address_type(value, is_local=not packet.outgoing and packet.forward_link is None)
+    is_delivered_here = not packet.outgoing and packet.forward_link is None
+    return _match_address_type(value, is_local=is_delivered_here or packet.link == "lo")
 
 
 def _match_address_type(value: str, is_local: bool) -> bool:
@@ -228,6 +231,8 @@ def _match_length(value: str, packet: FirstPacket) -> bool | None:
 
 def _match_family(value: str, packet: FirstPacket) -> bool:
     """Return whether a rule's name for the protocol above Ethernet, such as "ipv4", fits the packet."""
+    if packet.is_tagged:
+        return value.lower() in ("802.1q", "8021q", "vlan")
     return value.lower() in (("arp",) if packet.protocol == "arp" else ("ipv4", "ip"))
 
 

@@ -25,7 +25,7 @@ from ..server_ports import DEFAULT_CLIENT_PORTS, api_port, cassandra_port, ensem
 from .observed_traffic import Traffic
 from .packet_matches import FirstPacket
 from .peers import PeerLists, Peers
-from .routing import egress
+from .routing import Egress, egress
 
 _AGENT_GROUPS = ("compute", "gateway")
 _MINION_DATAGRAM = FirstPacket("udp", 6688, "127.0.0.1", "127.0.0.1", "lo", outgoing=True)
@@ -373,7 +373,8 @@ def _agent_traffic(host: Host) -> Iterator[list[RequiredTraffic]]:
         by_port: dict[int, list[RequiredTraffic]] = {}
         for server in host.configured_servers(name):
             address, port = _split_server(server, default_port)
-            route = egress(host, address)
+            is_own = any(source.address == address for source in host.source_addresses)
+            route = Egress(address, "lo") if is_own else egress(host, address)
             destination = address if is_address(address) else ""
             packet = FirstPacket("tcp", port, route.source, destination, route.link, outgoing=True)
             by_port.setdefault(port, []).append(RequiredTraffic(name, packet, has_reply=True))
