@@ -101,3 +101,9 @@ lossy-host-with-many-link-errors:
       - {host: compute01, set: links.underlay.rx.more_packets, to: 100000}
       - {host: compute01, set: links.underlay.rx.more_errors, to: 20}
   truth: {outcome: faults, causes: [underlay.link.errors@compute01], most_causes: 1}
+
+tunnel-errors-on-the-host-of-a-decoy:
+  about: the tunnel port of compute04 has transmit errors, and the decoy that resets counters has chosen the same host
+  guards_against: a fault and a decoy together make a state that no host can have
+  base: {faults: [S32], generation: legacy, hosts: 14, seed: 15057}
+  truth: {outcome: faults, causes: [overlay.tunnel.errors@compute04]}
