@@ -18,6 +18,7 @@ major_changes:
   - The playbook ``connectivity`` sends real packets through the tunnels, over a test network that it removes again.
   - The playbook ``repair`` corrects a fault of the virtual topology on request. It acts only if it finds the fault again, and supports ``--check --diff``.
 minor_changes:
+  - The cloud's packets are followed through each host's interfaces, MTUs, routes, queueing disciplines, tc filters and firewall, without traffic.
   - In a routed underlay, ``troubleshoot`` probes many paths, and names the spine, link, leaf or uplink that loses packets.
   - A sample of each agent's flows is replayed against the topology. An agent with a stale view is a cause, with the change that it missed.
   - Clouds with several gateways, load balancers, VPNs, trunks and services in containers are checked, and so are clouds without Neutron.
