@@ -97,7 +97,7 @@ not_checked:
   compute09 compute18:
     underlay: resource.load
   compute11:
-    underlay: route.peers
+    underlay: mtu.route route.peers
   compute11 compute13 compute14 compute16:
     agent: log.errors
     nsdb: events.expired

@@ -8,7 +8,7 @@ functions:
   tunnels: not_tested
 not_checked:
   compute1:
-    underlay: route.default route.peers
+    underlay: mtu.route route.default route.peers
   zk2:
     zookeeper: latency
 outcome: healthy

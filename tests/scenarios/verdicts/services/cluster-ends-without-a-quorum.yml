@@ -66,15 +66,15 @@ not_checked:
     meta: evidence.age inventory.agent
     nsdb: events.expired zookeeper.connect zookeeper.session
     overlay: datapath.base_ports datapath.exists datapath.lost datapath.messages datapath.upcalls
-      flow.drops flow.output_port tunnel.dropped tunnel.errors
+      flow.drops flow.output_port tunnel.dropped tunnel.errors tunnel.suspect
     underlay: access.apparmor access.selinux addr.mask addr.unique conflict.datapath
       firewall.ports identity.unique ipsec.policy kernel.conntrack kernel.log kernel.messages
       kernel.ovs_loaded kernel.ovs_matches kernel.reassembly link.admin_up link.aggregation
       link.bond link.carrier link.drops link.errors link.failover link.filter link.flaps
-      link.lro_off link.oper_up link.queue link.speed mtu.uplink name.resolves packets.discarded
-      port.conflict process.state resource.cpu resource.disk resource.iowait resource.load
-      resource.memory resource.usable route.default route.rp_filter route.unusual
-      time.fleet time.offset time.sources time.synced time.timezone
+      link.lro_off link.oper_up link.queue link.speed mtu.port mtu.uplink name.resolves
+      packets.discarded port.conflict process.state resource.cpu resource.disk resource.iowait
+      resource.load resource.memory resource.usable route.default route.rp_filter
+      route.unusual time.fleet time.offset time.sources time.synced time.timezone
     vm: tap.mtu
 notes: ' agent.flows.replayed'
 out_of_service: gw2

@@ -13,6 +13,8 @@ not_checked:
     underlay: route.peers
   api1 compute02:
     underlay: time.offset
+  compute01 compute02 compute03 compute04 compute05 gw1 gw2:
+    underlay: mtu.route
   compute03:
     underlay: link.speed
   compute04:

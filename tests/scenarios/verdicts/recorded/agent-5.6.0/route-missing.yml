@@ -26,7 +26,7 @@ not_checked:
       tunnel.dropped tunnel.errors tunnel.udp_port
     topology: port.bound
     underlay: addr.tunnel_ip conflict.datapath conflict.ovs_vswitchd ipsec.policy
-      kernel.ovs_loaded kernel.ovs_matches mtu.consistent mtu.headroom port.conflict
+      kernel.ovs_loaded kernel.ovs_matches mtu.consistent mtu.headroom mtu.route port.conflict
       resource.usable route.peers route.uplinks
     vm: tap.name
     zookeeper: clients_present
@@ -34,13 +34,14 @@ not_checked:
     agent: log.level
     meta: evidence.age
     nsdb: events.expired zookeeper.session
+    overlay: tunnel.suspect
     underlay: access.apparmor access.selinux addr.mask addr.unique firewall.ports
       identity.unique kernel.conntrack kernel.log kernel.messages kernel.reassembly
       link.admin_up link.aggregation link.bond link.carrier link.drops link.errors
-      link.failover link.filter link.flaps link.oper_up link.queue link.speed name.resolves
-      packets.discarded process.state resource.cpu resource.disk resource.iowait resource.load
-      resource.memory route.default route.rp_filter route.unusual time.fleet time.offset
-      time.sources time.synced time.timezone
+      link.failover link.filter link.flaps link.oper_up link.queue link.speed mtu.port
+      name.resolves packets.discarded process.state resource.cpu resource.disk resource.iowait
+      resource.load resource.memory route.default route.rp_filter route.unusual time.fleet
+      time.offset time.sources time.synced time.timezone
     vm: tap.mtu
   fleet:
     agent: connections.replies flows.replayed

@@ -46,8 +46,8 @@ not_checked:
     nsdb: events.expired zookeeper.session
     overlay: datapath.messages
     underlay: firewall.ports kernel.conntrack kernel.log kernel.messages link.aggregation
-      link.bond link.failover link.flaps link.lro_off link.speed process.state resource.memory
-      route.default route.peers route.unusual
+      link.bond link.failover link.flaps link.lro_off link.speed mtu.route process.state
+      resource.memory route.default route.peers route.unusual
     zookeeper: clients_present
   zk1:
     zookeeper: config.files disk

@@ -25,7 +25,7 @@ not_checked:
       flow.output_port tunnel.dropped tunnel.errors tunnel.traffic tunnel.udp_port
     underlay: access.apparmor access.selinux ipsec.policy kernel.conntrack kernel.log
       kernel.messages kernel.ovs_loaded kernel.ovs_matches link.aggregation link.bond
-      link.failover link.flaps link.speed name.resolves port.conflict process.state
+      link.failover link.flaps link.speed mtu.route name.resolves port.conflict process.state
       resource.disk resource.memory route.default route.peers route.unusual time.offset
       time.synced
     vm: guest.state
