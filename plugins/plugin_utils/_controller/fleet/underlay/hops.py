@@ -37,14 +37,6 @@ from .required_traffic import RequiredTraffic
 from .traffic_control import Obstacle, dropped_packets, filter_obstacles, queue_obstacles
 
 
-class Blocker(Struct, frozen=True):
-    """A setting that is known to drop the packets that must pass."""
-
-    name: Annotated[str, "The setting, in words."]
-    effect: Annotated[str, "Which packets it drops, in words."]
-    removal: Annotated[str | None, "The command that removes it; null if none is known."]
-
-
 class Hop(HostEntry, kw_only=True):
     """An interface that the cloud's packets pass inside a host."""
 
@@ -57,9 +49,9 @@ class Hop(HostEntry, kw_only=True):
     packet_bytes: Annotated[int | None, "The largest IP packet that must pass, in bytes; on a tap, the smaller of its VM's MTUs."] = None
     largest_vm_mtu: Annotated[int | None, "On a tap, the larger of DHCP's and Neutron's MTU, or the usual one, in bytes."] = None
     is_blocked_by_queue: Annotated[bool | None, "A queueing discipline is known to drop its packets."] = None
-    queue: Annotated[Blocker | None, "That queueing discipline."] = None
+    queue: Annotated[Obstacle | None, "That queueing discipline."] = None
     is_blocked_by_filter: Annotated[bool | None, "A tc filter, or an nftables rule of the interface itself, is known to drop them."] = None
-    filter: Annotated[Blocker | None, "That filter or rule."] = None
+    filter: Annotated[Obstacle | None, "That filter or rule."] = None
     filters_our_packets: Annotated[bool | None, "A filter drops the cloud's packets or may do so; null if no filter is known."] = None
     suspects: Annotated[list[str], "Settings that may drop them, such as an XDP program."] = field(default_factory=list)
 
@@ -257,5 +249,5 @@ class _HostPath:
                 yield from (from_vm, from_vm.reversed())
 
 
-def _first_blocker(obstacles: Iterable[Obstacle]) -> Blocker | None:
-    return next((Blocker(obstacle.name, obstacle.effect, obstacle.removal or None) for obstacle in obstacles if obstacle.effect), None)
+def _first_blocker(obstacles: Iterable[Obstacle]) -> Obstacle | None:
+    return next((obstacle for obstacle in obstacles if obstacle.effect), None)

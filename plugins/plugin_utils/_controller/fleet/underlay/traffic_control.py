@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
+from typing import Annotated
 
 from msgspec import Struct
 
@@ -19,17 +20,11 @@ from .packet_matches import FirstPacket, meets_conditions
 
 
 class Obstacle(Struct, frozen=True):
-    """A setting of an interface that drops packets, or may do so.
+    """A setting of an interface that drops packets, or may do so."""
 
-    Attributes:
-        name: The setting, such as "the queueing discipline drr".
-        effect: What it is known to do, such as "drops every packet". It is empty for a suspect.
-        removal: The command that removes the setting; empty if none is known.
-    """
-
-    name: str
-    effect: str = ""
-    removal: str = ""
+    name: Annotated[str, "The setting, in words."]
+    effect: Annotated[str, "Which packets it is known to drop, in words; empty for a suspect."] = ""
+    removal: Annotated[str | None, "The command that removes it; null if none is known."] = None
 
 
 _ETHERNET_HEADER_BYTES = 14
