@@ -109,6 +109,8 @@ datapath:
             rx_bytes: {description: Bytes received between the samples., type: int}
             rx_errors: {description: Number of receive errors between the samples., type: int}
             rx_dropped: {description: Number of receive drops and misses between the samples., type: int}
+            rx_multicast: {description: Number of multicast packets received between the samples; null for a datapath's
+                port., type: int}
             tx_packets: {description: Number of packets sent between the samples., type: int}
             tx_bytes: {description: Bytes sent between the samples., type: int}
             tx_errors: {description: Number of transmit errors between the samples., type: int}

@@ -113,6 +113,8 @@ firewall:
           type: list
           elements: dict
           contains: *id002
+    has_queue_listener: {description: Whether a program takes packets from a netfilter queue (NFQUEUE); null if unknown.,
+      type: bool}
     new_drops:
       description: Rules that stopped packets between the two samples; null without a second sample.
       type: list
@@ -127,6 +129,7 @@ firewall:
     nftables:
       chains: []
       rules: []
+    has_queue_listener: null
     firewalld: null
     new_drops: null
 about:

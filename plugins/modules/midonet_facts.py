@@ -141,6 +141,7 @@ ansible_facts:
             kind: {description: 'The interface type: ether, loopback, veth, tun, bridge, bond, vxlan, vlan, openvswitch,
                 …', type: str}
             qdisc: {description: Its root queueing discipline., type: str}
+            queue_length: {description: 'Its txqueuelen, in packets; null if ip shows none, as it does for 0.', type: int}
             xdp: {description: 'The name of its XDP program: empty if ip shows none, and null if it has no program.',
               type: str}
             master: {description: 'The bridge, bond or datapath that it belongs to, if any.', type: str}
@@ -155,6 +156,8 @@ ansible_facts:
               type: int}
             rx_missed: {description: Number of packets missed for lack of NIC buffers since the interface was created.,
               type: int}
+            rx_multicast: {description: Number of multicast packets received since the interface was created; 0 with some
+                drivers., type: int}
             rx_crc_errors: {description: Number of CRC errors since the interface was created., type: int}
             tx_packets: {description: Number of packets sent since the interface was created., type: int}
             tx_bytes: {description: Bytes sent since the interface was created., type: int}
@@ -170,6 +173,8 @@ ansible_facts:
                 rx_bytes: {description: Bytes received between the samples., type: int}
                 rx_errors: {description: Number of receive errors between the samples., type: int}
                 rx_dropped: {description: Number of receive drops and misses between the samples., type: int}
+                rx_multicast: {description: Number of multicast packets received between the samples; null for a datapath's
+                    port., type: int}
                 tx_packets: {description: Number of packets sent between the samples., type: int}
                 tx_bytes: {description: Bytes sent between the samples., type: int}
                 tx_errors: {description: Number of transmit errors between the samples., type: int}
@@ -217,7 +222,7 @@ ansible_facts:
             other: {description: Any other matches., type: list, elements: str}
             usual: {description: Whether it is one of the three default rules., type: bool}
             routes:
-              description: Routes in its table; null for the default tables or if not reported.
+              description: Routes in its table, without the kernel's own local ones; null for main or if not reported.
               type: list
               elements: dict
               contains: *id001
@@ -516,8 +521,11 @@ ansible_facts:
           elements: dict
           contains:
             link: {description: The interface., type: str}
-            kind: {description: 'The queueing discipline, such as fq_codel, netem or ingress.', type: str}
-            parent: {description: 'root, ingress, or the class that it belongs to, such as 1:2.', type: str}
+            kind: {description: 'The queueing discipline, such as fq_codel, netem or ingress, or else class.', type: str}
+            parent: {description: 'root, ingress, or the class that it belongs to, such as 1:2. For a class, this is its
+                own ID.', type: str}
+            is_added: {description: Whether somebody has added it. The kernel's own queueing disciplines have no handle.,
+              type: bool}
             options: {description: Its settings as tc prints them., type: str}
             total_sent: {description: Number of packets that it has sent since it was added., type: int}
             total_dropped: {description: Number of packets that it has dropped since it was added., type: int}
@@ -543,10 +551,11 @@ ansible_facts:
                 one_of: {description: 'The values, networks or ranges to match; eth+ matches all names that begin with
                     eth, and VALUE/MASK matches some bits of a mark or of TCP''s flags.', type: list, elements: str}
                 negated: {description: Whether the match is negated., type: bool}
-            effect: {description: 'What it does to a matching packet; unknown for a program, a rate limit, a redirect
-                or a rewrite. One of V(pass), V(continue), V(drop), V(unknown).', type: str}
-            mtu: {description: 'The size above which its policer drops every packet, in bytes; null if tc prints none
-                in bytes.', type: int}
+            effect: {description: 'What it does to a matching packet; divert gives it another interface, address or tag.
+                One of V(pass), V(continue), V(drop), V(divert), V(unknown).', type: str}
+            action: {description: 'The action that decides this, as tc prints it; empty if it has none.', type: str}
+            packets: {description: Number of packets that have reached that action since it was added., type: int}
+            idle_s: {description: 'Time since the last of them, or since it was added, in seconds.', type: int}
         security:
           description: SELinux and AppArmor.
           type: dict

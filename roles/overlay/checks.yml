@@ -549,11 +549,8 @@ checks:
     none_reason: the run has no agent host
     skip_when: not present or (present and not known(port.delta))
     skip_reason: needs the port and a second sample of its counters
-    fails_when: port.delta.rx_errors + port.delta.tx_errors > 0
-    sample:
-      lost: port.delta.rx_errors + port.delta.tx_errors
-      total: port.delta.rx_errors + port.delta.tx_errors + port.delta.rx_packets + port.delta.tx_packets
-      minimum: limit('overlay_loss_least')
+    fails_when: loss.errors > 0
+    sample: {lost: loss.errors, total: loss.errors + loss.passed, minimum: "limit('overlay_loss_least')"}
     message: "{name} had {port.delta.rx_errors} receive and {port.delta.tx_errors} transmit errors in {port.delta.seconds:.0f} s"
     remedy: Fix any underlay findings on {host} and its peers first, then check its MTU, routes and kernel log.
     report:
@@ -582,10 +579,7 @@ checks:
     fails_when: >-
       (port.delta.rx_dropped > 0 or port.delta.tx_dropped > 2)
       and port.delta.drop_ratio >= limit('overlay_tunnel_drop_fail_ratio')
-    sample:
-      lost: port.delta.rx_dropped + port.delta.tx_dropped
-      total: port.delta.rx_dropped + port.delta.tx_dropped + port.delta.rx_packets + port.delta.tx_packets
-      minimum: limit('overlay_loss_least')
+    sample: {lost: loss.drops, total: loss.drops + loss.passed, minimum: "limit('overlay_loss_least')"}
     warns_when: port.delta.rx_dropped > 0 or port.delta.tx_dropped > 2
     message: >-
       {name} dropped {port.delta.rx_dropped} incoming and {port.delta.tx_dropped} outgoing packets in {port.delta.seconds:.0f} s

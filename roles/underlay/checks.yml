@@ -44,8 +44,7 @@ checks:
     guide: [G02]
     subjects: fleet.hops
     subject: {kind: link, name: name}
-    # vm.tap.up and agent.metadata.proxy ask this of the others.
-    where: not any(use in ['vm', 'metadata'] for use in used_for)
+    where: role not in ['tap', 'metadata']    # vm.tap.up and agent.metadata.proxy ask this of them
     fails_when: not interface.admin_up
     message: "{name} is administratively down; it is used for {used_for:words}"
     remedy: Run `ip link set {name} up` on {host}, make it permanent, and restore its static routes.
@@ -143,16 +142,14 @@ checks:
   - id: underlay.link.errors
     asserts: The error counters of interfaces in use are not rising.
     guide: [G01]
-    subjects: fleet.used_links
+    subjects: fleet.hops
     subject: {kind: link, name: name}
+    where: &own_counters role in ['link', 'metadata']    # underlay.packets.discarded judges taps, and overlay.tunnel.* tunnel ports
     skip_when: known(name) and not known(interface.delta)
     skip_reason: needs a second sample of the counters
     fails_when: interface.delta.error_ratio >= limit('underlay_link_error_fail_ratio')
-    sample:
-      lost: errors
-      total: errors + passed
-      minimum: limit('underlay_loss_least')
-    warns_when: errors > 0
+    sample: {lost: loss.errors, total: loss.errors + loss.passed, minimum: "limit('underlay_loss_least')"}
+    warns_when: loss.errors > 0
     keeps: [used_for]
     unknown_reason: the interface's counters could not be compared
     message: >-
@@ -161,7 +158,11 @@ checks:
     remedy: Replace the cable or transceiver of {name} on {host}, then try another switch port. `ethtool -S {name}` shows the type of error.
     report:
       label: link errors
-      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}, connections: {used_for: [trunk]}}
+      breaks: &carried_functions
+        tunnels: {used_for: [tunnel, vm]}
+        outside: {used_for: [uplink, vm]}
+        connections: {used_for: [trunk, vm]}
+        metadata: {used_for: [metadata, vm]}
       rate: true
       proof: {run: 'ip -s -s link show {name}', output: underlay.ip_link}
     causes:
@@ -180,7 +181,7 @@ checks:
         because: The interface counts lost packets.
         when:
           - {cause: status, in: [warn]}
-          - {cause: errors, at_least: 4}    # fewer cannot account for the pings that make a path lossy
+          - {cause: loss.errors, at_least: 4}    # fewer cannot account for the pings that make a path lossy
       - through: [isolation, timeouts]
         because: The interface loses many packets.
         when:
@@ -193,13 +194,14 @@ checks:
   - id: underlay.link.drops
     asserts: Interfaces in use drop no packets for lack of buffer space.
     guide: [G01]
-    subjects: fleet.used_links
+    subjects: fleet.hops
     subject: {kind: link, name: name}
+    where: *own_counters
     skip_when: known(name) and not known(interface.delta)
     skip_reason: needs a second sample of the counters
-    fails_when: drops > 0 and drops >= (drops + passed) * limit('underlay_link_drop_fail_ratio')
-    sample: {lost: drops, total: drops + passed, minimum: "limit('underlay_loss_least')"}
-    warns_when: drops >= limit('underlay_link_drop_least') and drops >= (drops + passed) * limit('underlay_link_drop_warn_ratio')
+    fails_when: loss.drops > 0 and loss.drops >= (loss.drops + loss.passed) * limit('underlay_link_drop_fail_ratio')
+    sample: {lost: loss.drops, total: loss.drops + loss.passed, minimum: "limit('underlay_loss_least')"}
+    warns_when: loss.drops >= limit('underlay_link_drop_least') and loss.drops >= (loss.drops + loss.passed) * limit('underlay_link_drop_warn_ratio')
     keeps: [used_for]
     unknown_reason: the interface's counters could not be compared
     message: >-
@@ -210,7 +212,7 @@ checks:
       NIC's interrupts across CPUs.
     report:
       label: interface drops
-      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}, connections: {used_for: [trunk]}}
+      breaks: *carried_functions
       rate: true
       proof: {run: 'ip -s -s link show {name}', output: underlay.ip_link}
     causes:
@@ -454,15 +456,11 @@ checks:
       - when: known(vm)
         text: "{queue.name} on {name}, the tap of {vm}, {queue.effect}"
       - "{queue.name} on {name} {queue.effect}; it is used for {used_for:words}"
-    remedy: Unless it is there on purpose, run `{queue.removal:remedy}` on {host}, which deletes it, and remove it from whatever set it.
+    remedy: Unless it is there on purpose, run `{queue.removal:remedy}` on {host}, which removes it, and correct whatever set it.
     report:
       label: blocking queues
       caption: queue drops packets
-      breaks: &carried_functions
-        tunnels: {used_for: [tunnel, vm]}
-        outside: {used_for: [uplink, vm]}
-        connections: {used_for: [trunk, vm]}
-        metadata: {used_for: [metadata, vm]}
+      breaks: *carried_functions
       proof: {run: 'tc -s qdisc show dev {name}', output: underlay.queues, line: ' dev {name} '}
     explains: &lost_on_hop
       - checks: [underlay.packets.discarded, underlay.link.drops]
@@ -491,6 +489,8 @@ checks:
     asserts: No filter of an interface drops the packets that must pass it.
     subjects: fleet.hops
     subject: {kind: link, name: name}
+    skip_when: known(name) and not has_tc and not is_blocked_by_filter
+    skip_reason: needs tc on an agent's host
     fails_when: is_blocked_by_filter
     keeps: [used_for, vm_ports]
     message:
@@ -512,12 +512,13 @@ checks:
     explains: *lost_on_hop
 
   - id: underlay.mtu.port
-    asserts: Tunnel ports and trunks have room for a full-size VM packet.
+    asserts: Tunnel ports, trunks and the interface metadata have room for the packets of VMs.
     subjects: fleet.hops
     subject: {kind: link, name: name}
-    where: in_datapath and not any(use in ['vm', 'uplink'] for use in used_for)
+    where: role in ['tunnel_port', 'metadata'] or 'trunk' in used_for
     none_reason: no host lists a tunnel port or a trunk as an interface
-    fails_when: interface.mtu < packet_bytes
+    # The proxy tells each VM how large a segment may be, but Linux never announces less than 256 bytes.
+    fails_when: interface.mtu < packet_bytes and (role != 'metadata' or interface.mtu < 296)
     keeps: [used_for]
     message: "{name} has MTU {interface.mtu}, too small for {packet_bytes}-byte packets from VMs; it is used for {used_for:words}"
     remedy: >-
@@ -525,7 +526,7 @@ checks:
       the link for a moment.
     report:
       label: low MTU in the datapath
-      breaks: {tunnels: {used_for: [tunnel]}, connections: {used_for: [trunk]}}
+      breaks: *carried_functions
       proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
     explains:
       - checks: [overlay.tunnel.errors, overlay.tunnel.dropped, underlay.link.errors]
@@ -933,10 +934,12 @@ checks:
     subject: {kind: route, name: address}
     none_reason: no host has peers or servers
     fails_when: >-
-      not found or type in ['blackhole', 'unreachable', 'prohibit'] or link == 'lo' or linkdown or (purpose == 'metadata' and link != 'metadata')
+      not found or type != 'unicast' or link == 'lo' or linkdown or (purpose == 'metadata' and (link != 'metadata' or known(gateway)))
     warns_when: known(tunnel_link) and link != tunnel_link
     message:
       fail:
+        - when: purpose == 'metadata' and len(vm_ports) > 0
+          text: "the route to {address} does not lead straight to the interface metadata: the proxy's answers never reach the VM behind it"
         - when: purpose == 'metadata'
           text: "the route to 169.254.0.0/16 does not use the interface metadata: the proxy's answers never reach the VMs of {host}"
         - when: not found
@@ -948,6 +951,8 @@ checks:
         - the route to {address} ({purpose:words}) is of type {type}
       warn: the route to {address} ({purpose:words}) uses {link}, but the tunnel address is on {tunnel_link}
     remedy:
+      - when: purpose == 'metadata' and len(vm_ports) > 0
+        text: Find the route or rule that covers {address} with `ip route show table all to match {address}; ip rule` on {host}, and remove it.
       - when: purpose == 'metadata'
         text: >-
           Run `ip route replace 169.254.0.0/16 dev metadata` on {host}, and keep the network manager away from that interface. If
@@ -961,7 +966,7 @@ checks:
       - when: not found
         text: Restore the route to {address} on {host}. `ip route` on a host in the same network shows the gateway.
       - Correct the route to {address} on {host}.
-    keeps: [purpose, usual_destination, link]
+    keeps: [purpose, usual_destination, link, vm_ports]
     report:
       label: broken routes
       caption: broken route
@@ -1107,18 +1112,27 @@ checks:
     subjects: fleet.neighbours
     subject: {kind: neighbour, name: address}
     none_reason: no host has peers or servers
-    skip_when: not listed
+    skip_when: not listed and not is_arp_off
     skip_reason: the neighbour table has no entry
     # An entry may point to a proxy on purpose.
-    info_when: known(actual_mac)
-    keeps: [link]
-    message: "the {state} ARP entry for {address} on {link} is out of date: that address is at {actual_mac}"
-    remedy: Run `ip neigh del {address} dev {link}` on {host} to delete the entry, and remove it from whatever set it.
+    info_when: known(actual_mac) or is_arp_off
+    # Nothing else tests the way of metadata's answers.
+    fails_when: purpose == 'metadata' and (known(actual_mac) or is_arp_off)
+    keeps: [link, purpose, vm_ports]
+    message:
+      - when: is_arp_off
+        text: ARP is switched off on {link}, so packets for {address} go to the wrong hardware address
+      - "the {state} ARP entry for {address} on {link} is out of date: that address is at {actual_mac}"
+    remedy:
+      - when: is_arp_off
+        text: Run `ip link set {link} arp on` on {host}, and correct whatever switched it off.
+      - Run `ip neigh del {address} dev {link}` on {host} to delete the entry, and remove it from whatever set it.
     report:
       label: outdated ARP entries
+      breaks: {metadata: {purpose: [metadata]}}
       proof: {run: 'ip neigh show {name} nud all', output: underlay.ip_neigh, line: '^{name} .*(PERMANENT|NOARP)'}
     causes:
-      circumstantial: [address, link, actual_mac]
+      circumstantial: [address, link]
     explains:
       # The kernel never refreshes a permanent entry.
       - checks: [underlay.ping.peer, overlay.tunnel.delivery, connectivity.tunnel.delivery, nsdb.zookeeper.connect, nsdb.cassandra.connect,
@@ -1498,9 +1512,9 @@ checks:
     subjects: fleet.firewall_ports
     subject: {kind: service, name: service, key: key}
     fails_when: >-
-      verdict in ['drop', 'reject'] or (known(new_packets) and (new_packets >= limit('underlay_link_drop_least')
+      verdict in ['drop', 'reject', 'redirect'] or (known(new_packets) and (new_packets >= limit('underlay_link_drop_least')
       or (known(passed) and new_packets > 0 and new_packets >= (new_packets + passed) * limit('underlay_link_drop_fail_ratio'))))
-    keeps: [length]
+    keeps: [length, vm_ports]
     sample: {lost: new_packets, total: new_packets + passed, minimum: "limit('underlay_loss_least')"}
     warns_when: >-
       is_aimed and service == 'tunnel' and not known(new_packets) and known(packets) and packets >= limit('underlay_link_drop_least')
@@ -1512,6 +1526,8 @@ checks:
           text: "the firewall stops the answers to {key} ({service:words}): {rule}"
         - when: known(length) and verdict != 'undecidable'
           text: "the firewall stops packets of {key} ({service:words}) with a length such as {length} bytes: {rule}"
+        - when: verdict == 'redirect'
+          text: "the firewall sends {key} ({service:words}) elsewhere: {rule}"
         - when: verdict == 'drop'
           text: "the firewall drops {key} ({service:words}): {rule}"
         - when: verdict == 'undecidable'

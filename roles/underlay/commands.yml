@@ -321,10 +321,15 @@ commands:
 
   - id: underlay.queues
     label: the sample of queue counters
-    describes: Packets that the queueing disciplines have sent and dropped, sampled twice, if tc is installed.
+    describes: Packets that the queueing disciplines and the classes of htb have sent and dropped, sampled twice, if tc is installed.
     groups: [compute, gateway]
     command: |
-      ! command -v tc >/dev/null || tc -s qdisc show | grep -E '^qdisc|^ Sent'
+      command -v tc >/dev/null || exit 0
+      tc -s qdisc show | grep -E '^qdisc|^ Sent'
+      for link in $(tc qdisc show | sed -n 's/^qdisc htb [^ ]* dev \([^ ]*\) root.*/\1/p'); do
+        section "$link"
+        tc -s class show dev "$link" | grep -A 1 '^class htb' | grep -v '^--'
+      done
       true
     rounds: [1, 2]
     cap: 524288
@@ -339,13 +344,13 @@ commands:
     describes: The filters of the queueing disciplines that somebody has added, if tc is installed.
     groups: [compute, gateway]
     command: |
-      command -v tc >/dev/null || exit 0
-      tc qdisc show | while read -r _ kind _ _ link parent _; do
-        case $kind:$parent in
-          noop:* | noqueue:* | pfifo_fast:* | fq_codel:* | fq:* | mq:*) ;;
-          ingress:*) section "$link ingress"; tc filter show dev "$link" parent ffff: ;;
-          clsact:*) for hook in ingress egress; do section "$link $hook"; tc filter show dev "$link" "$hook"; done ;;
-          *:root) section "$link root"; tc filter show dev "$link" ;;
+      command -v tc >/dev/null || { echo '# tc is not installed'; exit 0; }
+      tc qdisc show | while read -r _ kind handle _ link parent _; do
+        case $kind:$handle$parent in
+          *:0:*) ;;
+          ingress:*) section "$link ingress"; tc -s filter show dev "$link" parent ffff: ;;
+          clsact:*) for hook in ingress egress; do section "$link $hook"; tc -s filter show dev "$link" "$hook"; done ;;
+          *:root) section "$link root"; tc -s filter show dev "$link" ;;
         esac
       done
       true

@@ -224,7 +224,7 @@ checks:
     asserts: A VM's tap has room for the packets that the VM may receive.
     subjects: fleet.hops
     subject: {kind: link, name: name, key: interface.mtu}
-    where: "'vm' in used_for"
+    where: role == 'tap'
     none_reason: no tap is bound to a virtual port
     # The agent gives taps an MTU of 65000, but only when it plugs them in. A VM has the MTU of DHCP, or that of Neutron from its metadata.
     fails_when: >-

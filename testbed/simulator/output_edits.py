@@ -17,9 +17,9 @@ from msgspec import UNSET, UnsetType, convert
 
 Node = dict[str, Any]
 CommandResult = tuple[str, str, int]  # standard output, standard error, exit code
-LinkCounter = Literal["rx_bytes", "rx_packets", "rx_errors", "rx_dropped", "tx_bytes", "tx_packets", "tx_errors", "tx_dropped"]
+LinkCounter = Literal["rx_bytes", "rx_packets", "rx_errors", "rx_dropped", "rx_mcast", "tx_bytes", "tx_packets", "tx_errors", "tx_dropped"]
 
-_LINK_COLUMNS = ("bytes", "packets", "errors", "dropped")
+_LINK_COLUMNS = ("bytes", "packets", "errors", "dropped", "missed", "mcast")
 _FAILURES: dict[str, dict[str, Any]] = {
     "refused": {"state": "failed", "exit_code": 1, "stdout": "", "stderr": "bash: connect: Connection refused\n"},
     "timeout": {"state": "timeout", "exit_code": 143, "stdout": "", "stderr": "", "reason": "still running after 5 s"},

@@ -100,10 +100,10 @@ netem:
   says: 'netem'
   first_try: host
   outcome: faults
-  now: host
   hosts: {A: compute}
   simulator:
     - {host: A, command: underlay.ip_link, regex: [['(eth1: .* qdisc )\S+', '\1netem']]}
+    - {host: A, command: underlay.queues, append: "qdisc netem 8001: dev eth1 root refcnt 2 limit 1000 loss 10%\n Sent 90000 bytes 900 pkt (dropped 100, overlimits 0 requeues 0)\n"}
     - {host: A, set: lossy, to: true}
 
 backlog:

@@ -47,6 +47,27 @@ SETTINGS = (
     CLSACT + "filter add dev LINK egress protocol ip flower ip_proto tcp dst_port 25 action drop",
     CLSACT + "filter add dev LINK ingress protocol ip u32 match ip src 198.51.100.0/24 action drop",
     CLSACT + "filter add dev LINK egress prio 1 matchall action pass\nfilter add dev LINK egress prio 2 matchall action drop",
+    "qdisc add dev LINK root netem loss gemodel 100% 0%",
+    "qdisc add dev LINK root netem loss gemodel 0% 100%",
+    "qdisc add dev LINK root netem delay 90s",
+    "qdisc add dev LINK root netem delay 5ms",
+    "qdisc add dev LINK root fq flow_limit 0",
+    "qdisc add dev LINK root fq maxrate 1gbit",
+    "qdisc add dev LINK root handle 1: drr\nclass add dev LINK parent 1: classid 1:1 drr\n"
+    "filter add dev LINK parent 1: protocol all matchall classid 1:1",
+    "qdisc add dev LINK root handle 1: drr\nclass add dev LINK parent 1: classid 1:1 drr\n"
+    "filter add dev LINK parent 1: protocol arp matchall classid 1:1",
+    "qdisc add dev LINK root handle 1: htb default 1\nclass add dev LINK parent 1: classid 1:1 htb rate 1mbit burst 100",
+    CLSACT + "filter add dev LINK egress matchall action pass random determ drop 1",
+    CLSACT + "filter add dev LINK egress matchall action reclassify",
+    CLSACT + "filter add dev LINK egress matchall action mirred egress redirect dev ifb9",
+    CLSACT + "filter add dev LINK egress matchall action mirred egress redirect dev vm",
+    CLSACT + "filter add dev LINK egress matchall action mirred egress mirror dev vm",
+    CLSACT + "filter add dev LINK egress matchall action vlan push id 5",
+    CLSACT + "filter add dev LINK egress matchall action vlan pop",
+    CLSACT + "filter add dev LINK egress matchall action police rate 1mbit burst 500 drop",
+    CLSACT + "filter add dev LINK egress matchall action police rate 1mbit burst 500 conform-exceed pipe",
+    CLSACT + "filter add dev LINK egress matchall action police rate 1mbit burst 50k conform-exceed drop/drop",
 )
 # Prints the numbers of the servers that do not answer both a connection request and a full-size datagram. A refusal is an answer.
 TRY_SERVERS = """
@@ -75,7 +96,7 @@ with ThreadPoolExecutor(len(numbers)) as pool:
 def set_up_links(guest: Guest) -> None:
     numbers = range(len(SETTINGS))
     own_ends = (f"link add l{n} up type veth peer name s{n} netns fabric\naddress add 10.9.{n}.1/24 dev l{n}\n" for n in numbers)
-    guest.run("ip -batch -", "".join(own_ends))
+    guest.run("ip -batch -", "link add ifb9 up type ifb\n" + "".join(own_ends))
     guest.run("ip -n fabric -batch -", "".join(f"link set s{n} up\naddress add 10.9.{n}.2/24 dev s{n}\n" for n in numbers))
     settings = (setting.replace("LINK", f"l{n}").replace("SERVER", f"10.9.{n}.2") + "\n" for n, setting in enumerate(SETTINGS))
     guest.run("tc -batch -", "".join(settings))

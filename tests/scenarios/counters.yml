@@ -123,3 +123,27 @@ quiet-uplink-drops-announcements:
   truth:
     outcome: healthy
     causes: []
+
+quiet-link-drops-many-announcements:
+  about: compute1's eth0 drops 120 incoming frames in every sample, and counts as many multicast frames
+  base: demo-healthy
+  confirmation_rounds: 3
+  edits:
+    - hosts: [compute1]
+      command: underlay.ip_link
+      rounds: [2]
+      link_counters:
+        eth0: {rx_dropped: 120, rx_mcast: 120}
+  truth: {outcome: healthy, causes: []}
+
+quiet-link-drops-unicast:
+  about: the same drops, without any multicast
+  base: demo-healthy
+  confirmation_rounds: 3
+  edits:
+    - hosts: [compute1]
+      command: underlay.ip_link
+      rounds: [2]
+      link_counters:
+        eth0: {rx_dropped: 120, rx_mcast: 0}
+  truth: {outcome: faults, causes: [underlay.link.drops@compute1]}

@@ -121,3 +121,102 @@ xdp-program-passes-all:
     outcome: healthy
     causes: []
     screen_never_says: [XDP]
+
+one-metadata-address-has-a-black-hole:
+  about: a route on compute1 discards the proxy's answers to one VM
+  base: demo-healthy
+  edits:
+    - hosts: [compute1]
+      command: underlay.ip_route
+      regex: [['^(?=169.254.123.0/24)', "blackhole 169.254.0.6 \n"]]
+  truth: {outcome: faults, causes: [underlay.route.peers@compute1], broken: [metadata], affected_ports: [9a56d4f9]}
+
+unused-metadata-address-has-a-black-hole:
+  about: the route covers an address that no VM of compute1 has
+  base: demo-healthy
+  edits:
+    - hosts: [compute1]
+      command: underlay.ip_route
+      regex: [['^(?=169.254.123.0/24)', "blackhole 169.254.0.9 \n"]]
+  truth: {outcome: healthy, causes: []}
+
+firewall-drops-one-vms-metadata-answers:
+  about: a rule on compute1 drops the proxy's answers to one VM
+  base: demo-healthy
+  edits:
+    - hosts: [compute1]
+      command: underlay.firewall
+      stdout: "*filter\n:OUTPUT ACCEPT [9:900]\n[3:180] -A OUTPUT -d 169.254.0.6/32 -j DROP\nCOMMIT\n"
+  truth: {outcome: faults, causes: [underlay.firewall.ports@compute1], broken: [metadata], affected_ports: [9a56d4f9]}
+
+firewall-drops-one-vms-metadata-requests:
+  about: a rule on compute1 drops the requests of one VM
+  base: demo-healthy
+  edits:
+    - hosts: [compute1]
+      command: underlay.firewall
+      stdout: "*filter\n:INPUT ACCEPT [9:900]\n[3:180] -A INPUT -s 169.254.0.6/32 -j DROP\nCOMMIT\n"
+  truth: {outcome: faults, causes: [underlay.firewall.ports@compute1], broken: [metadata], affected_ports: [9a56d4f9]}
+
+metadata-requests-are-redirected:
+  about: a rule from nova-network sends all that arrives for 169.254.169.254 to Nova itself
+  base: demo-healthy
+  edits:
+    - hosts: [compute1]
+      command: underlay.firewall
+      stdout: "*nat\n:PREROUTING ACCEPT [9:900]\n[3:180] -A PREROUTING -d 169.254.169.254/32 -j DNAT --to-destination 192.0.2.10:8775\nCOMMIT\n"
+  truth: {outcome: faults, causes: [underlay.firewall.ports@compute1], broken: [metadata]}
+
+one-metadata-address-has-a-wrong-static-entry:
+  about: compute1 sends the proxy's answers for one VM to another MAC address
+  base: demo-healthy
+  edits:
+    - hosts: [compute1]
+      command: underlay.ip_neigh
+      regex: [['(169.254.0.6 dev metadata lladdr) .*', '\1 02:00:00:00:00:09 PERMANENT']]
+  truth: {outcome: faults, causes: [underlay.neigh.static@compute1], broken: [metadata], affected_ports: [9a56d4f9]}
+
+one-metadata-address-has-a-right-static-entry:
+  about: the permanent entry has the VM's own MAC address
+  base: demo-healthy
+  edits:
+    - hosts: [compute1]
+      command: underlay.ip_neigh
+      regex: [['(169.254.0.6 dev metadata lladdr \S+) STALE', '\1 PERMANENT']]
+  truth: {outcome: healthy, causes: []}
+
+metadata-interface-has-arp-off:
+  about: the interface metadata of compute1 has the flag NOARP
+  base: demo-healthy
+  edits:
+    - hosts: [compute1]
+      command: underlay.ip_link
+      replace: [['metadata: <BROADCAST,MULTICAST,', 'metadata: <BROADCAST,MULTICAST,NOARP,']]
+  truth: {outcome: faults, causes: [underlay.neigh.static@compute1], most_causes: 1, broken: [metadata]}
+
+metadata-interface-has-a-tiny-mtu:
+  about: the interface metadata of compute1 has MTU 100, so requests do not fit
+  base: demo-healthy
+  edits:
+    - hosts: [compute1]
+      command: underlay.ip_link
+      regex: [['(metadata: <.*> mtu) 1500', '\1 100']]
+  truth: {outcome: faults, causes: [underlay.mtu.port@compute1], broken: [metadata]}
+
+metadata-interface-has-a-small-mtu:
+  about: with MTU 576, TCP chooses smaller segments
+  base: demo-healthy
+  edits:
+    - hosts: [compute1]
+      command: underlay.ip_link
+      regex: [['(metadata: <.*> mtu) 1500', '\1 576']]
+  truth: {outcome: healthy, causes: []}
+
+xdp-program-beside-a-bad-spine-link:
+  about: three hosts have an XDP program on every interface, but the probes single out a link of the fabric
+  base: fabric-probed-small-mtu
+  edits:
+    - hosts: [compute1, compute2, compute3]
+      command: underlay.ip_link
+      regex: [['^(\d+: \S+ <BROADCAST[^>]*> mtu \d+)', '\1 xdpgeneric']]
+  truth: {outcome: faults, causes: [underlay.paths.fabric@], no_fix_says: [XDP]}

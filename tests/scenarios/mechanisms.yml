@@ -85,7 +85,7 @@ route-through-a-wrong-router:
     screen_never_says: ["possible cause:"]
 
 netem-loses-packets:
-  about: a netem qdisc on the tunnel link of compute02 loses packets
+  about: a netem qdisc on the tunnel link of compute02 loses packets, and tc does not list its settings
   base:
     hosts: 14
     decoys: false
@@ -98,7 +98,8 @@ netem-loses-packets:
     most_causes: 1
     first_cause: "*@compute02"
     says: [were lost]
-    screen_never_says: ["possible cause:"]
+    not_checked: [underlay.link.queue]
+    screen_says: [First rule out the queueing discipline netem on eth1]
 
 low-memory-ends-a-bgp-session:
   about: gw1 is out of memory, and the hold timer of its BGP session expires

@@ -30,6 +30,12 @@ case $(is_loaded nf_tables && iptables -V 2>/dev/null) in
     ;;
 esac
 [ "$listed" ] || echo '# table filter is not loaded'
+queues=/proc/net/netfilter/nfnetlink_queue
+if [ -r $queues ]
+then echo "# netfilter queues in use: $(grep -c . $queues)"
+elif [ ! -e $queues ] && [ -r /proc/net/ip_tables_names ]
+then echo '# netfilter queues in use: 0'
+fi
 section nft
 if ! is_loaded nf_tables
 then echo '# nf_tables is not loaded'

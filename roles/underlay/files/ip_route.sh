@@ -19,7 +19,12 @@ if grep -qsx 0 /proc/sys/net/ipv4/nexthop_compat_mode; then
 fi
 for table in $(ip -4 rule show 2>/dev/null | sed -n 's/.* lookup \([^ ]*\).*/\1/p' | sort -u); do
   case $table in
-    local | main | default | \[*) ;;
+    main | default | \[*) ;;
+    local)
+      added=$(ip -4 route show table local 2>/dev/null | grep -v ' proto kernel ') || continue
+      section 'table local'
+      printf '%s\n' "$added"
+      ;;
     *)
       section "table $table"
       ip -4 route show table "$table" 2>/dev/null

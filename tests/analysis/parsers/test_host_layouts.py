@@ -181,7 +181,7 @@ def is_rejecting(model: Model) -> bool:
 def expected_route(model: Model) -> Model:
     """Return what the parser must return for a random route."""
     gone = {"gateway": None, "link": None, "source": None, "linkdown": False} if is_rejecting(model) else {}
-    return {**model, "dead": False, "multipath": False, "mtu": None, **gone}
+    return {**model, "dead": False, "tos": None, "multipath": False, "mtu": None, **gone}
 
 
 def routes_printed(models: list[Model], gap: str) -> str:

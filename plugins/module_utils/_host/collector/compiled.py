@@ -489,8 +489,10 @@ SCRIPT: str = (
     "c_37='ip addr show'\n"
     "c_38='if command -v ip >/dev/null 2>&1\nthen ip -4 route show\nelse netstat -rn\nfi || exit\nsection rules\ncommand -v ip >/dev/null 2"
     '>&1 || exit 0\nip -4 rule show\nif grep -qsx 0 /proc/sys/net/ipv4/nexthop_compat_mode; then\nsection nexthops\nip nexthop show\nfi\nfo'
-    "r table in $(ip -4 rule show 2>/dev/null | sed -n '\\''s/.* lookup \\([^ ]*\\).*/\\1/p'\\'' | sort -u); do\ncase $table in\nlocal | ma"
-    'in | default | \\[*) ;;\n*)\nsection "table $table"\nip -4 route show table "$table" 2>/dev/null\n;;\nesac\ndone\'\n'
+    "r table in $(ip -4 rule show 2>/dev/null | sed -n '\\''s/.* lookup \\([^ ]*\\).*/\\1/p'\\'' | sort -u); do\ncase $table in\nmain | def"
+    "ault | \\[*) ;;\nlocal)\nadded=$(ip -4 route show table local 2>/dev/null | grep -v '\\'' proto kernel '\\'') || continue\nsection '\\"
+    '\'\'table local\'\\\'\'\nprintf \'\\\'\'%s\\n\'\\\'\' "$added"\n;;\n*)\nsection "table $table"\nip -4 route show table "$table" 2>/dev'
+    "/null\n;;\nesac\ndone'\n"
     "c_39='ip -4 neigh show && ip -4 neigh show nud noarp'\n"
     'c_40=\'places=-l\ntext=$(df -l -P -k)\nif [ -z "$text" ]; then\nplaces=$(while read -r device mount type rest; do\ncase $type in nfs* '
     '| cifs | smb* | fuse* | ceph | gluster* | 9p | afs | autofs | gfs* | ocfs*) continue ;; esac\ncase $device:$type:$mount in\n*[][*?\\\\'
@@ -512,8 +514,10 @@ SCRIPT: str = (
     '-save >/dev/null 2>&1\nthen iptables-save -c\nelif grep -qx filter /proc/net/ip_tables_names\nthen iptables -t filter -L -n -v -x\nels'
     'e listed=\nfi\nfi\ncase $(is_loaded nf_tables && iptables -V 2>/dev/null) in\n*nf_tables*)\nlisted=yes\ntables=$(iptables-save -c) && '
     'printf \'\\\'\'%s\\n\'\\\'\' "${tables:-# table filter is not loaded}"\n;;\nesac\n[ "$listed" ] || echo \'\\\'\'# table filter is not '
-    "loaded'\\''\nsection nft\nif ! is_loaded nf_tables\nthen echo '\\''# nf_tables is not loaded'\\''\nelif command -v nft >/dev/null 2>&1"
-    "\nthen nft list ruleset && echo '\\''# these are all rules'\\''\nfi'\n"
+    'loaded\'\\\'\'\nqueues=/proc/net/netfilter/nfnetlink_queue\nif [ -r $queues ]\nthen echo "# netfilter queues in use: $(grep -c . $queu'
+    'es)"\nelif [ ! -e $queues ] && [ -r /proc/net/ip_tables_names ]\nthen echo \'\\\'\'# netfilter queues in use: 0\'\\\'\'\nfi\nsection n'
+    "ft\nif ! is_loaded nf_tables\nthen echo '\\''# nf_tables is not loaded'\\''\nelif command -v nft >/dev/null 2>&1\nthen nft list rulese"
+    "t && echo '\\''# these are all rules'\\''\nfi'\n"
     "c_45='! is_loaded xfrm_user || ip xfrm policy list 2>/dev/null\ntrue'\n"
     'c_46=\'keep_ss_passive\nif command -v ss >/dev/null 2>&1\nthen ss -tulpn\nelse netstat -tulpen\nfi\n[ "$(id -u)" = 0 ] || echo \'\\\''
     '\'only root can see which processes own sockets\'\\\'\' >&2\nfor namespace in $(bgp_namespaces); do\nsection "$namespace"\nif command '
@@ -554,11 +558,13 @@ SCRIPT: str = (
     '\n'
     "c_52='grep -s -H -E '\\''^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|Xfrm|[0-9])'\\'' /proc/stat /proc/net/snmp /proc/net/netstat /proc/net/xf"
     "rm_stat \\\n  /sys/class/net/*/carrier_changes /sys/class/net/*/bonding_slave/link_failure_count'\n"
-    "c_53='! command -v tc >/dev/null || tc -s qdisc show | grep -E '\\''^qdisc|^ Sent'\\''\ntrue'\n"
-    "c_54='command -v tc >/dev/null || exit 0\ntc qdisc show | while read -r _ kind _ _ link parent _; do\n  case $kind:$parent in\n    noo"
-    'p:* | noqueue:* | pfifo_fast:* | fq_codel:* | fq:* | mq:*) ;;\n    ingress:*) section "$link ingress"; tc filter show dev "$link" pare'
-    'nt ffff: ;;\n    clsact:*) for hook in ingress egress; do section "$link $hook"; tc filter show dev "$link" "$hook"; done ;;\n    *:ro'
-    'ot) section "$link root"; tc filter show dev "$link" ;;\n  esac\ndone\ntrue\'\n'
+    "c_53='command -v tc >/dev/null || exit 0\ntc -s qdisc show | grep -E '\\''^qdisc|^ Sent'\\''\nfor link in $(tc qdisc show | sed -n '\\"
+    '\'\'s/^qdisc htb [^ ]* dev \\([^ ]*\\) root.*/\\1/p\'\\\'\'); do\n  section "$link"\n  tc -s class show dev "$link" | grep -A 1 \'\\\''
+    "'^class htb'\\'' | grep -v '\\''^--'\\''\ndone\ntrue'\n"
+    "c_54='command -v tc >/dev/null || { echo '\\''# tc is not installed'\\''; exit 0; }\ntc qdisc show | while read -r _ kind handle _ lin"
+    'k parent _; do\n  case $kind:$handle$parent in\n    *:0:*) ;;\n    ingress:*) section "$link ingress"; tc -s filter show dev "$link" p'
+    'arent ffff: ;;\n    clsact:*) for hook in ingress egress; do section "$link $hook"; tc -s filter show dev "$link" "$hook"; done ;;\n  '
+    '  *:root) section "$link root"; tc -s filter show dev "$link" ;;\n  esac\ndone\ntrue\'\n'
     "c_55='find_service libvirt\ndefinitions=$service_root/etc/libvirt/qemu\nlogs=$service_root/var/log/libvirt/qemu\nstatuses=$service_roo"
     't/run/libvirt/qemu\n[ -d "$service_root/run/libvirt" ] || statuses=$service_root/var/run/libvirt/qemu\n'
     'require_readable() {\n[ -e "$1" ] && [ ! -r "$1" ] || return 0\necho "$1: Permission denied" >&2\nexit 1\n}\nfor place in "${definitio'

@@ -155,6 +155,7 @@ class Firewall(TypedDict):
     rules: Annotated[list[Rule], "iptables rules."]
     firewalld: Annotated[Firewalld | None, "The firewalld configuration; null if it is not installed or was not queried."]
     nftables: Nftables | None
+    has_queue_listener: Annotated[bool | None, "A program takes packets from a netfilter queue (NFQUEUE); null if unknown."]
     new_drops: Annotated[list[NewDrops] | None, "Rules that stopped packets between the two samples; null without a second sample."]
 
 
@@ -163,12 +164,13 @@ _FIREWALLD_COMMAND = "underlay.firewalld"
 
 
 _IPTABLES_TABLES = ("raw", "mangle", "nat", "filter", "security")
-# The nftables families that see IPv4 packets.
-_IPV4_FAMILIES = ("ip", "inet", "netdev")
+# The nftables families that see IPv4 packets or their ARP.
+_IPV4_FAMILIES = ("ip", "inet", "netdev", "arp")
 _IPTABLES_USES_NFT = "(nf_tables)"
 # Output of `iptables -L`, the fallback for iptables-save.
 _IPTABLES_LIST = re.compile(r"^Chain \S{1,64} \(", re.MULTILINE)
 _NFT_NOT_LOADED = "# nf_tables is not loaded"
+_QUEUE_LISTENERS = re.compile(r"^# netfilter queues in use: ([0-9]+)$", re.MULTILINE)
 _DROP_TARGETS = ("DROP", "REJECT")
 
 
@@ -204,9 +206,15 @@ def _read_rules(evidence: Evidence, round_number: int) -> Firewall:
         chains=iptables["chains"],
         rules=iptables["rules"],
         nftables=_read_nftables(evidence, listings.get("nft"), iptables_uses_nft=_IPTABLES_USES_NFT in iptables_listing.text),
+        has_queue_listener=_has_queue_listener(iptables_listing.text),
         firewalld=None,
         new_drops=None,
     )
+
+
+def _has_queue_listener(listing: str) -> bool | None:
+    listeners = _QUEUE_LISTENERS.search(listing)
+    return listeners[1] != "0" if listeners else None
 
 
 def _new_drops(evidence: Evidence, first_sample: Firewall) -> list[NewDrops] | None:
@@ -278,9 +286,15 @@ def _read_nftables(evidence: Evidence, listing: Section | None, iptables_uses_nf
         return family in _IPV4_FAMILIES and not listed_by_iptables
 
     return Nftables(
-        chains=[chain for chain in ruleset["chains"] if is_wanted(chain["name"])],
+        chains=[_with_own_hook(chain) for chain in ruleset["chains"] if is_wanted(chain["name"])],
         rules=[rule for rule in ruleset["rules"] if is_wanted(rule["chain"])],
     )
+
+
+def _with_own_hook(chain: Chain) -> Chain:
+    """Rename the hook of an ARP chain, as in "arp input", because IP packets pass other hooks of the same names."""
+    is_arp_hook = chain["hook"] and chain["name"].startswith("arp ")
+    return {**chain, "hook": f"arp {chain['hook']}"} if is_arp_hook else chain
 
 
 def _read_firewalld(evidence: Evidence) -> Firewalld | None:

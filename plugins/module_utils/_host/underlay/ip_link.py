@@ -44,6 +44,7 @@ class Link(TypedDict):
     mac: Annotated[str | None, "The MAC address in lower case."]
     kind: Annotated[str | None, "The interface type: ether, loopback, veth, tun, bridge, bond, vxlan, vlan, openvswitch, …"]
     qdisc: Annotated[str | None, "Its root queueing discipline."]
+    queue_length: Annotated[int | None, "Its txqueuelen, in packets; null if ip shows none, as it does for 0."]
     xdp: Annotated[str | None, "The name of its XDP program: empty if ip shows none, and null if it has no program."]
     master: Annotated[str | None, "The bridge, bond or datapath that it belongs to, if any."]
     parent: Annotated[str | None, "The lower device, or the peer of a veth pair; null if that is in another namespace."]
@@ -53,6 +54,7 @@ class Link(TypedDict):
     rx_errors: Annotated[int | None, "Receive errors since the interface was created (count)."]
     rx_dropped: Annotated[int | None, "Receive drops since the interface was created (count), including unknown protocols."]
     rx_missed: Annotated[int | None, "Packets missed for lack of NIC buffers since the interface was created (count)."]
+    rx_multicast: Annotated[int | None, "Multicast packets received since the interface was created (count); 0 with some drivers."]
     rx_crc_errors: Annotated[int | None, "CRC errors since the interface was created (count)."]
     tx_packets: Annotated[int | None, "Packets sent since the interface was created (count)."]
     tx_bytes: Annotated[int | None, "Bytes sent since the interface was created (bytes)."]
@@ -68,6 +70,7 @@ _FIELD_BY_COLUMN = {
     ("RX", "errors"): "rx_errors",
     ("RX", "dropped"): "rx_dropped",
     ("RX", "missed"): "rx_missed",
+    ("RX", "mcast"): "rx_multicast",
     ("RX errors", "missed"): "rx_missed",  # older iproute2
     ("RX errors", "crc"): "rx_crc_errors",
     ("TX", "packets"): "tx_packets",
@@ -221,6 +224,7 @@ def _parse_settings(text: str) -> Link | None:
     link = _new_link(name="", index=None, flags=list(filter(None, flags.split(","))))
     link["mtu"] = maybe_integer(settings.get("mtu", ""))
     link["qdisc"] = settings.get("qdisc")
+    link["queue_length"] = maybe_integer(settings.get("qlen", ""))
     link["xdp"] = "" if has_xdp else None
     link["master"] = settings.get("master")
     if settings.get("state") in _OPER_STATES:

@@ -20,6 +20,7 @@ class Delta(TypedDict):
     rx_bytes: Annotated[int | None, "Bytes received between the samples."]
     rx_errors: Annotated[int | None, "Receive errors between the samples (count)."]
     rx_dropped: Annotated[int | None, "Receive drops and misses between the samples (count)."]
+    rx_multicast: Annotated[int | None, "Multicast packets received between the samples (count); null for a datapath's port."]
     tx_packets: Annotated[int | None, "Packets sent between the samples (count)."]
     tx_bytes: Annotated[int | None, "Bytes sent between the samples."]
     tx_errors: Annotated[int | None, "Transmit errors between the samples (count)."]
@@ -90,8 +91,9 @@ def counter_delta(before: Mapping[str, Any], after: Mapping[str, Any] | None, se
     return Delta(
         seconds=seconds,
         rx_packets=deltas["rx_packets"],
-        rx_bytes=_byte_delta(before, after, "rx_bytes"),
-        tx_bytes=_byte_delta(before, after, "tx_bytes"),
+        rx_bytes=_separate_delta(before, after, "rx_bytes"),
+        tx_bytes=_separate_delta(before, after, "tx_bytes"),
+        rx_multicast=_separate_delta(before, after, "rx_multicast"),
         rx_errors=deltas["rx_errors"],
         rx_dropped=rx_dropped,
         tx_packets=deltas["tx_packets"],
@@ -102,8 +104,8 @@ def counter_delta(before: Mapping[str, Any], after: Mapping[str, Any] | None, se
     )
 
 
-def _byte_delta(before: Mapping[str, Any], after: Mapping[str, Any], counter: str) -> int | None:
-    """Return the increase of one byte counter, or None if it is unknown or went backwards.
+def _separate_delta(before: Mapping[str, Any], after: Mapping[str, Any], counter: str) -> int | None:
+    """Return the increase of one counter, or None if it is unknown or went backwards.
 
     A 32-bit byte counter wraps long before the packet counters do, so a decrease must not count as a reset of all counters.
     """

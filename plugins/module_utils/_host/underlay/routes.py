@@ -40,6 +40,7 @@ class ListedRoute(_NextHop):
     metric: int | None  # None if not printed, which for IPv4 means 0
     table: str | None  # None if not printed: the route is then in the table that was listed
     dead: bool
+    tos: str | None  # the only type of service that it applies to
 
 
 _COMMAND = "underlay.ip_route"
@@ -80,14 +81,17 @@ def route_parser(evidence: Evidence) -> Parser[list[ListedRoute]]:
 
 
 def usable_routes(routes: list[ListedRoute]) -> list[Route]:
-    """Convert parsed routes to facts, leaving out the dead next hops of multipath routes that still have a live one."""
+    """Convert parsed routes to facts, leaving out the dead next hops of multipath routes that still have a live one.
+
+    Routes for one type of service are left out too, because the cloud's packets ask for none.
+    """
     live_routes = {(route["destination"], route["metric"]) for route in routes if not route["dead"]}
 
     def is_bypassed(route: ListedRoute) -> bool:
         """Return whether this is a dead next hop of a multipath route that still has a live one."""
         return route["multipath"] and route["dead"] and (route["destination"], route["metric"]) in live_routes
 
-    return [_to_route_fact(route) for route in routes if not is_bypassed(route)]
+    return [_to_route_fact(route) for route in routes if not is_bypassed(route) and not route["tos"]]
 
 
 def _to_route_fact(route: ListedRoute) -> Route:
@@ -264,6 +268,7 @@ def _read_attributes(route: ListedRoute, words: list[str]) -> _ParsedRoute:
     route["link"] = values.get("dev", route["link"])
     route["source"] = values.get("src", route["source"])
     route["table"] = values.get("table", route["table"])
+    route["tos"] = values.get("tos", values.get("dsfield", route["tos"]))
     if "metric" in values:
         route["metric"] = maybe_integer(values["metric"])
     if "mtu" in values:

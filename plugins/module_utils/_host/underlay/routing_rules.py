@@ -34,7 +34,7 @@ class RoutingRule(Rule):
     """A policy routing rule with the routes of its table."""
 
     usual: Annotated[bool, "It is one of the three default rules."]
-    routes: Annotated[list[Route] | None, "Routes in its table; null for the default tables or if not reported."]
+    routes: Annotated[list[Route] | None, "Routes in its table, without the kernel's own local ones; null for main or if not reported."]
 
 
 _COMMAND = "underlay.ip_route"

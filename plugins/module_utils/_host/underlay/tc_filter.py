@@ -10,7 +10,9 @@ Example input:
       match 00110000/00ff0000 at 8
         action order 1: gact action drop
          random type none pass val 0
-         index 1 ref 1 bind 1
+         index 1 ref 1 bind 1 installed 95 sec used 2 sec firstused 90 sec
+        Action statistics:
+        Sent 20188 bytes 14 pkt (dropped 14, overlimits 0 requeues 0)
 """
 
 from __future__ import annotations
@@ -20,12 +22,12 @@ import re
 from typing import Iterator, Literal, TypedDict
 
 from ..annotated import Annotated
-from ..evidence import Evidence, subsystem
+from ..evidence import Evidence, NotApplicable, subsystem
 from ..parsing.lines import Scan
 from ..parsing.parsed import Parsed
 from .packet_filter import Match, new_condition, undecidable_condition
 
-Effect = Literal["pass", "continue", "drop", "unknown"]
+Effect = Literal["pass", "continue", "drop", "divert", "unknown"]
 
 
 class Filter(TypedDict):
@@ -36,23 +38,32 @@ class Filter(TypedDict):
     preference: Annotated[int, "Filters with a smaller number come first. It also identifies the filter."]
     classifier: Annotated[str, "Its type, such as u32, flower, matchall or bpf."]
     matches: Annotated[list[Match], "Conditions, all of which must hold; empty for any packet."]
-    effect: Annotated[Effect, "What it does to a matching packet; unknown for a program, a rate limit, a redirect or a rewrite."]
-    mtu: Annotated[int | None, "The size above which its policer drops every packet, in bytes; null if tc prints none in bytes."]
+    effect: Annotated[Effect, "What it does to a matching packet; divert gives it another interface, address or tag."]
+    action: Annotated[str, "The action that decides this, as tc prints it; empty if it has none."]
+    packets: Annotated[int | None, "Packets that have reached that action since it was added (count)."]
+    idle_s: Annotated[int | None, "Time since the last of them, or since it was added, in seconds."]
 
 
 _COMMAND = "underlay.filters"
+_NO_TC = "# tc is not installed"
 _SECTION = re.compile(r"### (\S{1,64}) (ingress|egress|root)")
 _FILTER = re.compile(r"filter (?:parent \S+ )?protocol (\S+) pref ([0-9]{1,10}) (\w+)(?: chain ([0-9]+))?(.*)")
 # Before its filters, each classifier prints a line about itself, and u32 one about each hash table.
 _HEADING = re.compile(r"(?: fh [0-9a-f]+: ht divisor [0-9]+)?")
-_U32_KEY = re.compile(r"match ([0-9a-f]{8})/([0-9a-f]{8}) at (\S+)")
+_U32_KEY = re.compile(r"match ([0-9a-f]{8})/([0-9a-f]{8}) at (\S+)(?: \(success [0-9]+ ?\))?")
 _ACTION = re.compile(r"(?:action order [0-9]+: +|(?=police ))(.*)")
-_IGNORED_LINE = re.compile(r"(?:not_in_hw|in_hw|skip_hw|skip_sw|index|ref|random type none|used_hw_stats|no_percpu|cookie)\b.*")
+_IGNORED_LINE = re.compile(r"(?:not_in_hw|in_hw|skip_hw|skip_sw|random type none|used_hw_stats|no_percpu|cookie)\b.*")
+_LAST_USE = re.compile(r" used ([0-9]{1,12}) sec")
+_PACKETS = re.compile(r"Sent [0-9]{1,20} bytes ([0-9]{1,20}) pkt")
 # These leave the packet's way as it is, so the control word at their end decides.
-_HARMLESS_ACTION = re.compile(r"gact |mirred \(\w+ Mirror|skbedit|csum|connmark|ctinfo|sample|Simple")
+_HARMLESS_ACTION = re.compile(r"gact |mirred \(\w+ Mirror|skbedit|csum|connmark|ctinfo|sample|Simple|vlan +pop")
+_DIVERTING_ACTION = re.compile(r"mirred \(\w+ Redirect|(?:vlan|mpls) +push|nat |skbmod .*(?:set dmac|set etype|swap mac)|ife encode")
+# A policer names its actions for the packets above and within its rate.
+_DROPS_AT_ANY_RATE = re.compile(r"police .* action (?:drop|reclassify)/(?:drop|reclassify)\b")
 _CONTROL_WORD = re.compile(r"\b(pass|pipe|continue|drop|trap|reclassify|goto|jump|stolen)\b")
-_EFFECT_OF_CONTROL_WORD: dict[str, Effect] = {"pass": "pass", "continue": "continue", "drop": "drop", "trap": "drop"}
-_POLICED_SIZE = re.compile(r"police .* mtu ([0-9]{1,9})b action drop\b")
+# "reclassify" meets the same filter again, until the kernel drops the packet.
+_EFFECT_OF_CONTROL_WORD: dict[str, Effect] = {"pass": "pass", "continue": "continue", "drop": "drop", "trap": "drop", "reclassify": "drop"}
+_MAX_ACTION_LENGTH = 200
 _READABLE_CLASSIFIERS = ("matchall", "u32", "flower", "basic")
 _FLOWER_FIELDS = {
     "eth_type": "family",
@@ -68,7 +79,7 @@ _U32_ADDRESSES = {"12": "source", "16": "destination"}
 
 
 def parse_tc_filter(text: str) -> Parsed[list[Filter]]:
-    """Parse `tc filter show`, with a header "### LINK HOOK" before each listing, into a list of filters in the order printed.
+    """Parse `tc -s filter show`, with a header "### LINK HOOK" before each listing, into a list of filters in the order printed.
 
     A condition that is not understood has the field None.
     """
@@ -89,6 +100,7 @@ class _Reader:
         self._current: Filter | None = None
         self._is_in_actions = False
         self._is_decided = False  # an action of the current filter has ended the list of actions
+        self._is_past_decision = False  # the lines are about a later action
         self._has_hash_tables = False
 
     def read(self, line: str, is_indented: bool) -> bool:
@@ -125,33 +137,61 @@ class _Reader:
             effect = "continue"
         link, hook = place
         self._current = Filter(
-            link=link, hook=hook, preference=int(preference), classifier=classifier, matches=matches, effect=effect, mtu=None
+            link=link,
+            hook=hook,
+            preference=int(preference),
+            classifier=classifier,
+            matches=matches,
+            effect=effect,
+            action="",
+            packets=None,
+            idle_s=None,
         )
-        self._is_in_actions = self._is_decided = False
+        self._is_in_actions = self._is_decided = self._is_past_decision = False
         self.filters.append(self._current)
 
     def _read_detail(self, tc_filter: Filter, line: str) -> None:
         """Add a condition or an action to a filter. The conditions are printed first."""
         if action := _ACTION.fullmatch(line):
             self._is_in_actions = True
+            self._is_past_decision = self._is_decided
             if not self._is_decided:
                 self._read_action(tc_filter, action[1])
-        elif line.startswith("random type"):
-            tc_filter["effect"] = "unknown"
         elif not self._is_in_actions:
             tc_filter["matches"] += _conditions(line)
+        elif not self._is_past_decision:
+            self._read_action_detail(tc_filter, line)
 
     def _read_action(self, tc_filter: Filter, action: str) -> None:
-        """Apply the next action of a filter. The control word "pipe" hands the packet on to the one after it."""
-        control = _CONTROL_WORD.search(action)
-        word = control[1] if control else "pipe"
-        is_harmless = _HARMLESS_ACTION.match(action)
-        if is_harmless and word == "pipe":
-            return
-        self._is_decided = True
-        tc_filter["effect"] = _EFFECT_OF_CONTROL_WORD.get(word, "unknown") if is_harmless else "unknown"
-        if size := _POLICED_SIZE.match(action):
-            tc_filter["mtu"] = int(size[1])
+        """Apply the next action of a filter."""
+        tc_filter["action"] = action[:_MAX_ACTION_LENGTH]
+        if effect := _effect_of(action):
+            tc_filter["effect"] = effect
+            self._is_decided = True
+
+    def _read_action_detail(self, tc_filter: Filter, line: str) -> None:
+        if line.startswith("random type"):
+            tc_filter["action"] = f"{tc_filter['action']} {line}"[:_MAX_ACTION_LENGTH]
+            tc_filter["effect"] = "unknown"
+            self._is_decided = True
+        elif last_use := _LAST_USE.search(line):
+            tc_filter["idle_s"] = int(last_use[1])
+        elif packets := _PACKETS.match(line):
+            tc_filter["packets"] = int(packets[1])
+
+
+def _effect_of(action: str) -> Effect | None:
+    """Return what an action does to a packet, or None if it hands the packet on to the next action."""
+    if _DIVERTING_ACTION.match(action):
+        return "divert"
+    if _DROPS_AT_ANY_RATE.match(action):
+        return "drop"
+    if not _HARMLESS_ACTION.match(action):
+        return "unknown"
+    control = _CONTROL_WORD.search(action)
+    if control is None or control[1] == "pipe":
+        return None
+    return _EFFECT_OF_CONTROL_WORD.get(control[1], "unknown")
 
 
 def _conditions(line: str) -> list[Match]:
@@ -185,11 +225,13 @@ def _u32_conditions(value: int, mask: int, offset: str) -> Iterator[Match]:
 
 @subsystem("filters", [_COMMAND], groups=["compute", "gateway"])
 def build(evidence: Evidence) -> list[Filter]:
-    """List the tc filters of all interfaces. The list is empty without tc.
+    """List the tc filters of all interfaces.
 
     Raises:
-        NotApplicable: The command was not run on this host.
+        NotApplicable: The command was not run on this host, or the host has no tc.
         Missing: The output is unusable.
     """
     evidence.require_command(_COMMAND)
+    if evidence.stdout(_COMMAND).startswith(_NO_TC):
+        raise NotApplicable("tc is not installed")
     return evidence.read(_COMMAND, parse_tc_filter)

@@ -10,8 +10,9 @@ from itertools import chain
 from msgspec.structs import replace
 
 from ..model import Cause, Finding, Message
+from .edges import Edge
 from .finding_index import FindingIndex
-from .graph import finding_sort_key
+from .graph import Graph, finding_sort_key
 from .groups import group_by
 
 _MOST_URGENT_FIRST = ("fail", "warn", "info")
@@ -24,7 +25,7 @@ def by_message(findings: Iterable[Finding]) -> list[Message]:
     return list(map(tuple, grouped.values()))
 
 
-def with_quotes(causes: Sequence[Cause], messages: Iterable[Message], index: FindingIndex) -> tuple[Cause, ...]:
+def with_quotes(causes: Sequence[Cause], messages: Iterable[Message], edges: Iterable[Edge], index: FindingIndex) -> tuple[Cause, ...]:
     """Return copies of the causes, with the log messages of their failing hosts in `quotes`.
 
     A message is left out if a healthy host logs it too. Otherwise it goes to the cause that explains it, or else to the first cause that
@@ -33,6 +34,7 @@ def with_quotes(causes: Sequence[Cause], messages: Iterable[Message], index: Fin
     Args:
         causes: The causes, the most urgent first.
         messages: The findings from logs, grouped by by_message().
+        edges: The edges of the cause graph.
     """
     cause_position_by_blamed_host = _first_position_by_host([cause.findings if cause.fails else () for cause in causes], index)
     cause_position_by_host = _first_position_by_host(map(_failed_symptoms, causes), index) | cause_position_by_blamed_host
@@ -44,8 +46,9 @@ def with_quotes(causes: Sequence[Cause], messages: Iterable[Message], index: Fin
     }
 
     quotes_by_cause = [_take_symptoms(cause, unassigned) for cause in causes]
-    for finding in unassigned.values():
-        quotes_by_cause[cause_position_by_host[finding.subject.host]].append(finding)
+    explaining_position = _explaining_positions(causes, list(unassigned.values()), edges, index)
+    for key, finding in unassigned.items():
+        quotes_by_cause[explaining_position.get(key, cause_position_by_host[finding.subject.host])].append(finding)
     return tuple(replace(cause, quotes=_quotes(findings, blamed_hosts)) for cause, findings in zip(causes, quotes_by_cause, strict=True))
 
 
@@ -64,6 +67,22 @@ def _take_symptoms(cause: Cause, findings_by_id: dict[int, Finding]) -> list[Fin
         if finding is not None:
             explained.append(finding)
     return explained
+
+
+def _explaining_positions(causes: Sequence[Cause], logged: list[Finding], edges: Iterable[Edge], index: FindingIndex) -> dict[int, int]:
+    """Return the position of the first cause that explains each log finding directly, by the finding's id().
+
+    A message that has stopped is not in the cause graph. It may have stopped only because the traffic did.
+    """
+    roots = [(position, finding) for position, cause in enumerate(causes) if cause.fails for finding in cause.findings]
+    log_checks = {finding.check for finding in logged}
+    edges_to_logs = [edge for edge in edges if edge.effect in log_checks and edge.cause not in log_checks]
+    graph = Graph([*(finding for _position, finding in roots), *logged], edges_to_logs, index, explains=lambda _finding: True)
+    positions: dict[int, int] = {}
+    for node, (position, _finding) in enumerate(roots):
+        for symptom in graph.symptoms_of([node]):
+            positions.setdefault(id(graph.nodes[symptom.node]), position)
+    return positions
 
 
 def _quotes(findings: Iterable[Finding], blamed_hosts: Collection[str]) -> tuple[Message, ...]:

@@ -152,7 +152,8 @@ class _Analysis:
     def _with_messages(self, ranked_causes: Sequence[Cause]) -> RootCauses:
         """Build the result, with log messages attached to the causes. A message that a cause quotes no longer counts as unexplained."""
         log_findings = chain.from_iterable(self.index.of_check(check, with_unreported=False) for check in self.traits.having("from_log"))
-        causes = with_quotes(ranked_causes, by_message(log_findings), self.index)
+        messages = by_message(log_findings)
+        causes = with_quotes(ranked_causes, messages, self.edges, self.index)
         quoted: list[Finding] = []
         for cause in causes:
             quoted.extend(chain.from_iterable(cause.quotes))

@@ -227,14 +227,22 @@ blocker:
 # What drops packets inside a host, or may do so.
 obstacle:
   queue: the queueing discipline {kind}
+  class: the htb class {id}
+  no_queue: the txqueuelen of 0
   filter: the {classifier} filter {preference} ({hook})
   xdp: ["the XDP program {program}", the XDP program]
   rule: "the firewall rule \"{rule}\""
+  unlisted: tc has not listed the settings of the queueing discipline {kind} on {link}
   on_link: "{name} on {link}"
   on_host: "{setting} of {host}"
   drops_all: drops every packet
-  unclassified: has no filter, so it drops every packet
+  unclassified: drops the packets for which it has no filter
   never_sent: ["has dropped {n:packet} and has never sent one", has never sent a packet]
+  dropped_most: has dropped {dropped} of {n:packet}
+  has_dropped: has dropped {n:packet} of VMs, the last one {age} s ago
+  diverts: "sends the packets elsewhere: {action}"
+  delays: delays packets by {seconds} s
+  too_slow: passes only {rate} kbit/s
   random_loss: loses or damages {percent}% of the packets on purpose
   too_large: drops packets of more than {bytes} bytes
   drops_outgoing: drops outgoing {service}

@@ -1,18 +1,12 @@
 causes:
 - breaks: tunnels
-  certainty: inferred
+  certainty: direct evidence
   findings:
-  - underlay.ping.quality@compute02>compute03#172.16.2.14
-  - underlay.ping.quality@compute03>compute02#172.16.1.14
-  - underlay.ping.quality@compute03>compute05#172.16.1.15
-  - underlay.ping.quality@compute03>gw1#172.16.1.13
-  - underlay.ping.quality@compute03>gw2#172.16.2.13
-  - underlay.ping.quality@compute05>compute03#172.16.2.14
-  - underlay.ping.quality@gw1>compute03#172.16.2.14
-  - underlay.ping.quality@gw2>compute03#172.16.2.14
-  grouped_by: host
+  - underlay.link.queue@compute03#eth1
   lost_by_ports:
     tunnels: 015a9177 85890064 eef3d6f6
+  symptoms:
+    underlay.ping.quality: compute02 compute03 compute04 compute05 gw1 gw2
 exit_code: 2
 functions:
   changes: not_tested
@@ -31,7 +25,7 @@ not_checked:
     underlay: access.apparmor kernel.log kernel.messages
   gw2:
     overlay: flow.drops flow.output_port
-notes: overlay.tunnel.tested underlay.ping.quality
+notes: overlay.tunnel.tested
 outcome: faults
 vms:
   affected: 3

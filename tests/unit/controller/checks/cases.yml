@@ -5490,11 +5490,11 @@
     - {hosts: [c1], command: underlay.queues, append: "qdisc drr 8001: dev eth1 root refcnt 2\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
   expect: {status: fail, host: c1, name: eth1, says: has no filter, fix_says: tc qdisc del dev eth1 root}
 - check: underlay.link.queue
-  about: a filter may give its packets a class
+  about: its only filter is for other packets
   edits:
     - {hosts: [c1], command: underlay.queues, append: "qdisc drr 8001: dev eth1 root refcnt 2\n Sent 90 bytes 1 pkt (dropped 0, overlimits 0 requeues 0)\n"}
     - {hosts: [c1], command: underlay.filters, stdout: "### eth1 root\nfilter protocol ip pref 1 flower chain 0 handle 0x1\n  dst_port 25\n\taction order 1: gact action drop\n"}
-  expect: {status: pass, host: c1, name: eth1}
+  expect: {status: fail, host: c1, name: eth1, says: has no filter}
 - check: underlay.link.queue
   about: on a tap
   edits:
@@ -5758,3 +5758,187 @@
   edits:
     - {hosts: [c1], command: underlay.firewall, regex: [['^(:OUTPUT .*\n)', '\1[0:0] -A OUTPUT -m addrtype --dst-type LOCAL -j ACCEPT\n[0:0] -A OUTPUT -o lo -j DROP\n']]}
   expect: {status: pass, host: c1, name: minion}
+- check: underlay.link.queue
+  about: losses in bursts
+  edits:
+    - {hosts: [c1], command: underlay.queues, append: "qdisc netem 8001: dev eth1 root refcnt 2 limit 1000 loss gemodel p 30% r 10% 1-h 90% 1-k 1%\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
+  expect: {status: fail, host: c1, name: eth1, says: "67.8% of the packets"}
+- check: underlay.link.queue
+  about: losses by a model with four states
+  edits:
+    - {hosts: [c1], command: underlay.queues, append: "qdisc netem 8001: dev eth1 root refcnt 2 limit 1000 loss state p13 30% p31 10% p32 5% p23 20% p14 1%\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
+  expect: {status: fail, host: c1, name: eth1, says: "75% of the packets"}
+- check: underlay.link.queue
+  about: a rate that no connection survives
+  edits:
+    - {hosts: [c1], command: underlay.queues, append: "qdisc cake 8009: dev tap11f2c21f-6b root refcnt 2 bandwidth 8Kbit diffserv3 rtt 100ms raw overhead 0\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
+  expect: {status: fail, host: c1, name: tap11f2c21f-6b, says: "passes only 8 kbit/s"}
+- check: underlay.link.queue
+  about: the default class is too slow
+  edits:
+    - {hosts: [c1], command: underlay.queues, append: "qdisc htb 1: dev eth1 root refcnt 2 r2q 10 default 0x2\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
+    - {hosts: [c1], command: underlay.queues, append: "### eth1\nclass htb 1:2 parent 1:1 prio 0 rate 800bit ceil 8Kbit burst 1600b cburst 1600b\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
+  expect: {status: fail, host: c1, name: eth1, says: "the htb class 1:2", fix_says: tc qdisc del dev eth1 root}
+- check: underlay.link.queue
+  about: the default class may borrow
+  edits:
+    - {hosts: [c1], command: underlay.queues, append: "qdisc htb 1: dev eth1 root refcnt 2 r2q 10 default 0x2\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
+    - {hosts: [c1], command: underlay.queues, append: "### eth1\nclass htb 1:2 parent 1:1 prio 0 rate 800bit ceil 1Gbit burst 1600b cburst 0b\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
+  expect: {status: pass, host: c1, name: eth1}
+- check: underlay.link.queue
+  about: a slow class for other packets
+  edits:
+    - {hosts: [c1], command: underlay.queues, append: "qdisc htb 1: dev eth1 root refcnt 2 r2q 10 default 0x2\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
+    - {hosts: [c1], command: underlay.queues, append: "### eth1\nclass htb 1:3 root prio 0 rate 800bit ceil 800bit burst 1600b cburst 1600b\n Sent 500 bytes 5 pkt (dropped 0, overlimits 0 requeues 0)\n"}
+  expect: {status: pass, host: c1, name: eth1}
+- check: underlay.link.queue
+  about: on a tap, a class that has carried any packet has carried the VM's
+  edits:
+    - {hosts: [c1], command: underlay.queues, append: "qdisc prio 8001: dev tap11f2c21f-6b root refcnt 2 bands 3\n Sent 5000 bytes 50 pkt (dropped 5, overlimits 0 requeues 0)\n"}
+    - {hosts: [c1], command: underlay.queues, append: "qdisc netem 8002: dev tap11f2c21f-6b parent 8001:2 limit 1000 loss 50%\n Sent 500 bytes 5 pkt (dropped 5, overlimits 0 requeues 0)\n"}
+  expect: {status: fail, host: c1, name: tap11f2c21f-6b, says: "50% of the packets"}
+- check: underlay.link.queue
+  about: most packets were dropped, for whatever reason
+  edits:
+    - {hosts: [c1], command: underlay.queues, append: "qdisc etf 800a: dev eth1 root refcnt 2 clockid TAI\n Sent 200 bytes 2 pkt (dropped 40, overlimits 0 requeues 0)\n"}
+  expect: {status: fail, host: c1, name: eth1, says: "has dropped 40 of 42 packets"}
+- check: underlay.link.queue
+  about: a full queue's ordinary drops
+  edits:
+    - {hosts: [c1], command: underlay.queues, append: "qdisc sfq 800a: dev eth1 root refcnt 2 limit 127p\n Sent 900000 bytes 9000 pkt (dropped 40, overlimits 0 requeues 0)\n"}
+  expect: {status: pass, host: c1, name: eth1}
+- check: underlay.link.queue
+  about: only ip shows the qdisc
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, regex: [['(eth1: .* qdisc )\S+', '\1drr']]}
+  expect: {status: unknown, host: c1, name: eth1, says: tc has not listed}
+- check: underlay.link.queue
+  about: a tap without a queue
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, regex: [['(tap11f2c21f-6b: .*) qlen \d+', '\1']]}
+  expect: {status: fail, host: c1, name: tap11f2c21f-6b, says: "txqueuelen of 0"}
+- check: underlay.link.filter
+  about: it has just dropped a VM's packets
+  edits:
+    - {hosts: [c1], command: underlay.filters, stdout: "### tap11f2c21f-6b egress\nfilter protocol ip pref 1 flower chain 0 handle 0x1\n  ip_proto tcp\n  dst_port 80\n\taction order 1: gact action drop\n\t index 1 ref 1 bind 1 installed 90000 sec used 3 sec\n\tSent 900 bytes 12 pkt (dropped 12, overlimits 0 requeues 0)\n"}
+  expect: {status: fail, host: c1, name: tap11f2c21f-6b, says: "has dropped 12 packets of VMs, the last one 3 s ago"}
+- check: underlay.link.filter
+  about: it last dropped a VM's packet a day ago
+  edits:
+    - {hosts: [c1], command: underlay.filters, stdout: "### tap11f2c21f-6b egress\nfilter protocol ip pref 1 flower chain 0 handle 0x1\n  ip_proto tcp\n  dst_port 80\n\taction order 1: gact action drop\n\t index 1 ref 1 bind 1 installed 90000 sec used 86400 sec\n\tSent 900 bytes 12 pkt (dropped 12, overlimits 0 requeues 0)\n"}
+  expect: {status: pass, host: c1, name: tap11f2c21f-6b}
+- check: underlay.link.filter
+  about: it has never matched
+  edits:
+    - {hosts: [c1], command: underlay.filters, stdout: "### tap11f2c21f-6b egress\nfilter protocol ip pref 1 flower chain 0 handle 0x1\n  ip_proto tcp\n  dst_port 80\n\taction order 1: gact action drop\n\t index 1 ref 1 bind 1 installed 90000 sec used 3 sec\n\tSent 900 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
+  expect: {status: pass, host: c1, name: tap11f2c21f-6b}
+- check: underlay.link.filter
+  about: an uplink drops scans
+  edits:
+    - {hosts: [g1], command: underlay.filters, stdout: "### eth2 ingress\nfilter protocol ip pref 1 flower chain 0 handle 0x1\n  ip_proto tcp\n  dst_port 23\n\taction order 1: gact action drop\n\t index 1 ref 1 bind 1 installed 90000 sec used 3 sec\n\tSent 900 bytes 12 pkt (dropped 12, overlimits 0 requeues 0)\n"}
+  expect: {status: pass, host: g1, name: eth2}
+- check: underlay.link.filter
+  about: the host's own packets are not the cloud's
+  edits:
+    - {hosts: [c1], command: underlay.filters, stdout: "### eth1 egress\nfilter protocol ip pref 1 flower chain 0 handle 0x1\n  ip_proto tcp\n  dst_port 80\n\taction order 1: gact action drop\n\t index 1 ref 1 bind 1 installed 90000 sec used 3 sec\n\tSent 900 bytes 12 pkt (dropped 12, overlimits 0 requeues 0)\n"}
+  expect: {status: pass, host: c1, name: eth1}
+- check: underlay.link.filter
+  about: it rewrites addresses
+  edits:
+    - {hosts: [c1], command: underlay.filters, stdout: "### tap11f2c21f-6b egress\nfilter protocol ip pref 1 flower chain 0 handle 0x1\n  ip_proto tcp\n  dst_port 80\n\taction order 1: skbmod pipe set dmac 02:00:00:00:00:09\n\t index 1 ref 1 bind 1 installed 90000 sec used 3 sec\n\tSent 900 bytes 12 pkt (dropped 12, overlimits 0 requeues 0)\n"}
+  expect: {status: fail, host: c1, name: tap11f2c21f-6b, says: "sends the packets elsewhere: skbmod"}
+- check: underlay.link.filter
+  about: a VM's bandwidth limit
+  edits:
+    - {hosts: [c1], command: underlay.filters, stdout: "### tap11f2c21f-6b ingress\nfilter protocol ip pref 1 flower chain 0 handle 0x1\n\taction order 1: police 0x1 rate 1Mbit burst 100Kb mtu 64Kb action drop overhead 0b\n\t index 1 ref 1 bind 1 installed 90000 sec used 3 sec\n\tSent 900 bytes 12 pkt (dropped 12, overlimits 0 requeues 0)\n"}
+  expect: {status: pass, host: c1, name: tap11f2c21f-6b}
+- check: underlay.link.filter
+  about: a host without tc
+  edits:
+    - {hosts: [c1], command: underlay.filters, stdout: "# tc is not installed\n"}
+  expect: {status: skipped, host: c1, name: eth1}
+- check: underlay.firewall.ports
+  about: NAT gives tunnel packets another port
+  edits:
+    - {hosts: [c1], command: underlay.firewall, stdout: "*nat\n:PREROUTING ACCEPT [9:900]\n:OUTPUT ACCEPT [9:900]\n[9:900] -A PREROUTING -p udp -j REDIRECT --to-ports 53\nCOMMIT\n"}
+  expect: {status: fail, host: c1, name: tunnel, says: "sends udp/6677 (tunnels) elsewhere"}
+- check: underlay.firewall.ports
+  about: NAT gives outgoing tunnel packets another address
+  edits:
+    - {hosts: [c1], command: underlay.firewall, stdout: "*nat\n:PREROUTING ACCEPT [9:900]\n:OUTPUT ACCEPT [9:900]\n[9:900] -A OUTPUT -o eth1 -j DNAT --to-destination 192.0.2.9\nCOMMIT\n"}
+  expect: {status: fail, host: c1, name: tunnel, says: "udp/6677 out"}
+- check: underlay.firewall.ports
+  about: a redirect that changes nothing
+  edits:
+    - {hosts: [c1], command: underlay.firewall, stdout: "*nat\n:PREROUTING ACCEPT [9:900]\n:OUTPUT ACCEPT [9:900]\n[9:900] -A PREROUTING -p udp -j REDIRECT\nCOMMIT\n"}
+  expect: {status: pass, host: c1, name: tunnel}
+- check: underlay.firewall.ports
+  about: ZooKeeper is behind NAT
+  edits:
+    - {hosts: [c1], command: underlay.firewall, stdout: "*nat\n:PREROUTING ACCEPT [9:900]\n:OUTPUT ACCEPT [9:900]\n[9:900] -A OUTPUT -p tcp -j DNAT --to-destination 192.0.2.9\nCOMMIT\n"}
+  expect: {status: pass, host: c1, name: zookeeper}
+- check: underlay.firewall.ports
+  about: a netfilter queue without a program, although tunnel packets arrive
+  edits:
+    - {hosts: [c1], command: underlay.firewall, stdout: "*filter\n:INPUT ACCEPT [9:900]\n[9:900] -A INPUT -p udp -j NFQUEUE --queue-num 0\nCOMMIT\n# netfilter queues in use: 0\n"}
+  expect: {status: info, host: c1, name: tunnel, says: "the firewall drops udp/6677"}
+- check: underlay.firewall.ports
+  about: a netfilter queue with a bypass
+  edits:
+    - {hosts: [c1], command: underlay.firewall, stdout: "*filter\n:INPUT ACCEPT [9:900]\n[9:900] -A INPUT -p udp -j NFQUEUE --queue-num 0 --queue-bypass\nCOMMIT\n# netfilter queues in use: 0\n"}
+  expect: {status: pass, host: c1, name: tunnel}
+- check: underlay.firewall.ports
+  about: a program decides
+  edits:
+    - {hosts: [c1], command: underlay.firewall, stdout: "*filter\n:INPUT ACCEPT [9:900]\n[9:900] -A INPUT -p udp -j NFQUEUE --queue-num 0\nCOMMIT\n# netfilter queues in use: 1\n"}
+  expect: {status: info, host: c1, name: tunnel, says: NFQUEUE}
+- check: underlay.route.peers
+  about: a rule for the tunnels' port
+  edits:
+    - {hosts: [c1], command: underlay.ip_route, regex: [['^(?=32766:)', "100:\tfrom all ipproto udp dport 6677 blackhole\n"]]}
+  expect: {status: fail, host: c1, name: 172.16.0.13, says: "blackhole"}
+- check: underlay.route.peers
+  about: a rule for another port
+  edits:
+    - {hosts: [c1], command: underlay.ip_route, regex: [['^(?=32766:)', "100:\tfrom all ipproto udp dport 53 blackhole\n"]]}
+  expect: {status: pass, host: c1, name: 172.16.0.13}
+- check: underlay.route.peers
+  about: a rule for a type of service
+  edits:
+    - {hosts: [c1], command: underlay.ip_route, regex: [['^(?=32766:)', "100:\tfrom all tos 0x10 blackhole\n"]]}
+  expect: {status: pass, host: c1, name: 172.16.0.13}
+- check: underlay.route.peers
+  about: a jump over a rule
+  edits:
+    - {hosts: [c1], command: underlay.ip_route, regex: [['^(?=32766:)', "90:\tfrom all goto 32766\n100:\tfrom all prohibit\n"]]}
+  expect: {status: pass, host: c1, name: 172.16.0.13}
+- check: underlay.route.peers
+  about: a route for a type of service
+  edits:
+    - {hosts: [c1], command: underlay.ip_route, regex: [['^(?=### rules)', "blackhole 172.16.0.13 tos 0x10\n"]]}
+  expect: {status: pass, host: c1, name: 172.16.0.13}
+- check: underlay.route.peers
+  about: a peer's address is routed to the host itself
+  edits:
+    - {hosts: [c1], command: underlay.ip_route, append: "### table local\nlocal 172.16.0.13 dev eth1 scope host\n"}
+  expect: {status: fail, host: c1, name: 172.16.0.13, says: "of type local"}
+- check: underlay.neigh.static
+  about: ARP is off
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, replace: [['eth1: <BROADCAST,MULTICAST,', 'eth1: <BROADCAST,MULTICAST,NOARP,']]}
+  expect: {status: info, host: c1, says: ARP is switched off on eth1, fix_says: arp on}
+- check: underlay.link.filter
+  about: nftables drops ARP
+  edits:
+    - {hosts: [c1], command: underlay.firewall, regex: [['(?s)### nft\n.*', "### nft\ntable arp t {\nchain c {\ntype filter hook input priority 0;\niifname \"eth1\" drop\n}\n}\n"]]}
+  expect: {status: fail, host: c1, name: eth1, says: drops incoming arp}
+- check: underlay.link.filter
+  about: a VM's ARP never reaches the host's own
+  edits:
+    - {hosts: [c1], command: underlay.firewall, regex: [['(?s)### nft\n.*', "### nft\ntable arp t {\nchain c {\ntype filter hook input priority 0;\ndrop\n}\n}\n"]]}
+  expect: {status: pass, host: c1, name: tap11f2c21f-6b}
+- check: underlay.firewall.ports
+  about: a rule for ARP sees no IP packet
+  edits:
+    - {hosts: [c1], command: underlay.firewall, regex: [['(?s)### nft\n.*', "### nft\ntable arp t {\nchain c {\ntype filter hook input priority 0;\ndrop\n}\n}\n"]]}
+  expect: {status: pass, host: c1, name: tunnel}

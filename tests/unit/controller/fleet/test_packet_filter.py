@@ -59,7 +59,7 @@ def nftables(rules: str, hook: str = "input", policy: str = "accept", objects: s
         ("-A INPUT -m limit --limit 5/s -j DROP\n-A INPUT -j DROP", "ACCEPT", "drop"),
         ("[0:0] -A INPUT -m set --match-set own src -j DROP", "ACCEPT", "accept"),  # the counter shows that it has never matched
         ("-A INPUT -j a\n-A a -j b\n-A b -j a", "ACCEPT", "undecidable"),  # a loop
-        ("-A INPUT -j LOG\n-A INPUT -j NFQUEUE --queue-num 0", "DROP", "accept"),
+        ("-A INPUT -j LOG\n-A INPUT -j NFQUEUE --queue-num 0", "DROP", "undecidable"),
         # A new packet from the wire has no mark, is not a fragment, and does not arrive on a tap.
         ("-A INPUT -m mark --mark 0x8000/0x8000 -j DROP", "ACCEPT", "accept"),
         ("-A INPUT -j MARK --set-xmark 0x8000/0x8000\n-A INPUT -m mark --mark 0x8000/0x8000 -j DROP", "ACCEPT", "drop"),

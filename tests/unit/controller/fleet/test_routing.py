@@ -7,6 +7,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import routing_rules
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay import routing
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_matches import FirstPacket
 
 
 @pytest.mark.parametrize(
@@ -39,7 +40,7 @@ def test_the_main_table_is_consulted_at_its_priority_among_the_rules(rule: str, 
     parsed = routing_rules.parse_ip_rule(f"{rule}\n32766: from all lookup main\n").data
     rules = [{**entry, "usual": entry["table"] == "main", "routes": None} for entry in sorted(parsed, key=lambda entry: entry["priority"])]
     table = routing.RouteTable([{"destination": "10.0.0.0/24", "type": "unicast", "link": "eth0", "metric": 0}], rules)
-    route, is_certain = table.lookup_with_certainty(address)
+    route, is_certain = table.route_of(FirstPacket("", destination=address, outgoing=True))
     assert (route["type"], is_certain) == (route_type, True)
 
 

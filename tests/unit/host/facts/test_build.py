@@ -238,6 +238,7 @@ class TestTwoSamples:
         deltas = self.deltas_after("3735928559 2147483  3       17 ", "3735938559 2148473  3       27 ")
         assert deltas["eth0"] == {
             "seconds": 10.5,
+            "rx_multicast": 0,
             "rx_packets": 990,
             "rx_bytes": 10000,
             "rx_errors": 0,

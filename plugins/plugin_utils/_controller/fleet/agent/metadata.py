@@ -8,15 +8,16 @@ The agent redirects the VMs' requests to its interface `metadata`, accepts them 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Annotated
 from urllib.parse import urlsplit
 
 from ...network import ip
-from ..builders import fleet_fact
+from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
+from .bindings import Purposes
 
 
 class MetadataProxy(HostEntry, kw_only=True):
@@ -43,11 +44,12 @@ class MetadataProxy(HostEntry, kw_only=True):
 INTERFACE = "metadata"
 NETWORK = "169.254.0.0/16"  # the agent gives each VM a source address from this range for its requests
 ADDRESS = "169.254.169.254"
-CLIENT_ADDRESS = "169.254.0.5"  # a typical one
+TYPICAL_CLIENT_ADDRESS = "169.254.0.5"
 PORT = 9697
 
 _EVIDENCE = ("agent.settings", "underlay.ip_link", "underlay.ip_addr", "underlay.sockets")
 _SCHEME_PORTS = {"http": 80, "https": 443}
+_FIRST_CLIENT_PORT = 4  # the datapath's port whose VM gets the first address
 _SMALL_NEIGHBOUR_TABLE = 64  # half of the kernel's gc_thresh1, which also counts hidden entries and those of other namespaces
 
 
@@ -73,6 +75,23 @@ def build_metadata_proxies(fleet: Fleet) -> Built[Iterable[MetadataProxy]]:
         proxy.nova_probe_lost = has_single_timeout and proxy.nova_result == "timeout"
         proxies.append(proxy)
     return proxies, about(evidence=_EVIDENCE)
+
+
+@intermediate("metadata_clients")
+def find_metadata_clients(fleet: Fleet, purposes: Purposes) -> Mapping[str, Mapping[str, str]]:
+    """Return {host: {UUID of a VM's port: the address from which the proxy sees its requests}} for the hosts that serve metadata.
+
+    The agent derives the address from the tap's number in the datapath (its AddressManager). A VM without a known number is left out.
+    """
+    hosts = filter(is_enabled, fleet.in_group("compute"))
+    numbers = {host.name: {port["name"]: port["number"] for port in host.datapath["ports"] or ()} for host in hosts}
+    clients: dict[str, dict[str, str]] = {name: {} for name in numbers}
+    taps = (binding for binding, purpose in purposes.items() if purpose == "vm" and binding.host in numbers)
+    for number, binding in sorted((numbers[tap.host].get(tap.interface, 0), tap) for tap in taps):
+        if number >= _FIRST_CLIENT_PORT:
+            high, low = divmod(number - _FIRST_CLIENT_PORT + 1, 256)
+            clients[binding.host][binding.port] = f"169.254.{high}.{low}"
+    return clients
 
 
 def is_enabled(host: Host) -> bool | None:

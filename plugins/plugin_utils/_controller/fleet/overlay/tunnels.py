@@ -23,6 +23,7 @@ from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..majority import most_common
+from ..underlay.link_losses import Loss, count_loss
 from ..underlay.routing import RouteTable
 from .tunnel_timing import sampling_period
 from .zones import overlay_zones, tunnel_address_candidates
@@ -66,6 +67,7 @@ class TunnelPort(HostEntry, kw_only=True):
     zone_type: Annotated[str, "Type of tunnels that it carries."]
     present: Annotated[bool | None, "Whether the datapath has it."] = None
     port: Annotated[Port | None, "The port with its counters."] = None
+    loss: Annotated[Loss | None, "What it lost between the samples."] = None
     has_machines: Annotated[bool, "It is a compute host."]
 
 
@@ -360,6 +362,7 @@ def _tunnel_port(host: Host, tunnel_type: str) -> TunnelPort:
     """Describe the host's datapath port for "gre" or "vxlan" tunnels: whether it exists, and its counters."""
     name = PORT_OF_TYPE[tunnel_type]
     present = is_in_datapath(host, name)
+    port = host.tunnel_ports.get(name)
     return TunnelPort(
         host=host.name,
         name=name,
@@ -367,7 +370,8 @@ def _tunnel_port(host: Host, tunnel_type: str) -> TunnelPort:
         present=present,
         reason=host.why_missing("datapath") if present is None else None,
         has_machines=host.is_in("compute"),
-        port=host.tunnel_ports.get(name),
+        port=port,
+        loss=count_loss(port["delta"]) if port else None,
     )
 
 

@@ -25,6 +25,7 @@ from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from .hops import Hop
+from .link_losses import count_loss
 from .links import LinkUses
 
 Place = Literal["checksum", "ipsec", "too_large", "stack", "queue", "vm", "tap_errors", "agent"]
@@ -279,14 +280,14 @@ def _vm_interface_discards(host: Host, link_uses: LinkUses, transitional_taps: C
     taps = _count_losing_taps(host, transitional_taps)
     for name, link in sorted(host.all_links.items()):
         delta = link["delta"]
-        if not delta or not _leads_to_vm(host, link, link_uses):
+        loss = count_loss(delta)
+        if not delta or not loss or not _leads_to_vm(host, link, link_uses):
             continue
-        passed = (delta["rx_packets"] or 0) + (delta["tx_packets"] or 0)
-        dropped, errors = (delta["rx_dropped"] or 0) + (delta["tx_dropped"] or 0), delta["tx_errors"] or 0
-        if errors > dropped:
-            yield _CounterIncrease(name, "tap_errors", "vms", errors, passed, name, seconds=delta["seconds"])
-        elif dropped:
-            yield _CounterIncrease(name, "vm", _victims_at_vm(host, link, delta, taps), dropped, passed, name, seconds=delta["seconds"])
+        if (delta["tx_errors"] or 0) > loss.drops:
+            yield _CounterIncrease(name, "tap_errors", "vms", loss.errors, loss.passed, name, seconds=delta["seconds"])
+        elif loss.drops:
+            victims = _victims_at_vm(host, link, delta, taps)
+            yield _CounterIncrease(name, "vm", victims, loss.drops, loss.passed, name, seconds=delta["seconds"])
 
 
 def _agent_discards(host: Host) -> Iterator[_CounterIncrease]:

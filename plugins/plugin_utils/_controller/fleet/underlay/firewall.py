@@ -6,9 +6,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
-from typing import Annotated, Literal
+from typing import Annotated
 
-from msgspec import Struct
+from msgspec import Struct, field
 from msgspec.structs import replace
 
 from .....module_utils._host.underlay.firewall import Firewall
@@ -19,7 +19,7 @@ from ..hosts import Host
 from ..index import Fleet
 from .firewall_fixes import fix_for
 from .observed_traffic import Traffic
-from .packet_filter import FilterResult, is_aimed_at, is_unfiltered, lengths_to_try, source_classes, source_networks, verdict_of
+from .packet_filter import FilterResult, Outcome, is_aimed_at, is_unfiltered, lengths_to_try, peer_classes, peer_networks, verdict_of
 from .packet_matches import FirstPacket
 from .required_traffic import RequiredTraffic, networks_of
 
@@ -35,7 +35,8 @@ class FirewallPort(HostEntry, kw_only=True):
     protocol: Annotated[str, "Protocol."]
     port: Annotated[int | None, "Destination port; null for a protocol without ports."] = None
     source: Annotated[str | None, "Address of a host that sends such packets; null for anywhere."] = None
-    verdict: Annotated[Literal["accept", "drop", "reject", "undecidable"] | None, "The firewall's verdict."] = None
+    verdict: Annotated[Outcome | None, "The firewall's verdict."] = None
+    vm_ports: Annotated[list[str], "If it blocks the metadata of only some VMs, the UUIDs of their ports."] = field(default_factory=list)
     is_reply: Annotated[bool, "The verdict is on the server's answers; the requests pass."] = False
     length: Annotated[int | None, "If packets of other lengths pass, a length that does not, in bytes."] = None
     rule: Annotated[str | None, "The rule or policy that decides."] = None
@@ -63,17 +64,13 @@ class _PacketTest(Struct, frozen=True):
 
 # The rank of each (verdict of the rules, measured outcome), worst first. "live" means that only existing connections work.
 _RANKS: dict[tuple[str | None, str | None], int] = {
-    ("drop", "fails"): 0,
-    ("reject", "fails"): 0,
+    ("blocks", "fails"): 0,
     ("undecidable", "fails"): 1,
-    ("drop", None): 2,
-    ("reject", None): 2,
-    ("drop", "live"): 3,
-    ("reject", "live"): 3,
+    ("blocks", None): 2,
+    ("blocks", "live"): 3,
     ("undecidable", None): 4,
     ("undecidable", "live"): 5,
-    ("drop", "works"): 6,
-    ("reject", "works"): 6,
+    ("blocks", "works"): 6,
     ("undecidable", "works"): 6,
 }
 _HARMLESS_RANK = 7
@@ -97,7 +94,8 @@ def build_firewall_ports(
 
 def _severity_rank(port: FirewallPort) -> int:
     """Return a sort key that puts the most certainly blocked traffic first. Measured traffic weighs more than the rules' verdict."""
-    return _RANKS.get((port.verdict, port.measured.outcome), _HARMLESS_RANK)
+    verdict = "blocks" if port.verdict in ("drop", "reject", "redirect") else port.verdict
+    return _RANKS.get((verdict, port.measured.outcome), _HARMLESS_RANK)
 
 
 class _HostFirewall:
@@ -128,6 +126,7 @@ class _HostFirewall:
         tests = [test for packet in filtered for test in _try_lengths(self._rules, replace(service, packet=packet), networks)]
         results = [(self._with_verdict(blank_entry, test), test.packet) for test in tests]
         worst, packet = min(results, key=lambda result: _severity_rank(result[0]))
+        worst = replace(worst, vm_ports=_blocked_vms(service, tests))
         doubt = self._why_untrusted(service, worst)
         if doubt:
             return replace(blank_entry, reason=doubt)
@@ -150,7 +149,9 @@ class _HostFirewall:
         measured = UNMEASURED
         if verdict.outcome != "accept":
             measured = self._traffic.observed_outcome(port.host, port.key, test.clients, stopped_by=verdict.blocking_action)
-        if test.depends_on_length and measured.outcome != "fails":  # what got through may have had another length
+        # What got through may have had another length, or may have begun before a NAT rule was added.
+        may_be_other_traffic = test.depends_on_length or verdict.outcome == "redirect"
+        if may_be_other_traffic and measured.outcome != "fails":
             measured = UNMEASURED
         is_tunnel = port.service == "tunnel"
         if self._rules and verdict.outcome == "undecidable" and is_aimed_at(self._rules, verdict.rule, test.packet, is_tunnel):
@@ -188,6 +189,16 @@ class _HostFirewall:
         if port.verdict == "undecidable" and host.facts["addresses"] is None:
             return host.why_missing("addresses")
         return ""
+
+
+def _blocked_vms(service: RequiredTraffic, tests: Iterable[_PacketTest]) -> list[str]:
+    """Return the ports of the VMs whose metadata is blocked, or an empty list if that is all or none of them."""
+    if service.name != "metadata":
+        return []
+    blocked = [test for test in tests if test.verdict.blocking_action]
+    if any(test.clients is None for test in blocked):
+        return []
+    return sorted({client for test in blocked for client in test.clients or ()})
 
 
 def _newly_stopped_packets(firewall: Firewall, rule: str) -> int | None:
@@ -243,9 +254,6 @@ def _try_lengths(firewall: Firewall, service: RequiredTraffic, networks: list[tu
 def _try_senders(firewall: Firewall, service: RequiredTraffic, networks: list[tuple[str, str]]) -> list[_PacketTest]:
     if service.senders_guessed:
         return [_try_guessed_senders(firewall, service, networks)]
-    if service.packet.outgoing:
-        packets = service.packets_on(service.packet.link) if service.senders else [service.packet]
-        return [_PacketTest(packet, verdict_of(firewall, packet, networks)) for packet in packets]
     return _try_known_senders(firewall, service, networks)
 
 
@@ -264,10 +272,11 @@ def _try_known_senders(firewall: Firewall, service: RequiredTraffic, networks: l
     clients_by_address = group_by(address_by_client, lambda client: address_by_client[client])
     # Senders whose traffic was not measured form separate groups, so that other senders' measurements do not vouch for them.
     tests = []
-    for addresses in (*source_classes(firewall, tuple(clients_by_address)), *source_classes(firewall, service.unmeasured_senders)):
-        packet = replace(service.packet, source=min(addresses))
-        clients = [client for address in addresses for client in clients_by_address.get(address, ())]
-        tests.append(_PacketTest(packet, verdict_of(firewall, packet, networks), clients))
+    for peers in (tuple(clients_by_address), service.unmeasured_senders):
+        for addresses in peer_classes(firewall, peers, service.packet.outgoing):
+            packet = service.packet.with_peer(min(addresses))
+            clients = [client for address in addresses for client in clients_by_address.get(address, ())]
+            tests.append(_PacketTest(packet, verdict_of(firewall, packet, networks), clients))
     if len({test.verdict.outcome for test in tests}) == 1:
         return [replace(test, clients=None) for test in tests]
     return tests
@@ -303,7 +312,7 @@ def _packets_that_may_be_allowed(firewall: Firewall, packet: FirstPacket, networ
     Args:
         networks: ("address/length", interface) for each of the host's addresses.
     """
-    for network in source_networks(firewall):
+    for network in peer_networks(firewall):
         first_address = re.split("[/-]", network)[0]
         yield replace(packet, source=first_address)
     for _network, link in networks:

@@ -16,7 +16,7 @@ from ...network import ip
 from ...topology.model import group_by
 from ..agent import metadata
 from ..hosts import Host
-from .packet_filter import FilterResult, chain_names, source_classes, verdict_of
+from .packet_filter import FilterResult, chain_names, peer_classes, verdict_of
 from .packet_matches import FirstPacket
 from .required_traffic import RequiredTraffic, networks_of
 from .routing import egress
@@ -83,7 +83,7 @@ def _peer_packets(host: Host, firewall: Firewall, service: RequiredTraffic) -> I
     packet = service.packet
     if not service.peers.addresses:
         yield packet, []
-    for address_group in source_classes(firewall, service.peers.addresses):
+    for address_group in peer_classes(firewall, service.peers.addresses):
         by_link = {packet.link: address_group} if packet.link else group_by(address_group, lambda address: egress(host, address).link)
         for link, addresses in by_link.items():
             yield replace(packet, source=addresses[0], link=link), addresses

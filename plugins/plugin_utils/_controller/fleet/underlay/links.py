@@ -6,23 +6,22 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
-from math import ceil, isclose
-from typing import Annotated, cast
+from typing import Annotated
 
 from msgspec import Struct
 
-from .....module_utils._host.underlay.links import Delta, Link
+from .....module_utils._host.underlay.links import Link
 from ...network.ip import host_of
 from ..agent import metadata
 from ..builders import fleet_fact, intermediate
-from ..entry import Built, Entry, Facts, HostEntry, about
+from ..entry import Built, Entry, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..majority import lower
 from ..overlay.dhcp import VmMtus
 from ..overlay.tunnels import Endpoint
 from .observed_traffic import Traffic
-from .peer_routes import NextHop, RouteFinder, RouteTo, Target, actual_macs, is_unremarkable, next_hops
+from .peer_routes import NextHop, RouteFinder, RouteTo, Target, actual_macs, is_unremarkable, metadata_next_hops, next_hops
 from .routing import UsualRoutes, is_default
 
 LinkUses = Mapping[str, list[str]]  # the purposes of each interface, such as {"eth0": ["tunnel"]}
@@ -32,18 +31,13 @@ class UsedLink(HostEntry, kw_only=True):
     """An interface that carries traffic on which the cloud depends."""
 
     name: Annotated[str | None, "Name of the interface."] = None
-    interface: Annotated[Link | None, "Its flags, settings and counters. Its delta leaves out what standby members discard."] = None
-    errors: Annotated[int | None, "Receive and transmit errors between the samples (count)."] = None
-    drops: Annotated[int | None, "Packets dropped between the samples, less the stray frames that any link receives (count)."] = None
-    passed: Annotated[int | None, "Packets received and sent between the samples (count)."] = None
+    interface: Annotated[Link | None, "Its flags, settings and counters."] = None
     oper_state: Annotated[str | None, "Operational state as ip prints it, in small letters."] = None
     is_stray_bridge: Annotated[bool | None, "It is a bridge without ports and without the default route, as docker0 may be."] = None
     used_for: Annotated[list[str] | None, "Why it matters: tunnel, default_route, zookeeper, cassandra, uplink, trunk."] = None
 
 
 _STACKED_KINDS = ("vlan", "macvlan", "ipvlan")
-# The kernel counts a frame that no program wants as dropped. Spanning tree alone sends one every two seconds.
-_STRAY_FRAMES_PER_S = 1
 
 
 class RouteLookups(Struct, frozen=True):
@@ -87,6 +81,7 @@ def look_up_routes(
     probed_peers: Mapping[str, list[str]],
     traffic: Traffic,
     bound_links: Mapping[str, dict[str, str]],
+    metadata_clients: Mapping[str, Mapping[str, str]],
     vm_mtus: VmMtus,
 ) -> RouteLookups:
     """Look up each host's routes to its tunnel peers and NSDB servers, with the next hops and interfaces that they use.
@@ -96,6 +91,7 @@ def look_up_routes(
         probed_peers: The names of the peers that each host pings, by host name.
         traffic: The measured traffic, which may show that an address is reachable despite a bad route.
         bound_links: The uplinks and trunks of each host.
+        metadata_clients: The metadata address of each VM, by host and port.
     """
     used_links: list[UsedLink] = []
     routes_to = []
@@ -121,8 +117,10 @@ def look_up_routes(
             if route.mtu and route.purpose == "tunnel" and endpoint:
                 route.packet_bytes = vm_mtus.with_tunnel_headers(endpoint)
         routes_to.extend(routes + [route for route in other_routes if not is_unremarkable(route)])
-        routes_to.extend(finder.all_routes(_metadata_targets(host)))
         neighbours.extend(next_hops(host, routes, get_actual_macs))
+        if host.name in metadata_clients and _has_metadata_address(host):
+            routes_to.extend(finder.metadata_routes(metadata_clients[host.name]))
+            neighbours.extend(metadata_next_hops(host, metadata_clients[host.name], fleet.topology))
         used_links.extend(_used_links(host, routes + other_routes, endpoint, bound_links.get(host.name, {})))
     return RouteLookups(used_links, routes_to, neighbours)
 
@@ -160,12 +158,11 @@ def _server_targets(fleet: Fleet, host: Host) -> Iterator[Target]:
             yield Target(address, service, fleet.name_by_address(address))
 
 
-def _metadata_targets(host: Host) -> Iterator[Target]:
-    """Yield a VM's metadata address, if the host's proxy is ready to answer. Its own check reports an interface that is not."""
+def _has_metadata_address(host: Host) -> bool:
+    """Return whether the interface of the host's proxy is up and has its address. The proxy's own check reports it otherwise."""
     link = host.link(metadata.INTERFACE)
     has_address = any(source.address == metadata.ADDRESS and source.link == metadata.INTERFACE for source in host.source_addresses)
-    if link and link["admin_up"] and has_address and metadata.is_enabled(host):
-        yield Target(metadata.CLIENT_ADDRESS, "metadata", peer="")
+    return link is not None and link["admin_up"] and has_address
 
 
 def _flow_targets(fleet: Fleet, host: Host) -> Iterator[Target]:
@@ -263,71 +260,14 @@ def _add_lower_links(host: Host, uses: dict[str, set[str]]) -> None:
 
 def _used_link(host: Host, link: Link, used_for: list[str]) -> UsedLink:
     """Build the entry for an interface that the cloud depends on. `used_for` lists its purposes, such as "tunnel"."""
-    interface = _without_standby_drops(host, link)
     return UsedLink(
         host=host.name,
         name=link["name"],
-        interface=interface,
-        errors=_sum_of_deltas(link, "rx_errors", "tx_errors"),
-        drops=_drops_without_strays(interface),
-        passed=_sum_of_deltas(link, "rx_packets", "tx_packets"),
+        interface=link,
         oper_state=lower(link["oper_state"]),
         is_stray_bridge=_is_stray_bridge(host, link, used_for),
         used_for=used_for,
     )
-
-
-def _sum_of_deltas(link: Link, *counters: str) -> int | None:
-    deltas = [cast(Facts, link["delta"] or {}).get(counter) for counter in counters]
-    return None if None in deltas else sum(cast(list[int], deltas))
-
-
-def _drops_without_strays(link: Link) -> int | None:
-    delta = link["delta"]
-    if not delta or delta["rx_dropped"] is None or delta["tx_dropped"] is None:
-        return None
-    strays = ceil(delta["seconds"] * _STRAY_FRAMES_PER_S)
-    return max(0, delta["rx_dropped"] - strays) + delta["tx_dropped"]
-
-
-def _without_standby_drops(host: Host, link: Link) -> Link:
-    """Return the link with its drop counters reduced by the packets that its standby members discarded.
-
-    The standby members of a bond or team discard incoming packets by design, so these drops are not a fault. Other kinds of link are
-    returned unchanged.
-    """
-    delta = link["delta"]
-    if link["kind"] not in ("bond", "team") or not delta or not delta["rx_dropped"]:
-        return link
-    discarded = sum(member["rx_dropped"] or 0 for member in _standby_deltas(host, link))
-    rx_dropped = max(0, delta["rx_dropped"] - discarded)
-    dropped = rx_dropped + (delta["tx_dropped"] or 0)
-    delivered = (delta["rx_packets"] or 0) + (delta["tx_packets"] or 0)
-    delta = delta.copy()
-    delta["rx_dropped"] = rx_dropped
-    delta["drop_ratio"] = dropped / max(1, dropped + delivered)
-    return {**link, "delta": delta}
-
-
-def _standby_deltas(host: Host, aggregate: Link) -> list[Delta]:
-    """Return the counter deltas of the standby members of a bond or team.
-
-    An active-backup bond names its active member, so all others are on standby. Otherwise a member counts as standby if it discards
-    everything that it receives, provided that some other member does not.
-    """
-    members = {name: link["delta"] for name, link in host.all_links.items() if link["master"] == aggregate["name"] and link["delta"]}
-    bond = next((bond for bond in host.facts["bonds"] or () if bond["name"] == aggregate["name"]), None)
-    if bond and not bond["active"]:  # all members carry traffic
-        return []
-    if bond and "active-backup" in (bond["mode"] or ""):
-        return [delta for name, delta in members.items() if name != bond["active"]]
-    standby = list(filter(_discards_everything, members.values()))
-    return standby if len(standby) < len(members) else []
-
-
-def _discards_everything(delta: Delta) -> bool:
-    """Return whether an interface dropped as many incoming packets as it received, to within 10 %."""
-    return isclose(delta["rx_dropped"] or 0, delta["rx_packets"] or 0, rel_tol=0.1)
 
 
 def _is_stray_bridge(host: Host, link: Link, used_for: list[str]) -> bool:

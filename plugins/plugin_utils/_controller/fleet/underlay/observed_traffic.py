@@ -33,7 +33,7 @@ from ..overlay.tunnel_traffic import TunnelTraffic
 from ..server_ports import ensemble_ports, zookeeper_port
 
 # The results that a client can get from each firewall action.
-_FAILURES_BY_ACTION = {"drop": ("timeout", "lost"), "reject": ("unreachable", "refused", "lost")}
+_FAILURES_BY_ACTION = {"drop": ("timeout", "lost"), "reject": ("unreachable", "refused", "lost"), "redirect": ("lost",)}
 _FAILURE_DESCRIPTIONS = {
     "timeout": "timed out",
     "unreachable": "found it unreachable",

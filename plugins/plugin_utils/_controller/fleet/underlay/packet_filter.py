@@ -24,7 +24,7 @@ from ..entry import Facts
 from ..hosts import Host
 from .packet_matches import CONCATENATION, FirstPacket, fields_of, meets_conditions, number_range, set_mark
 
-Outcome = Literal["accept", "drop", "reject", "undecidable"]
+Outcome = Literal["accept", "drop", "reject", "redirect", "undecidable"]
 # How many packets of one kind a firewall blocks. "some" is the effect of a rate limit.
 Stopped = Literal["none", "some", "all"]
 
@@ -33,7 +33,9 @@ _RATE_OR_RANDOM_MATCH = re.compile(r"(?:^| )(?:-m (?:limit|hashlimit|statistic)|
 _ADDRESS_LIST = re.compile(r"match-set|[sd]addr (?:!= )?@")
 _BLOCKING_TARGETS: dict[str, Outcome] = {"DROP": "drop", "REJECT": "reject"}
 # Targets that end a base chain without blocking the packet, which goes on to the next base chain.
-_PASSING_TARGETS = frozenset("ACCEPT SNAT MASQUERADE NETMAP NFQUEUE QUEUE SYNPROXY TPROXY".split())
+_PASSING_TARGETS = frozenset("ACCEPT SNAT MASQUERADE SYNPROXY".split())
+_REDIRECTING_TARGETS = ("DNAT", "REDIRECT", "NETMAP", "TPROXY")
+_QUEUE_TARGETS = ("NFQUEUE", "QUEUE")
 _INCOMING_HOOKS = ("ingress", "prerouting", "input", "forward")
 _OUTGOING_HOOKS = ("output", "postrouting")
 _FIREWALL_HOOKS = ("ingress", "prerouting", "input", "forward", "output")  # without a chain on any of these, no firewall is loaded
@@ -47,7 +49,7 @@ class FilterResult(Struct, frozen=True):
     Attributes:
         rule: The text of the deciding rule or chain policy.
         packets: The packet counter of that rule or policy, or None if it is unknown.
-        blocking_action: "drop" or "reject" if the rule blocks the packet or may block it. Empty if the packet is accepted.
+        blocking_action: "drop", "reject" or "redirect" if the rule blocks the packet or may do so. Empty if the packet is accepted.
         chain: The chain whose rule or policy blocks the packet.
         visited: The chains that a blocked packet may have entered.
     """
@@ -90,7 +92,7 @@ def verdict_of(firewall: Firewall, packet: FirstPacket, networks: Sequence[tuple
     chains = list(_chains(firewall))
     if not any(chain["hook"] in _FIREWALL_HOOKS for chain in chains):
         return FilterResult("accept", "no firewall is loaded")
-    traversal = _Traversal(_rules_by_chain(firewall), networks)
+    traversal = _Traversal(firewall, networks)
     surviving = {packet}
     blocking_decisions: list[_ChainResult] = []
     accepted = FilterResult("accept", "no rule matches")
@@ -150,11 +152,11 @@ def host_rule(firewall: Facts, packet: Facts) -> tuple[str, bool]:
 
 
 def link_rule(firewall: Facts, hook: str, packet: Facts) -> tuple[str, bool]:
-    """Find the nftables rule that may block a packet at an interface's own hook.
+    """Find the nftables rule that may block a packet at an interface's own hook, or at one of ARP.
 
     Args:
         firewall: The host's `firewall` facts.
-        hook: "ingress" or "egress".
+        hook: "ingress", "egress", "arp input" or "arp output".
         packet: The fields of a FirstPacket.
 
     Returns:
@@ -238,11 +240,11 @@ def _policy_text(chain: Chain) -> str:
     return f"policy of {chain['name']}: {chain['policy'] or 'ACCEPT'}"
 
 
-def source_networks(firewall: Firewall) -> Iterator[str]:
-    """Yield the source networks and address ranges on which the firewall's rules match."""
+def peer_networks(firewall: Firewall, outgoing: bool = False) -> Iterator[str]:
+    """Yield the networks and address ranges on which the rules match: the sources, or for outgoing packets the destinations."""
     for rule in _rules(firewall):
         for match in rule["matches"]:
-            yield from _source_values(match)
+            yield from _values_of_field(match, "destination" if outgoing else "source")
 
 
 def lengths_to_try(firewall: Firewall, lengths: range) -> list[int]:
@@ -252,9 +254,9 @@ def lengths_to_try(firewall: Firewall, lengths: range) -> list[int]:
     return [length for length in sorted({lengths.start, *starts}) if length in lengths] if starts else []
 
 
-def source_classes(firewall: Firewall, addresses: tuple[str, ...]) -> list[list[str]]:
-    """Group source addresses that the firewall treats alike, so that testing one address per group is enough."""
-    return _group_by_membership(frozenset(source_networks(firewall)), addresses)
+def peer_classes(firewall: Firewall, addresses: tuple[str, ...], outgoing: bool = False) -> list[list[str]]:
+    """Group the addresses of peers that the firewall treats alike, so that testing one address per group is enough."""
+    return _group_by_membership(frozenset(peer_networks(firewall, outgoing)), addresses)
 
 
 @lru_cache(maxsize=64)  # most hosts have the same rules and the same peers
@@ -264,18 +266,18 @@ def _group_by_membership(networks: frozenset[str], addresses: tuple[str, ...]) -
     return list(by_membership.values())
 
 
-def _source_values(match: Match) -> Iterator[str]:
-    """Yield the source addresses, networks or ranges that one condition of a rule lists.
+def _values_of_field(match: Match, name: str) -> Iterator[str]:
+    """Yield the values that one condition of a rule lists for a field, such as "source".
 
-    An nftables condition can concatenate fields, as in "10.0.0.1 . 2181". Only the source part of such a value is yielded.
+    An nftables condition can concatenate fields, as in "10.0.0.1 . 2181". Only that field's part of such a value is yielded.
     """
     fields = fields_of(match)
-    if "source" not in fields:
+    if name not in fields:
         return
     for value in match["one_of"]:
         parts = value.split(CONCATENATION)
         if len(parts) == len(fields):
-            yield parts[fields.index("source")]
+            yield parts[fields.index(name)]
 
 
 # --- the chains and rules of iptables and nftables together
@@ -333,8 +335,9 @@ def _applies_to(chain: Chain, packet: FirstPacket) -> bool:
 class _Traversal:
     """A simulation of packets passing through one firewall's chains, with the results cached by chain and packet."""
 
-    def __init__(self, rules_by_chain: dict[str, list[Rule]], networks: Sequence[tuple[str, str]]) -> None:
-        self._rules_by_chain = rules_by_chain
+    def __init__(self, firewall: Firewall, networks: Sequence[tuple[str, str]]) -> None:
+        self._rules_by_chain = _rules_by_chain(firewall)
+        self._has_queue_listener = firewall.get("has_queue_listener")
         self._networks = networks
         self._results_by_chain_and_packet: dict[tuple[str, FirstPacket], _Branches] = {}
 
@@ -411,9 +414,11 @@ class _Traversal:
             branches.returned.add(packet)
         elif target in _PASSING_TARGETS:
             branches.decisions.append(_ChainResult("accept", text, rule["packets"], packet))
-        elif target in ("DNAT", "REDIRECT"):
-            redirected = self._redirect(packet, rule["option"] or "")
-            branches.decisions.append(_ChainResult("accept", text, rule["packets"], redirected))
+        elif target in _REDIRECTING_TARGETS:
+            outcome, redirected = self._translate(rule, packet)
+            branches.decisions.append(_ChainResult(outcome, text, rule["packets"], redirected, rule["chain"]))
+        elif target in _QUEUE_TARGETS:
+            branches.decisions += (_ChainResult(fate, text, rule["packets"], packet, rule["chain"]) for fate in self._fates_in_queue(rule))
         else:
             branches.continuing.add(_mangle(rule, packet))
 
@@ -436,6 +441,22 @@ class _Traversal:
             branches.returned |= called.returned
         else:
             branches.continuing |= called.returned
+
+    def _fates_in_queue(self, rule: Rule) -> list[Outcome]:
+        """Return what may happen to a packet that a rule hands to a program. Without a program, only a bypass saves it."""
+        if self._has_queue_listener is False:
+            return ["accept" if "bypass" in rule["text"] else "drop"]
+        return ["accept", "drop"]
+
+    def _translate(self, rule: Rule, packet: FirstPacket) -> tuple[Outcome, FirstPacket]:
+        """Apply a rule that gives a packet another destination. NAT sees only the first packet of a tracked connection."""
+        if packet.state != "NEW":
+            return "accept", packet
+        redirected = self._redirect(packet, rule["option"] or "") if rule["target"] in ("DNAT", "REDIRECT") else packet
+        is_unchanged = (redirected.destination, redirected.port) == (packet.destination, packet.port)
+        # An incoming packet that is redirected to the host's own address and its own port still arrives.
+        still_arrives = is_unchanged and (rule["target"] == "DNAT" or (rule["target"] == "REDIRECT" and not packet.outgoing))
+        return ("accept" if packet.may_be_redirected or still_arrives else "redirect"), redirected
 
     def _redirect(self, packet: FirstPacket, new_destination: str) -> FirstPacket:
         """Return the packet as rewritten by DNAT (to "172.17.0.2:2181") or REDIRECT (to ":8080" or "8080").

@@ -43,6 +43,7 @@ class FirstPacket(Struct, frozen=True):
         flags: The flags of a TCP packet, in lower case.
         is_tagged: Whether it has a VLAN tag, as it does on the parent of a VLAN interface.
         length: The length of the IP packet in bytes, or None if it may be any.
+        may_be_redirected: Whether its server may be behind NAT, as in a container. The kernel's tunnels and the agent's proxy never are.
     """
 
     protocol: str
@@ -58,6 +59,11 @@ class FirstPacket(Struct, frozen=True):
     flags: frozenset[str] = frozenset({"syn"})
     is_tagged: bool = False
     length: int | None = None
+    may_be_redirected: bool = True
+
+    def with_peer(self, address: str) -> FirstPacket:
+        """Return the same packet from or to another host."""
+        return replace(self, destination=address) if self.outgoing else replace(self, source=address)
 
     def reversed(self) -> FirstPacket:
         """Return the first packet of a connection to the same port in the opposite direction."""
@@ -205,7 +211,7 @@ def number_range(value: str) -> tuple[int, int]:
     return port, port
 
 
-def _match_port(value: str, packet: FirstPacket, of_server: bool) -> bool | None:
+def match_port(value: str, packet: FirstPacket, of_server: bool) -> bool | None:
     """Return whether the server's or the client's port matches a rule's port, port range or service name, or None if it may.
 
     The client's port is ephemeral and unknown. A range with all the ephemeral ports of Linux always matches, and one below them does
@@ -314,8 +320,8 @@ _MATCHERS: dict[str, Callable[[str, FirstPacket], bool | None]] = {
     "in_link": _match_in_link,
     "out_link": _match_out_link,
     "bridge_port": _match_bridge_port,
-    "port": lambda value, packet: _match_port(value, packet, of_server=not packet.is_reply),
-    "source_port": lambda value, packet: _match_port(value, packet, of_server=packet.is_reply),
+    "port": lambda value, packet: match_port(value, packet, of_server=not packet.is_reply),
+    "source_port": lambda value, packet: match_port(value, packet, of_server=packet.is_reply),
     "length": _match_length,
     "flags": _match_tcp_flags,
     "state": _match_state,

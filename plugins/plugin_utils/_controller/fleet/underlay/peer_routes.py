@@ -4,20 +4,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Annotated
 
-from msgspec import Struct
+from msgspec import Struct, field
+from msgspec.structs import replace
 
+from .....module_utils._host.underlay.ip_neigh import Neighbour
+from .....module_utils._host.underlay.links import Link
 from .....module_utils._host.underlay.routes import Route
 from ...network import ip
-from ..agent import metadata
+from ...topology.model import Topology, group_by
+from ..agent import agents, metadata
 from ..entry import UNMEASURED, Measured, PairEntry
 from ..hosts import Host
 from ..index import Fleet
 from ..majority import lower
 from ..overlay.tunnels import Endpoint
 from .observed_traffic import Traffic
+from .packet_matches import FirstPacket
 from .routing import UNKNOWN_TABLES, RouteTable
 
 
@@ -26,6 +31,7 @@ class RouteTo(PairEntry, kw_only=True):
 
     address: Annotated[str, "Address to be reached."]
     purpose: Annotated[str, "The purpose: tunnel, zookeeper, cassandra, or metadata for the answers to a VM."]
+    vm_ports: Annotated[list[str], "If it takes the metadata of only some VMs, the UUIDs of their ports."] = field(default_factory=list)
     found: Annotated[bool | None, "Whether a route matches."] = None
     type: Annotated[str | None, "Type of the route: unicast, blackhole, unreachable, prohibit, …"] = None
     is_host_route: Annotated[bool, "The route is in the main table and covers only this address, so deleting it affects no other."]
@@ -60,6 +66,10 @@ def is_unremarkable(route_to: RouteTo) -> bool:
     return is_usable and route_to.tunnel_link in (None, route_to.link)
 
 
+_METADATA_ANSWER = FirstPacket("tcp", metadata.PORT, destination=metadata.ADDRESS).reply()
+_REQUEST_TO_SERVER = FirstPacket("tcp", outgoing=True)
+
+
 class RouteFinder:
     """A lookup of one host's routes to its tunnel peers and servers."""
 
@@ -76,13 +86,8 @@ class RouteFinder:
         self._own_addresses = {source.address for source in host.source_addresses}
         # If the list of routes was truncated, the best match may be missing from it.
         self._has_all_routes = host.lists_all("routes")
-        self._tunnel_source = ""
-        self._tunnel_link = ""
-        self._required_tunnel_link = None
-        if endpoint:
-            self._tunnel_source = endpoint.address or ""
-            self._tunnel_link = endpoint.link or ""
-            self._required_tunnel_link = _required_link(host, endpoint)
+        self._packet_by_purpose = {"tunnel": _outer_packet(host, endpoint), "metadata": _METADATA_ANSWER}
+        self._required_tunnel_link = _required_link(host, endpoint) if endpoint else None
 
     def all_routes(self, targets: Iterable[Target]) -> Iterator[RouteTo]:
         """Yield the route to each distinct IPv4 target, except the host's own addresses."""
@@ -105,6 +110,16 @@ class RouteFinder:
                 healthy_route_ids.add(id(route))
             yield route_to
 
+    def metadata_routes(self, address_by_port: Mapping[str, str]) -> Iterator[RouteTo]:
+        """Yield the routes of the proxy's answers, with one entry for all the VMs that share a route."""
+        targets = {port: Target(address, "metadata", peer="") for port, address in address_by_port.items()}
+        targets = targets or {"": Target(metadata.TYPICAL_CLIENT_ADDRESS, "metadata", peer="")}
+        ports_by_route = group_by(targets, lambda port: _way_of(*self._look_up(targets[port])))
+        for ports in ports_by_route.values():
+            target = targets[ports[0]]
+            route_to = self._build_entry(target, *self._look_up(target))
+            yield route_to if len(ports_by_route) == 1 else replace(route_to, vm_ports=ports)
+
     def _remote_targets(self, targets: Iterable[Target]) -> Iterator[Target]:
         """Yield each distinct target whose address is IPv4 and does not belong to this host."""
         for target in dict.fromkeys(targets):
@@ -112,13 +127,11 @@ class RouteFinder:
                 yield target
 
     def _look_up(self, target: Target) -> tuple[Route | None, bool]:
-        """Return the route to a target (None if there is none), and whether the lookup is certain.
+        """Return the route to a target (None if there is none), and whether the lookup is certain."""
+        return self._table.route_of(self._packet_to(target))
 
-        Tunnel packets are sent from the host's tunnel address, which can change the routing rules that match.
-        """
-        if target.purpose == "tunnel":
-            return self._table.lookup_with_certainty(target.address, self._tunnel_source, self._tunnel_link)
-        return self._table.lookup_with_certainty(target.address, metadata.ADDRESS if target.purpose == "metadata" else "")
+    def _packet_to(self, target: Target) -> FirstPacket:
+        return self._packet_by_purpose.get(target.purpose, _REQUEST_TO_SERVER).with_peer(target.address)
 
     def _build_entry(self, target: Target, route: Route | None, is_certain: bool) -> RouteTo:
         """Build the entry for a target from the result of its route lookup.
@@ -150,9 +163,27 @@ class RouteFinder:
             route_to.gateway = route["gateway"]
             route_to.linkdown = route["linkdown"]
             route_to.mtu = route["mtu"]
-        if not _is_usable(route):
+        if not _is_usable(route) and self._would_stop_pings(target, route):
             route_to.measured = self._traffic.evidence_of_reply(self._host.name, target.address)
         return route_to
+
+    def _would_stop_pings(self, target: Target, route: Route | None) -> bool:
+        """Return whether a reply refutes an unusable route. It doesn't if a rule spares pings, or if the host answers them itself."""
+        ping = replace(self._packet_to(target), protocol="icmp", port=None)
+        route_of_ping, _is_certain = self._table.route_of(ping)
+        return not _is_usable(route_of_ping) and (route is None or route["type"] != "local")
+
+
+def _outer_packet(host: Host, endpoint: Endpoint | None) -> FirstPacket:
+    """Return a tunnel packet that the host sends, as far as it is known."""
+    if endpoint is None:
+        return FirstPacket("", outgoing=True)
+    packet = FirstPacket("gre", source=endpoint.address or "", link=endpoint.link or "", outgoing=True)
+    return packet if endpoint.zone_type == "gre" else replace(packet, protocol="udp", port=agents.tunnel_udp_port(host))
+
+
+def _way_of(route: Route | None, is_certain: bool) -> tuple[object, ...]:
+    return (is_certain, *route.values()) if route else (is_certain,)
 
 
 def _is_usable(route: Route | None) -> bool:
@@ -178,10 +209,12 @@ class NextHop(PairEntry, kw_only=True):
 
     address: Annotated[str, "Address of the next hop."]
     link: Annotated[str | None, "Interface of the route."] = None
-    purpose: Annotated[str, "Its role: gateway, tunnel, zookeeper or cassandra."]
+    purpose: Annotated[str, "Its role: gateway, tunnel, zookeeper, cassandra, or metadata for a VM."]
+    vm_ports: Annotated[list[str], "For metadata, the UUID of that VM's port."] = field(default_factory=list)
     listed: Annotated[bool | None, "Whether the neighbour table has an entry."] = None
     state: Annotated[str | None, "State of the entry as ip prints it, in small letters; null when there is none."] = None
     actual_mac: Annotated[str | None, "The real hardware address, where a permanent or NOARP entry has another; else null."] = None
+    is_arp_off: Annotated[bool, "The Ethernet interface has the flag NOARP, and no permanent entry makes up for it."] = False
 
 
 def next_hops(host: Host, routes: Iterable[RouteTo], get_actual_macs: Callable[[], dict[str, str]]) -> Iterator[NextHop]:
@@ -203,14 +236,38 @@ def next_hops(host: Host, routes: Iterable[RouteTo], get_actual_macs: Callable[[
             listed=False if has_whole_table else None,
             reason=None if has_whole_table else host.why_missing("neighbours"),
         )
-        neighbour = neighbours.get(address)
-        if neighbour:
-            hop.listed = True
-            hop.state = lower(neighbour["state"])
-            if neighbour["state"] in _STATIC_STATES:
-                actual_mac = get_actual_macs().get(address)
-                hop.actual_mac = None if actual_mac == neighbour["mac"] else actual_mac
-        yield hop
+        yield _with_entry(hop, host, neighbours.get(address), get_actual_macs)
+
+
+def metadata_next_hops(host: Host, address_by_port: Mapping[str, str], topology: Topology) -> Iterator[NextHop]:
+    """Yield the VMs whose metadata address the host does not resolve by ARP, because it has a static entry or ARP is off."""
+    entries = (entry for entry in host.neighbours if entry["link"] == metadata.INTERFACE)
+    static = {entry["address"]: entry for entry in entries if entry["state"] in _STATIC_STATES}
+    for port, address in address_by_port.items():
+        if address not in static and not _has_arp_off(host.link(metadata.INTERFACE)):
+            continue
+        hop = NextHop(host=host.name, peer="", address=address, link=metadata.INTERFACE, purpose="metadata", vm_ports=[port], listed=False)
+        yield _with_entry(hop, host, static.get(address), lambda: _vm_macs(address_by_port, topology))
+
+
+def _vm_macs(address_by_port: Mapping[str, str], topology: Topology) -> dict[str, str]:
+    macs = {address: topology.mac_of_vm(port) for port, address in address_by_port.items()}
+    return {address: mac for address, mac in macs.items() if mac}
+
+
+def _with_entry(hop: NextHop, host: Host, neighbour: Neighbour | None, get_actual_macs: Callable[[], dict[str, str]]) -> NextHop:
+    """Return a next hop with what the host's neighbour table says about it."""
+    is_permanent = neighbour is not None and neighbour["state"] == "PERMANENT"
+    hop = replace(hop, is_arp_off=_has_arp_off(host.link(hop.link)) and not is_permanent)
+    if neighbour is None:
+        return hop
+    actual_mac = get_actual_macs().get(hop.address) if neighbour["state"] in _STATIC_STATES else None
+    return replace(hop, listed=True, state=lower(neighbour["state"]), actual_mac=None if actual_mac == neighbour["mac"] else actual_mac)
+
+
+def _has_arp_off(link: Link | None) -> bool:
+    """Return whether an interface that needs ARP has it switched off. Point-to-point links and ipvlan need none."""
+    return link is not None and {"NOARP", "BROADCAST"} <= set(link["flags"]) and link["kind"] != "ipvlan"
 
 
 def _first_route_by_hop(routes: Iterable[RouteTo]) -> dict[str, RouteTo]:

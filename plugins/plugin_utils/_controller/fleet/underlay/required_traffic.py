@@ -47,7 +47,7 @@ class RequiredTraffic(Struct):
     Attributes:
         name: The service, such as "tunnel" or "zookeeper".
         packet: A typical client's packet. If its source is empty, it may come from anywhere.
-        senders: The address of each known client, keyed by its name or else by the address. For outgoing tunnels, these are the receivers.
+        senders: The address of each known client, keyed by its name, port or address. For outgoing tunnels, these are the receivers.
         senders_guessed: Whether the senders are only candidates, because no configuration lists the clients.
         unmeasured_senders: The addresses of further senders, whose traffic the run did not measure.
         peers: All the addresses that a firewall fix must admit.
@@ -73,11 +73,11 @@ class RequiredTraffic(Struct):
 
     def packets_on(self, link: str) -> Iterator[FirstPacket]:
         """Yield its first packet from or to each known peer, and any reply, as they pass an interface."""
-        packet = replace(self.packet, link=link)
-        peer_field = "destination" if packet.outgoing else "source"
-        yield from [replace(packet, **{peer_field: address}) for address in self.senders.values()] or [packet]
-        if self.has_reply:
-            yield packet.reply()
+        typical = replace(self.packet, link=link)
+        for packet in list(map(typical.with_peer, self.senders.values())) or [typical]:
+            yield packet
+            if self.has_reply:
+                yield packet.reply()
 
     @property
     def key(self) -> str:
@@ -105,13 +105,20 @@ def assume_whole_fleet() -> bool:
 
 @intermediate("required_traffic")
 def find_required_traffic(
-    fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], probed_peers: Mapping[str, list[str]], traffic: Traffic, is_limited: bool
+    fleet: Fleet,
+    endpoint_by_host: Mapping[str, Endpoint],
+    probed_peers: Mapping[str, list[str]],
+    metadata_clients: Mapping[str, Mapping[str, str]],
+    traffic: Traffic,
+    is_limited: bool,
 ) -> dict[str, list[list[RequiredTraffic]]]:
     """Return the traffic that each host needs, by host name. The connections to all servers on one port share an inner list."""
     peer_lists = PeerLists(fleet, is_limited)
     required = {}
     for host in fleet.hosts:
         services = list(_server_traffic(fleet, host, traffic, peer_lists))
+        if host.name in metadata_clients:
+            services.append(_metadata_traffic(metadata_clients[host.name]))
         if host.is_agent:
             services[:0] = _tunnel_traffic(fleet, host, endpoint_by_host, probed_peers.get(host.name, ()), peer_lists)
         required[host.name] = [[service] for service in services] + list(_agent_traffic(host))
@@ -193,9 +200,10 @@ def tunnel_packet(host: Host, zone_type: str | None, source: str = "", destinati
 
     An empty source, destination or link means that the value is unknown.
     """
+    packet = FirstPacket("gre", source=source, destination=destination, link=link, may_be_redirected=False)
     if zone_type == "gre":
-        return FirstPacket("gre", source=source, destination=destination, link=link, state="INVALID" if _cannot_track_gre(host) else "NEW")
-    return FirstPacket("udp", agents.tunnel_udp_port(host), source, destination, link)
+        return replace(packet, state="INVALID") if _cannot_track_gre(host) else packet
+    return replace(packet, protocol="udp", port=agents.tunnel_udp_port(host))
 
 
 def _cannot_track_gre(host: Host) -> bool:
@@ -220,7 +228,7 @@ def _has_traffic(port: Port | None) -> bool:
 
 
 def _server_traffic(fleet: Fleet, host: Host, traffic: Traffic, peer_lists: PeerLists) -> Iterator[RequiredTraffic]:
-    """Yield the incoming traffic that the host's ZooKeeper, Cassandra, API and metadata services need.
+    """Yield the incoming traffic that the host's ZooKeeper, Cassandra and API servers need.
 
     Ports come from the host's configuration, or else are the defaults.
     """
@@ -234,9 +242,12 @@ def _server_traffic(fleet: Fleet, host: Host, traffic: Traffic, peer_lists: Peer
         senders = _candidate_senders(fleet, host, _CLIENT_GROUPS["api"])
         peers = Peers(gap="nothing lists the API's clients, such as Neutron's servers")
         yield RequiredTraffic("api", FirstPacket("tcp", api_port(host)), senders, senders_guessed=True, peers=peers)
-    if host.is_in("compute") and metadata.is_enabled(host):
-        request = FirstPacket("tcp", metadata.PORT, metadata.CLIENT_ADDRESS, metadata.ADDRESS, metadata.INTERFACE)
-        yield RequiredTraffic("metadata", request, has_reply=True)
+
+
+def _metadata_traffic(address_by_port: Mapping[str, str]) -> RequiredTraffic:
+    source = next(iter(address_by_port.values()), metadata.TYPICAL_CLIENT_ADDRESS)
+    request = FirstPacket("tcp", metadata.PORT, source, metadata.ADDRESS, metadata.INTERFACE, may_be_redirected=False)
+    return RequiredTraffic("metadata", request, address_by_port, has_reply=True)
 
 
 def _nsdb_client_traffic(fleet: Fleet, host: Host, name: str, port: int, traffic: Traffic, peer_lists: PeerLists) -> RequiredTraffic:

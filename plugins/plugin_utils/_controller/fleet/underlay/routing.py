@@ -18,10 +18,11 @@ from ...network import ip
 from ...three_valued import all_of, negate
 from ...topology.model import Host as NsdbHost
 from ..hosts import Host
+from .packet_matches import FirstPacket, match_port
 
 UNKNOWN_TABLES = "routing rules refer to unknown tables"
 # Words of a rule that do not restrict which packets it matches.
-_NON_SELECTOR_KEYWORDS = ("suppress_prefixlength", "protocol", "proto")
+_NON_SELECTOR_KEYWORDS = ("suppress_prefixlength", "protocol", "proto", "goto", "realms")
 
 
 class Egress(Struct, frozen=True):
@@ -78,7 +79,7 @@ class RouteTable:
         self._routes = list(routes)
         self._main = PrefixTable(self._routes)
         # With only the kernel's default ("usual") rules, lookups can go straight to the main table.
-        has_custom_rules = not all(rule["usual"] for rule in rules)
+        has_custom_rules = any(rule["routes"] or not rule["usual"] for rule in rules)
         self._rules = [(rule, self._table_of(rule)) for rule in rules if has_custom_rules and _affects_remote_traffic(rule)]
 
     @classmethod
@@ -99,7 +100,7 @@ class RouteTable:
             source: The packet's source address, or "" if it is unknown.
             link: The interface to prefer among the next hops of a multipath route.
         """
-        route, _is_certain = self.lookup_with_certainty(address, source, link)
+        route, _is_certain = self.route_of(FirstPacket("", source=source, destination=address, link=link, outgoing=True))
         return route
 
     @cached_property
@@ -113,45 +114,48 @@ class RouteTable:
         routes = (self.lookup(address, source, link) for link in self._multipath_links or [""])
         return {route["link"] for route in routes if route and route["link"]}
 
-    def lookup_with_certainty(self, address: str, source: str = "", link: str = "") -> tuple[Route | None, bool]:
-        """Find the route to an IPv4 address by trying the policy rules in order, and then the main table.
+    def route_of(self, packet: FirstPacket) -> tuple[Route | None, bool]:
+        """Find the route of an outgoing packet by trying the policy rules in order, and then the main table.
 
-        Args:
-            source: The packet's source address, or "" if it is unknown.
-            link: The interface to prefer among the next hops of a multipath route.
+        The packet's link is the interface to prefer among the next hops of a multipath route.
 
         Returns:
             The route (None if there is none), and whether it is certain. It is uncertain if a rule had to be skipped because its table was
             not collected, or because it matches on an unknown value.
         """
         is_certain = True
+        next_priority = 0
         for rule, table in self._rules:
-            matches = _rule_matches(rule, address, source)
+            matches = rule["priority"] >= next_priority and _rule_matches(rule, packet)
             if matches is False:
                 continue
-            if rule["action"] != "lookup":
-                route: Route | None = _route_for_action(rule["action"])
-            elif table is not None:
-                route = table.lookup(address, link)
-            else:
-                is_certain = False
+            if rule["action"] == "goto" or (rule["action"] == "lookup" and table is None):
+                is_followed = bool(matches) and rule["action"] == "goto"
+                next_priority = _goto_target(rule) if is_followed else next_priority
+                is_certain &= is_followed
                 continue
-            if route is None or _suppresses(rule, route):
+            route = table.lookup(packet.destination, packet.link) if table else _route_for_action(rule["action"])
+            if route is None or route["type"] == "throw" or _suppresses(rule, route):
                 continue
             if matches:
                 return route, is_certain
             is_certain = False  # the rule has a route, but may not match
-        return self._main.lookup(address, link), is_certain
+        return self._main.lookup(packet.destination, packet.link), is_certain
 
 
 def _affects_remote_traffic(rule: RoutingRule) -> bool:
     """Return whether a policy rule can determine the route to another host.
 
-    Of the kernel's three default ("usual") rules, only the one for the main table leads to other hosts.
+    Of the kernel's three default ("usual") rules, only the one for the main table does, unless somebody has added local routes.
     """
     if rule["usual"]:
-        return rule["table"] == "main"
-    return rule["action"] != "nop"
+        return rule["table"] == "main" or bool(rule["routes"])
+    return rule["action"] != "nop" and "unresolved" not in rule["other"]
+
+
+def _goto_target(rule: RoutingRule) -> int:
+    targets = (option.removeprefix("goto ") for option in rule["other"])
+    return next((int(target) for target in targets if target.isdecimal()), 0)
 
 
 def _route_for_action(action: str) -> Route:
@@ -171,13 +175,13 @@ def _suppresses(rule: RoutingRule, route: Route) -> bool:
 
 def matches_ordinary_traffic(rule: RoutingRule) -> bool:
     """Return whether a policy rule matches the host's unmarked packets from any source to destinations that it does not name."""
-    return _rule_matches(rule, address="", source="") is True
+    return _rule_matches(rule, FirstPacket("", outgoing=True)) is True
 
 
-def _rule_matches(rule: RoutingRule, address: str, source: str) -> bool | None:
-    """Return whether a policy rule matches an unmarked packet that the host itself sends from `source` to `address`.
+def _rule_matches(rule: RoutingRule, packet: FirstPacket) -> bool | None:
+    """Return whether a policy rule matches an unmarked packet that the host itself sends.
 
-    The result is None if it depends on an unknown (empty) source, or on a selector that is not modelled.
+    The result is None if it depends on an unknown value of the packet, or on a selector that is not modelled.
     """
     mark, _slash, _mask = (rule["mark"] or "0").partition("/")
     conditions: list[bool | None] = [
@@ -186,14 +190,26 @@ def _rule_matches(rule: RoutingRule, address: str, source: str) -> bool | None:
         mark.strip("0x") == "",  # the mark is zero
     ]
     if rule["destination"]:
-        conditions.append(ip.is_in_network(rule["destination"], address))
+        conditions.append(ip.is_in_network(rule["destination"], packet.destination))
     if rule["source"]:
-        conditions.append(ip.is_in_network(rule["source"], source) if source else None)
-    has_unknown_selector = any(not word.startswith(_NON_SELECTOR_KEYWORDS) for word in rule["other"])
-    if has_unknown_selector:
-        conditions.append(None)
+        conditions.append(ip.is_in_network(rule["source"], packet.source) if packet.source else None)
+    conditions += (_selector_matches(selector, packet) for selector in rule["other"] if not selector.startswith(_NON_SELECTOR_KEYWORDS))
     matches = all_of(conditions)
     return negate(matches) if rule["inverted"] else matches
+
+
+def _selector_matches(selector: str, packet: FirstPacket) -> bool | None:
+    """Return whether a packet matches a further selector of a policy rule, such as "dport 6677", or None if that is unknown."""
+    keyword, _space, value = selector.partition(" ")
+    if keyword in ("tos", "dsfield"):
+        return False  # the cloud's packets ask for no type of service
+    if not packet.protocol:
+        return None
+    if keyword == "ipproto":
+        return value == packet.protocol
+    if keyword in ("dport", "sport"):
+        return match_port(value, packet, of_server=(keyword == "dport") != packet.is_reply)
+    return None
 
 
 @lru_cache(maxsize=1024)

@@ -8,15 +8,17 @@ The functions yield what is known to drop the packets, and what only may. docs/b
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Annotated
 
 from msgspec import Struct
 
+from .....module_utils._host.underlay.links import Link
 from .....module_utils._host.underlay.tc_filter import Filter
-from .....module_utils._host.underlay.tc_qdisc import FILTER_KINDS, Queue, has_no_room, is_added
+from .....module_utils._host.underlay.tc_qdisc import DEFAULT_KINDS, FILTER_KINDS, Queue
 from ...texts import t
 from .packet_matches import FirstPacket, meets_conditions
+from .tc_options import harm_of_options
 
 
 class Obstacle(Struct, frozen=True):
@@ -27,103 +29,167 @@ class Obstacle(Struct, frozen=True):
     removal: Annotated[str | None, "The command that removes it; null if none is known."] = None
 
 
-_ETHERNET_HEADER_BYTES = 14
+class Demand(Struct, frozen=True):
+    """The traffic that must pass an interface.
+
+    Attributes:
+        packets: Examples of it, in both directions.
+        packet_bytes: The size of the largest IP packet.
+        sends_only_ours: Whether every packet that the interface sends is the cloud's, so that a counter proves a loss.
+        receives_only_ours: The same for the packets that it receives. An uplink also receives scans.
+        has_bandwidth_limit: Whether a QoS policy limits it, so that any rate is intended.
+    """
+
+    packets: Sequence[FirstPacket]
+    packet_bytes: int
+    sends_only_ours: bool = False
+    receives_only_ours: bool = False
+    has_bandwidth_limit: bool = False
+
+
 _KINDS_WITHOUT_DEFAULT_CLASS = ("drr", "qfq")
 _KINDS_WITH_ONE_CLASS = ("tbf", "netem")
+_RATE_LIMITERS = ("tbf", "htb", "hfsc", "cbq", "cake")
 _DEFAULT_CLASS = re.compile(r"\bdefault (?:0x)?([0-9a-f]{1,4})\b")
-_RATE = re.compile(r"\brate ([0-9]{1,9})([KMGT]?)bit\b")
-_BITS_PER_UNIT = {"": 1, "K": 10**3, "M": 10**6, "G": 10**9, "T": 10**12}
-_BYTE_LIMIT = re.compile(r"\b(?:limit|burst) ([0-9]{1,12})(K?)b\b")
-_RANDOM_LOSS = re.compile(r"\b(?:loss|corrupt) ([0-9]{1,3}(?:\.[0-9]{1,9})?)%")
-_HARMFUL_LOSS_PERCENT = 5
+_REDIRECT_TARGET = re.compile(r"Redirect to device ([^ )]+)")
+_RECENT_S = 3600
+_TELLING_DROP_COUNT = 10
 
 
-def queue_obstacles(queues: Sequence[Queue], filters: Sequence[Filter] | None, packet_bytes: int) -> Iterator[Obstacle]:
-    """Yield an obstacle for each qdisc that somebody has added to an interface.
+# --- queues
+
+
+def queue_obstacles(queues: Sequence[Queue], filters: Sequence[Filter] | None, demand: Demand) -> Iterator[Obstacle]:
+    """Yield an obstacle for each qdisc or class that somebody has added to an interface, unless it is a default kind that does no harm.
 
     Args:
-        queues: The qdiscs of one interface.
+        queues: The qdiscs and classes of one interface.
         filters: Its filters, or None if they are unknown.
-        packet_bytes: The size of the largest IP packet that must pass.
     """
-    added = [queue for queue in queues if is_added(queue) and queue["kind"] not in FILTER_KINDS]
+    added = [queue for queue in queues if queue["kind"] not in FILTER_KINDS and (queue["is_added"] or queue["kind"] not in DEFAULT_KINDS)]
     root = next((queue for queue in added if queue["parent"] == "root"), None)
-    has_no_filter = filters is not None and not any(tc_filter["hook"] == "root" for tc_filter in filters)
+    is_unclassified = filters is not None and _escapes_filters(filters, demand)
+    is_limited = any(queue["kind"] in _RATE_LIMITERS for queue in added)
     for queue in added:
-        # The kernel's own root spreads the flows over all its children.
-        gets_our_packets = root is None or queue is root or _is_only_way(queue, root, has_no_filter)
-        effect = _known_effect(queue, has_no_filter, packet_bytes) if gets_our_packets else ""
-        place = "root" if queue is root else f"parent {queue['parent']}"
-        yield Obstacle(t("obstacle.queue", kind=queue["kind"]), effect, f"tc qdisc del dev {queue['link']} {place}")
+        effect = ""
+        if _gets_our_packets(queue, root, is_unclassified, demand):
+            effect = _effect_of_settings(queue, is_unclassified, demand) or _effect_in_counters(queue, is_limited)
+        if effect or queue["kind"] not in (*DEFAULT_KINDS, "class"):
+            yield _queue_obstacle(queue, effect)
 
 
-def _is_only_way(child: Queue, root: Queue, has_no_filter: bool) -> bool:
-    """Return whether a root qdisc sends all packets to this child: it has one class, or a default class and no filter."""
-    if root["kind"] in _KINDS_WITH_ONE_CLASS:
+def tap_queue_obstacles(link: Link) -> Iterator[Obstacle]:
+    """Yield the obstacle of a tap that has no room for the packets to its VM."""
+    if link["kind"] == "tun" and not link["queue_length"]:
+        yield Obstacle(t("obstacle.no_queue"), t("obstacle.drops_all"), f"ip link set {link['name']} txqueuelen 1000")
+
+
+def _escapes_filters(filters: Sequence[Filter], demand: Demand) -> bool:
+    """Return whether some of the outgoing packets are known to match none of the root qdisc's filters."""
+    classifiers = [tc_filter for tc_filter in filters if tc_filter["hook"] == "root"]
+    outgoing = (packet for packet in demand.packets if packet.outgoing)
+    return not classifiers or any(_matches_none(classifiers, packet) for packet in outgoing)
+
+
+def _matches_none(filters: Sequence[Filter], packet: FirstPacket) -> bool:
+    return all(meets_conditions(tc_filter["matches"], packet) is False for tc_filter in filters)
+
+
+def _gets_our_packets(queue: Queue, root: Queue | None, is_unclassified: bool, demand: Demand) -> bool:
+    """Return whether some of the traffic is known to pass a qdisc or class. The kernel's own root spreads it over all its children."""
+    if root is None or queue is root or root["kind"] in (*_KINDS_WITH_ONE_CLASS, *DEFAULT_KINDS):
+        return True
+    if demand.sends_only_ours and (queue["total_sent"] or queue["total_dropped"]):
         return True
     default_class = _DEFAULT_CLASS.search(root["options"])
-    return has_no_filter and default_class is not None and child["parent"].partition(":")[2] == default_class[1]
+    return is_unclassified and default_class is not None and queue["parent"].partition(":")[2] == default_class[1]
 
 
-def _known_effect(queue: Queue, has_no_filter: bool, packet_bytes: int) -> str:
-    """Describe the packets that a qdisc is known to drop, or return "" if there are none."""
-    kind, options = queue["kind"], queue["options"]
-    if kind in _KINDS_WITHOUT_DEFAULT_CLASS and has_no_filter:
+def _effect_of_settings(queue: Queue, is_unclassified: bool, demand: Demand) -> str:
+    """Describe the packets that a qdisc is set to drop, or return "" if there are none."""
+    if queue["kind"] in _KINDS_WITHOUT_DEFAULT_CLASS and is_unclassified:
         return t("obstacle.unclassified")
-    if kind == "blackhole" or has_no_room(queue):
+    if queue["kind"] == "blackhole":
         return t("obstacle.drops_all")
-    if queue["total_sent"] == 0 and (queue["total_dropped"] or kind == "plug"):
-        return t("obstacle.never_sent", n=queue["total_dropped"] or 0)
-    return _partial_effect(options, packet_bytes)
+    return harm_of_options(queue["kind"], queue["options"], demand.packet_bytes, demand.has_bandwidth_limit)
 
 
-def _partial_effect(options: str, packet_bytes: int) -> str:
-    """Describe the share or the sizes of packets that a qdisc with these options drops, or return "" if there are none."""
-    loss_percent = max(map(float, _RANDOM_LOSS.findall(options)), default=0)
-    if loss_percent >= _HARMFUL_LOSS_PERCENT:
-        return t("obstacle.random_loss", percent=f"{loss_percent:g}")
-    byte_limit = min((int(number) * (1024 if unit else 1) for number, unit in _BYTE_LIMIT.findall(options)), default=None)
-    if byte_limit is not None and byte_limit + _rounding_bytes(options) < packet_bytes + _ETHERNET_HEADER_BYTES:
-        return t("obstacle.too_large", bytes=str(byte_limit))
-    return ""
+def _effect_in_counters(queue: Queue, is_limited: bool) -> str:
+    """Describe a qdisc that has dropped all or most of its packets, or return "". Below a rate limit, dropping most is ordinary."""
+    sent, dropped = queue["total_sent"], queue["total_dropped"] or 0
+    if sent == 0 and (dropped or queue["kind"] == "plug"):
+        return t("obstacle.never_sent", n=dropped)
+    has_recovered = queue["passed"] > 0 and queue["dropped"] == 0
+    if sent is None or is_limited or has_recovered or dropped < max(sent, _TELLING_DROP_COUNT):
+        return ""
+    return t("obstacle.dropped_most", dropped=str(dropped), n=dropped + sent)
 
 
-def _rounding_bytes(options: str) -> float:
-    """Return by how much a printed burst may be too small. tc derives it from a time in whole microseconds."""
-    rate = _RATE.search(options)
-    return int(rate[1]) * _BITS_PER_UNIT[rate[2]] / 8 / 10**6 if rate else 0
+def _queue_obstacle(queue: Queue, effect: str) -> Obstacle:
+    is_class = queue["kind"] == "class"
+    name = t("obstacle.class", id=queue["parent"]) if is_class else t("obstacle.queue", kind=queue["kind"])
+    place = "root" if is_class or queue["parent"] == "root" else f"parent {queue['parent']}"
+    return Obstacle(name, effect, f"tc qdisc del dev {queue['link']} {place}")
 
 
-def filter_obstacles(filters: Sequence[Filter], packets: Iterable[FirstPacket], packet_bytes: int) -> Iterator[Obstacle]:
-    """Yield an obstacle for each tc filter of an interface that drops one of the packets at any size up to `packet_bytes`, or may do so."""
-    for packet in packets:
+# --- filters
+
+
+def filter_obstacles(filters: Sequence[Filter], links: Mapping[str, Link], demand: Demand) -> Iterator[Obstacle]:
+    """Yield an obstacle for each tc filter of an interface that drops one of the packets, or may do so.
+
+    Args:
+        links: The host's interfaces by name.
+    """
+    for packet in demand.packets:
         for hook in ("egress", "root") if packet.outgoing else ("ingress",):
-            yield from _obstacles_on_hook([tc_filter for tc_filter in filters if tc_filter["hook"] == hook], packet, packet_bytes)
+            yield from _obstacles_on_hook([tc_filter for tc_filter in filters if tc_filter["hook"] == hook], links, packet, demand)
 
 
-def _obstacles_on_hook(filters: Sequence[Filter], packet: FirstPacket, packet_bytes: int) -> Iterator[Obstacle]:
+def _obstacles_on_hook(filters: Sequence[Filter], links: Mapping[str, Link], packet: FirstPacket, demand: Demand) -> Iterator[Obstacle]:
     """Run a packet through the filters of one hook. The first that matches decides."""
     is_sure_to_arrive = True
+    sees_only_ours = demand.sends_only_ours if packet.outgoing else demand.receives_only_ours
     for tc_filter in filters:
         matches = meets_conditions(tc_filter["matches"], packet)
         effect = tc_filter["effect"]
         if matches is False or effect == "continue":
             continue
         if effect != "pass":
-            known_effect = _effect_of_filter(tc_filter, packet, packet_bytes) if matches and is_sure_to_arrive else ""
-            yield _filter_obstacle(tc_filter, known_effect)
+            is_met = bool(matches and is_sure_to_arrive)
+            is_known_to_apply = is_met or (sees_only_ours and _was_used_recently(tc_filter))
+            harm = _effect_of_filter(tc_filter, links, packet if is_met else None, demand) if is_known_to_apply else ""
+            yield _filter_obstacle(tc_filter, harm)
         if matches:
             return
         is_sure_to_arrive &= effect == "drop"
 
 
-def _effect_of_filter(tc_filter: Filter, packet: FirstPacket, packet_bytes: int) -> str:
-    """Describe what a filter is known to do to a packet that it matches, or return "" if that is unknown."""
+def _was_used_recently(tc_filter: Filter) -> bool:
+    return bool(tc_filter["packets"]) and tc_filter["idle_s"] is not None and tc_filter["idle_s"] <= _RECENT_S
+
+
+def _effect_of_filter(tc_filter: Filter, links: Mapping[str, Link], packet: FirstPacket | None, demand: Demand) -> str:
+    """Describe what a filter is known to do to the packets that it matches, or return "" if that is unknown.
+
+    Args:
+        packet: An example of them, or None if only the filter's counter shows that there are any.
+    """
     if tc_filter["effect"] == "drop":
-        return dropped_packets(packet)
-    mtu = tc_filter["mtu"]
-    is_too_narrow = mtu is not None and mtu < packet_bytes and packet.protocol != "arp"
-    return t("obstacle.too_large", bytes=str(mtu)) if is_too_narrow else ""
+        return dropped_packets(packet) if packet else t("obstacle.has_dropped", n=tc_filter["packets"], age=str(tc_filter["idle_s"]))
+    if tc_filter["effect"] == "divert":
+        return "" if _returns_packets(tc_filter, links) else t("obstacle.diverts", action=" ".join(tc_filter["action"].split()))
+    if packet and packet.protocol == "arp":
+        return ""
+    kind, _space, options = tc_filter["action"].partition(" ")
+    return harm_of_options(kind, options, demand.packet_bytes, demand.has_bandwidth_limit)
+
+
+def _returns_packets(tc_filter: Filter, links: Mapping[str, Link]) -> bool:
+    """Return whether a filter redirects packets to an ifb device, which shapes them and hands them back."""
+    redirect = _REDIRECT_TARGET.search(tc_filter["action"])
+    target = links.get(redirect[1]) if redirect else None
+    return target is not None and target["kind"] == "ifb" and target["admin_up"]
 
 
 def _filter_obstacle(tc_filter: Filter, effect: str) -> Obstacle:

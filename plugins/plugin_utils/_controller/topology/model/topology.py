@@ -198,6 +198,11 @@ class Topology(Services, eq=False, dict=True):
             return self.directory.owner(vm_id=None, project=project)
         return self.directory.owner(neutron_port.device_id, neutron_port.project or project)
 
+    def mac_of_vm(self, port_id: str) -> str | None:
+        """Return the MAC address of the VM on a port, according to Neutron or else to the bridge, or None if it is unknown."""
+        neutron_port = self._neutron_port_of(port_id)
+        return neutron_port.mac if neutron_port else self.macs_by_port.get(port_id)
+
     def first_address(self, port_id: str) -> str:
         """Return the first fixed IP that Neutron has assigned to a port, or "" if none is known."""
         neutron_port = self._find_neutron_port(port_id)

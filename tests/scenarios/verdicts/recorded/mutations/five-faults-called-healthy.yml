@@ -12,7 +12,7 @@ causes:
   - underlay.mtu.port@compute1#tnvxlan-overlay
   lost_by_ports:
     outside tunnels: 7c3c4f8a 9809f1ef
-  quotes: agent.log.errors underlay.kernel.log
+  quotes: underlay.kernel.log
 - breaks: connections
   certainty: direct evidence
   findings:
@@ -31,6 +31,7 @@ causes:
   - underlay.firewall.ports@compute1#minion
   lost_by_ports:
     connections: 7c3c4f8a 9809f1ef
+  quotes: agent.log.errors
 exit_code: 2
 functions:
   changes: not_tested
