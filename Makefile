@@ -258,6 +258,10 @@ lab: .venv/.run ## control the lab, a fleet in network namespaces (Linux, root; 
 lab-stress: .venv/.run ## bring the lab up and down ten times, kill it in the middle, and count what is left (root; some minutes)
 	@.venv/bin/python testbed/lab/stress.py $(ARGS)
 
+.PHONY: random-faults
+random-faults: .venv/.run ## apply random faults to the lab or a disposable cloud, and grade the diagnoses (destructive; hours; ARGS="--seed 7 [--cloud FILE]")
+	@PYTHONPATH=testbed exec .venv/bin/python -m random_faults $(or $(ARGS),--help)
+
 # replay        diagnose the recorded fleets, one healthy and one broken
 # roles         use a role as the guard of a rolling restart, on the recorded fleets
 # default       start a healthy lab, verify its services and expect no faults
