@@ -66,7 +66,7 @@ firewall:
         target: {description: 'ACCEPT, DROP, REJECT, RETURN, DNAT, …, or another chain; null when the rule only counts.',
           type: str}
         goto: {description: 'Whether the rule is a goto, so evaluation does not return to this chain.', type: bool}
-        option: {description: 'The redirect target, or the mark to set.', type: str}
+        option: {description: 'The redirect target, the mark to set, or the field that SET overwrites.', type: str}
         matches:
           description: Conditions, all of which must hold; empty for any packet.
           type: list

@@ -147,6 +147,8 @@ ansible_facts:
             master: {description: 'The bridge, bond or datapath that it belongs to, if any.', type: str}
             parent: {description: 'The lower device, or the peer of a veth pair; null if that is in another namespace.',
               type: str}
+            is_passthru: {description: Whether it is a macvlan or macvtap that takes all frames of its parent; null for
+                other devices., type: bool}
             udp_port: {description: The UDP port of a vxlan or geneve device; null for other devices or if ip does not
                 show it., type: int}
             rx_packets: {description: Number of packets received since the interface was created., type: int}
@@ -551,8 +553,10 @@ ansible_facts:
                 one_of: {description: 'The values, networks or ranges to match; eth+ matches all names that begin with
                     eth, and VALUE/MASK matches some bits of a mark or of TCP''s flags.', type: list, elements: str}
                 negated: {description: Whether the match is negated., type: bool}
-            effect: {description: 'What it does to a matching packet; divert gives it another interface, address or tag.
-                One of V(pass), V(continue), V(drop), V(divert), V(unknown).', type: str}
+            effect: {description: 'What it does to a matching packet; divert gives it another interface or header. One
+                of V(pass), V(continue), V(drop), V(divert), V(unknown).', type: str}
+            rewrites: {description: 'The fields that it overwrites, such as destination, port, destination_mac, tunnel
+                or checksum.', type: list, elements: str}
             action: {description: 'The action that decides this, as tc prints it; empty if it has none.', type: str}
             packets: {description: Number of packets that have reached that action since it was added., type: int}
             idle_s: {description: 'Time since the last of them, or since it was added, in seconds.', type: int}

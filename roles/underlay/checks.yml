@@ -139,6 +139,33 @@ checks:
         because: The uplink is down, so its virtual port is inactive and BGP is stopped on it.
         when: [{cause: used_for, contains_any: [uplink], or_missing: true}]
 
+  - id: underlay.link.standalone
+    asserts: No other device takes the packets of an interface that has the host's address.
+    subjects: fleet.used_links
+    subject: {kind: link, name: name}
+    # The bridge may have the same address, and programs may be bound to the VRF.
+    info_when: taken_by != ''
+    keeps: [used_for]
+    message: "{name} has an address of the host, but {taken_by} takes its incoming packets; it is used for {used_for:words}"
+    remedy:
+      - when: known(interface.master)
+        text: >-
+          Move the addresses and routes of {name} on {host} to {taken_by}, or run `ip link set {name} nomaster`. That interrupts whatever
+          uses {name} through {taken_by}.
+      - Give {taken_by} on {host} another mode than passthru, or run `ip link del {taken_by}`, which interrupts whatever uses it.
+    report:
+      label: interfaces taken by another device
+      breaks: {tunnels: {used_for: [tunnel]}}
+      proof: {run: 'ip -d link show | grep -A 2 -w {name}', output: underlay.ip_link, line: '^\d+: (\S+@)?{name}[:@]'}
+    causes:
+      circumstantial: [name]
+    explains:
+      - through: [isolation, timeouts]
+        because: The packets for the host's address never reach its IP stack.
+      - checks: [underlay.route.peers]
+        join: same
+        because: The routes of an interface in a VRF are in that VRF's table.
+
   - id: underlay.link.errors
     asserts: The error counters of interfaces in use are not rising.
     guide: [G01]
@@ -957,6 +984,8 @@ checks:
         text: >-
           Run `ip route replace 169.254.0.0/16 dev metadata` on {host}, and keep the network manager away from that interface. If
           `ip route get {address} from 169.254.169.254` still shows another way, remove the route or rule that overrides it.
+      - when: purpose == 'minion'
+        text: Run `ip address add 127.0.0.1/8 dev lo` on {host}, and correct whatever removed that address.
       - when: linkdown
         text: The route exists, but {link} on {host} has no carrier. Restore that link, or route {address} over another.
       - when: is_host_route and type in ['blackhole', 'unreachable', 'prohibit']
@@ -970,7 +999,7 @@ checks:
     report:
       label: broken routes
       caption: broken route
-      breaks: {tunnels: {purpose: [tunnel]}, metadata: {purpose: [metadata]}}
+      breaks: {tunnels: {purpose: [tunnel]}, metadata: {purpose: [metadata]}, connections: {purpose: [minion]}}
       merges_healthy: true
       proof: {run: 'ip route show to match {name}; ip route get {name}', output: underlay.ip_route, line: '^(\w+ )?{name}'}
     causes:
@@ -981,6 +1010,9 @@ checks:
         join: same
         because: The tunnel port counts each packet that it has no route for.
         when: [{cause: purpose, in: [tunnel]}]
+      - through: [refused_sends]
+        because: The agent drops each new connection whose state it cannot send to its minion.
+        when: [{cause: purpose, in: [minion]}]
       - checks: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
         join: centre
         from_warning: true
@@ -1574,15 +1606,9 @@ checks:
         join: pair
         because: A firewall rule blocks long packets.
         when: [*of_tunnel, {cause: length, at_least: 1}]
-      # The send fails in the thread that handles the packet, and the agent then installs a flow that drops.
-      - checks: [agent.flows.topology, connectivity.agent.forwarding]
-        join: same
+      - through: [refused_sends]
         because: The agent drops each new connection whose state it cannot send to its minion.
-        when: [&of_minion {cause: service, in: [minion]}]
-      - checks: [agent.log.errors]
-        join: same
-        because: The agent logs each failure to send to its minion.
-        when: [*of_minion, {effect: signature, in: [send_refused]}]
+        when: [{cause: service, in: [minion]}]
       - checks: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
         join: pair
         because: A firewall rule blocks this port.

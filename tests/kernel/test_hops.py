@@ -68,6 +68,16 @@ SETTINGS = (
     CLSACT + "filter add dev LINK egress matchall action police rate 1mbit burst 500 drop",
     CLSACT + "filter add dev LINK egress matchall action police rate 1mbit burst 500 conform-exceed pipe",
     CLSACT + "filter add dev LINK egress matchall action police rate 1mbit burst 50k conform-exceed drop/drop",
+    CLSACT + "filter add dev LINK egress protocol ip matchall action pedit ex munge ip dst set 10.8.0.1 pipe action csum ip4h udp tcp",
+    CLSACT + "filter add dev LINK egress protocol ip matchall action pedit ex munge ip ttl set 9",
+    CLSACT + "filter add dev LINK egress protocol ip matchall action pedit ex munge ip ttl set 9 pipe action csum ip4h",
+    CLSACT + "filter add dev LINK ingress protocol ip matchall action pedit ex munge tcp sport set 9",
+    CLSACT + "filter add dev LINK egress matchall action pedit ex munge eth dst set 02:00:00:00:00:07",
+    CLSACT + "filter add dev LINK ingress protocol ip matchall action skbmod set dmac 02:00:00:00:00:07",
+    CLSACT + "filter add dev LINK egress protocol ip matchall action skbmod set smac 02:00:00:00:00:07",
+    CLSACT + "filter add dev LINK egress protocol ip matchall action nat ingress SERVER 10.8.0.1",
+    CLSACT + "filter add dev LINK egress protocol ip matchall action nat ingress 198.51.100.1 10.8.0.1",
+    CLSACT + "filter add dev LINK egress matchall action tunnel_key unset",
 )
 # Prints the numbers of the servers that do not answer both a connection request and a full-size datagram. A refusal is an answer.
 TRY_SERVERS = """

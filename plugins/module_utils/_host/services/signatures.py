@@ -21,7 +21,7 @@ SIGNATURES: dict[str, tuple[Signature, ...]] = {
         ('nat_ports_exhausted', (), '(?:NatLeaser\\$)?NoNatBindingException'),
         ('metadata_rejected', (), 'UniformInterfaceException: \\w+ \\S*meta.data\\S* returned a response status of 403'),
         ('metadata_failed', (), 'UniformInterfaceException: \\w+ \\S*meta.data\\S* returned a response status of 5'),
-        ('send_refused', ('Exception while processing packet',), 'IOException: Operation not permitted'),
+        ('send_refused', ('Exception while processing packet',), 'IOException: (?:Operation not permitted|Network is unreachable)'),
         ('bgp_too_many_routes', ('Max number of peer routes reached',), ''),
         ('bgp_routes_not_stored', ('BGP learned routes storage operation failed',), ''),
         ('health_monitor_failed', ('Error deploying HaProxy',), ''),

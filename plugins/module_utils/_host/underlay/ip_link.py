@@ -48,6 +48,7 @@ class Link(TypedDict):
     xdp: Annotated[str | None, "The name of its XDP program: empty if ip shows none, and null if it has no program."]
     master: Annotated[str | None, "The bridge, bond or datapath that it belongs to, if any."]
     parent: Annotated[str | None, "The lower device, or the peer of a veth pair; null if that is in another namespace."]
+    is_passthru: Annotated[bool | None, "It is a macvlan or macvtap that takes all frames of its parent; null for other devices."]
     udp_port: Annotated[int | None, "The UDP port of a vxlan or geneve device; null for other devices or if ip does not show it."]
     rx_packets: Annotated[int | None, "Packets received since the interface was created (count)."]
     rx_bytes: Annotated[int | None, "Bytes received since the interface was created (bytes)."]
@@ -260,6 +261,8 @@ def _read_detail(link: Link, line: str) -> bool:
         link["kind"] = first_word
         if first_word in _UDP_TUNNEL_KINDS:
             link["udp_port"] = _destination_port(line.split())
+        elif first_word in ("macvlan", "macvtap"):
+            link["is_passthru"] = " mode passthru" in line
         return True
     return False
 

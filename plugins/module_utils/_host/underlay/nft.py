@@ -72,6 +72,7 @@ _FIELD_BY_EXPRESSION = {
     "meta nfproto": "family",
     "meta protocol": "family",
     "ether type": "family",
+    "ether daddr": "destination_mac",
     "meta mark": "mark",
     "meta pkttype": "packet_type",
     "ct state": "state",
@@ -83,6 +84,7 @@ _FIELD_BY_EXPRESSION = {
     "fib daddr type": "destination_type",
     "fib saddr type": "source_type",
 }
+_ADDRESSING_FIELDS = ("source", "destination", "source_port", "port", "destination_mac")
 _PROTOCOLS_WITH_PORTS = ("tcp", "udp", "sctp", "dccp", "udplite", "th")
 _FIELD_PREFIXES = frozenset(
     [*_PROTOCOLS_WITH_PORTS, *"ip ip6 icmp icmpv6 igmp arp ether vlan ct meta esp ah comp gre geneve vxlan frag rt hbh dst mh".split()]
@@ -298,7 +300,7 @@ class _RuleReader:
     def rules(self) -> list[Rule]:
         """Convert the nft rule into iptables-style rules, each of which has a single target.
 
-        Statements that change the packet (mark, notrack) come first, followed by the verdict, or by one rule per entry of a verdict map. A
+        Statements that change the packet (such as mark) come first, followed by the verdict, or by one rule per entry of a verdict map. A
         line with neither becomes one rule without a target.
         """
         while self._peek():
@@ -367,7 +369,7 @@ class _RuleReader:
     def _read_field_statement(self) -> list[Rule] | None:
         """Consume a field and its verdict map ("ct state vmap …"), assignment ("meta mark set 1") or comparison ("udp dport 6677").
 
-        Only assignments to the mark are recorded.
+        An assignment becomes a MARK rule, or a SET rule if it overwrites an address or a port.
 
         Returns:
             The rules of a verdict map, or None if parsing should continue.
@@ -381,6 +383,8 @@ class _RuleReader:
             self._packet_changing_rules.append(self._read_mark())
         else:
             self._skip_arguments()
+            if field in _ADDRESSING_FIELDS:
+                self._packet_changing_rules.append(self._build_rule("SET", option=field))
         return None
 
     def _read_extension(self) -> list[Rule] | None:

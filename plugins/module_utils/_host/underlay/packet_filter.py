@@ -33,7 +33,7 @@ class Rule(TypedDict):
     chain: Annotated[str, "The rule's chain. Rules are listed in order."]
     target: Annotated[str | None, "ACCEPT, DROP, REJECT, RETURN, DNAT, …, or another chain; null when the rule only counts."]
     goto: Annotated[bool, "The rule is a goto, so evaluation does not return to this chain."]
-    option: Annotated[str | None, "The redirect target, or the mark to set."]
+    option: Annotated[str | None, "The redirect target, the mark to set, or the field that SET overwrites."]
     matches: Annotated[list[Match], "Conditions, all of which must hold; empty for any packet."]
     packets: Annotated[int | None, "Packets that matched since the counters were reset (count)."]
     bytes: Annotated[int | None, "Bytes that matched since the counters were reset (bytes)."]

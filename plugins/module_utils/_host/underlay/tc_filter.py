@@ -38,7 +38,8 @@ class Filter(TypedDict):
     preference: Annotated[int, "Filters with a smaller number come first. It also identifies the filter."]
     classifier: Annotated[str, "Its type, such as u32, flower, matchall or bpf."]
     matches: Annotated[list[Match], "Conditions, all of which must hold; empty for any packet."]
-    effect: Annotated[Effect, "What it does to a matching packet; divert gives it another interface, address or tag."]
+    effect: Annotated[Effect, "What it does to a matching packet; divert gives it another interface or header."]
+    rewrites: Annotated[list[str], "The fields that it overwrites, such as destination, port, destination_mac, tunnel or checksum."]
     action: Annotated[str, "The action that decides this, as tc prints it; empty if it has none."]
     packets: Annotated[int | None, "Packets that have reached that action since it was added (count)."]
     idle_s: Annotated[int | None, "Time since the last of them, or since it was added, in seconds."]
@@ -55,9 +56,25 @@ _ACTION = re.compile(r"(?:action order [0-9]+: +|(?=police ))(.*)")
 _IGNORED_LINE = re.compile(r"(?:not_in_hw|in_hw|skip_hw|skip_sw|random type none|used_hw_stats|no_percpu|cookie)\b.*")
 _LAST_USE = re.compile(r" used ([0-9]{1,12}) sec")
 _PACKETS = re.compile(r"Sent [0-9]{1,20} bytes ([0-9]{1,20}) pkt")
-# These leave the packet's way as it is, so the control word at their end decides.
-_HARMLESS_ACTION = re.compile(r"gact |mirred \(\w+ Mirror|skbedit|csum|connmark|ctinfo|sample|Simple|vlan +pop")
-_DIVERTING_ACTION = re.compile(r"mirred \(\w+ Redirect|(?:vlan|mpls) +push|nat |skbmod .*(?:set dmac|set etype|swap mac)|ife encode")
+# These do not take the packet away, so their control word decides.
+_CONTINUING_ACTION = re.compile(
+    r"gact |mirred \(\w+ Mirror|skbedit|csum|connmark|ctinfo|sample|Simple|vlan +pop|pedit|skbmod|nat |tunnel_key"
+)
+_DIVERTING_ACTION = re.compile(r"mirred \(\w+ Redirect|(?:vlan|mpls) +push|skbmod .*set etype|ife encode")
+_FIELD_BY_ACTION = {
+    "skbmod .*(?:set dmac|swap mac)": "destination_mac",
+    "skbmod .*set smac": "source_mac",
+    "skbedit .*ptype (?!host)": "packet_type",
+    "nat egress": "source",
+    "nat ingress": "destination",
+    "tunnel_key": "tunnel",
+}
+_NAT_NETWORK = re.compile(r"nat (egress|ingress) ([0-9./]{7,18}) ")
+# pedit keeps the bits in its mask. Without a header's name, the offset counts from the IP header.
+_PEDIT_KEY = re.compile(r"key #[0-9]+ +at (?:(\w+)\+)?(-?[0-9]{1,5}): (?:val|add) [0-9a-f]{8} mask ([0-9a-f]{8})")
+_PEDIT_FIELDS = {("eth", "0"): "destination_mac", ("ipv4", "12"): "source", ("ipv4", "16"): "destination"}
+_PORT_WORDS = (("tcp", "0"), ("udp", "0"), ("ipv4", "20"))
+_IP_HEADER_BYTES = 20
 # A policer names its actions for the packets above and within its rate.
 _DROPS_AT_ANY_RATE = re.compile(r"police .* action (?:drop|reclassify)/(?:drop|reclassify)\b")
 _CONTROL_WORD = re.compile(r"\b(pass|pipe|continue|drop|trap|reclassify|goto|jump|stolen)\b")
@@ -143,6 +160,7 @@ class _Reader:
             classifier=classifier,
             matches=matches,
             effect=effect,
+            rewrites=[],
             action="",
             packets=None,
             idle_s=None,
@@ -165,6 +183,11 @@ class _Reader:
     def _read_action(self, tc_filter: Filter, action: str) -> None:
         """Apply the next action of a filter."""
         tc_filter["action"] = action[:_MAX_ACTION_LENGTH]
+        tc_filter["rewrites"] += (field for pattern, field in _FIELD_BY_ACTION.items() if re.match(pattern, action))
+        if action.startswith("csum (iph"):
+            tc_filter["rewrites"] = [field for field in tc_filter["rewrites"] if field != "checksum"]
+        if nat := _NAT_NETWORK.match(action):
+            tc_filter["matches"].append(new_condition(_FIELD_BY_ACTION[f"nat {nat[1]}"], [nat[2]]))
         if effect := _effect_of(action):
             tc_filter["effect"] = effect
             self._is_decided = True
@@ -174,6 +197,8 @@ class _Reader:
             tc_filter["action"] = f"{tc_filter['action']} {line}"[:_MAX_ACTION_LENGTH]
             tc_filter["effect"] = "unknown"
             self._is_decided = True
+        elif key := _PEDIT_KEY.fullmatch(line):
+            tc_filter["rewrites"] += _edited_fields(header=key[1] or "ipv4", offset=key[2], kept_bits=int(key[3], 16))
         elif last_use := _LAST_USE.search(line):
             tc_filter["idle_s"] = int(last_use[1])
         elif packets := _PACKETS.match(line):
@@ -186,12 +211,22 @@ def _effect_of(action: str) -> Effect | None:
         return "divert"
     if _DROPS_AT_ANY_RATE.match(action):
         return "drop"
-    if not _HARMLESS_ACTION.match(action):
+    if not _CONTINUING_ACTION.match(action):
         return "unknown"
     control = _CONTROL_WORD.search(action)
     if control is None or control[1] == "pipe":
         return None
     return _EFFECT_OF_CONTROL_WORD.get(control[1], "unknown")
+
+
+def _edited_fields(header: str, offset: str, kept_bits: int) -> Iterator[str]:
+    """Yield the field that a key of pedit overwrites, and "checksum" if it is in the IP header, which pedit does not correct."""
+    if (header, offset) in _PORT_WORDS:
+        yield "source_port" if kept_bits & 0xFFFF == 0xFFFF else "port"
+    else:
+        yield _PEDIT_FIELDS.get((header, offset), "other")
+    if header == "ipv4" and 0 <= int(offset) < _IP_HEADER_BYTES:
+        yield "checksum"
 
 
 def _conditions(line: str) -> list[Match]:

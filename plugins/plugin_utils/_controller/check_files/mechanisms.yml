@@ -38,6 +38,13 @@ packet_loss:
     when: [{effect: period_s, in: [0]}]
   - checks: [underlay.watch.path]
     join: centre
+# The send to the minion fails in the thread that handles the packet, and the agent then installs a flow that drops.
+refused_sends:
+  - checks: [agent.flows.topology, connectivity.agent.forwarding]
+    join: same
+  - checks: [agent.log.errors]
+    join: same
+    when: [{effect: signature, in: [send_refused]}]
 uplink_loss:
   - checks: [bgp.session]
     join: same

@@ -250,6 +250,16 @@ obstacle:
   rule_out: First rule out {settings}, which may drop these packets. {remedy}
   rule_out_or: first rule out {settings}, which may drop these packets, or {remedy}
 
+# What a filter does that overwrites a field of the packets, by that field.
+rewrite:
+  source: overwrites the source address of the packets
+  source_port: overwrites the source port of the packets
+  destination: overwrites the destination address of the packets
+  port: overwrites the destination port of the packets
+  destination_mac: overwrites the destination MAC address of the packets
+  checksum: changes the IP header of the packets without correcting its checksum
+  tunnel: replaces the tunnel key and addresses of the packets
+
 message:
   ongoing:
     - "{consequence}; {writer} keeps logging ({n:time} in {span}, last {age} ago)"

@@ -5566,6 +5566,61 @@
     - {hosts: [c1], command: underlay.ip_link, regex: [['(eth1: <.*> mtu 1500)', '\1 xdp']]}
   expect: {status: pass, host: c1, name: eth1}
 - check: underlay.link.filter
+  about: a tap gives the packets of its VM another source port
+  edits:
+    - hosts: [c1]
+      command: underlay.filters
+      stdout: |
+        ### tap11f2c21f-6b ingress
+        filter protocol ip pref 1 matchall chain 0 handle 0x1
+          action order 1:  pedit action pass keys 1
+           key #0  at tcp+0: val 00090000 mask 0000ffff
+  expect: {status: fail, host: c1, name: tap11f2c21f-6b, says: overwrites the source port}
+- check: underlay.link.filter
+  about: nobody answers a tunnel packet, so its source port does not matter
+  edits:
+    - hosts: [c1]
+      command: underlay.filters
+      stdout: |
+        ### eth1 egress
+        filter protocol ip pref 1 flower chain 0 handle 0x1
+          ip_proto udp
+          action order 1:  pedit action pass keys 1
+           key #0  at udp+0: val 00090000 mask 0000ffff
+  expect: {status: pass, host: c1, name: eth1}
+- check: underlay.link.filter
+  about: the tunnel port loses the key of each packet
+  edits:
+    - {hosts: [c1], command: underlay.filters, stdout: "### tnvxlan-overlay egress\nfilter protocol ip pref 1 matchall chain 0 handle 0x1\n\taction order 1: tunnel_key  unset pipe\n"}
+  expect: {status: fail, host: c1, name: tnvxlan-overlay, says: replaces the tunnel key}
+- check: underlay.link.filter
+  about: nftables rewrites the packets for a VM
+  edits:
+    - {hosts: [c1], command: underlay.firewall, regex: [['(?s)### nft\n.*', "### nft\ntable netdev t {\nchain c {\ntype filter hook egress device \"tap11f2c21f-6b\" priority 0;\nip daddr set 10.9.0.77\n}\n}\n"]]}
+  expect: {status: fail, host: c1, name: tap11f2c21f-6b, says: ip daddr set}
+- check: underlay.firewall.ports
+  about: nftables gives tunnel packets another port
+  edits:
+    - {hosts: [c1], command: underlay.firewall, regex: [['(?s)### nft\n.*', "### nft\ntable ip t {\nchain c {\ntype filter hook output priority 0;\nudp dport 6677 udp dport set 9\n}\n}\n"]]}
+  expect: {status: fail, host: c1, name: tunnel, says: sends udp/6677 out (tunnels) elsewhere}
+- check: underlay.link.standalone
+  about: a bridge has the tunnel interface as its port
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, regex: [['(eth1: <.*> mtu 1500 qdisc \S+)', '\1 master br9']]}
+  expect: {status: info, host: c1, name: eth1, says: br9 takes its incoming packets}
+- check: underlay.link.standalone
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, append: "40: mv0@eth1: <UP,LOWER_UP> mtu 1500 qdisc noqueue state UP\n    macvlan mode passthru numtxqueues 1\n"}
+  expect: {status: info, host: c1, name: eth1, says: mv0 takes its incoming packets}
+- check: underlay.link.standalone
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, append: "40: mv0@eth1: <UP,LOWER_UP> mtu 1500 qdisc noqueue state UP\n    macvlan mode bridge numtxqueues 1\n"}
+  expect: {status: pass, host: c1, name: eth1}
+- check: underlay.link.standalone
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, failure: timeout}
+  expect: {status: unknown, host: c1}
+- check: underlay.link.filter
   about: nftables on the tap's own hook
   edits:
     - {hosts: [c1], command: underlay.firewall, regex: [['(?s)### nft\n.*', "### nft\ntable netdev t {\nchain c {\ntype filter hook egress device \"tap11f2c21f-6b\" priority 0;\ndrop\n}\n}\n"]]}
@@ -5846,7 +5901,7 @@
   about: it rewrites addresses
   edits:
     - {hosts: [c1], command: underlay.filters, stdout: "### tap11f2c21f-6b egress\nfilter protocol ip pref 1 flower chain 0 handle 0x1\n  ip_proto tcp\n  dst_port 80\n\taction order 1: skbmod pipe set dmac 02:00:00:00:00:09\n\t index 1 ref 1 bind 1 installed 90000 sec used 3 sec\n\tSent 900 bytes 12 pkt (dropped 12, overlimits 0 requeues 0)\n"}
-  expect: {status: fail, host: c1, name: tap11f2c21f-6b, says: "sends the packets elsewhere: skbmod"}
+  expect: {status: fail, host: c1, name: tap11f2c21f-6b, says: overwrites the destination MAC address}
 - check: underlay.link.filter
   about: a VM's bandwidth limit
   edits:

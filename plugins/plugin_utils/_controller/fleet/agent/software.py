@@ -19,6 +19,8 @@ from ..hosts import Host
 from ..index import Fleet
 from ..majority import most_common
 
+MINION_ADDRESS = "127.0.0.1"
+
 
 class AgentVersion(HostEntry, kw_only=True):
     """An agent's version, compared with the rest of the cloud."""

@@ -194,6 +194,7 @@ class _HostPath:
             packet_bytes=way.packet_bytes or USUAL_VM_MTU,
             sends_only_ours=carries_only_ours,
             receives_only_ours=carries_only_ours and "uplink" not in way.used_for,
+            is_tunnel_port=way.role == "tunnel_port",
             has_bandwidth_limit=port is not None and bandwidth_limit(self._topology, port) is not None,
         )
 
@@ -223,7 +224,7 @@ class _HostPath:
         for protocol in _VM_PROTOCOLS:
             for address in ("", *self._vm_addresses(way)):
                 # A tap receives what its VM sends, and any other hop sends it.
-                from_vm = FirstPacket(protocol, source=address, link=link, outgoing=way.role != "tap")
+                from_vm = FirstPacket(protocol, source=address, link=link, outgoing=way.role != "tap", kind="vm")
                 yield from (from_vm, from_vm.reversed())
 
     def _vm_addresses(self, way: Way) -> list[str]:

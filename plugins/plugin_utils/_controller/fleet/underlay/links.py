@@ -34,6 +34,7 @@ class UsedLink(HostEntry, kw_only=True):
     interface: Annotated[Link | None, "Its flags, settings and counters."] = None
     oper_state: Annotated[str | None, "Operational state as ip prints it, in small letters."] = None
     is_stray_bridge: Annotated[bool | None, "It is a bridge without ports and without the default route, as docker0 may be."] = None
+    taken_by: Annotated[str | None, "If it has an address, the bridge, bond, VRF or passthru macvlan that takes its packets, or ''."] = None
     used_for: Annotated[list[str] | None, "Why it matters: tunnel, default_route, zookeeper, cassandra, uplink, trunk."] = None
 
 
@@ -117,6 +118,7 @@ def look_up_routes(
             if route.mtu and route.purpose == "tunnel" and endpoint:
                 route.packet_bytes = vm_mtus.with_tunnel_headers(endpoint)
         routes_to.extend(routes + [route for route in other_routes if not is_unremarkable(route)])
+        routes_to.extend(finder.failing_minion_routes())
         neighbours.extend(next_hops(host, routes, get_actual_macs))
         if host.name in metadata_clients and _has_metadata_address(host):
             routes_to.extend(finder.metadata_routes(metadata_clients[host.name]))
@@ -266,8 +268,17 @@ def _used_link(host: Host, link: Link, used_for: list[str]) -> UsedLink:
         interface=link,
         oper_state=lower(link["oper_state"]),
         is_stray_bridge=_is_stray_bridge(host, link, used_for),
+        taken_by=_taken_by(host, link),
         used_for=used_for,
     )
+
+
+def _taken_by(host: Host, link: Link) -> str:
+    """Return the device that receives the packets for an interface's own address in its place, or "" if there is none."""
+    if all(source.link != link["name"] for source in host.source_addresses):
+        return ""
+    children = (other["name"] for other in host.all_links.values() if other["is_passthru"] and other["parent"] == link["name"])
+    return link["master"] or next(children, "")
 
 
 def _is_stray_bridge(host: Host, link: Link, used_for: list[str]) -> bool:

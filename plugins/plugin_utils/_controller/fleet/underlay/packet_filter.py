@@ -417,6 +417,8 @@ class _Traversal:
         elif target in _REDIRECTING_TARGETS:
             outcome, redirected = self._translate(rule, packet)
             branches.decisions.append(_ChainResult(outcome, text, rule["packets"], redirected, rule["chain"]))
+        elif _is_harmful_rewrite(rule, packet):
+            branches.decisions.append(_ChainResult("redirect", text, rule["packets"], packet, rule["chain"]))
         elif target in _QUEUE_TARGETS:
             branches.decisions += (_ChainResult(fate, text, rule["packets"], packet, rule["chain"]) for fate in self._fates_in_queue(rule))
         else:
@@ -473,6 +475,11 @@ class _Traversal:
             return replace(packet, destination=address)
         link = next((link for network, link in self._networks if ip.is_in_range(address, network)), "")
         return replace(packet, destination=address, forward_link=link)
+
+
+def _is_harmful_rewrite(rule: Rule, packet: FirstPacket) -> bool:
+    """Return whether a rule overwrites a field that the packet needs. For a service, that may be stateless NAT."""
+    return rule["target"] == "SET" and not packet.may_be_redirected and packet.survives_rewrite(rule["option"] or "") is False
 
 
 def _split_destination(destination: str) -> tuple[str, str]:

@@ -8,6 +8,7 @@ Results are three-valued: None means that the match cannot be decided from what 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
+from typing import Literal
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -18,6 +19,7 @@ from ...three_valued import all_of, any_of, negate
 
 CONCATENATION = " . "  # joins the fields and the values of an nftables match on several fields at once
 _ALL_BITS = 0xFFFFFFFF
+_ESSENTIAL_FIELDS = ("source", "source_port", "destination", "port", "destination_mac", "checksum")
 _FIRST_UNPRIVILEGED_PORT = 1024
 # Bridge ports that lead to VMs and containers.
 _VIRTUAL_PORT_PREFIXES = ("tap", "vnet", "veth", "vif", "qvb", "qvo", "cali", "lxc")
@@ -43,7 +45,7 @@ class FirstPacket(Struct, frozen=True):
         flags: The flags of a TCP packet, in lower case.
         is_tagged: Whether it has a VLAN tag, as it does on the parent of a VLAN interface.
         length: The length of the IP packet in bytes, or None if it may be any.
-        may_be_redirected: Whether its server may be behind NAT, as in a container. The kernel's tunnels and the agent's proxy never are.
+        kind: Whose packet it is: a service's, the outer one of a tunnel, the metadata proxy's, or a VM's on its way through the datapath.
     """
 
     protocol: str
@@ -59,7 +61,20 @@ class FirstPacket(Struct, frozen=True):
     flags: frozenset[str] = frozenset({"syn"})
     is_tagged: bool = False
     length: int | None = None
-    may_be_redirected: bool = True
+    kind: Literal["service", "tunnel", "metadata", "vm"] = "service"
+
+    @property
+    def may_be_redirected(self) -> bool:
+        """Whether its server may be behind NAT, as in a container."""
+        return self.kind == "service"
+
+    def survives_rewrite(self, field: str) -> bool | None:
+        """Return whether its connection still works if a hop overwrites this field of its headers, or None if that is unknown."""
+        if field in ("source", "source_port") and self.kind == "tunnel":
+            return None  # nobody answers a tunnel packet
+        if field == "destination_mac" and not self.outgoing and self.kind != "vm":
+            return True  # the kernel has already accepted the frame
+        return False if field in _ESSENTIAL_FIELDS else None
 
     def with_peer(self, address: str) -> FirstPacket:
         """Return the same packet from or to another host."""

@@ -16,6 +16,7 @@ from .....module_utils._host.underlay.routes import Route
 from ...network import ip
 from ...topology.model import Topology, group_by
 from ..agent import agents, metadata
+from ..agent.software import MINION_ADDRESS, sends_to_minion
 from ..entry import UNMEASURED, Measured, PairEntry
 from ..hosts import Host
 from ..index import Fleet
@@ -30,7 +31,7 @@ class RouteTo(PairEntry, kw_only=True):
     """The route from a host to one of its tunnel peers or servers."""
 
     address: Annotated[str, "Address to be reached."]
-    purpose: Annotated[str, "The purpose: tunnel, zookeeper, cassandra, or metadata for the answers to a VM."]
+    purpose: Annotated[str, "The purpose: tunnel, zookeeper, cassandra, minion, or metadata for the answers to a VM."]
     vm_ports: Annotated[list[str], "If it takes the metadata of only some VMs, the UUIDs of their ports."] = field(default_factory=list)
     found: Annotated[bool | None, "Whether a route matches."] = None
     type: Annotated[str | None, "Type of the route: unicast, blackhole, unreachable, prohibit, …"] = None
@@ -119,6 +120,14 @@ class RouteFinder:
             target = targets[ports[0]]
             route_to = self._build_entry(target, *self._look_up(target))
             yield route_to if len(ports_by_route) == 1 else replace(route_to, vm_ports=ports)
+
+    def failing_minion_routes(self) -> Iterator[RouteTo]:
+        """Yield the route to the minion if it makes the agent's send fail. That needs a host without a loopback address."""
+        host = self._host
+        lacks_loopback = host.lists_all("addresses") and not any(address.startswith("127.") for address in self._own_addresses)
+        if lacks_loopback and host.is_agent and sends_to_minion(host):
+            routes = self.all_routes([Target(MINION_ADDRESS, "minion", peer="")])
+            yield from (route for route in routes if route.found is False or route.type not in (None, "unicast"))
 
     def _remote_targets(self, targets: Iterable[Target]) -> Iterator[Target]:
         """Yield each distinct target whose address is IPv4 and does not belong to this host."""

@@ -14,7 +14,7 @@ from msgspec.structs import replace
 from .....module_utils._host.overlay.mm_dpctl import Port
 from ...network.ip import host_of, is_address
 from ..agent import agents, metadata
-from ..agent.software import sends_to_minion
+from ..agent.software import MINION_ADDRESS, sends_to_minion
 from ..builders import intermediate
 from ..hosts import Host
 from ..index import Fleet, FleetAddress
@@ -28,7 +28,7 @@ from .peers import PeerLists, Peers
 from .routing import Egress, egress
 
 _AGENT_GROUPS = ("compute", "gateway")
-_MINION_DATAGRAM = FirstPacket("udp", 6688, "127.0.0.1", "127.0.0.1", "lo", outgoing=True)
+_MINION_DATAGRAM = FirstPacket("udp", 6688, MINION_ADDRESS, MINION_ADDRESS, "lo", outgoing=True)
 # The lengths of IP packets, in bytes: from a bare TCP segment, in a tunnel or not, to a full Ethernet frame.
 _TUNNEL_LENGTHS = range(102, 1501)
 _TCP_LENGTHS = range(52, 1501)
@@ -200,7 +200,7 @@ def tunnel_packet(host: Host, zone_type: str | None, source: str = "", destinati
 
     An empty source, destination or link means that the value is unknown.
     """
-    packet = FirstPacket("gre", source=source, destination=destination, link=link, may_be_redirected=False)
+    packet = FirstPacket("gre", source=source, destination=destination, link=link, kind="tunnel")
     if zone_type == "gre":
         return replace(packet, state="INVALID") if _cannot_track_gre(host) else packet
     return replace(packet, protocol="udp", port=agents.tunnel_udp_port(host))
@@ -246,7 +246,7 @@ def _server_traffic(fleet: Fleet, host: Host, traffic: Traffic, peer_lists: Peer
 
 def _metadata_traffic(address_by_port: Mapping[str, str]) -> RequiredTraffic:
     source = next(iter(address_by_port.values()), metadata.TYPICAL_CLIENT_ADDRESS)
-    request = FirstPacket("tcp", metadata.PORT, source, metadata.ADDRESS, metadata.INTERFACE, may_be_redirected=False)
+    request = FirstPacket("tcp", metadata.PORT, source, metadata.ADDRESS, metadata.INTERFACE, kind="metadata")
     return RequiredTraffic("metadata", request, address_by_port, has_reply=True)
 
 

@@ -37,6 +37,7 @@ class Demand(Struct, frozen=True):
         packet_bytes: The size of the largest IP packet.
         sends_only_ours: Whether every packet that the interface sends is the cloud's, so that a counter proves a loss.
         receives_only_ours: The same for the packets that it receives. An uplink also receives scans.
+        is_tunnel_port: Whether each packet carries its tunnel's key and addresses beside its own headers.
         has_bandwidth_limit: Whether a QoS policy limits it, so that any rate is intended.
     """
 
@@ -44,6 +45,7 @@ class Demand(Struct, frozen=True):
     packet_bytes: int
     sends_only_ours: bool = False
     receives_only_ours: bool = False
+    is_tunnel_port: bool = False
     has_bandwidth_limit: bool = False
 
 
@@ -153,13 +155,15 @@ def _obstacles_on_hook(filters: Sequence[Filter], links: Mapping[str, Link], pac
     for tc_filter in filters:
         matches = meets_conditions(tc_filter["matches"], packet)
         effect = tc_filter["effect"]
-        if matches is False or effect == "continue":
+        if matches is False:
             continue
-        if effect != "pass":
+        if effect not in ("pass", "continue") or tc_filter["rewrites"]:
             is_met = bool(matches and is_sure_to_arrive)
             is_known_to_apply = is_met or (sees_only_ours and _was_used_recently(tc_filter))
-            harm = _effect_of_filter(tc_filter, links, packet if is_met else None, demand) if is_known_to_apply else ""
-            yield _filter_obstacle(tc_filter, harm)
+            harm = _effect_of_filter(tc_filter, links, packet if is_met else None, demand) or _effect_of_rewrites(tc_filter, packet, demand)
+            yield _filter_obstacle(tc_filter, harm if is_known_to_apply else "")
+        if effect == "continue":
+            continue
         if matches:
             return
         is_sure_to_arrive &= effect == "drop"
@@ -183,6 +187,15 @@ def _effect_of_filter(tc_filter: Filter, links: Mapping[str, Link], packet: Firs
         return ""
     kind, _space, options = tc_filter["action"].partition(" ")
     return harm_of_options(kind, options, demand.packet_bytes, demand.has_bandwidth_limit)
+
+
+def _effect_of_rewrites(tc_filter: Filter, packet: FirstPacket, demand: Demand) -> str:
+    """Describe the first field that a filter overwrites although the packet needs it, or return "" if there is none."""
+    for field in tc_filter["rewrites"]:
+        is_needed = demand.is_tunnel_port if field == "tunnel" else packet.survives_rewrite(field) is False
+        if is_needed:
+            return t(f"rewrite.{field}")
+    return ""
 
 
 def _returns_packets(tc_filter: Filter, links: Mapping[str, Link]) -> bool:
