@@ -20,6 +20,8 @@ from random_faults.resident.namespaces import forget, inside
 
 LENGTH = struct.Struct("!I")
 NAME_BYTES = 64
+# A healthy cloud loses the first answer now and then. TCP tries again, too.
+UDP_TRIES = 3
 SERVER_SECONDS = 4
 TRAFFIC_PAUSE_SECONDS = 2
 WORKERS = ThreadPoolExecutor(128)
@@ -119,10 +121,13 @@ def _ask_http(probe: Probe) -> str:
 
 def _ask_udp(probe: Probe) -> str:
     with socket.socket(type=socket.SOCK_DGRAM) as client:
-        client.settimeout(probe["seconds"])
+        client.settimeout(probe["seconds"] / UDP_TRIES)
         client.connect((probe["address"], probe["port"]))
-        client.send(b"?")
-        return client.recv(NAME_BYTES).decode(errors="replace")
+        for _ in range(UDP_TRIES):
+            client.send(b"?")
+            with suppress(socket.timeout):
+                return client.recv(NAME_BYTES).decode(errors="replace")
+    return ""
 
 
 def _ask_dhcp(probe: Probe) -> str:
