@@ -57,6 +57,8 @@ nsdb:
         server: {description: 'The server''s end as address:port.', type: str}
         process: {description: Name of the program that holds the connection; null if not reported., type: str}
         pid: {description: Its PID., type: int}
+        unacknowledged_bytes: {description: Bytes that the client has written and the server has not acknowledged (Send-Q).,
+          type: int}
     event_log: {description: 'Whether the agent, or the API server, keeps an event log.', type: bool}
     zookeeper:
       description: The result of connecting to each configured ZooKeeper server; null without a second round.
@@ -89,10 +91,12 @@ nsdb:
             exit., type: int}
         last: {description: 'The latest event. One of V(connected), V(disconnected), V(expired).', type: str}
         last_age_s: {description: 'Age of the last occurrence, in seconds.', type: float}
+    recent_disconnects: {description: Times that the agent's own log shows its connection break in the last 30 s; null
+        for none., type: int}
   sample:
     zookeeper_sessions: 1
     sessions:
-      - {server: '172.16.1.11:2181', process: python3, pid: 96}
+      - {server: '172.16.1.11:2181', process: python3, pid: 96, unacknowledged_bytes: 0}
     zookeeper:
       - {server: '172.16.1.11:2181', address: 172.16.1.11, port: 2181, result: open}
     cassandra:
@@ -100,6 +104,7 @@ nsdb:
     remote_probes: null
     event_log: false
     events: null
+    recent_disconnects: null
 about:
   description: How complete the data is, and where it came from.
   returned: when the host responded

@@ -981,3 +981,8 @@ checks:
     causes:
       effect: true
       from_log: true
+    explains:
+      - checks: [agent.flows.topology, connectivity.agent.forwarding]
+        join: same
+        because: The agent drops each new connection whose state it cannot send to its minion.
+        when: [{cause: signature, in: [send_refused]}]

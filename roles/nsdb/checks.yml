@@ -9,6 +9,7 @@ checks:
     subjects: fleet.zookeeper_clients
     subject: {kind: connection, name: server}
     none_reason: no client is configured with ZooKeeper servers
+    suspects: {traffic: [zookeeper]}
     fails_when: result != 'open' and ((open == 0 and not probe_lost) or cut_off or path_lost)
     warns_when: result != 'open'
     unknown_reason: no connection to this server was tried, or the host has no tool to test it
@@ -139,22 +140,31 @@ checks:
     groups: [compute, gateway, api]
     subjects: facts.nsdb
     subject: {kind: host}
-    skip_when: not event_log
+    skip_when: not event_log and not (known(recent_disconnects) and recent_disconnects > limit('nsdb_disconnects_warn'))
     skip_reason: there is no event log
+    suspects: {traffic: [zookeeper]}
+    fails_when: known(recent_disconnects) and recent_disconnects > limit('nsdb_disconnects_warn')
     # One that was lost and is back is over.
     warns_when: >-
       events.last_age_s < limit('nsdb_events_recent_s') and (events.disconnects_last_hour >= limit('nsdb_disconnects_warn')
       or (events.expirations_last_hour > 0 and events.last != 'connected'))
-    message: >-
-      {host} lost its ZooKeeper connection {events.disconnects_last_hour} times within an hour (expired sessions: {events.expirations_last_hour});
-      last event: {events.last}, {events.last_age_s:.0f} s ago
-    remedy: >-
-      Compare the times in the event log on {host} with load peaks, garbage collection pauses, packet loss towards ZooKeeper and slow disks on the
-      ZooKeeper servers.
+    message:
+      fail: the agent on {host} lost its ZooKeeper connection {recent_disconnects} times in 30 s, and meanwhile drops the packets that need NSDB
+      warn: >-
+        {host} lost its ZooKeeper connection {events.disconnects_last_hour} times within an hour (expired sessions:
+        {events.expirations_last_hour}); last event: {events.last}, {events.last_age_s:.0f} s ago
+    remedy:
+      fail: >-
+        Read why in /var/log/midolman/midolman.log on {host}, and in the log of ZooKeeper. If the connections are reset, look at NAT and
+        connection tracking on {host} and on the way.
+      warn: >-
+        Compare the times in the event log on {host} with load peaks, garbage collection pauses, packet loss towards ZooKeeper and slow disks
+        on the ZooKeeper servers.
     unknown_reason: the event log was not read
     report:
       label: unstable NSDB sessions
       caption: unstable NSDB session
+      breaks: [connections, changes]
       rate: true
     causes:
       effect: true

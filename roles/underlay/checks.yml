@@ -519,14 +519,17 @@ checks:
     skip_when: known(name) and not has_tc and not is_blocked_by_filter
     skip_reason: needs tc on an agent's host
     fails_when: is_blocked_by_filter
+    warns_when: uncounted_filter != ''
     keeps: [used_for, vm_ports]
     message:
+      - when: not known(filter)
+        text: "{uncounted_filter} on {name} drops some kinds of packets of VMs, and has no counter to show whether it does harm"
       - when: known(vm)
         text: "{filter.name} on {name}, the tap of {vm}, {filter.effect}"
       - "{filter.name} on {name} {filter.effect}; it is used for {used_for:words}"
     remedy:
       - Unless it is there on purpose, run `{filter.removal:remedy}` on {host}, which deletes it, and remove it from whatever set it.
-      - Allow this traffic ahead of that rule on {host}, then make it permanent.
+      - Unless it is there on purpose, delete that rule on {host} (`nft -a list ruleset` shows its handle), and remove it from whatever set it.
     report:
       label: blocking filters
       caption: filter drops packets
@@ -1549,7 +1552,8 @@ checks:
     keeps: [length, vm_ports]
     sample: {lost: new_packets, total: new_packets + passed, minimum: "limit('underlay_loss_least')"}
     warns_when: >-
-      is_aimed and service == 'tunnel' and not known(new_packets) and known(packets) and packets >= limit('underlay_link_drop_least')
+      is_aimed and service == 'tunnel' and known(packets) and packets >= limit('underlay_link_drop_least')
+      and (not known(new_packets) or (known(passed) and passed == 0))
     # Half of all rule sets have something that no record tells, as the members of an ipset. When traffic fails, it is measured.
     info_when: verdict == 'undecidable'
     message:

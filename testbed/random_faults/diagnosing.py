@@ -88,7 +88,7 @@ class Diagnosing:
             if not oracle.broken():
                 self._revise(draw, "unsteady")
                 return
-            is_missed = any(grade(draw, run) != "exact" for run in (idle, traffic))
+            is_missed = any(grade(draw, run) not in ("exact", "wider") for run in (idle, traffic))
             connectivity = self._play("connectivity", f"{draw.name}/connectivity") if is_missed else None
             self._journal.add(Diagnosed(draw.name, idle, traffic, connectivity))
 

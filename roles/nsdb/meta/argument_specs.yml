@@ -19,8 +19,8 @@ argument_specs:
       nsdb_disconnects_warn:
         type: raw
         default: 3
-        description: Warn at this many disconnects within an hour. A single disconnect is normal when a server restarts. Must
-          be a number.
+        description: Warn at this many disconnects within an hour, and fail at more within 30 seconds. A single one is normal
+          when a server restarts. Must be a number.
       nsdb_events_recent_s:
         type: raw
         default: 600

@@ -27,6 +27,7 @@ class Session(TypedDict):
     server: Annotated[str, "The server's end as address:port."]
     process: Annotated[str | None, "Name of the program that holds the connection; null if not reported."]
     pid: Annotated[int | None, "Its PID."]
+    unacknowledged_bytes: Annotated[int, "Bytes that the client has written and the server has not acknowledged (Send-Q)."]
 
 
 class Events(TypedDict):
@@ -63,6 +64,7 @@ class Nsdb(TypedDict):
         list[RemoteProbe] | None, "Requests to servers that did not respond on their own hosts; null if none was sent."
     ]
     events: Events | None
+    recent_disconnects: Annotated[int | None, "Times that the agent's own log shows its connection break in the last 30 s; null for none."]
 
 
 _SESSIONS = "nsdb.sessions"
@@ -72,6 +74,8 @@ _REMOTE_PROBES = "nsdb.remote_probes"
 _LOG_COMMANDS = ("agent.log", "api.log")
 
 _ZOOKEEPER_PORT = 2181
+_SUSPENDED = "Backend connection is suspended"  # 5.x logs this once for each connection that breaks
+_RECENT_S = 30
 # Session events by the first word of their log message.
 _EVENTS: dict[str, SessionEvent] = {"CONNECT": "connected", "DISCONNECT": "disconnected", "CONN_EXPIRE": "expired"}
 
@@ -97,6 +101,7 @@ def build(evidence: Evidence) -> Nsdb:
         remote_probes=_read_remote_probes(evidence),
         event_log=_keeps_event_log(evidence, logs_by_command),
         events=_summarise_events(evidence, logs_by_command),
+        recent_disconnects=_count_recent_disconnects(logs_by_command.get("agent.log")),
     )
     evidence.require_any(nsdb, "no data on NSDB connections was collected", ignored_field="event_log")
     return nsdb
@@ -131,7 +136,12 @@ def _to_session(connection: Connection) -> Session:
     address = connection["peer_address"]
     if ":" in address:
         address = f"[{address}]"
-    return Session(server=f"{address}:{connection['peer_port']}", process=connection["process"], pid=connection["pid"])
+    return Session(
+        server=f"{address}:{connection['peer_port']}",
+        process=connection["process"],
+        pid=connection["pid"],
+        unacknowledged_bytes=connection["unacknowledged_bytes"],
+    )
 
 
 def _zookeeper_ports(config_files: str) -> set[int]:
@@ -207,6 +217,14 @@ def _summarise_events(evidence: Evidence, logs_by_command: Mapping[str, logs.Log
     )
 
 
+def _count_recent_disconnects(log: logs.Log | None) -> int | None:
+    """Count the recent breaks of the agent's connection, or return None if its log shows none."""
+    if log is None or log["now_s"] is None:
+        return None
+    breaks = (record for record in log["records"] if record["message"].startswith(_SUSPENDED) and "minions" not in (record["file"] or ""))
+    return sum(log["now_s"] - (record["time_s"] or 0) <= _RECENT_S for record in breaks) or None
+
+
 def _is_about_nsdb(record: logs.Record) -> bool:
     """Return whether a log record comes from MidoNet's logger for NSDB session events."""
     return (record["logger"] or "").endswith(".Nsdb")
@@ -233,6 +251,7 @@ class Connection(TypedDict):
     peer_address: str
     peer_port: int | None  # None for a wildcard port
     established: bool
+    unacknowledged_bytes: int
     process: str | None  # the first owner, which the tools show only to root
     pid: int | None
 
@@ -242,8 +261,8 @@ _HEADER = re.compile(
     r"(?:\S{0,400}(?:State|Netid) +){0,2}Recv-Q +Send-Q +.*|Proto +Recv-Q.*|Active Internet connections.*|" + listening.NETSTAT_TITLE
 )
 _NETSTAT_NOTICE = re.compile(r"\((?:Not all|No info|servers|only).*|will not be shown.*|you would have to be root.*")
-_NETSTAT = re.compile(r"tcp6?\s+[0-9]+\s+[0-9]+\s+(\S+)\s+(\S+)\s+([A-Z0-9_]+)(?:\s+(.*))?")
-_SS = re.compile(r"(?:(?:tcp\s+)?([A-Z][A-Z0-9\-]+)\s+)?[0-9]+\s+[0-9]+\s+(\S+)\s+(\S+)(?:\s+(.*))?")
+_NETSTAT = re.compile(r"tcp6?\s+[0-9]+\s+([0-9]{1,20})\s+(\S+)\s+(\S+)\s+([A-Z0-9_]+)(?:\s+(.*))?")
+_SS = re.compile(r"(?:(?:tcp\s+)?([A-Z][A-Z0-9\-]+)\s+)?[0-9]+\s+([0-9]{1,20})\s+(\S+)\s+(\S+)(?:\s+(.*))?")
 _PROGRAM = re.compile(r"([0-9]{1,10})/(.*)")
 # ss omits the state column when it filters on a single state.
 _ESTABLISHED = ("ESTABLISHED", "ESTAB", "")
@@ -279,11 +298,11 @@ def parse_sockets(text: str) -> Parsed[list[Connection]]:
 def _parse_connection(line: str) -> Connection | None:
     """Parse one row of netstat or ss, or return None if the line is not a TCP connection."""
     if netstat := _NETSTAT.fullmatch(line):
-        local_column, peer_column, state, program = netstat.groups("")
+        send_queue, local_column, peer_column, state, program = netstat.groups("")
         owner = _PROGRAM.fullmatch(program)
         pid, process = owner.groups() if owner else (None, None)
     elif ss := _SS.fullmatch(line):
-        state, local_column, peer_column, users = ss.groups("")
+        state, send_queue, local_column, peer_column, users = ss.groups("")
         owner = listening.OWNING_PROCESS.search(users)
         process, pid = owner.groups() if owner else (None, None)
     else:
@@ -293,5 +312,10 @@ def _parse_connection(line: str) -> Connection | None:
     if local is None or peer is None:
         return None
     return Connection(
-        peer_address=peer.address, peer_port=peer.port, established=state in _ESTABLISHED, process=process, pid=optional_int(pid)
+        peer_address=peer.address,
+        peer_port=peer.port,
+        established=state in _ESTABLISHED,
+        unacknowledged_bytes=int(send_queue),
+        process=process,
+        pid=optional_int(pid),
     )

@@ -72,7 +72,7 @@ _VALUELESS_OPTIONS: dict[str, tuple[str, list[str]]] = {
 _SUPPORTED_EXTENSIONS = frozenset(
     "tcp udp sctp dccp icmp multiport state conntrack comment iprange addrtype pkttype physdev mark length".split()
 )
-_TARGET_OPTIONS = ("--to-destination", "--to-ports", "--set-xmark", "--set-mark", "--notrack")
+_TARGET_OPTIONS = ("--to-destination", "--to-source", "--to", "--to-ports", "--set-xmark", "--set-mark", "--notrack")
 
 
 class _Counters(NamedTuple):

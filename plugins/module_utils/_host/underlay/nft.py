@@ -72,6 +72,7 @@ _FIELD_BY_EXPRESSION = {
     "meta nfproto": "family",
     "meta protocol": "family",
     "ether type": "family",
+    "ether saddr": "source_mac",
     "ether daddr": "destination_mac",
     "meta mark": "mark",
     "meta pkttype": "packet_type",
@@ -84,7 +85,7 @@ _FIELD_BY_EXPRESSION = {
     "fib daddr type": "destination_type",
     "fib saddr type": "source_type",
 }
-_ADDRESSING_FIELDS = ("source", "destination", "source_port", "port", "destination_mac")
+_ADDRESSING_FIELDS = ("source", "destination", "source_port", "port", "source_mac", "destination_mac")
 _PROTOCOLS_WITH_PORTS = ("tcp", "udp", "sctp", "dccp", "udplite", "th")
 _FIELD_PREFIXES = frozenset(
     [*_PROTOCOLS_WITH_PORTS, *"ip ip6 icmp icmpv6 igmp arp ether vlan ct meta esp ah comp gre geneve vxlan frag rt hbh dst mh".split()]

@@ -72,7 +72,7 @@ _FIELD_BY_ACTION = {
 _NAT_NETWORK = re.compile(r"nat (egress|ingress) ([0-9./]{7,18}) ")
 # pedit keeps the bits in its mask. Without a header's name, the offset counts from the IP header.
 _PEDIT_KEY = re.compile(r"key #[0-9]+ +at (?:(\w+)\+)?(-?[0-9]{1,5}): (?:val|add) [0-9a-f]{8} mask ([0-9a-f]{8})")
-_PEDIT_FIELDS = {("eth", "0"): "destination_mac", ("ipv4", "12"): "source", ("ipv4", "16"): "destination"}
+_PEDIT_FIELDS = {("eth", "0"): "destination_mac", ("eth", "8"): "source_mac", ("ipv4", "12"): "source", ("ipv4", "16"): "destination"}
 _PORT_WORDS = (("tcp", "0"), ("udp", "0"), ("ipv4", "20"))
 _IP_HEADER_BYTES = 20
 # A policer names its actions for the packets above and within its rate.

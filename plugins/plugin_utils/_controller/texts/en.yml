@@ -239,7 +239,9 @@ obstacle:
   unclassified: drops the packets for which it has no filter
   never_sent: ["has dropped {n:packet} and has never sent one", has never sent a packet]
   dropped_most: has dropped {dropped} of {n:packet}
-  has_dropped: has dropped {n:packet} of VMs, the last one {age} s ago
+  has_dropped: has dropped {n:packet} of the cloud, the last one {age} s ago
+  has_counted: has dropped {n:packet} of the cloud since its counter was reset
+  misdirects: overwrites an address or port of the packets
   diverts: "sends the packets elsewhere: {action}"
   delays: delays packets by {seconds} s
   too_slow: passes only {rate} kbit/s
@@ -256,6 +258,7 @@ rewrite:
   source_port: overwrites the source port of the packets
   destination: overwrites the destination address of the packets
   port: overwrites the destination port of the packets
+  source_mac: overwrites the source MAC address of the packets, which port security then drops
   destination_mac: overwrites the destination MAC address of the packets
   checksum: changes the IP header of the packets without correcting its checksum
   tunnel: replaces the tunnel key and addresses of the packets

@@ -44,9 +44,9 @@ not_checked:
       firewall.ports identity.unique ipsec.policy kernel.conntrack kernel.ovs_loaded
       kernel.ovs_matches kernel.reassembly link.admin_up link.aggregation link.bond
       link.carrier link.drops link.errors link.failover link.filter link.flaps link.oper_up
-      link.queue mtu.consistent mtu.headroom mtu.path mtu.port mtu.route name.resolves
-      packets.discarded ping.duplicates ping.peer port.conflict process.state resource.cpu
-      resource.disk resource.iowait resource.load resource.memory resource.usable
+      link.queue link.standalone mtu.consistent mtu.headroom mtu.path mtu.port mtu.route
+      name.resolves packets.discarded ping.duplicates ping.peer port.conflict process.state
+      resource.cpu resource.disk resource.iowait resource.load resource.memory resource.usable
       route.default route.peers route.rp_filter route.unusual time.fleet time.sources
       time.synced time.timezone
     vm: guest.state tap.datapath tap.mtu tap.name tap.up

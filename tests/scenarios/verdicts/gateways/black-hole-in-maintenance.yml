@@ -9,7 +9,7 @@ causes:
 exit_code: 2
 functions:
   changes: not_tested
-  connections: seen_working on compute1
+  connections: not_tested on compute1
   dhcp: not_tested
   metadata: not_offered
   outside: broken on gw2
@@ -25,7 +25,7 @@ not_checked:
   192.0.2.31 192.0.2.32 192.0.2.33:
     cassandra: ring
   compute1:
-    underlay: mtu.route route.default route.peers route.unusual
+    underlay: link.standalone mtu.route route.default route.peers route.unusual
   compute1 gw1 gw2:
     underlay: port.conflict
   gw1:

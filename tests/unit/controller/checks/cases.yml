@@ -5876,7 +5876,7 @@
   about: it has just dropped a VM's packets
   edits:
     - {hosts: [c1], command: underlay.filters, stdout: "### tap11f2c21f-6b egress\nfilter protocol ip pref 1 flower chain 0 handle 0x1\n  ip_proto tcp\n  dst_port 80\n\taction order 1: gact action drop\n\t index 1 ref 1 bind 1 installed 90000 sec used 3 sec\n\tSent 900 bytes 12 pkt (dropped 12, overlimits 0 requeues 0)\n"}
-  expect: {status: fail, host: c1, name: tap11f2c21f-6b, says: "has dropped 12 packets of VMs, the last one 3 s ago"}
+  expect: {status: fail, host: c1, name: tap11f2c21f-6b, says: "has dropped 12 packets of the cloud, the last one 3 s ago"}
 - check: underlay.link.filter
   about: it last dropped a VM's packet a day ago
   edits:

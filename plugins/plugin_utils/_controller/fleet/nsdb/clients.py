@@ -29,7 +29,7 @@ class ServerConnection(PairEntry, kw_only=True):
     servers: Annotated[int | None, "Servers that the client tried."] = None
     open: Annotated[int | None, "Servers that it reached."] = None
     accepts_others: Annotated[bool, "Another client reached the server."] = False
-    probe_lost: Annotated[bool, "The client's only attempt timed out, but it holds a session with that server."]
+    probe_lost: Annotated[bool, "The client's only attempt timed out, but its sessions with that server work."]
     cut_off: Annotated[bool, "The server responds on its own host, but several remote clients try and none connects."] = False
     path_lost: Annotated[bool, "The attempt timed out and all pings were lost, but the server answers another client's pings."] = False
     serves_itself: Annotated[bool, "The service responds on the server's own host."]
@@ -95,7 +95,7 @@ def _client_connections(fleet: Fleet, host: Host, service: _Service) -> list[Ser
         peer = fleet.name_by_address(host_of(server))
         # A live ZooKeeper session shows that the client does reach its only server, so only the probe was lost.
         only_attempt_timed_out = results == {server: "timeout"}
-        probe_lost = only_attempt_timed_out and service == "zookeeper" and bool(host.nsdb["zookeeper_sessions"])
+        probe_lost = only_attempt_timed_out and service == "zookeeper" and _has_live_sessions(host)
         connection = ServerConnection(
             host=host.name,
             peer=peer,
@@ -114,6 +114,12 @@ def _client_connections(fleet: Fleet, host: Host, service: _Service) -> list[Ser
             _add_server_side(connection, fleet.by_name[peer], service)
         connections.append(connection)
     return connections
+
+
+def _has_live_sessions(host: Host) -> bool:
+    """Return whether the host has ZooKeeper sessions whose server has acknowledged all data. A dead one stays established for a while."""
+    sessions = host.nsdb["sessions"] or ()
+    return bool(sessions) and not any(session["unacknowledged_bytes"] for session in sessions)
 
 
 def _may_use(fleet: Fleet, host: Host, service: _Service, server: str) -> bool:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
-from typing import Annotated
+from typing import Annotated, cast
 
 from msgspec import Struct, field
 from msgspec.structs import replace
@@ -74,6 +74,7 @@ _RANKS: dict[tuple[str | None, str | None], int] = {
     ("undecidable", "works"): 6,
 }
 _HARMLESS_RANK = 7
+_RECENT_REFUSAL_S = 600  # an idle agent sends nothing
 
 
 @fleet_fact("firewall_ports")
@@ -146,6 +147,8 @@ class _HostFirewall:
         number of packets that it stopped between the two samples.
         """
         verdict = test.verdict
+        if port.service == "minion" and verdict.blocking_action and _logs_refused_sends(self._host):
+            return replace(port, verdict=cast(Outcome, verdict.blocking_action), rule=verdict.rule, packets=verdict.packets)
         measured = UNMEASURED
         if verdict.outcome != "accept":
             measured = self._traffic.observed_outcome(port.host, port.key, test.clients, stopped_by=verdict.blocking_action)
@@ -189,6 +192,13 @@ class _HostFirewall:
         if port.verdict == "undecidable" and host.facts["addresses"] is None:
             return host.why_missing("addresses")
         return ""
+
+
+def _logs_refused_sends(host: Host) -> bool:
+    """Return whether the kernel has recently refused the agent's datagrams, which proves a rule that may drop them."""
+    log = host.agent["log"]
+    refusals = (group for group in (log["messages"] if log else ()) if group["signature"] == "send_refused")
+    return any(group["age_s"] is not None and group["age_s"] <= _RECENT_REFUSAL_S for group in refusals)
 
 
 def _blocked_vms(service: RequiredTraffic, tests: Iterable[_PacketTest]) -> list[str]:

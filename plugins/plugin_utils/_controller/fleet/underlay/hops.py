@@ -9,8 +9,9 @@ from functools import cached_property
 from typing import Annotated, cast
 
 from msgspec import field
-from msgspec.structs import asdict, replace
+from msgspec.structs import replace
 
+from .....module_utils._host.underlay.firewall import Firewall
 from .....module_utils._host.underlay.links import Link
 from .....module_utils._host.underlay.packet_filter import Chain
 from .....module_utils._host.underlay.tc_filter import Filter
@@ -21,12 +22,12 @@ from ...topology.explain import names
 from ...topology.model import group_by
 from ...topology.relations import bandwidth_limit
 from ..builders import fleet_fact
-from ..entry import Built, Facts, HostEntry, about
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..overlay.dhcp import USUAL_VM_MTU
 from .link_losses import Loss, count_loss, count_strays, without_standby_drops
-from .packet_filter import link_rule
+from .packet_filter import FilterResult, link_verdict
 from .packet_matches import FirstPacket
 from .required_traffic import RequiredTraffic
 from .traffic_control import Demand, Obstacle, dropped_packets, filter_obstacles, queue_obstacles, tap_queue_obstacles
@@ -50,6 +51,7 @@ class Hop(HostEntry, kw_only=True):
     queue: Annotated[Obstacle | None, "That queueing discipline."] = None
     is_blocked_by_filter: Annotated[bool | None, "A tc filter, or an nftables rule of the interface itself, is known to drop them."] = None
     filter: Annotated[Obstacle | None, "That filter or rule."] = None
+    uncounted_filter: Annotated[str, "A rule that drops some of the cloud's packets, if there are any such; empty if there is none."] = ""
     has_tc: Annotated[bool | None, "The host has tc, and was asked for its filters."] = None
     filters_our_packets: Annotated[bool | None, "A filter drops the cloud's packets or may do so; null if no filter is known."] = None
     suspects: Annotated[list[str], "Settings that may drop them, such as an XDP program."] = field(default_factory=list)
@@ -133,6 +135,7 @@ class _HostPath:
             queue=queue,
             is_blocked_by_filter=certain(bool(tc_filter), not self._why_unknown("filters")),
             filter=tc_filter,
+            uncounted_filter=next((obstacle.name for obstacle in filters if obstacle.is_uncounted), ""),
             has_tc=self._host.collection_state("filters") != "not_applicable",
             filters_our_packets=certain(bool(filters), self._host.lists_all("filters") and way.name in self._filters),
             suspects=list(dict.fromkeys(t("obstacle.on_link", name=obstacle.name, link=place["name"]) for obstacle, place in suspects)),
@@ -178,11 +181,12 @@ class _HostPath:
         return [chain for chain in chains if chain["hook"]]
 
     def _netfilter_obstacles(self, way: Way, link: str) -> Iterator[Obstacle]:
-        for packet in self._packets(way, link):
+        demand = self._demand(way, link)
+        for packet in demand.packets:
             for hook in _hooks_beside_firewall(way, packet):
-                rule, is_certain = link_rule(cast(Facts, self._host.facts["firewall"]), hook, asdict(packet))
-                if rule:
-                    yield Obstacle(t("obstacle.rule", rule=rule), dropped_packets(packet) if is_certain else "")
+                verdict = link_verdict(cast(Firewall, self._host.facts["firewall"]), hook, packet)
+                if verdict.blocking_action:
+                    yield _rule_obstacle(verdict, packet, demand)
 
     # --- the packets that must pass
 
@@ -194,7 +198,6 @@ class _HostPath:
             packet_bytes=way.packet_bytes or USUAL_VM_MTU,
             sends_only_ours=carries_only_ours,
             receives_only_ours=carries_only_ours and "uplink" not in way.used_for,
-            is_tunnel_port=way.role == "tunnel_port",
             has_bandwidth_limit=port is not None and bandwidth_limit(self._topology, port) is not None,
         )
 
@@ -225,7 +228,15 @@ class _HostPath:
             for address in ("", *self._vm_addresses(way)):
                 # A tap receives what its VM sends, and any other hop sends it.
                 from_vm = FirstPacket(protocol, source=address, link=link, outgoing=way.role != "tap", kind="vm")
-                yield from (from_vm, from_vm.reversed())
+                for packet in (from_vm, from_vm.reversed()):
+                    yield replace(packet, checked_fields=self._checked_fields(way, packet))
+
+    def _checked_fields(self, way: Way, packet: FirstPacket) -> tuple[str, ...]:
+        if way.role == "tunnel_port":
+            return ("tunnel",)
+        port = self._topology.ports.get(way.port)
+        has_port_security = port is not None and bool(port.in_filter)
+        return ("source_mac",) if has_port_security and not packet.outgoing else ()
 
     def _vm_addresses(self, way: Way) -> list[str]:
         """Return the addresses that VMs have on a hop: their own on a tap or tunnel port, and floating ones on an uplink."""
@@ -247,6 +258,25 @@ def _hooks_beside_firewall(way: Way, packet: FirstPacket) -> list[str]:
         return [of_link] if packet.outgoing else []
     # A member hands ARP on to its bond or bridge.
     return [of_link] if way.role == "member" else [of_link, of_arp]
+
+
+def _rule_obstacle(verdict: FilterResult, packet: FirstPacket, demand: Demand) -> Obstacle:
+    """Describe an nftables rule that blocks some or all packets like this one.
+
+    Where every packet is the cloud's, a rule for some of them is proved by its counter. Without one, a rule that drops them may be a policy.
+    """
+    name = t("obstacle.rule", rule=verdict.rule)
+    rewrites = verdict.blocking_action == "redirect"
+    if verdict.outcome != "undecidable":
+        return Obstacle(name, t("obstacle.misdirects") if rewrites else dropped_packets(packet))
+    # The examples with no address at all may have a forged one.
+    if not demand.sees_only_ours(packet) or not (packet.source or packet.destination):
+        return Obstacle(name)
+    if rewrites:
+        return Obstacle(name, t("obstacle.misdirects"))
+    if verdict.packets:
+        return Obstacle(name, t("obstacle.has_counted", n=verdict.packets))
+    return Obstacle(name, is_uncounted=True)
 
 
 def _first_blocker(obstacles: Iterable[Obstacle]) -> Obstacle | None:

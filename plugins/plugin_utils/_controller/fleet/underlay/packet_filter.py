@@ -22,7 +22,7 @@ from ...network import ip
 from ...topology.model import group_by
 from ..entry import Facts
 from ..hosts import Host
-from .packet_matches import CONCATENATION, FirstPacket, fields_of, meets_conditions, number_range, set_mark
+from .packet_matches import CONCATENATION, FirstPacket, fields_of, meets_conditions, names_service, number_range, set_mark
 
 Outcome = Literal["accept", "drop", "reject", "redirect", "undecidable"]
 # How many packets of one kind a firewall blocks. "some" is the effect of a rate limit.
@@ -33,7 +33,7 @@ _RATE_OR_RANDOM_MATCH = re.compile(r"(?:^| )(?:-m (?:limit|hashlimit|statistic)|
 _ADDRESS_LIST = re.compile(r"match-set|[sd]addr (?:!= )?@")
 _BLOCKING_TARGETS: dict[str, Outcome] = {"DROP": "drop", "REJECT": "reject"}
 # Targets that end a base chain without blocking the packet, which goes on to the next base chain.
-_PASSING_TARGETS = frozenset("ACCEPT SNAT MASQUERADE SYNPROXY".split())
+_PASSING_TARGETS = frozenset("ACCEPT MASQUERADE SYNPROXY".split())
 _REDIRECTING_TARGETS = ("DNAT", "REDIRECT", "NETMAP", "TPROXY")
 _QUEUE_TARGETS = ("NFQUEUE", "QUEUE")
 _INCOMING_HOOKS = ("ingress", "prerouting", "input", "forward")
@@ -144,11 +144,7 @@ def host_rule(firewall: Facts, packet: Facts) -> tuple[str, bool]:
     Returns:
         The rule's text and whether it is certain to block the packet, or ("", False) if the packet is accepted.
     """
-    verdict = verdict_of(cast(Firewall, firewall), FirstPacket(**packet))
-    if not verdict.blocking_action:
-        return "", False
-    is_certain = verdict.outcome != "undecidable"
-    return verdict.rule, is_certain
+    return _blocking_rule(verdict_of(cast(Firewall, firewall), FirstPacket(**packet)))
 
 
 def link_rule(firewall: Facts, hook: str, packet: Facts) -> tuple[str, bool]:
@@ -162,13 +158,23 @@ def link_rule(firewall: Facts, hook: str, packet: Facts) -> tuple[str, bool]:
     Returns:
         The rule's text and whether it is certain to block the packet, or ("", False) if the packet is accepted.
     """
-    nftables = firewall.get("nftables")
-    if not nftables:
-        return "", False
+    return _blocking_rule(link_verdict(cast(Firewall, firewall), hook, FirstPacket(**packet)))
+
+
+def link_verdict(firewall: Firewall, hook: str, packet: FirstPacket) -> FilterResult:
+    """Run a packet through the nftables chains of one hook, as link_rule describes it."""
+    nftables = firewall.get("nftables") or Nftables(chains=[], rules=[])
     # Reuse the simulation of the host's own packets: attach this hook's chains to the first one that they pass, and detach all others.
-    first_hook = _hooks(packet.get("outgoing", False))[0]
+    first_hook = _hooks(packet.outgoing)[0]
     chains = [{**chain, "hook": first_hook if chain["hook"] == hook else None} for chain in nftables["chains"]]
-    return host_rule({**nftables, "chains": chains}, packet)
+    ruleset = {"chains": chains, "rules": nftables["rules"], "has_queue_listener": firewall.get("has_queue_listener")}
+    return verdict_of(cast(Firewall, ruleset), packet)
+
+
+def _blocking_rule(verdict: FilterResult) -> tuple[str, bool]:
+    if not verdict.blocking_action:
+        return "", False
+    return verdict.rule, verdict.outcome != "undecidable"
 
 
 def is_unfiltered(firewall: Firewall, outgoing: bool) -> bool:
@@ -227,8 +233,7 @@ def is_aimed_at(firewall: Firewall, rule_text: str, packet: FirstPacket, is_tunn
         return False
     if is_tunnel and _RATE_OR_RANDOM_MATCH.search(rule_text):
         return True
-    service_field = "port" if packet.port else "protocol"
-    return any(match["field"] == service_field and not match["negated"] for match in rule["matches"])
+    return names_service(rule["matches"], packet)
 
 
 def chain_names(firewall: Firewall) -> set[str]:
@@ -414,6 +419,8 @@ class _Traversal:
             branches.returned.add(packet)
         elif target in _PASSING_TARGETS:
             branches.decisions.append(_ChainResult("accept", text, rule["packets"], packet))
+        elif _translates_source(rule):
+            branches.decisions += (_ChainResult(fate, text, rule["packets"], packet, rule["chain"]) for fate in self._fates_after_snat(rule))
         elif target in _REDIRECTING_TARGETS:
             outcome, redirected = self._translate(rule, packet)
             branches.decisions.append(_ChainResult(outcome, text, rule["packets"], redirected, rule["chain"]))
@@ -450,6 +457,12 @@ class _Traversal:
             return ["accept" if "bypass" in rule["text"] else "drop"]
         return ["accept", "drop"]
 
+    def _fates_after_snat(self, rule: Rule) -> list[Outcome]:
+        """Return what may happen after a rule changes a packet's source. Answers to a foreign address need a route back to this host."""
+        address = re.split("[-:/]", rule["option"] or "")[0]
+        is_own_address = any(network.startswith(f"{address}/") for network, _link in self._networks)
+        return ["accept"] if is_own_address else ["accept", "redirect"]
+
     def _translate(self, rule: Rule, packet: FirstPacket) -> tuple[Outcome, FirstPacket]:
         """Apply a rule that gives a packet another destination. NAT sees only the first packet of a tracked connection."""
         if packet.state != "NEW":
@@ -475,6 +488,10 @@ class _Traversal:
             return replace(packet, destination=address)
         link = next((link for network, link in self._networks if ip.is_in_range(address, network)), "")
         return replace(packet, destination=address, forward_link=link)
+
+
+def _translates_source(rule: Rule) -> bool:
+    return rule["target"] == "SNAT" or (rule["target"] == "NETMAP" and rule["chain"] in ("nat POSTROUTING", "nat INPUT"))
 
 
 def _is_harmful_rewrite(rule: Rule, packet: FirstPacket) -> bool:

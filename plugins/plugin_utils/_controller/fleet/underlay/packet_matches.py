@@ -46,6 +46,7 @@ class FirstPacket(Struct, frozen=True):
         is_tagged: Whether it has a VLAN tag, as it does on the parent of a VLAN interface.
         length: The length of the IP packet in bytes, or None if it may be any.
         kind: Whose packet it is: a service's, the outer one of a tunnel, the metadata proxy's, or a VM's on its way through the datapath.
+        checked_fields: Further fields that the datapath needs unchanged at this hop, such as "tunnel" for the key and addresses of one.
     """
 
     protocol: str
@@ -62,6 +63,7 @@ class FirstPacket(Struct, frozen=True):
     is_tagged: bool = False
     length: int | None = None
     kind: Literal["service", "tunnel", "metadata", "vm"] = "service"
+    checked_fields: tuple[str, ...] = ()
 
     @property
     def may_be_redirected(self) -> bool:
@@ -74,7 +76,7 @@ class FirstPacket(Struct, frozen=True):
             return None  # nobody answers a tunnel packet
         if field == "destination_mac" and not self.outgoing and self.kind != "vm":
             return True  # the kernel has already accepted the frame
-        return False if field in _ESSENTIAL_FIELDS else None
+        return False if field in (*_ESSENTIAL_FIELDS, *self.checked_fields) else None
 
     def with_peer(self, address: str) -> FirstPacket:
         """Return the same packet from or to another host."""
@@ -101,6 +103,13 @@ _EPHEMERAL_PORTS = range(32768, 61000)
 def meets_conditions(matches: Iterable[Match], packet: FirstPacket) -> bool | None:
     """Return whether the packet meets all conditions of a rule or filter, or None if that cannot be decided."""
     return all_of([_match_condition(match, packet) for match in matches])
+
+
+def names_service(matches: Iterable[Match], packet: FirstPacket) -> bool:
+    """Return whether conditions that the packet may meet select its service: by the port, or by a protocol that has none."""
+    service_field = "port" if packet.protocol in ("tcp", "udp") else "protocol"
+    is_known = packet.kind != "vm"
+    return is_known and any(match["field"] == service_field and not match["negated"] for match in matches)
 
 
 def fields_of(match: Match) -> list[str]:

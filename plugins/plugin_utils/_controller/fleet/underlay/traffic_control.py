@@ -17,7 +17,7 @@ from .....module_utils._host.underlay.links import Link
 from .....module_utils._host.underlay.tc_filter import Filter
 from .....module_utils._host.underlay.tc_qdisc import DEFAULT_KINDS, FILTER_KINDS, Queue
 from ...texts import t
-from .packet_matches import FirstPacket, meets_conditions
+from .packet_matches import FirstPacket, meets_conditions, names_service
 from .tc_options import harm_of_options
 
 
@@ -27,6 +27,7 @@ class Obstacle(Struct, frozen=True):
     name: Annotated[str, "The setting, in words."]
     effect: Annotated[str, "Which packets it is known to drop, in words; empty for a suspect."] = ""
     removal: Annotated[str | None, "The command that removes it; null if none is known."] = None
+    is_uncounted: Annotated[bool, "It is a suspect only because it has no counter to show whether such packets occur."] = False
 
 
 class Demand(Struct, frozen=True):
@@ -37,7 +38,6 @@ class Demand(Struct, frozen=True):
         packet_bytes: The size of the largest IP packet.
         sends_only_ours: Whether every packet that the interface sends is the cloud's, so that a counter proves a loss.
         receives_only_ours: The same for the packets that it receives. An uplink also receives scans.
-        is_tunnel_port: Whether each packet carries its tunnel's key and addresses beside its own headers.
         has_bandwidth_limit: Whether a QoS policy limits it, so that any rate is intended.
     """
 
@@ -45,8 +45,11 @@ class Demand(Struct, frozen=True):
     packet_bytes: int
     sends_only_ours: bool = False
     receives_only_ours: bool = False
-    is_tunnel_port: bool = False
     has_bandwidth_limit: bool = False
+
+    def sees_only_ours(self, packet: FirstPacket) -> bool:
+        """Return whether all packets in this one's direction are the cloud's."""
+        return self.sends_only_ours if packet.outgoing else self.receives_only_ours
 
 
 _KINDS_WITHOUT_DEFAULT_CLASS = ("drr", "qfq")
@@ -151,7 +154,6 @@ def filter_obstacles(filters: Sequence[Filter], links: Mapping[str, Link], deman
 def _obstacles_on_hook(filters: Sequence[Filter], links: Mapping[str, Link], packet: FirstPacket, demand: Demand) -> Iterator[Obstacle]:
     """Run a packet through the filters of one hook. The first that matches decides."""
     is_sure_to_arrive = True
-    sees_only_ours = demand.sends_only_ours if packet.outgoing else demand.receives_only_ours
     for tc_filter in filters:
         matches = meets_conditions(tc_filter["matches"], packet)
         effect = tc_filter["effect"]
@@ -159,8 +161,9 @@ def _obstacles_on_hook(filters: Sequence[Filter], links: Mapping[str, Link], pac
             continue
         if effect not in ("pass", "continue") or tc_filter["rewrites"]:
             is_met = bool(matches and is_sure_to_arrive)
-            is_known_to_apply = is_met or (sees_only_ours and _was_used_recently(tc_filter))
-            harm = _effect_of_filter(tc_filter, links, packet if is_met else None, demand) or _effect_of_rewrites(tc_filter, packet, demand)
+            counts_only_ours = demand.sees_only_ours(packet) or (is_sure_to_arrive and names_service(tc_filter["matches"], packet))
+            is_known_to_apply = is_met or (counts_only_ours and _was_used_recently(tc_filter))
+            harm = _effect_of_filter(tc_filter, links, packet if is_met else None, demand) or _effect_of_rewrites(tc_filter, packet)
             yield _filter_obstacle(tc_filter, harm if is_known_to_apply else "")
         if effect == "continue":
             continue
@@ -189,13 +192,10 @@ def _effect_of_filter(tc_filter: Filter, links: Mapping[str, Link], packet: Firs
     return harm_of_options(kind, options, demand.packet_bytes, demand.has_bandwidth_limit)
 
 
-def _effect_of_rewrites(tc_filter: Filter, packet: FirstPacket, demand: Demand) -> str:
+def _effect_of_rewrites(tc_filter: Filter, packet: FirstPacket) -> str:
     """Describe the first field that a filter overwrites although the packet needs it, or return "" if there is none."""
-    for field in tc_filter["rewrites"]:
-        is_needed = demand.is_tunnel_port if field == "tunnel" else packet.survives_rewrite(field) is False
-        if is_needed:
-            return t(f"rewrite.{field}")
-    return ""
+    needed = (field for field in tc_filter["rewrites"] if packet.survives_rewrite(field) is False)
+    return next((t(f"rewrite.{field}") for field in needed), "")
 
 
 def _returns_packets(tc_filter: Filter, links: Mapping[str, Link]) -> bool:

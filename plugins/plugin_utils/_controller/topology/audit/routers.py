@@ -90,7 +90,7 @@ def _has_route(routes: Sequence[Route], destination: str | None, gateway: str | 
 
 
 def interfaces(cloud: Cloud, neutron_port: NeutronPort) -> Iterator[Problem]:
-    """Yield a problem if a Neutron router interface is not linked in MidoNet, or has lost the route to its subnet.
+    """Yield a problem if a Neutron router interface is not linked in MidoNet, has no address there, or has lost the route to its subnet.
 
     Other kinds of port are ignored. An interface on an uplink network has no bridge, and is left to the gateway checks.
 
@@ -107,14 +107,14 @@ def interfaces(cloud: Cloud, neutron_port: NeutronPort) -> Iterator[Problem]:
     subject = names.device(topology, router)
     interface = f"the interface {addresses[0]} of {subject} on {names.device(topology, bridge)}"
     port = _linked_router_port(topology, neutron_port.id, router)
-    if port is None:
-        text = f"{interface} exists in Neutron, but is not linked in MidoNet"
+    if port is None or port.network is None:
+        text = f"{interface} exists in Neutron, but {'has no address' if port else 'is not linked'} in MidoNet"
         prefixes = [subnet.prefix for subnet in topology.neutron.subnets.values() if subnet.network_id == bridge]
         fix = _relink_fix(topology, neutron_port, router) or _missing_interface_fix(topology, neutron_port, addresses[0])
         yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.vms_behind(bridge), place=router, prefixes=prefixes, far_side=bridge)
     elif not _has_route(topology.routers.resolve(router).routes.all(), port.network):
         text = f"{interface} has lost its route to {port.network}"
-        fix = add_route(router, str(port.network), port.id)
+        fix = add_route(router, port.network, port.id)
         nodes = nodes_dating_loss(topology, port.id)
         yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.vms_behind(bridge), place=router, prefixes=[port.network], nodes=nodes)
 

@@ -26,10 +26,10 @@ not_checked:
     underlay: access.apparmor access.selinux addr.mask addr.unique firewall.ports
       identity.unique kernel.conntrack kernel.log kernel.messages kernel.reassembly
       link.admin_up link.aggregation link.bond link.carrier link.drops link.errors
-      link.failover link.filter link.flaps link.oper_up link.queue link.speed mtu.port
-      packets.discarded process.state resource.cpu resource.disk resource.iowait resource.load
-      resource.memory route.default route.rp_filter route.unusual time.offset time.sources
-      time.synced time.timezone
+      link.failover link.filter link.flaps link.oper_up link.queue link.speed link.standalone
+      mtu.port packets.discarded process.state resource.cpu resource.disk resource.iowait
+      resource.load resource.memory route.default route.rp_filter route.unusual time.offset
+      time.sources time.synced time.timezone
     vm: tap.mtu
     zookeeper: access config.ensemble config.files config.purge config.timeout connections
       disk latency log.errors mode open_files outstanding process replica.data replica.progress
