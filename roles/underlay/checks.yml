@@ -1117,6 +1117,7 @@ checks:
     none_reason: no host has peers or servers
     skip_when: not listed
     skip_reason: the neighbour table has no entry, so nothing was sent there recently
+    suspects: {traffic: [tunnel, zookeeper, cassandra]}
     fails_when: state in ['failed', 'incomplete']
     keeps: [link]
     message: "{address} ({purpose:words}) does not answer ARP on {link}: {state}"

@@ -220,3 +220,72 @@ xdp-program-beside-a-bad-spine-link:
       command: underlay.ip_link
       regex: [['^(\d+: \S+ <BROADCAST[^>]*> mtu \d+)', '\1 xdpgeneric']]
   truth: {outcome: faults, causes: [underlay.paths.fabric@], no_fix_says: [XDP]}
+
+unknown-match-on-lo-drops-something-else:
+  about: the rule has dropped packets, but the agent has logged no refused send
+  base: drawn-unknown-match-on-lo-idle
+  edits:
+    - {hosts: [gw1], command: agent.log, regex: [['^.*Exception while processing packet\n(?:\D.*\n)*', '']]}
+  truth: {outcome: healthy, causes: []}
+
+agents-sends-are-refused-by-no-known-rule:
+  about: the firewall's listing has no such rule, so the agent's log is the best evidence
+  base: drawn-unknown-match-on-lo
+  edits:
+    - {hosts: [gw1], command: underlay.firewall, remove_lines: devgroup|oifgroup}
+  truth: {outcome: faults, causes: [agent.log.errors@gw1], most_causes: 1, no_fix_says: [midolman restart]}
+
+filter-with-a-mac-has-matched-nothing:
+  about: the filter is for some other sender, as its counter shows
+  base: drawn-filter-with-a-mac
+  edits:
+    - {hosts: [compute1], command: underlay.filters, replace: [['Sent 14544 bytes 123 pkt', 'Sent 0 bytes 0 pkt']]}
+  truth: {outcome: healthy, causes: []}
+
+tap-keeps-mail-in-without-a-counter:
+  about: nothing shows whether the VM sends any mail
+  base: drawn-tap-rewrites-a-port
+  edits:
+    - {hosts: [compute1], command: underlay.firewall, replace: [['tcp dport 80 tcp dport set 6343', 'tcp dport 25 drop']]}
+  truth: {outcome: healthy, causes: [], says: [has no counter]}
+
+tap-drops-http-and-counts-it:
+  about: the rule's counter shows that the VM sends such packets
+  base: drawn-tap-rewrites-a-port
+  edits:
+    - {hosts: [compute1], command: underlay.firewall, replace: [['tcp dport set 6343', 'counter packets 12 bytes 720 drop']]}
+  truth: {outcome: faults, causes: [underlay.link.filter@compute1], affected_vms: [db2]}
+
+tap-drops-forged-addresses:
+  about: the rule has dropped packets, but none with the VM's own address
+  base: drawn-tap-rewrites-a-port
+  edits:
+    - hosts: [compute1]
+      command: underlay.firewall
+      replace: [['ip protocol tcp tcp dport 80 tcp dport set 6343', 'ip saddr != 10.0.2.12 counter packets 12 bytes 720 drop']]
+  truth: {outcome: healthy, causes: [], never_says: [saddr]}
+
+arp-is-dropped-for-a-balancers-address:
+  about: compute1 keeps an address to itself, as the servers behind a load balancer do
+  base: drawn-tap-rewrites-a-port
+  edits:
+    - hosts: [compute1]
+      command: underlay.firewall
+      regex:
+        - ['(?s)table netdev.*\}\n', "table arp filter {\nchain INPUT {\ntype filter hook input priority 0;\narp daddr ip 198.18.0.99 counter packets 15 bytes 630 drop\n}\n}\n"]
+  truth: {outcome: healthy, causes: [], never_says: [arp daddr]}
+
+zookeeper-probe-is-lost-beside-working-sessions:
+  about: the server has acknowledged all data of the sessions, so only the probe was lost
+  base: drawn-source-nat-to-zookeeper
+  edits:
+    - {hosts: [compute1], command: nsdb.sessions, regex: [['^0 +\d+ ', '0      0 ']]}
+    - {hosts: [compute1], command: underlay.firewall, remove_lines: NETMAP}
+  truth: {outcome: healthy, causes: []}
+
+zookeeper-connection-broke-three-times:
+  about: as while the servers are restarted one after another
+  base: drawn-sessions-keep-breaking
+  edits:
+    - {hosts: [compute1], command: agent.log, remove_lines: '04:0(5:5|6:0[0-2]).*Backend connection is suspended'}
+  truth: {outcome: unexplained, causes: []}

@@ -47,3 +47,59 @@ healthy-commands-cut-off:
   base: healthy-commands-cut-off
   playbook: analyse
   truth: {outcome: incomplete, causes: []}
+
+# From here on, each record holds one fault. The first round of `make random-faults` missed them, or did not name them.
+
+drawn-filter-with-a-mac:
+  about: idle. A flower filter on compute1 drops the tunnel packets from gw1, and also compares their source MAC address
+  base: drawn-filter-with-a-mac
+  playbook: analyse
+  truth: {outcome: faults, causes: [underlay.link.filter@compute1], most_causes: 1, functions: {tunnels: broken}}
+
+drawn-sessions-keep-breaking:
+  about: idle. A rule on compute1 puts most packets into another conntrack zone, so its ZooKeeper connections are reset every other second
+  base: drawn-sessions-keep-breaking
+  playbook: analyse
+  truth: {outcome: faults, causes: [nsdb.events.expired@compute1], functions: {connections: broken}}
+
+drawn-source-nat-to-zookeeper:
+  about: idle. compute1 gives its packets to ZooKeeper a foreign source address. Its sessions are still established, but stuck
+  base: drawn-source-nat-to-zookeeper
+  playbook: analyse
+  truth: {outcome: faults, causes: [nsdb.zookeeper.connect@compute1], screen_says: [NETMAP --to 192.0.2.56]}
+
+drawn-tap-rewrites-a-port:
+  about: idle. An nftables rule without a counter gives the HTTP packets of db2 another port on its tap
+  base: drawn-tap-rewrites-a-port
+  playbook: analyse
+  truth: {outcome: faults, causes: [underlay.link.filter@compute1], affected_vms: [db2]}
+
+drawn-tap-rewrites-a-mac:
+  about: idle. An nftables rule gives the TCP packets of web2 another source MAC address, so port security drops them
+  base: drawn-tap-rewrites-a-mac
+  playbook: analyse
+  truth: {outcome: faults, causes: [underlay.link.filter@gw1], affected_vms: [web2]}
+
+drawn-unknown-match-on-lo:
+  about: with traffic. A rule with the match devgroup drops all that gw1 sends on lo
+  base: drawn-unknown-match-on-lo
+  playbook: analyse
+  truth: {outcome: faults, causes: [underlay.firewall.ports@gw1], most_causes: 1, no_fix_says: [midolman restart]}
+
+drawn-unknown-match-on-lo-idle:
+  about: the same rule, 12 s after the last connection
+  base: drawn-unknown-match-on-lo-idle
+  playbook: analyse
+  truth: {outcome: faults, causes: [underlay.firewall.ports@gw1], functions: {connections: broken}}
+
+drawn-arp-is-dropped:
+  about: idle. arptables on gw1 drops its ARP packets for compute1
+  base: drawn-arp-is-dropped
+  playbook: analyse
+  truth: {outcome: faults, causes: [underlay.link.filter@gw1], most_causes: 1, no_fix_says: [VLAN]}
+
+router-ports-without-addresses:
+  about: no draw. Three router interfaces were added without the list of their subnets, so the cluster made their ports without an address
+  base: router-ports-without-addresses
+  playbook: analyse
+  truth: {outcome: faults, causes: [topology.translation@*], most_causes: 3, says: [has no address in MidoNet], screen_never_says: [None]}

@@ -74,6 +74,8 @@ _FIELD_BY_EXPRESSION = {
     "ether type": "family",
     "ether saddr": "source_mac",
     "ether daddr": "destination_mac",
+    "arp saddr": "arp_source",
+    "arp daddr": "arp_destination",
     "meta mark": "mark",
     "meta pkttype": "packet_type",
     "ct state": "state",
@@ -457,6 +459,8 @@ class _RuleReader:
         prefix = self._consume()
         if prefix == "fib":
             return self._read_route_lookup()
+        if prefix == "arp":
+            return self._read_arp_field()
         if prefix in _META_KEYS:
             return _FIELD_BY_EXPRESSION.get(f"meta {prefix}")
         if prefix not in _FIELD_PREFIXES:
@@ -477,6 +481,14 @@ class _RuleReader:
         if prefix in ("ip6", "icmpv6"):
             self._conditions.append(new_condition("family", ["ipv6"]))
         return _FIELD_BY_EXPRESSION.get(f"{prefix} {name}")
+
+    def _read_arp_field(self) -> str | None:
+        """Consume the rest of a field such as "arp daddr ip" or "arp operation", and return its name in Match, or None."""
+        name = self._consume()
+        if name not in ("saddr", "daddr"):
+            return "arp_header"
+        is_ip_address = self._consume() == "ip"
+        return _FIELD_BY_EXPRESSION[f"arp {name}"] if is_ip_address else None
 
     def _read_route_lookup(self) -> str | None:
         """Consume the rest of a "fib" expression, and return its field name in Match, or None if it is not supported.

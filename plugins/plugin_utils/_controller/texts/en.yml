@@ -232,6 +232,7 @@ obstacle:
   filter: the {classifier} filter {preference} ({hook})
   xdp: ["the XDP program {program}", the XDP program]
   rule: "the firewall rule \"{rule}\""
+  some_rule: a firewall rule
   unlisted: tc has not listed the settings of the queueing discipline {kind} on {link}
   on_link: "{name} on {link}"
   on_host: "{setting} of {host}"
@@ -240,7 +241,7 @@ obstacle:
   never_sent: ["has dropped {n:packet} and has never sent one", has never sent a packet]
   dropped_most: has dropped {dropped} of {n:packet}
   has_dropped: has dropped {n:packet} of the cloud, the last one {age} s ago
-  has_counted: has dropped {n:packet} of the cloud since its counter was reset
+  has_counted: has dropped {n:packet} of the cloud
   misdirects: overwrites an address or port of the packets
   diverts: "sends the packets elsewhere: {action}"
   delays: delays packets by {seconds} s

@@ -123,7 +123,7 @@ SESSIONS = '0 0 10.0.0.1:45678 10.0.0.2:2181 users:(("java",pid=12,fd=4))\n0 0 1
 def test_only_connections_to_zookeepers_port_are_sessions() -> None:
     found = build_facts("compute", nsdb__sessions=SESSIONS)["nsdb"]
     assert (found["zookeeper_sessions"], found["zookeeper"], found["cassandra"]) == (1, None, None)
-    assert found["sessions"] == [{"server": "10.0.0.2:2181", "process": "java", "pid": 12}]
+    assert found["sessions"] == [{"server": "10.0.0.2:2181", "process": "java", "pid": 12, "unacknowledged_bytes": 0}]
 
 
 @pytest.mark.parametrize(

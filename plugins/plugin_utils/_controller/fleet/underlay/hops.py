@@ -30,6 +30,7 @@ from .link_losses import Loss, count_loss, count_strays, without_standby_drops
 from .packet_filter import FilterResult, link_verdict
 from .packet_matches import FirstPacket
 from .required_traffic import RequiredTraffic
+from .routing import RouteTable
 from .traffic_control import Demand, Obstacle, dropped_packets, filter_obstacles, queue_obstacles, tap_queue_obstacles
 from .ways import Role, Way
 
@@ -135,7 +136,7 @@ class _HostPath:
             queue=queue,
             is_blocked_by_filter=certain(bool(tc_filter), not self._why_unknown("filters")),
             filter=tc_filter,
-            uncounted_filter=next((obstacle.name for obstacle in filters if obstacle.is_uncounted), ""),
+            uncounted_filter=_first_uncounted(filters),
             has_tc=self._host.collection_state("filters") != "not_applicable",
             filters_our_packets=certain(bool(filters), self._host.lists_all("filters") and way.name in self._filters),
             suspects=list(dict.fromkeys(t("obstacle.on_link", name=obstacle.name, link=place["name"]) for obstacle, place in suspects)),
@@ -220,7 +221,21 @@ class _HostPath:
             return
         for service in self._traffic:
             if service.name == use and service.packet.link != "lo" and not service.why_maybe_unneeded:
-                yield from service.packets_on(link)
+                packets = list(service.packets_on(link))
+                yield from packets
+                yield from (arp for packet in packets if packet.outgoing for arp in self._arp_for(packet))
+
+    def _arp_for(self, packet: FirstPacket) -> Iterator[FirstPacket]:
+        """Yield the request and the reply that resolve the next hop of an outgoing packet, if that is known."""
+        route = self._routes.lookup(packet.destination, packet.source, packet.link)
+        next_hop = (route["gateway"] or packet.destination) if route else ""
+        if own_address := self._host.address_in_subnet_of(next_hop):
+            request = FirstPacket("arp", source=own_address, destination=next_hop, link=packet.link, outgoing=True)
+            yield from (request, request.reversed())
+
+    @cached_property
+    def _routes(self) -> RouteTable:
+        return RouteTable.of(self._host)
 
     def _vm_packets(self, way: Way, link: str) -> Iterator[FirstPacket]:
         """Yield TCP and UDP packets with unknown ports: between any addresses, and from and to each VM that the hop serves."""
@@ -263,20 +278,24 @@ def _hooks_beside_firewall(way: Way, packet: FirstPacket) -> list[str]:
 def _rule_obstacle(verdict: FilterResult, packet: FirstPacket, demand: Demand) -> Obstacle:
     """Describe an nftables rule that blocks some or all packets like this one.
 
-    Where every packet is the cloud's, a rule for some of them is proved by its counter. Without one, a rule that drops them may be a policy.
+    Where every packet is the cloud's, a rule for some of them is proved by its counter. Without one, dropping them may be a policy.
     """
-    name = t("obstacle.rule", rule=verdict.rule)
-    rewrites = verdict.blocking_action == "redirect"
-    if verdict.outcome != "undecidable":
-        return Obstacle(name, t("obstacle.misdirects") if rewrites else dropped_packets(packet))
-    # The examples with no address at all may have a forged one.
-    if not demand.sees_only_ours(packet) or not (packet.source or packet.destination):
-        return Obstacle(name)
-    if rewrites:
-        return Obstacle(name, t("obstacle.misdirects"))
-    if verdict.packets:
-        return Obstacle(name, t("obstacle.has_counted", n=verdict.packets))
-    return Obstacle(name, is_uncounted=True)
+    is_certain = verdict.outcome != "undecidable"
+    has_real_address = bool(packet.source or packet.destination)  # a rule against forged addresses may match the other examples
+    hits_ours = is_certain or (demand.sees_only_ours(packet) and has_real_address)
+    if hits_ours and verdict.blocking_action == "redirect":
+        effect = t("obstacle.misdirects")
+    elif is_certain:
+        effect = dropped_packets(packet)
+    elif hits_ours and verdict.packets:
+        effect = t("obstacle.has_counted", n=verdict.packets)
+    else:
+        return Obstacle(t("obstacle.rule", rule=verdict.rule), is_uncounted=hits_ours)
+    return Obstacle(t("obstacle.some_rule"), f"{effect}: {verdict.rule}")
+
+
+def _first_uncounted(obstacles: Iterable[Obstacle]) -> str:
+    return next((obstacle.name for obstacle in obstacles if obstacle.is_uncounted), "")
 
 
 def _first_blocker(obstacles: Iterable[Obstacle]) -> Obstacle | None:

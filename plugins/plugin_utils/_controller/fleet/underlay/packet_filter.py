@@ -420,7 +420,8 @@ class _Traversal:
         elif target in _PASSING_TARGETS:
             branches.decisions.append(_ChainResult("accept", text, rule["packets"], packet))
         elif _translates_source(rule):
-            branches.decisions += (_ChainResult(fate, text, rule["packets"], packet, rule["chain"]) for fate in self._fates_after_snat(rule))
+            fates = self._fates_after_snat(rule)
+            branches.decisions += (_ChainResult(fate, text, rule["packets"], packet, rule["chain"]) for fate in fates)
         elif target in _REDIRECTING_TARGETS:
             outcome, redirected = self._translate(rule, packet)
             branches.decisions.append(_ChainResult(outcome, text, rule["packets"], redirected, rule["chain"]))

@@ -337,8 +337,11 @@ def _value_and_mask(text: str) -> tuple[int | None, int]:
 
 _MATCHERS: dict[str, Callable[[str, FirstPacket], bool | None]] = {
     "protocol": lambda value, packet: value == packet.protocol,
-    "source": lambda value, packet: _match_address(value, packet.source),
-    "destination": lambda value, packet: _match_address(value, packet.destination),
+    "source": lambda value, packet: _match_address(value, "" if packet.protocol == "arp" else packet.source),
+    "destination": lambda value, packet: _match_address(value, "" if packet.protocol == "arp" else packet.destination),
+    "arp_source": lambda value, packet: packet.protocol == "arp" and _match_address(value, packet.source),
+    "arp_destination": lambda value, packet: packet.protocol == "arp" and _match_address(value, packet.destination),
+    "arp_header": lambda _value, packet: packet.protocol == "arp",  # both requests and replies must pass
     "source_type": _match_source_type,
     "destination_type": _match_destination_type,
     "in_link": _match_in_link,

@@ -1,0 +1,30 @@
+causes:
+- breaks: connections outside
+  certainty: direct evidence
+  findings:
+  - underlay.firewall.ports@gw1#minion
+  lost_by_ports:
+    connections outside: 2532f82f 624b860e 7e4c6bb0 b7c34030
+  quotes: agent.log.errors
+  symptoms:
+    agent.log.errors: gw1
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: broken on gw1
+  dhcp: not_tested
+  metadata: not_offered
+  outside: broken on gw1
+  tunnels: not_tested
+not_checked:
+  controller:
+    underlay: time.offset
+  fleet:
+    topology: sync
+notes: agent.flows.replayed overlay.tunnel.tested
+outcome: faults
+vms:
+  affected: 4
+warnings:
+- api.auth@controller
+- underlay.time.synced@controller
