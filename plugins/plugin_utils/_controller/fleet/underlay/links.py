@@ -275,7 +275,9 @@ def _used_link(host: Host, link: Link, used_for: list[str]) -> UsedLink:
 
 def _taken_by(host: Host, link: Link) -> str:
     """Return the device that receives the packets for an interface's own address in its place, or "" if there is none."""
-    if all(source.link != link["name"] for source in host.source_addresses):
+    has_address = any(source.link == link["name"] for source in host.source_addresses)
+    # The agent owns the ports of its datapath, so a route that leads there is the fault.
+    if not has_address or link["name"] in (host.datapath_port_names or ()):
         return ""
     children = (other["name"] for other in host.all_links.values() if other["is_passthru"] and other["parent"] == link["name"])
     return link["master"] or next(children, "")
