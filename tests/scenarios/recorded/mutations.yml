@@ -103,3 +103,9 @@ router-ports-without-addresses:
   base: router-ports-without-addresses
   playbook: analyse
   truth: {outcome: faults, causes: [topology.translation@*], most_causes: 3, says: [has no address in MidoNet], screen_never_says: [None]}
+
+drawn-route-into-a-tap:
+  about: idle. A point-to-point address on a tap of compute1 attracts its packets for gw1
+  base: drawn-route-into-a-tap
+  playbook: analyse
+  truth: {outcome: faults, causes: [underlay.route.peers@compute1], no_fix_says: [nomaster]}
