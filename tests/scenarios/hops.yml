@@ -289,3 +289,37 @@ zookeeper-connection-broke-three-times:
   edits:
     - {hosts: [compute1], command: agent.log, remove_lines: '04:0(5:5|6:0[0-2]).*Backend connection is suspended'}
   truth: {outcome: unexplained, causes: []}
+
+loopback-has-lost-its-address:
+  about: gw1 has no route to 127.0.0.1, so the agent's datagrams to its minion are refused
+  base: drawn-unknown-match-on-lo
+  edits:
+    - {hosts: [gw1], command: underlay.firewall, remove_lines: devgroup|oifgroup}
+    - {hosts: [gw1], command: underlay.ip_addr, regex: [['^ +inet 127.0.0.1/8.*\n.*\n', '']]}
+    - {hosts: [gw1], command: underlay.ip_route, remove_lines: ^default}
+    - {hosts: [gw1], command: agent.log, replace: [[Operation not permitted, Network is unreachable]]}
+  truth: {outcome: faults, causes: [underlay.route.peers@gw1], most_causes: 1, screen_says: [ip address add 127.0.0.1/8 dev lo]}
+
+default-route-takes-the-minions-datagram:
+  about: gw1 has lost 127.0.0.1, but its default route takes the datagrams, and a silent loss does no harm
+  base: drawn-unknown-match-on-lo-idle
+  edits:
+    - {hosts: [gw1], command: underlay.firewall, remove_lines: devgroup|oifgroup}
+    - {hosts: [gw1], command: underlay.ip_addr, regex: [['^ +inet 127.0.0.1/8.*\n.*\n', '']]}
+    - {hosts: [gw1], command: agent.log, regex: [['^.*Exception while processing packet\n(?:\D.*\n)*', '']]}
+  truth: {outcome: healthy, causes: []}
+
+bridge-has-taken-the-tunnel-interface:
+  about: eth2 of gw1 keeps its address as the port of a bridge, so ARP for it fails
+  base: drawn-arp-is-dropped
+  edits:
+    - {hosts: [gw1], command: underlay.firewall, remove_lines: arp daddr}
+    - {hosts: [gw1], command: underlay.ip_link, regex: [['(eth2: <.*> mtu 1500 qdisc \S+)', '\1 master br9']]}
+  truth: {outcome: faults, causes: [underlay.link.standalone@gw1], most_causes: 1}
+
+bridge-port-has-a-leftover-address:
+  about: the tunnel works, so the bridge must have the address too
+  base: demo-healthy
+  edits:
+    - {hosts: [gw1], command: underlay.ip_link, regex: [['(eth0: <.*> mtu 1500 qdisc \S+)', '\1 master br9']]}
+  truth: {outcome: healthy, causes: [], screen_never_says: [br9]}
