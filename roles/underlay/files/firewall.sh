@@ -30,6 +30,7 @@ case $(is_loaded nf_tables && iptables -V 2>/dev/null) in
     ;;
 esac
 [ "$listed" ] || echo '# table filter is not loaded'
+section queues
 queues=/proc/net/netfilter/nfnetlink_queue
 if [ -r $queues ]
 then echo "# netfilter queues in use: $(grep -c . $queues)"

@@ -514,10 +514,10 @@ SCRIPT: str = (
     '-save >/dev/null 2>&1\nthen iptables-save -c\nelif grep -qx filter /proc/net/ip_tables_names\nthen iptables -t filter -L -n -v -x\nels'
     'e listed=\nfi\nfi\ncase $(is_loaded nf_tables && iptables -V 2>/dev/null) in\n*nf_tables*)\nlisted=yes\ntables=$(iptables-save -c) && '
     'printf \'\\\'\'%s\\n\'\\\'\' "${tables:-# table filter is not loaded}"\n;;\nesac\n[ "$listed" ] || echo \'\\\'\'# table filter is not '
-    'loaded\'\\\'\'\nqueues=/proc/net/netfilter/nfnetlink_queue\nif [ -r $queues ]\nthen echo "# netfilter queues in use: $(grep -c . $queu'
-    'es)"\nelif [ ! -e $queues ] && [ -r /proc/net/ip_tables_names ]\nthen echo \'\\\'\'# netfilter queues in use: 0\'\\\'\'\nfi\nsection n'
-    "ft\nif ! is_loaded nf_tables\nthen echo '\\''# nf_tables is not loaded'\\''\nelif command -v nft >/dev/null 2>&1\nthen nft list rulese"
-    "t && echo '\\''# these are all rules'\\''\nfi'\n"
+    'loaded\'\\\'\'\nsection queues\nqueues=/proc/net/netfilter/nfnetlink_queue\nif [ -r $queues ]\nthen echo "# netfilter queues in use: $'
+    '(grep -c . $queues)"\nelif [ ! -e $queues ] && [ -r /proc/net/ip_tables_names ]\nthen echo \'\\\'\'# netfilter queues in use: 0\'\\\''
+    "'\nfi\nsection nft\nif ! is_loaded nf_tables\nthen echo '\\''# nf_tables is not loaded'\\''\nelif command -v nft >/dev/null 2>&1\nthen"
+    " nft list ruleset && echo '\\''# these are all rules'\\''\nfi'\n"
     "c_45='! is_loaded xfrm_user || ip xfrm policy list 2>/dev/null\ntrue'\n"
     'c_46=\'keep_ss_passive\nif command -v ss >/dev/null 2>&1\nthen ss -tulpn\nelse netstat -tulpen\nfi\n[ "$(id -u)" = 0 ] || echo \'\\\''
     '\'only root can see which processes own sockets\'\\\'\' >&2\nfor namespace in $(bgp_namespaces); do\nsection "$namespace"\nif command '

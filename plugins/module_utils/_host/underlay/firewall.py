@@ -190,7 +190,7 @@ def build(evidence: Evidence) -> Firewall:
 def _read_rules(evidence: Evidence, round_number: int) -> Firewall:
     """Parse the iptables and nftables rules of one collection round, leaving `firewalld` and `new_drops` unset.
 
-    The output has the iptables rules first, then an optional "### nft" section. With that section, the exit code says nothing about
+    The output has the iptables rules first, then optional sections. With the section "### nft", the exit code says nothing about
     iptables and is ignored.
 
     Raises:
@@ -206,7 +206,7 @@ def _read_rules(evidence: Evidence, round_number: int) -> Firewall:
         chains=iptables["chains"],
         rules=iptables["rules"],
         nftables=_read_nftables(evidence, listings.get("nft"), iptables_uses_nft=_IPTABLES_USES_NFT in iptables_listing.text),
-        has_queue_listener=_has_queue_listener(iptables_listing.text),
+        has_queue_listener=_has_queue_listener(evidence.stdout(_RULES_COMMAND, round_number)),
         firewalld=None,
         new_drops=None,
     )

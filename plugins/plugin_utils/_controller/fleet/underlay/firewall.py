@@ -147,7 +147,7 @@ class _HostFirewall:
         number of packets that it stopped between the two samples.
         """
         verdict = test.verdict
-        if port.service == "minion" and verdict.blocking_action and _logs_refused_sends(self._host):
+        if _is_proved_by_log(self._host, port.service, verdict):
             return replace(port, verdict=cast(Outcome, verdict.blocking_action), rule=verdict.rule, packets=verdict.packets)
         measured = UNMEASURED
         if verdict.outcome != "accept":
@@ -194,8 +194,10 @@ class _HostFirewall:
         return ""
 
 
-def _logs_refused_sends(host: Host) -> bool:
-    """Return whether the kernel has recently refused the agent's datagrams, which proves a rule that may drop them."""
+def _is_proved_by_log(host: Host, service: str, verdict: FilterResult) -> bool:
+    """Return whether a rule may drop the agent's datagrams to its minion, and the agent has recently logged that they were refused."""
+    if service != "minion" or not verdict.blocking_action:
+        return False
     log = host.agent["log"]
     refusals = (group for group in (log["messages"] if log else ()) if group["signature"] == "send_refused")
     return any(group["age_s"] is not None and group["age_s"] <= _RECENT_REFUSAL_S for group in refusals)
