@@ -228,6 +228,8 @@ ansible_facts:
               type: list
               elements: dict
               contains: *id001
+            local_destinations: {description: 'For the table local, the addresses and networks that it delivers to the
+                host itself.', type: list, elements: str}
         neighbours:
           description: Entries of the IPv4 neighbour table.
           type: list

@@ -15,7 +15,8 @@ checks:
       warn:
         - when: problem == 'slow'
           text: "{host} was too slow for midonet_host_deadline; missing: {missing}"
-        - "some commands did not finish on {host}; missing: {missing}"
+        - when: len(missing) > 0
+          text: "some commands did not finish on {host}; missing: {missing}"
         - "some of the output of {host} is missing"
     remedy:
       fail:

@@ -776,14 +776,18 @@ checks:
     subjects: fleet.tunnel_endpoints
     subject: {kind: address, name: address, key: zone}
     none_reason: no agent host is a member of a tunnel zone
-    fails_when: not address_on_host or not link_up
+    fails_when: not address_on_host or not link_up or lacks_local_route
     unknown_reason: the host's tunnel address or the state of its interface is unknown
     keeps: [link, zone]
     message:
       - when: not address_on_host
         text: zone {zone_name} sends tunnel traffic for {host} to {address}, but the host does not have that address
+      - when: lacks_local_route and link_up
+        text: "{host} accepts no packets for its tunnel address {address}, because the local route for it is missing"
       - zone {zone_name} sends tunnel traffic for {host} to {address}, which is on an interface that is down
     remedy:
+      - when: lacks_local_route and link_up
+        text: Run `ip route add local {address} dev {address_link} table local` on {host}, and correct whatever deleted that route.
       - when: address_on_host
         text: Run `ip link set {link} up` on {host}.
       - >-

@@ -323,3 +323,13 @@ bridge-port-has-a-leftover-address:
   edits:
     - {hosts: [gw1], command: underlay.ip_link, regex: [['(eth0: <.*> mtu 1500 qdisc \S+)', '\1 master br9']]}
   truth: {outcome: healthy, causes: [], screen_never_says: [br9]}
+
+a-local-route-covers-a-peer:
+  about: >-
+    compute1 has a local route that covers gw1's tunnel address. Without a policy rule, the longer prefix in the main table still wins
+    (findings/linux-local-table-merged-until-a-rule.sh), but the first rule would cut the tunnel
+  base: drawn-tap-rewrites-a-port
+  edits:
+    - {hosts: [compute1], command: underlay.firewall, regex: [['(?s)table netdev.*\}\n', '']]}
+    - {hosts: [compute1], command: underlay.ip_route, append: "### table local\nlocal 198.18.0.0/20 dev eth2 scope host \n"}
+  truth: {outcome: faults, causes: [underlay.route.peers@compute1], most_causes: 1}

@@ -21,6 +21,8 @@ for table in $(ip -4 rule show 2>/dev/null | sed -n 's/.* lookup \([^ ]*\).*/\1/
   case $table in
     main | default | \[*) ;;
     local)
+      section 'local destinations'
+      ip -4 route show table local 2>/dev/null | sed -n 's/^local \([^ ]*\) .*/\1/p'
       added=$(ip -4 route show table local 2>/dev/null | grep -v ' proto kernel ') || continue
       section 'table local'
       printf '%s\n' "$added"

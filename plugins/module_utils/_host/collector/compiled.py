@@ -490,9 +490,10 @@ SCRIPT: str = (
     "c_38='if command -v ip >/dev/null 2>&1\nthen ip -4 route show\nelse netstat -rn\nfi || exit\nsection rules\ncommand -v ip >/dev/null 2"
     '>&1 || exit 0\nip -4 rule show\nif grep -qsx 0 /proc/sys/net/ipv4/nexthop_compat_mode; then\nsection nexthops\nip nexthop show\nfi\nfo'
     "r table in $(ip -4 rule show 2>/dev/null | sed -n '\\''s/.* lookup \\([^ ]*\\).*/\\1/p'\\'' | sort -u); do\ncase $table in\nmain | def"
-    "ault | \\[*) ;;\nlocal)\nadded=$(ip -4 route show table local 2>/dev/null | grep -v '\\'' proto kernel '\\'') || continue\nsection '\\"
-    '\'\'table local\'\\\'\'\nprintf \'\\\'\'%s\\n\'\\\'\' "$added"\n;;\n*)\nsection "table $table"\nip -4 route show table "$table" 2>/dev'
-    "/null\n;;\nesac\ndone'\n"
+    "ault | \\[*) ;;\nlocal)\nsection '\\''local destinations'\\''\nip -4 route show table local 2>/dev/null | sed -n '\\''s/^local \\([^ ]"
+    "*\\) .*/\\1/p'\\''\nadded=$(ip -4 route show table local 2>/dev/null | grep -v '\\'' proto kernel '\\'') || continue\nsection '\\''tab"
+    'le local\'\\\'\'\nprintf \'\\\'\'%s\\n\'\\\'\' "$added"\n;;\n*)\nsection "table $table"\nip -4 route show table "$table" 2>/dev/null\n'
+    ";;\nesac\ndone'\n"
     "c_39='ip -4 neigh show && ip -4 neigh show nud noarp'\n"
     'c_40=\'places=-l\ntext=$(df -l -P -k)\nif [ -z "$text" ]; then\nplaces=$(while read -r device mount type rest; do\ncase $type in nfs* '
     '| cifs | smb* | fuse* | ceph | gluster* | 9p | afs | autofs | gfs* | ocfs*) continue ;; esac\ncase $device:$type:$mount in\n*[][*?\\\\'

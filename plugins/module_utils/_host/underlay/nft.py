@@ -55,6 +55,8 @@ _QUOTED = re.compile(r'"[^"]*"')
 _COMMENT = re.compile(r' ?comment "[^"]*"$| ?# handle [0-9]+$')
 # iptables extensions that nft cannot translate: matches in lower case, targets in upper case.
 _UNTRANSLATED_EXTENSION = re.compile(r"# xt_(\w+)")
+# nft prints the target "mangle" of arptables as a comment with its options, such as "# --mangle-ip-s 10.0.0.1".
+_FIELD_BY_ARP_OPTION = {"--mangle-ip-s": "arp_source", "--mangle-ip-d": "arp_destination", "--mangle-mac-s": "arp_source_mac"}
 
 # Match fields, named as in packet_filter.py. Any other field makes a rule undecidable.
 _FIELD_BY_EXPRESSION = {
@@ -87,7 +89,7 @@ _FIELD_BY_EXPRESSION = {
     "fib daddr type": "destination_type",
     "fib saddr type": "source_type",
 }
-_ADDRESSING_FIELDS = ("source", "destination", "source_port", "port", "source_mac", "destination_mac")
+_ADDRESSING_FIELDS = ("source", "destination", "source_port", "port", "source_mac", "destination_mac", "arp_source", "arp_destination")
 _PROTOCOLS_WITH_PORTS = ("tcp", "udp", "sctp", "dccp", "udplite", "th")
 _FIELD_PREFIXES = frozenset(
     [*_PROTOCOLS_WITH_PORTS, *"ip ip6 icmp icmpv6 igmp arp ether vlan ct meta esp ah comp gre geneve vxlan frag rt hbh dst mh".split()]
@@ -361,6 +363,8 @@ class _RuleReader:
             return [self._build_rule(token.upper(), option=destination)]
         if token == "xt":
             return self._read_extension()
+        if token == "#" and self._peek() in _FIELD_BY_ARP_OPTION:
+            return [self._build_rule("SET", option=_FIELD_BY_ARP_OPTION[self._peek()])]
         if token == "notrack":
             self._packet_changing_rules.append(self._build_rule("NOTRACK"))
         elif token == "counter":

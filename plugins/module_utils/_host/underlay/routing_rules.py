@@ -35,6 +35,7 @@ class RoutingRule(Rule):
 
     usual: Annotated[bool, "It is one of the three default rules."]
     routes: Annotated[list[Route] | None, "Routes in its table, without the kernel's own local ones; null for main or if not reported."]
+    local_destinations: Annotated[list[str] | None, "For the table local, the addresses and networks that it delivers to the host itself."]
 
 
 _COMMAND = "underlay.ip_route"
@@ -119,7 +120,9 @@ def build(evidence: Evidence) -> list[RoutingRule]:
     routing_rules = []
     for rule in rules:
         table = listings.get(f"table {rule['table']}")
-        routing_rules.append(RoutingRule(**rule, usual=_is_default(rule), routes=_table_routes(evidence, table)))
+        routes = _table_routes(evidence, table)
+        destinations = _local_destinations(listings.get("local destinations")) if rule["table"] == "local" else None
+        routing_rules.append(RoutingRule(**rule, usual=_is_default(rule), routes=routes, local_destinations=destinations))
     return routing_rules
 
 
@@ -127,6 +130,11 @@ def _table_routes(evidence: Evidence, table: Section | None) -> list[Route] | No
     """Parse the output section of one routing table, or return None if it is absent or not understood."""
     routes = evidence.parse_section(_COMMAND, table, route_parser(evidence))
     return None if routes is None else usable_routes(routes)
+
+
+def _local_destinations(listing: Section | None) -> list[str] | None:
+    """Return the listed destinations, or None if there are none. A host that answers has some, so its ip has then failed."""
+    return (listing.text.split() or None) if listing else None
 
 
 def _is_default(rule: Rule) -> bool:

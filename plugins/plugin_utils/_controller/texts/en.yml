@@ -248,6 +248,7 @@ obstacle:
   too_slow: passes only {rate} kbit/s
   random_loss: loses or damages {percent}% of the packets on purpose
   too_large: drops packets of more than {bytes} bytes
+  too_small_a_burst: has a burst that is too small for a full-size packet
   drops_outgoing: drops outgoing {service}
   drops_incoming: drops incoming {service}
   rule_out: First rule out {settings}, which may drop these packets. {remedy}

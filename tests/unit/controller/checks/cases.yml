@@ -11,7 +11,7 @@
   expect: {status: fail, host: c1, says: timed out}
 - check: meta.host.answered
   host_states: {c1: partial}
-  expect: {status: warn, host: c1, may_show_unknown: true}
+  expect: {status: warn, host: c1, may_show_unknown: true, says: some of the output of c1 is missing}
 - check: meta.host.answered
   host_states: {c1: null}
   expect: {status: unknown, host: c1}
@@ -239,6 +239,27 @@
   edits:
     - {hosts: [c1], command: underlay.ip_addr, replace: [[inet 172.16.0.11/24, inet 172.16.0.99/24]]}
   expect: {status: fail, host: c1}
+- check: underlay.addr.tunnel_ip
+  about: its local route was deleted
+  edits:
+    - {hosts: [c1], command: underlay.ip_route, append: "### local destinations\n127.0.0.0/8\n127.0.0.1\n"}
+  expect: {status: fail, host: c1, says: the local route for it is missing, fix_says: ip route add local 172.16.0.11 dev eth1 table local}
+- check: underlay.addr.tunnel_ip
+  about: a local route for its network covers it
+  edits:
+    - {hosts: [c1], command: underlay.ip_route, append: "### local destinations\n127.0.0.0/8\n172.16.0.8/30\n"}
+  expect: {status: pass, host: c1}
+- check: underlay.addr.tunnel_ip
+  about: ip cannot list the local table
+  edits:
+    - {hosts: [c1], command: underlay.ip_route, append: "### local destinations\n"}
+  expect: {status: pass, host: c1}
+- check: underlay.addr.tunnel_ip
+  about: a VRF has its local route in another table
+  edits:
+    - {hosts: [c1], command: underlay.ip_route, append: "### local destinations\n127.0.0.0/8\n127.0.0.1\n"}
+    - {hosts: [c1], command: underlay.ip_link, regex: [['(eth1: <.* qdisc \w+) ', '\1 master fabric ']]}
+  expect: {status: pass, host: c1}
 - check: underlay.addr.tunnel_ip
   edits:
     - {hosts: [c1], command: underlay.ip_addr, failure: timeout}
@@ -5517,6 +5538,11 @@
     - {hosts: [c1], command: underlay.queues, append: "qdisc netem 8001: dev eth1 parent :3 limit 1000 loss 100%\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
   expect: {status: fail, host: c1, name: eth1, fix_says: "parent :3"}
 - check: underlay.link.queue
+  about: tc rounds a tiny burst to nothing
+  edits:
+    - {hosts: [c1], command: underlay.queues, append: "qdisc tbf 1: dev eth1 root refcnt 2 rate 324166Kbit burst 0b lat 54us\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
+  expect: {status: fail, host: c1, name: eth1, says: has a burst that is too small}
+- check: underlay.link.queue
   about: the tunnel's headers do not fit
   edits:
     - {hosts: [c1], command: underlay.queues, append: "qdisc tbf 8001: dev eth1 root refcnt 2 rate 10Mbit burst 1480b lat 1ms\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
@@ -5987,6 +6013,16 @@
   edits:
     - {hosts: [c1], command: underlay.firewall, regex: [['(?s)### nft\n.*', "### nft\ntable arp t {\nchain c {\ntype filter hook input priority 0;\niifname \"eth1\" drop\n}\n}\n"]]}
   expect: {status: fail, host: c1, name: eth1, says: drops incoming arp}
+- check: underlay.link.filter
+  about: arptables gives the host's ARP another MAC address
+  edits:
+    - {hosts: [c1], command: underlay.firewall, regex: [['(?s)### nft\n.*', "### nft\ntable arp filter {\nchain OUTPUT {\ntype filter hook output priority filter; policy accept;\narp htype 1 arp hlen 6 arp plen 4 arp saddr ip 172.16.0.11 counter packets 135 bytes 5670 # --mangle-mac-s 02:90:43:f0:0b:5f\n}\n}\n"]]}
+  expect: {status: fail, host: c1, name: eth1, says: mangle-mac-s}
+- check: underlay.link.filter
+  about: arptables hides a balancer's address
+  edits:
+    - {hosts: [c1], command: underlay.firewall, regex: [['(?s)### nft\n.*', "### nft\ntable arp filter {\nchain OUTPUT {\ntype filter hook output priority filter; policy accept;\narp htype 1 arp hlen 6 arp plen 4 arp saddr ip 172.16.0.99 counter packets 135 bytes 5670 # --mangle-ip-s 172.16.0.11\n}\n}\n"]]}
+  expect: {status: pass, host: c1, name: eth1}
 - check: underlay.link.filter
   about: a VM's ARP never reaches the host's own
   edits:

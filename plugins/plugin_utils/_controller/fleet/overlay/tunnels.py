@@ -24,7 +24,7 @@ from ..hosts import Host
 from ..index import Fleet
 from ..majority import most_common
 from ..underlay.link_losses import Loss, count_loss
-from ..underlay.routing import RouteTable
+from ..underlay.routing import RouteTable, lacks_local_route
 from .tunnel_timing import sampling_period
 from .zones import overlay_zones, tunnel_address_candidates
 
@@ -39,6 +39,8 @@ class Endpoint(HostEntry, kw_only=True):
     host_id: Annotated[str | None, "The host's UUID in the zone."] = None
     likely_address: Annotated[str | None, "If the address looks wrong, the host's only other one that fits the zone."] = None
     address_on_host: Annotated[bool | None, "Whether an interface of the host holds the address."] = None
+    lacks_local_route: Annotated[bool, "The host has the address, but not the local route that delivers its packets."] = False
+    address_link: Annotated[str | None, "The interface that holds the address."] = None
     address_mtu: Annotated[int | None, "MTU of that interface, in bytes."] = None
     uplinks: Annotated[list[str], "The interfaces that carry its tunnels: that one, or those of its routes."] = field(default_factory=list)
     common_uplinks: Annotated[int | None, "The most frequent number of uplinks in the zone."] = None
@@ -177,6 +179,8 @@ def _build_member(fleet: Fleet, host: Host, zone: Zone, nsdb_member: ZoneMember)
     other_addresses = [address["address"] for address in addresses if address["address"] != tunnel_address]
     if assigned is None:
         return _Member(endpoint, subnet="", other_addresses=other_addresses)
+    endpoint.address_link = assigned["link"]
+    endpoint.lacks_local_route = lacks_local_route(host, assigned)
     endpoint.uplinks = _uplinks(host, assigned, zone)
     _describe_link(endpoint, host, assigned)
     return _Member(endpoint, _subnet(assigned), other_addresses)

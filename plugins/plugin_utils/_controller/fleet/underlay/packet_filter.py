@@ -497,7 +497,12 @@ def _translates_source(rule: Rule) -> bool:
 
 def _is_harmful_rewrite(rule: Rule, packet: FirstPacket) -> bool:
     """Return whether a rule overwrites a field that the packet needs. For a service, that may be stateless NAT."""
-    return rule["target"] == "SET" and not packet.may_be_redirected and packet.survives_rewrite(rule["option"] or "") is False
+    if rule["target"] != "SET":
+        return False
+    field = rule["option"] or ""
+    if field.startswith("arp_"):
+        return packet.protocol == "arp"
+    return not packet.may_be_redirected and packet.survives_rewrite(field) is False
 
 
 def _split_destination(destination: str) -> tuple[str, str]:

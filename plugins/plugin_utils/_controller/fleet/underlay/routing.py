@@ -12,6 +12,7 @@ from itertools import chain
 from msgspec import Struct
 
 from .....module_utils._host.parsing.parsed import blank
+from .....module_utils._host.underlay.ip_addr import Address
 from .....module_utils._host.underlay.routes import Route
 from .....module_utils._host.underlay.routing_rules import RoutingRule
 from ...network import ip
@@ -64,6 +65,16 @@ def routable_addresses(agent: NsdbHost) -> list[str]:
     """Return the IPv4 addresses that an agent reported to NSDB, except host-local ones such as those of lo and docker0."""
     links = {address: interface.name for interface in agent.interfaces.known for address in interface.addresses}
     return [address for address in agent.addresses if ip.is_ipv4_address(address) and not ip.is_host_local(address, links.get(address, ""))]
+
+
+def lacks_local_route(host: Host, assigned: Address) -> bool:
+    """Return whether the host is known to have no route that delivers the packets for one of its own IPv4 addresses."""
+    link = host.link(assigned["link"])
+    has_own_table = link is None or link["master"] is not None or link["kind"] == "vrf"
+    if has_own_table or not host.lists_all("routing_rules"):
+        return False
+    destinations = [destination for rule in host.routing_rules for destination in rule["local_destinations"] or ()]
+    return bool(destinations) and not any(ip.is_in_network(destination, assigned["address"]) for destination in destinations)
 
 
 def is_default(route: Route) -> bool:

@@ -83,4 +83,4 @@ def _harm_of_size(options: str, packet_bytes: int, bits_per_s: int | None) -> st
     rounding_bytes = (bits_per_s or 0) / 8 / 10**6
     if byte_limit is None or byte_limit + rounding_bytes >= packet_bytes + _ETHERNET_HEADER_BYTES:
         return ""
-    return t("obstacle.too_large", bytes=str(byte_limit))
+    return t("obstacle.too_large", bytes=str(byte_limit)) if byte_limit else t("obstacle.too_small_a_burst")
