@@ -235,7 +235,7 @@ checks:
     subject: {kind: host, key: host_id}
     none_reason: the run has no agent host
     fails_when: not alive
-    keeps: [registered]
+    keeps: [registered, is_gateway]
     message:
       - when: not registered
         text: the agent on {host} ({host_id}) is not registered in NSDB
@@ -268,6 +268,10 @@ checks:
         join: same
         because: Only a host that is registered in NSDB can be in a tunnel zone.
         when: [{cause: registered, in: [false]}]
+      - checks: [connectivity.gateway.outside]
+        join: all
+        because: The test packets for external hosts, and their replies, pass through the gateways.
+        when: [{cause: is_gateway, in: [true]}]
       - through: [idle_agent]
         from_warning: false
         because: The agent learns of new ports from ZooKeeper.

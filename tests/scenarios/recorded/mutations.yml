@@ -109,3 +109,11 @@ drawn-route-into-a-tap:
   base: drawn-route-into-a-tap
   playbook: analyse
   truth: {outcome: faults, causes: [underlay.route.peers@compute1], no_fix_says: [nomaster]}
+
+# The second round did not name these.
+
+drawn-gateway-is-cut-off:
+  about: the connectivity test. A broadcast route cuts gw1 off from SSH and ZooKeeper, so external hosts do not answer
+  base: drawn-gateway-is-cut-off
+  playbook: analyse
+  truth: {outcome: faults, causes: [overlay.host.alive@gw1], most_causes: 1}

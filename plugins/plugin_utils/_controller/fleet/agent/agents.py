@@ -24,6 +24,7 @@ class FleetAgent(HostEntry, kw_only=True):
     twins: Annotated[list[str] | None, "Other hosts with the same identity."] = None
     registered: Annotated[bool | None, "Whether NSDB knows the identity."] = None
     alive: Annotated[bool | None, "Whether NSDB says that the agent is alive; false when it is not registered."] = None
+    is_gateway: Annotated[bool, "The host is in the group gateway."] = False
     starting: Annotated[bool | None, "The agent has not finished starting."] = None
     zones: Annotated[ZoneMembership | None, "Its overlay zones."] = None
     nsdb: Annotated[ZookeeperSettings, "Where it looks for NSDB, compared with the other agents."]
@@ -99,6 +100,7 @@ def _agent_entry(fleet: Fleet, host: Host, zones: ZoneMembership | None, nsdb: Z
         host=host.name,
         host_id=host.host_id or _id_from_nsdb(fleet, host),
         twins=_hosts_with_same_id(fleet, host),
+        is_gateway="gateway" in host.groups,
         starting=host.agent["starting"],
         zones=zones,
         nsdb=nsdb,
