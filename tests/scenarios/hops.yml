@@ -333,3 +333,28 @@ a-local-route-covers-a-peer:
     - {hosts: [compute1], command: underlay.firewall, regex: [['(?s)table netdev.*\}\n', '']]}
     - {hosts: [compute1], command: underlay.ip_route, append: "### table local\nlocal 198.18.0.0/20 dev eth2 scope host \n"}
   truth: {outcome: faults, causes: [underlay.route.peers@compute1], most_causes: 1}
+
+failed-connections-expire-before-older-ones:
+  about: >-
+    the rule that drops the tunnel has a match that cannot be evaluated. No connection is opened after the first sample, and the second has
+    only the handshakes from before the fault
+  base: drawn-rule-with-a-mac
+  playbook: analyse
+  edits:
+    - {hosts: [gw1], command: underlay.firewall, regex: [['-m mac --mac-source \S+', '-m devgroup --src-group 0x0'], ['ether saddr \S+', 'iifgroup 0']]}
+  truth: {outcome: incomplete, causes: [], screen_never_says: [ruled out]}
+
+rule-admits-only-the-peers-mac:
+  about: gw1 drops UDP for its tunnel network unless it comes from the MAC address of compute1
+  base: drawn-tap-rewrites-a-mac
+  edits:
+    - {hosts: [gw1], command: underlay.firewall, regex: [['(?s)table netdev.*\}\n', "table ip t {\nchain c {\ntype filter hook input priority 0;\niifname \"eth2\" ether saddr != 52:54:00:00:02:11 drop\n}\n}\n"]]}
+  truth: {outcome: healthy, causes: [], never_says: [ether saddr]}
+
+rule-names-the-mac-of-a-router:
+  about: gw1 admits only frames from compute1, and also uses it as a router, so the rule says nothing about the senders' addresses
+  base: drawn-tap-rewrites-a-mac
+  edits:
+    - {hosts: [gw1], command: underlay.firewall, regex: [['(?s)table netdev.*\}\n', "table ip t {\nchain c {\ntype filter hook input priority 0;\nether saddr != 52:54:00:00:02:11 drop\n}\n}\n"]]}
+    - {hosts: [gw1], command: underlay.ip_route, regex: [['^(?=### rules)', "192.0.2.10 via 198.18.0.11 dev eth2 \n"]]}
+  truth: {outcome: healthy, causes: []}

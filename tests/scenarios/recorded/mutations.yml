@@ -117,3 +117,9 @@ drawn-gateway-is-cut-off:
   base: drawn-gateway-is-cut-off
   playbook: analyse
   truth: {outcome: faults, causes: [overlay.host.alive@gw1], most_causes: 1}
+
+drawn-rule-with-a-mac:
+  about: idle. A rule on gw1 drops UDP from the MAC address of compute1
+  base: drawn-rule-with-a-mac
+  playbook: analyse
+  truth: {outcome: faults, causes: [underlay.firewall.ports@gw1], most_causes: 1, functions: {tunnels: broken}}

@@ -57,6 +57,7 @@ _FIELD_BY_OPTION: dict[str, str] = {
     "--dst-type": "destination_type",
     "--pkt-type": "packet_type",
     "--physdev-in": "bridge_port",
+    "--mac-source": "source_mac",
     "--mark": "mark",
     "--length": "length",
     "--icmp-type": "icmp_type",
@@ -70,7 +71,7 @@ _VALUELESS_OPTIONS: dict[str, tuple[str, list[str]]] = {
 }
 # Match extensions whose options are in the tables above. Others (set, limit, recent, …) cannot be evaluated.
 _SUPPORTED_EXTENSIONS = frozenset(
-    "tcp udp sctp dccp icmp multiport state conntrack comment iprange addrtype pkttype physdev mark length".split()
+    "tcp udp sctp dccp icmp multiport state conntrack comment iprange addrtype pkttype physdev mac mark length".split()
 )
 _TARGET_OPTIONS = ("--to-destination", "--to-source", "--to", "--to-ports", "--set-xmark", "--set-mark", "--notrack")
 

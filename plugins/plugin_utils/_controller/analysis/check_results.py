@@ -101,15 +101,17 @@ def _needs_unreported_subjects(check: str, findings: Sequence[Finding], check_co
 
 
 def passing_keys(check_id: str, facts: Facts, check_config: CheckConfig) -> set[FindingKey]:
-    """Evaluate one check, and return the keys of the findings that pass. A rate needs at least one packet for that."""
+    """Evaluate one check, and return the keys of the findings that pass. Evidence from traffic needs new packets for that."""
     evaluator = Evaluator(facts.host_facts, facts.fleet_facts, check_config.thresholds)
     verdicts = (verdict for check in check_config.checks if check.id == check_id for verdict in evaluator.evaluate(check).unreported)
-    return {finding_key(verdict.finding()) for verdict in verdicts if verdict.status == "pass" and not _has_empty_sample(verdict)}
+    return {finding_key(verdict.finding()) for verdict in verdicts if verdict.status == "pass" and not _lacks_new_traffic(verdict)}
 
 
-def _has_empty_sample(verdict: Verdict) -> bool:
+def _lacks_new_traffic(verdict: Verdict) -> bool:
+    """Return whether a verdict rests on a sample without packets, or on connections from before the collection."""
     sample = verdict.check.sample
-    return sample is not None and not verdict.count(sample.total)
+    is_empty = sample is not None and not verdict.count(sample.total)
+    return is_empty or bool(field_of(verdict.frame.entry, EVIDENCE_AGE))
 
 
 def statuses_by_host(facts: Facts, check_config: CheckConfig, role: str) -> defaultdict[str, set[Status]]:

@@ -89,7 +89,7 @@ class ConfirmationRound:
         }
 
     def has_passed(self, key: FindingKey) -> bool:
-        """Return whether a check passed for a subject in this round. A rate needs at least one packet for that."""
+        """Return whether a check passed for a subject in this round. Evidence from traffic needs new packets for that."""
         check_id, _subject = key
         if check_id not in self._passed_by_check:
             self._passed_by_check[check_id] = passing_keys(check_id, self.facts, self._first.check_config)

@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from functools import cache
 from typing import Annotated, cast
 
 from msgspec import Struct, field
@@ -18,9 +19,11 @@ from ..entry import UNMEASURED, Built, HostEntry, Measured, about
 from ..hosts import Host
 from ..index import Fleet
 from .firewall_fixes import fix_for
+from .mac_rules import with_resolved_macs
 from .observed_traffic import Traffic
 from .packet_filter import FilterResult, Outcome, is_aimed_at, is_unfiltered, lengths_to_try, peer_classes, peer_networks, verdict_of
 from .packet_matches import FirstPacket
+from .peer_routes import actual_macs
 from .required_traffic import RequiredTraffic, networks_of
 
 
@@ -86,8 +89,9 @@ def build_firewall_ports(
     This covers incoming traffic, outgoing tunnel packets, and the agent's connections to ZooKeeper, Cassandra and its minion.
     """
     ports: list[FirewallPort] = []
+    get_actual_macs = cache(lambda: actual_macs(fleet))
     for host in fleet.hosts:
-        firewall = _HostFirewall(host, traffic)
+        firewall = _HostFirewall(host, traffic, get_actual_macs)
         # Keep only the worst result among the servers on a port. The quoted rule shows which of them it blocks.
         ports += (min(map(firewall.evaluate, servers), key=_severity_rank) for servers in required_traffic[host.name])
     return ports, about(evidence=["underlay.firewall"], shared=fleet.topology_evidence("topology.rest"))
@@ -102,10 +106,11 @@ def _severity_rank(port: FirewallPort) -> int:
 class _HostFirewall:
     """An evaluator for one host's firewall rules."""
 
-    def __init__(self, host: Host, traffic: Traffic) -> None:
+    def __init__(self, host: Host, traffic: Traffic, get_actual_macs: Callable[[], dict[str, str]]) -> None:
         self._host = host
         self._traffic = traffic
-        self._rules = host.facts["firewall"]
+        rules = host.facts["firewall"]
+        self._rules = with_resolved_macs(rules, host, get_actual_macs) if rules else None
         self._why_rules_unknown = _why_rules_are_unknown(host, self._rules)
         self._filters_incoming = self._rules is not None and not is_unfiltered(self._rules, outgoing=False)
         self._filters_outgoing = self._rules is not None and not is_unfiltered(self._rules, outgoing=True)
