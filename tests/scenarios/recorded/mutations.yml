@@ -123,3 +123,21 @@ drawn-rule-with-a-mac:
   base: drawn-rule-with-a-mac
   playbook: analyse
   truth: {outcome: faults, causes: [underlay.firewall.ports@gw1], most_causes: 1, functions: {tunnels: broken}}
+
+drawn-arp-is-rewritten:
+  about: with traffic. arptables gives the ARP packets of compute1 a foreign source address, so pings get through only now and then
+  base: drawn-arp-is-rewritten
+  playbook: analyse
+  truth: {outcome: faults, causes: [underlay.link.filter@compute1], no_fix_says: [bond, VLAN]}
+
+drawn-arp-is-rewritten-idle:
+  about: the same rule without traffic
+  base: drawn-arp-is-rewritten-idle
+  playbook: analyse
+  truth: {outcome: faults, causes: [underlay.link.filter@compute1], no_fix_says: [bond, VLAN]}
+
+drawn-arp-to-zookeeper-is-rewritten:
+  about: arptables gives the ARP requests of gw1 for ZooKeeper a foreign MAC address. Its agent has ended itself, and the second round was lost
+  base: drawn-arp-to-zookeeper-is-rewritten
+  playbook: analyse
+  truth: {outcome: faults, causes: [underlay.link.filter@gw1, agent.process.midolman@gw1], no_fix_says: [VLAN], screen_never_says: ["missing: none"]}
