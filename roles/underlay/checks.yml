@@ -802,7 +802,7 @@ checks:
       label: missing tunnel addresses
       caption: tunnel address missing
       breaks: [tunnels]
-      proof: {run: ip addr show, output: topology.nsdb, section: TunnelZone$, line: '{name}'}
+      proof: {run: ip addr show; ip -4 route show table local, output: topology.nsdb, section: TunnelZone$, line: '{name}'}
     explains:
       - checks: [overlay.tunnel.errors, overlay.tunnel.dropped]
         join: same

@@ -141,3 +141,9 @@ drawn-arp-to-zookeeper-is-rewritten:
   base: drawn-arp-to-zookeeper-is-rewritten
   playbook: analyse
   truth: {outcome: faults, causes: [underlay.link.filter@gw1, agent.process.midolman@gw1], no_fix_says: [VLAN], screen_never_says: ["missing: none"]}
+
+drawn-local-route-deleted:
+  about: compute1 has its tunnel address, but not the local route for it. The draw was repeated once those routes were collected
+  base: drawn-local-route-deleted
+  playbook: analyse
+  truth: {outcome: faults, causes: [underlay.addr.tunnel_ip@compute1], no_fix_says: [VLAN]}
