@@ -405,6 +405,8 @@ class _RuleReader:
         name = self._consume().strip('"')
         if name.isupper():
             return [self._build_rule(name)]
+        if name == "mangle":  # the target of arptables, whose options newer versions of nft leave out
+            return [self._build_rule("SET", option="arp_address")]
         if name != "comment":
             self._conditions.append(undecidable_condition(name))
         return None

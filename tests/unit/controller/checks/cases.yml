@@ -6019,6 +6019,11 @@
     - {hosts: [c1], command: underlay.firewall, regex: [['(?s)### nft\n.*', "### nft\ntable arp filter {\nchain OUTPUT {\ntype filter hook output priority filter; policy accept;\narp htype 1 arp hlen 6 arp plen 4 arp saddr ip 172.16.0.11 counter packets 135 bytes 5670 # --mangle-mac-s 02:90:43:f0:0b:5f\n}\n}\n"]]}
   expect: {status: fail, host: c1, name: eth1, says: mangle-mac-s}
 - check: underlay.link.filter
+  about: nft 1.0.6 does not show what arptables overwrites
+  edits:
+    - {hosts: [c1], command: underlay.firewall, regex: [['(?s)### nft\n.*', "### nft\ntable arp filter {\nchain OUTPUT {\ntype filter hook output priority filter; policy accept;\narp htype 1 arp hlen 6 arp plen 4 arp saddr ip 172.16.0.11 counter packets 135 bytes 5670 xt target mangle\n}\n}\n"]]}
+  expect: {status: fail, host: c1, name: eth1, says: xt target mangle}
+- check: underlay.link.filter
   about: arptables hides a balancer's address
   edits:
     - {hosts: [c1], command: underlay.firewall, regex: [['(?s)### nft\n.*', "### nft\ntable arp filter {\nchain OUTPUT {\ntype filter hook output priority filter; policy accept;\narp htype 1 arp hlen 6 arp plen 4 arp saddr ip 172.16.0.99 counter packets 135 bytes 5670 # --mangle-ip-s 172.16.0.11\n}\n}\n"]]}
