@@ -358,3 +358,21 @@ rule-names-the-mac-of-a-router:
     - {hosts: [gw1], command: underlay.firewall, regex: [['(?s)table netdev.*\}\n', "table ip t {\nchain c {\ntype filter hook input priority 0;\nether saddr != 52:54:00:00:02:11 drop\n}\n}\n"]]}
     - {hosts: [gw1], command: underlay.ip_route, regex: [['^(?=### rules)', "192.0.2.10 via 198.18.0.11 dev eth2 \n"]]}
   truth: {outcome: healthy, causes: []}
+
+arp-is-rewritten-to-the-same-addresses:
+  about: arptables pins the addresses in the ARP packets of compute1 to those that eth2 has anyway
+  base: drawn-tap-rewrites-a-port
+  edits:
+    - hosts: [compute1]
+      command: underlay.firewall
+      regex:
+        - ['(?s)table netdev.*\}\n', "table arp filter {\nchain OUTPUT {\ntype filter hook output priority 0;\noifname \"eth2\" counter packets 9 bytes 378 # --mangle-ip-s 198.18.0.11\n}\n}\ntable arp t {\nchain c {\ntype filter hook output priority 1;\noifname \"eth2\" counter packets 9 bytes 378 # --mangle-mac-s 52:54:00:00:02:11\n}\n}\n"]
+  truth: {outcome: healthy, causes: []}
+
+arp-is-rewritten-to-an-unlisted-address:
+  about: the real loss, but nft 1.0.6 does not show the new address
+  base: drawn-arp-is-rewritten
+  playbook: analyse
+  edits:
+    - {hosts: [compute1], command: underlay.firewall, regex: [['# --mangle-ip-s \S+', xt target mangle]]}
+  truth: {outcome: faults, causes: [underlay.link.filter@compute1], screen_says: [xt target mangle], no_fix_says: [bond]}

@@ -55,8 +55,8 @@ _QUOTED = re.compile(r'"[^"]*"')
 _COMMENT = re.compile(r' ?comment "[^"]*"$| ?# handle [0-9]+$')
 # iptables extensions that nft cannot translate: matches in lower case, targets in upper case.
 _UNTRANSLATED_EXTENSION = re.compile(r"# xt_(\w+)")
-# nft prints the target "mangle" of arptables as a comment with its options, such as "# --mangle-ip-s 10.0.0.1".
-_FIELD_BY_ARP_OPTION = {"--mangle-ip-s": "arp_source", "--mangle-ip-d": "arp_destination", "--mangle-mac-s": "arp_source_mac"}
+# nft 0.9 prints the target "mangle" of arptables as a comment with its options, such as "# --mangle-ip-s 10.0.0.1".
+_ARP_MANGLE_OPTIONS = ("--mangle-ip-s", "--mangle-ip-d", "--mangle-mac-s")
 
 # Match fields, named as in packet_filter.py. Any other field makes a rule undecidable.
 _FIELD_BY_EXPRESSION = {
@@ -89,7 +89,7 @@ _FIELD_BY_EXPRESSION = {
     "fib daddr type": "destination_type",
     "fib saddr type": "source_type",
 }
-_ADDRESSING_FIELDS = ("source", "destination", "source_port", "port", "source_mac", "destination_mac", "arp_source", "arp_destination")
+_ADDRESSING_FIELDS = ("source", "destination", "source_port", "port", "source_mac", "destination_mac")
 _PROTOCOLS_WITH_PORTS = ("tcp", "udp", "sctp", "dccp", "udplite", "th")
 _FIELD_PREFIXES = frozenset(
     [*_PROTOCOLS_WITH_PORTS, *"ip ip6 icmp icmpv6 igmp arp ether vlan ct meta esp ah comp gre geneve vxlan frag rt hbh dst mh".split()]
@@ -363,8 +363,8 @@ class _RuleReader:
             return [self._build_rule(token.upper(), option=destination)]
         if token == "xt":
             return self._read_extension()
-        if token == "#" and self._peek() in _FIELD_BY_ARP_OPTION:
-            return [self._build_rule("SET", option=_FIELD_BY_ARP_OPTION[self._peek()])]
+        if token == "#" and self._consume_if(*_ARP_MANGLE_OPTIONS):
+            return [self._build_rule("SET_ARP", option=self._consume())]
         if token == "notrack":
             self._packet_changing_rules.append(self._build_rule("NOTRACK"))
         elif token == "counter":
@@ -376,7 +376,7 @@ class _RuleReader:
     def _read_field_statement(self) -> list[Rule] | None:
         """Consume a field and its verdict map ("ct state vmap …"), assignment ("meta mark set 1") or comparison ("udp dport 6677").
 
-        An assignment becomes a MARK rule, or a SET rule if it overwrites an address or a port.
+        An assignment becomes a MARK rule, a SET rule if it overwrites an address or a port, or a SET_ARP rule with the new address.
 
         Returns:
             The rules of a verdict map, or None if parsing should continue.
@@ -388,6 +388,8 @@ class _RuleReader:
             self._read_comparison(field)
         elif field == "mark":
             self._packet_changing_rules.append(self._read_mark())
+        elif field in ("arp_source", "arp_destination"):
+            self._packet_changing_rules.append(self._build_rule("SET_ARP", option="".join(self._skip_arguments())))
         else:
             self._skip_arguments()
             if field in _ADDRESSING_FIELDS:
@@ -406,7 +408,7 @@ class _RuleReader:
         if name.isupper():
             return [self._build_rule(name)]
         if name == "mangle":  # the target of arptables, whose options newer versions of nft leave out
-            return [self._build_rule("SET", option="arp_address")]
+            return [self._build_rule("SET_ARP")]
         if name != "comment":
             self._conditions.append(undecidable_condition(name))
         return None

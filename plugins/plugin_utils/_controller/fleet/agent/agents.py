@@ -100,7 +100,7 @@ def _agent_entry(fleet: Fleet, host: Host, zones: ZoneMembership | None, nsdb: Z
         host=host.name,
         host_id=host.host_id or _id_from_nsdb(fleet, host),
         twins=_hosts_with_same_id(fleet, host),
-        is_gateway="gateway" in host.groups,
+        is_gateway=host.is_in("gateway"),
         starting=host.agent["starting"],
         zones=zones,
         nsdb=nsdb,

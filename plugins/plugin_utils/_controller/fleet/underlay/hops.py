@@ -230,7 +230,9 @@ class _HostPath:
         route = self._routes.lookup(packet.destination, packet.source, packet.link)
         next_hop = (route["gateway"] or packet.destination) if route else ""
         if own_address := self._host.address_in_subnet_of(next_hop):
-            request = FirstPacket("arp", source=own_address, destination=next_hop, link=packet.link, outgoing=True)
+            link = self._host.link(packet.link)
+            own_mac = link["mac"] if link else None
+            request = FirstPacket("arp", source=own_address, destination=next_hop, link=packet.link, outgoing=True, own_mac=own_mac)
             yield from (request, request.reversed())
 
     @cached_property

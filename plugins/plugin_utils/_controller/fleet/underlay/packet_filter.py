@@ -419,16 +419,13 @@ class _Traversal:
             branches.returned.add(packet)
         elif target in _PASSING_TARGETS:
             branches.decisions.append(_ChainResult("accept", text, rule["packets"], packet))
-        elif _translates_source(rule):
-            fates = self._fates_after_snat(rule)
+        elif fates := self._possible_fates(rule, packet):
             branches.decisions += (_ChainResult(fate, text, rule["packets"], packet, rule["chain"]) for fate in fates)
         elif target in _REDIRECTING_TARGETS:
             outcome, redirected = self._translate(rule, packet)
             branches.decisions.append(_ChainResult(outcome, text, rule["packets"], redirected, rule["chain"]))
         elif _is_harmful_rewrite(rule, packet):
             branches.decisions.append(_ChainResult("redirect", text, rule["packets"], packet, rule["chain"]))
-        elif target in _QUEUE_TARGETS:
-            branches.decisions += (_ChainResult(fate, text, rule["packets"], packet, rule["chain"]) for fate in self._fates_in_queue(rule))
         else:
             branches.continuing.add(_mangle(rule, packet))
 
@@ -451,6 +448,16 @@ class _Traversal:
             branches.returned |= called.returned
         else:
             branches.continuing |= called.returned
+
+    def _possible_fates(self, rule: Rule, packet: FirstPacket) -> list[Outcome]:
+        """Return the outcomes of a target whose effect may be uncertain, or an empty list for any other target."""
+        if _translates_source(rule):
+            return self._fates_after_snat(rule)
+        if rule["target"] in _QUEUE_TARGETS:
+            return self._fates_in_queue(rule)
+        if rule["target"] == "SET_ARP" and packet.protocol == "arp":
+            return _fates_after_arp_rewrite(rule["option"], packet)
+        return []
 
     def _fates_in_queue(self, rule: Rule) -> list[Outcome]:
         """Return what may happen to a packet that a rule hands to a program. Without a program, only a bypass saves it."""
@@ -497,12 +504,18 @@ def _translates_source(rule: Rule) -> bool:
 
 def _is_harmful_rewrite(rule: Rule, packet: FirstPacket) -> bool:
     """Return whether a rule overwrites a field that the packet needs. For a service, that may be stateless NAT."""
-    if rule["target"] != "SET":
-        return False
-    field = rule["option"] or ""
-    if field.startswith("arp_"):
-        return packet.protocol == "arp"
-    return not packet.may_be_redirected and packet.survives_rewrite(field) is False
+    return rule["target"] == "SET" and not packet.may_be_redirected and packet.survives_rewrite(rule["option"] or "") is False
+
+
+def _fates_after_arp_rewrite(new_address: str | None, packet: FirstPacket) -> list[Outcome]:
+    """Return what may happen after a rule overwrites an address in ARP.
+
+    Writing one that the packet already has does no harm. An address that nft does not show is assumed to differ.
+    """
+    if not packet.source:
+        return ["accept", "redirect"]
+    is_unchanged = new_address is not None and new_address in (packet.source, packet.destination, packet.own_mac)
+    return ["accept" if is_unchanged else "redirect"]
 
 
 def _split_destination(destination: str) -> tuple[str, str]:

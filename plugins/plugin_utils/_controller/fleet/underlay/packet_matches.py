@@ -47,6 +47,7 @@ class FirstPacket(Struct, frozen=True):
         length: The length of the IP packet in bytes, or None if it may be any.
         kind: Whose packet it is: a service's, the outer one of a tunnel, the metadata proxy's, or a VM's on its way through the datapath.
         checked_fields: Further fields that the datapath needs unchanged at this hop, such as "tunnel" for the key and addresses of one.
+        own_mac: For ARP, the MAC address of the host's interface.
     """
 
     protocol: str
@@ -64,6 +65,7 @@ class FirstPacket(Struct, frozen=True):
     length: int | None = None
     kind: Literal["service", "tunnel", "metadata", "vm"] = "service"
     checked_fields: tuple[str, ...] = ()
+    own_mac: str | None = None
 
     @property
     def may_be_redirected(self) -> bool:
