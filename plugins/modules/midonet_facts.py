@@ -883,6 +883,8 @@ ansible_facts:
                 reason: {description: 'libvirt''s reason, such as user, ioerror, shutdown, destroyed or saved. Or: stale
                     (a status file without a process), killed (by another program), unrecorded (its log shows no end),
                     failed early (before QEMU ran). For an unknown state, why.', type: str}
+                ended_before_boot: {description: Whether its log shows that it has not run since the host was booted.,
+                  type: bool}
                 interfaces:
                   description: Its network interfaces.
                   type: list

@@ -42,7 +42,7 @@ checks:
         because: The destination host drops packets for a VM that cannot receive them.
 
   - id: vm.guest.state
-    asserts: The VM of each bound port runs and holds its tap, unless it was stopped or paused.
+    asserts: The VM of each bound port runs and holds its tap, unless it was stopped or paused on purpose.
     subjects: fleet.guests
     subject: {kind: port, name: interface, key: key}
     rests_on: [key, condition]

@@ -98,6 +98,12 @@ function print_interface(number, pid) {
   printf "%s}", field("link", domain[number, "link"]) field("held", holds(pid, domain[number, "tap"]))
 }
 
+# "yes", "no", or nothing if a time is unknown.
+function ended_before_boot(name) {
+  if (booted == "" || last_times[name] == "") return ""
+  return last_times[name] < booted ? "yes" : "no"
+}
+
 function print_domain(name,    has_status, is_whole, pid, process, number) {
   has_status = ("status", name) in files
   if (has_status) is_whole = read_domain(statuses "/" name ".xml", "domstatus")
@@ -109,6 +115,7 @@ function print_domain(name,    has_status, is_whole, pid, process, number) {
 
   printf "{\"domain\":%s%s", quoted(name), field("uuid", domain["uuid"]) field("defined", (("definition", name) in files) ? "yes" : "no")
   printf "%s", field("status", domain["status"]) field("reason", domain["reason"]) field("process", process) field("ended", ends[name])
+  printf "%s", field("ended_before_boot", ended_before_boot(name))
   printf "%s", field("name", domain["name"]) field("project_id", domain["project_id"]) field("project", domain["project"])
   printf ",\"interfaces\":["
   for (number = 1; number <= domain["interfaces"] + 0; number++) print_interface(number, pid)
@@ -153,7 +160,9 @@ $1 == "status" || $1 == "definition" {
 index($0, logs "/") == 1 {
   rest = substr($0, length(logs) + 2)
   name = substr(rest, 1, index(rest, ".log:") - 1)
-  ends[name] = end_after(ends[name], substr(rest, length(name ".log:") + 1))
+  log_line = substr(rest, length(name ".log:") + 1)
+  ends[name] = end_after(ends[name], log_line)
+  if (log_line ~ /^[0-9: .-]*\+0000: /) last_times[name] = substr(log_line, 1, 19)
   next
 }
 

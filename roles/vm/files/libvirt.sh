@@ -41,6 +41,9 @@ for file in "$statuses"/*.xml "$definitions"/*.xml; do
   [ -f "$statuses/$name" ] || [ ! -f "$logs/${name%.xml}.log" ] || set -- "$@" "$logs/${name%.xml}.log"
 done
 
+# In the form of the times in libvirt's logs.
+booted=$(date -u -d "@$(awk '$1 == "btime" { print $2 }' /proc/stat)" '+%Y-%m-%d %H:%M:%S' 2>/dev/null)
+
 {
   libvirtd --version || virtqemud --version
   list_domains status "$statuses"
@@ -48,4 +51,4 @@ done
   ps -e -ww -o pid= -o stat= -o args= || ps -o pid,stat,args
   grep -H 1 /sys/class/net/tap*/carrier
   grep -a -H -E '^[0-9: .+-]*(starting up|shutting down)|: terminating on signal ' /dev/null "$@"
-} 2>/dev/null | awk -v statuses="$statuses" -v definitions="$definitions" -v logs="$logs" "$(include libvirt.awk)"
+} 2>/dev/null | awk -v statuses="$statuses" -v definitions="$definitions" -v logs="$logs" -v booted="$booted" "$(include libvirt.awk)"

@@ -12,6 +12,7 @@ A domain's state is derived from these keys:
 - `status` and `reason` come from its status file, and are null without one. The status is "broken" if one of its files is incomplete.
 - `process` is the state letter of its QEMU process: "none" without a process, and null if processes could not be listed.
 - `ended` is the last shutdown reason in its log, or a reason that the script inferred (see Domain.reason).
+- `ended_before_boot` is "yes" if the last start or end in its log is older than the host's boot.
 """
 
 from __future__ import annotations
@@ -52,6 +53,7 @@ class Domain(TypedDict):
         "libvirt's reason, such as user, ioerror, shutdown, destroyed or saved. Or: stale (a status file without a process), killed (by "
         "another program), unrecorded (its log shows no end), failed early (before QEMU ran). For an unknown state, why.",
     ]
+    ended_before_boot: Annotated[bool, "Whether its log shows that it has not run since the host was booted."]
     interfaces: Annotated[list[Interface], "Its network interfaces."]
 
 
@@ -146,6 +148,7 @@ def _build_domain(row: Mapping[str, Any]) -> Domain:
         defined=row.get("defined") == "yes",
         state=state,
         reason=reason,
+        ended_before_boot=row.get("ended_before_boot") == "yes",
         interfaces=[_build_interface(interface) for interface in row["interfaces"] if isinstance(interface, dict)],
     )
 

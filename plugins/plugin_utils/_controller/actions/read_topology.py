@@ -19,7 +19,7 @@ from ..analysis.vm_names import directory_of_lookup
 from ..fleet.topology.neutron_scope import omits_floating_ip
 from ..network.service import ANY
 from ..record.playbooks import Playbook
-from ..record.record import COLLECTED, CONFIRMATION_DIR, Record
+from ..record.record import COLLECTED, Record
 from ..run import nsdb_partial_read, topology_readers
 from ..run import options as run_options
 from ..run.nsdb_files import Accepts, with_shell_prefix
@@ -76,16 +76,14 @@ class TopologyReader:
     def _replay_related_outputs(self, host: TaskHost, progress: topology_readers.Progress) -> None:
         """Copy the host's Neutron listing, and any snapshot read without a quorum, from the replayed record into the new one.
 
-        If the replayed record has no confirmation rounds, there is no later snapshot to replay, so this one is marked as final. A
-        confirmation round, a locate and a trace, which would query Nova, get the recorded states of VMs in Nova.
+        If the replayed record has no confirmation rounds, there is no later snapshot to replay, so this one is marked as final. The
+        recorded states of VMs stand in for Nova.
         """
         record = self._record
         progress.is_replayed = True
         replayed = open_for_reading(host.options.replay)
         progress.is_final = not replayed.confirmation_rounds()
-        is_confirmation_round = record.path.parent.name == CONFIRMATION_DIR
-        would_query_nova = is_confirmation_round or bool(record.run.playbook.vm_options)
-        if would_query_nova and replayed.run.lookup.states:
+        if replayed.run.lookup.states:
             lookup = record.run.lookup
             lookup.states = replayed.run.lookup.states
             record.update_manifest({"lookup": lookup})

@@ -15,7 +15,7 @@ from ..diagnosis.commands import with_login
 from ..diagnosis.containers import remedy_for
 from ..diagnosis.impact import Impact
 from ..diagnosis.suppression import Suppression
-from ..model import UNREPORTED, Finding, Vm
+from ..model import UNREPORTED, WITHOUT_EVIDENCE, Finding, Vm
 from ..record.findings import CheckResults, LatestState
 from ..record.record import Record
 from ..topology.model import group_by
@@ -106,7 +106,8 @@ class FindingIndex:
     def covered_unknowns(self, check_config: CheckConfig) -> Iterator[Finding]:
         """Yield the findings that lack evidence, but whose host or pair of hosts has passed a check in their `covered_by`."""
         for check, substitutes in check_config.details.having("covered_by").items():
-            unchecked = [finding for results in self._results for finding in results.reported(check) if finding.state == "no_evidence"]
+            reported = (finding for results in self._results for finding in results.reported(check))
+            unchecked = [finding for finding in reported if finding.state in WITHOUT_EVIDENCE]
             if unchecked:
                 passed = {pair for results in self._results for other in substitutes for pair in results.fully_passed_pairs(other)}
                 yield from (finding for finding in unchecked if (finding.subject.host, finding.subject.peer) in passed)

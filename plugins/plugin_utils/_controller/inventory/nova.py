@@ -13,9 +13,10 @@ from typing import Any
 from urllib.parse import quote
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from .login import query_openstack
-from .nova_vms import DELETED, STOPPED_STATUSES, NovaState, NovaVm
+from .nova_vms import DELETED, STOPPED_STATUSES, NovaState, NovaVm, StoppedBy
 
 
 class ComputeHosts(Struct, frozen=True):
@@ -91,12 +92,56 @@ def vm_states(cloud: str, uuids: Collection[str], deadline_s: float) -> dict[str
     def query(connection: Any) -> dict[str, NovaState]:
         details = list(_fetch_vm_details(connection, uuids))
         states = {uuid: _parse_state(vm, date) for uuid, vm, date in details if vm}
+        shut_off = {uuid: state for uuid, state in states.items() if state.is_recently_shut_off}
+        states |= {uuid: replace(state, stopped_by=_stopped_by(connection, uuid)) for uuid, state in shut_off.items()}
         not_found = [uuid for uuid, vm, _date in details if not vm]
         if not_found and _sees_all_projects(connection):
             states |= dict.fromkeys(not_found, NovaState(DELETED))
         return states
 
     return query_openstack(cloud, deadline_s, "querying the state of VMs", query)
+
+
+def _stopped_by(connection: Any, uuid: str) -> StoppedBy:
+    """Return who asked for a VM's last stop, or "" if Nova does not show that. Its own requests have no user."""
+    response = connection.compute.get(f"/servers/{quote(uuid, safe='')}/os-instance-actions")
+    actions = response.json()["instanceActions"] if response.ok else []
+    stops = [action for action in actions if action["action"] == "stop"]
+    if not stops:
+        return ""
+    last_stop = max(stops, key=lambda action: action["start_time"])
+    return "user" if last_stop["user_id"] else "nova"
+
+
+def list_states(cloud: str, statuses: Collection[str], deadline_s: float) -> dict[str, NovaState]:
+    """List the states of all projects' VMs that have one of these statuses, keyed by UUID.
+
+    Unlike vm_states(), this takes one request for a thousand VMs. But it may lack `fault`, lacks `stopped_by`, and proves nothing about a
+    VM that it leaves out. It is empty if the credentials are limited to one project.
+
+    Args:
+        cloud: An entry of clouds.yaml, or "" for the default.
+
+    Raises:
+        ApiError: The query failed or took more than `deadline_s` seconds. The message contains no secrets.
+    """
+
+    def query(connection: Any) -> dict[str, NovaState]:
+        states: dict[str, NovaState] = {}
+        filters = {"all_tenants": "1", "status": sorted(statuses)}
+        while True:
+            response = connection.compute.get("/servers/detail", params=filters)
+            if response.status_code == HTTPStatus.FORBIDDEN:
+                return states
+            response.raise_for_status()
+            page = response.json()
+            found = {vm["id"]: _parse_state(vm, response.headers.get("Date")) for vm in page["servers"] if vm["id"] not in states}
+            states |= found
+            if not found or not page.get("servers_links"):
+                return states
+            filters["marker"] = page["servers"][-1]["id"]
+
+    return query_openstack(cloud, deadline_s, "listing the states of VMs", query)
 
 
 def _sees_all_projects(connection: Any) -> bool:

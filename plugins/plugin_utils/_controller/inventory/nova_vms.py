@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import TypedDict
+from typing import Literal, TypedDict
 
 from msgspec import Struct
 
@@ -20,6 +20,12 @@ START_COMMANDS = {
 }
 STOPPED_STATUSES = frozenset(START_COMMANDS) - {"PAUSED"}  # a paused VM keeps its process and its taps
 STOPPING_TASKS = ("powering-off", "suspending", "shelving", "deleting", "soft-deleting")  # prefixes
+PLUG_LIMIT_S = 300  # Nova's vif_plugging_timeout
+# A crash or a failed start is an outage for this long. After that, the VM's owner has evidently not missed it.
+_OUTAGE_S = 24 * 3600
+
+# Nova stops a VM by itself when it finds that it no longer runs.
+StoppedBy = Literal["user", "nova", ""]
 
 
 class NovaVm(TypedDict):
@@ -40,6 +46,7 @@ class NovaState(Struct, frozen=True):
     fault: str = ""  # why it is in ERROR: free text
     host: str = ""  # Nova's name for the compute host; the source host until a migration ends
     unchanged_s: int | None = None  # seconds since Nova last updated the VM, by Nova's clock
+    stopped_by: StoppedBy = ""  # only looked up for a VM that has been SHUTOFF for less than a day
 
     @property
     def summary(self) -> str | None:
@@ -54,6 +61,22 @@ class NovaState(Struct, frozen=True):
     def is_active_and_idle(self) -> bool:
         """Whether the VM should be running, and Nova is not working on it."""
         return self.status == "ACTIVE" and not self.task
+
+    @property
+    def should_run(self) -> bool:
+        """Whether Nova takes the VM for running. A task, such as a snapshot, explains an interruption only until it is stuck."""
+        is_busy = bool(self.task) and (self.unchanged_s or 0) <= PLUG_LIMIT_S
+        return self.status in ("ACTIVE", "RESCUE") and not is_busy
+
+    @property
+    def is_recent(self) -> bool:
+        """Whether Nova may have updated the VM within the last day."""
+        return (self.unchanged_s or 0) < _OUTAGE_S
+
+    @property
+    def is_recently_shut_off(self) -> bool:
+        """Whether the VM has been SHUTOFF for less than a day, so that it matters who stopped it."""
+        return self.status == "SHUTOFF" and self.is_recent
 
     @property
     def is_deleted(self) -> bool:

@@ -162,8 +162,9 @@ class FindingEntry(TypedDict):
     state: Annotated[
         FindingState,
         "definite: the status needs no qualification; transitional: its VM is changing; thin: too few lost packets to rule out chance. "
-        "If unknown: no_evidence; doubtful: the evidence does not decide it; inconclusive: traffic suggests a fault; unsettled: a "
-        "suspected fault was not confirmed. If info: gone in a confirmation round, or overtaken by a change.",
+        "If unknown: no_evidence; timed_out: a command that could show a broken function never finished; doubtful: the evidence does not "
+        "decide it; inconclusive: traffic suggests a fault; unsettled: a suspected fault was not confirmed. "
+        "If info: gone in a confirmation round, or overtaken by a change.",
     ]
     layer: Annotated[Layer, "The layer that the check belongs to."]
     message: Annotated[str, "The result in one sentence."]

@@ -22,7 +22,7 @@ from ..topology.diff.history_window import HistoryUnavailable, HistoryWindow
 from ..topology.model.history import Since
 from . import topology_readers
 from .errors import UserError
-from .options import CommandOptions
+from .options import DEFAULT_HOST_DEADLINE_S, CommandOptions
 
 
 @contextmanager
@@ -75,12 +75,14 @@ _TOPOLOGY_LISTING_COMMANDS = tuple(
 
 
 def with_limits(command: Command, options: CommandOptions) -> Command:
-    """Apply the user's size and time limits to a command that lists the topology. Other commands are returned unchanged.
+    """Apply the user's size and time limits to a command.
 
-    midonet_api_bytes replaces the cap on the output. The timeout is raised to two thirds of midonet_host_deadline if that is longer.
+    A read-only command's timeout grows in proportion to a midonet_host_deadline above the default. A listing of the topology instead gets
+    at least two thirds of the deadline, and midonet_api_bytes replaces the cap on its output.
     """
     if command.id not in _TOPOLOGY_LISTING_COMMANDS:
-        return command
+        scale = options.host_deadline / DEFAULT_HOST_DEADLINE_S
+        return replace(command, timeout_s=command.timeout_s * scale) if scale > 1 and command.effect == "reads" else command
     timeout_s = max(command.timeout_s, options.host_deadline * 2 // 3)
     return replace(command, cap_bytes=options.api_bytes or command.cap_bytes, timeout_s=timeout_s)
 

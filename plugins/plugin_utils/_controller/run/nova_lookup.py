@@ -8,23 +8,26 @@ Nova is optional. Throughout this module, `cloud` is the entry in clouds.yaml, a
 from __future__ import annotations
 
 import secrets
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 
 from msgspec import structs
 
 from ....module_utils._host.redaction.outputs import Pseudonymiser
+from ....module_utils._host.vm.libvirt import Domain
 from ..analysis.analysis import Analysis
 from ..analysis.vm_names import directory_of, late_names, owner_of
+from ..fleet.agent.vms import vms_not_running
 from ..inventory import nova
 from ..inventory.client import ApiError
 from ..inventory.login import has_openstack_settings
-from ..inventory.nova_vms import NovaState, NovaVm
+from ..inventory.nova_vms import START_COMMANDS, NovaState, NovaVm
 from ..network.endpoint import extract_vm_name
 from ..record.diagnosis import Diagnosis
 from ..record.manifest import NovaHosts
 from ..record.record import Record
 from ..texts import plain, t
 from ..topology.model import NameDirectory, group_by
+from ..topology.vm_state import may_have_been_stopped_from_outside
 from ..trace.endpoints.resolve import host_key
 from .errors import one_line
 
@@ -33,6 +36,7 @@ Note = Callable[[str], None]
 _SEARCH_TIMEOUT_S = 15
 _LISTING_TIMEOUT_S = 60  # for listing all VMs of the cloud
 _MAX_STATES = 100
+_FEW_VMS = 10  # asking about each of so many is quicker than a listing of the cloud
 _MAX_NAMES = 20
 _SECONDS_PER_STATE = 0.5
 
@@ -49,9 +53,59 @@ def fetch_vm_states(record: Record, vm_ids: Iterable[str | None], cloud: str, no
     uuids = list(dict.fromkeys(filter(None, vm_ids)))
     if not uuids or not has_openstack_settings(cloud):
         return
-    states = _query_states(uuids, cloud, note)
-    if not states:
+    if states := _query_states(uuids, cloud, note):
+        _save_states(record, states)
+
+
+def fetch_states_of_stopped_vms(analysis: Analysis, cloud: str, note: Note) -> None:
+    """Fetch the states of all VMs that have a bound port and do not run, and save them in place of any others in the record's manifest.
+
+    Nothing happens without OpenStack credentials. A failed query is only reported through `note`.
+
+    Raises:
+        RecordError: The manifest cannot be written.
+    """
+    if not has_openstack_settings(cloud):
         return
+    domains = vms_not_running(analysis.facts.build_fleet_index())
+    states: dict[str, NovaState] = {}
+    try:
+        for found in _list_states(domains, cloud, note):
+            states |= {uuid: state for uuid, state in found.items() if uuid in domains}
+    except ApiError as error:
+        note(plain.plain(t("lookup.no_states", why=error)))
+    if states or analysis.record.run.lookup.states:
+        _save_states(analysis.record, states)
+
+
+def _list_states(domains: Mapping[str, Domain | None], cloud: str, note: Note) -> Iterator[dict[str, NovaState]]:
+    """Yield Nova's answers about VMs that do not run, with few requests. A later answer replaces an earlier one.
+
+    One listing covers those that are stopped in Nova too. The others are rare and are asked about singly, except in a large outage, which
+    takes a second listing.
+
+    Args:
+        domains: Each VM's domain in libvirt by UUID; None if its host has none.
+
+    Raises:
+        ApiError: A listing failed.
+    """
+    stopped = nova.list_states(cloud, START_COMMANDS, _LISTING_TIMEOUT_S) if len(domains) > _FEW_VMS else {}
+    yield stopped
+
+    def needs_details(uuid: str) -> bool:
+        return uuid not in stopped or (stopped[uuid].is_recently_shut_off and may_have_been_stopped_from_outside(domains[uuid]))
+
+    # Stopped VMs go first, because they do not count towards the limit.
+    in_question = sorted(filter(needs_details, domains), key=lambda uuid: uuid not in stopped)
+    detailed = _query_states(in_question, cloud, note)
+    yield detailed
+    is_large_outage = sum(not state.is_down for state in detailed.values()) >= _MAX_STATES
+    if is_large_outage:
+        yield nova.list_states(cloud, ["ACTIVE"], _LISTING_TIMEOUT_S)
+
+
+def _save_states(record: Record, states: Mapping[str, NovaState]) -> None:
     # Nova's fault message may quote a command line or a database URL, and so contain a password.
     redact = Pseudonymiser(secrets.token_bytes(32)).scrub_text
     lookup = record.run.lookup

@@ -196,10 +196,13 @@ class GroupOptions(Struct, frozen=True):
         return {group: getattr(self, f"{group}_group") for group in GROUPS}
 
 
+DEFAULT_HOST_DEADLINE_S = 30.0
+
+
 class CommandOptions(GroupOptions, frozen=True):
     """The options that shape the commands for a host."""
 
-    host_deadline: Annotated[float, _parse_number, _between(1, 3600, "seconds")] = 30.0  # for each round
+    host_deadline: Annotated[float, _parse_number, _between(1, 3600, "seconds")] = DEFAULT_HOST_DEADLINE_S  # for each round
     skip_evidence: _Names = []  # IDs of commands, or patterns such as cassandra.*
     api_bytes: Annotated[int, _parse_number, _between(100_000, 200_000_000, "bytes")] | None = None  # size limit of the API's lists
     log_bytes: Annotated[int, _parse_number, _between(1000, 100_000_000, "bytes")] | None = None  # to read from each log

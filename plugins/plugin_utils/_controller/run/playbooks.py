@@ -39,6 +39,7 @@ Stage = Callable[[RunState], Iterable[Step] | None]
 _TROUBLESHOOT: Sequence[Stage] = (
     records.create,
     collect.round_1_and_topology,  # a large fleet collects from its servers first, and from the rest while reading the topology
+    collect.nova_states,
     confirm.start_verifying_intents,  # a large cloud is simulated in the background, until check_and_confirm needs the result
     planning.plan_round_2,  # also shows the causes that are certain already
     connectivity.begin_test,  # with midonet_connectivity
@@ -71,6 +72,7 @@ STAGES: dict[str, Sequence[Stage]] = {
     "smoke": (
         records.create,
         collect.round_1_and_topology,
+        collect.nova_states,
         waiting.wait_until_healthy,  # with midonet_wait
         confirm.start_verifying_intents,
         connectivity.begin_test,
@@ -84,6 +86,7 @@ STAGES: dict[str, Sequence[Stage]] = {
     "role": (  # one layer's role in the user's own playbook
         records.create,
         collect.round_1_and_topology,
+        collect.nova_states,
         planning.plan_round_2,
         connectivity.begin_test,
         connectivity.end_test,
@@ -108,6 +111,7 @@ STAGES: dict[str, Sequence[Stage]] = {
         slices.fetch,  # with midonet_handover
         records.create,
         collect.round_1_and_topology,
+        collect.nova_states,
         confirm.start_verifying_intents,
         planning.plan_round_2,
         collect.round_2,
@@ -116,7 +120,7 @@ STAGES: dict[str, Sequence[Stage]] = {
         report.summarize_collection,
         slices.store,
     ),
-    "merge": (slices.fetch, records.merge, confirm.check_and_confirm, records.close, report.diagnose, slices.store),
+    "merge": (slices.fetch, records.merge, collect.nova_states, confirm.check_and_confirm, records.close, report.diagnose, slices.store),
 }
 
 # If the options name existing records, no host is contacted.

@@ -488,6 +488,9 @@ gap:
   unresponsive_fix: check the host's load on its console, and run again with a larger -T and midonet_host_deadline (10 and 30 s by default)
   slow: "{n:host} did not finish, even with more time: {hosts}"
   slow_fix: run again with a larger midonet_host_deadline (30 s by default)
+  timed_out_fix: >-
+    look for what hangs on the host, or give each command more time with a larger midonet_host_deadline (30 s by default); as a last
+    resort, leave it unchecked with -e midonet_skip_evidence={commands}
   no_shell: "the login shell ran no commands on {n:host}: {hosts}"
   no_shell_fix: use an account with an unrestricted shell
   excluded: "midonet_skip_evidence leaves nothing to collect from {hosts}"

@@ -31,6 +31,7 @@ class PortOnHost(Struct, frozen=True):
     runs_on: Sequence[str] = ()  # other hosts on which the port's VM is running
     unchecked_hosts: Sequence[str] = ()  # other hosts that were not checked, and might run the VM
     nova: NovaState = NovaState()
+    host_uptime_s: float | None = None
 
 
 class VmState(Struct, frozen=True):
@@ -65,6 +66,12 @@ _CONDITIONS = {
     "unknown": _Condition("unknown", None, "is in an unknown state on {host}: {reason}", "Run `virsh domstate --reason {name}` on {host}."),
     "busy": _Condition("info", None, "is paused on {host} while libvirt works on it ({reason})", "Check again in a few minutes."),
     "stopped": _Condition("info", "tenant", "is stopped on {host}", "If it should run: {start}"),
+    "shut_down": _Condition(
+        "warn",
+        "guest",
+        "was shut down on {host}, probably by its own operating system, and Nova has not noticed",
+        "If it should run: {restore} If Nova goes on showing it as running, check nova-compute on {host}.",
+    ),
     "suspended": _Condition("info", "tenant", "is suspended on {host}", "If it should run: {start}"),
     "paused": _Condition("info", "tenant", "is paused on {host}", "If it should run: {unpause}"),
     "halted": _Condition(
@@ -123,6 +130,7 @@ _CONDITIONS = {
         "is not running on {host} and was never shut down: the host probably restarted",
         "If it should run: {start}",
     ),
+    "down": _Condition("fail", "operator", "{went_down}", "{restore} {find_out_why}"),
     "failed": _Condition("fail", "operator", "failed to start on {host}", "Read {log} and nova-compute's log on {host}. {caution}"),
     "refused": _Condition(
         "fail",
@@ -154,6 +162,9 @@ _BY_REASON = {
     ("crashed", "stale"): "stale",
     ("crashed", "unrecorded"): "interrupted",
 }
+# The conditions that somebody may have wanted. Only Nova can tell.
+_MAY_BE_WANTED = ("stopped", "suspended", "paused", "busy", "interrupted")
+_ENDED_FROM_OUTSIDE = ("destroyed", "saved")  # libvirt's reasons
 
 
 def is_live(domain: Domain) -> bool:
@@ -164,6 +175,11 @@ def is_live(domain: Domain) -> bool:
 def has_ended(domain: Domain) -> bool:
     """Return whether a libvirt domain is known to have no QEMU process."""
     return domain["state"] in ("stopped", "crashed", "failed")
+
+
+def may_have_been_stopped_from_outside(domain: Domain | None) -> bool:
+    """Return whether a domain was ended through libvirt or by its host's restart. It then matters whether Nova was asked to stop it."""
+    return domain is not None and (domain["reason"] in (*_ENDED_FROM_OUTSIDE, "unrecorded") or domain["ended_before_boot"])
 
 
 def uncollected_hosts(topology: Topology, collected_ids: Container[str | None]) -> list[str]:
@@ -194,6 +210,8 @@ def find_vm_state(libvirt: Libvirt | None, port: PortOnHost) -> VmState | None:
     if domain is None:
         return None
     name = _classify(libvirt, domain, interface, port)
+    if name in _MAY_BE_WANTED:
+        name = _disagreement_with_nova(domain, port) or name
     condition = _CONDITIONS[name]
     outcome = condition.outcome
     text = condition.text
@@ -242,8 +260,7 @@ def _classify(libvirt: Libvirt, domain: Domain, interface: Interface | None, por
     condition = _BY_REASON.get((state, domain["reason"] or ""), "busy" if state == "paused" else state)
     if has_ended(domain) and port.runs_on:
         return "elsewhere"
-    has_managed_tap = any(nic["managed"] for nic in domain["interfaces"])
-    if domain["reason"] == "failed early" and has_managed_tap and _refuses_novas_tap(libvirt):
+    if domain["reason"] == "failed early" and _cannot_start_through_nova(libvirt, domain):
         return "refused"
     if not is_live(domain) or condition == "busy":
         return condition
@@ -252,6 +269,28 @@ def _classify(libvirt: Libvirt, domain: Domain, interface: Interface | None, por
     if _has_lost_tap(interface, port):
         return "cut_off"
     return condition if interface["link_up"] else "link_down"
+
+
+def _disagreement_with_nova(domain: Domain, port: PortOnHost) -> str | None:
+    """Return the key of _CONDITIONS for a VM that nobody has asked Nova to stop or pause, or None if somebody may have."""
+    nova = port.nova
+    if _went_down_with_host(domain, port):
+        return "down"
+    if nova.should_run:
+        return "shut_down" if domain["reason"] == "shutdown" else "down"
+    has_failed_in_nova = nova.status == "ERROR" and has_ended(domain)
+    was_found_stopped = nova.stopped_by == "nova" and domain["reason"] in _ENDED_FROM_OUTSIDE
+    return "down" if has_failed_in_nova or was_found_stopped else None
+
+
+def _went_down_with_host(domain: Domain, port: PortOnHost) -> bool:
+    """Return whether a VM that Nova took for running has ended with its host, by a crash or by an orderly shutdown."""
+    nova = port.nova
+    if domain["reason"] == "unrecorded":
+        return nova.should_run or (nova.status == "SHUTOFF" and nova.stopped_by != "user")
+    # An orderly shutdown of the host looks like the guest's own, except that Nova only learns of it after the boot.
+    was_noticed_after_boot = nova.stopped_by == "nova" and (nova.unchanged_s or 0) < (port.host_uptime_s or 0)
+    return domain["ended_before_boot"] and (nova.should_run or was_noticed_after_boot)
 
 
 def _has_lost_tap(interface: Interface, port: PortOnHost) -> bool:
@@ -283,6 +322,9 @@ def _template_values(libvirt: Libvirt, domain: Domain, interface: Interface | No
         "unchecked_hosts": _format_possible_hosts(port.unchecked_hosts),
         "start": _how_to_start(libvirt, domain, port),
         "unpause": _how_to_unpause(domain, port),
+        "went_down": _how_it_went_down(domain, port),
+        "restore": _how_to_restore(libvirt, domain, port),
+        "find_out_why": _how_to_find_out_why(domain, port),
         "in_nova": _state_in_nova(domain, port),
         "restart": _how_to_restart(domain, interface, port),
         "caution": _nova_tap_warning(libvirt),
@@ -315,6 +357,48 @@ def _state_in_nova(domain: Domain, port: PortOnHost) -> str:
     return f"Check it in Nova first: `openstack server show {shlex.quote(domain['uuid'] or '')}`."
 
 
+def _how_it_went_down(domain: Domain, port: PortOnHost) -> str:
+    """Describe a VM that should run and does not, as a clause that follows its name."""
+    contradiction = f", although Nova shows it as {port.nova.status}" if port.nova.should_run else ""
+    if _went_down_with_host(domain, port):
+        return f"went down with its host {port.host} and was not started again{contradiction}"
+    if port.nova.status == "ERROR":
+        return f"has not run on {port.host} since an error in Nova"
+    verb = "paused" if is_live(domain) else "stopped"
+    reason = f" (reason: {domain['reason']})" if domain["reason"] else ""
+    return f"was {verb} through libvirt on {port.host}{reason}{contradiction or ', and not by its owner'}"
+
+
+def _how_to_restore(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> str:
+    """Write the advice for a VM that should run and does not. Nova starts only a VM that it knows to be stopped."""
+    name, uuid = shlex.quote(domain["name"]), shlex.quote(domain["uuid"] or "")
+    if is_live(domain):
+        return f"Run `virsh resume {name}` on {port.host}, unless a backup or another job is still working on it."
+    if _cannot_start_through_nova(libvirt, domain):
+        return f"Run `virsh start {name}` on {port.host}: this libvirt refuses a start through Nova. Nova stops it again unless it is ACTIVE."
+    caution = start_caution(libvirt) if _has_managed_tap(domain) else ""
+    action = "start" if port.nova.status == "SHUTOFF" else "reboot --hard"
+    return f"Run `openstack server {action} {uuid}`, which needs nova-compute on {port.host}. {caution}".strip()
+
+
+def _how_to_find_out_why(domain: Domain, port: PortOnHost) -> str:
+    """Write a sentence on where to find the reason for the outage of a VM, or on how to prevent the next."""
+    if _went_down_with_host(domain, port):
+        return "To have VMs start with their host, set resume_guests_state_on_host_boot in nova.conf."
+    if port.nova.status == "ERROR":
+        return f"Nova's fault is in the output of `openstack server show {shlex.quote(domain['uuid'] or '')}`."
+    return f"Then find out what uses libvirt on {port.host} besides Nova."
+
+
+def _has_managed_tap(domain: Domain) -> bool:
+    return any(interface["managed"] for interface in domain["interfaces"])
+
+
+def _cannot_start_through_nova(libvirt: Libvirt, domain: Domain) -> bool:
+    """Return whether libvirt manages one of a domain's taps, and would refuse the tap that Nova creates beforehand."""
+    return _has_managed_tap(domain) and bool(_refuses_novas_tap(libvirt))
+
+
 def _how_to_unpause(domain: Domain, port: PortOnHost) -> str:
     """Write the advice for a paused VM. Nova unpauses only a VM that it knows to be paused."""
     through_nova = f"`openstack server unpause {shlex.quote(domain['uuid'] or '')}`"
@@ -333,15 +417,14 @@ def _how_to_start(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> str:
 
     If libvirt manages the tap, release 9.0 and later refuse the tap that Nova creates beforehand.
     """
-    has_managed_tap = any(interface["managed"] for interface in domain["interfaces"])
-    if has_managed_tap and _refuses_novas_tap(libvirt):
+    if _cannot_start_through_nova(libvirt, domain):
         return (
             "this libvirt refuses a start through Nova, so the tenant cannot do that. "
             f"The operator can, with `virsh start {shlex.quote(domain['name'])}` on {port.host}. "
             "Nova stops it again unless it has the VM as active."
         )
     verb = "resume" if domain["reason"] == "saved" else "start"
-    caution = start_caution(libvirt) if has_managed_tap else ""
+    caution = start_caution(libvirt) if _has_managed_tap(domain) else ""
     return f"`openstack server {verb} {shlex.quote(domain['uuid'] or '')}`. {caution}"
 
 

@@ -22,6 +22,7 @@ from .recovery import Recovery
 from .resampling import Resampling
 from .rounds import ConfirmationRound
 from .thin_samples import ThinSamples
+from .timeouts import Timeouts
 
 
 class Confirmation:
@@ -49,6 +50,7 @@ class Confirmation:
             LostSamples(first),
             self._new_failures,
             resampling,
+            Timeouts(first),
             Recovery(),
         ]
         resampling.select(self.findings())

@@ -21,11 +21,12 @@ from ...diagnosis.entries import FindingKey, finding_key
 from ...fleet.agent.bindings import tap_name
 from ...fleet.agent.flows import FlowReplay, build_replays
 from ...fleet.agent.packet_processing import FLOW_LIFETIME_S
-from ...fleet.agent.transitional_states import PLUG_LIMIT_S, has_recent_task, is_newly_bound
+from ...fleet.agent.transitional_states import has_recent_task, is_newly_bound
 from ...fleet.index import index_hosts
 from ...fleet.overlay.tunnels import is_in_datapath
 from ...fleet.topology.problems import coverage_of
 from ...fleet.topology.vms import all_vms
+from ...inventory.nova_vms import PLUG_LIMIT_S
 from ...model import AFFECTED_PORTS, Finding, Vm
 from ...record.record import Record
 from ...topology.model import Topology
@@ -232,13 +233,13 @@ class ConfirmationRound:
 def _add_known_vms(topology: Topology, first: FirstCollection, records: Sequence[Record]) -> None:
     """Give the snapshot of the last of these rounds the VMs' names from the first collection, and their states in Nova.
 
-    Nova is not asked again about a settled leftover, which would look like a new fault without the earlier answer. So an earlier state
-    still counts if the VM was down, and had no task in progress that may change that.
+    A round asks only about some VMs, and may get no answer. Without an earlier one, a leftover would look like a new fault, and a VM that
+    should run like one that its owner has stopped. So an earlier state still counts, unless a task was in progress that may change it.
     """
     states = {uuid: state for record in (first.record, *records) for uuid, state in record.run.lookup.states.items()}
-    lastingly_down = {uuid: state for uuid, state in states.items() if state.is_down and not has_recent_task(state)}
+    lasting = {uuid: state for uuid, state in states.items() if not has_recent_task(state)}
     topology.directory.add(first.facts.topology.directory.vms.values())
-    topology.directory.states = lastingly_down | records[-1].run.lookup.states
+    topology.directory.states = lasting | records[-1].run.lookup.states
 
 
 def _requested_hosts(record: Record) -> set[str]:

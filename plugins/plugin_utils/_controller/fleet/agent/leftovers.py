@@ -26,9 +26,6 @@ from .vms import VmLookup, shows_all_vms
 
 Kind = Literal["deleted", "stuck", "stopped", "failed"]
 
-# A crash or a failed start is an outage for this long. After that, the VM's owner has evidently not missed it.
-_RECENT_S = 24 * 3600
-
 
 class NovaPort(HostEntry, kw_only=True):
     """A port whose VM was looked up in Nova."""
@@ -58,7 +55,7 @@ def leftover_ports(leftovers: Leftovers) -> set[str]:
 @intermediate("exempt_ports")
 def exempt_ports(transitional_states: TransitionalStates, leftovers: Leftovers) -> set[str]:
     """Return the UUIDs of the ports that need no working tap: the leftovers, and those whose VM is starting, stopping or moving."""
-    return {*transitional_states, *leftovers}
+    return {*leftovers, *(port for port, state in transitional_states.items() if state.explains_tap_on(state.host))}
 
 
 @fleet_fact("nova_ports")
@@ -149,7 +146,7 @@ def _classify(nova: NovaState, state: VmState | None) -> Kind | None:
     if is_plainly_stopped and not has_task:
         return None
     has_failed = _has_failed(nova, state)
-    if has_failed and (nova.unchanged_s or 0) < _RECENT_S:
+    if has_failed and nova.is_recent:
         return None
     if has_task:
         return "stuck"

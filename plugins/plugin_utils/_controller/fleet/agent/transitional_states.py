@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Find the VMs that are starting, stopping or moving, whose taps and bindings need not agree yet (docs/internals/confirmation.md).
 
-The facts about bindings leave out these VMs' ports, so that no check suggests a fix that would interfere with Nova.
+The facts about bindings leave out what such a state explains, so that no check suggests a fix that would interfere with Nova.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from typing import Annotated, Literal
 
 from msgspec.structs import replace
 
-from ...inventory.nova_vms import STOPPING_TASKS, NovaState
+from ...inventory.nova_vms import PLUG_LIMIT_S, STOPPING_TASKS, NovaState
 from ...network.ip import short_name
 from ...topology.explain import names
 from ...topology.model import Port, Topology
@@ -38,11 +38,14 @@ class TransitionalState(HostEntry, kw_only=True):
     seconds: Annotated[int | None, "For how long at least, in seconds."] = None
     is_stuck: Annotated[bool | None, "That is longer than Nova waits for a port to be plugged."] = None
 
+    def explains_tap_on(self, host: str) -> bool:
+        """Return whether the port's tap on this host need not work. Until its port moves, a migrating VM uses its tap as usual."""
+        return self.transit != "waiting to migrate" or host != self.host
+
 
 TransitionalStates = Mapping[str, TransitionalState]  # by port UUID
 _DomainState = tuple[str | None, str | None]  # libvirt's (state, reason), such as ("paused", "migration")
 
-PLUG_LIMIT_S = 300  # Nova's vif_plugging_timeout
 # Patterns for the prefixes of Nova's task states. Other tasks, such as taking a snapshot, do not touch the VM's ports.
 _TASKS: dict[Activity, str] = {
     "starting": "scheduling|block_device_mapping|networking|spawning|powering-on|reboot|rebuild|resuming|(un)?rescuing|unshelving",
@@ -54,8 +57,15 @@ _TASKS: dict[Activity, str] = {
 
 @intermediate("transitional_states")
 def transitional_states(fleet: Fleet) -> TransitionalStates:
-    """Return the ports whose VMs are starting, stopping or moving, by UUID. Nova's task state overrides what the hosts show."""
-    return {state.key: state for state in (*_states_from_hosts(fleet), *_states_from_nova(fleet))}
+    """Return the ports whose VMs are starting, stopping or moving, by UUID.
+
+    Nova's task state overrides what the hosts show, unless they show a migration for which Nova seems to be still waiting.
+    """
+    states = {state.key: state for state in _states_from_hosts(fleet)}
+    for state in _states_from_nova(fleet):
+        if state.transit != "waiting to migrate" or state.key not in states:
+            states[state.key] = state
+    return states
 
 
 @fleet_fact("transits")
@@ -88,7 +98,7 @@ def has_recent_task(nova_state: NovaState) -> bool:
 def _states_from_nova(fleet: Fleet) -> Iterator[TransitionalState]:
     """Yield a transitional state for each port whose VM is starting, stopping or moving according to its Nova task state.
 
-    A live migration counts as "waiting to migrate" until the port is bound to a host other than the one that Nova has for the VM.
+    A live migration counts as "waiting to migrate" for as long as the port is bound to the host that Nova has for the VM.
     """
     topology = fleet.topology
     for port in topology.ports.values():
@@ -96,16 +106,20 @@ def _states_from_nova(fleet: Fleet) -> Iterator[TransitionalState]:
         activity = activity_of(nova_state.task) if nova_state else None
         if nova_state is None or activity is None:
             continue
-        is_bound_elsewhere = bool(port.host_id and nova_state.host) and short_name(names.host(topology, port.host_id)) != short_name(
-            nova_state.host
-        )
         if activity != "migrating":
             yield _transitional_state(fleet, port, activity, nova_state.unchanged_s)
-        elif is_bound_elsewhere:
+        elif _has_left_its_host(topology, port, nova_state):
             # Nova keeps updating the VM's timestamp while it copies the memory, so measure the outage from the new binding instead.
             yield _transitional_state(fleet, port, activity, _outage_s(fleet, port))
         else:
             yield _transitional_state(fleet, port, "waiting to migrate", nova_state.unchanged_s)
+
+
+def _has_left_its_host(topology: Topology, port: Port, nova_state: NovaState) -> bool:
+    """Return whether a port is unbound, or known to be bound to another host than the one that Nova has for its VM."""
+    if not port.host_id:
+        return True
+    return bool(nova_state.host) and short_name(names.host(topology, port.host_id)) != short_name(nova_state.host)
 
 
 def _states_from_hosts(fleet: Fleet) -> Iterator[TransitionalState]:

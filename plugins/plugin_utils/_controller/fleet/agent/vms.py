@@ -10,6 +10,8 @@ from typing import Annotated
 
 from msgspec.structs import replace
 
+from .....module_utils._host.vm.libvirt import Domain
+from ...inventory.nova_vms import PLUG_LIMIT_S
 from ...topology.explain import names
 from ...topology.model import Owner, Port
 from ...topology.vm_state import ActionOwner, Outcome, PortOnHost, VmState, find_vm_state, has_ended, is_live, uncollected_hosts
@@ -17,7 +19,7 @@ from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, InNova, about
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
-from .transitional_states import PLUG_LIMIT_S, TransitionalStates, is_newly_bound, states_by_tap
+from .transitional_states import TransitionalStates, is_newly_bound, states_by_tap
 
 
 class BoundVm(HostEntry, kw_only=True):
@@ -28,7 +30,7 @@ class BoundVm(HostEntry, kw_only=True):
     server: Annotated[str | None, "The VM and its project, in words."] = None
     server_id: Annotated[str | None, "The VM's UUID."] = None
     domain: Annotated[str | None, "Its name in libvirt."] = None
-    condition: Annotated[str | None, "Its state in a word, such as running, stopped, paused, crashed, cut_off or link_down."] = None
+    condition: Annotated[str | None, "Its state in a word, such as running, stopped, paused, down, crashed, cut_off or link_down."] = None
     outcome: Annotated[Outcome | None, "What that means for the fleet: pass, info, warn or fail."] = None
     party: Annotated[ActionOwner | None, "Who has to act: operator, tenant or guest; null if nobody."] = None
     text: Annotated[str | None, "Its state as a clause that follows the VM's name."] = None
@@ -86,7 +88,8 @@ class VmLookup:
 
         The carrier is left unknown if the tap is administratively down.
         """
-        port = PortOnHost(host.name, binding.interface, nova=self._fleet.topology.nova_state(binding.port))
+        nova = self._fleet.topology.nova_state(binding.port)
+        port = PortOnHost(host.name, binding.interface, nova=nova, host_uptime_s=host.info["uptime_s"])
         neutron_port = self._fleet.topology.neutron.ports.get(binding.port)
         if neutron_port is not None:
             port = replace(port, vm_id=neutron_port.device_id, mac=neutron_port.mac)
@@ -126,6 +129,22 @@ class VmLookup:
 def shows_all_vms(host: Host) -> bool:
     """Return whether the host listed all its libvirt domains, or is known to have no such list."""
     return host.collection_state("libvirt") in ("known", "not_applicable")
+
+
+def vms_not_running(fleet: Fleet) -> dict[str, Domain | None]:
+    """Return the VMs of bound ports that their host's libvirt does not run, by UUID, each with its domain if it has one."""
+    domains_by_host = {
+        host.name: {domain["uuid"]: domain for domain in libvirt["domains"]} for host in fleet.agents if (libvirt := host.facts["libvirt"])
+    }
+    vms: dict[str, Domain | None] = {}
+    for binding in fleet.bindings:
+        if binding.host not in domains_by_host or fleet.topology.has_other_owner(binding.port):
+            continue
+        vm_id = fleet.topology.owner(binding.port).server
+        domain = domains_by_host[binding.host].get(vm_id)
+        if vm_id and (domain is None or domain["state"] != "running"):
+            vms[vm_id] = domain
+    return vms
 
 
 def vm_condition_of_tap(host: Host, tap: str | None) -> str:

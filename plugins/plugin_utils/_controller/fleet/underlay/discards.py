@@ -99,8 +99,8 @@ def build_discards(
 ) -> Built[Iterable[DiscardCounter]]:
     """List the counters of discarded packets that grew, with a placeholder entry for each host where none did."""
     counters = []
-    transitional_taps = {state.interface for state in transitional_states.values()}
     for host in fleet.hosts:
+        transitional_taps = {state.interface for state in transitional_states.values() if state.explains_tap_on(host.name)}
         counters.extend(_host_counters(host, link_uses.get(host.name, {}), transitional_taps))
     hop_by_link = {(hop.host, hop.name): hop for hop in hops}
     counters = [_judged_by_filters(counter, hop_by_link.get((counter.host, counter.link))) for counter in counters]

@@ -9,13 +9,14 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import takewhile
 from typing import Any
 
+from ...analysis.check_config import roles_of
 from ...analysis.host_facts import facts_of
 from ...fleet.agent.flows import MAX_FLOWS, sample_size
 from ...model import SERVERS
 from ...network.ip import is_ipv4_address
-from ...record.record import RecordError
+from ...record.record import Record, RecordError
 from ...texts import t
-from .. import topology_readers
+from .. import nova_lookup, topology_readers
 from ..errors import UserError, logged_internal_errors
 from ..jobs import Counter, Job, ReadTopology, Round, Step
 from ..state import RunState
@@ -74,6 +75,14 @@ def _round_1_beside_topology(run: RunState) -> Iterator[Step]:
     agents_step = Step(_ROUND_1, first_reader | jobs, then=reader_jobs[len(first_reader) :])
     yield agents_step
     _record_errors(run, servers_step, agents_step)
+
+
+def nova_states(run: RunState) -> None:
+    """Ask Nova about the VMs that do not run, to tell an outage from their owner's choice. In a sliced run, the merge does this."""
+    if topology_readers.Progress.of(run.record).is_replayed:
+        run.open(Record.open(run.record.path))  # the worker that replayed the topology has added the recorded states to the manifest
+    elif "vm" in roles_of(run.record) and not run.record.run.plan:
+        nova_lookup.fetch_states_of_stopped_vms(run.analysis, run.invocation.cloud, run.note)
 
 
 def round_2(run: RunState) -> Iterator[Step]:

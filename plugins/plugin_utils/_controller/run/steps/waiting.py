@@ -23,7 +23,7 @@ from .. import topology_readers
 from ..jobs import Step
 from ..state import RunState
 from ..topology_readers import SNAPSHOT_COMMANDS
-from .collect import round_1_jobs, snapshot_jobs
+from .collect import nova_states, round_1_jobs, snapshot_jobs
 from .records import now
 
 # Attempts are limited, because each nests Ansible's includes one level deeper.
@@ -67,6 +67,7 @@ def wait_until_healthy(run: RunState) -> Iterator[Step]:
             reads_topology = _pause(record, diagnosis, remaining_s, attempt)
         hosts_collected_after_snapshot = [] if reads_topology else hosts
         yield _collect_again(run, hosts, reads_topology)
+        nova_states(run)
 
 
 def _has_refused_access(record: Record, host: str) -> bool:

@@ -446,6 +446,7 @@ def _state_of_vm(attachment: Attachment, topology: Topology, facts: Mapping[str,
         runs_on=[name for name, host in facts.items() if _runs_vm(host, attachment.endpoint["server"])],
         unchecked_hosts=uncollected_hosts(topology, inventory_names_by_host_id(hosts_with_known_vms)),
         nova=topology.nova_state(attachment.endpoint["port"]),
+        host_uptime_s=attachment.facts["host"]["uptime_s"],
     )
     return find_vm_state(attachment.facts["libvirt"], port)
 

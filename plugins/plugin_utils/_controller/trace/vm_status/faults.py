@@ -11,7 +11,7 @@ from ...diagnosis.check_descriptions import not_checked
 from ...diagnosis.check_details import CheckDetails
 from ...diagnosis.entries import symptoms_of
 from ...diagnosis.impact import affected_ports
-from ...model import AFFECTED_PORTS, Function
+from ...model import AFFECTED_PORTS, TRANSITIONAL_STATE, Function
 from ...record.diagnosis import Diagnosis, FindingEntry, NumberedCause, WarningGroup
 from ...texts import t
 from ...topology.model import Topology
@@ -119,6 +119,8 @@ class Faults:
                 continue
             if finding["status"] == "fail":
                 return Stage(stage_name, Status.BROKEN, finding["message"], owner="operator", fix=finding["remedy"])
+            if finding["values"].get(TRANSITIONAL_STATE) == "waiting to migrate":  # it still uses its port as usual
+                continue
             status = Status.PROVISIONAL if finding["status"] == "info" else Status.UNKNOWN
             return Stage(stage_name, status, finding["message"], fix=finding["remedy"])
         return None
