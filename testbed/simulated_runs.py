@@ -5,11 +5,14 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Container
 from functools import cache
 from pathlib import Path
+from typing import Any
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.analysis import Analysis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.confirmation.mechanism import RoundPlan
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.agent.vms import vms_not_running
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import CONFIRMATION_DIR, Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import loaders, options
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.confirm import plan_rounds
@@ -36,8 +39,10 @@ class SimulatedRun:
         self.seconds_in_rounds = 0.0
 
     def confirm(self) -> Analysis:
-        """Collect every confirmation round that a live run would plan, and return the analysis."""
+        """Ask Nova, collect every confirmation round that a live run would plan, and return the analysis."""
         run = state_of(self.record)
+        if states := _nova_states(self._fleet_state, vms_not_running(run.analysis.facts.build_fleet_index())):
+            self.record.update_manifest({"lookup": {"states": states}})
         for plan in plan_rounds(run, self.record.hosts()):
             began = time.process_time()
             collect_round(self.record, plan, self._fleet_state, self._lose, self._stored)
@@ -54,12 +59,18 @@ def collect_round(
     number = len(record.confirmation_rounds()) + 1
     look = write.Look(number, plan.hosts, plan.watched_hosts, plan.reads_topology, tuple(plan.partial_read_ids))
     outputs = dict(write.host_outputs(fleet_state, lose, look=look, stored=stored))
-    states = {vm.server: vm.in_nova for host in fleet.agents for vm in host.vms if vm.in_nova and vm.server in plan.vm_ids}
+    states = _nova_states(fleet_state, plan.vm_ids)
     manifest = {"hosts": {name: record.planned(name) for name in outputs}, "lookup": {"states": states}}
     round_record = Record.create(record.path / CONFIRMATION_DIR / str(number), manifest)
     for name, (first, second) in outputs.items():
         repeated = [output for output in second if name in plan.sampled_hosts or output.command_id not in _probes()]
         write.write_host(round_record, fleet, name, first, repeated if plan.reads_counters else [])
+
+
+def _nova_states(fleet_state: FleetState, vm_ids: Container[str | None]) -> dict[str, dict[str, Any]]:
+    """Return Nova's answers about these VMs, as a record stores them."""
+    vms = (vm for host in fleet_state.fleet.agents for vm in host.vms)
+    return {vm.server: vm.in_nova for vm in vms if vm.in_nova and vm.server in vm_ids}
 
 
 @cache

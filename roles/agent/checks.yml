@@ -112,6 +112,7 @@ checks:
       caption: agent still starting
       stops_service: true
       breaks: [tunnels, connections, outside, dhcp, metadata, changes]
+      covered_by: [agent.packets.processed, agent.flows.topology]
       proof: {run: tail -n 20 /var/log/midolman/midolman.log, look_for: what it does last, output: agent.log}
     causes:
       effect: true

@@ -115,7 +115,8 @@ commands:
       date '+%s %Y-%m-%d %H:%M:%S %z'
       find_service agent
       logs=$service_root/var/log/midolman
-      log_records 60000 'event[.]agent[.]' "$logs/midolman.log" "$logs/minions.log" "$logs/midolman.event.log"
+      words='event[.]agent[.]|Unable to update Health Monitor|Client session timed out|Unable to reconnect to ZooKeeper'
+      log_records 60000 "$words" "$logs/midolman.log" "$logs/minions.log" "$logs/midolman.event.log"
     lane: slow
     timeout: 8
     cap: 196608

@@ -55,7 +55,8 @@ commands:
       date '+%s %Y-%m-%d %H:%M:%S %z'
       find_service cluster
       logs=$service_root/var/log/midonet-cluster
-      log_records 40000 'event[.]api[.]Nsdb' "$logs/midonet-cluster.log" "$logs"/*.event.log \
+      words='event[.]api[.]Nsdb|Client session timed out|Unable to reconnect to ZooKeeper'
+      log_records 40000 "$words" "$logs/midonet-cluster.log" "$logs"/*.event.log \
         /var/log/tomcat*/midonet-api.log /var/log/tomcat*/midonet-api.event.log /var/log/tomcat*/catalina.out \
         "$(ls -t /var/log/tomcat*/localhost.2*.log 2>/dev/null | head -n 1)"
     timeout: 8

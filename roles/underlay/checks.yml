@@ -1278,6 +1278,7 @@ checks:
       label: slow or lossy paths
       caption: slow or lossy
       breaks: [tunnels]
+      covered_by: [overlay.tunnel.delivery]
       rate: true
       proof:
         run: ping -n -q -c 100 -i 0.2 -I {from_address} {to_address}
@@ -1338,6 +1339,7 @@ checks:
     report:
       label: duplicated packets
       breaks: [tunnels]
+      covered_by: [overlay.tunnel.delivery]
       rate: true
       proof:
         run: ping -n -c 20 -i 0.2 -I {from_address} {to_address}
@@ -2476,6 +2478,7 @@ checks:
       caption: frozen
       stops_service: true
       breaks: {connections: {program: [agent]}, changes: {program: [agent]}}
+      covered_by: [agent.packets.processed, agent.flows.topology]
       proof: {run: 'ps -o pid,stat,wchan,comm -p {pid}', output: underlay.resources, section: halted, line: '{pid}'}
     causes:
       circumstantial: [program, pid]

@@ -166,9 +166,10 @@ commands:
       # Whatever is logged as an error or worse (levels 0 to 3), and lesser messages by their words.
       dmesg -r | grep -i -E \
         -e '^<[0-3]>' \
-        -e 'out of memory|oom-kill|watchdog|blocked for|lockup|stall|BUG:|kernel BUG|Oops|fault|panic|Hardware Error|Machine check|EDAC' \
+        -e 'out of memory|watchdog|blocked for|lockup|stall|BUG:|kernel BUG|Oops|fault|panic|Hardware Error|Machine check|EDAC' \
+        -e 'CONSTRAINT_MEMCG.*task_memcg=/system[.]slice/[^,/]*[.]service|traps: ' \
         -e 'Unit Hang|tx.timeout|unsupported .*module|allocation failure|file-max|error|failed|heat|throttl|reset adapter|duplicate|own address|csum' \
-        -e 'table full|overflow|flooding|[ :]link |read-only|XFS.*corruption|unstable|openvswitch|apparmor=|avc:|MD5 Hash' |
+        -e 'table full|overflow|flooding|[ :]link |read-only|XFS.*(corruption|shutdown)|unstable|openvswitch|apparmor=|avc:|MD5 Hash' |
         tail -n 400 | sed 's/^<[0-9]*>//'
     lane: slow
     timeout: 5

@@ -32,6 +32,15 @@ def let_nova_answer(fleet: Fleet) -> None:
             vm.in_nova = vm.in_nova or {"status": _STATUS_OF_GUEST.get(vm.guest, "ACTIVE"), "host": host.name, "unchanged_s": 60 * 60}
 
 
+def stop_by_owners(fleet: Fleet, share: float) -> list[Vm]:
+    """Let the owners stop this share of the running VMs, and return those."""
+    running = [vm for host in fleet.of("compute") for vm in host.vms if vm.exists and vm.carrier and not vm.guest]
+    stopped = random.Random(f"stopped {fleet.seed}").sample(running, round(share * len(running)))
+    for vm in stopped:
+        vm.guest, vm.exists, vm.carrier = "stopped", False, False
+    return stopped
+
+
 def add_leftovers(fleet: Fleet, count: int) -> list[Vm]:
     """Add bound ports whose VMs were deleted, were stopped or crashed a week ago, to random compute hosts.
 

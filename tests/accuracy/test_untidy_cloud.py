@@ -58,6 +58,11 @@ def add_leftovers(model: Fleet) -> None:
 
 def series(directory: Path, state_of_run: Callable[[int], FleetState]) -> Iterator[tuple[int, Diagnosis]]:
     """Yield each run's seed and diagnosis. `state_of_run` returns the fleet for a seed, always with the same topology."""
+    return ((seed, diagnosis) for seed, _run, diagnosis in runs(directory, state_of_run))
+
+
+def runs(directory: Path, state_of_run: Callable[[int], FleetState]) -> Iterator[tuple[int, SimulatedRun, Diagnosis]]:
+    """Yield the same as series(), with each run."""
     stored = None
     for seed in SEEDS:
         fleet_state = state_of_run(seed)
@@ -68,7 +73,7 @@ def series(directory: Path, state_of_run: Callable[[int], FleetState]) -> Iterat
         shutil.rmtree(run.record.path)
         assert diagnosis["tool_errors"] == []
         print(f"seed {seed}: {diagnosis['verdict']['outcome']} after {len(run.plans)} rounds, {named(diagnosis)}", flush=True)
-        yield seed, diagnosis
+        yield seed, run, diagnosis
 
 
 def named(diagnosis: Diagnosis) -> list[set[tuple[str, str, str]]]:
@@ -81,6 +86,20 @@ def test_a_healthy_fleet_fails_at_most_one_run_in_twenty(tmp_path: Path) -> None
     fleet_state, _expected = fleet(HOSTS, "v5", 1, ports=PORTS, finish=add_leftovers)
     verdicts = {seed: diagnosis["verdict"] for seed, diagnosis in series(tmp_path, lambda _seed: fleet_state)}
     failed = {seed: verdict for seed, verdict in verdicts.items() if verdict["exceeded"]}
+    assert len(failed) <= 1, failed
+
+
+def test_vms_that_their_owners_have_stopped_fail_no_run_and_take_no_round(tmp_path: Path) -> None:
+    def stop_a_tenth(model: Fleet) -> None:
+        assert len(clutter.stop_by_owners(model, 0.1)) > 100
+        add_leftovers(model)
+
+    fleet_state, _expected = fleet(HOSTS, "v5", 1, ports=PORTS, finish=stop_a_tenth)
+    failed = {}
+    for seed, run, diagnosis in runs(tmp_path, lambda _seed: fleet_state):
+        assert not any(plan.vm_ids for plan in run.plans)
+        if diagnosis["verdict"]["exceeded"]:
+            failed[seed] = diagnosis["verdict"]
     assert len(failed) <= 1, failed
 
 

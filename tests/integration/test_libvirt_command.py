@@ -98,6 +98,14 @@ def test_the_log_line_after_the_last_start_decides_why_a_vm_does_not_run(last_li
     assert vm_state_from(collect(tmp_path, files)).condition == condition
 
 
+@pytest.mark.parametrize("awk", INSTALLED_AWKS)
+@pytest.mark.parametrize(("boot_s", "condition"), [(1435748401, "down"), (1435748399, "shut_down")])
+def test_a_vm_that_was_shut_down_before_the_boot_went_down_with_its_host(boot_s, condition, awk, tmp_path):
+    log = "2015-07-01 10:00:00.000+0000: starting up\n2015-07-01 11:00:00.000+0000: shutting down, reason=shutdown\n"
+    files = files_in("7.0/destroyed") | {LOG: log, "proc/stat": f"ctxt 5\nbtime {boot_s}\n"}
+    assert vm_state_from(collect(tmp_path, files, awk), nova=NovaState("ACTIVE")).condition == condition
+
+
 @pytest.mark.parametrize(
     ("file", "length"), [(STATUS, 0), (STATUS, 5000), (STATUS, None), ("ps", 0)], ids=["empty", "cut", "missing", "no processes"]
 )

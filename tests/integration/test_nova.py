@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 import os
 import threading
+import time
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import neutron
@@ -17,6 +18,10 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import loaders, nova_lookup
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.options import HostOptions
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
+from simulator import clutter
+from simulator.generate import fleet
+from simulator.model import Fleet
+from simulator.write import write
 
 from tests.support import RECORDED
 from tests.support.clouds import recorded_cloud, recorded_nsdb
@@ -31,6 +36,7 @@ VMS = [
 ]
 DEFAULT_CLOUD = ""  # no name from clouds.yaml, so the credentials come from the environment
 TIMEOUT_S = 600
+NOW = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
 
 
 @pytest.fixture
@@ -134,6 +140,81 @@ def test_an_error_in_the_second_batch_of_lookups_keeps_the_first(cloud, tmp_path
     statuses, notes = look_up(cloud, tmp_path, ["a", "b", "c", "d", "e"], running=["another"])
     assert list(statuses) == ["a", "b"]
     assert len(notes) == 1
+
+
+def test_a_stop_by_nova_itself_is_told_from_its_owners(cloud, tmp_path):
+    """The real actions are those of a VM whose QEMU was killed: Nova stopped it, and an administrator started it again."""
+    actions = real_response("servers/06c5c38e-0126-44d4-9546-1c2d0fc00403/os-instance-actions")["instanceActions"]
+    _start, stop, *earlier = actions
+    cloud.actions = {"found": [stop, *earlier], "asked": [stop | {"user_id": "owner"}, *earlier], "restarted": actions}
+    cloud.vms = [vm_in_nova(uuid, "SHUTOFF", updated=NOW) for uuid in cloud.actions]
+    states = nova.vm_states(DEFAULT_CLOUD, cloud.actions, TIMEOUT_S)
+    assert {uuid: state.stopped_by for uuid, state in states.items()} == {"found": "nova", "asked": "user", "restarted": ""}
+
+
+# ---- the VMs that do not run
+
+
+def vm_in_nova(uuid: str, status: str, updated: str = "2020-01-01T00:00:00Z") -> dict[str, str]:
+    return {"id": uuid, "status": status, "updated": updated, "OS-EXT-SRV-ATTR:host": "c1"}
+
+
+def stopped_fleet(cloud, tmp_path, guest: str, status: str, updated: str = "2020-01-01T00:00:00Z") -> Analysis:
+    """Return the analysis of a fleet whose VMs are all in one state in libvirt, and one in Nova, which has no other VMs."""
+
+    def stop_all(model: Fleet) -> None:
+        for vm in clutter.stop_by_owners(model, 1):
+            vm.guest = guest
+            cloud.vms.append(vm_in_nova(vm.server, status, updated))
+
+    cloud.vms = []
+    fleet_state, _expected = fleet(8, "v5", 1, laid=(), ports=120, finish=stop_all)
+    assert len(cloud.vms) > 20
+    return Analysis(write(fleet_state, tmp_path / "record"))
+
+
+def statuses_after_listing(analysis: Analysis, note=pytest.fail) -> dict[str, str]:
+    nova_lookup.fetch_states_of_stopped_vms(analysis, DEFAULT_CLOUD, note)
+    analysis.refresh()
+    return {uuid: state.status for uuid, state in analysis.record.run.lookup.states.items()}
+
+
+def requests_about_single_vms(cloud) -> list[str]:
+    return [path for path in cloud.requests if path.startswith("/v2.1/servers/") and not path.endswith("/detail")]
+
+
+def test_vms_that_their_owners_have_stopped_take_only_a_listing_and_no_round(cloud, tmp_path):
+    analysis = stopped_fleet(cloud, tmp_path, "stopped", "SHUTOFF", updated=NOW)
+    expected = {vm["id"]: "SHUTOFF" for vm in cloud.vms}
+    cloud.vms.append(vm_in_nova("of a host outside the run", "SHUTOFF"))
+    cloud.page_size = 7
+    assert statuses_after_listing(analysis) == expected
+    assert requests_about_single_vms(cloud) == []
+    assert analysis.confirmation().plan_next_round(analysis.record.hosts()) is None
+
+
+def test_a_large_outage_is_not_cut_off_at_the_limit_of_lookups(cloud, tmp_path, monkeypatch):
+    monkeypatch.setattr(nova_lookup, "_MAX_STATES", 3)
+    analysis = stopped_fleet(cloud, tmp_path, "destroyed", "ACTIVE")
+    assert statuses_after_listing(analysis) == {vm["id"]: "ACTIVE" for vm in cloud.vms}
+    assert len(requests_about_single_vms(cloud)) == 3
+    assert analysis.confirmation().plan_next_round(analysis.record.hosts()).hosts
+
+
+def test_nova_is_asked_who_stopped_each_vm_that_was_destroyed_today(cloud, tmp_path, monkeypatch):
+    monkeypatch.setattr(nova_lookup, "_MAX_STATES", 3)
+    analysis = stopped_fleet(cloud, tmp_path, "destroyed", "SHUTOFF", updated=NOW)
+    cloud.actions = {vm["id"]: [{"action": "stop", "user_id": None, "start_time": NOW}] for vm in cloud.vms}
+    statuses_after_listing(analysis)
+    assert [state.stopped_by for state in analysis.record.run.lookup.states.values()] == ["nova"] * len(cloud.vms)
+
+
+@pytest.mark.parametrize(("listing_status", "is_answered"), [(403, True), (500, False)])
+def test_a_refused_listing_is_made_up_for_and_a_failed_one_is_reported(cloud, tmp_path, listing_status, is_answered):
+    analysis, notes = stopped_fleet(cloud, tmp_path, "stopped", "SHUTOFF"), []
+    cloud.failing["/v2.1/servers/detail"] = listing_status
+    assert bool(statuses_after_listing(analysis, notes.append)) == is_answered
+    assert bool(notes) != is_answered
 
 
 # ---- hosts in maintenance

@@ -256,3 +256,53 @@ half-of-the-interfaces-listed-and-one-is-down:
   edits:
     - {hosts: [gw1], command: underlay.ip_link, regex: [['(eth1: <.*),UP,LOWER_UP', '\1'], ['(?s)^\d+: tap.*', '']], state: timeout, exit_code: 143}
   truth: {outcome: faults, first_cause: underlay.link.admin_up@gw1}
+
+# ---- a command that times out every time
+
+list-of-guests-every-time:
+  about: shared storage hangs, and with it the list of compute1's VMs
+  base: demo-healthy
+  confirmation_rounds: 1
+  edits:
+    - {hosts: [compute1], command: vm.libvirt, failure: timeout}
+  truth:
+    outcome: incomplete
+    vms: {fine: 3, unknown: 3}
+    screen_says: [a larger midonet_host_deadline, -e midonet_skip_evidence=vm.libvirt]
+
+firewall-listing-every-time:
+  about: compute1's firewall rejects metadata requests, and its listing times out
+  base: cloud-metadata-rejected-by-firewall
+  edits:
+    - {hosts: [compute1], command: underlay.firewall, failure: timeout}
+  truth: {outcome: incomplete, functions: {metadata: unknown}}
+
+firewall-listing-once:
+  about: the listing of compute1's firewall timed out, and a confirmation round has it
+  base: demo-healthy
+  confirmation_rounds: 1
+  edits:
+    - {hosts: [compute1], command: underlay.firewall, readings: [0], failure: timeout}
+  truth: {outcome: healthy}
+
+firewall-listing-only-in-the-round:
+  about: the listing of compute1's firewall timed out in a confirmation round only
+  base: demo-healthy
+  confirmation_rounds: 1
+  edits:
+    - {hosts: [compute1], command: underlay.firewall, readings: [1], failure: timeout}
+  truth: {outcome: healthy}
+
+full-size-pings-every-time:
+  about: the switch drops packets above 1400 bytes, and the full-size pings time out
+  base: cloud-path-mtu-1400
+  edits:
+    - {hosts: [compute1, gw1], command: underlay.ping_full_size, failure: timeout}
+  truth: {outcome: incomplete, functions: {tunnels: unknown}}
+
+time-daemon-every-time:
+  about: the query of the time daemon times out, and its checks cannot show a broken function
+  base: demo-healthy
+  edits:
+    - {hosts: [compute1], command: underlay.time_daemon, failure: timeout}
+  truth: {outcome: healthy}

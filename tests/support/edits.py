@@ -87,10 +87,14 @@ class VmInNova(Strict, frozen=True):
     fault: str = ""
     host: str = ""  # only administrators see it
     unchanged_s: int | None = None
+    stopped_by: Literal["user", "nova", ""] = ""
 
 
 class NovaStates(_RecordEdit, frozen=True):
-    """Set Nova's answers, by the UUID of the VM. A run asks Nova in its confirmation rounds, so by default these are edited."""
+    """Set Nova's answers, by the UUID of the VM.
+
+    By default the confirmation rounds are edited. The first collection, reading 0, only has answers about VMs that do not run.
+    """
 
     nova: dict[str, VmInNova]
 

@@ -42,7 +42,7 @@ for file in "$statuses"/*.xml "$definitions"/*.xml; do
 done
 
 # In the form of the times in libvirt's logs.
-booted=$(date -u -d "@$(awk '$1 == "btime" { print $2 }' /proc/stat)" '+%Y-%m-%d %H:%M:%S' 2>/dev/null)
+booted=$(date -u -d "@$(grep -s ^btime /proc/stat | cut -d ' ' -f 2)" '+%Y-%m-%d %H:%M:%S' 2>/dev/null)
 
 {
   libvirtd --version || virtqemud --version

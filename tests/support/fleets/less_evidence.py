@@ -8,7 +8,7 @@ import re
 import shutil
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
-from itertools import groupby
+from itertools import groupby, product
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -40,6 +40,7 @@ class Source(NamedTuple):
     group: str
     name: str
     remove: Edit
+    is_whole_command: bool = False  # the command then times out every time, so the run must not end with 0
 
 
 def real_outages() -> list[str]:
@@ -100,6 +101,8 @@ def _flaws_of(diagnosis: Diagnosis, whole: Diagnosis, lost: set[str], source: So
     yield from diagnosis["tool_errors"]
     if diagnosis["verdict"]["outcome"] in ("faults", "incomplete"):
         return
+    if source.is_whole_command:
+        yield "the run ends with 0"
     seen = [function["name"] for function in diagnosis["functions"] if function["state"] == "seen_working" and function["name"] in lost]
     if seen:
         yield f"{', '.join(seen)} seen working"
@@ -125,7 +128,10 @@ def _sources(record: Record, whole: Diagnosis) -> Iterator[Source]:
     for command, number in sorted(commands):
         role = command.partition(".")[0]
         hosts = everywhere if role == "topology" else faulty
-        yield Source(role, f"{command} in round {number}", _timing_out(hosts, command, number))
+        runs_twice = {(command, 1), (command, 2)} <= commands
+        yield Source(role, f"{command} in round {number}", _timing_out(hosts, command, number), is_whole_command=not runs_twice)
+        if runs_twice and number == 2:
+            yield Source(role, f"{command} in both rounds", _timing_out(hosts, command, 1, 2), is_whole_command=True)
     for host in faulty:
         yield Source(host, f"an answer from {host}", unresponsive(host))
     kinds = _kinds_in(record)
@@ -153,11 +159,11 @@ def changing(hosts: Collection[str], command: str, change: Change) -> Edit:
     return edit
 
 
-def _timing_out(hosts: Collection[str], command: str, round_number: int) -> Edit:
-    """Return an edit that lets a command time out on those of the hosts that ran it in this round."""
+def _timing_out(hosts: Collection[str], command: str, *round_numbers: int) -> Edit:
+    """Return an edit that lets a command time out on those of the hosts that ran it in these rounds."""
 
     def edit(reading: Record) -> None:
-        for host in set(hosts).intersection(reading.hosts()):
+        for host, round_number in product(set(hosts).intersection(reading.hosts()), round_numbers):
             output = reading.outputs_in_file_of(host, command).get((command, round_number))
             if output and output.state != "timeout":
                 timed_out(host, command, [round_number])(reading)

@@ -10,7 +10,7 @@ import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from urllib.parse import parse_qsl, urlsplit
+from urllib.parse import parse_qs, urlsplit
 
 PASSWORD, TOKEN = "stand-in-password", "stand-in-token"
 
@@ -22,6 +22,9 @@ class OpenStack(ThreadingHTTPServer):
         projects: Project names by ID.
         vms: The VMs as Nova lists them.
         failing: The paths that return an error, which quotes the token.
+        actions: By VM, what was done to it, as Nova lists that.
+        requests: The paths that were requested.
+        page_size: How many VMs a listing by status has at most.
         is_administrator: Whether a list of VMs has the fields that only administrators see.
     """
 
@@ -30,12 +33,30 @@ class OpenStack(ThreadingHTTPServer):
         self.projects, self.vms = projects, vms
         self.ports: list[dict[str, str]] = []
         self.services: list[dict] = []
+        self.actions: dict[str, list[dict]] = {}
+        self.requests: list[str] = []
+        self.page_size = 1000
         self.is_administrator = True
         self.failing: dict[str, int] = {}
         self.url = f"http://127.0.0.1:{self.server_address[1]}"
         self.environment = {"OS_AUTH_URL": f"{self.url}/v3", "OS_USER_ID": "admin", "OS_PASSWORD": PASSWORD, "OS_PROJECT_ID": "admin"}
 
     def respond(self, path: str, query: dict[str, str]) -> dict:
+        self.requests.append(path)
+        if path == "/v2.1/servers/detail" and "status" in query:
+            return self._page_by_status(query)
+        if path.endswith("/os-instance-actions"):
+            return {"instanceActions": self.actions.get(path.split("/")[-2], [])}
+        return self._respond_otherwise(path, query)
+
+    def _page_by_status(self, query: dict[str, str]) -> dict:
+        """Return a page of VMs. As in Nova, a full page links to the next, even if that is empty."""
+        vms = [vm for vm in self.vms if vm["status"] in query["status"].split(",")]
+        start = [vm["id"] for vm in vms].index(query["marker"]) + 1 if "marker" in query else 0
+        page = vms[start : start + self.page_size]
+        return {"servers": page, "servers_links": [{"rel": "next"}]} if len(page) == self.page_size else {"servers": page}
+
+    def _respond_otherwise(self, path: str, query: dict[str, str]) -> dict:
         if path == "/v3/auth/tokens":
             urls = {"identity": f"{self.url}/v3", "compute": f"{self.url}/v2.1", "network": f"{self.url}/v2.0"}
             catalog = [{"type": kind, "endpoints": [{"interface": "public", "url": url}]} for kind, url in urls.items()]
@@ -65,7 +86,8 @@ class _Handler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         url = urlsplit(self.path)
         status = self.server.failing.get(url.path, 200)
-        body = self.server.respond(url.path.rstrip("/"), dict(parse_qsl(url.query))) if status == 200 else {"error": {"message": TOKEN}}
+        query = {name: ",".join(values) for name, values in parse_qs(url.query).items()}
+        body = self.server.respond(url.path.rstrip("/"), query) if status == 200 else {"error": {"message": TOKEN}}
         self.send_response(404 if "itemNotFound" in body else status)
         self.send_header("Content-Type", "application/json")
         self.send_header("X-Subject-Token", TOKEN)

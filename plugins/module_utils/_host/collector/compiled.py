@@ -385,8 +385,9 @@ SCRIPT: str = (
     "c_6='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfind_service agent\nfile=$service_root/var/log/midolman/upstart-stderr.log\n[ -f "
     '"$file" ] || { echo "cannot open $file: no such file, or it is not regular" >&2; exit 1; }\nlast_write "$file"\ntail -n 200 "$file"\''
     '\n'
-    "c_7='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfind_service agent\nlogs=$service_root/var/log/midolman\nlog_records 60000 '\\''event[.]"
-    'agent[.]\'\\\'\' "$logs/midolman.log" "$logs/minions.log" "$logs/midolman.event.log"\'\n'
+    "c_7='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfind_service agent\nlogs=$service_root/var/log/midolman\nwords='\\''event[.]agent[.]|Una"
+    'ble to update Health Monitor|Client session timed out|Unable to reconnect to ZooKeeper\'\\\'\'\nlog_records 60000 "$words" "$logs/mido'
+    'lman.log" "$logs/minions.log" "$logs/midolman.event.log"\'\n'
     "c_8='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfind_service agent\nfile=$service_root/var/log/midolman/midolman.metrics.log\n[ -f "
     '"$file" ] || exit 0\nlast_write "$file"\ntail -c 400000 "$file" |\n  grep -E \'\\\'\'NetlinkMeter|packetsOnHold|packetQueue|acketsProc'
     "essed|packetsDropped'\\'' | cut -d, -f1-5 | tail -n 250'\n"
@@ -399,9 +400,10 @@ SCRIPT: str = (
     "c_11='find_service cluster\nfor file in /usr/share/midonet-api/WEB-INF/web.xml /usr/share/midonet-api/WEB-INF/classes/logback.xml \\\n"
     '  /etc/midonet-cluster/logback.xml "$HOME/.midonetrc"; do\n  case $file in /etc/*) place=$service_root$file ;; *) place=$file ;; esac'
     '\n  [ -e "$place" ] || continue\n  section "$file"\n  grep -v \'\\\'\'^[[:space:]]*username\'\\\'\' "$place"\n  echo\ndone\'\n'
-    "c_12='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfind_service cluster\nlogs=$service_root/var/log/midonet-cluster\nlog_records 40000 '\\"
-    '\'\'event[.]api[.]Nsdb\'\\\'\' "$logs/midonet-cluster.log" "$logs"/*.event.log \\\n  /var/log/tomcat*/midonet-api.log /var/log/tomcat*'
-    '/midonet-api.event.log /var/log/tomcat*/catalina.out \\\n  "$(ls -t /var/log/tomcat*/localhost.2*.log 2>/dev/null | head -n 1)"\'\n'
+    "c_12='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfind_service cluster\nlogs=$service_root/var/log/midonet-cluster\nwords='\\''event[.]ap"
+    'i[.]Nsdb|Client session timed out|Unable to reconnect to ZooKeeper\'\\\'\'\nlog_records 40000 "$words" "$logs/midonet-cluster.log" "$l'
+    'ogs"/*.event.log \\\n  /var/log/tomcat*/midonet-api.log /var/log/tomcat*/midonet-api.event.log /var/log/tomcat*/catalina.out \\\n  "$('
+    'ls -t /var/log/tomcat*/localhost.2*.log 2>/dev/null | head -n 1)"\'\n'
     'c_13=\'in_service agent ip netns list\n[ "$(id -u)" = 0 ] || echo \'\\\'\'only root can list the processes in a namespace\'\\\'\' >&2'
     '\nfor router in $(bgp_routers); do\n  section "$router"\n  for pid in $(bgp_pids "$router"); do\n    printf \'\\\'\'%s %s\\n\'\\\'\' "'
     '$pid" "$(tr \'\\\'\'\\000\\n\'\\\'\' \'\\\'\'  \'\\\'\' < "/proc/$pid/cmdline")"\n  done\ndone\'\n'
@@ -545,11 +547,11 @@ SCRIPT: str = (
     ' /var/log/audit/audit.log ] ||\ntail -c 2000000 /var/log/audit/audit.log | grep -E \'\\\'\'type=AVC|apparmor="(DENIED|ALLOWED)"\'\\\''
     "' | tail -n 200'\n"
     "c_50='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\ncat /proc/uptime\n# Whatever is logged as an error or worse (levels 0 to 3), and lesser"
-    " messages by their words.\ndmesg -r | grep -i -E \\\n  -e '\\''^<[0-3]>'\\'' \\\n  -e '\\''out of memory|oom-kill|watchdog|blocked for"
-    "|lockup|stall|BUG:|kernel BUG|Oops|fault|panic|Hardware Error|Machine check|EDAC'\\'' \\\n  -e '\\''Unit Hang|tx.timeout|unsupported ."
-    "*module|allocation failure|file-max|error|failed|heat|throttl|reset adapter|duplicate|own address|csum'\\'' \\\n  -e '\\''table full|o"
-    "verflow|flooding|[ :]link |read-only|XFS.*corruption|unstable|openvswitch|apparmor=|avc:|MD5 Hash'\\'' |\n  tail -n 400 | sed '\\''s/^"
-    "<[0-9]*>//'\\'''\n"
+    " messages by their words.\ndmesg -r | grep -i -E \\\n  -e '\\''^<[0-3]>'\\'' \\\n  -e '\\''out of memory|watchdog|blocked for|lockup|s"
+    "tall|BUG:|kernel BUG|Oops|fault|panic|Hardware Error|Machine check|EDAC'\\'' \\\n  -e '\\''CONSTRAINT_MEMCG.*task_memcg=/system[.]slic"
+    "e/[^,/]*[.]service|traps: '\\'' \\\n  -e '\\''Unit Hang|tx.timeout|unsupported .*module|allocation failure|file-max|error|failed|heat|"
+    "throttl|reset adapter|duplicate|own address|csum'\\'' \\\n  -e '\\''table full|overflow|flooding|[ :]link |read-only|XFS.*(corruption|"
+    "shutdown)|unstable|openvswitch|apparmor=|avc:|MD5 Hash'\\'' |\n  tail -n 400 | sed '\\''s/^<[0-9]*>//'\\'''\n"
     'c_51=\'section "$(uname -n)"\ngetent hosts "$(uname -n)"\npattern=\'\\\'\'s/^[[:space:]]*(zookeeper_hosts|servers)[[:space:]]*[=:][[:s'
     'pace:]]*"?([^"]*)"?.*/\\2/p\'\\\'\'\nfor name in $(sed -n -E "$pattern" /etc/midolman/midolman.conf /etc/midonet/midonet.conf 2>/dev/n'
     "ull | tr '\\'','\\'' '\\''\\n'\\'' |\nsed '\\''s/:[0-9]*$//; s/[[:space:]]//g'\\'' | grep -E '\\''^[A-Za-z][A-Za-z0-9._-]*$'\\'' | sor"
@@ -573,8 +575,8 @@ SCRIPT: str = (
     'ses" ]; then\necho \'\\\'\'{"installed":false}\'\\\'\'\nexit 0\nfi\n'
     'list_domains() {\nfor file in "$2"/*.xml; do\n[ ! -f "$file" ] || printf \'\\\'\'%s %s\\n\'\\\'\' "$1" "${file##*/}"\ndone\n}\nset --'
     '\nfor file in "$statuses"/*.xml "$definitions"/*.xml; do\nrequire_readable "$file"\nname=${file##*/}\n[ -f "$statuses/$name" ] || [ ! '
-    '-f "$logs/${name%.xml}.log" ] || set -- "$@" "$logs/${name%.xml}.log"\ndone\nbooted=$(date -u -d "@$(awk \'\\\'\'$1 == "btime" { print'
-    ' $2 }\'\\\'\' /proc/stat)" \'\\\'\'+%Y-%m-%d %H:%M:%S\'\\\'\' 2>/dev/null)\n{\nlibvirtd --version || virtqemud --version\nlist_domains'
+    '-f "$logs/${name%.xml}.log" ] || set -- "$@" "$logs/${name%.xml}.log"\ndone\nbooted=$(date -u -d "@$(grep -s ^btime /proc/stat | cut -'
+    'd \'\\\'\' \'\\\'\' -f 2)" \'\\\'\'+%Y-%m-%d %H:%M:%S\'\\\'\' 2>/dev/null)\n{\nlibvirtd --version || virtqemud --version\nlist_domains'
     ' status "$statuses"\nlist_domains definition "$definitions"\nps -e -ww -o pid= -o stat= -o args= || ps -o pid,stat,args\ngrep -H 1 /sy'
     's/class/net/tap*/carrier\ngrep -a -H -E \'\\\'\'^[0-9: .+-]*(starting up|shutting down)|: terminating on signal \'\\\'\' /dev/null "$@'
     '"\n} 2>/dev/null | awk -v statuses="$statuses" -v definitions="$definitions" -v logs="$logs" -v booted="$booted" \'\\\'\'function quot'

@@ -103,14 +103,14 @@ def vm_states(cloud: str, uuids: Collection[str], deadline_s: float) -> dict[str
 
 
 def _stopped_by(connection: Any, uuid: str) -> StoppedBy:
-    """Return who asked for a VM's last stop, or "" if Nova does not show that. Its own requests have no user."""
+    """Return who stopped a VM since its last start, or "" if Nova does not show that. Its own requests have no user."""
     response = connection.compute.get(f"/servers/{quote(uuid, safe='')}/os-instance-actions")
     actions = response.json()["instanceActions"] if response.ok else []
-    stops = [action for action in actions if action["action"] == "stop"]
-    if not stops:
+    starts_and_stops = [action for action in actions if action["action"] in ("start", "reboot", "stop")]
+    latest = max(starts_and_stops, key=lambda action: action["start_time"], default=None)
+    if latest is None or latest["action"] != "stop":
         return ""
-    last_stop = max(stops, key=lambda action: action["start_time"])
-    return "user" if last_stop["user_id"] else "nova"
+    return "user" if latest["user_id"] else "nova"
 
 
 def list_states(cloud: str, statuses: Collection[str], deadline_s: float) -> dict[str, NovaState]:

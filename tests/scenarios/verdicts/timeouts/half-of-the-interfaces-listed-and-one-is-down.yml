@@ -10,11 +10,11 @@ functions:
   balancers: not_tested
   changes: not_tested
   connections: unknown on gw1
-  dhcp: not_tested
+  dhcp: unknown on gw1
   metadata: unknown on gw1
   outside: broken on gw1
-  tunnels: not_tested on gw1
-gaps: 2
+  tunnels: unknown on gw1
+gaps: 3
 not_checked:
   gw1:
     agent: bindings.port_active bindings.unique metadata.proxy

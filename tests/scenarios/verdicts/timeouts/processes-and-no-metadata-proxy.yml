@@ -1,13 +1,13 @@
 exit_code: 2
 functions:
   balancers: not_tested
-  changes: not_tested
-  connections: not_tested on compute1
-  dhcp: not_tested
+  changes: unknown on compute1
+  connections: unknown on compute1
+  dhcp: unknown on compute1
   metadata: unknown on compute1
   outside: not_tested
-  tunnels: not_tested on compute1
-gaps: 1
+  tunnels: unknown on compute1
+gaps: 2
 incomplete_hosts:
   compute1: partial
 not_checked:

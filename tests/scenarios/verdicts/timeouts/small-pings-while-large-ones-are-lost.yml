@@ -18,6 +18,6 @@ outcome: incomplete
 unconfirmed:
 - meta.host.answered@compute1
 vms:
-  fine: 6
+  unknown: 6
 warnings:
 - meta.host.answered@compute1

@@ -19,6 +19,7 @@ outcome: incomplete
 unconfirmed:
 - meta.host.answered@compute1
 vms:
-  fine: 6
+  fine: 3
+  unknown: 3
 warnings:
 - meta.host.answered@compute1

@@ -1,0 +1,627 @@
+---
+# A VM that should run and does not is an outage, and what its owner has stopped is none (docs/internals/tolerances.md).
+# The VMs on compute1 are web1 (93a69c96, with the port ea60cddb) and app1 (ff07f526, f7730318). The host 192.0.2.10 reads NSDB.
+
+destroyed-with-virsh:
+  about: a script destroyed web1, and Nova has shown it as ACTIVE for a week
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - &web1_has_no_tap {hosts: [compute1], command: underlay.ip_link, remove_link: tapea60cddb-3f}
+    - &web1_left_the_datapath {hosts: [compute1], command: overlay.datapath, remove_lines: tapea60cddb-3f}
+    - &web1_is_inactive {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: ea60cddb, remove: true}]}
+    - &bound_long_ago {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: changes, id: ea60cddb, set: {mtime: 1798676523}}]}
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"destroyed","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: ACTIVE, host: compute1, unchanged_s: 604800}
+      readings: [0, 1]
+  truth:
+    outcome: faults
+    causes: [vm.guest.state@compute1]
+    most_causes: 1
+    affected_ports: [ea60cddb]
+    says: [although Nova shows it as ACTIVE, server reboot --hard]
+
+destroyed-and-nova-has-noticed:
+  about: a script destroyed web1, and Nova has since stopped it by itself
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"destroyed","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 600, stopped_by: nova}
+      readings: [0, 1]
+  truth:
+    outcome: faults
+    causes: [vm.guest.state@compute1]
+    most_causes: 1
+    affected_ports: [ea60cddb]
+    says: [not by its owner, server start]
+
+destroyed-two-days-ago:
+  about: Nova found web1 destroyed two days ago
+  base: nova-healthy
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"destroyed","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 172800}
+      readings: [0]
+  truth: {outcome: healthy, causes: [], affected_ports: 0}
+
+stopped-by-its-owner:
+  about: web1 ignored the request to shut down, so Nova destroyed it for its owner
+  base: nova-healthy
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"destroyed","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 600, stopped_by: user}
+      readings: [0]
+  truth: {outcome: healthy, causes: [], affected_ports: 0}
+
+destroyed-without-an-answer-from-nova:
+  about: web1 was destroyed, and the run has no credentials
+  base: nova-healthy
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"destroyed","name":"web1"']]
+  truth: {outcome: healthy, causes: [], affected_ports: 0}
+
+nova-answers-only-the-listing:
+  about: a script destroyed web1, and Nova does not answer in the confirmation round
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"destroyed","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: ACTIVE, host: compute1, unchanged_s: 600}
+      readings: [0]
+  truth:
+    outcome: faults
+    causes: [vm.guest.state@compute1]
+    most_causes: 1
+    affected_ports: [ea60cddb]
+    says: [although Nova shows it as ACTIVE]
+
+nova-answers-only-in-the-rounds:
+  about: a script destroyed web1, and the listing of Nova failed
+  base: nova-healthy
+  confirmation_rounds: 2
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"destroyed","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: ACTIVE, host: compute1, unchanged_s: 600}
+  truth:
+    outcome: faults
+    causes: [vm.guest.state@compute1]
+    most_causes: 1
+    affected_ports: [ea60cddb]
+    says: [although Nova shows it as ACTIVE]
+
+stopped-for-no-known-reason:
+  about: web1 does not run, its log was rotated away, and Nova shows it as ACTIVE
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":null,"name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: ACTIVE, host: compute1, unchanged_s: 600}
+      readings: [0, 1]
+  truth:
+    outcome: faults
+    causes: [vm.guest.state@compute1]
+    most_causes: 1
+    affected_ports: [ea60cddb]
+    says: [although Nova shows it as ACTIVE]
+
+saved-with-virsh:
+  about: virsh managedsave has stopped web1
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"saved","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: ACTIVE, host: compute1, unchanged_s: 600}
+      readings: [0, 1]
+  truth:
+    outcome: faults
+    causes: [vm.guest.state@compute1]
+    most_causes: 1
+    affected_ports: [ea60cddb]
+    says: [saved]
+
+destroyed-by-a-failed-reboot:
+  about: a hard reboot destroyed web1 ten minutes ago, and then failed
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"destroyed","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: ERROR, host: compute1, unchanged_s: 600}
+      readings: [0, 1]
+  truth:
+    outcome: faults
+    causes: [vm.guest.state@compute1]
+    most_causes: 1
+    affected_ports: [ea60cddb]
+    says: [since an error in Nova]
+
+paused-with-virsh:
+  about: a backup script paused web1 and died
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":"paused","reason":"user","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: ACTIVE, host: compute1, unchanged_s: 600}
+      readings: [0, 1]
+  truth:
+    outcome: faults
+    causes: [vm.guest.state@compute1]
+    most_causes: 1
+    affected_ports: [ea60cddb]
+    says: [virsh resume]
+
+paused-for-a-dump-that-hangs:
+  about: libvirt has paused web1 for a dump that Nova knows nothing about
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":"paused","reason":"dump","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: ACTIVE, host: compute1, unchanged_s: 600}
+      readings: [0, 1]
+  truth:
+    outcome: faults
+    causes: [vm.guest.state@compute1]
+    most_causes: 1
+    affected_ports: [ea60cddb]
+    says: [dump]
+
+paused-for-a-moment:
+  about: a backup script paused web1, and had resumed it by the confirmation round
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - hosts: [compute1]
+      command: vm.libvirt
+      readings: [0]
+      replace: [['"name":"web1"', '"status":"paused","reason":"user","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: ACTIVE, host: compute1, unchanged_s: 600}
+      readings: [0, 1]
+  truth: {outcome: healthy, causes: [], affected_ports: 0}
+
+paused-by-its-owner:
+  about: its owner has paused web1
+  base: nova-healthy
+  edits:
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":"paused","reason":"user","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: PAUSED, host: compute1, unchanged_s: 600}
+      readings: [0]
+  truth: {outcome: healthy, causes: [], affected_ports: 0}
+
+saved-for-a-snapshot:
+  about: Nova has just saved web1 to take a cold snapshot
+  base: nova-healthy
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"saved","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: ACTIVE, host: compute1, unchanged_s: 20, task: image_snapshot}
+      readings: [0]
+  truth: {outcome: healthy, causes: [], affected_ports: 0}
+
+saved-for-a-snapshot-that-hangs:
+  about: Nova saved web1 for a cold snapshot an hour ago
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"saved","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: ACTIVE, host: compute1, unchanged_s: 3600, task: image_snapshot}
+      readings: [0, 1]
+  truth:
+    outcome: faults
+    causes: [vm.guest.state@compute1]
+    most_causes: 1
+    affected_ports: [ea60cddb]
+    says: [saved]
+
+guest-powered-itself-off:
+  about: web1 has shut itself down, and Nova has not noticed yet
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"shutdown","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: ACTIVE, host: compute1, unchanged_s: 600}
+      readings: [0, 1]
+  truth: {outcome: healthy, causes: [], says: [probably by its own operating system]}
+
+guest-powered-itself-off-and-nova-has-noticed:
+  about: web1 has shut itself down, and Nova has since stopped it by itself
+  base: nova-healthy
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"shutdown","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 600, stopped_by: nova}
+      readings: [0]
+  truth: {outcome: healthy, causes: [], affected_ports: 0}
+
+guest-was-paused-by-its-watchdog:
+  about: web1 hangs, and its own watchdog has paused it
+  base: nova-healthy
+  edits:
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":"paused","reason":"watchdog","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: ACTIVE, host: compute1, unchanged_s: 600}
+      readings: [0]
+  truth: {outcome: healthy, causes: [], affected_ports: 0}
+
+host-crashed:
+  about: compute1 lost power and came back without its VMs. Nova shows them as ACTIVE
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"unrecorded","name":"web1"']]
+    - &app1_has_no_tap {hosts: [compute1], command: underlay.ip_link, remove_link: tapf7730318-f8}
+    - &app1_left_the_datapath {hosts: [compute1], command: overlay.datapath, remove_lines: tapf7730318-f8}
+    - &app1_is_inactive {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: PortActive, id: f7730318, remove: true}]}
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"app1"', '"status":null,"process":"none","ended":"unrecorded","name":"app1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: ACTIVE, host: compute1, unchanged_s: 604800}
+        ff07f526-2a18-4887-abc1-93133a275a13: {status: ACTIVE, host: compute1, unchanged_s: 604800}
+      readings: [0, 1]
+  truth:
+    outcome: faults
+    causes: [vm.guest.state@compute1]
+    most_causes: 1
+    affected_ports: [ea60cddb, f7730318]
+    says: [went down with its host]
+
+host-crashed-and-nova-has-noticed:
+  about: compute1 lost power and came back without its VMs. Nova has marked them as stopped
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"unrecorded","name":"web1"']]
+    - *app1_has_no_tap
+    - *app1_left_the_datapath
+    - *app1_is_inactive
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"app1"', '"status":null,"process":"none","ended":"unrecorded","name":"app1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 600}
+        ff07f526-2a18-4887-abc1-93133a275a13: {status: SHUTOFF, host: compute1, unchanged_s: 600}
+      readings: [0, 1]
+  truth:
+    outcome: faults
+    causes: [vm.guest.state@compute1]
+    most_causes: 1
+    affected_ports: [ea60cddb, f7730318]
+    says: [went down with its host, server start]
+
+host-crashed-two-days-ago:
+  about: nobody has started the VMs of compute1 since it lost power two days ago
+  base: nova-healthy
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"unrecorded","name":"web1"']]
+    - *app1_has_no_tap
+    - *app1_left_the_datapath
+    - *app1_is_inactive
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"app1"', '"status":null,"process":"none","ended":"unrecorded","name":"app1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 172800}
+        ff07f526-2a18-4887-abc1-93133a275a13: {status: SHUTOFF, host: compute1, unchanged_s: 172800}
+      readings: [0]
+  truth: {outcome: healthy, causes: [], affected_ports: 0, says: [vm.port.leftover]}
+
+host-crashed-and-the-owner-wants-it-stopped:
+  about: web1 went down with compute1, and its owner then stopped it
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"unrecorded","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 600, stopped_by: user}
+      readings: [0, 1]
+  truth: {outcome: healthy, causes: [], affected_ports: 0}
+
+host-crashed-without-an-answer-from-nova:
+  about: web1 went down with compute1, and the run has no credentials
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"unrecorded","name":"web1"']]
+  truth: {outcome: healthy, causes: [], says: [never shut down]}
+
+host-was-rebooted:
+  about: compute1 shut its VMs down for a reboot, and did not start them. Nova noticed after the boot
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"shutdown","ended_before_boot":"yes","name":"web1"']]
+    - *app1_has_no_tap
+    - *app1_left_the_datapath
+    - *app1_is_inactive
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"app1"', '"status":null,"process":"none","ended":"shutdown","ended_before_boot":"yes","name":"app1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 60, stopped_by: nova}
+        ff07f526-2a18-4887-abc1-93133a275a13: {status: SHUTOFF, host: compute1, unchanged_s: 60, stopped_by: nova}
+      readings: [0, 1]
+  truth:
+    outcome: faults
+    causes: [vm.guest.state@compute1]
+    most_causes: 1
+    affected_ports: [ea60cddb, f7730318]
+    says: [went down with its host]
+
+owner-stopped-it-before-the-reboot:
+  about: its owner stopped web1 before compute1 was rebooted, and has renamed it since
+  base: nova-healthy
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"shutdown","ended_before_boot":"yes","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 60, stopped_by: user}
+      readings: [0]
+  truth: {outcome: healthy, causes: [], affected_ports: 0}
+
+guest-powered-itself-off-before-the-reboot:
+  about: web1 shut itself down hours before compute1 was rebooted
+  base: nova-healthy
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"shutdown","ended_before_boot":"yes","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 80000, stopped_by: nova}
+      readings: [0]
+  truth: {outcome: healthy, causes: [], affected_ports: 0}
+
+one-vm-paused-and-one-destroyed:
+  about: a script has paused web1 and destroyed app1
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":"paused","reason":"user","name":"web1"']]
+    - *app1_has_no_tap
+    - *app1_left_the_datapath
+    - *app1_is_inactive
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"app1"', '"status":null,"process":"none","ended":"destroyed","name":"app1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: ACTIVE, host: compute1, unchanged_s: 600}
+        ff07f526-2a18-4887-abc1-93133a275a13: {status: ACTIVE, host: compute1, unchanged_s: 600}
+      readings: [0, 1]
+  truth:
+    outcome: faults
+    causes: [vm.guest.state@compute1]
+    most_causes: 1
+    affected_ports: [ea60cddb, f7730318]
+    says: [although Nova]
+
+locate-a-vm-that-was-paused-with-virsh:
+  about: a backup script paused web1 and died
+  base: nova-healthy
+  confirmation_rounds: 1
+  playbook: locate
+  vars: {midonet_vm: acme/web1}
+  edits:
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":"paused","reason":"user","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: ACTIVE, host: compute1, unchanged_s: 600}
+      readings: [0, 1]
+  truth: {outcome: faults, screen_says: [virsh resume], screen_never_says: [up to its tenant]}
+
+# ---- a live migration that never converges: Nova keeps updating the VM, which still runs on compute1
+
+migrating-and-unplugged:
+  about: the tap of web1 has left the datapath
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: MIGRATING, host: compute1, unchanged_s: 4, task: migrating}
+  truth: {outcome: faults, causes: [overlay.datapath.bound_ports@compute1], affected_ports: [ea60cddb]}
+
+migrating-and-paused-by-an-io-error:
+  about: libvirt has paused web1 on an I/O error
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":"paused","reason":"ioerror","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: MIGRATING, host: compute1, unchanged_s: 4, task: migrating}
+  truth:
+    outcome: faults
+    causes: [vm.guest.state@compute1]
+    most_causes: 1
+    affected_ports: [ea60cddb]
+    says: [ioerror]
+
+migrating-and-unbound:
+  about: the port of web1 was unbound hours ago
+  base: nova-healthy
+  confirmation_rounds: 2
+  edits:
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - {hosts: [192.0.2.10], command: topology.nsdb, nodes: [{kind: Port, id: ea60cddb, set: {host_id: null, interface_name: null}}]}
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: MIGRATING, host: compute1, unchanged_s: 4, task: migrating}
+  truth: {outcome: faults, affected_ports: [ea60cddb]}
+
+migrating-and-well:
+  about: nothing is wrong with web1
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: MIGRATING, host: compute1, unchanged_s: 4, task: migrating}
+  truth: {outcome: healthy, causes: [], affected_ports: 0}
+
+locate-a-migrating-vm-that-is-unplugged:
+  about: the tap of web1 has left the datapath
+  base: nova-healthy
+  confirmation_rounds: 1
+  playbook: locate
+  vars: {midonet_vm: acme/web1}
+  edits:
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: MIGRATING, host: compute1, unchanged_s: 4, task: migrating}
+      readings: [0, 1]
+  truth: {outcome: faults, screen_says: [is not in the datapath]}

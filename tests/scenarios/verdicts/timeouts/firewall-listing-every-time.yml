@@ -1,0 +1,21 @@
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: unknown on compute1
+  dhcp: not_tested
+  metadata: unknown on compute1
+  outside: not_tested
+  tunnels: unknown on compute1
+gaps: 1
+incomplete_hosts:
+  compute1: partial
+not_checked:
+  compute1:
+    underlay: firewall.ports
+outcome: incomplete
+unconfirmed:
+- meta.host.answered@compute1
+vms:
+  fine: 7
+warnings:
+- meta.host.answered@compute1

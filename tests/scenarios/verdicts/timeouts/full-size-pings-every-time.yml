@@ -1,0 +1,24 @@
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_tested
+  outside: not_tested
+  tunnels: unknown on compute1 gw1
+gaps: 1
+incomplete_hosts:
+  compute1: partial
+  gw1: partial
+not_checked:
+  compute1 gw1:
+    underlay: mtu.path
+outcome: incomplete
+unconfirmed:
+- meta.host.answered@compute1
+- meta.host.answered@gw1
+vms:
+  unknown: 7
+warnings:
+- meta.host.answered@compute1
+- meta.host.answered@gw1

@@ -1,0 +1,24 @@
+exit_code: 2
+functions:
+  balancers: not_tested
+  changes: not_tested
+  connections: unknown on compute1
+  dhcp: unknown on compute1
+  metadata: unknown on compute1
+  outside: not_tested
+  tunnels: unknown on compute1
+gaps: 1
+incomplete_hosts:
+  compute1: partial
+not_checked:
+  compute1:
+    vm: guest.state
+notes: agent.flows.replayed
+outcome: incomplete
+unconfirmed:
+- meta.host.answered@compute1
+vms:
+  fine: 3
+  unknown: 3
+warnings:
+- meta.host.answered@compute1
