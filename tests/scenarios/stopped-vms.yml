@@ -78,6 +78,22 @@ stopped-by-its-owner:
       readings: [0]
   truth: {outcome: healthy, causes: [], affected_ports: 0}
 
+stop-by-its-owner-is-stuck:
+  about: Nova destroyed web1 for its owner an hour ago, and has not finished the task
+  base: nova-healthy
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"destroyed","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: ACTIVE, host: compute1, unchanged_s: 3600, task: powering-off}
+      readings: [0]
+  truth: {outcome: healthy, causes: [], says: [vm.port.leftover]}
+
 destroyed-without-an-answer-from-nova:
   about: web1 was destroyed, and the run has no credentials
   base: nova-healthy

@@ -277,6 +277,15 @@ firewall-listing-every-time:
     - {hosts: [compute1], command: underlay.firewall, failure: timeout}
   truth: {outcome: incomplete, functions: {metadata: unknown}}
 
+firewall-listing-every-time-for-locate:
+  about: the listing of the firewall times out on the VM's host
+  base: nova-healthy
+  playbook: locate
+  vars: {midonet_vm: acme/web1}
+  edits:
+    - {hosts: [compute1], command: underlay.firewall, failure: timeout}
+  truth: {outcome: incomplete, screen_says: [a larger midonet_host_deadline]}
+
 firewall-listing-once:
   about: the listing of compute1's firewall timed out, and a confirmation round has it
   base: demo-healthy

@@ -254,7 +254,8 @@ class ActionModule(FleetAction):
 
     def _choose_commands(self, host: TaskHost, job: jobs.Round) -> list[Command]:
         """Return the commands to run on a host: the job's opt-in tools if it has any, or else the regular commands of its round."""
-        commands = loaders.commands_of_run(host.options)
+        playbook = playbook_named(self._run_info.playbook)
+        commands = loaders.commands_of_run(host.options, playbook.changed_commands)
         if job.tools:
             return [command for command in commands if command.id in job.tools and loaders.runs_on(command, host.groups)]
         commands = select(commands, host.groups, job.number, params=job.params)
@@ -264,7 +265,7 @@ class ActionModule(FleetAction):
         # records have their output on every API host.
         if not host.options.replay:
             commands = topology_readers.without_api_details(commands)
-        return adapt_to_playbook(commands, playbook_named(self._run_info.playbook))
+        return adapt_to_playbook(commands, playbook)
 
 
 def _replayed_confirmation_round(replay_path: str, number: int) -> str:
@@ -326,16 +327,14 @@ def _list_vms(host: TaskHost, job: jobs.ListVms) -> jobs.Result:
 
 
 def adapt_to_playbook(commands: list[Command], playbook: Playbook) -> list[Command]:
-    """Drop the commands that a playbook skips, and apply its overrides, such as timeouts, to the rest.
+    """Drop the commands that a playbook skips.
 
     The command that samples a trace's flows is moved to the front, so that all hosts run it at the same time.
     """
     kept = [command for command in commands if not command.id.startswith(playbook.skipped_commands)]
-    changes = playbook.changed_commands
-    adapted = [dataclasses.replace(command, **changes[command.id]) if command.id in changes else command for command in kept]
     if playbook.vm_options:  # it is about particular VMs, as locate and trace are
-        adapted.sort(key=lambda command: command.id != _TRACE_COMMAND)
-    return adapted
+        kept.sort(key=lambda command: command.id != _TRACE_COMMAND)
+    return kept
 
 
 def outages_so_far(record: Record, host: str) -> list[str]:

@@ -512,8 +512,12 @@ def _unchecked_ports(inputs: DiagnosisInput, unknown: Iterable[Finding]) -> set[
     """
     if inputs.run.options.checks:
         return set(inputs.impact.by_port)
-    relevant = (finding for finding in unknown if finding.state in SUSPECTED or "connections" in inputs.details[finding.check].needed_for)
-    losses = inputs.impact.losses(replace(finding, status="fail") for finding in relevant)
+
+    def is_relevant(finding: Finding) -> bool:
+        is_suspected = finding.state in SUSPECTED and finding_key(finding) not in inputs.covered_unknowns
+        return is_suspected or "connections" in inputs.details[finding.check].needed_for
+
+    losses = inputs.impact.losses(replace(finding, status="fail") for finding in filter(is_relevant, unknown))
     return {vm.port for loss in losses for vm in loss.vms}
 
 

@@ -66,7 +66,7 @@ class NovaState(Struct, frozen=True):
     def should_run(self) -> bool:
         """Whether Nova takes the VM for running. A task, such as a snapshot, explains an interruption only until it is stuck."""
         is_busy = bool(self.task) and (self.unchanged_s or 0) <= PLUG_LIMIT_S
-        return self.status in ("ACTIVE", "RESCUE") and not is_busy
+        return self.status in ("ACTIVE", "RESCUE") and not is_busy and not self.is_stopping
 
     @property
     def is_recent(self) -> bool:

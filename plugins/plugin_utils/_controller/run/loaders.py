@@ -41,8 +41,11 @@ def commands() -> tuple[Command, ...]:
     return tuple(load_commands(layers.role_files("commands.yml")))
 
 
-def commands_of_run(options: CommandOptions) -> list[Command]:
+def commands_of_run(options: CommandOptions, changes: Mapping[str, Mapping[str, Any]] | None = None) -> list[Command]:
     """Return all commands except those in midonet_skip_evidence, with the user's size and time limits applied.
+
+    Args:
+        changes: A playbook's own settings for some commands, as {command ID: {setting: value}}. The user's limits apply on top.
 
     Raises:
         UserError: A pattern in midonet_skip_evidence matches no command.
@@ -55,7 +58,9 @@ def commands_of_run(options: CommandOptions) -> list[Command]:
         if not matching:
             raise UserError(f"midonet_skip_evidence={pattern}: there is no such command{did_you_mean(pattern, known_ids)}")
         skipped_ids |= matching
-    return [with_limits(command, options) for command in all_commands if command.id not in skipped_ids]
+    changes = changes or {}
+    adapted = (replace(command, **changes[command.id]) if command.id in changes else command for command in all_commands)
+    return [with_limits(command, options) for command in adapted if command.id not in skipped_ids]
 
 
 def excluded_commands(options: CommandOptions, groups: Collection[str]) -> list[str]:
@@ -82,7 +87,8 @@ def with_limits(command: Command, options: CommandOptions) -> Command:
     """
     if command.id not in _TOPOLOGY_LISTING_COMMANDS:
         scale = options.host_deadline / DEFAULT_HOST_DEADLINE_S
-        return replace(command, timeout_s=command.timeout_s * scale) if scale > 1 and command.effect == "reads" else command
+        is_scaled = scale > 1 and command.effect == "reads"
+        return replace(command, timeout_s=command.timeout_s * scale) if is_scaled else command
     timeout_s = max(command.timeout_s, options.host_deadline * 2 // 3)
     return replace(command, cap_bytes=options.api_bytes or command.cap_bytes, timeout_s=timeout_s)
 

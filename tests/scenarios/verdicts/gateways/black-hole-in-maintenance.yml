@@ -9,11 +9,12 @@ causes:
 exit_code: 2
 functions:
   changes: not_tested
-  connections: not_tested on compute1
+  connections: unknown on compute1
   dhcp: not_tested
   metadata: not_offered
   outside: broken on gw2
-  tunnels: not_tested on compute1
+  tunnels: unknown on compute1
+gaps: 2
 incomplete_hosts:
   192.0.2.31: partial
   192.0.2.32: partial

@@ -10,13 +10,13 @@ causes:
     vm.tap.datapath: compute19
 exit_code: 2
 functions:
-  changes: unknown on gw2
+  changes: unknown on compute15 gw2
   connections: broken on compute19
   dhcp: broken on compute19
   metadata: not_offered
   outside: unknown on gw2
   tunnels: broken on compute19
-gaps: 6
+gaps: 41
 not_checked:
   api1:
     underlay: resource.disk
@@ -131,6 +131,5 @@ notes: overlay.tunnel.tested
 outcome: faults
 vms:
   affected: 1
-  fine: 68
   not_running: 5
-  unknown: 35
+  unknown: 103

@@ -10,12 +10,12 @@ causes:
 exit_code: 2
 functions:
   changes: not_tested
-  connections: not_tested
+  connections: unknown on gw1
   dhcp: not_tested
   metadata: not_offered
   outside: broken on compute1
   tunnels: broken on compute1 gw1
-gaps: 1
+gaps: 2
 not_checked:
   compute1:
     overlay: tunnel.balance

@@ -18,7 +18,7 @@ functions:
   metadata: not_offered
   outside: unknown
   tunnels: unknown on compute1 compute2 compute3 compute4 compute5 compute6
-gaps: 1
+gaps: 3
 not_checked:
   api1:
     api: same_cloud

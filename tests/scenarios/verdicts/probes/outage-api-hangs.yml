@@ -12,6 +12,7 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: not_tested
+gaps: 1
 not_checked:
   api1:
     api: same_cloud

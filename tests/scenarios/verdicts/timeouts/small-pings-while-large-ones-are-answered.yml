@@ -6,7 +6,7 @@ functions:
   dhcp: not_tested
   metadata: not_tested
   outside: not_tested
-  tunnels: not_tested on compute1
+  tunnels: seen_working on compute1 gw1
 incomplete_hosts:
   compute1: partial
 not_checked:

@@ -2,10 +2,10 @@ exit_code: 2
 functions:
   changes: not_tested
   connections: unknown on gw1
-  dhcp: not_tested
-  metadata: not_tested
-  outside: not_tested
-  tunnels: not_tested on gw1
+  dhcp: unknown on gw1
+  metadata: unknown on gw1
+  outside: unknown on gw1
+  tunnels: unknown on gw1
 gaps: 1
 not_checked:
   192.0.2.10:
@@ -15,5 +15,5 @@ not_checked:
 notes: underlay.ping.quality
 outcome: incomplete
 vms:
-  fine: 9
-  unknown: 2
+  fine: 6
+  unknown: 5

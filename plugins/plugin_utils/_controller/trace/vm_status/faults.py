@@ -73,7 +73,7 @@ class Faults:
         return doubts or [working]
 
     def _unchecked_stages(self, stage_name: str, function: Function) -> list[Stage]:
-        """Return one UNKNOWN stage if a check that confirms a cloud function, such as "dhcp", could not run.
+        """Return one UNKNOWN stage if a check that confirms a cloud function, such as "dhcp", could not run, or if it is unknown.
 
         Only the hosts that provide the function to this port count. The list is empty if all such checks ran there.
         """
@@ -83,6 +83,10 @@ class Faults:
             if hosts and needed_checks:
                 text = not_checked(needed_checks[:1], ", ".join(hosts), gap["reason"])
                 return [Stage(stage_name, Status.UNKNOWN, text, fix=t("stage_fix.troubleshoot"))]
+        for status in self._diagnosis["functions"]:
+            is_unknown = status["name"] == function and status["state"] == "unknown"
+            if is_unknown and self._hosts_providing(function).intersection(status["hosts"]):
+                return [Stage(stage_name, Status.UNKNOWN, status["detail"], fix=status["fix"])]
         return []
 
     def _warning_stages(self, stage_name: str, function: Function) -> list[Stage]:

@@ -34,7 +34,7 @@ functions:
   metadata: broken on hv1 hv2
   outside: broken on hv2
   tunnels: broken on hv1 hv2
-gaps: 1
+gaps: 3
 incomplete_hosts:
   db1: partial
   hv1: partial

@@ -12,12 +12,13 @@ causes:
     overlay.host.alive: gw2
 exit_code: 2
 functions:
-  changes: not_tested
-  connections: not_tested
-  dhcp: not_tested
+  changes: unknown
+  connections: unknown on compute1
+  dhcp: unknown on compute1
   metadata: not_offered
   outside: not_tested
   tunnels: seen_working on compute1 gw1
+gaps: 3
 incomplete_hosts:
   192.0.2.31: partial
   192.0.2.32: partial

@@ -11,12 +11,12 @@ causes:
 exit_code: 2
 functions:
   changes: not_tested
-  connections: unknown on compute1
+  connections: unknown on gw1
   dhcp: not_tested
   metadata: not_offered
   outside: broken on compute1
   tunnels: broken on compute1
-gaps: 1
+gaps: 3
 incomplete_hosts:
   192.0.2.31: partial
   192.0.2.32: partial

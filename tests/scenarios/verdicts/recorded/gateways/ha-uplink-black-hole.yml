@@ -1,12 +1,12 @@
 exit_code: 2
 functions:
   changes: not_tested
-  connections: not_tested
+  connections: unknown on compute1
   dhcp: not_tested
   metadata: not_offered
   outside: unknown on gw2
-  tunnels: not_tested on compute1
-gaps: 1
+  tunnels: unknown on compute1
+gaps: 3
 incomplete_hosts:
   192.0.2.31: partial
   192.0.2.32: partial

@@ -6,7 +6,7 @@ functions:
   metadata: not_offered
   outside: unknown on gw1
   tunnels: unknown on compute1 gw1
-gaps: 1
+gaps: 2
 incomplete_hosts:
   compute1: partial
   controller: partial

@@ -23,7 +23,7 @@ functions:
   metadata: broken on compute1 gw1
   outside: unknown on gw1
   tunnels: unknown on compute1 gw1
-gaps: 2
+gaps: 9
 incomplete_hosts:
   compute1: partial
   gw1: partial

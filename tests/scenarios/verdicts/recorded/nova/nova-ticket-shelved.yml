@@ -6,7 +6,7 @@ functions:
   metadata: unknown on gw1
   outside: unknown on gw1
   tunnels: left_out
-gaps: 8
+gaps: 9
 incomplete_hosts:
   gw1: partial
 locate:
@@ -50,6 +50,6 @@ unconfirmed:
 unexplained:
 - agent.log.errors@gw1#tunnel_peer_unknown
 vms:
-  fine: 3
+  unknown: 3
 warnings:
 - meta.host.answered@gw1
