@@ -26,6 +26,8 @@ minor_changes:
     compare with an earlier time, without a record of it.
   - Hosts in ``midonet_maintenance``, or disabled in Nova, are no fault while no VM depends on them. A waiver stops applying once its finding
     affects a VM or stops a service, unless it has ``accept_impact``.
+  - A VM that should run and does not is a cause, as after its host has crashed. What its owner has stopped is none.
+  - A command that times out every time makes the run incomplete if it could show an outage. ``midonet_host_deadline`` scales its timeout.
   - Each cause says whether it is new, or since when it has been seen. Causes that affect most VMs come first.
   - Fixes have the record's values filled in. Firewall fixes admit exactly the hosts that need it, with firewalld or ufw where those own the rules.
   - The HTML report draws where each cause is and whom it affects. A matrix shows who can reach whom, and what the internet can reach.

@@ -218,6 +218,7 @@ checks:
     report:
       label: API login problems
       breaks: {changes: {login.blamed: [identity_service, silence, own_credentials, token]}}
+      covered_by: [api.same_cloud]
       proof:
         module: midonet_facts -a gather_subset=api query=api.login
         look_for: a refused login, a failed connection to Keystone, or no response

@@ -286,6 +286,25 @@ firewall-listing-every-time-for-locate:
     - {hosts: [compute1], command: underlay.firewall, failure: timeout}
   truth: {outcome: incomplete, screen_says: [a larger midonet_host_deadline]}
 
+firewall-listing-fails:
+  about: compute1's firewall rejects metadata requests, and its listing crashes
+  base: cloud-metadata-rejected-by-firewall
+  edits:
+    - {hosts: [compute1], command: underlay.firewall, stdout: '', stderr: "Segmentation fault\n", exit_code: 139, state: failed}
+  truth: {outcome: incomplete, screen_says: [-e midonet_skip_evidence=underlay.firewall], screen_never_says: [midonet_host_deadline]}
+
+kernel-log-is-closed:
+  about: compute1 is a container, in which not even root may read the kernel's log
+  base: demo-healthy
+  edits:
+    - hosts: [compute1]
+      command: underlay.kernel_log
+      stdout: ''
+      stderr: "dmesg: read kernel buffer failed: Operation not permitted\n"
+      exit_code: 1
+      state: failed
+  truth: {outcome: healthy, not_checked: [underlay.kernel.messages]}
+
 firewall-listing-once:
   about: the listing of compute1's firewall timed out, and a confirmation round has it
   base: demo-healthy

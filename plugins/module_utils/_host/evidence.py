@@ -610,13 +610,6 @@ def _describe_failure(command_id: str, output: Output, accept: ExitCodes) -> str
     return with_detail(f"{command_id} failed with exit code {code}", error)
 
 
-def ran_out_of_time(output: Output) -> bool:
-    """Return whether a command was stopped or abandoned, or the host's deadline passed before its turn."""
-    if output.state == "not_run":
-        return bool(output.reason.startswith(DEADLINE_PASSED))
-    return output.state in _UNFINISHED_STATES
-
-
 def _was_not_obtained(output: Output) -> bool:
     """Return whether a command was skipped, did not finish, or printed nothing because the shell could not start it."""
     if output.state in _UNFINISHED_STATES:

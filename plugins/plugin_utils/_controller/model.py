@@ -36,7 +36,7 @@ FindingState = Literal[
     "thin",  # the share of lost packets is that of a fault, but they are so few that chance may explain them
     # The status is "unknown":
     "no_evidence",  # data is missing, and nothing suggests a fault
-    "timed_out",  # likewise, but a command never finished, which a fault may be the reason for, and the check could show a broken function
+    "no_output",  # a command timed out or failed every time, and the check could show a broken function
     "doubtful",  # the check's `unknown_when` holds, or a warning could not be confirmed. The message doubles as the reason
     "inconclusive",  # likewise, but the traffic suggests a fault
     "unsettled",  # confirmation could neither prove a suspected fault nor rule it out
@@ -47,9 +47,9 @@ FindingState = Literal[
 # States in which the check had its evidence, and could not decide.
 IN_DOUBT: tuple[FindingState, ...] = ("doubtful", "inconclusive")
 # States of a possible fault, which make the run incomplete.
-SUSPECTED: tuple[FindingState, ...] = ("timed_out", "inconclusive", "unsettled")
+SUSPECTED: tuple[FindingState, ...] = ("no_output", "inconclusive", "unsettled")
 # States in which the check lacks its evidence.
-WITHOUT_EVIDENCE: tuple[FindingState, ...] = ("no_evidence", "timed_out")
+WITHOUT_EVIDENCE: tuple[FindingState, ...] = ("no_evidence", "no_output")
 # States that another run may well not show.
 PROVISIONAL: tuple[FindingState, ...] = ("transitional", "unsettled", "gone", "overtaken")
 

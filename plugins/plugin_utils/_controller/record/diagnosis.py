@@ -162,7 +162,7 @@ class FindingEntry(TypedDict):
     state: Annotated[
         FindingState,
         "definite: the status needs no qualification; transitional: its VM is changing; thin: too few lost packets to rule out chance. "
-        "If unknown: no_evidence; timed_out: a command that could show a broken function never finished; doubtful: the evidence does not "
+        "If unknown: no_evidence; no_output: a command that could show a broken function never worked; doubtful: the evidence does not "
         "decide it; inconclusive: traffic suggests a fault; unsettled: a suspected fault was not confirmed. "
         "If info: gone in a confirmation round, or overtaken by a change.",
     ]

@@ -491,6 +491,8 @@ gap:
   timed_out_fix: >-
     look for what hangs on the host, or give each command more time with a larger midonet_host_deadline (30 s by default); as a last
     resort, leave it unchecked with -e midonet_skip_evidence={commands}
+  failed_fix: >-
+    find out on the host why the command does not work; as a last resort, leave it unchecked with -e midonet_skip_evidence={commands}
   no_shell: "the login shell ran no commands on {n:host}: {hosts}"
   no_shell_fix: use an account with an unrestricted shell
   excluded: "midonet_skip_evidence leaves nothing to collect from {hosts}"

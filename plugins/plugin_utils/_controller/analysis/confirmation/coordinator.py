@@ -13,6 +13,7 @@ from msgspec.structs import replace
 from ...model import Finding
 from ...record.findings import CheckResults, LatestState
 from ...record.record import CONFIRMATION_ROUNDS
+from .failed_commands import FailedCommands
 from .first_collection import FirstCollection
 from .lost_output import LostSamples
 from .mechanism import Mechanism, RoundPlan
@@ -22,7 +23,6 @@ from .recovery import Recovery
 from .resampling import Resampling
 from .rounds import ConfirmationRound
 from .thin_samples import ThinSamples
-from .timeouts import Timeouts
 
 
 class Confirmation:
@@ -50,7 +50,7 @@ class Confirmation:
             LostSamples(first),
             self._new_failures,
             resampling,
-            Timeouts(first),
+            FailedCommands(first),
             Recovery(),
         ]
         resampling.select(self.findings())
