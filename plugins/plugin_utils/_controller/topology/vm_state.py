@@ -375,7 +375,7 @@ def _how_to_restore(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> str:
     if is_live(domain):
         return f"Run `virsh resume {name}` on {port.host}, unless a backup or another job is still working on it."
     if _cannot_start_through_nova(libvirt, domain):
-        return f"Run `virsh start {name}` on {port.host}: this libvirt refuses a start through Nova. Nova stops it again unless it is ACTIVE."
+        return f"Run `virsh start {name}` on {port.host}: this libvirt refuses a start through Nova. Nova stops it again if it is SHUTOFF."
     caution = start_caution(libvirt) if _has_managed_tap(domain) else ""
     action = "start" if port.nova.status == "SHUTOFF" else "reboot --hard"
     return f"Run `openstack server {action} {uuid}`, which needs nova-compute on {port.host}. {caution}".strip()

@@ -61,8 +61,11 @@ class FailedCommands(Mechanism):
 
 def _complete_sources(hosts: Iterable[Host]) -> set[Evidence]:
     """Return the commands whose output has given complete facts, so that it need not be read again."""
-    complete = ((host, status) for host in hosts for status in host.about.values() if status["state"] == "known")
-    return {Evidence(host.name, command) for host, status in complete for command in status["evidence"] if command not in host.info["missing"]}
+    sources: set[Evidence] = set()
+    for host in hosts:
+        commands = {command for status in host.about.values() if status["state"] == "known" for command in status["evidence"]}
+        sources.update(Evidence(host.name, command) for command in commands.difference(host.info["missing"]))
+    return sources
 
 
 def _outputs_of(sources: set[Evidence], record: Record) -> dict[Evidence, list[Output]]:

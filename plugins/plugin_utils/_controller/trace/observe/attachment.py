@@ -434,7 +434,7 @@ def _state_of_vm(attachment: Attachment, topology: Topology, facts: Mapping[str,
     """
     if attachment.is_external or attachment.facts is None or attachment.facts["libvirt"] is None:
         return None
-    link = attachment.link
+    link, system = attachment.link, attachment.facts["host"]
     hosts_with_known_vms = {name: host for name, host in facts.items() if host["about"]["libvirt"]["state"] in ("known", "not_applicable")}
     port = PortOnHost(
         host=attachment.host,
@@ -446,7 +446,7 @@ def _state_of_vm(attachment: Attachment, topology: Topology, facts: Mapping[str,
         runs_on=[name for name, host in facts.items() if _runs_vm(host, attachment.endpoint["server"])],
         unchecked_hosts=uncollected_hosts(topology, inventory_names_by_host_id(hosts_with_known_vms)),
         nova=topology.nova_state(attachment.endpoint["port"]),
-        host_uptime_s=attachment.facts["host"]["uptime_s"],
+        host_uptime_s=system["uptime_s"] if system else None,
     )
     return find_vm_state(attachment.facts["libvirt"], port)
 
