@@ -3,6 +3,9 @@
 #
 # A play over "localhost:all" with "serial: 1" has a host whatever --limit says, and ends the playbook when that host fails. With
 # run_once instead, a failure could not give exit code 4.
+#
+# Our tasks on the controller set ansible_become, because an inventory's value overrides the keyword. Ansible would then evaluate the
+# become password for localhost, which may have none.
 
 - name: Plan
   hosts: localhost:all
@@ -15,6 +18,7 @@
       midonet.diagnostics.plan:
         playbook: "{{ midonet_begin | default('') }}"
       delegate_to: localhost
+      vars: {ansible_become: false}
       delegate_facts: true
       register: midonet_planned
       ignore_errors: true

@@ -11,6 +11,7 @@
     - name: Set the exit code
       midonet.diagnostics.verdict:
       delegate_to: localhost
+      vars: {ansible_become: false}
 
     - name: End the play after the first host
       ansible.builtin.meta: end_play

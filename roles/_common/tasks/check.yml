@@ -5,6 +5,7 @@
   midonet.diagnostics.check:
     role: "{{ _common_layer }}"
   delegate_to: localhost
+  vars: {ansible_become: false}
   become: false
   register: _common_checked # noqa: var-naming[no-role-prefix]
 

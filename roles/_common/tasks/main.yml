@@ -11,6 +11,7 @@
     playbook: role
     role: "{{ _common_layer }}"
   delegate_to: localhost
+  vars: {ansible_become: false}
   delegate_facts: true
   become: false
   run_once: true # noqa: run-once[task]

@@ -22,6 +22,7 @@
 - name: Plan the next step
   midonet.diagnostics.plan:
   delegate_to: localhost
+  vars: {ansible_become: false}
   delegate_facts: true
   become: false
   run_once: true # noqa: run-once[task]

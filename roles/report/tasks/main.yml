@@ -5,6 +5,7 @@
     playbook: report
     record: "{{ report_record | default('', true) }}"
   delegate_to: localhost
+  vars: {ansible_become: false}
   become: false
   delegate_facts: true
   run_once: true # noqa: run-once[task]
@@ -16,4 +17,5 @@
   midonet.diagnostics.verdict:
     planned: "{{ report_diagnosed is success and report_diagnosed is not skipped }}"
   delegate_to: localhost
+  vars: {ansible_become: false}
   become: false

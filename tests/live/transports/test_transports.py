@@ -19,13 +19,17 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.runs.runner import AnsibleRunner
+
 ROOT = Path(__file__).resolve().parents[3]
 PASSWORD = "correct-horse-7"
+OTHER_PASSWORD = "battery-staple-8"
 # Each pytest-xdist worker has its own users.
 NAME = f"mdtest{os.environ.get('PYTEST_XDIST_WORKER', '')}"
-FREE, PASS, TTY_USER, NONE, NOBODY = (f"{NAME}-{word}" for word in ("free", "pass", "tty", "none", "nobody"))
 # sudo lets them in without a password, with one, only on a terminal, and not at all. NOBODY does not exist.
-USERS = (FREE, PASS, TTY_USER, NONE)
+FREE, PASS, TTY_USER, NONE, NOBODY = (f"{NAME}-{word}" for word in ("free", "pass", "tty", "none", "nobody"))
+OTHER_PASS = f"{NAME}-other"  # like PASS, but with OTHER_PASSWORD
+USERS = (FREE, PASS, TTY_USER, NONE, OTHER_PASS)
 SUDOERS = Path(f"/etc/sudoers.d/{NAME}")
 
 
@@ -97,9 +101,10 @@ def sshd():
     Path("/run/sshd").mkdir(exist_ok=True)
     for user in USERS:
         subprocess.run(["useradd", "-m", "-s", "/bin/bash", user], check=True)
-    subprocess.run(["chpasswd"], input="".join(f"{user}:{PASSWORD}\n" for user in USERS), text=True, check=True)
+    passwords = dict.fromkeys(USERS, PASSWORD) | {OTHER_PASS: OTHER_PASSWORD}
+    subprocess.run(["chpasswd"], input="".join(f"{user}:{password}\n" for user, password in passwords.items()), text=True, check=True)
     SUDOERS.write_text(
-        f"Defaults lecture=never\n{FREE} ALL=(ALL) NOPASSWD: ALL\n{PASS} ALL=(ALL) ALL\n"
+        f"Defaults lecture=never\n{FREE} ALL=(ALL) NOPASSWD: ALL\n{PASS}, {OTHER_PASS} ALL=(ALL) ALL\n"
         f"Defaults:{TTY_USER} requiretty\n{TTY_USER} ALL=(ALL) NOPASSWD: ALL\n"
     )
     SUDOERS.chmod(0o440)
@@ -166,7 +171,7 @@ class Controller:
         hosts = {"other": {"ansible_connection": "local"}}
         plays = []
         for name, question in questions.items():
-            hosts[name] = {**self._login(), **question.host_vars}
+            hosts[name] = {**self.login(), **question.host_vars}
             arguments = {"commands": question.commands, "to": str(work / f"{name}.json"), "deadline": question.deadline}
             plays.append({"hosts": name, "gather_facts": False, "tasks": [{"collect": arguments, **question.task}]})
         (work / "play.yml").write_text(json.dumps(plays))
@@ -191,7 +196,7 @@ class Controller:
         probe = "import paramiko, ansible.plugins.connection.paramiko_ssh"
         return subprocess.run([self.program.with_name("python"), "-c", probe], capture_output=True, check=False).returncode == 0
 
-    def _login(self) -> dict[str, object]:
+    def login(self) -> dict[str, object]:
         return {
             "ansible_host": "127.0.0.1",
             "ansible_port": self.port,
@@ -313,6 +318,33 @@ def test_a_delegated_task_runs_on_the_other_host(controller):
     collected = controller.collect(Question(task={"delegate_to": "other"}))
     _state, _exit_code, user, *_rest = collected["outputs"]["who"]
     assert user == "root\n"
+
+
+@pytest.mark.parametrize("connection", ["ssh", "paramiko"])
+def test_delegated_jobs_use_each_hosts_own_account_and_password(controller, connection):
+    """Both hosts have the same address. Their shell notes who runs it, and passes only sudo on, so the topology is tried on both."""
+    if connection == "paramiko" and not controller.has_paramiko():
+        pytest.skip("this ansible-core has no paramiko connection, or paramiko is not installed")
+    work = Path(tempfile.mkdtemp(dir=controller.directory))
+    work.chmod(0o777)
+    (work / "shell").write_text(f'#!/bin/sh\n[ -n "$SUDO_USER" ] || exec /bin/sh "$@"\ntouch "{work}/became-$SUDO_USER"\nexit 1\n')
+    (work / "shell").chmod(0o755)
+    variables = {
+        **controller.login(),
+        **(PARAMIKO if connection == "paramiko" else {}),
+        "accounts": {"zk1": {"user": PASS, "password": PASSWORD}, "zk2": {"user": OTHER_PASS, "password": OTHER_PASSWORD}},
+        "ansible_user": "{{ accounts[inventory_hostname].user }}",
+        "ansible_become": True,
+        "ansible_become_password": "{{ accounts[inventory_hostname].password }}",
+        "ansible_shell_executable": str(work / "shell"),
+    }
+    runner = AnsibleRunner(work)
+    runner.write("fleet.yml", {"all": {"children": {"zookeeper": {"hosts": {"zk1": None, "zk2": None}}}, "vars": variables}})
+
+    # The absolute path selects this controller's ansible-core.
+    ended = runner.run(str(controller.program), "midonet.diagnostics.compare", "-i", "fleet.yml", "-e", "midonet_since=1h")
+
+    assert {file.name for file in work.glob("became-*")} == {f"became-{PASS}", f"became-{OTHER_PASS}"}, ended.output
 
 
 def test_a_login_shell_that_prints_messages_does_not_corrupt_the_output(controller):

@@ -131,7 +131,7 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
         delegates = task_vars.get("ansible_delegated_vars") or {}
         if host not in delegates:
             raise errors.UserError(f"host={host} needs delegate_to: {host}")
-        variables = {**delegates[host], "inventory_hostname": host}
+        variables: dict[str, Any] = delegates[host]
         self._templar = self._templar.copy_with_new_env(available_variables=variables)
         return variables
 

@@ -85,8 +85,17 @@ class ActionModule(FleetAction):
         assignment = Assignment.load(str(task_vars["inventory_hostname"]), position)
         if assignment is None or assignment.result is not None:
             return {"skipped": True}
-        if position is not None:
-            task_vars = self.switch_to_delegate(assignment.host, task_vars)
+        if position is None:
+            return self._run_job(assignment, task_vars)
+        try:
+            return self._run_job(assignment, self.switch_to_delegate(assignment.host, task_vars))
+        finally:
+            # Ansible would reuse an open connection for the next host with the same address, whatever its port and user.
+            with contextlib.suppress(Exception):
+                self._connection.close()
+
+    def _run_job(self, assignment: Assignment, task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Run a job, save its result for the planner, and return the task's result."""
         job = assignment.job
         task_result = {}
         if isinstance(job, jobs.Fetch | jobs.Store):

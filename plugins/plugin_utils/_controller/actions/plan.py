@@ -20,7 +20,7 @@ from ..run.errors import EarlyEnd, as_failure, one_line
 from ..run.jobs import Result, Step
 from ..run.outcome import Outcome
 from ..texts import t
-from . import assignments, early_end, interruption, planner
+from . import assignments, delegation, early_end, interruption, planner
 from .assignments import Assignment, PlannerReply
 from .base import PlanAction
 from .current_run import begin_run, load_outcome
@@ -29,7 +29,9 @@ from .settings import directory_of_latest, read_invocation
 # Host names that are safe in a play's `hosts`. Ansible would parse any other name as a pattern, so such hosts get delegated jobs.
 _PLAIN_NAME = re.compile(r"[\w.@+-]+|[0-9a-fA-F]*:[0-9a-fA-F]*:[0-9a-fA-F:]+")
 
-interruption.install()  # Ansible imports an action in its main process, and no other code of ours is sure to run there
+# Ansible imports an action in its main process, and no other code of ours is sure to run there.
+interruption.install()
+delegation.install()
 
 
 class ActionModule(PlanAction):
