@@ -11,7 +11,7 @@ import sys
 
 import pytest
 
-from tests.support.runs.runner import CLONE_CONFIG, EXIT_ERROR, VERDICT_CODES, AnsibleRunner
+from tests.support.runs.runner import CLONE_CONFIG, EXIT_ERROR, EXIT_OK, VERDICT_CODES, AnsibleRunner
 
 
 @pytest.mark.parametrize(
@@ -125,6 +125,29 @@ def test_a_waiver_of_a_check_that_does_not_exist_is_refused(in_process):
 def test_an_unusable_record_or_an_option_of_another_playbook_is_refused(in_process, playbook, variables, message):
     (in_process.path / "text").write_text("nonsense")
     assert message in in_process.refusal(playbook, variables)
+
+
+@pytest.mark.parametrize(
+    ("playbook", "name", "takers"),
+    [
+        *((playbook, "midonet_record", "analyse, locate and trace") for playbook in ("troubleshoot", "smoke", "compare", "merge")),
+        *((playbook, "midonet_before", "compare") for playbook in ("troubleshoot", "analyse", "locate")),
+        ("watch", "midonet_after", "compare"),
+        ("analyse", "midonet_records", "merge"),
+    ],
+)
+def test_a_record_that_the_playbook_would_ignore_is_refused(in_process, playbook, name, takers):
+    assert f"{name} only works with {takers}" in in_process.refusal(playbook, {name: "latest"})
+
+
+def test_a_guard_refuses_a_record_that_it_would_ignore(in_process):
+    assert "midonet_record only works with analyse" in in_process.refusal("role", {"midonet_record": "latest"}, role="zookeeper")
+
+
+def test_a_record_in_the_inventory_may_be_meant_for_another_playbook(in_process):
+    in_process.write("more.ini", "[all:vars]\nmidonet_record=latest\n")
+    ended = in_process.play("troubleshoot", "-i", "more.ini", "-e", "midonet_dry_run=true")
+    assert ended.code == EXIT_OK, ended.output
 
 
 def test_a_refusal_is_also_a_json_document(ansible):

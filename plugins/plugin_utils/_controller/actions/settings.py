@@ -27,7 +27,7 @@ from ..checks import override_thresholds
 from ..diagnosis.commands import ANSIBLE_OPTIONS
 from ..diagnosis.waivers import load_waivers
 from ..record.manifest import Criteria, RecordedOptions
-from ..record.playbooks import PLAYBOOKS, RESTRICTED_OPTIONS, TOOL_OPTIONS, Playbook, playbook_named
+from ..record.playbooks import PLAYBOOKS, RECORD_OPTIONS, RESTRICTED_OPTIONS, TOOL_OPTIONS, Playbook, playbook_named
 from ..run import loaders
 from ..run import options as run_options
 from ..run.delivery import guard
@@ -134,6 +134,7 @@ def _validate_options(playbook: Playbook, settings: Settings) -> None:
         raise UserError(dry_run.UNSUPPORTED)
     if "metadata" in options.require:
         raise UserError("midonet_require=metadata can never be met, because no run sends a request to the metadata service: leave it out")
+    settings.reject_unsupported_options(playbook, RECORD_OPTIONS)
     if options.is_offline(playbook) and not playbook.merges:
         settings.reject_unsupported_options(playbook_named("analyse"), TOOL_OPTIONS, message_suffix=", and not on a record")
         settings.reject_unsupported_options(playbook, ["since", "checks", "textfile_dir"])
@@ -221,7 +222,7 @@ def _without_prefix(tags: Iterable[str]) -> set[str]:
 
 # Options that apply to one run only, such as the choice of record. Suggested commands do not repeat them.
 _SINGLE_RUN_OPTIONS = (
-    *(f"midonet_{name}" for name in ("record", "records", "before", "after", "anonymise", "slice", "handover", "minutes", "wait")),
+    *(f"midonet_{name}" for name in (*RECORD_OPTIONS, "anonymise", "slice", "handover", "minutes", "wait")),
     run_options.SECRET,
 )
 

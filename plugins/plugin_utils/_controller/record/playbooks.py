@@ -99,13 +99,13 @@ PLAYBOOKS = (
         skips_second_round=True,
     ),
     Playbook("watch", options=("connectivity", "minutes", "dry_run", "textfile_dir"), collects=True, shows_progress=True, watches=True),
-    Playbook("analyse", options=("checks",), is_offline=True),
+    Playbook("analyse", options=("record", "checks"), is_offline=True),
     Playbook("list_checks", options=("checks",), is_offline=True),
     Playbook("report", is_offline=True),
     Playbook(
         "repair", options=("repair", "object"), diagnoses=False, shows_progress=True, becomes_latest=False, skipped_commands=_NOT_FOR_REPAIR
     ),
-    Playbook("compare", options=("since",), reads_only_topology=True, becomes_latest=False),
+    Playbook("compare", options=("before", "after", "since"), reads_only_topology=True, becomes_latest=False),
     DRY_RUN,
     Playbook("role", options=("checks",), is_role=True),
     Playbook("split", options=("handover",), diagnoses=False, splits=True),
@@ -117,11 +117,13 @@ PLAYBOOKS = (
         shows_progress=True,
         handover_file_pattern=r"plan\.tar\.gz",
     ),
-    Playbook("merge", options=("handover",), collects=True, merges=True, handover_file_pattern=r"(plan|slice-[0-9a-f]+)\.tar\.gz"),
-    Playbook("locate", options=("probe", "debug_minutes", "since"), vm_options=("vm",), skipped_commands=("underlay.names",)),
+    Playbook(
+        "merge", options=("records", "handover"), collects=True, merges=True, handover_file_pattern=r"(plan|slice-[0-9a-f]+)\.tar\.gz"
+    ),
+    Playbook("locate", options=("record", "probe", "debug_minutes", "since"), vm_options=("vm",), skipped_commands=("underlay.names",)),
     Playbook(
         "trace",
-        options=("probe", "debug_minutes", "capture", "mm_trace", "since"),
+        options=("record", "probe", "debug_minutes", "capture", "mm_trace", "since"),
         vm_options=("from_", "to"),
         simulates_cloud=False,
         skipped_commands=("underlay.names", "underlay.ping_servers"),
@@ -133,6 +135,7 @@ PLAYBOOKS = (
     ),
 )
 
+RECORD_OPTIONS = ("record", "records", "before", "after")
 TOOL_OPTIONS = ("probe", "capture", "mm_trace", "debug_minutes")
 # Playbooks reject these options unless they list them, so the commands suggested in a report must not inherit them from the run.
 RESTRICTED_OPTIONS = (*TOOL_OPTIONS, "minutes", "wait", "since", "repair", "object", "dry_run", "checks", "textfile_dir")
