@@ -8,7 +8,7 @@ import pytest
 
 from tests.support.records import unpack
 from tests.support.runs.in_process import InProcess
-from tests.support.runs.replays import demo_replaying
+from tests.support.runs.replays import HEALTHY_FLEET, demo_replaying
 from tests.support.runs.runner import EXIT_ERROR, EXIT_FAILED, EXIT_OK, VERDICT_CODES, AnsibleRunner, RunResult, read_json
 
 WHOLE_CLOUD = {"layers": [], "checks": [], "skipped_commands": [], "hosts_left_out": 0}
@@ -41,7 +41,7 @@ def test_a_narrowed_run_without_a_fault_is_partial(in_process: InProcess, option
 @pytest.mark.parametrize(
     "options",
     [
-        ["--tags", "agent,agnet,midonet_install"],
+        ["--tags", "agent,agnet,midonet,midonet_install,midonet_agent_config,midonet_zookeeper_conf,midonet_kvm,midonet_apt,neutron_api"],
         ["--skip-tags", "underlay,bgp,vm"],  # our tags begin with midonet_
         ["--tags", "all,midonet_cassandra"],
         ["--skip-tags", "midonet_connectivity"],
@@ -61,13 +61,34 @@ def test_tags_that_deselect_none_of_our_layers_leave_the_run_whole(in_process: I
         (["--tags", "midonet_bgp", "--limit", "controller"], "need a host in gateway"),
         (["-e", "midonet_checks=meta.*"], "only checks of the run itself"),
         (["-e", "midonet_skip_evidence=*"], "excludes every command"),
-        (["--tags", "midonet_agnet"], "did you mean midonet_agent?"),
     ],
 )
 def test_a_selection_that_checks_nothing_is_refused(in_process: InProcess, options: list[str], reason: str) -> None:
     ended = smoke(in_process, *options)
     assert (ended.code, in_process.records()) == (EXIT_ERROR, []), ended.output
     assert reason in ended.output
+
+
+@pytest.mark.parametrize(
+    ("option", "tag", "layer"),
+    [
+        ("--tags", "midonet_bpg", "bgp"),
+        ("--tags", "midonet_agemt", "agent"),
+        ("--tags", "midonet_vms", "vm"),
+        ("--tags", "midnet_bgp", "bgp"),
+        ("--tags", "midonet-BGP", "bgp"),
+        ("--skip-tags", "midonet_zookeper", "zookeeper"),
+    ],
+)
+def test_a_near_miss_of_a_layers_tag_is_refused(in_process: InProcess, option: str, tag: str, layer: str) -> None:
+    ended = in_process.playbook("smoke", *HEALTHY_FLEET, option, f"midonet_cassandra,{tag}")
+    assert (ended.code, in_process.records()) == (EXIT_ERROR, []), ended.output
+    assert f"{option} {tag}: there is no such layer (did you mean midonet_{layer}?)" in ended.output
+
+
+def test_a_role_leaves_all_tags_to_its_playbook(in_process: InProcess) -> None:
+    ended = in_process.guard("zookeeper", "zk1", *HEALTHY_FLEET, "--tags", "midonet_agents")
+    assert ended.code == EXIT_OK, ended.output
 
 
 @pytest.mark.parametrize("layer", ["bgp", "connectivity"])

@@ -36,6 +36,7 @@ OneOrMore = Annotated[list[T], NOT_EMPTY]
 
 _JSON_TYPES = {str: "string", bool: "boolean", int: "integer", float: "number", NoneType: "null"}
 _MAX_WORDS_LISTED = 12
+_TYPO_SIMILARITY = 0.75  # one wrong letter in four
 
 _MSGSPEC_TYPES_IN_WORDS = {
     "null": "nothing",
@@ -135,6 +136,16 @@ def did_you_mean(word: str, known: Iterable[str], lists_known: bool = True) -> s
     if lists_known and 0 < len(words) <= _MAX_WORDS_LISTED:
         return f" (known: {', '.join(words)})"
     return ""
+
+
+def is_typo(written: str, word: str) -> bool:
+    """Return whether `written` is the word, possibly with its letters swapped or hardly changed.
+
+    "agents" is a typo of "agent". Other names that contain the word are not, such as "kvm" and "agent_config".
+    """
+    if word in written:
+        return word in (written, written[:-1])
+    return sorted(written) == sorted(word) or difflib.SequenceMatcher(None, written, word).ratio() >= _TYPO_SIMILARITY
 
 
 def types_of(schema: Schema) -> set[str]:

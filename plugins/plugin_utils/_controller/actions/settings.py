@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import contextlib
-import difflib
+import re
 import tempfile
 from collections.abc import Iterable, Mapping, Sequence
 from fnmatch import fnmatchcase
@@ -36,7 +36,7 @@ from ..run.options import Options
 from ..run.record_dir import short_path
 from ..run.state import Hosts, Invocation
 from ..run.steps import slices
-from ..schema import did_you_mean
+from ..schema import did_you_mean, is_typo
 from ..texts import t
 from ..texts.plain import listed
 from . import api_access, display, dry_run
@@ -46,7 +46,6 @@ from .inventory import Inventory
 
 _LARGE_INVENTORY_HOSTS = 200  # a larger inventory is slow to read, so a progress message is printed
 _TAGS_OF_ALL_LAYERS = frozenset({"all", "tagged"})
-_TYPO_SIMILARITY = 0.75
 
 
 @loaders.as_user_error()
@@ -67,6 +66,8 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
     inventory = settings.inventory
     task = action._task
     _validate_options(playbook, settings)
+    if not playbook.is_role and not playbook.vm_options:  # there, tags select no layers
+        _reject_misspelt_tags(task_vars)
     criteria = settings.criteria(playbook)
     default_groups: Sequence[str] = ()
     if playbook.is_role:
@@ -190,11 +191,7 @@ def _validate_connectivity(playbook: Playbook, settings: Settings, criteria: Cri
 
 
 def layers_of_run(task_vars: Mapping[str, Any], options: Options) -> list[str]:
-    """Return the roles selected by midonet_layers, --tags and --skip-tags. The report role is always included.
-
-    Raises:
-        UserError: If a tag looks like that of a misspelt layer.
-    """
+    """Return the roles selected by midonet_layers, --tags and --skip-tags. The report role is always included."""
     chosen = set(options.layers or layers.LAYERS)
     if tagged_layers := _tagged_layers(task_vars):
         chosen &= tagged_layers
@@ -203,16 +200,26 @@ def layers_of_run(task_vars: Mapping[str, Any], options: Options) -> list[str]:
 
 
 def _tagged_layers(task_vars: Mapping[str, Any]) -> set[str]:
-    """Return the layers that --tags selects; none if it does not narrow the run. Raises UserError for a misspelt layer.
-
-    Other tags may belong to an importing playbook, even with our prefix, so only likely typos are rejected.
-    """
+    """Return the layers that --tags selects; none if it does not narrow the run."""
     tags = task_vars.get("ansible_run_tags") or ()
-    names = _without_prefix(tags)
-    for name in sorted(names.difference(layers.LAYERS)):
-        if similar := difflib.get_close_matches(name, layers.LAYERS, n=1, cutoff=_TYPO_SIMILARITY):
-            raise UserError(t("selection.no_such_tag", tag=layers.TAG_PREFIX + name, similar=layers.TAG_PREFIX + similar[0]))
-    return names.intersection(layers.LAYERS) if _TAGS_OF_ALL_LAYERS.isdisjoint(tags) else set()
+    return _without_prefix(tags).intersection(layers.LAYERS) if _TAGS_OF_ALL_LAYERS.isdisjoint(tags) else set()
+
+
+def _reject_misspelt_tags(task_vars: Mapping[str, Any]) -> None:
+    """Raise UserError for a near miss of a layer's tag. Other tags may belong to an importing playbook, even with our prefix."""
+    for option, variable in (("--tags", "ansible_run_tags"), ("--skip-tags", "ansible_skip_tags")):
+        for tag in sorted(task_vars.get(variable) or ()):
+            if intended := _intended_tag(tag):
+                raise UserError(t("selection.no_such_tag", option=option, tag=tag, similar=intended))
+
+
+def _intended_tag(tag: str) -> str:
+    """Return the layer's tag that `tag` misspells, or "" if it is spelt correctly or resembles none."""
+    our_tags = {layer: layers.TAG_PREFIX + layer for layer in layers.LAYERS}
+    prefix, _separator, name = re.sub(r"\W", "_", tag.lower()).partition("_")
+    if tag in our_tags.values() or not is_typo(prefix, layers.TAG_PREFIX.rstrip("_")):
+        return ""
+    return next((our_tag for layer, our_tag in our_tags.items() if is_typo(name, layer)), "")
 
 
 def _without_prefix(tags: Iterable[str]) -> set[str]:

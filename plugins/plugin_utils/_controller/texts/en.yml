@@ -1502,7 +1502,7 @@ selection:
     - "midonet_checks: no check matches {pattern}. The playbook midonet.diagnostics.list_checks lists them."
   other_layer: "midonet_checks: {pattern} belongs to {layers}, which is not among the layers of this run"
   no_test: "the connectivity test would not be evaluated: add connectivity.* to midonet_checks"
-  no_such_tag: "--tags {tag}: there is no such layer (did you mean {similar}?)"
+  no_such_tag: "{option} {tag}: there is no such layer (did you mean {similar}?)"
   no_layer: "this run would check nothing: no layer is selected by all of midonet_layers, --tags and --skip-tags"
   needs_test: "the layer connectivity has nothing to check without its test: run the playbook connectivity, or add -e midonet_connectivity=true"
   no_host: "this run would check nothing: the selected layers need a host in {groups}, and it has none"

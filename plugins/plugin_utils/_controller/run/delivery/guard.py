@@ -17,6 +17,7 @@ import msgspec
 from msgspec import Struct
 
 from ...model import Threshold
+from ...schema import is_typo
 from ...texts import t
 from ..errors import UserError, and_more
 from ..options import Template, fail_on_variable, read_one
@@ -119,13 +120,8 @@ def _misspells_role(name: str, role: str, task_vars: Mapping[str, Any], template
     if name == fail_on_variable(role) or name == "midonet_fail_on" or not letters.endswith("failon"):
         return False
     prefix = letters.removesuffix("failon").removeprefix("midonet")
-    is_near = not prefix or any(_is_typo(prefix, word) for word in (role, "midonet"))
+    is_near = not prefix or any(is_typo(prefix, word) for word in (role, "midonet"))
     return is_near and _holds_threshold(name, task_vars, template)
-
-
-def _is_typo(written: str, word: str) -> bool:
-    """Return whether `written` is the word with its letters swapped, or with hardly a change. "lvm" is not close enough to "vm"."""
-    return sorted(written) == sorted(word) or _similarity(written, word) > _SIMILAR
 
 
 def _letters(name: str) -> str:
