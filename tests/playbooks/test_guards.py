@@ -168,3 +168,29 @@ def test_tags_delegation_and_run_once_cannot_bypass_a_guard(ansible: AnsibleRunn
 
     for (_task, _hosts, expected), printed in zip(cases, re.findall(r'"result: (.*)', ended.output), strict=True):
         assert expected in printed, ended.output
+
+
+def test_another_roles_threshold_is_refused_only_in_the_guards_own_variables(ansible: AnsibleRunner) -> None:
+    """Tags skip the checks of most plays, which makes them quick and must not let the mistake through either."""
+    name = "midonet.diagnostics.bgp"
+    copied = {"zookeeper_fail_on": "fail"}
+    always = {"tags": ["always"]}
+    refused = 'zookeeper_fail_on is not an option of the role bgp (did you mean \\"bgp_fail_on\\"?)'
+    # The task that uses the role, the variables of its play, and a part of what it must print.
+    cases = [
+        ({"ansible.builtin.import_role": {"name": name}, "vars": copied, **always}, {}, refused),
+        ({"ansible.builtin.import_role": {"name": name}, "vars": copied}, {}, refused),
+        ({"ansible.builtin.include_role": {"name": name}, "vars": copied, **always}, {}, refused),
+        ({"ansible.builtin.import_role": {"name": name}, "vars": {**copied, "bgp_fail_on": "never"}}, {}, "was restarted"),
+        ({"ansible.builtin.import_role": {"name": name}}, copied, "was restarted"),
+    ]
+    restart = {"ansible.builtin.debug": {"msg": "result: it was restarted"}, **always}
+    report = {"ansible.builtin.debug": {"msg": "result: {{ ansible_failed_result.msg }}"}, **always}
+    plays = [{"hosts": "gw1", "vars": given, "tasks": [{"block": [task, restart], "rescue": [report]}]} for task, given, _expected in cases]
+    plays.append({"hosts": "gw1", "roles": [{"role": name, "vars": copied}]})  # nothing can rescue this one
+
+    ended = ansible.own_playbook(plays, *HEALTHY_FLEET, "--tags", "restart", **DEFAULT_CALLBACK)
+
+    for (_task, _given, expected), printed in zip(cases, re.findall(r'"result: (.*)', ended.output), strict=True):
+        assert expected in printed, ended.output
+    assert ended.code == EXIT_FAILED and refused in ended.output.rpartition("PLAY [")[2], ended.output

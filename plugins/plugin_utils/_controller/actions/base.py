@@ -118,6 +118,11 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
             return None
         return errors.refused(errors.UserError(t("guard.strategy", strategy=strategy)))
 
+    def own_variables_of(self, role_name: str) -> set[str]:
+        """Return the names in the `vars` with which the playbook uses this role, to which the task must belong."""
+        roles = [role for role in self._task.get_dep_chain() or () if role.get_name(include_role_fqcn=False) == role_name]
+        return set(roles[-1].vars) if roles else set()
+
     def template(self, value: Any) -> Any:
         """Evaluate the Jinja expressions in a variable's value."""
         return self._templar.template(value)

@@ -71,9 +71,10 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
     criteria = settings.criteria(playbook)
     default_groups: Sequence[str] = ()
     if playbook.is_role:
-        criteria.roles = [arguments["role"]]
-        default_groups = layers.ROLES[arguments["role"]][:1]  # the first of the inventory groups that the role checks
-        guard.read_policy(arguments["role"], task_vars, action.template)  # a mistake is refused before any host is contacted
+        role = arguments["role"]
+        criteria.roles = [role]
+        default_groups = layers.ROLES[role][:1]  # the first of the inventory groups that the role checks
+        guard.read_policy(role, task_vars, action.template, action.own_variables_of(role))  # refuses a mistake before any host is contacted
     hosts = {}
     tests_connectivity = False
     if not options.is_offline(playbook) and not playbook.merges:

@@ -66,7 +66,7 @@ class ActionModule(BaseAction):
         """Return a standalone role's task result for the task's host. `outcome` is None if tags have skipped the role."""
         from ..run.delivery import guard  # noqa: PLC0415 (imported late, so that a failing import can still be reported)
 
-        policy = guard.read_policy(role, task_vars, self.template)
+        policy = guard.read_policy(role, task_vars, self.template, self.own_variables_of(role))
         if policy.fail_on == "never":
             return {"msg": t("guard.never", role=role)}
         if outcome is None:

@@ -8,7 +8,7 @@ The planner sums up its run in a GuardInput. The `verdict` task then applies eac
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from difflib import SequenceMatcher
 from fnmatch import fnmatchcase
 from typing import Any, TypedDict
@@ -16,6 +16,7 @@ from typing import Any, TypedDict
 import msgspec
 from msgspec import Struct
 
+from ...analysis.layers import LAYERS
 from ...model import Threshold
 from ...schema import is_typo
 from ...texts import t
@@ -81,13 +82,16 @@ class GuardInput(Struct, frozen=True):
 # --- the options
 
 
-def read_policy(role: str, task_vars: Mapping[str, Any], template: Template) -> Policy:
+def read_policy(role: str, task_vars: Mapping[str, Any], template: Template, own_variables: Collection[str] = ()) -> Policy:
     """Read a role's options from a host's variables. <role>_fail_on wins over midonet_fail_on, and without either the role never fails.
 
     argument_specs cannot validate them: it knows neither the fallback nor the variables that it does not list.
 
+    Args:
+        own_variables: The names of the variables that the playbook passes to this very role.
+
     Raises:
-        UserError: An option is invalid, or a variable looks like a misspelt <role>_fail_on.
+        UserError: An option is invalid, a variable looks like a misspelt <role>_fail_on, or the role was given only another role's.
     """
     own_threshold = read_one(fail_on_variable(role), task_vars, template, validate_as="midonet_fail_on")
     for name in sorted(map(str, task_vars)):
@@ -95,11 +99,20 @@ def read_policy(role: str, task_vars: Mapping[str, Any], template: Template) -> 
         # Once the option is set, a variable with another prefix may well be the user's own source of its value.
         if is_near_miss or (not own_threshold and _misspells_role(name, role, task_vars, template)):
             raise UserError(t("guard.misspelt", name=name, role=role, option=fail_on_variable(role)))
+    if not own_threshold:
+        _reject_thresholds_of_other_roles(role, own_variables, task_vars, template)
     return Policy(
         fail_on=own_threshold or read_one("midonet_fail_on", task_vars, template) or "never",
         accept_incomplete=bool(read_one("midonet_accept_incomplete", task_vars, template)),
         skip_evidence=read_one("midonet_skip_evidence", task_vars, template) or [],
     )
+
+
+def _reject_thresholds_of_other_roles(role: str, own_variables: Collection[str], task_vars: Mapping[str, Any], template: Template) -> None:
+    """Raise UserError if the role's own variables set another role to fail, as they do in a copied play."""
+    for name in map(fail_on_variable, LAYERS):
+        if name in own_variables and _holds_threshold(name, task_vars, template):
+            raise UserError(t("guard.misspelt", name=name, role=role, option=fail_on_variable(role)))
 
 
 def _misspells_option(name: str, role: str, task_vars: Mapping[str, Any], template: Template) -> bool:
