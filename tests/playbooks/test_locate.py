@@ -16,6 +16,7 @@ from simulator import generate, simulate
 
 from tests.support.records import unpack
 from tests.support.runs.in_process import InProcess
+from tests.support.runs.replays import replay
 from tests.support.runs.runner import EXIT_FAILED, EXIT_OK
 
 OPERATOR, TENANT, INSIDE_VM = "operator", "tenant", "inside the VM"
@@ -96,6 +97,14 @@ def test_a_failed_arp_probe_is_blamed_on_the_guest_only_if_it_runs(in_process, g
     assert explanation.format_map(vm) in located.stages + located.action
 
 
+def test_locate_says_that_it_has_not_probed_the_paths_between_hosts(in_process: InProcess) -> None:
+    """A link of this VM's rack drops some flows. Only the path probes show it, which troubleshoot sends and locate does not."""
+    replay(in_process, "fabric-probed-lag-member")
+    ended = in_process.play("locate", "-e", "midonet_vm=10.0.0.41 midonet_skip_evidence=underlay.path_*")
+    assert "no fault was found in what was tested" in ended.lines[-1]
+    assert "does not probe each path between hosts" in ended.text and "run troubleshoot" in ended.text, ended.output
+
+
 def test_a_vm_without_an_egress_rule_still_has_its_replies_checked(in_process: InProcess) -> None:
     """In this record, the security group of db2 has no egress rule. The added probes show that db2 answers ARP and a ping."""
     record = Record.open(unpack("cloud-healthy", in_process.path))
@@ -109,6 +118,7 @@ def test_a_vm_without_an_egress_rule_still_has_its_replies_checked(in_process: I
     located = locate(in_process, record.path, "db2")
 
     assert "ok replies" in located.stages
+    assert "does not probe each path between hosts" in located.action, "a limit that may be intended does not clear the cloud"
     assert f"NETWORK {vm['security_groups'][0]}`" in located.action, "the fix is a command that adds a rule to the VM's group"
 
 

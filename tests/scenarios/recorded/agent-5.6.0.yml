@@ -102,4 +102,4 @@ locate-beside-a-broken-vm:
   base: locate-beside-a-broken-vm
   playbook: locate
   vars: {midonet_vm: 10.0.1.13}
-  truth: {outcome: incomplete, screen_says: [no fault was found in the cloud], screen_never_says: [tap3f10dbe8-4c]}
+  truth: {outcome: incomplete, screen_says: [no fault was found in what was tested], screen_never_says: [tap3f10dbe8-4c]}

@@ -1311,9 +1311,9 @@ action:
   possible: 'Action: not known yet, but possibly {owner}'
   limited: 'Action: {owner}, unless this is intended'
   unknown: 'Action: not known yet'
-  unconfirmed: 'Action: not known yet; no fault was found in the cloud'
+  unconfirmed: 'Action: not known yet; no fault was found in what was tested'
   in_flux: 'Action: none yet; the VM is in a transitional state'
-  nobody: 'Action: none in the cloud'
+  nobody: 'Action: none; no fault was found in what was tested'
   not_a_vm: ['It is not a VM, but {role}', It is outside the cloud]
   because: 'Reason: {text}'
   also: ['Also ({owner}): {text}', 'Also: {text}']
@@ -1372,6 +1372,7 @@ stage_text:
   no_metadata: not tested, because the MidoNet agents do not serve it
   not_simulated: 'not simulated: {why}'
   works: the VM has its address, and no fault was found between it and the uplinks
+  paths_untested: locate does not probe each path between hosts, so it can miss a link or switch that loses some of the VM's packets
   mark: 'fails at: {stage}'
 
 vm_answer:
@@ -1391,6 +1392,7 @@ stage_fix:
   replies: Its owner should check that the service runs and listens on this address, and that the VM's firewall lets it in.
   only_local: Its owner should check that the VM's default route leads to {gateway}, and then its firewall.
   troubleshoot: Run troubleshoot, which queries all hosts.
+  paths_untested: If connections are slow or only some fail, run troubleshoot, which checks the paths between hosts.
   trace: Run trace while traffic flows, which follows the real packets.
   become: Run locate again with --become.
   no_host: Make sure that the host is up, in the inventory and reachable by Ansible. Then run locate again.

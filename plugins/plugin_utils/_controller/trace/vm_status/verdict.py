@@ -205,7 +205,7 @@ def decide(stages: Sequence[Stage]) -> Verdict:
     """Derive a VM's verdict from the stages of all its ports. The first stage with the worst status determines who has to act.
 
     A VM with a limitation, such as a closed security group, is never reported as healthy, because that may be the very problem that the
-    user is investigating.
+    user is investigating. A verdict that finds nothing broken ends with what was not tested.
     """
     by_status = {status: [stage for stage in stages if stage.status is status] for status in Status}
     broken = by_status[Status.BROKEN]
@@ -224,13 +224,15 @@ def decide(stages: Sequence[Stage]) -> Verdict:
     if unknown:
         return _verdict("incomplete", "certain", [unknown[0], *limited])
     outcome: Outcome = "incomplete" if unconfirmed else "healthy"
+    untested = Stage("tunnels", Status.SKIPPED, t("stage_text.paths_untested"), fix=t("stage_fix.paths_untested"))
     if limited:
-        return _verdict("incomplete", "limited", [*limited, *warnings, *unconfirmed])
+        return _verdict("incomplete", "limited", [*limited, *warnings, *unconfirmed, untested])
     if warnings:
-        return _verdict(outcome, "possible", [*warnings, *unconfirmed])
+        return _verdict(outcome, "possible", [*warnings, *unconfirmed, untested])
     if unconfirmed:
-        return Verdict(outcome, None, t("action.unconfirmed"), unconfirmed)
-    return Verdict(outcome, None, t("action.nobody"), [Stage("", Status.WORKS, t("stage_text.works"), fix=t("stage_fix.works"))])
+        return Verdict(outcome, None, t("action.unconfirmed"), [*unconfirmed, untested])
+    works = Stage("", Status.WORKS, t("stage_text.works"), fix=t("stage_fix.works"))
+    return Verdict(outcome, None, t("action.nobody"), [works, untested])
 
 
 def _limitations(stages: Sequence[Stage]) -> list[Stage]:

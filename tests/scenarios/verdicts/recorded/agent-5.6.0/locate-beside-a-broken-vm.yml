@@ -21,6 +21,7 @@ locate:
   deciding:
   - address
   - egress
+  - tunnels
   ports:
     b72f1bcd:
       address: unconfirmed

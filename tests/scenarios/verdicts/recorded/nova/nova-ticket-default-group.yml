@@ -10,6 +10,7 @@ gaps: 7
 locate:
   deciding:
   - ingress
+  - tunnels
   owner: tenant
   ports:
     40eb72b8:

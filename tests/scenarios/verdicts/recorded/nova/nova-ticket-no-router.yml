@@ -14,6 +14,7 @@ locate:
   - gateway
   - egress
   - ingress
+  - tunnels
   owner: tenant
   ports:
     1924901f:

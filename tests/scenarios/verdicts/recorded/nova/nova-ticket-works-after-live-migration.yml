@@ -10,6 +10,7 @@ gaps: 7
 locate:
   deciding:
   - ''
+  - tunnels
   ports:
     0e359ce8:
       address: works

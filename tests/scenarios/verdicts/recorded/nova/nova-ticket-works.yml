@@ -10,6 +10,7 @@ gaps: 7
 locate:
   deciding:
   - ''
+  - tunnels
   ports:
     ea60cddb:
       address: works
