@@ -37,6 +37,9 @@ minor_changes:
   - The controller needs the Python packages in ``meta/requirements.txt``. Hosts need none.
   - The command ``make docs`` builds a searchable offline manual, with a reference of all playbooks, checks, modules and roles.
   - A run that is limited to some hosts, layers, checks or commands is at best ``partial``, and never ``healthy``.
+  - A run refuses a record that it would ignore, a near miss of a layer's tag, and a guard that was given only another role's ``*_fail_on``.
+    If ``locate`` finds no fault, it says what it has not tested.
+  - Each host is reached with its own connection and become variables, even if they are templates and its job is delegated.
   - The result of a run is also in ``diagnosis.json``, which has a JSON Schema.
   - Each diagnosis is also written as Prometheus metrics. A systemd timer and alert rules notify you once of each root cause.
   - A run that is interrupted, hangs or runs out of disk space says so, prints the command that analyses its record, and fails its JUnit report.
