@@ -51,3 +51,10 @@ lossy-path-to-a-server-beside-an-icmp-filter:
       command: underlay.ping_servers
       regex: [['(?s)(172.16.3.13 ping statistics.*?)20 received, 0%', '\g<1>8 received, 60%']]
   truth: {outcome: faults, first_cause: underlay.ping.server@*, says: [172.16.3.13]}
+
+locate-does-not-blame-the-tap-for-a-bad-link:
+  about: a link of the VM's rack drops some flows, and locate reads the record of troubleshoot
+  base: fabric-probed-lag-member
+  playbook: locate
+  vars: {midonet_vm: 10.0.0.41}
+  truth: {outcome: faults, screen_says: ['!! tunnels', the leaf 10.255.1.1], screen_never_says: ['!! tap']}

@@ -93,7 +93,7 @@ class HostedPort(Struct, frozen=True):
 
         The list is empty if the host has no facts and no root cause is known to break its tunnels.
         """
-        problems = self.faults.broken_stages(stage_name="tunnels", function="tunnels")
+        problems = self.faults.broken_stages(stage_name="tunnels", function="tunnels") or self.faults.port_problem_stages("tunnels")
         if problems or self.facts is None:
             return problems
         if not self.faults.has_remote_gateway:

@@ -145,7 +145,7 @@ class Faults:
         """Return stages for the root causes and warnings about the port itself or the virtual objects that it uses.
 
         Args:
-            stage_name: "tap", "binding" or "topology". Only findings that belong to this stage are included.
+            stage_name: "tap", "tunnels", "binding" or "topology". Only findings that belong to this stage are included.
         """
         stages = []
         for status, groups in ((Status.BROKEN, self._diagnosis["causes"]), (Status.WARNING, self._diagnosis["warnings"])):
@@ -242,7 +242,10 @@ def _failures(cause: NumberedCause) -> Iterable[FindingEntry]:
 
 
 def _stage_name_for(finding: FindingEntry) -> str:
-    """Return the stage that a finding about a port is shown under: "tap", "topology" or "binding"."""
+    """Return the stage that a finding about a port is shown under: "tap", "tunnels", "topology" or "binding"."""
+    is_about_fabric = finding["check"].startswith("underlay.") and not finding["subject"]["host"]
+    if is_about_fabric:
+        return "tunnels"
     if finding["check"].startswith(("vm.", "underlay.", "overlay.")):
         return "tap"
     is_about_object = finding["subject"]["kind"] == "object" or finding["check"] == NEUTRON_SYNC_CHECK
