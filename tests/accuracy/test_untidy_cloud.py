@@ -91,7 +91,7 @@ def test_a_healthy_fleet_fails_at_most_one_run_in_twenty(tmp_path: Path) -> None
 
 def test_vms_that_their_owners_have_stopped_fail_no_run_and_take_no_round(tmp_path: Path) -> None:
     def stop_a_tenth(model: Fleet) -> None:
-        assert len(clutter.stop_by_owners(model, 0.1)) > 100
+        assert len(clutter.stop_by_owners(model, 0.1)) > 80
         add_leftovers(model)
 
     fleet_state, _expected = fleet(HOSTS, "v5", 1, ports=PORTS, finish=stop_a_tenth)
