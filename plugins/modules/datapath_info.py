@@ -109,6 +109,8 @@ datapath:
             rx_bytes: {description: Bytes received between the samples., type: int}
             rx_errors: {description: Number of receive errors between the samples., type: int}
             rx_dropped: {description: Number of receive drops and misses between the samples., type: int}
+            rx_missed: {description: Number of those of them that the card missed for lack of buffers; null if it does
+                not count them., type: int}
             rx_multicast: {description: Number of multicast packets received between the samples; null for a datapath's
                 port., type: int}
             tx_packets: {description: Number of packets sent between the samples., type: int}

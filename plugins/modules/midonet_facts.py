@@ -175,6 +175,8 @@ ansible_facts:
                 rx_bytes: {description: Bytes received between the samples., type: int}
                 rx_errors: {description: Number of receive errors between the samples., type: int}
                 rx_dropped: {description: Number of receive drops and misses between the samples., type: int}
+                rx_missed: {description: Number of those of them that the card missed for lack of buffers; null if it
+                    does not count them., type: int}
                 rx_multicast: {description: Number of multicast packets received between the samples; null for a datapath's
                     port., type: int}
                 tx_packets: {description: Number of packets sent between the samples., type: int}
@@ -883,8 +885,10 @@ ansible_facts:
                 reason: {description: 'libvirt''s reason, such as user, ioerror, shutdown, destroyed or saved. Or: stale
                     (a status file without a process), killed (by another program), unrecorded (its log shows no end),
                     failed early (before QEMU ran). For an unknown state, why.', type: str}
-                ended_before_boot: {description: Whether its log shows that it has not run since the host was booted.,
-                  type: bool}
+                ended_s: {description: 'Time since its log showed its end, in seconds; null if it runs, or if its log
+                    shows none.', type: int}
+                blocked: {description: 'Whether its QEMU process is waiting in the kernel (state D), which normally lasts
+                    only a moment.', type: bool}
                 interfaces:
                   description: Its network interfaces.
                   type: list

@@ -6,7 +6,9 @@ from __future__ import annotations
 
 import re
 import shutil
+import time
 from dataclasses import replace
+from datetime import datetime
 from pathlib import Path
 from xml.sax.saxutils import escape
 
@@ -99,11 +101,15 @@ def test_the_log_line_after_the_last_start_decides_why_a_vm_does_not_run(last_li
 
 
 @pytest.mark.parametrize("awk", INSTALLED_AWKS)
-@pytest.mark.parametrize(("boot_s", "condition"), [(1435748401, "down"), (1435748399, "shut_down")])
-def test_a_vm_that_was_shut_down_before_the_boot_went_down_with_its_host(boot_s, condition, awk, tmp_path):
-    log = "2015-07-01 10:00:00.000+0000: starting up\n2015-07-01 11:00:00.000+0000: shutting down, reason=shutdown\n"
-    files = files_in("7.0/destroyed") | {LOG: log, "proc/stat": f"ctxt 5\nbtime {boot_s}\n"}
-    assert vm_state_from(collect(tmp_path, files, awk), nova=NovaState("ACTIVE")).condition == condition
+@pytest.mark.parametrize("ended", ["2015-07-01 11:08:09", "2024-02-29 23:59:59", "2025-01-08 00:00:00"])
+def test_a_vm_that_was_shut_down_before_the_boot_went_down_with_its_host(ended, awk, tmp_path):
+    log = f"2015-07-01 10:00:00.000+0000: starting up\n{ended}.000+0000: shutting down, reason=shutdown\n"
+    ended_at = datetime.fromisoformat(f"{ended}+00:00").timestamp()
+    least_s = int(time.time()) - ended_at
+    output = collect(tmp_path, files_in("7.0/destroyed") | {LOG: log}, awk)
+    most_s = time.time() - ended_at
+    assert vm_state_from(output, nova=NovaState("ACTIVE"), host_uptime_s=least_s - 1).condition == "down"
+    assert vm_state_from(output, nova=NovaState("ACTIVE"), host_uptime_s=most_s).condition == "shut_down"
 
 
 @pytest.mark.parametrize(

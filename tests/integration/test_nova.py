@@ -18,7 +18,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import loaders, nova_lookup
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.options import HostOptions
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
-from simulator import clutter
 from simulator.generate import fleet
 from simulator.model import Fleet
 from simulator.write import write
@@ -152,6 +151,12 @@ def test_a_stop_by_nova_itself_is_told_from_its_owners(cloud, tmp_path):
     assert {uuid: state.stopped_by for uuid, state in states.items()} == {"found": "nova", "asked": "user", "restarted": ""}
 
 
+def test_renaming_a_vm_does_not_renew_its_stop(cloud):
+    cloud.actions = {"renamed": [{"action": "stop", "user_id": None, "start_time": "2020-01-01T00:00:00.000000"}]}
+    cloud.vms = [vm_in_nova("renamed", "SHUTOFF", updated=NOW)]
+    assert not nova.vm_states(DEFAULT_CLOUD, ["renamed"], TIMEOUT_S)["renamed"].is_recent
+
+
 # ---- the VMs that do not run
 
 
@@ -160,15 +165,15 @@ def vm_in_nova(uuid: str, status: str, updated: str = "2020-01-01T00:00:00Z") ->
 
 
 def stopped_fleet(cloud, tmp_path, guest: str, status: str, updated: str = "2020-01-01T00:00:00Z") -> Analysis:
-    """Return the analysis of a fleet whose VMs are all in one state in libvirt, and one in Nova, which has no other VMs."""
+    """Return the analysis of a fleet in which only one VM runs on each host. Nova has the others, and shows them all alike."""
 
-    def stop_all(model: Fleet) -> None:
-        for vm in clutter.stop_by_owners(model, 1):
-            vm.guest = guest
+    def stop_most(model: Fleet) -> None:
+        for vm in (vm for host in model.of("compute") for vm in host.vms[1:]):
+            vm.guest, vm.exists, vm.carrier = guest, False, False
             cloud.vms.append(vm_in_nova(vm.server, status, updated))
 
     cloud.vms = []
-    fleet_state, _expected = fleet(8, "v5", 1, laid=(), ports=120, finish=stop_all)
+    fleet_state, _expected = fleet(8, "v5", 1, laid=(), ports=120, finish=stop_most)
     assert len(cloud.vms) > 20
     return Analysis(write(fleet_state, tmp_path / "record"))
 

@@ -147,3 +147,13 @@ quiet-link-drops-unicast:
       link_counters:
         eth0: {rx_dropped: 120, rx_mcast: 0}
   truth: {outcome: faults, causes: [underlay.link.drops@compute1]}
+
+quiet-uplink-misses-a-fifth:
+  about: the card of gw1's uplink misses 38 of 195 frames, which is less than one a second
+  base: demo-healthy
+  edits:
+    - hosts: [gw1]
+      command: underlay.ip_link
+      rounds: [2]
+      regex: [['^(\d+: eth1[:@].*\n(?: .*\n)*?    RX: +bytes.*\n) *\d+ +\d+ +\d+ +\d+ +\d+', '\g<1>        215677 3775 0 0 38']]
+  truth: {outcome: faults, causes: [underlay.link.drops@gw1]}

@@ -277,3 +277,29 @@ certificate-of-novas-metadata-expired:
         - - "### /var/log/midolman/minions.log\n"
           - !file outputs/metadata/certificate-of-novas-metadata-expired-gw1.txt
   truth: {outcome: faults, causes: [agent.log.errors@*], broken: [metadata], says: [CertificateExpiredException]}
+
+rare-metadata-requests-all-fail:
+  about: Nova rejects the request that a VM makes every ten minutes, and did so six minutes ago
+  base: demo-healthy
+  edits:
+    - hosts: [compute1]
+      command: agent.log
+      regex:
+        - - '^(?=### /var/log/midolman/minions.log)'
+          - |
+            2027.01.01 04:17:40.845 ERROR [qtp1-78] metadata -  Unexpected HTTP response: com.sun.jersey.api.client.UniformInterfaceException: GET http://192.0.2.10:8775/latest/meta-data/ returned a response status of 403 Forbidden for request
+            2027.01.01 04:27:40.845 ERROR [qtp1-78] metadata -  Unexpected HTTP response: com.sun.jersey.api.client.UniformInterfaceException: GET http://192.0.2.10:8775/latest/meta-data/ returned a response status of 403 Forbidden for request
+  truth: {outcome: faults, causes: [agent.log.errors@compute1], broken: [metadata], says: [wait 600 s]}
+
+rare-metadata-failures-have-ended:
+  about: Nova rejected two requests four minutes apart, and none in the six minutes since
+  base: demo-healthy
+  edits:
+    - hosts: [compute1]
+      command: agent.log
+      regex:
+        - - '^(?=### /var/log/midolman/minions.log)'
+          - |
+            2027.01.01 04:23:40.845 ERROR [qtp1-78] metadata -  Unexpected HTTP response: com.sun.jersey.api.client.UniformInterfaceException: GET http://192.0.2.10:8775/latest/meta-data/ returned a response status of 403 Forbidden for request
+            2027.01.01 04:27:40.845 ERROR [qtp1-78] metadata -  Unexpected HTTP response: com.sun.jersey.api.client.UniformInterfaceException: GET http://192.0.2.10:8775/latest/meta-data/ returned a response status of 403 Forbidden for request
+  truth: {outcome: healthy, causes: []}

@@ -484,13 +484,13 @@ host-was-rebooted:
     - *bound_long_ago
     - hosts: [compute1]
       command: vm.libvirt
-      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"shutdown","ended_before_boot":"yes","name":"web1"']]
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"shutdown","ended_s":"90000","name":"web1"']]
     - *app1_has_no_tap
     - *app1_left_the_datapath
     - *app1_is_inactive
     - hosts: [compute1]
       command: vm.libvirt
-      replace: [['"name":"app1"', '"status":null,"process":"none","ended":"shutdown","ended_before_boot":"yes","name":"app1"']]
+      replace: [['"name":"app1"', '"status":null,"process":"none","ended":"shutdown","ended_s":"90000","name":"app1"']]
     - nova:
         93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 60, stopped_by: nova}
         ff07f526-2a18-4887-abc1-93133a275a13: {status: SHUTOFF, host: compute1, unchanged_s: 60, stopped_by: nova}
@@ -512,7 +512,7 @@ owner-stopped-it-before-the-reboot:
     - *bound_long_ago
     - hosts: [compute1]
       command: vm.libvirt
-      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"shutdown","ended_before_boot":"yes","name":"web1"']]
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"shutdown","ended_s":"90000","name":"web1"']]
     - nova:
         93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 60, stopped_by: user}
       readings: [0]
@@ -528,7 +528,7 @@ guest-powered-itself-off-before-the-reboot:
     - *bound_long_ago
     - hosts: [compute1]
       command: vm.libvirt
-      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"shutdown","ended_before_boot":"yes","name":"web1"']]
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"shutdown","ended_s":"90000","name":"web1"']]
     - nova:
         93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 80000, stopped_by: nova}
       readings: [0]
@@ -558,6 +558,156 @@ one-vm-paused-and-one-destroyed:
     most_causes: 1
     affected_ports: [ea60cddb, f7730318]
     says: [although Nova]
+
+host-crashed-before-a-resize-was-confirmed:
+  about: web1 was serving in VERIFY_RESIZE when compute1 lost power
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"unrecorded","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: VERIFY_RESIZE, host: compute1, unchanged_s: 3000}
+      readings: [0, 1]
+  truth:
+    outcome: faults
+    causes: [vm.guest.state@compute1]
+    most_causes: 1
+    affected_ports: [ea60cddb]
+    says: [went down with its host]
+
+stopped-vm-was-resized:
+  about: web1 was resized while it was stopped, and nobody has confirmed that
+  base: nova-healthy
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"destroyed","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: VERIFY_RESIZE, host: compute1, unchanged_s: 3000}
+      readings: [0]
+  truth: {outcome: healthy, causes: [], affected_ports: 0}
+
+all-vms-of-a-host-were-shut-down:
+  about: libvirt-guests was stopped on compute1, and has shut down the VMs of two projects
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"shutdown","name":"web1"']]
+    - *app1_has_no_tap
+    - *app1_left_the_datapath
+    - *app1_is_inactive
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"app1"', '"status":null,"process":"none","ended":"shutdown","name":"app1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 600, stopped_by: nova}
+        ff07f526-2a18-4887-abc1-93133a275a13: {status: SHUTOFF, host: compute1, unchanged_s: 600, stopped_by: nova}
+      readings: [0, 1]
+  truth:
+    outcome: faults
+    causes: [vm.guest.state@compute1]
+    most_causes: 1
+    affected_ports: [ea60cddb, f7730318]
+    says: [like all VMs on compute1]
+
+last-vm-of-a-host-powered-itself-off:
+  about: web1 has shut itself down, and the owner of app1 has stopped it
+  base: nova-healthy
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"shutdown","name":"web1"']]
+    - *app1_has_no_tap
+    - *app1_left_the_datapath
+    - *app1_is_inactive
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"app1"', '"status":null,"process":"none","ended":"shutdown","name":"app1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 600, stopped_by: nova}
+        ff07f526-2a18-4887-abc1-93133a275a13: {status: SHUTOFF, host: compute1, unchanged_s: 600, stopped_by: user}
+      readings: [0]
+  truth: {outcome: healthy, causes: [], affected_ports: 0}
+
+ran-in-error-and-has-just-crashed:
+  about: web1 has been serving in ERROR for a week, and crashed ten minutes ago
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"crashed","ended_s":"600","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: ERROR, host: compute1, unchanged_s: 604800}
+      readings: [0, 1]
+  truth:
+    outcome: faults
+    causes: [vm.guest.state@compute1]
+    most_causes: 1
+    affected_ports: [ea60cddb]
+    says: [has crashed]
+
+qemu-hangs-on-its-storage:
+  about: the QEMU of web1 is in state D in both collections, and sends nothing
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"process":"D","name":"web1"']]
+    - {hosts: [compute1], command: underlay.ip_link, link_counters: {tapea60cddb-3f: {rx_packets: 500}}}
+  truth:
+    outcome: faults
+    causes: [vm.guest.state@compute1]
+    most_causes: 1
+    affected_ports: [ea60cddb]
+    says: [blocked in the kernel]
+
+qemu-waited-for-a-moment:
+  about: the QEMU of web1 is in state D in the first collection only
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - hosts: [compute1]
+      command: vm.libvirt
+      readings: [0]
+      replace: [['"name":"web1"', '"process":"D","name":"web1"']]
+    - {hosts: [compute1], command: underlay.ip_link, link_counters: {tapea60cddb-3f: {rx_packets: 500}}}
+  truth: {outcome: healthy, causes: [], affected_ports: 0}
+
+qemu-waits-often-and-works:
+  about: the QEMU of web1 is in state D in both collections, but sends packets
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"process":"D","name":"web1"']]
+  truth: {outcome: healthy, causes: [], affected_ports: 0}
 
 locate-a-vm-that-was-paused-with-virsh:
   about: a backup script paused web1 and died

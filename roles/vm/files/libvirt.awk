@@ -98,10 +98,14 @@ function print_interface(number, pid) {
   printf "%s}", field("link", domain[number, "link"]) field("held", holds(pid, domain[number, "tap"]))
 }
 
-# "yes", "no", or nothing if a time is unknown.
-function ended_before_boot(name) {
-  if (booted == "" || last_times[name] == "") return ""
-  return last_times[name] < booted ? "yes" : "no"
+# The seconds since a time in UTC, such as "2026-11-22 03:14:07". Not every awk has mktime.
+function age(time,    part, year, month, days) {
+  if (split(time, part, /[-: ]/) != 6) return ""
+  # Years begin in March here, so that a leap day is their last.
+  year = part[1] - (part[2] + 0 <= 2)
+  month = (part[2] + 9) % 12
+  days = 365 * year + int(year / 4) - int(year / 100) + int(year / 400) + int((153 * month + 2) / 5) + part[3] - 719469
+  return sprintf("%d", now - (days * 86400 + part[4] * 3600 + part[5] * 60 + part[6]))
 }
 
 function print_domain(name,    has_status, is_whole, pid, process, number) {
@@ -115,7 +119,7 @@ function print_domain(name,    has_status, is_whole, pid, process, number) {
 
   printf "{\"domain\":%s%s", quoted(name), field("uuid", domain["uuid"]) field("defined", (("definition", name) in files) ? "yes" : "no")
   printf "%s", field("status", domain["status"]) field("reason", domain["reason"]) field("process", process) field("ended", ends[name])
-  printf "%s", field("ended_before_boot", ended_before_boot(name))
+  printf "%s", field("ended_s", age(last_times[name]))
   printf "%s", field("name", domain["name"]) field("project_id", domain["project_id"]) field("project", domain["project"])
   printf ",\"interfaces\":["
   for (number = 1; number <= domain["interfaces"] + 0; number++) print_interface(number, pid)

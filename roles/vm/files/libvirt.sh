@@ -41,9 +41,6 @@ for file in "$statuses"/*.xml "$definitions"/*.xml; do
   [ -f "$statuses/$name" ] || [ ! -f "$logs/${name%.xml}.log" ] || set -- "$@" "$logs/${name%.xml}.log"
 done
 
-# In the form of the times in libvirt's logs.
-booted=$(date -u -d "@$(grep -s ^btime /proc/stat | cut -d ' ' -f 2)" '+%Y-%m-%d %H:%M:%S' 2>/dev/null)
-
 {
   libvirtd --version || virtqemud --version
   list_domains status "$statuses"
@@ -51,4 +48,4 @@ booted=$(date -u -d "@$(grep -s ^btime /proc/stat | cut -d ' ' -f 2)" '+%Y-%m-%d
   ps -e -ww -o pid= -o stat= -o args= || ps -o pid,stat,args
   grep -H 1 /sys/class/net/tap*/carrier
   grep -a -H -E '^[0-9: .+-]*(starting up|shutting down)|: terminating on signal ' /dev/null "$@"
-} 2>/dev/null | awk -v statuses="$statuses" -v definitions="$definitions" -v logs="$logs" -v booted="$booted" "$(include libvirt.awk)"
+} 2>/dev/null | awk -v statuses="$statuses" -v definitions="$definitions" -v logs="$logs" -v now="$(date +%s)" "$(include libvirt.awk)"

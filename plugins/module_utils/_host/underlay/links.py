@@ -20,6 +20,7 @@ class Delta(TypedDict):
     rx_bytes: Annotated[int | None, "Bytes received between the samples."]
     rx_errors: Annotated[int | None, "Receive errors between the samples (count)."]
     rx_dropped: Annotated[int | None, "Receive drops and misses between the samples (count)."]
+    rx_missed: Annotated[int | None, "Those of them that the card missed for lack of buffers (count); null if it does not count them."]
     rx_multicast: Annotated[int | None, "Multicast packets received between the samples (count); null for a datapath's port."]
     tx_packets: Annotated[int | None, "Packets sent between the samples (count)."]
     tx_bytes: Annotated[int | None, "Bytes sent between the samples."]
@@ -80,11 +81,9 @@ def counter_delta(before: Mapping[str, Any], after: Mapping[str, Any] | None, se
     deltas = counter_deltas(before, after, _COUNTERS)
     if deltas is None:
         return None
-    rx_dropped = deltas["rx_dropped"]
-    if after.get("rx_missed") and before.get("rx_missed") is not None:
-        # Count missed packets as dropped, as /proc/net/dev does.
-        rx_missed = max(0, after["rx_missed"] - before["rx_missed"])
-        rx_dropped = _add_if_known(rx_dropped, rx_missed)
+    rx_missed = _separate_delta(before, after, "rx_missed")
+    # Count missed packets as dropped, as /proc/net/dev does.
+    rx_dropped = _add_if_known(deltas["rx_dropped"], rx_missed or 0)
     packets = _add_if_known(deltas["rx_packets"], deltas["tx_packets"])
     errors = _add_if_known(deltas["rx_errors"], deltas["tx_errors"])
     drops = _add_if_known(rx_dropped, deltas["tx_dropped"])
@@ -96,6 +95,7 @@ def counter_delta(before: Mapping[str, Any], after: Mapping[str, Any] | None, se
         rx_multicast=_separate_delta(before, after, "rx_multicast"),
         rx_errors=deltas["rx_errors"],
         rx_dropped=rx_dropped,
+        rx_missed=rx_missed,
         tx_packets=deltas["tx_packets"],
         tx_errors=deltas["tx_errors"],
         tx_dropped=deltas["tx_dropped"],

@@ -12,7 +12,7 @@ A domain's state is derived from these keys:
 - `status` and `reason` come from its status file, and are null without one. The status is "broken" if one of its files is incomplete.
 - `process` is the state letter of its QEMU process: "none" without a process, and null if processes could not be listed.
 - `ended` is the last shutdown reason in its log, or a reason that the script inferred (see Domain.reason).
-- `ended_before_boot` is "yes" if the last start or end in its log is older than the host's boot.
+- `ended_s` is the age of the last start or end in its log, in seconds.
 """
 
 from __future__ import annotations
@@ -53,7 +53,8 @@ class Domain(TypedDict):
         "libvirt's reason, such as user, ioerror, shutdown, destroyed or saved. Or: stale (a status file without a process), killed (by "
         "another program), unrecorded (its log shows no end), failed early (before QEMU ran). For an unknown state, why.",
     ]
-    ended_before_boot: Annotated[bool, "Whether its log shows that it has not run since the host was booted."]
+    ended_s: Annotated[int | None, "Time since its log showed its end, in seconds; null if it runs, or if its log shows none."]
+    blocked: Annotated[bool, "Whether its QEMU process is waiting in the kernel (state D), which normally lasts only a moment."]
     interfaces: Annotated[list[Interface], "Its network interfaces."]
 
 
@@ -139,6 +140,7 @@ def _clean_string(row: Mapping[str, Any], key: str) -> str | None:
 def _build_domain(row: Mapping[str, Any]) -> Domain:
     """Build a VM's facts from the JSON object that libvirt.awk printed for it."""
     state, reason = _domain_state(row)
+    ended_s = (_clean_string(row, "ended_s") or "")[:12]
     return Domain(
         name=_clean_string(row, "domain") or "",
         uuid=_clean_string(row, "uuid"),
@@ -148,7 +150,8 @@ def _build_domain(row: Mapping[str, Any]) -> Domain:
         defined=row.get("defined") == "yes",
         state=state,
         reason=reason,
-        ended_before_boot=row.get("ended_before_boot") == "yes",
+        ended_s=int(ended_s) if ended_s.isdecimal() and reason != "unrecorded" else None,
+        blocked=_clean_string(row, "process") == "D",
         interfaces=[_build_interface(interface) for interface in row["interfaces"] if isinstance(interface, dict)],
     )
 

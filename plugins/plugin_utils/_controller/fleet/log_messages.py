@@ -43,6 +43,7 @@ class LogMessage(HostEntry, kw_only=True):
     exception: Annotated[str | None, "Its innermost exception."] = None
     age_s: Annotated[float | None, "Age of the last occurrence, in seconds."] = None
     count: Annotated[int, "Occurrences in the eleven minutes up to the last one (count)."] = 0
+    interval_s: Annotated[float, "The mean time between those occurrences, in seconds; 0 for a single one."] = 0.0
     failed_requests: Annotated[int | None, "If only failed metadata requests make it an outage, their number on all hosts (count)."] = None
     weight: Annotated[
         Weight | None,
@@ -97,12 +98,17 @@ def _escalate_metadata_service_failures(fleet: Fleet, entries: list[LogMessage])
         for failure in failures:
             failure.failed_requests = None if failure.weight == "lost" else failed_requests
             failure.weight = "lost"
-            failure.remedy = t("message.until_stale", fix=failure.remedy, seconds=_FRESH_S)
+            failure.remedy = t("message.until_stale", fix=failure.remedy, seconds=_fresh_for_s(failure))
+
+
+def _fresh_for_s(failure: LogMessage) -> int:
+    """Return for how long a failed request counts: a minute, or until the next is due. A shorter silence shows nothing."""
+    return max(_FRESH_S, round(failure.interval_s))
 
 
 def _is_fresh_metadata_failure(fleet: Fleet, entry: LogMessage) -> bool:
-    """Return whether the entry reports a metadata request that failed in the last minute, and no measurement refutes it."""
-    if not entry.signature or entry.age_s is None or entry.age_s > _FRESH_S:
+    """Return whether the entry reports a metadata request that has just failed, and no measurement refutes it."""
+    if not entry.signature or entry.age_s is None or entry.age_s > _fresh_for_s(entry):
         return False
     known_message = lookup_signature(entry.signature)
     return known_message.metadata_request and not is_refuted(fleet, fleet.by_name[entry.host], known_message)
@@ -181,6 +187,7 @@ def _message_entry(fleet: Fleet, host: Host, service: str, group: MessageGroup) 
         exception=group["exception"],
         age_s=group["age_s"],
         count=group["count"],
+        interval_s=group["span_s"] / max(1, group["count"] - 1),
         weight=_weight(group, known_message),
         account=_summarise(host, service, group, known_message),
         remedy=None if is_refuted(fleet, host, known_message) else _remedy(group, known_message),

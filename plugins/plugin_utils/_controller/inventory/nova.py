@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Collection, Iterator, Mapping
-from datetime import datetime
+from datetime import UTC, datetime
 from email.utils import parsedate_to_datetime
 from http import HTTPStatus
 from typing import Any
@@ -16,7 +16,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from .login import query_openstack
-from .nova_vms import DELETED, STOPPED_STATUSES, NovaState, NovaVm, StoppedBy
+from .nova_vms import DELETED, STOPPED_STATUSES, NovaState, NovaVm
 
 
 class ComputeHosts(Struct, frozen=True):
@@ -92,8 +92,7 @@ def vm_states(cloud: str, uuids: Collection[str], deadline_s: float) -> dict[str
     def query(connection: Any) -> dict[str, NovaState]:
         details = list(_fetch_vm_details(connection, uuids))
         states = {uuid: _parse_state(vm, date) for uuid, vm, date in details if vm}
-        shut_off = {uuid: state for uuid, state in states.items() if state.is_recently_shut_off}
-        states |= {uuid: replace(state, stopped_by=_stopped_by(connection, uuid)) for uuid, state in shut_off.items()}
+        states |= {uuid: _with_last_stop(connection, uuid, state) for uuid, state in states.items() if state.is_recently_shut_off}
         not_found = [uuid for uuid, vm, _date in details if not vm]
         if not_found and _sees_all_projects(connection):
             states |= dict.fromkeys(not_found, NovaState(DELETED))
@@ -102,15 +101,24 @@ def vm_states(cloud: str, uuids: Collection[str], deadline_s: float) -> dict[str
     return query_openstack(cloud, deadline_s, "querying the state of VMs", query)
 
 
-def _stopped_by(connection: Any, uuid: str) -> StoppedBy:
-    """Return who stopped a VM since its last start, or "" if Nova does not show that. Its own requests have no user."""
+def _with_last_stop(connection: Any, uuid: str, state: NovaState) -> NovaState:
+    """Add to a VM's state who has stopped it since its last start, and when, if Nova shows that.
+
+    Nova's own requests have no user. The time of the VM's last update will not do, because renaming or locking it renews that.
+    """
     response = connection.compute.get(f"/servers/{quote(uuid, safe='')}/os-instance-actions")
     actions = response.json()["instanceActions"] if response.ok else []
     starts_and_stops = [action for action in actions if action["action"] in ("start", "reboot", "stop")]
     latest = max(starts_and_stops, key=lambda action: action["start_time"], default=None)
     if latest is None or latest["action"] != "stop":
-        return ""
-    return "user" if latest["user_id"] else "nova"
+        return state
+    stopped_s = _age_s(datetime.fromisoformat(latest["start_time"]).replace(tzinfo=UTC), response.headers.get("Date"))
+    return replace(state, stopped_by="user" if latest["user_id"] else "nova", unchanged_s=stopped_s)
+
+
+def _age_s(time: datetime, now: str | None) -> int | None:
+    """Return the seconds from a time to that in a response's Date header, so that both are by Nova's clock; None without the header."""
+    return round((parsedate_to_datetime(now) - time).total_seconds()) if now else None
 
 
 def list_states(cloud: str, statuses: Collection[str], deadline_s: float) -> dict[str, NovaState]:
@@ -180,7 +188,7 @@ def _parse_state(vm: Mapping[str, Any], now: str | None) -> NovaState:
         task=vm.get("OS-EXT-STS:task_state") or "",
         fault=vm.get("fault", {}).get("message") or "",
         host=vm.get("OS-EXT-SRV-ATTR:host") or "",
-        unchanged_s=round((parsedate_to_datetime(now) - updated).total_seconds()) if now else None,
+        unchanged_s=_age_s(updated, now),
     )
 
 

@@ -22,7 +22,7 @@ STOPPED_STATUSES = frozenset(START_COMMANDS) - {"PAUSED"}  # a paused VM keeps i
 STOPPING_TASKS = ("powering-off", "suspending", "shelving", "deleting", "soft-deleting")  # prefixes
 PLUG_LIMIT_S = 300  # Nova's vif_plugging_timeout
 # A crash or a failed start is an outage for this long. After that, the VM's owner has evidently not missed it.
-_OUTAGE_S = 24 * 3600
+OUTAGE_S = 24 * 3600
 
 # Nova stops a VM by itself when it finds that it no longer runs.
 StoppedBy = Literal["user", "nova", ""]
@@ -45,7 +45,7 @@ class NovaState(Struct, frozen=True):
     task: str = ""  # such as spawning or migrating
     fault: str = ""  # why it is in ERROR: free text
     host: str = ""  # Nova's name for the compute host; the source host until a migration ends
-    unchanged_s: int | None = None  # seconds since Nova last updated the VM, by Nova's clock
+    unchanged_s: int | None = None  # seconds since Nova last updated the VM, or since the stop in `stopped_by`, by Nova's clock
     stopped_by: StoppedBy = ""  # only looked up for a VM that has been SHUTOFF for less than a day
 
     @property
@@ -69,9 +69,20 @@ class NovaState(Struct, frozen=True):
         return self.status in ("ACTIVE", "RESCUE") and not is_busy and not self.is_stopping
 
     @property
+    def was_found_stopped(self) -> bool:
+        """Whether Nova has stopped the VM by itself within the last day, because it no longer ran."""
+        return self.stopped_by == "nova" and self.is_recent
+
+    @property
+    def is_stopped_on_purpose(self) -> bool:
+        """Whether somebody has asked Nova to stop, pause or delete the VM. SHUTOFF alone does not show that."""
+        is_at_rest = self.status != "SHUTOFF" and self.status in (*START_COMMANDS, DELETED)
+        return is_at_rest or self.stopped_by == "user" or self.is_stopping
+
+    @property
     def is_recent(self) -> bool:
         """Whether Nova may have updated the VM within the last day."""
-        return (self.unchanged_s or 0) < _OUTAGE_S
+        return (self.unchanged_s or 0) < OUTAGE_S
 
     @property
     def is_recently_shut_off(self) -> bool:

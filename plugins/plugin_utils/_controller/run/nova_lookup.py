@@ -13,7 +13,6 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from msgspec import structs
 
 from ....module_utils._host.redaction.outputs import Pseudonymiser
-from ....module_utils._host.vm.libvirt import Domain
 from ..analysis.analysis import Analysis
 from ..analysis.vm_names import directory_of, late_names, owner_of
 from ..fleet.agent.vms import vms_not_running
@@ -27,7 +26,6 @@ from ..record.manifest import NovaHosts
 from ..record.record import Record
 from ..texts import plain, t
 from ..topology.model import NameDirectory, group_by
-from ..topology.vm_state import may_have_been_stopped_from_outside
 from ..trace.endpoints.resolve import host_key
 from .errors import one_line
 
@@ -67,37 +65,37 @@ def fetch_states_of_stopped_vms(analysis: Analysis, cloud: str, note: Note) -> N
     """
     if not has_openstack_settings(cloud):
         return
-    domains = vms_not_running(analysis.facts.build_fleet_index())
+    vms = vms_not_running(analysis.facts.build_fleet_index())
     states: dict[str, NovaState] = {}
     try:
-        for found in _list_states(domains, cloud, note):
-            states |= {uuid: state for uuid, state in found.items() if uuid in domains}
+        for found in _list_states(vms, cloud, note):
+            states |= {uuid: state for uuid, state in found.items() if uuid in vms}
     except ApiError as error:
         note(plain.plain(t("lookup.no_states", why=error)))
     if states or analysis.record.run.lookup.states:
         _save_states(analysis.record, states)
 
 
-def _list_states(domains: Mapping[str, Domain | None], cloud: str, note: Note) -> Iterator[dict[str, NovaState]]:
+def _list_states(vms: Mapping[str, bool], cloud: str, note: Note) -> Iterator[dict[str, NovaState]]:
     """Yield Nova's answers about VMs that do not run, with few requests. A later answer replaces an earlier one.
 
     One listing covers those that are stopped in Nova too. The others are rare and are asked about singly, except in a large outage, which
     takes a second listing.
 
     Args:
-        domains: Each VM's domain in libvirt by UUID; None if its host has none.
+        vms: By UUID, whether it matters who stopped the VM.
 
     Raises:
         ApiError: A listing failed.
     """
-    stopped = nova.list_states(cloud, START_COMMANDS, _LISTING_TIMEOUT_S) if len(domains) > _FEW_VMS else {}
+    stopped = nova.list_states(cloud, START_COMMANDS, _LISTING_TIMEOUT_S) if len(vms) > _FEW_VMS else {}
     yield stopped
 
     def needs_details(uuid: str) -> bool:
-        return uuid not in stopped or (stopped[uuid].is_recently_shut_off and may_have_been_stopped_from_outside(domains[uuid]))
+        return uuid not in stopped or (stopped[uuid].is_recently_shut_off and vms[uuid])
 
     # Stopped VMs go first, because they do not count towards the limit.
-    in_question = sorted(filter(needs_details, domains), key=lambda uuid: uuid not in stopped)
+    in_question = sorted(filter(needs_details, vms), key=lambda uuid: uuid not in stopped)
     detailed = _query_states(in_question, cloud, note)
     yield detailed
     is_large_outage = sum(not state.is_down for state in detailed.values()) >= _MAX_STATES

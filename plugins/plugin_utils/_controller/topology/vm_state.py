@@ -5,11 +5,12 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Container, Sequence
+from collections.abc import Container, Mapping, Sequence
 from typing import Literal
 
 from msgspec import Struct
 
+from ....module_utils._host.underlay.links import Link
 from ....module_utils._host.vm.libvirt import Domain, Interface, Libvirt
 from ..inventory.nova_vms import NovaState
 from .explain import names
@@ -32,6 +33,8 @@ class PortOnHost(Struct, frozen=True):
     unchecked_hosts: Sequence[str] = ()  # other hosts that were not checked, and might run the VM
     nova: NovaState = NovaState()
     host_uptime_s: float | None = None
+    has_sent: bool = False  # the VM sent packets between the two samples of its tap
+    nova_states: Mapping[str, NovaState] = {}  # of any VMs, by UUID
 
 
 class VmState(Struct, frozen=True):
@@ -91,6 +94,12 @@ _CONDITIONS = {
         "operator",
         "is frozen on {host}: its QEMU process was stopped by a signal",
         "Run `pkill -CONT -F {pid_file}` on {host}.",
+    ),
+    "hung": _Condition(
+        "fail",
+        "operator",
+        "hangs on {host}: its QEMU process is blocked in the kernel",
+        "Check the storage of its disks, and the kernel log on {host}. The VM goes on by itself once the storage responds.",
     ),
     "link_down": _Condition(
         "fail",
@@ -177,9 +186,15 @@ def has_ended(domain: Domain) -> bool:
     return domain["state"] in ("stopped", "crashed", "failed")
 
 
-def may_have_been_stopped_from_outside(domain: Domain | None) -> bool:
-    """Return whether a domain was ended through libvirt or by its host's restart. It then matters whether Nova was asked to stop it."""
-    return domain is not None and (domain["reason"] in (*_ENDED_FROM_OUTSIDE, "unrecorded") or domain["ended_before_boot"])
+def has_sent(tap: Link | None) -> bool:
+    """Return whether a VM is known to have sent packets between the two samples of its tap."""
+    return bool(tap and tap["delta"] and tap["delta"]["rx_packets"])
+
+
+def may_have_been_stopped_from_outside(libvirt: Libvirt, domain: Domain, host_uptime_s: float | None) -> bool:
+    """Return whether a domain may have been ended by another than its guest. It then matters whether Nova was asked to stop it."""
+    is_host_empty = not any(map(is_live, libvirt["domains"]))
+    return domain["reason"] in (*_ENDED_FROM_OUTSIDE, "unrecorded") or _ended_before_boot(domain, host_uptime_s) or is_host_empty
 
 
 def uncollected_hosts(topology: Topology, collected_ids: Container[str | None]) -> list[str]:
@@ -211,7 +226,7 @@ def find_vm_state(libvirt: Libvirt | None, port: PortOnHost) -> VmState | None:
         return None
     name = _classify(libvirt, domain, interface, port)
     if name in _MAY_BE_WANTED:
-        name = _disagreement_with_nova(domain, port) or name
+        name = _disagreement_with_nova(libvirt, domain, port) or name
     condition = _CONDITIONS[name]
     outcome = condition.outcome
     text = condition.text
@@ -268,29 +283,48 @@ def _classify(libvirt: Libvirt, domain: Domain, interface: Interface | None, por
         return "not_attached"
     if _has_lost_tap(interface, port):
         return "cut_off"
+    if domain["blocked"] and not port.has_sent:
+        return "hung"
     return condition if interface["link_up"] else "link_down"
 
 
-def _disagreement_with_nova(domain: Domain, port: PortOnHost) -> str | None:
+def _disagreement_with_nova(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> str | None:
     """Return the key of _CONDITIONS for a VM that nobody has asked Nova to stop or pause, or None if somebody may have."""
     nova = port.nova
-    if _went_down_with_host(domain, port):
+    if _went_down_with_host(domain, port) or _was_shut_down_with_all_others(libvirt, domain, port):
         return "down"
     if nova.should_run:
         return "shut_down" if domain["reason"] == "shutdown" else "down"
-    has_failed_in_nova = nova.status == "ERROR" and has_ended(domain)
-    was_found_stopped = nova.stopped_by == "nova" and domain["reason"] in _ENDED_FROM_OUTSIDE
-    return "down" if has_failed_in_nova or was_found_stopped else None
+    if is_live(domain):  # a VM that was resized while it was stopped has this status too, but no process
+        return "down" if nova.status == "VERIFY_RESIZE" and not nova.task else None
+    was_ended_from_outside = nova.was_found_stopped and domain["reason"] in _ENDED_FROM_OUTSIDE
+    return "down" if nova.status == "ERROR" or was_ended_from_outside else None
 
 
 def _went_down_with_host(domain: Domain, port: PortOnHost) -> bool:
     """Return whether a VM that Nova took for running has ended with its host, by a crash or by an orderly shutdown."""
     nova = port.nova
     if domain["reason"] == "unrecorded":
-        return nova.should_run or (nova.status == "SHUTOFF" and nova.stopped_by != "user")
+        return bool(nova.status) and not nova.is_stopped_on_purpose
     # An orderly shutdown of the host looks like the guest's own, except that Nova only learns of it after the boot.
-    was_noticed_after_boot = nova.stopped_by == "nova" and (nova.unchanged_s or 0) < (port.host_uptime_s or 0)
-    return domain["ended_before_boot"] and (nova.should_run or was_noticed_after_boot)
+    was_noticed_after_boot = nova.was_found_stopped and (nova.unchanged_s or 0) < (port.host_uptime_s or 0)
+    return _ended_before_boot(domain, port.host_uptime_s) and (nova.should_run or was_noticed_after_boot)
+
+
+def _ended_before_boot(domain: Domain, host_uptime_s: float | None) -> bool:
+    return domain["ended_s"] is not None and host_uptime_s is not None and domain["ended_s"] > host_uptime_s
+
+
+def _was_shut_down_with_all_others(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> bool:
+    """Return whether a VM was shut down with all others of its host, as by libvirt-guests. Guests of several projects hardly agree so."""
+
+    def was_shut_down_unasked(other: Domain) -> bool:
+        nova = port.nova_states.get(other["uuid"] or "", NovaState())
+        return other["reason"] == "shutdown" and (nova.should_run or nova.was_found_stopped)
+
+    if not was_shut_down_unasked(domain) or any(map(is_live, libvirt["domains"])):
+        return False
+    return len({other["project_id"] for other in filter(was_shut_down_unasked, libvirt["domains"])}) > 1
 
 
 def _has_lost_tap(interface: Interface, port: PortOnHost) -> bool:
@@ -322,7 +356,7 @@ def _template_values(libvirt: Libvirt, domain: Domain, interface: Interface | No
         "unchecked_hosts": _format_possible_hosts(port.unchecked_hosts),
         "start": _how_to_start(libvirt, domain, port),
         "unpause": _how_to_unpause(domain, port),
-        "went_down": _how_it_went_down(domain, port),
+        "went_down": _how_it_went_down(libvirt, domain, port),
         "restore": _how_to_restore(libvirt, domain, port),
         "find_out_why": _how_to_find_out_why(domain, port),
         "in_nova": _state_in_nova(domain, port),
@@ -357,11 +391,14 @@ def _state_in_nova(domain: Domain, port: PortOnHost) -> str:
     return f"Check it in Nova first: `openstack server show {shlex.quote(domain['uuid'] or '')}`."
 
 
-def _how_it_went_down(domain: Domain, port: PortOnHost) -> str:
+def _how_it_went_down(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> str:
     """Describe a VM that should run and does not, as a clause that follows its name."""
-    contradiction = f", although Nova shows it as {port.nova.status}" if port.nova.should_run else ""
+    is_contradicted = port.nova.status not in ("SHUTOFF", "ERROR")
+    contradiction = f", although Nova shows it as {port.nova.status}" if is_contradicted else ""
     if _went_down_with_host(domain, port):
         return f"went down with its host {port.host} and was not started again{contradiction}"
+    if _was_shut_down_with_all_others(libvirt, domain, port):
+        return f"was shut down like all VMs on {port.host}, and not through Nova{contradiction}"
     if port.nova.status == "ERROR":
         return f"has not run on {port.host} since an error in Nova"
     verb = "paused" if is_live(domain) else "stopped"

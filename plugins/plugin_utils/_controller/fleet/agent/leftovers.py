@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated, Literal
 
-from ...inventory.nova_vms import START_COMMANDS, NovaState
+from ...inventory.nova_vms import OUTAGE_S, START_COMMANDS, NovaState
 from ...model import duration
 from ...texts import t
 from ...topology.explain import names
@@ -146,7 +146,10 @@ def _classify(nova: NovaState, state: VmState | None) -> Kind | None:
     if is_plainly_stopped and not has_task:
         return None
     has_failed = _has_failed(nova, state)
-    if has_failed and nova.is_recent:
+    # A VM can go on running in ERROR, so its end may be much later than Nova's last update.
+    ended_s = state.domain["ended_s"] if state else None
+    has_just_ended = ended_s is not None and ended_s < OUTAGE_S
+    if has_failed and (nova.is_recent or has_just_ended):
         return None
     if has_task:
         return "stuck"

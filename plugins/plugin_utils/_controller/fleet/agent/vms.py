@@ -10,11 +10,21 @@ from typing import Annotated
 
 from msgspec.structs import replace
 
-from .....module_utils._host.vm.libvirt import Domain
 from ...inventory.nova_vms import PLUG_LIMIT_S
 from ...topology.explain import names
 from ...topology.model import Owner, Port
-from ...topology.vm_state import ActionOwner, Outcome, PortOnHost, VmState, find_vm_state, has_ended, is_live, uncollected_hosts
+from ...topology.vm_state import (
+    ActionOwner,
+    Outcome,
+    PortOnHost,
+    VmState,
+    find_vm_state,
+    has_ended,
+    has_sent,
+    is_live,
+    may_have_been_stopped_from_outside,
+    uncollected_hosts,
+)
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, InNova, about
 from ..hosts import Host
@@ -88,15 +98,21 @@ class VmLookup:
 
         The carrier is left unknown if the tap is administratively down.
         """
-        nova = self._fleet.topology.nova_state(binding.port)
-        port = PortOnHost(host.name, binding.interface, nova=nova, host_uptime_s=host.info["uptime_s"])
-        neutron_port = self._fleet.topology.neutron.ports.get(binding.port)
+        topology = self._fleet.topology
+        port = PortOnHost(
+            host.name,
+            binding.interface,
+            nova=topology.nova_state(binding.port),
+            host_uptime_s=host.info["uptime_s"],
+            nova_states=topology.directory.states,
+        )
+        neutron_port = topology.neutron.ports.get(binding.port)
         if neutron_port is not None:
             port = replace(port, vm_id=neutron_port.device_id, mac=neutron_port.mac)
         link = host.link(port.tap)
         if link is None:
             return replace(port, tap_exists=False if host.lacks_link(port.tap) else None)
-        return replace(port, tap_exists=True, carrier=link["carrier"] if link["admin_up"] else None)
+        return replace(port, tap_exists=True, carrier=link["carrier"] if link["admin_up"] else None, has_sent=has_sent(link))
 
     @cached_property
     def _hosts_by_vm_id(self) -> dict[str | None, list[str]]:
@@ -131,19 +147,21 @@ def shows_all_vms(host: Host) -> bool:
     return host.collection_state("libvirt") in ("known", "not_applicable")
 
 
-def vms_not_running(fleet: Fleet) -> dict[str, Domain | None]:
-    """Return the VMs of bound ports that their host's libvirt does not run, by UUID, each with its domain if it has one."""
-    domains_by_host = {
-        host.name: {domain["uuid"]: domain for domain in libvirt["domains"]} for host in fleet.agents if (libvirt := host.facts["libvirt"])
-    }
-    vms: dict[str, Domain | None] = {}
+def vms_not_running(fleet: Fleet) -> dict[str, bool]:
+    """Return the UUIDs of the bound ports' VMs that their host's libvirt does not run, each with whether it matters who stopped it."""
+    listings = {host.name: libvirt for host in fleet.agents if (libvirt := host.facts["libvirt"])}
+    domains = {(host, domain["uuid"]): domain for host, libvirt in listings.items() for domain in libvirt["domains"]}
+    vms = {}
     for binding in fleet.bindings:
-        if binding.host not in domains_by_host or fleet.topology.has_other_owner(binding.port):
-            continue
         vm_id = fleet.topology.owner(binding.port).server
-        domain = domains_by_host[binding.host].get(vm_id)
-        if vm_id and (domain is None or domain["state"] != "running"):
-            vms[vm_id] = domain
+        if not vm_id or binding.host not in listings or fleet.topology.has_other_owner(binding.port):
+            continue
+        domain = domains.get((binding.host, vm_id))
+        if domain is None:
+            vms[vm_id] = False
+        elif domain["state"] != "running":
+            uptime_s = fleet.by_name[binding.host].info["uptime_s"]
+            vms[vm_id] = may_have_been_stopped_from_outside(listings[binding.host], domain, uptime_s)
     return vms
 
 

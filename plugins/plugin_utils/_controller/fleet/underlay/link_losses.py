@@ -37,11 +37,15 @@ def count_loss(delta: Delta | None, strays: int = 0) -> Loss | None:
 
 
 def count_strays(link: Link) -> int:
-    """Return how many of a link's received drops may be the switches' own protocols, which are multicast. Not every driver counts that."""
+    """Return how many of a link's received drops may be the switches' own protocols, which are multicast. Not every driver counts that.
+
+    A frame that the card has missed is never one of them, because the kernel has not seen it.
+    """
     delta = link["delta"]
     if delta is None:
         return 0
-    return max(ceil(delta["seconds"] * _STRAY_FRAMES_PER_S), delta["rx_multicast"] or 0)
+    dropped_by_kernel = (delta["rx_dropped"] or 0) - (delta["rx_missed"] or 0)
+    return min(dropped_by_kernel, max(ceil(delta["seconds"] * _STRAY_FRAMES_PER_S), delta["rx_multicast"] or 0))
 
 
 def without_standby_drops(host: Host, link: Link) -> Link:

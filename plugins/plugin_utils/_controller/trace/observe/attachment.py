@@ -23,7 +23,7 @@ from ...network.ip import is_in_network
 from ...record.commands import with_labels
 from ...texts import t
 from ...topology.model import Host, Port, Topology
-from ...topology.vm_state import PortOnHost, VmState, find_vm_state, is_live, uncollected_hosts
+from ...topology.vm_state import PortOnHost, VmState, find_vm_state, has_sent, is_live, uncollected_hosts
 from ..endpoints.resolve import ResolvedEndpoint
 from ..phrases import Text, phrase
 from .flows import Flows, count_packets
@@ -447,6 +447,8 @@ def _state_of_vm(attachment: Attachment, topology: Topology, facts: Mapping[str,
         unchecked_hosts=uncollected_hosts(topology, inventory_names_by_host_id(hosts_with_known_vms)),
         nova=topology.nova_state(attachment.endpoint["port"]),
         host_uptime_s=system["uptime_s"] if system else None,
+        has_sent=has_sent(link),
+        nova_states=topology.directory.states,
     )
     return find_vm_state(attachment.facts["libvirt"], port)
 
