@@ -18,7 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redactio
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.vm import libvirt
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.nova_vms import NovaState
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.anonymous import Aliases
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.vm_state import PortOnHost, find_vm_state
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.vm_state import HostAges, PortOnHost, find_vm_state
 
 from tests.support import RECORDED
 from tests.support.hosts.libvirt_host import DEFINITION, LOG, SECRETS, STATUS, TAP, VM_ID, collect, command, files_in, recorded
@@ -108,8 +108,8 @@ def test_a_vm_that_was_shut_down_before_the_boot_went_down_with_its_host(ended, 
     least_s = int(time.time()) - ended_at
     output = collect(tmp_path, files_in("7.0/destroyed") | {LOG: log}, awk)
     most_s = time.time() - ended_at
-    assert vm_state_from(output, nova=NovaState("ACTIVE"), host_uptime_s=least_s - 1).condition == "down"
-    assert vm_state_from(output, nova=NovaState("ACTIVE"), host_uptime_s=most_s).condition == "shut_down"
+    assert vm_state_from(output, nova=NovaState("ACTIVE"), host_ages=HostAges(least_s - 1)).condition == "down"
+    assert vm_state_from(output, nova=NovaState("ACTIVE"), host_ages=HostAges(most_s)).condition == "shut_down"
 
 
 @pytest.mark.parametrize(

@@ -144,11 +144,26 @@ def test_an_error_in_the_second_batch_of_lookups_keeps_the_first(cloud, tmp_path
 def test_a_stop_by_nova_itself_is_told_from_its_owners(cloud, tmp_path):
     """The real actions are those of a VM whose QEMU was killed: Nova stopped it, and an administrator started it again."""
     actions = real_response("servers/06c5c38e-0126-44d4-9546-1c2d0fc00403/os-instance-actions")["instanceActions"]
-    _start, stop, *earlier = actions
+    start, stop, *earlier = actions
     cloud.actions = {"found": [stop, *earlier], "asked": [stop | {"user_id": "owner"}, *earlier], "restarted": actions}
+    cloud.actions["unstartable"] = [start | {"message": "Error"}, stop, *earlier]
+    cloud.actions["rebuilt"] = [start | {"action": "rebuild"}, stop, *earlier]
     cloud.vms = [vm_in_nova(uuid, "SHUTOFF", updated=NOW) for uuid in cloud.actions]
     states = nova.vm_states(DEFAULT_CLOUD, cloud.actions, TIMEOUT_S)
-    assert {uuid: state.stopped_by for uuid, state in states.items()} == {"found": "nova", "asked": "user", "restarted": ""}
+    expected = {"found": "nova", "asked": "user", "restarted": "", "unstartable": "nova", "rebuilt": ""}
+    assert {uuid: state.stopped_by for uuid, state in states.items()} == expected
+
+
+def test_an_error_about_a_vms_actions_is_not_taken_for_an_empty_list(cloud):
+    cloud.vms = [vm_in_nova("web", "SHUTOFF", updated=NOW)]
+    cloud.failing["/v2.1/servers/web/os-instance-actions"] = 500
+    with pytest.raises(ApiError):
+        nova.vm_states(DEFAULT_CLOUD, ["web"], TIMEOUT_S)
+
+
+def test_a_paused_vm_counts_as_paused_while_it_migrates(cloud):
+    cloud.vms = [vm_in_nova("web", "MIGRATING") | {"OS-EXT-STS:vm_state": "paused"}]
+    assert nova.vm_states(DEFAULT_CLOUD, ["web"], TIMEOUT_S)["web"].status == "PAUSED"
 
 
 def test_renaming_a_vm_does_not_renew_its_stop(cloud):
@@ -220,6 +235,19 @@ def test_a_refused_listing_is_made_up_for_and_a_failed_one_is_reported(cloud, tm
     cloud.failing["/v2.1/servers/detail"] = listing_status
     assert bool(statuses_after_listing(analysis, notes.append)) == is_answered
     assert bool(notes) != is_answered
+
+
+def test_destroyed_vms_are_looked_up_although_the_listing_fails(cloud, tmp_path):
+    analysis = stopped_fleet(cloud, tmp_path, "destroyed", "ACTIVE")
+    cloud.failing["/v2.1/servers/detail"] = 503
+    assert statuses_after_listing(analysis, [].append) == {vm["id"]: "ACTIVE" for vm in cloud.vms}
+
+
+def test_a_failure_of_nova_during_a_wait_leaves_its_earlier_answers(cloud, tmp_path):
+    analysis = stopped_fleet(cloud, tmp_path, "destroyed", "ACTIVE")
+    earlier = statuses_after_listing(analysis)
+    cloud.failing["/v3/auth/tokens"] = 503
+    assert statuses_after_listing(analysis, [].append) == earlier != {}
 
 
 # ---- hosts in maintenance

@@ -76,6 +76,8 @@ def test_a_selection_that_checks_nothing_is_refused(in_process: InProcess, optio
         ("--tags", "midonet_agemt", "agent"),
         ("--tags", "midonet_vms", "vm"),
         ("--tags", "midnet_bgp", "bgp"),
+        ("--tags", "midonetbgp", "bgp"),
+        ("--tags", "midonet_zzookeeper", "zookeeper"),
         ("--tags", "midonet-BGP", "bgp"),
         ("--skip-tags", "midonet_zookeper", "zookeeper"),
     ],

@@ -579,7 +579,7 @@ host-crashed-before-a-resize-was-confirmed:
     causes: [vm.guest.state@compute1]
     most_causes: 1
     affected_ports: [ea60cddb]
-    says: [went down with its host]
+    says: [went down with its host, virsh start]
 
 stopped-vm-was-resized:
   about: web1 was resized while it was stopped, and nobody has confirmed that
@@ -672,14 +672,14 @@ ran-in-error-and-has-just-crashed:
     says: [has crashed]
 
 qemu-hangs-on-its-storage:
-  about: the QEMU of web1 is in state D in both collections, and sends nothing
+  about: the QEMU of web1 is in state D in both collections, and takes no packets
   base: nova-healthy
   confirmation_rounds: 1
   edits:
     - hosts: [compute1]
       command: vm.libvirt
       replace: [['"name":"web1"', '"process":"D","name":"web1"']]
-    - {hosts: [compute1], command: underlay.ip_link, link_counters: {tapea60cddb-3f: {rx_packets: 500}}}
+    - {hosts: [compute1], command: underlay.ip_link, link_counters: {tapea60cddb-3f: {rx_packets: 500, tx_packets: 500}}}
   truth:
     outcome: faults
     causes: [vm.guest.state@compute1]
@@ -696,11 +696,11 @@ qemu-waited-for-a-moment:
       command: vm.libvirt
       readings: [0]
       replace: [['"name":"web1"', '"process":"D","name":"web1"']]
-    - {hosts: [compute1], command: underlay.ip_link, link_counters: {tapea60cddb-3f: {rx_packets: 500}}}
+    - {hosts: [compute1], command: underlay.ip_link, link_counters: {tapea60cddb-3f: {rx_packets: 500, tx_packets: 500}}}
   truth: {outcome: healthy, causes: [], affected_ports: 0}
 
 qemu-waits-often-and-works:
-  about: the QEMU of web1 is in state D in both collections, but sends packets
+  about: the QEMU of web1 is in state D in both collections, but takes packets
   base: nova-healthy
   confirmation_rounds: 1
   edits:
@@ -708,6 +708,116 @@ qemu-waits-often-and-works:
       command: vm.libvirt
       replace: [['"name":"web1"', '"process":"D","name":"web1"']]
   truth: {outcome: healthy, causes: [], affected_ports: 0}
+
+two-guests-powered-themselves-off:
+  about: the only VMs of compute1, of two projects, have shut themselves down a quarter of an hour apart
+  base: nova-healthy
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"shutdown","ended_s":"100","name":"web1"']]
+    - *app1_has_no_tap
+    - *app1_left_the_datapath
+    - *app1_is_inactive
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"app1"', '"status":null,"process":"none","ended":"shutdown","ended_s":"1000","name":"app1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 80, stopped_by: nova}
+        ff07f526-2a18-4887-abc1-93133a275a13: {status: SHUTOFF, host: compute1, unchanged_s: 980, stopped_by: nova}
+      readings: [0]
+  truth: {outcome: healthy, causes: [], affected_ports: 0}
+
+owner-cannot-unpause-it:
+  about: the owner asked to unpause web1 25 minutes ago
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":"paused","reason":"user","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: PAUSED, host: compute1, unchanged_s: 1500, task: unpausing}
+      readings: [0, 1]
+  truth: {outcome: faults, causes: [vm.transit@compute1], affected_ports: [ea60cddb]}
+
+qemu-waits-in-a-run-without-counters:
+  about: the QEMU of web1 is in state D, and the run has only one sample of its tap
+  base: nova-healthy
+  edits:
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"process":"D","name":"web1"']]
+    - {hosts: [compute1], command: underlay.ip_link, rounds: [2], failure: timeout}
+  truth: {outcome: healthy, causes: [], affected_ports: 0}
+
+host-was-rebooted-and-nova-noticed-first:
+  about: compute1 shut web1 down two minutes before it booted, and Nova still noticed that
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"shutdown","ended_s":"1200","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 1180, stopped_by: nova}
+      readings: [0, 1]
+  truth:
+    outcome: faults
+    causes: [vm.guest.state@compute1]
+    most_causes: 1
+    affected_ports: [ea60cddb]
+    says: [went down with its host]
+
+all-vms-were-shut-down-and-one-was-started:
+  about: libvirt-guests shut down all VMs of compute1 ten minutes ago, and only db2 has been started since
+  base: demo-healthy
+  confirmation_rounds: 1
+  edits:
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapfa8ea9d7-41}
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tap458a3563-3d}
+    - {hosts: [compute1], command: overlay.datapath, remove_lines: tapfa8ea9d7-41|tap458a3563-3d}
+    - hosts: [controller]
+      command: topology.nsdb
+      nodes: [{kind: PortActive, id: fa8ea9d7, remove: true}, {kind: PortActive, id: 458a3563, remove: true}]
+    - {hosts: [compute1], command: agent.processes, remove_lines: '^ *(2811|2874) ', replace: [['31:16', '06:10']]}
+    - hosts: [compute1]
+      command: vm.libvirt
+      regex: [['"name":"(web1|app1)"', '"status":null,"process":"none","ended":"shutdown","ended_s":"600",\g<0>']]
+    - nova:
+        1e5d8624-edb6-4552-b108-b60b2b50dc71: {status: SHUTOFF, host: compute1, unchanged_s: 580, stopped_by: nova}
+        ebc25a26-c6af-463a-8f69-4c103105e0f9: {status: SHUTOFF, host: compute1, unchanged_s: 580, stopped_by: nova}
+      readings: [0, 1]
+  truth: {outcome: faults, causes: [vm.guest.state@compute1], affected_ports: [fa8ea9d7, 458a3563]}
+
+two-guests-powered-off-beside-a-running-one:
+  about: web1 and app1 shut themselves down at the same time, while db2 went on running
+  base: demo-healthy
+  confirmation_rounds: 1
+  edits:
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tapfa8ea9d7-41}
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: tap458a3563-3d}
+    - {hosts: [compute1], command: overlay.datapath, remove_lines: tapfa8ea9d7-41|tap458a3563-3d}
+    - hosts: [controller]
+      command: topology.nsdb
+      nodes: [{kind: PortActive, id: fa8ea9d7, remove: true}, {kind: PortActive, id: 458a3563, remove: true}]
+    - {hosts: [compute1], command: agent.processes, remove_lines: '^ *(2811|2874) '}
+    - hosts: [compute1]
+      command: vm.libvirt
+      regex: [['"name":"(web1|app1)"', '"status":null,"process":"none","ended":"shutdown","ended_s":"600",\g<0>']]
+    - nova:
+        1e5d8624-edb6-4552-b108-b60b2b50dc71: {status: SHUTOFF, host: compute1, unchanged_s: 580, stopped_by: nova}
+        ebc25a26-c6af-463a-8f69-4c103105e0f9: {status: SHUTOFF, host: compute1, unchanged_s: 580, stopped_by: nova}
+      readings: [0, 1]
+  truth: {outcome: healthy, causes: []}
 
 locate-a-vm-that-was-paused-with-virsh:
   about: a backup script paused web1 and died
@@ -754,6 +864,24 @@ migrating-and-paused-by-an-io-error:
     most_causes: 1
     affected_ports: [ea60cddb]
     says: [ioerror]
+
+migrating-and-paused-with-virsh:
+  about: a script has paused web1
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":"paused","reason":"user","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: MIGRATING, host: compute1, unchanged_s: 4, task: migrating}
+      readings: [0, 1]
+  truth:
+    outcome: faults
+    causes: [vm.guest.state@compute1]
+    most_causes: 1
+    affected_ports: [ea60cddb]
+    says: [virsh resume]
 
 migrating-and-unbound:
   about: the port of web1 was unbound hours ago

@@ -1213,3 +1213,34 @@ unproven-vm-has-a-warning:
         9ea5663c-c713-45a6-a161-b3df9c79b19b: {status: DELETED}
         ebc25a26-c6af-463a-8f69-4c103105e0f9: {status: DELETED}
   truth: {outcome: incomplete}
+
+two-taps-discard-everything-and-the-third-is-idle:
+  about: no tap of compute1 passes a packet, and two discard all that they are given
+  base: demo-healthy
+  edits:
+    - hosts: [compute1]
+      command: underlay.ip_link
+      link_counters:
+        tapfa8ea9d7-41: {rx_packets: 2000, tx_packets: 2000}
+        tap458a3563-3d: {rx_packets: 2000, tx_packets: 2000}
+        tap9a56d4f9-e1: {rx_packets: 2000, tx_packets: 2000}
+    - hosts: [compute1]
+      command: underlay.ip_link
+      rounds: [2]
+      link_counters: {tapfa8ea9d7-41: {tx_dropped: 150}, tap458a3563-3d: {tx_dropped: 120}}
+  truth: {outcome: faults, causes: [underlay.packets.discarded@compute1]}
+
+two-guests-hang-beside-a-working-one:
+  about: two taps of compute1 discard all that they are given, and the third passes packets
+  base: demo-healthy
+  edits:
+    - hosts: [compute1]
+      command: underlay.ip_link
+      link_counters:
+        tapfa8ea9d7-41: {rx_packets: 2000, tx_packets: 2000}
+        tap458a3563-3d: {rx_packets: 2000, tx_packets: 2000}
+    - hosts: [compute1]
+      command: underlay.ip_link
+      rounds: [2]
+      link_counters: {tapfa8ea9d7-41: {tx_dropped: 150}, tap458a3563-3d: {tx_dropped: 120}}
+  truth: {outcome: healthy, causes: []}

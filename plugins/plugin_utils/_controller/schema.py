@@ -144,7 +144,7 @@ def is_typo(written: str, word: str) -> bool:
     "agents" is a typo of "agent". Other names that contain the word are not, such as "kvm" and "agent_config".
     """
     if word in written:
-        return word in (written, written[:-1])
+        return written in (word, word[0] + word) or written[:-1] == word
     return sorted(written) == sorted(word) or difflib.SequenceMatcher(None, written, word).ratio() >= _TYPO_SIMILARITY
 
 

@@ -217,7 +217,8 @@ def _reject_misspelt_tags(task_vars: Mapping[str, Any]) -> None:
 def _intended_tag(tag: str) -> str:
     """Return the layer's tag that `tag` misspells, or "" if it is spelt correctly or resembles none."""
     our_tags = {layer: layers.TAG_PREFIX + layer for layer in layers.LAYERS}
-    prefix, _separator, name = re.sub(r"\W", "_", tag.lower()).partition("_")
+    with_separator = re.sub(r"\W|(?<=^midonet)(?=[a-z])", "_", tag.lower())
+    prefix, _separator, name = with_separator.partition("_")
     if tag in our_tags.values() or not is_typo(prefix, layers.TAG_PREFIX.rstrip("_")):
         return ""
     return next((our_tag for layer, our_tag in our_tags.items() if is_typo(name, layer)), "")

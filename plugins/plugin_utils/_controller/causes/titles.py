@@ -216,6 +216,7 @@ def _without_names(finding: Finding, text: str) -> str:
     """Mask the finding's host, peer and object names in a text, so that texts about different subjects can be compared."""
     subject = finding.subject
     names = {subject.host, subject.peer, subject.name, subject.key}
+    names.update(str(finding.values[name]) for name in ("server_id", "domain") if finding.values.get(name))  # those of a port's VM
     others = finding.values.get("others")  # further names that the finding lists
     if isinstance(others, list):
         names.update(name for name in others if isinstance(name, str))

@@ -28,6 +28,8 @@ class ComputeHosts(Struct, frozen=True):
 
 # How the reason begins when Nova's libvirt driver, its count of failed builds, or Masakari has disabled a service.
 _AUTOMATIC_REASONS = ("AUTO: ", "Auto-disabled", "Masakari")
+# The actions that stop a VM, or that start or replace its domain.
+_POWER_ACTIONS = ("stop", "start", "reboot", "rebuild", "resize", "migrate", "evacuate", "unshelve")
 
 
 def compute_hosts(cloud: str, is_in_maintenance: Callable[[str], bool], deadline_s: float) -> ComputeHosts:
@@ -107,8 +109,11 @@ def _with_last_stop(connection: Any, uuid: str, state: NovaState) -> NovaState:
     Nova's own requests have no user. The time of the VM's last update will not do, because renaming or locking it renews that.
     """
     response = connection.compute.get(f"/servers/{quote(uuid, safe='')}/os-instance-actions")
-    actions = response.json()["instanceActions"] if response.ok else []
-    starts_and_stops = [action for action in actions if action["action"] in ("start", "reboot", "stop")]
+    if response.status_code in (HTTPStatus.FORBIDDEN, HTTPStatus.NOT_FOUND):
+        return state
+    response.raise_for_status()
+    succeeded = (action for action in response.json()["instanceActions"] if not action.get("message"))
+    starts_and_stops = [action for action in succeeded if action["action"] in _POWER_ACTIONS]
     latest = max(starts_and_stops, key=lambda action: action["start_time"], default=None)
     if latest is None or latest["action"] != "stop":
         return state
@@ -182,9 +187,10 @@ def _parse_state(vm: Mapping[str, Any], now: str | None) -> NovaState:
     Args:
         now: The response's Date header, so that the time since the last update is measured on Nova's clock. None if it is missing.
     """
+    is_paused = vm.get("OS-EXT-STS:vm_state") == "paused"  # during a live migration, its status is MIGRATING
     updated = datetime.strptime(vm["updated"], "%Y-%m-%dT%H:%M:%S%z")
     return NovaState(
-        status=vm["status"],
+        status="PAUSED" if is_paused else vm["status"],
         task=vm.get("OS-EXT-STS:task_state") or "",
         fault=vm.get("fault", {}).get("message") or "",
         host=vm.get("OS-EXT-SRV-ATTR:host") or "",

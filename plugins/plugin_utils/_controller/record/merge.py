@@ -16,6 +16,7 @@ from typing import Any
 
 from msgspec import Struct, structs
 
+from ..inventory.nova_vms import NovaState
 from .anonymous import Aliases
 from .manifest import NovaHosts
 from .names import safe_name
@@ -198,6 +199,7 @@ def _merged_manifest(records: Sequence[Record], best_outputs: Mapping[str, _Reco
     """Build the merged record's manifest from the first record's settings, the hosts of all records, and their overall time span."""
     first = records[0].manifest
     manifest = {key: first[key] for key in ("tool", "options", "given", *_SHARED_SETTINGS) if key in first}
+    manifest["lookup"] = {"states": _states_in_nova(records)}
     if len(records) == 1:  # a copy, such as the archive of a sliced run, must give the same diagnosis as the original
         manifest |= {key: first[key] for key in ("slices", "lookup", "question", "probe") if key in first}
     fleet_size = max(len(record.hosts()) + record.run.left_out for record in records)
@@ -216,6 +218,11 @@ def _merged_manifest(records: Sequence[Record], best_outputs: Mapping[str, _Reco
         host: structs.replace(recorded.record.planned(host), groups=recorded.entry.groups) for host, recorded in best_outputs.items()
     }
     return manifest
+
+
+def _states_in_nova(records: Sequence[Record]) -> dict[str, NovaState]:
+    """Return Nova's latest answer about each VM, by UUID."""
+    return {uuid: state for record in sorted(records, key=_start_time) for uuid, state in record.run.lookup.states.items()}
 
 
 def _hosts_in_nova(best_outputs: Mapping[str, _RecordedHost]) -> NovaHosts:

@@ -8,7 +8,7 @@ Nova is optional. Throughout this module, `cloud` is the entry in clouds.yaml, a
 from __future__ import annotations
 
 import secrets
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 
 from msgspec import structs
 
@@ -58,7 +58,7 @@ def fetch_vm_states(record: Record, vm_ids: Iterable[str | None], cloud: str, no
 def fetch_states_of_stopped_vms(analysis: Analysis, cloud: str, note: Note) -> None:
     """Fetch the states of all VMs that have a bound port and do not run, and save them in place of any others in the record's manifest.
 
-    Nothing happens without OpenStack credentials. A failed query is only reported through `note`.
+    Nothing happens without OpenStack credentials. A failed query is only reported through `note`, and leaves earlier answers in place.
 
     Raises:
         RecordError: The manifest cannot be written.
@@ -66,41 +66,39 @@ def fetch_states_of_stopped_vms(analysis: Analysis, cloud: str, note: Note) -> N
     if not has_openstack_settings(cloud):
         return
     vms = vms_not_running(analysis.facts.build_fleet_index())
-    states: dict[str, NovaState] = {}
-    try:
-        for found in _list_states(vms, cloud, note):
-            states |= {uuid: state for uuid, state in found.items() if uuid in vms}
-    except ApiError as error:
-        note(plain.plain(t("lookup.no_states", why=error)))
-    if states or analysis.record.run.lookup.states:
+    earlier = analysis.record.run.lookup.states
+    states = {uuid: state for uuid, state in (earlier | _states_of_many(vms, cloud, note)).items() if uuid in vms}
+    if states or earlier:
         _save_states(analysis.record, states)
 
 
-def _list_states(vms: Mapping[str, bool], cloud: str, note: Note) -> Iterator[dict[str, NovaState]]:
-    """Yield Nova's answers about VMs that do not run, with few requests. A later answer replaces an earlier one.
+def _states_of_many(vms: Mapping[str, bool], cloud: str, note: Note) -> dict[str, NovaState]:
+    """Return Nova's answers about VMs that do not run, and possibly others, with few requests.
 
     One listing covers those that are stopped in Nova too. The others are rare and are asked about singly, except in a large outage, which
     takes a second listing.
 
     Args:
-        vms: By UUID, whether it matters who stopped the VM.
-
-    Raises:
-        ApiError: A listing failed.
+        vms: By UUID, whether more than its own guest may have stopped the VM. Without the listing, only those are asked about.
     """
-    stopped = nova.list_states(cloud, START_COMMANDS, _LISTING_TIMEOUT_S) if len(vms) > _FEW_VMS else {}
-    yield stopped
-
-    def needs_details(uuid: str) -> bool:
-        return uuid not in stopped or (stopped[uuid].is_recently_shut_off and vms[uuid])
-
-    # Stopped VMs go first, because they do not count towards the limit.
-    in_question = sorted(filter(needs_details, vms), key=lambda uuid: uuid not in stopped)
-    detailed = _query_states(in_question, cloud, note)
-    yield detailed
+    stopped = _list_states(START_COMMANDS, cloud, note) if len(vms) > _FEW_VMS else {}
+    if stopped is None:
+        return _query_states([uuid for uuid in vms if vms[uuid]], cloud, note)
+    # It matters who has stopped these. They go first, because they do not count towards the limit.
+    recently_stopped = [uuid for uuid in vms if vms[uuid] and uuid in stopped and stopped[uuid].is_recently_shut_off]
+    detailed = _query_states(recently_stopped + [uuid for uuid in vms if uuid not in stopped], cloud, note)
     is_large_outage = sum(not state.is_down for state in detailed.values()) >= _MAX_STATES
-    if is_large_outage:
-        yield nova.list_states(cloud, ["ACTIVE"], _LISTING_TIMEOUT_S)
+    active = _list_states(["ACTIVE"], cloud, note) if is_large_outage else None
+    return stopped | detailed | (active or {})
+
+
+def _list_states(statuses: Collection[str], cloud: str, note: Note) -> dict[str, NovaState] | None:
+    """List the states of all VMs with these statuses, or return None if that fails."""
+    try:
+        return nova.list_states(cloud, statuses, _LISTING_TIMEOUT_S)
+    except ApiError as error:
+        note(plain.plain(t("lookup.no_states", why=error)))
+        return None
 
 
 def _save_states(record: Record, states: Mapping[str, NovaState]) -> None:

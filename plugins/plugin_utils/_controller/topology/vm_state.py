@@ -10,6 +10,7 @@ from typing import Literal
 
 from msgspec import Struct
 
+from ....module_utils._host.facts import HostFacts
 from ....module_utils._host.underlay.links import Link
 from ....module_utils._host.vm.libvirt import Domain, Interface, Libvirt
 from ..inventory.nova_vms import NovaState
@@ -18,6 +19,20 @@ from .model import Topology
 
 ActionOwner = Literal["operator", "tenant", "guest"]
 Outcome = Literal["pass", "info", "warn", "fail", "unknown"]
+
+
+class HostAges(Struct, frozen=True):
+    """For how long a host and the oldest of its VMs have been running, in seconds. None means unknown."""
+
+    uptime_s: float | None = None
+    oldest_vm_s: float | None = None
+
+    @classmethod
+    def of(cls, facts: HostFacts) -> HostAges:
+        """Read the ages from a host's facts."""
+        system = facts["host"]
+        qemu_ages_s = [process["age_s"] for process in facts["processes"] or () if process["program"] == "qemu"]
+        return cls(system["uptime_s"] if system else None, max(filter(None, qemu_ages_s), default=None))
 
 
 class PortOnHost(Struct, frozen=True):
@@ -32,8 +47,8 @@ class PortOnHost(Struct, frozen=True):
     runs_on: Sequence[str] = ()  # other hosts on which the port's VM is running
     unchecked_hosts: Sequence[str] = ()  # other hosts that were not checked, and might run the VM
     nova: NovaState = NovaState()
-    host_uptime_s: float | None = None
-    has_sent: bool = False  # the VM sent packets between the two samples of its tap
+    host_ages: HostAges = HostAges()
+    may_be_stalled: bool = False  # see takes_no_packets()
     nova_states: Mapping[str, NovaState] = {}  # of any VMs, by UUID
 
 
@@ -174,6 +189,7 @@ _BY_REASON = {
 # The conditions that somebody may have wanted. Only Nova can tell.
 _MAY_BE_WANTED = ("stopped", "suspended", "paused", "busy", "interrupted")
 _ENDED_FROM_OUTSIDE = ("destroyed", "saved")  # libvirt's reasons
+_HOST_SHUTDOWN_S = 600  # libvirt-guests shuts a host's VMs down within about this time
 
 
 def is_live(domain: Domain) -> bool:
@@ -186,15 +202,15 @@ def has_ended(domain: Domain) -> bool:
     return domain["state"] in ("stopped", "crashed", "failed")
 
 
-def has_sent(tap: Link | None) -> bool:
-    """Return whether a VM is known to have sent packets between the two samples of its tap."""
-    return bool(tap and tap["delta"] and tap["delta"]["rx_packets"])
+def takes_no_packets(tap: Link | None) -> bool:
+    """Return whether a tap is known to have delivered no packet to its VM between two samples."""
+    delta = tap["delta"] if tap else None
+    return bool(delta and delta["tx_packets"] == 0)
 
 
-def may_have_been_stopped_from_outside(libvirt: Libvirt, domain: Domain, host_uptime_s: float | None) -> bool:
-    """Return whether a domain may have been ended by another than its guest. It then matters whether Nova was asked to stop it."""
-    is_host_empty = not any(map(is_live, libvirt["domains"]))
-    return domain["reason"] in (*_ENDED_FROM_OUTSIDE, "unrecorded") or _ended_before_boot(domain, host_uptime_s) or is_host_empty
+def may_have_been_stopped_from_outside(libvirt: Libvirt, domain: Domain, host_ages: HostAges) -> bool:
+    """Return whether anything but the shutdown of its own guest may have stopped a domain, so that it matters what Nova was asked."""
+    return domain["reason"] != "shutdown" or _no_vm_has_run_since_before(libvirt, domain, host_ages)
 
 
 def uncollected_hosts(topology: Topology, collected_ids: Container[str | None]) -> list[str]:
@@ -235,7 +251,8 @@ def find_vm_state(libvirt: Libvirt | None, port: PortOnHost) -> VmState | None:
         text += "; whether it runs on {unchecked_hosts} was not checked"
     values = _template_values(libvirt, domain, interface, port)
     remedy = condition.remedy.format_map(values).strip()
-    if "`" in "".join(map(str, (domain["name"], domain["uuid"], domain["reason"], libvirt["version"], port))):
+    about_port = (port.host, port.tap, port.nova.summary, port.runs_on, port.unchecked_hosts)
+    if "`" in "".join(map(str, (domain["name"], domain["uuid"], domain["reason"], libvirt["version"], *about_port))):
         remedy = remedy.replace("`", "'")  # backticks mark commands, which a value from a host must not be able to forge
     return VmState(name, outcome, condition.owner, text.format_map(values), remedy, domain)
 
@@ -283,48 +300,67 @@ def _classify(libvirt: Libvirt, domain: Domain, interface: Interface | None, por
         return "not_attached"
     if _has_lost_tap(interface, port):
         return "cut_off"
-    if domain["blocked"] and not port.has_sent:
+    if domain["blocked"] and port.may_be_stalled:
         return "hung"
     return condition if interface["link_up"] else "link_down"
 
 
 def _disagreement_with_nova(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> str | None:
     """Return the key of _CONDITIONS for a VM that nobody has asked Nova to stop or pause, or None if somebody may have."""
-    nova = port.nova
+    nova, reason = port.nova, domain["reason"]
     if _went_down_with_host(domain, port) or _was_shut_down_with_all_others(libvirt, domain, port):
         return "down"
     if nova.should_run:
-        return "shut_down" if domain["reason"] == "shutdown" else "down"
-    if is_live(domain):  # a VM that was resized while it was stopped has this status too, but no process
-        return "down" if nova.status == "VERIFY_RESIZE" and not nova.task else None
-    was_ended_from_outside = nova.was_found_stopped and domain["reason"] in _ENDED_FROM_OUTSIDE
-    return "down" if nova.status == "ERROR" or was_ended_from_outside else None
+        return "shut_down" if reason == "shutdown" else "down"
+    return "down" if _is_unexplained_by(nova, domain) else None
+
+
+def _is_unexplained_by(nova: NovaState, domain: Domain) -> bool:
+    """Return whether a status other than ACTIVE fails to explain why a VM is stopped or paused."""
+    match nova.status:
+        case "SHUTOFF":
+            return nova.was_found_stopped and domain["reason"] in _ENDED_FROM_OUTSIDE
+        case "ERROR":
+            return has_ended(domain)
+        case "MIGRATING":
+            return domain["reason"] in ("user", *_ENDED_FROM_OUTSIDE)
+        case "VERIFY_RESIZE":  # a VM that was resized while it was stopped has this status too, but no process
+            return is_live(domain) and not nova.task
+    return False
 
 
 def _went_down_with_host(domain: Domain, port: PortOnHost) -> bool:
     """Return whether a VM that Nova took for running has ended with its host, by a crash or by an orderly shutdown."""
-    nova = port.nova
+    nova, ended_s, uptime_s = port.nova, domain["ended_s"], port.host_ages.uptime_s
     if domain["reason"] == "unrecorded":
         return bool(nova.status) and not nova.is_stopped_on_purpose
-    # An orderly shutdown of the host looks like the guest's own, except that Nova only learns of it after the boot.
-    was_noticed_after_boot = nova.was_found_stopped and (nova.unchanged_s or 0) < (port.host_uptime_s or 0)
-    return _ended_before_boot(domain, port.host_uptime_s) and (nova.should_run or was_noticed_after_boot)
-
-
-def _ended_before_boot(domain: Domain, host_uptime_s: float | None) -> bool:
-    return domain["ended_s"] is not None and host_uptime_s is not None and domain["ended_s"] > host_uptime_s
+    if ended_s is None or uptime_s is None or ended_s <= uptime_s:
+        return False
+    # An orderly shutdown of the host looks like the guest's own, except that the boot soon follows, or Nova only learns of it then.
+    was_just_before_boot = ended_s - uptime_s < _HOST_SHUTDOWN_S
+    if nova.was_found_stopped:
+        return was_just_before_boot or (nova.unchanged_s or 0) < uptime_s
+    return nova.should_run or (was_just_before_boot and nova.status == "VERIFY_RESIZE")
 
 
 def _was_shut_down_with_all_others(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> bool:
-    """Return whether a VM was shut down with all others of its host, as by libvirt-guests. Guests of several projects hardly agree so."""
+    """Return whether all VMs of a host, of several projects, were shut down at once without Nova. Their guests would not agree on that."""
 
-    def was_shut_down_unasked(other: Domain) -> bool:
+    def was_shut_down_then(other: Domain) -> bool:
         nova = port.nova_states.get(other["uuid"] or "", NovaState())
-        return other["reason"] == "shutdown" and (nova.should_run or nova.was_found_stopped)
+        is_simultaneous = abs((other["ended_s"] or 0) - (domain["ended_s"] or 0)) < _HOST_SHUTDOWN_S
+        return other["reason"] == "shutdown" and is_simultaneous and (nova.should_run or nova.was_found_stopped)
 
-    if not was_shut_down_unasked(domain) or any(map(is_live, libvirt["domains"])):
+    if not was_shut_down_then(domain) or not _no_vm_has_run_since_before(libvirt, domain, port.host_ages):
         return False
-    return len({other["project_id"] for other in filter(was_shut_down_unasked, libvirt["domains"])}) > 1
+    return len({other["project_id"] for other in filter(was_shut_down_then, libvirt["domains"])}) > 1
+
+
+def _no_vm_has_run_since_before(libvirt: Libvirt, domain: Domain, host_ages: HostAges) -> bool:
+    """Return whether every VM that runs on a host is known to have been started after this domain ended."""
+    if host_ages.oldest_vm_s is not None and domain["ended_s"] is not None:
+        return host_ages.oldest_vm_s < domain["ended_s"]
+    return not any(map(is_live, libvirt["domains"]))
 
 
 def _has_lost_tap(interface: Interface, port: PortOnHost) -> bool:
@@ -413,8 +449,12 @@ def _how_to_restore(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> str:
         return f"Run `virsh resume {name}` on {port.host}, unless a backup or another job is still working on it."
     if _cannot_start_through_nova(libvirt, domain):
         return f"Run `virsh start {name}` on {port.host}: this libvirt refuses a start through Nova. Nova stops it again if it is SHUTOFF."
+    # Nova refuses a reboot in the other states, and would discard the memory of a saved VM.
+    can_reboot = (port.nova.is_active_and_idle or port.nova.status == "ERROR") and domain["reason"] != "saved"
+    if port.nova.status != "SHUTOFF" and not can_reboot:
+        return f"Run `virsh start {name}` on {port.host}."
     caution = start_caution(libvirt) if _has_managed_tap(domain) else ""
-    action = "start" if port.nova.status == "SHUTOFF" else "reboot --hard"
+    action = "reboot --hard" if can_reboot else "start"
     return f"Run `openstack server {action} {uuid}`, which needs nova-compute on {port.host}. {caution}".strip()
 
 
@@ -424,6 +464,8 @@ def _how_to_find_out_why(domain: Domain, port: PortOnHost) -> str:
         return "To have VMs start with their host, set resume_guests_state_on_host_boot in nova.conf."
     if port.nova.status == "ERROR":
         return f"Nova's fault is in the output of `openstack server show {shlex.quote(domain['uuid'] or '')}`."
+    if port.nova.task:
+        return f"Search nova-compute's log on {port.host} for what its task is waiting for."
     return f"Then find out what uses libvirt on {port.host} besides Nova."
 
 

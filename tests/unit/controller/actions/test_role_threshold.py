@@ -38,7 +38,8 @@ def test_a_roles_own_threshold_overrides_midonet_fail_on(variables: dict[str, An
     "name",
     [
         *("bgp_failon", "bgp_fail_onn", "bgp_fial_on", "bgp_fails_on", "bgp_failed_on", "bgp_fail_in", "bgp_fail", "bgp-fail-on"),
-        *("BGP_FAIL_ON", "bpg_fail_on", "bgpd_fail_on", "fail_on", "midonet_failon", "midonet_bgp_fail_on", "midnet_fail_on"),
+        *("BGP_FAIL_ON", "bpg_fail_on", "bgpd_fail_on", "bbgp_fail_on", "fail_on", "midonet_failon"),
+        *("midonet_bgp_fail_on", "midnet_fail_on"),
     ],
 )
 def test_a_misspelt_threshold_is_refused_so_that_the_role_cannot_pass_by_mistake(name: str) -> None:

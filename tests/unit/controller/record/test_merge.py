@@ -111,6 +111,13 @@ def test_a_merged_record_is_unfinished_if_any_part_is(tmp_path) -> None:
     assert result.manifest["finished"] is None
 
 
+def test_novas_answers_survive_a_merge(tmp_path) -> None:
+    make_record(tmp_path / "a", {"c1": ("complete", "x")}, lookup={"states": {"web": {"status": "ACTIVE"}}})
+    make_record(tmp_path / "b", {"c2": ("complete", "x")}, lookup={"states": {"db": {"status": "SHUTOFF"}}})
+    result, _notes = merged(tmp_path / "all", tmp_path / "a", tmp_path / "b")
+    assert {uuid: state.status for uuid, state in result.run.lookup.states.items()} == {"web": "ACTIVE", "db": "SHUTOFF"}
+
+
 def test_the_log_of_internal_errors_survives_a_merge(tmp_path) -> None:
     make_record(tmp_path / "a", {"c1": ("complete", "x")})
     make_record(tmp_path / "b", {"c2": ("complete", "x")})

@@ -89,7 +89,8 @@ def _has_failed(output: Output) -> bool:
     if output.state not in FINISHED:
         return True
     is_unavailable = output.exit_code in (NOT_EXECUTABLE, COMMAND_NOT_FOUND) or _REFUSAL.search(output.stderr)
-    return output.state == "failed" and not is_unavailable
+    # A command that printed something has the exit code of its last part, which says nothing about the rest.
+    return output.state == "failed" and not output.stdout.strip() and not is_unavailable
 
 
 def _ran_out_of_time(output: Output) -> bool:

@@ -48,7 +48,7 @@ _DomainState = tuple[str | None, str | None]  # libvirt's (state, reason), such 
 
 # Patterns for the prefixes of Nova's task states. Other tasks, such as taking a snapshot, do not touch the VM's ports.
 _TASKS: dict[Activity, str] = {
-    "starting": "scheduling|block_device_mapping|networking|spawning|powering-on|reboot|rebuild|resuming|(un)?rescuing|unshelving",
+    "starting": "scheduling|block_device_mapping|networking|spawning|powering-on|reboot|rebuild|resuming|rescuing|un(paus|rescu|shelv)ing",
     "stopping": "|".join(STOPPING_TASKS),
     "moving": "resize",
     "migrating": "migrating",

@@ -15,14 +15,15 @@ from ...topology.explain import names
 from ...topology.model import Owner, Port
 from ...topology.vm_state import (
     ActionOwner,
+    HostAges,
     Outcome,
     PortOnHost,
     VmState,
     find_vm_state,
     has_ended,
-    has_sent,
     is_live,
     may_have_been_stopped_from_outside,
+    takes_no_packets,
     uncollected_hosts,
 )
 from ..builders import fleet_fact, intermediate
@@ -103,7 +104,7 @@ class VmLookup:
             host.name,
             binding.interface,
             nova=topology.nova_state(binding.port),
-            host_uptime_s=host.info["uptime_s"],
+            host_ages=self._host_ages[host.name],
             nova_states=topology.directory.states,
         )
         neutron_port = topology.neutron.ports.get(binding.port)
@@ -112,7 +113,13 @@ class VmLookup:
         link = host.link(port.tap)
         if link is None:
             return replace(port, tap_exists=False if host.lacks_link(port.tap) else None)
-        return replace(port, tap_exists=True, carrier=link["carrier"] if link["admin_up"] else None, has_sent=has_sent(link))
+        # A confirmation round may take only one sample, and must still be able to show a stall again.
+        may_be_stalled = takes_no_packets(link) or (host.is_collected_again and link["delta"] is None)
+        return replace(port, tap_exists=True, carrier=link["carrier"] if link["admin_up"] else None, may_be_stalled=may_be_stalled)
+
+    @cached_property
+    def _host_ages(self) -> dict[str, HostAges]:
+        return {host.name: HostAges.of(host.facts) for host in self._fleet.hosts}
 
     @cached_property
     def _hosts_by_vm_id(self) -> dict[str | None, list[str]]:
@@ -148,7 +155,7 @@ def shows_all_vms(host: Host) -> bool:
 
 
 def vms_not_running(fleet: Fleet) -> dict[str, bool]:
-    """Return the UUIDs of the bound ports' VMs that their host's libvirt does not run, each with whether it matters who stopped it."""
+    """Return the UUIDs of the bound ports' VMs that their host's libvirt does not run, each with whether more than its guest may be why."""
     listings = {host.name: libvirt for host in fleet.agents if (libvirt := host.facts["libvirt"])}
     domains = {(host, domain["uuid"]): domain for host, libvirt in listings.items() for domain in libvirt["domains"]}
     vms = {}
@@ -160,8 +167,8 @@ def vms_not_running(fleet: Fleet) -> dict[str, bool]:
         if domain is None:
             vms[vm_id] = False
         elif domain["state"] != "running":
-            uptime_s = fleet.by_name[binding.host].info["uptime_s"]
-            vms[vm_id] = may_have_been_stopped_from_outside(listings[binding.host], domain, uptime_s)
+            host_ages = HostAges.of(fleet.by_name[binding.host].facts)
+            vms[vm_id] = may_have_been_stopped_from_outside(listings[binding.host], domain, host_ages)
     return vms
 
 

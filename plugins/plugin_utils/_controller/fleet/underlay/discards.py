@@ -69,15 +69,17 @@ class _CounterIncrease(Struct, frozen=True):
 
 
 class _TapCounts(Struct, frozen=True):
-    """The number of a host's taps that should pass packets, and of those that lose some or all of them."""
+    """The number of a host's taps that should pass packets, of those that lose some or all of them, and of those that pass any."""
 
     total: int
     losing: int
+    passing: int
 
     @property
     def is_host_at_fault(self) -> bool:
         """Whether so many taps lose packets that the host, rather than each VM, must be at fault."""
-        return self.losing >= max(_MIN_LOSING_TAPS, self.total / 2)
+        all_busy_taps_lose = self.losing > 1 and not self.passing  # an idle tap is no evidence that the host works
+        return all_busy_taps_lose or self.losing >= max(_MIN_LOSING_TAPS, self.total / 2)
 
 
 _EVIDENCE = ("underlay.activity", "underlay.ip_link")
@@ -254,7 +256,11 @@ def _count_losing_taps(host: Host, transitional_taps: Collection[str]) -> _TapCo
         for name, tap in host.taps.items()
         if tap["delta"] and tap["carrier"] is not False and _should_pass_packets(host, name, transitional_taps)
     ]
-    return _TapCounts(total=len(deltas), losing=sum((delta["drop_ratio"] or 0) >= _LOSING_TAP_DROP_RATIO for delta in deltas))
+    return _TapCounts(
+        total=len(deltas),
+        losing=sum((delta["drop_ratio"] or 0) >= _LOSING_TAP_DROP_RATIO for delta in deltas),
+        passing=sum(bool(delta["tx_packets"]) for delta in deltas),
+    )
 
 
 def _victims_at_vm(host: Host, link: Link, delta: Delta, taps: _TapCounts) -> Victims:

@@ -23,7 +23,7 @@ from ...network.ip import is_in_network
 from ...record.commands import with_labels
 from ...texts import t
 from ...topology.model import Host, Port, Topology
-from ...topology.vm_state import PortOnHost, VmState, find_vm_state, has_sent, is_live, uncollected_hosts
+from ...topology.vm_state import HostAges, PortOnHost, VmState, find_vm_state, is_live, takes_no_packets, uncollected_hosts
 from ..endpoints.resolve import ResolvedEndpoint
 from ..phrases import Text, phrase
 from .flows import Flows, count_packets
@@ -434,7 +434,7 @@ def _state_of_vm(attachment: Attachment, topology: Topology, facts: Mapping[str,
     """
     if attachment.is_external or attachment.facts is None or attachment.facts["libvirt"] is None:
         return None
-    link, system = attachment.link, attachment.facts["host"]
+    link = attachment.link
     hosts_with_known_vms = {name: host for name, host in facts.items() if host["about"]["libvirt"]["state"] in ("known", "not_applicable")}
     port = PortOnHost(
         host=attachment.host,
@@ -446,8 +446,8 @@ def _state_of_vm(attachment: Attachment, topology: Topology, facts: Mapping[str,
         runs_on=[name for name, host in facts.items() if _runs_vm(host, attachment.endpoint["server"])],
         unchecked_hosts=uncollected_hosts(topology, inventory_names_by_host_id(hosts_with_known_vms)),
         nova=topology.nova_state(attachment.endpoint["port"]),
-        host_uptime_s=system["uptime_s"] if system else None,
-        has_sent=has_sent(link),
+        host_ages=HostAges.of(attachment.facts),
+        may_be_stalled=takes_no_packets(link),
         nova_states=topology.directory.states,
     )
     return find_vm_state(attachment.facts["libvirt"], port)
