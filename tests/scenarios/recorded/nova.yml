@@ -187,3 +187,39 @@ nova-ticket-error:
   playbook: locate
   vars: {midonet_vm: acme/err1}
   truth: {outcome: faults, screen_says: ['Action: operator', No valid host was found]}
+
+nova22-owners-and-a-guest-stopped-vms:
+  about: owners have stopped web3 and paused db3, and db2 has powered itself off (troubleshoot)
+  base: nova22-owners-and-a-guest-stopped-vms
+  playbook: analyse
+  truth: {outcome: healthy, causes: [], affected_ports: 0}
+
+nova22-paused-with-virsh:
+  about: virsh has paused web1, beside the VMs that owners and a guest have stopped (troubleshoot)
+  base: nova22-paused-with-virsh
+  playbook: analyse
+  truth: {outcome: faults, causes: [vm.guest.state@compute1], affected_vms: [acme/web1], says: [virsh resume], no_fix_says: [was bound to]}
+
+nova22-destroyed-with-virsh:
+  about: virsh has destroyed web1, and Nova has then stopped it by itself (troubleshoot)
+  base: nova22-destroyed-with-virsh
+  playbook: analyse
+  truth: {outcome: faults, causes: [vm.guest.state@compute1], affected_vms: [acme/web1], says: [not by its owner]}
+
+nova22-host-lost-power:
+  about: compute1 lost power and is back without nova-compute, so Nova shows three VMs as ACTIVE. The owner had stopped web3 (troubleshoot)
+  base: nova22-host-lost-power
+  playbook: analyse
+  truth: {outcome: faults, causes: [vm.guest.state@compute1], most_causes: 1, affected_vms: [acme/db2, acme/db3, acme/web1]}
+
+nova22-host-was-rebooted:
+  about: systemctl has rebooted compute1, and Nova has since stopped three VMs by itself. The owner had stopped web3 (troubleshoot)
+  base: nova22-host-was-rebooted
+  playbook: analyse
+  truth:
+    outcome: faults
+    causes: [vm.guest.state@compute1]
+    most_causes: 1
+    affected_vms: [acme/db2, acme/db3, acme/web1]
+    screen_says: [Do the same for 2 others]
+    screen_never_says: [was bound to]

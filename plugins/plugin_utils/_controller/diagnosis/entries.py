@@ -115,19 +115,12 @@ def fix_with_former_value(cause: CauseEntry, changes: Sequence[RecentChange]) ->
     related = [change for change in changes_touching([cause], changes) if change["kind"] != "host"]
     mentioned = [change for change in related if any(change["text"] in finding["message"] for finding in cause["findings"])]
     # A status is reported and not set, so nobody can restore it.
-    settings = (change for change in mentioned or _without_undone(related) if " status " not in (change["previous_value"] or ""))
+    settings = (change for change in mentioned or related if " status " not in (change["previous_value"] or ""))
     with_former_value = [change for change in settings if change["previous_value"]]
     sentences = [cause["remedy"]]
     if with_former_value:
         sentences.append(t("past.fix", time=moment(with_former_value[0]["time"]), former=with_former_value[0]["previous_value"]))
     return " ".join(sentences)
-
-
-def _without_undone(changes: Sequence[RecentChange]) -> list[RecentChange]:
-    """Leave out the changes to the binding of a port that was last bound again, as at each start of its VM. Nothing needs restoring."""
-    bindings = sorted((change for change in changes if change["writer"] == "binding"), key=lambda change: -change["age_s"])
-    latest = {change["id"]: change for change in bindings}
-    return [change for change in changes if change["writer"] != "binding" or latest[change["id"]]["previous_value"]]
 
 
 def changes_touching(causes: Iterable[CauseEntry], changes: Sequence[RecentChange]) -> list[RecentChange]:

@@ -88,7 +88,7 @@ _CONDITIONS = {
         "warn",
         "guest",
         "was shut down on {host}, probably by its own operating system, and Nova has not noticed",
-        "If it should run: {restore} If Nova goes on showing it as running, check nova-compute on {host}.",
+        "If Nova goes on showing it as running, check nova-compute on {host}. Its owner can then start it again.",
     ),
     "suspended": _Condition("info", "tenant", "is suspended on {host}", "If it should run: {start}"),
     "paused": _Condition("info", "tenant", "is paused on {host}", "If it should run: {unpause}"),

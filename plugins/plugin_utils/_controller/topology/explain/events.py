@@ -172,8 +172,11 @@ def _verb_for_former_value(write: Write) -> str:
     """Return the words between an object's name and the values that a write replaced."""
     if write.kind == "Rule":
         return "was:"
-    changes_only_binding = write.kind == "Port" and set(map(field_label, _changed_fields(write))) <= {"host", "interface"}
-    return "was bound to" if changes_only_binding else "had"
+    return "was bound to" if _changes_only_binding(write) else "had"
+
+
+def _changes_only_binding(write: Write) -> bool:
+    return write.kind == "Port" and set(map(field_label, _changed_fields(write))) <= {"host", "interface"}
 
 
 def _main_write_first(write: Write) -> tuple[bool, int, str, str]:
@@ -214,9 +217,17 @@ class TransactionDescriber(Struct, frozen=True):
         if details:
             text += f" ({'; '.join(details)})"
         former = ""
-        if old_values and not _is_cosmetic(write):
+        if old_values and not _is_cosmetic(write) and not self._is_bound_as_before(write):
             former = f"{subject} {_verb_for_former_value(write)} {old_values}"
         return self._build_event(transaction, owner, text, former)
+
+    def _is_bound_as_before(self, write: Write) -> bool:
+        """Return whether a write has changed a port's binding, which is now back. Nova unbinds and binds a port at each start of its VM."""
+        port = self.topology.ports.get(uuid_of(write.node)) if _changes_only_binding(write) else None
+        if port is None or not port.host_id:
+            return False
+        values_before = list((write.old or {}).values())
+        return port.host_id in values_before and port.interface in values_before
 
     def session_end_event(self, endings: Sequence[Transaction]) -> Event:
         """Describe the end of one or more agent sessions as a single event.
