@@ -67,12 +67,11 @@ def test_packets_that_a_host_drops_are_misdirected_unless_they_are_for_its_lefto
 @pytest.mark.parametrize(
     ("hosts_per_round", "lost_count", "round_count"),
     [
-        pytest.param(100, 0, 1, id="one round covers all hosts"),
-        pytest.param(1, 0, 1, id="Nova settles the hosts that the round leaves out"),
-        pytest.param(1, 1, 2, id="a VM that should run gets a round of its own"),
+        pytest.param(100, 0, 0, id="Nova's listing settles all hosts"),
+        pytest.param(1, 1, 1, id="a VM that should run gets a round of its own"),
     ],
 )
-def test_leftovers_on_many_hosts_need_one_round_and_hide_no_lost_vm(hosts_per_round, lost_count, round_count, tmp_path, monkeypatch):
+def test_leftovers_on_many_hosts_need_no_round_and_hide_no_lost_vm(hosts_per_round, lost_count, round_count, tmp_path, monkeypatch):
     """One VM is gone from each compute host. Nova has deleted them all, except the lost ones, which it shows as active."""
     monkeypatch.setattr(problems, "MAX_HOSTS", hosts_per_round)
     monkeypatch.setattr(intent_verification, "LARGE_CLOUD_PORTS", 0)

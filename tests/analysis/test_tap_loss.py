@@ -56,6 +56,6 @@ def test_one_halted_guest_is_only_a_note(tmp_path):
 
 
 def test_the_tap_of_a_paused_guest_does_not_count_against_its_host(tmp_path):
-    """Three stalled taps would fail; two are a warning."""
+    """Two stalled taps would fail while no other passes packets; one is a note."""
     web1_is_paused = replaced("compute1", "vm.libvirt", '"name":"web1"', '"status":"paused","reason":"user","name":"web1"')
-    assert statuses_of_discards(tmp_path, [web1_is_paused, *losing([ALL, ALL, ALL])]) == {"warn"}
+    assert statuses_of_discards(tmp_path, [web1_is_paused, *losing([ALL, ALL])]) == {"info"}

@@ -12,7 +12,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
 from tests.support.analyses import diagnose, function_named, next_confirmation_round
-from tests.support.edits import Edit, timed_out
+from tests.support.edits import ChangeOutput, Edit, timed_out
 from tests.support.records import record_with
 
 
@@ -53,7 +53,9 @@ def test_every_check_that_covers_another_exists():
 
 
 def test_traffic_does_not_show_a_function_working_while_one_of_its_checks_lacks_evidence(tmp_path):
-    diagnosis = diagnose(healthy_except(tmp_path, [timed_out("compute1", "underlay.kernel_log")]))
+    refusal = "dmesg: read kernel buffer failed: Operation not permitted\n"
+    closed_log = ChangeOutput(hosts=["compute1"], command="underlay.kernel_log", stdout="", stderr=refusal)
+    diagnosis = diagnose(healthy_except(tmp_path, [closed_log]))
     tunnels = function_named("tunnels", diagnosis)
     assert tunnels["state"] == "not_tested"
     assert tunnels["hosts"] == ["compute1"]

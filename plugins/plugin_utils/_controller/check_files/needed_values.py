@@ -84,7 +84,7 @@ KNOWN_VALUES = (
     KnownValues(("running",), "if kept", lambda check: check.log),
     KnownValues((LAST_ERROR, BLOCKER, CONSEQUENCE), "added"),
     # titles, remedies and the screen
-    KnownValues(("message", "changed", "others", "vms"), "if quoted"),
+    KnownValues(("message", "changed", "others", "vms", "domain"), "if quoted"),
 )
 
 # What a condition on a finding can test besides its values: the status, the share of hosts on which the check failed, and the parts of a

@@ -1,6 +1,6 @@
 exit_code: 2
 functions:
-  changes: unknown on zk1
+  changes: unknown
   connections: unknown
   dhcp: not_offered
   metadata: not_offered

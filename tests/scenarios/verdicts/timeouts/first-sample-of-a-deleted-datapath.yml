@@ -18,7 +18,7 @@ functions:
   metadata: broken on hv1
   outside: broken on hv1
   tunnels: broken on hv1
-gaps: 1
+gaps: 3
 incomplete_hosts:
   hv1: partial
 not_checked:

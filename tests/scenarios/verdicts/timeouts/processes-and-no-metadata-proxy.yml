@@ -1,13 +1,13 @@
 exit_code: 2
 functions:
   balancers: not_tested
-  changes: unknown on compute1
-  connections: unknown on compute1
-  dhcp: unknown on compute1
+  changes: not_tested
+  connections: seen_working on compute1
+  dhcp: not_tested
   metadata: unknown on compute1
   outside: not_tested
-  tunnels: unknown on compute1
-gaps: 2
+  tunnels: seen_working on compute1 gw1
+gaps: 1
 incomplete_hosts:
   compute1: partial
 not_checked:

@@ -35,7 +35,7 @@ unconfirmed:
 - meta.host.answered@gw2
 vms:
   affected: 1
-  unknown: 3
+  fine: 3
 warnings:
 - meta.host.answered@192.0.2.31
 - meta.host.answered@192.0.2.32

@@ -243,6 +243,7 @@ class TestTwoSamples:
             "rx_bytes": 10000,
             "rx_errors": 0,
             "rx_dropped": 10,
+            "rx_missed": 0,
             "tx_packets": 0,
             "tx_bytes": 0,
             "tx_errors": 0,

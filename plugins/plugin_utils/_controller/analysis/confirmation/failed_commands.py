@@ -11,6 +11,7 @@ from msgspec.structs import replace
 
 from .....module_utils._host.collector.command import DEADLINE_PASSED, Output
 from .....module_utils._host.evidence import COMMAND_NOT_FOUND, FINISHED, NOT_EXECUTABLE
+from .....module_utils._host.redaction.outputs import REDACTION_TIMED_OUT
 from ...fleet.hosts import Host
 from ...model import Evidence, Finding
 from ...record.record import Record
@@ -82,9 +83,10 @@ def _outputs_of(sources: set[Evidence], record: Record) -> dict[Evidence, list[O
 def _has_failed(output: Output) -> bool:
     """Return whether a command gave no result, although the host has what it needs: its program, its files and the right to read them.
 
-    For the readers of the topology only time counts, because they also fail or are left out if the run has no credentials.
+    For the readers of the topology only time counts, because they also fail if the run has no credentials. The same holds for a command
+    that was not run, which has many harmless reasons.
     """
-    if output.command_id.startswith("topology."):
+    if output.command_id.startswith("topology.") or output.state == "not_run":
         return _ran_out_of_time(output)
     if output.state not in FINISHED:
         return True
@@ -94,4 +96,4 @@ def _has_failed(output: Output) -> bool:
 
 
 def _ran_out_of_time(output: Output) -> bool:
-    return output.state in ("timeout", "abandoned") or output.reason.startswith(DEADLINE_PASSED)
+    return output.state in ("timeout", "abandoned") or output.reason.startswith((DEADLINE_PASSED, REDACTION_TIMED_OUT))

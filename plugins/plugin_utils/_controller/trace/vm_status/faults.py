@@ -123,7 +123,8 @@ class Faults:
                 continue
             if finding["status"] == "fail":
                 return Stage(stage_name, Status.BROKEN, finding["message"], owner="operator", fix=finding["remedy"])
-            if finding["values"].get(TRANSITIONAL_STATE) == "waiting to migrate":  # it still uses its port as usual
+            is_waiting = finding["values"].get(TRANSITIONAL_STATE) == "waiting to migrate"  # that explains no fault
+            if is_waiting and any(uuid in affected_ports(cause) for cause in self._diagnosis["causes"]):
                 continue
             status = Status.PROVISIONAL if finding["status"] == "info" else Status.UNKNOWN
             return Stage(stage_name, status, finding["message"], fix=finding["remedy"])

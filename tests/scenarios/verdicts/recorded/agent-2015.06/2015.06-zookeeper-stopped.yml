@@ -24,7 +24,7 @@ functions:
   metadata: not_offered
   outside: broken on gw1
   tunnels: broken on compute1
-gaps: 1
+gaps: 2
 not_checked:
   compute1 gw1:
     agent: config.zk_hosts log.level

@@ -27,7 +27,7 @@ functions:
   metadata: not_offered
   outside: broken on compute1 gw1
   tunnels: broken on compute1 gw1
-gaps: 2
+gaps: 3
 incomplete_hosts:
   192.0.2.31: partial
   192.0.2.32: partial
