@@ -67,7 +67,7 @@ class QueriedName(Struct):
 
 
 class Lookup(Struct):
-    """The results of looking up the VMs that the user named."""
+    """The results of looking up VMs: those that the user named, and those that do not run."""
 
     names: list[QueriedName] = []
     gaps: list[str] = []  # why a VM may have been missed, as phrases that contain no names
