@@ -41,10 +41,11 @@ def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
 
 
 def _assert_agreement(causes: list, functions: list) -> None:
-    """Assert that each affected VM has lost a function, and that exactly the lost functions are broken."""
+    """Assert that each affected VM has lost a function, and that exactly the lost functions are broken or degraded."""
     for cause in causes if functions else ():
         impact = cause["impact"]
-        broken = {function["name"] for function in functions if function["state"] == "broken" and cause["number"] in function["causes"]}
+        failing = (function for function in functions if function["state"] in ("broken", "degraded"))
+        broken = {function["name"] for function in failing if cause["number"] in function["causes"]}
         lost = {port: set(loss["functions"]) for loss in impact["losses"] for port in loss["ports"]}
         assert lost.keys() == {vm["port"] for vm in impact["vms"]}.union(impact["more_ports"]), cause["title"]
         assert all(of_port and of_port <= broken for of_port in lost.values()), cause["title"]

@@ -1083,13 +1083,15 @@ ansible_facts:
             received: {description: Number of replies received., type: int}
             rtt_avg_ms: {description: 'Mean round trip, in milliseconds.', type: float}
         path_probes:
-          description: The path probes that the host sent.
-          type: dict
+          description: ''
+          type: list
+          elements: dict
           contains:
-            protocol: {description: 'tcp without Python or root: each flow is then one attempt to connect to a closed
-                port. One of V(udp), V(tcp).', type: str}
-            port: {description: The port that they were sent to., type: int}
-            size_bytes: {description: 'Size of the full-size ones, IP header included, in bytes; null for TCP.', type: int}
+            address: {description: Its tunnel address., type: str}
+            port: {description: The UDP port that they were sent to., type: int}
+            size_bytes: {description: 'Size of the full-size ones, IP header included, in bytes.', type: int}
+            is_slow: {description: 'Whether they confirm earlier ones, so the flows were repeated slowly, and the best
+                ones too.', type: bool}
             was_listening: {description: Whether the host counted the probes of its peers., type: bool}
             peers:
               description: The first series, by peer.

@@ -28,6 +28,9 @@ checks:
     causes:
       conclusive: true
       ruled_out_by: [underlay.link.oper_up]
+      in_whole_rack:
+        title: "the switch of {rack} seems to be down: all {n} hosts there have lost their carrier, while other racks have theirs"
+        remedy: Check the power and the state of the switch of {rack}, and whether its ports were shut down.
     explains:
       - checks: [underlay.link.flaps]
         join: same
@@ -1429,11 +1432,11 @@ checks:
     asserts: Datagrams to the tunnel port arrive on each of many paths through a routed underlay.
     subjects: fleet.probed_pairs
     subject: {kind: pair, name: to_address}
+    skip_when: peer != '' and (not known(loss) or standing != 'confirmed')
+    skip_reason: the peer got no probe, or their loss is not confirmed; the other checks of the paths say so
     fails_when: loss != 'none'
-    keeps: [arrived, other_path_answered]
+    keeps: [arrived, other_path_answered, tolerable_loss_ratio]
     message:
-      - when: by_tcp
-        text: "{lossy_flows} of {flows} TCP connections from {host} to {peer} get no reply while the others do, so some connections fail"
       - when: loss == 'all'
         text: "no datagram gets through between {host} and {peer} on udp/{udp_port}, on any of {flows} flows"
       - when: loss == 'whole_flows'
@@ -1453,9 +1456,17 @@ checks:
       breaks: [tunnels]
       proof:
         run: &trace_the_flow traceroute -nU -p {udp_port} -s {from_address} --sport={source_port} -m 5 -q 1 {to_address}
-        run_for: &at_full_size
-          loss: {large: 'traceroute -FnU -p {udp_port} -s {from_address} --sport={source_port} -m 5 -q 1 {to_address} {size_bytes}'}
-        look_for: &its_routers the routers of this very flow, up to where it is dropped. The peer itself never answers
+        run_for: &by_loss
+          loss:
+            large: traceroute -FnU -p {udp_port} -s {from_address} --sport={source_port} -m 5 -q 1 {to_address} {size_bytes}
+            # Both ends count. Only the sender has the source address, so traceroute ends at once on the other.
+            scattered: >-
+              timeout 20 tcpdump -pni any -w /dev/null src {from_address} and udp src port {source_port} & sleep 3;
+              for i in $(seq 100); do traceroute -nU -p {udp_port} -s {from_address} --sport={source_port} -f 64 -m 64 -q 10 -w 0.002
+              {to_address} {size_bytes}; done >/dev/null 2>&1; wait
+        both_ends: true
+        look_for: &its_routers >-
+          where the trace of this very flow ends on {sender}, or else fewer of its 1000 packets captured on {receiver}. The peer never replies
         output: underlay.path_probes
         line: '^flow {to_address} port {source_port} '
       tunnel_map: {fail: lost, pass: pinged}
@@ -1470,42 +1481,82 @@ checks:
     asserts: No switch, link or uplink of a routed underlay loses the datagrams that cross it.
     subjects: fleet.fabric_parts
     subject: {kind: object, name: name}
-    fails_when: loss != 'none'
-    keeps: [vm_ports]
+    fails_when: loss != 'none' and standing == 'confirmed'
+    warns_when: standing in ['passed', 'policed', 'filtered']
+    unknown_when: standing != 'confirmed'
+    keeps: [vm_ports, tolerable_loss_ratio]
     message:
+      - when: standing == 'passed'
+        text: "{name} lost path probes, but that has passed; a few seconds later, all arrived"
+      - when: standing == 'policed'
+        text: "a policer is likely in {name}: bursts of path probes to udp/{udp_port} are lost, while slow ones arrive"
+      - when: standing == 'filtered'
+        text: "a policer or filter is likely in {name}: path probes to udp/{udp_port} are lost, while the tunnels' own packets arrive"
+      - when: standing == 'unconfirmed'
+        text: "{name} lost path probes on {flows_ratio:.0%} of the flows, but they were not repeated, and no other packets show a loss"
+      - when: standing == 'disputed'
+        text: "{name} loses path probes, but the tunnels' counters show no loss, so a filter may drop only the probes"
+      - when: standing == 'other_zone'
+        text: "{name} loses path probes in the tunnel zone {tunnel_zone}, but no flow shows whether the hosts use that zone"
       - when: loss == 'all' and part == 'racks'
         text: "{name} is lost: in at least one direction, no datagram to udp/{udp_port} gets through"
       - when: loss == 'all'
         text: "{name} passes no datagram to udp/{udp_port}, so tunnels to other racks fail; that holds in at least one direction"
+      - when: loss == 'whole_flows' and part in ['racks', 'rack', 'network']
+        text: "{name} drops all packets of {flows_ratio:.0%} of the flows, so some connections fail; no single part stands out"
       - when: loss == 'whole_flows'
         text: "{name} drops all packets of some flows, so some connections fail; {flows} probed flows show it"
       - when: loss == 'large'
         text: "{name} drops {size_bytes}-byte packets, so some connections stall; small ones pass, as {flows} probed flows show"
+      - when: flows_ratio >= 0.9
+        text: "{name} loses {loss_ratio:.0%} of the packets, so connections are slow; {flows} probed flows show it"
       - "{name} loses {loss_ratio:.0%} of the packets of some flows, so some connections are slow; {flows} probed flows show it"
     remedy:
-      - when: loss == 'all' and part == 'racks'
-        text: Look for a missing or discarding route, or a filter, on the leaves of both racks.
+      - when: standing == 'passed'
+        text: Look in the logs of the switches for a link or a route that changed during this run.
+      - when: standing in ['policed', 'filtered']
+        text: Check whether the switches or firewalls limit or filter udp/{udp_port}. The VMs need no change if their tunnels are exempt.
+      - when: standing == 'unconfirmed'
+        text: run again, so that the probes are repeated
+      - when: standing != 'confirmed'
+        text: run `ansible-playbook midonet.diagnostics.connectivity`, which sends test packets through the tunnels themselves
+      - when: loss == 'all' and part in ['racks', 'network']
+        text: Look for a missing or discarding route, or a filter that drops udp/{udp_port}, on the routers between those racks.
       - when: loss == 'all'
         text: Check the routes and uplinks of {name}, and look for a filter there that drops udp/{udp_port}.
+      - when: loss == 'large' and part in ['racks', 'rack', 'network']
+        text: Find the link in {name} that does not pass {size_bytes} bytes, and raise its MTU at both ends.
       - when: loss == 'large'
         text: Raise the MTU of {name} to {size_bytes} or more, at both ends of each cable.
       - when: ends_at_leaf
         text: >-
           Check {name} for a filter that drops udp/{udp_port}, and the counters of its links to the spines, with each member of a port
           channel. The flows end before a spine answers, so their trace cannot name the link.
-      - when: part in ['switch', 'rack']
+      - when: part in ['racks', 'rack', 'network']
         text: >-
-          Check the forwarding table and error counters of {name}, and look for a filter that drops udp/{udp_port}. If another switch can
-          carry its traffic, drain it meanwhile.
-      - Take {name} out of service, and check the cable and the counters at both ends. If it is a port channel, compare its members.
+          On {leaves}, compare the counters of packets, errors and queue drops of the links to the spines. A link or a spine that differs
+          from the others is the likely fault.
+      - when: loss == 'scattered'
+        text: >-
+          First read the counters of errors and queue drops on the ports of {name}. Errors point to a cable or a transceiver. Queue drops
+          mean congestion, which needs more capacity or less load.
+      - when: part == 'switch' and is_redundant
+        text: >-
+          Check the forwarding table and error counters of {name}, and look for a filter that drops udp/{udp_port}. If the other switches
+          can carry its traffic, drain it meanwhile.
+      - when: is_redundant
+        text: Take {name} out of service, and check the cable and the counters at both ends. If it is a port channel, compare its members.
+      - Check the forwarding table of {name}, and the counters of each link.
     report:
       label: faults in the fabric
       caption: packets lost
+      needed_for: [tunnels]
       breaks: {tunnels: {}, outside: {has_gateway: [true]}}
-      proof: {run: *trace_the_flow, run_for: *at_full_size, look_for: *its_routers, host: sender}
+      proof: {run: *trace_the_flow, run_for: *by_loss, look_for: *its_routers, hosts: [sender, receiver]}
       picture: fabric
     causes:
       other_hosts: hosts
+      sums_up: underlay.paths.delivery
     explains:
       - checks: [underlay.paths.delivery, overlay.tunnel.delivery, overlay.tunnel.large, connectivity.tunnel.delivery, underlay.ping.peer,
                  underlay.ping.quality, underlay.ping.server, underlay.mtu.path, underlay.mtu.server]
@@ -1534,19 +1585,27 @@ checks:
   - id: underlay.paths.tested
     asserts: The path probes have tested the uplinks of all hosts.
     subjects: fleet.probe_coverage
-    subject: {kind: object}
-    info_when: len(untested_hosts) > 0 or len(tcp_hosts) > 0 or gre_pairs > 0
+    subject: {kind: object, name: name}
+    info_when: len(untested_hosts) > 0 or len(unprobed_racks) > 0 or gre_pairs > 0
+    keeps: [unprobed_racks]
     message:
-      - when: len(tcp_hosts) > 0
-        text: >-
-          without Python or root, the paths of {tcp_hosts} were probed with TCP, which shows no small MTU, no slight loss, no filter for the
-          tunnels' port, and no hop
+      - when: len(unprobed_racks) > 0 and known(closed_port)
+        text: the paths between some racks were not probed, because nothing arrives on udp/{closed_port}
+      - when: len(unprobed_racks) > 0 and len(unable_hosts) > 0
+        text: the paths between some racks were not probed, because that needs Python and root; {unable_hosts} lack either
+      - when: len(unprobed_racks) > 0
+        text: the paths between some racks were not probed in the tunnel zone {name}
       - when: gre_pairs > 0
         text: GRE has no ports, so the paths that the tunnels of {gre_pairs} pairs of hosts take were not probed; UDP was sent instead
       - the path probes tested the switches, but not the uplinks of {untested_hosts}
-    remedy: Run `ansible-playbook midonet.diagnostics.connectivity`, which sends test packets through the tunnels of every host.
+    remedy:
+      - when: known(closed_port)
+        text: Open udp/{closed_port} between the agents' hosts, or run `ansible-playbook midonet.diagnostics.connectivity`.
+      - Run `ansible-playbook midonet.diagnostics.connectivity`, which sends test packets through the tunnels of every host.
     report:
       label: paths not probed
+      needed_for: [tunnels]
+      breaks: []
 
   - id: underlay.firewall.ports
     asserts: The firewall allows the traffic that the host's roles need, in both directions.

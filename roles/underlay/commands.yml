@@ -254,13 +254,12 @@ commands:
       In a routed underlay, starts a process that counts the path probes of a few peers. It writes no file, and ends when they have finished,
       or within minutes.
     groups: [compute, gateway]
-    needs: [tunnel_address, probe_port, probe_port_kind, probe_token, test_lifetime, probe_peers]
+    needs: [test_lifetime, probe_zones]
     command: |
       # The collector ends all processes that have this variable.
       unset MIDONET_COLLECTOR
       [ "$(id -u)" = 0 ] && find_python 2>/dev/null || exit 0
-      run_python "$(include probe_paths.py)" \
-        "listen $tunnel_address $probe_port $probe_token $test_lifetime $probe_port_kind ${probe_peers#none}"
+      run_python "$(include probe_paths.py)" "listen $test_lifetime $probe_zones"
     priority: normal
     cap: 4096
     only_for: [underlay]
@@ -270,18 +269,15 @@ commands:
     label: the probing of the paths
     describes: >-
       In a routed underlay, sends small and full-size datagrams from 32 source ports to the tunnel port of up to four peers, which discard
-      them. Flows that lose some are repeated and traced. Without Python or root, tries 32 TCP connections to their closed port 6699 instead.
+      them. With GRE or a kernel before 4.9, they go to udp/6699. Flows that lose some are repeated and traced. Needs Python and root.
     groups: [compute, gateway]
-    needs: [tunnel_address, probe_port, probe_token, test_lifetime, probe_size, probe_peers]
+    needs: [test_lifetime, probe_slow_packets, probe_zones]
     command: |
       if [ "$(id -u)" = 0 ] && find_python 2>/dev/null; then
-        run_python "$(include probe_paths.py)" "send $tunnel_address $probe_port $probe_token $test_lifetime $probe_size ${probe_peers#none}"
-        exit
+        run_python "$(include probe_paths.py)" "send $test_lifetime $probe_slow_packets $probe_zones"
+      else
+        echo "not sent"
       fi
-      echo "from $tunnel_address port 6699 tcp"
-      for peer in ${probe_peers#none}; do
-        { for _ in $(seq 32); do connect "$peer" 6699 & done; wait; } | sort | uniq -c
-      done
     priority: normal
     timeout: 30
     cap: 16384

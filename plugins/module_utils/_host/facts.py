@@ -134,7 +134,7 @@ class HostFacts(TypedDict):
     bgp: Bgp | None
     probes: Probes | None
     server_pings: Annotated[list[ServerPing] | None, "Pings to a sample of the servers, in the second round."]
-    path_probes: PathProbes | None
+    path_probes: list[PathProbes] | None
     connectivity: Connectivity | None
     watch: Annotated[list[Series] | None, "What the playbook watch sampled once a second."]
 

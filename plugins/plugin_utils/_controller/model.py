@@ -55,6 +55,10 @@ PROVISIONAL: tuple[FindingState, ...] = ("transitional", "unsettled", "gone", "o
 
 # Key in Finding.values of a warning that became a failure because it applies to all subjects. It says what the cloud lacks as a result.
 CONSEQUENCE = "true_of_all"
+# Key in Finding.values: the share of lost packets, if it only slows connections. The functions that the failure breaks are then degraded.
+TOLERABLE_LOSS = "tolerable_loss_ratio"
+# Key in Finding.values: for each rack whose paths to another were not probed, its hosts, separated by spaces.
+UNPROBED_RACKS = "unprobed_racks"
 
 # Key in Finding.values for the other host that a log message mentions (fleet/log_messages.py).
 OTHER_HOST = "other_host"

@@ -1,11 +1,14 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Count the datagrams that many UDP flows lose between tunnel addresses, and trace the flows that lose some.
+"""Count the datagrams that many UDP flows lose between tunnel addresses, and trace some of the flows.
 
 The argument is one of:
 
-    listen ADDRESS PORT TOKEN SECONDS tunnel|other SENDER...    count in the background, until all have finished or the time is up
-    send ADDRESS PORT TOKEN SECONDS SIZE PEER...                probe the peers, whose listeners live for at least that long
+    listen SECONDS ZONE...          count in the background, until all senders have finished or the time is up
+    send SECONDS PACKETS ZONE...    probe the peers, whose listeners live for at least that long
+
+A ZONE is ADDRESS:PORT:TOKEN:tunnel|other:SENDER:... to listen, and ADDRESS:PORT:TOKEN:SIZE:PEER:... to send. A PEER that ends with "%" may
+have the port closed. PACKETS is 0, except in a confirmation round, which repeats the worst and the best flows slowly with that many.
 
 A datagram begins like VXLAN without the VNI flag, so the tunnel's socket discards it. Raw sockets see it first. docs/internals/fabric.md
 explains the design, and _host/underlay/path_probes.py the output.
@@ -28,6 +31,9 @@ MOST_REPEATED = 6  # flows; a Linux router sends no more ICMP errors to one host
 MOST_HOPS = 5
 CONTROL_PATHS = 16  # questions and reports take this many paths, so that one of them works
 GAP_S = 0.0005
+SLOW_S = 4.0  # a slow repetition takes at least this long,
+SLOW_GAP_S = 0.005  # and sends at most 400 datagrams a second
+REFILL_S = 1  # lets a policer recover from the first series
 PATIENCE_S = 0.5
 DELAY_S = 0.05  # lets the packets on a slower path arrive before the question does
 
@@ -143,10 +149,7 @@ def hold_port(endpoint):
 
 
 def detach():
-    """Go on in a process that outlives the connection to the host."""
-    sys.stdout.flush()
-    if os.fork():
-        os._exit(0)
+    """Let this child process outlive the connection to the host."""
     os.setsid()
     nothing = os.open(os.devnull, os.O_RDWR)
     for descriptor in range(3):
@@ -170,22 +173,40 @@ def ask(endpoint, peers, question):
     return totals
 
 
-def send_series(endpoint, flows, packets, size):
+def send_series(endpoint, flows, packets, size, gap_s=GAP_S):
     """Send small and large datagrams on each of the flows, which are (peer, number)."""
     for _packet in range(packets):
         for peer, flow in flows:
             endpoint.send(flow, peer, SMALL, flow)
             endpoint.send(flow, peer, LARGE, flow, size)
-            time.sleep(GAP_S)
+            time.sleep(gap_s)
 
 
-def choose_repeated(lossy_by_peer, totals):
-    """Return the worst few of the lossy flows as (peer, number), taking them from all peers in turn."""
-    ranked = []
-    for peer, flows in lossy_by_peer.items():
-        worst_first = sorted(flows, key=lambda flow: sum(totals[peer][flow]) if peer in totals else 0)
-        ranked += [(rank, peer, flow) for rank, flow in enumerate(worst_first)]
+def send_slowly(endpoint, flows, packets, size):
+    """Send a series at a rate that a policer lets through, while a bad link loses the same share as before."""
+    time.sleep(REFILL_S)
+    send_series(endpoint, flows, packets, size, max(SLOW_GAP_S, SLOW_S / (packets * len(flows))))
+
+
+def take_in_turn(flows_by_peer):
+    """Return the first few of the flows as (peer, number), taking them from all peers in turn."""
+    ranked = [(rank, peer, flow) for peer, flows in flows_by_peer.items() for rank, flow in enumerate(flows)]
     return [(peer, flow) for _rank, peer, flow in sorted(ranked)[:MOST_REPEATED]]
+
+
+def worst_flows(totals, peers):
+    """Return the few flows that lost most of their first packets."""
+    return take_in_turn({peer: by_received(totals, peer, lossy_flows(totals, peer)) for peer in peers})
+
+
+def best_flows(totals, peers):
+    """Return the few flows that lost fewest. Their traces show which parts of the network are not at fault."""
+    return take_in_turn({peer: by_received(totals, peer, range(FLOWS))[::-1] for peer in peers if peer in totals})
+
+
+def by_received(totals, peer, flows):
+    """Sort the numbers of some flows to a peer by the packets that have arrived."""
+    return sorted(flows, key=lambda flow: sum(totals[peer][flow]) if peer in totals else 0)
 
 
 def trace(endpoint, flows):
@@ -244,15 +265,20 @@ def summary_of(peer, totals):
     return "peer %s flows %d lost %d dead %d" % (peer, FLOWS, len(lossy), dead)
 
 
-def probe(endpoint, size, peers):
+def probe(endpoint, size, peers, slow_packets):
     """Yield the lines of output for the peers: a summary of each, and the flows that were repeated and traced.
 
     A busy peer may miss one of the two questions, and that must not look like a loss.
     """
     send_series(endpoint, list(itertools.product(peers, range(FLOWS))), FIRST_PACKETS, size)
     first = ask(endpoint, peers, 1)
-    flows = choose_repeated({peer: lossy_flows(first, peer) for peer in peers}, first)
-    send_series(endpoint, flows, REPEATED_PACKETS, size)
+    flows = worst_flows(first, peers)
+    packets = slow_packets or REPEATED_PACKETS
+    if slow_packets:
+        flows += [flow for flow in best_flows(first, peers) if flow not in flows]
+        send_slowly(endpoint, flows, packets, size)
+    else:
+        send_series(endpoint, flows, packets, size)
     second = ask(endpoint, {peer for peer, _flow in flows}, 2) if flows else {}
     for peer in set(second) - set(first):
         first[peer] = [(min(small, FIRST_PACKETS), min(large, FIRST_PACKETS)) for small, large in second[peer]]
@@ -261,37 +287,62 @@ def probe(endpoint, size, peers):
     counted = [(peer, flow) for peer, flow in flows if peer in second or peer not in first]
     for (peer, flow), hops in sorted(trace(endpoint, counted).items()) if counted else ():
         totals = zip(second[peer][flow], first[peer][flow]) if peer in second else [(0, 0)] * 2
-        small, large = [min(REPEATED_PACKETS, total - before) for total, before in totals]
+        small, large = [min(packets, total - before) for total, before in totals]
         port = endpoint.sockets[flow].getsockname()[1]
-        counts = "sent %d small %d large %d" % (REPEATED_PACKETS, small, large)
+        counts = "sent %d small %d large %d" % (packets, small, large)
         yield "flow %s port %d dev %s %s via %s" % (peer, port, uplink_of(endpoint, peer, port), counts, " ".join(hops))
 
 
-def send(endpoint, seconds, size, peers):
-    """Probe the peers and print the results. Silence shows a loss only if the listeners were running, so say whether this host's is."""
-    ends = time.time() + seconds
-    is_listening = bool(ask(endpoint, [endpoint.address], 0))
-    lines = list(probe(endpoint, size, peers))
-    for flow, peer in itertools.product(range(CONTROL_PATHS), peers + [endpoint.address]):
+def send(endpoint, size, marked_peers, slow_packets):
+    """Probe the peers, and return the lines of output. They say whether this host's listener runs, because only then is silence a loss.
+
+    A peer whose port may be closed is first asked from each source port, and gets nothing more unless it answers.
+    """
+    peers = [peer.rstrip("%") for peer in marked_peers]
+    may_be_closed = [peer for peer in peers if peer not in marked_peers]
+    answers = ask(endpoint, [endpoint.address] + may_be_closed, 0)
+    closed = [peer for peer in may_be_closed if peer not in answers]
+    reachable = [peer for peer in peers if peer not in closed]
+    listens = "yes" if endpoint.address in answers else "no"
+    lines = ["from %s port %d size %d listen %s%s" % (endpoint.address, endpoint.port, size, listens, " slow" if slow_packets else "")]
+    lines += [summary_of(peer, {}) for peer in closed]
+    lines += probe(endpoint, size, reachable, slow_packets) if reachable else []
+    for flow, peer in itertools.product(range(CONTROL_PATHS), reachable + [endpoint.address]):
         endpoint.send(flow, peer, DONE, 0)
+    return lines
+
+
+def send_in_zones(seconds, slow_packets, zones):
+    """Probe one zone after the other, and print the results unless the listeners may have ended first."""
+    ends = time.time() + seconds
+    lines = []
+    for zone in zones:
+        endpoint = Endpoint(zone[0], int(zone[1]), int(zone[2]), FLOWS, reads_reports=True)
+        lines += send(endpoint, int(zone[3]), zone[4:], slow_packets)
     if time.time() > ends:
         sys.exit("the probes ended later than the processes that count them")
-    summary = "from %s port %d size %d listen %s" % (endpoint.address, endpoint.port, size, "yes" if is_listening else "no")
-    sys.stdout.write("".join(line + "\n" for line in [summary] + lines))
+    sys.stdout.write("".join(line + "\n" for line in lines))
+
+
+def listen_in_zones(seconds, zones):
+    """Start a process that counts for each zone. Its sockets are open before this returns."""
+    for zone in zones:
+        endpoint = Endpoint(zone[0], int(zone[1]), int(zone[2]), CONTROL_PATHS, reads_reports=False)
+        held = hold_port(endpoint) if zone[3] == "other" else []  # the agent must be able to open its tunnel port at any time
+        if not os.fork():
+            detach()
+            listen(endpoint, seconds, zone[4:] + [zone[0]], held)
+            return
 
 
 def main():
     """Listen or send, as the argument says."""
     words = sys.argv[1].split()
-    mode, address = words[:2]
-    port, token, seconds = map(int, words[2:5])
-    if mode == "send":
-        send(Endpoint(address, port, token, FLOWS, reads_reports=True), seconds, int(words[5]), words[6:])
-        return
-    endpoint = Endpoint(address, port, token, CONTROL_PATHS, reads_reports=False)
-    held = hold_port(endpoint) if words[5] == "other" else []  # the agent must be able to open its tunnel port at any time
-    detach()
-    listen(endpoint, seconds, words[6:] + [address], held)
+    zones = [word.split(":") for word in words if ":" in word]
+    if words[0] == "send":
+        send_in_zones(int(words[1]), int(words[2]), zones)
+    else:
+        listen_in_zones(int(words[1]), zones)
 
 
 if __name__ == "__main__":

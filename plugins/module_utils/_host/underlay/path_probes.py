@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from typing import Literal, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from ..evidence import Evidence, Missing, NotApplicable, subsystem
@@ -26,7 +26,7 @@ class ProbedPeer(TypedDict):
 
 
 class RepeatedFlow(TypedDict):
-    """A flow that lost a packet, and so was repeated with more, and traced."""
+    """A flow that was repeated with more packets, and traced: one that had lost some, or else one to compare those with."""
 
     peer: Annotated[str, "The peer's tunnel address."]
     source_port: Annotated[int, "The flow's UDP source port."]
@@ -38,11 +38,12 @@ class RepeatedFlow(TypedDict):
 
 
 class PathProbes(TypedDict):
-    """The path probes that the host sent."""
+    """The path probes that the host sent in one tunnel zone."""
 
-    protocol: Annotated[Literal["udp", "tcp"], "tcp without Python or root: each flow is then one attempt to connect to a closed port."]
-    port: Annotated[int, "The port that they were sent to."]
-    size_bytes: Annotated[int | None, "Size of the full-size ones, IP header included, in bytes; null for TCP."]
+    address: Annotated[str, "Its tunnel address."]
+    port: Annotated[int, "The UDP port that they were sent to."]
+    size_bytes: Annotated[int, "Size of the full-size ones, IP header included, in bytes."]
+    is_slow: Annotated[bool, "They confirm earlier ones, so the flows were repeated slowly, and the best ones too."]
     was_listening: Annotated[bool, "The host counted the probes of its peers."]
     peers: Annotated[list[ProbedPeer], "The first series, by peer."]
     flows: Annotated[list[RepeatedFlow], "The flows that were repeated."]
@@ -50,9 +51,8 @@ class PathProbes(TypedDict):
 
 _ADDRESS = r"[0-9]{1,3}(?:\.[0-9]{1,3}){3}"
 _NUMBER = r"([0-9]{1,6})"
-_SUMMARY = re.compile(rf"from {_ADDRESS} port {_NUMBER} size {_NUMBER} listen (yes|no)")
-_TCP_SUMMARY = re.compile(rf"from {_ADDRESS} port {_NUMBER} tcp")
-_CONNECTIONS = re.compile(rf"{_NUMBER} connect ({_ADDRESS}) [0-9]+ (open|refused|timeout|unreachable)(?: .*)?")
+_SUMMARY = re.compile(rf"from ({_ADDRESS}) port {_NUMBER} size {_NUMBER} listen (yes|no)( slow)?")
+_NOT_SENT = re.compile(rf"not sent|from {_ADDRESS} port [0-9]+ tcp")  # older records have TCP connections instead, which we ignore
 _PEER = re.compile(rf"peer ({_ADDRESS}) flows {_NUMBER} lost {_NUMBER} dead {_NUMBER}")
 _FLOW = re.compile(
     rf"flow ({_ADDRESS}) port {_NUMBER} dev (\S{{1,40}}) sent {_NUMBER} small {_NUMBER} large {_NUMBER} via((?: (?:-|{_ADDRESS})){{1,9}})"
@@ -60,60 +60,55 @@ _FLOW = re.compile(
 
 
 @subsystem("path_probes", [SEND])
-def build(evidence: Evidence) -> PathProbes:
-    """Return the results of the host's path probes.
+def build(evidence: Evidence) -> list[PathProbes]:
+    """Return the results of the host's path probes in each zone. The list is empty if the host lacks Python or root.
 
     Raises:
-        NotApplicable: This host sent none.
+        NotApplicable: This host was not chosen to send any.
         Missing: The command gave no usable output.
     """
     if evidence.output(SEND) is None:
         raise NotApplicable("this host sent no path probes")
-    probes = evidence.read(SEND, parse)
-    if probes is None:
+    zones = evidence.read(SEND, parse)
+    if zones is None:
         raise Missing(f"{SEND}: its summary is missing")
-    return probes
+    return zones
 
 
-def parse(text: str) -> Parsed[PathProbes | None]:
-    """Parse the output of probe_paths.py, or the counted TCP connections. The data is None if the first line is missing.
+def parse(text: str) -> Parsed[list[PathProbes] | None]:
+    """Parse the output of probe_paths.py, which has these lines for each zone. The data is None if the first line is missing.
 
     Example input:
         from 172.16.1.41 port 6677 size 1550 listen yes
         peer 172.16.2.43 flows 32 lost 7 dead 7
         flow 172.16.2.43 port 40112 dev eth1 sent 150 small 0 large 0 via 172.16.1.1 10.255.0.2 - - -
-
-        from 172.16.1.41 port 6699 tcp
-             18 connect 172.16.2.43 6699 refused
-             14 connect 172.16.2.43 6699 timeout
     """
     scan = Scan(text)
-    probes = None
+    zones: list[PathProbes] = []
     for line, stripped in scan.complete_lines():
+        if _NOT_SENT.fullmatch(stripped):
+            return scan.result([], understood=True)
         if summary := _SUMMARY.fullmatch(stripped):
-            port, size, listens = int(summary[1]), int(summary[2]), summary[3] == "yes"
-            probes = PathProbes(protocol="udp", port=port, size_bytes=size, was_listening=listens, peers=[], flows=[])
-        elif summary := _TCP_SUMMARY.fullmatch(stripped):
-            probes = PathProbes(protocol="tcp", port=int(summary[1]), size_bytes=None, was_listening=False, peers=[], flows=[])
-        elif probes and (connections := _CONNECTIONS.fullmatch(stripped)):
-            _add_connections(probes["peers"], int(connections[1]), connections[2], connections[3])
-        elif probes and (peer := _PEER.fullmatch(stripped)):
-            probes["peers"].append(ProbedPeer(address=peer[1], flows=int(peer[2]), lossy_flows=int(peer[3]), dead_flows=int(peer[4])))
-        elif probes and (flow := _FLOW.fullmatch(stripped)):
-            probes["flows"].append(_repeated_flow(flow))
+            zones.append(_without_results(summary))
+        elif zones and (peer := _PEER.fullmatch(stripped)):
+            zones[-1]["peers"].append(ProbedPeer(address=peer[1], flows=int(peer[2]), lossy_flows=int(peer[3]), dead_flows=int(peer[4])))
+        elif zones and (flow := _FLOW.fullmatch(stripped)):
+            zones[-1]["flows"].append(_repeated_flow(flow))
         else:
             scan.reject(line)
-    return scan.result(probes, understood=probes is not None)
+    return scan.result(zones or None, understood=bool(zones))
 
 
-def _add_connections(peers: list[ProbedPeer], count: int, address: str, result: str) -> None:
-    """Add connections with the same result to the totals of their peer, whose lines follow each other."""
-    if not peers or peers[-1]["address"] != address:
-        peers.append(ProbedPeer(address=address, flows=0, lossy_flows=0, dead_flows=0))
-    lost = 0 if result in ("open", "refused") else count
-    peers[-1]["flows"] += count
-    peers[-1]["lossy_flows"] += lost
-    peers[-1]["dead_flows"] += lost
+def _without_results(summary: re.Match[str]) -> PathProbes:
+    return PathProbes(
+        address=summary[1],
+        port=int(summary[2]),
+        size_bytes=int(summary[3]),
+        is_slow=bool(summary[5]),
+        was_listening=summary[4] == "yes",
+        peers=[],
+        flows=[],
+    )
 
 
 def _repeated_flow(match: re.Match[str]) -> RepeatedFlow:

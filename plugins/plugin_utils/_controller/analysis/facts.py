@@ -12,6 +12,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from ....module_utils._host.facts import HostFacts
+from ....module_utils._host.underlay.path_probes import PathProbes
 from .. import fleet
 from ..checks.evaluate import Evaluation
 from ..diagnosis.entries import change_entry
@@ -84,6 +85,7 @@ class Facts:
         initial_record: The record of the first collection, even if `record` is that of a confirmation round.
         refreshed_hosts: After a confirmation round, the names of the hosts whose facts it refreshed.
         hosts_before_refresh: The facts of those hosts before that round.
+        repeated_probes: The path probes of a confirmation round, by host.
         focus: The VMs whose intents are verified.
         evaluations: The checks evaluated so far, by ID, so that a second pass evaluates only the remaining ones.
     """
@@ -93,6 +95,7 @@ class Facts:
         self.errors: list[str] = []
         self.refreshed_hosts: set[str] = set()
         self.hosts_before_refresh: list[fleet.Host] = []
+        self.repeated_probes: dict[str, list[PathProbes]] = {}
         self.evaluations: dict[str, Evaluation] = {}
         self.record = record
         self._is_confirmation = is_confirmation
@@ -131,8 +134,15 @@ class Facts:
         later.focus = Focus(self.initial_record.run.focus or ports_in_question, is_recheck=True)
         later.hosts_before_refresh = [host for host in self.hosts if host.name in refreshed]
         later.refreshed_hosts = set(refreshed)
+        later.repeated_probes = self.repeated_probes or dict(_slow_probes(later._hosts_as_collected))
         later._hosts_as_collected = [probe_failures.keep_probes(refreshed.get(host.name, host), host) for host in self.hosts]
         return later
+
+    def with_repeated_probes(self, repeated_probes: dict[str, list[PathProbes]]) -> Facts:
+        """Return new facts that have these hosts and this topology, and the path probes of a confirmation round."""
+        facts = Facts(self.record)
+        facts.hosts, facts.topology, facts.repeated_probes = self.hosts, self.topology, repeated_probes
+        return facts
 
     def build_fleet_index(self) -> Fleet:
         """Build a new index of the hosts and the topology, for lookups across the fleet."""
@@ -155,7 +165,14 @@ class Facts:
         is_limited = bool(self.initial_record.run.left_out)
         racks = {name: planned.labels.get("rack", "") for name, planned in self.initial_record.run.hosts.items()}
         return fleet.FleetFacts(
-            self.hosts, self.topology, self.errors, verifier=verifier, focus=self.focus, is_limited=is_limited, rack_labels=racks
+            self.hosts,
+            self.topology,
+            self.errors,
+            verifier=verifier,
+            focus=self.focus,
+            is_limited=is_limited,
+            rack_labels=racks,
+            repeated_probes=self.repeated_probes,
         )
 
     @cached_property
@@ -235,6 +252,13 @@ class Facts:
         for name, status in self.topology.origin.readers.items():
             if status["crash"]:
                 yield f"facts of {name}, topology: {status['crash']}"
+
+
+def _slow_probes(hosts: Iterable[fleet.Host]) -> Iterator[tuple[str, list[PathProbes]]]:
+    """Yield the path probes that these hosts have repeated. The round of a replay may only have a copy of the first ones."""
+    for host in hosts:
+        if slow := [probes for probes in host.facts["path_probes"] or () if probes["is_slow"]]:
+            yield host.name, slow
 
 
 def _describe_log_period(key: str, topology: Topology | None) -> str:

@@ -11,6 +11,7 @@ Only roots with the same check and status are grouped. The steps run in this ord
   server            several clients, which reach other servers, do not reach this one
   host              one host has (nearly) all failures between host pairs, or the same failure several times
   group             exactly the hosts with the same label (rack, kernel, …) fail
+  rack              likewise for a rack of several hosts, if the check knows what they share
   value             exactly the hosts with the same configured value fail
   fleet             half of the fleet or more fails in the same way, which points to something shared or to the check itself
 
@@ -42,6 +43,7 @@ from .paths import group_connections, group_pairs, server_of
 
 # The share of all hosts at which independent faults become unlikely.
 _WIDESPREAD_SHARE = 0.5
+_RACK_LABELS = ("rack", "switch")
 
 
 def group_roots(roots: Sequence[Finding], index: FindingIndex, client_checks: frozenset[str]) -> list[FindingGroup]:
@@ -224,7 +226,8 @@ def _merge_by_label(check: str, groups: list[FindingGroup], index: FindingIndex)
             all_fail = hosts <= unmerged.keys()
             if all_fail and evaluated - unmerged.keys():
                 parts = [unmerged.pop(host) for host in sorted(hosts)]
-                merged.append(merge(parts, grouped_by="group", in_common=value))
+                is_rack = label in _RACK_LABELS and len(hosts) >= SEVERAL and index.traits[check].in_whole_rack
+                merged.append(merge(parts, grouped_by="rack" if is_rack else "group", in_common=value))
     return merged + list(unmerged.values())
 
 

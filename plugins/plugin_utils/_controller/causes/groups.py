@@ -17,7 +17,7 @@ SEVERAL = 3  # with this many hosts, independent faults become unlikely
 
 # The value of FindingGroup.grouped_by for a configured address or name that fails on every host that uses it.
 BY_CONFIGURED_VALUE = "configured_value"
-_GROUPINGS_THAT_INFER_LOCATION = ("partition", "path", "server", "fleet", BY_CONFIGURED_VALUE, "isolated", "multipath", "route")
+_GROUPINGS_THAT_INFER_LOCATION = ("partition", "path", "server", "fleet", BY_CONFIGURED_VALUE, "isolated", "multipath", "route", "rack")
 
 Pair = frozenset[str]  # two hosts, in either direction
 Key = TypeVar("Key", bound=Hashable)

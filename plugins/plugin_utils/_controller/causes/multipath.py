@@ -32,7 +32,7 @@ def merge_scattered(groups: list[FindingGroup], index: FindingIndex) -> list[Fin
     A group qualifies if another probe between the same hosts got through, or if it does not look like a fault of its own. Nothing is merged
     unless the qualifying groups together show the pattern of a bad path. If nothing at all passes between two racks, that is a lost route.
     """
-    per_path = [group for group in groups if all(_is_per_path(root, index) for root in group.findings)]
+    per_path = [group for group in groups if all(is_per_path(root, index) for root in group.findings)]
     between_hosts = [group for group in per_path if all(map(has_peer, group.findings))]
     scattered = [group for group in between_hosts if _has_working_path(group) or not _is_separate_fault(group, index)]
     if not _indicates_bad_path(scattered):  # a warning about two other hosts must not hide what the failures have in common
@@ -58,7 +58,7 @@ def _merge_as_one_fault(groups: Sequence[FindingGroup], pairs: set[Pair], index:
     return merge(groups, grouped_by="multipath", in_common=_describe_location(pairs, index))
 
 
-def _is_per_path(root: Finding, index: FindingIndex) -> bool:
+def is_per_path(root: Finding, index: FindingIndex) -> bool:
     """Return whether one bad member of a bond or ECMP group could produce this finding.
 
     The check's `per_path` trait is either a boolean, or the values that the finding must have.

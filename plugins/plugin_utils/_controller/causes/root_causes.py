@@ -102,12 +102,14 @@ class _Analysis:
         self.edges = edges
         self.traits = edges.traits
         self.effect_checks = set(effect_checks).difference(self.traits.having("seen_directly"))
+        self._effects = set(self.traits.having("effect")).difference(self.traits.having("seen_directly"))
         self.index = FindingIndex(findings, self.traits, labels, unreported_of)
         self.confirmation_rules = self.traits.having("needs_confirmation")
         self.witnesses_by_check = {check: find_witnesses(rule, self.index) for check, rule in self.confirmation_rules.items()}
         self.graph = Graph(sorted_failures(findings), edges, self.index, self._may_explain)
         self.nodes = self.graph.nodes
         self.node_by_finding_id = {id(finding): node for node, finding in enumerate(self.nodes)}
+        self._link_summaries()
         self.partitions = find_partitions(self.index)
         self._add_partitions()
         self.isolation_by_host = isolated_hosts(self.index)
@@ -198,6 +200,24 @@ class _Analysis:
         """Return how certain it is that the finding's unresponsive host is down, or None if other hosts do not confirm it."""
         rule = self.confirmation_rules[finding.check]
         return confirm_host_down(rule, finding.subject.host, self.index, self.witnesses_by_check[finding.check])
+
+    def _link_summaries(self) -> None:
+        """Make a finding that only sums up others a symptom, if findings that show a reason explain all of those."""
+        for check, summed_check in self.traits.having("sums_up").items():
+            roots = self.graph.roots()
+            summaries = [node for node in roots if self.nodes[node].check == check]
+            if not summaries:
+                continue
+            reasons = (node for node in roots if self.nodes[node].status == "fail" and self.nodes[node].check not in {check, *self._effects})
+            explained_by = {node: self._symptom_nodes(node, summed_check) for node in reasons}
+            for summary in summaries:
+                summed = self._symptom_nodes(summary, summed_check)
+                if summed and summed <= set().union(*explained_by.values()):
+                    for reason in (node for node, symptoms in explained_by.items() if symptoms & summed):
+                        self.graph.add_effects([reason], [summary], "The lost packets are those of its hosts.")
+
+    def _symptom_nodes(self, node: int, check: str) -> set[int]:
+        return {symptom.node for symptom in self.graph.symptoms_of([node]) if self.nodes[symptom.node].check == check}
 
     def _add_partitions(self) -> None:
         """Add each network partition to the graph, so that its clearest failures explain the other failures across its boundary."""

@@ -58,6 +58,8 @@ def _title(group: FindingGroup, traits: ByCheck[Traits], witnesses_by_check: _Wi
             return _message_with_host(first)
         case "set" if outage_texts := traits[group.in_common].outage:  # the outage of a set of servers
             return _title_of_outage(group, outage_texts)
+        case "rack" if rack_texts := traits[first.check].in_whole_rack:
+            return rack_texts.title.format(rack=group.in_common, n=len(group.hosts))
         case "suspect":  # one unevaluated check could explain them all
             return t("title.more", title=_message_with_host(first), n=len(group.findings) - 1)
         case "all" | "configured_value" | "isolated" | "multipath" | "partition" | "route":
@@ -133,6 +135,8 @@ def remedy(group: FindingGroup, traits: ByCheck[Traits]) -> str:
     is_network_fault = group.grouped_by in ("isolated", "multipath", "partition", "route")
     if is_network_fault:
         return t(f"title.fix_{group.grouped_by}", shared=group.in_common)
+    if group.grouped_by == "rack" and (rack_texts := traits[group.findings[0].check].in_whole_rack):
+        return rack_texts.remedy.format(rack=group.in_common, n=len(group.hosts))
     is_wrong_configured_value = group.grouped_by == "configured_value"
     if is_wrong_configured_value:
         first = group.findings[0]

@@ -105,6 +105,13 @@ class PartitionSign(Strict, frozen=True):
     values: AllowedValues = {}
 
 
+class RackTexts(Strict, frozen=True):
+    """The cause if a check fails on all hosts of a rack, and passes in other racks. The texts may use {rack}, and {n} for its hosts."""
+
+    title: Text
+    remedy: Text
+
+
 class Traits(Strict, frozen=True):
     """A check's `causes` section: the properties, other than edges, that guide the root cause analysis."""
 
@@ -125,6 +132,8 @@ class Traits(Strict, frozen=True):
     other_hosts: FieldName = ""  # a finding is also about the hosts that this field lists
     configured_in: Text = ""  # where the subject's name is configured
     settings: OneOrMore[FieldName] = []  # configured values, which are the cause if exactly the failing hosts share them
+    sums_up: CheckId = ""  # a failure is no cause of its own if other causes explain all its symptoms of that check
+    in_whole_rack: RackTexts | None = None
     split_by: str = ""  # findings that differ in this field are separate causes
     group_by: Literal["key", "name"] | None = None  # findings whose subjects share this are one cause
     per_path: bool | AllowedValues = False  # one bad path of several can produce its failures, or those with these values
@@ -147,7 +156,7 @@ class Proof(Strict, frozen=True):
     both_ends: bool = False  # run it on the finding's peer too
     look_for: str = ""  # what the output shows while the fault lasts
     module: _Module = "midonet_facts"  # the module that shows the data, with any arguments, where there is no command
-    host: str = ""  # the field that names the host to run it on, for a finding that has none
+    hosts: list[FieldName] = []  # the fields that name the hosts to run it on, for a finding that has none
     group: str = "compute"  # the group to run it on if the finding has no host; "api" is used even if it has one
     output: str = ""  # ID of the collected command whose output is quoted
     section: str = ""  # pattern for the "### section" of that output to quote

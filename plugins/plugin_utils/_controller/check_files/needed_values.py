@@ -23,7 +23,9 @@ from ..model import (
     PLACEHOLDER,
     SAMPLE_ADDRESSES,
     SAMPLE_HOSTS,
+    TOLERABLE_LOSS,
     TRANSITIONAL_STATE,
+    UNPROBED_RACKS,
 )
 from . import mechanisms
 from .definition import Clause, Definition, EdgeEntry
@@ -72,7 +74,7 @@ KNOWN_VALUES = (
     KnownValues(("path_mtu", "full_size_bytes"), "if kept"),
     # diagnosis/ and trace/
     KnownValues((AFFECTED_PORTS, TRANSITIONAL_STATE, "server_id"), "if kept"),
-    KnownValues(("arrived", "policy_id", "used_for"), "if kept"),
+    KnownValues(("arrived", "policy_id", "used_for", TOLERABLE_LOSS, UNPROBED_RACKS), "if kept"),
     KnownValues(("kind", "nodes", "condition"), "if kept", lambda check: check.subject.kind == "object"),
     # confirmation/
     KnownValues(("needs_watch", "is_presumed", "leftover", "may_linger", "sender", SAMPLE_HOSTS), "if kept"),
@@ -135,8 +137,8 @@ def _needs_of_report(check: Definition) -> Iterator[Need]:
         yield from (Need(check.id, name, "required", "report.breaks") for name in allowed_values)
     proof = check.report.proof
     templates = [(key, getattr(proof, key)) for key in ("run", "run_legacy", "module", "look_for", "section", "line")]
-    if proof.host:
-        yield Need(check.id, proof.host, "required", "report.proof.host")
+    for name in proof.hosts:
+        yield Need(check.id, name, "required", "report.proof.hosts")
     for name, by_value in proof.run_for.items():
         yield Need(check.id, name, "required", "report.proof.run_for")
         templates += [("run_for", command) for command in by_value.values()]

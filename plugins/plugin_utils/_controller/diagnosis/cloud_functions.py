@@ -14,7 +14,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from ....module_utils._host.overlay import flow_sample
-from ..model import FUNCTIONS, SUSPECTED, UNREPORTED, Finding, Function, Vm
+from ..model import FUNCTIONS, SUSPECTED, TOLERABLE_LOSS, UNPROBED_RACKS, UNREPORTED, Finding, Function, Vm
 from ..record.diagnosis import FunctionState, FunctionStatus, NotChecked, NumberedCause
 from ..texts import t
 from ..texts.plain import hosts, listed, natural_order
@@ -109,7 +109,7 @@ class Functions:
     # Broken
 
     def _assess_broken(self, function: Function) -> _Assessment | None:
-        """Return "broken" with the causes that break the cloud function, or None if no cause does.
+        """Return "broken" with the causes that break the cloud function, "degraded" if all only slow it, or None if there is none.
 
         The detail text counts the affected VMs, or the failing hosts if no VM is known to be affected.
         """
@@ -122,6 +122,10 @@ class Functions:
         vms = [self._impact.by_port[port] for cause in causes for port in affected_ports(cause, function)]
         where = t("function_detail.vms", n=count_vms(vms)) or self._format_host_share(function, failing & self._hosts_providing[function])
         detail = t("function_detail.causes" if len(numbers) > 1 else "function_detail.cause", where=where, numbers=numbers_text)
+        loss_ratios = [root["values"].get(TOLERABLE_LOSS) or 0 for cause in causes for root in cause["findings"]]
+        if all(loss_ratios):
+            slowed = t("function_detail.lossy", share=f"{max(loss_ratios):.0%}", detail=detail)
+            return _Assessment("degraded", slowed, failing, causes=numbers)
         return _Assessment("broken", detail, failing, causes=numbers)
 
     # Load balancers and VPNs
@@ -261,6 +265,8 @@ class Functions:
             where=self._format_host_share(function, seen_on),
             pairs=pairs,
         )
+        if function == "tunnels" and any(info.values.get(UNPROBED_RACKS) for info in self._findings_by_status.get("info", ())):
+            detail = t("function_detail.unprobed", detail=detail)
         age_s = min(self._inputs.evidence_ages_s.get(check, 0) for check in evidence_by_check)
         return _Assessment("seen_working", t("function_detail.before_run", detail=detail, seconds=age_s), seen_on)
 

@@ -222,8 +222,8 @@ def _target_hosts(proof: Proof, findings: Sequence[FindingEntry], host_by_group:
     its peer or the next findings' hosts if they need the same command: a duplicate address, for example, shows only if both are asked.
     """
     subject = findings[0]["subject"]
-    if proof.host:
-        return [str(findings[0]["values"].get(proof.host, ""))]
+    if proof.hosts:
+        return [str(findings[0]["values"].get(name, "")) for name in proof.hosts]
     if proof.group == "api" or not subject["host"]:
         return [host_by_group.get(proof.group, "")]
     if proof.both_ends:

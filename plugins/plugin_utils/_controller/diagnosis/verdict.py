@@ -237,7 +237,7 @@ def summarise_functions(diagnosis: Diagnosis) -> str:
             parts.append(
                 t("verdict.further_functions" if parts else "verdict.first_functions", n=number, state=t(f"function_state.{state}"))
             )
-    degraded = (function for function in diagnosis["functions"] if function["state"] == "degraded")
+    degraded = (function for function in diagnosis["functions"] if function["state"] == "degraded" and not function["causes"])
     services = [f"{t('function.' + function['name'])}: {function['detail']}" for function in degraded]
     return "; ".join(filter(None, (*services, ", ".join(parts), diagnosis["verdict"]["scope"])))
 

@@ -113,14 +113,14 @@ def plan_remote_probes(fleet: Fleet) -> dict[str, list[str]]:
 
 
 def keep_probes(host: Host, earlier: Host) -> Host:
-    """Return the host with the results of the remote probes and path probes from its earlier facts, unless it has newer results.
+    """Return the host with its first path probes, and with the remote probes from its earlier facts unless it has newer ones.
 
-    A confirmation round collects the host again but does not repeat these probes.
+    A confirmation round does not repeat the remote probes. If it repeats the path probes, those are compared with the first.
     """
     facts = host.facts
     if earlier.nsdb["remote_probes"] and not host.nsdb["remote_probes"]:
         facts = {**facts, "nsdb": {**host.nsdb, "remote_probes": earlier.nsdb["remote_probes"]}}
-    if earlier.facts["path_probes"] and not facts["path_probes"]:
+    if earlier.facts["path_probes"] is not None:
         facts = {**facts, "path_probes": earlier.facts["path_probes"]}
         facts["about"] = {**facts["about"], "path_probes": earlier.facts["about"]["path_probes"]}
     return host if facts is host.facts else Host(facts, host.is_collected_again)

@@ -43,7 +43,7 @@ def parameters_by_host(
         sliced: The run covers only a slice of the fleet. Each host then pings its share of the fleet-wide plan, which includes hosts
             outside this run.
     """
-    peers = pings.plan_sliced_probes(fleet) if sliced else _peer_addresses(endpoints)
+    peers = pings.plan_sliced_probes(fleet, endpoints) if sliced else _peer_addresses(endpoints)
     round_two: dict[str, RoundTwo] = {}
     zone_sizes = Counter(endpoint.zone for endpoint in endpoints.values())
     for host in fleet.hosts:

@@ -344,7 +344,7 @@ class FunctionStatus(TypedDict):
     state: Annotated[
         FunctionState,
         "not_tested: all that it needs was checked, but no traffic showed it or another check lacks evidence; "
-        "degraded: some load balancers or VPNs lose connections, which their tenants may have caused; "
+        "degraded: a cause loses a small share of its packets, or some load balancers or VPNs lose connections; "
         "left_out: by the run's layers, checks or hosts.",
     ]
     detail: Annotated[str, "The evidence that it works, the causes that break it, or why neither is known."]

@@ -170,7 +170,7 @@ def _function_outcome(function: FunctionStatus) -> str:
     """
     if function["state"] == "seen_working":
         return "noted"
-    if function["required"] or function["state"] == "broken":
+    if function["required"] or function["causes"]:
         return "failed"
     return {"not_tested": "noted", "degraded": "noted", "not_offered": "not applicable"}.get(function["state"], "not checked")
 

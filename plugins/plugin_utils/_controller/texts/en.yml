@@ -385,6 +385,8 @@ function_detail:
   vms: ["for {n:VM}", ""]
   share: on {n} of {total:host}
   seen: ["by {means}, {where}; {pairs:host pair} tested", "by {means}, {where}", "by {means}"]
+  unprobed: "{detail}; their other paths were not probed"
+  lossy: "{share} of the packets on some paths are lost, {detail}"
   before_run: ["{detail}; last {seconds} s before this run", "{detail}"]
   cause: ["{where}: cause {numbers}", "cause {numbers}"]
   causes: ["{where}: causes {numbers}", "causes {numbers}"]
@@ -453,10 +455,17 @@ fabric:
     - "the uplink of {host} to switch {leaf}"
   link: ["the link between the leaf {leaf} of {rack} and spine {spine}", "a link between {rack} and spine {spine}"]
   spine: "spine {address}"
-  switch: "switch {address}"
-  rack: ["the leaf {leaf} of {rack}", "the leaf of {rack}"]
-  leaf_or_link: "the leaf {leaf} of {rack} or its link to a spine"
+  spine_or_link: "spine {address} or one of its links"
+  leaf: ["the leaf {leaf} of {rack}", "the leaf of {rack}"]
+  leaves: the leaves of those racks
+  leaf_or_link: ["the leaf {leaf} of {rack} or its link to a spine", "a leaf of {rack} or its link to a spine"]
+  host: "the way to and from {host}"
   racks: "the route between {one} and {other}"
+  rack: "the network between {rack} and the other racks"
+  between: "the network between {racks}"
+  many_racks: "{n} racks"
+  within: "the network within {rack}"
+  whole: the network
 
 gap:
   not_checked: ["not checked: {what} on {hosts}: {reason}", "not checked: {what}: {reason}"]
@@ -1163,6 +1172,7 @@ confirmation:
   over: "over by the end of the run: {message}"
   over_restart: "over by the end of the run, after a restart of the agent on {host}: {message}"
   during_restart: tunnel packets were lost while the agent on {host} was restarting, and were not counted again afterwards
+  unprobed_loss: "packets are lost between {host} and {peer}, and {why}"
   during_restart_fix: run again
   over_fix: Nothing needs mending now. If nobody was restarting its services, search the logs of {host} for the reason.
   over_restart_fix: Nothing needs mending now. If nobody meant to restart the agent, read /var/log/midolman/midolman.log on {host}.

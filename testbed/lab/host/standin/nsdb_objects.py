@@ -6,6 +6,16 @@ from standin import edge, translation
 from standin.tenant import GATEWAY, Tenant
 
 
+def _zones(topology):
+    """Build the tunnel zones and their members. The ID of the spare zone sorts last."""
+    zones = [topology["zone"]]
+    members = [(topology["zone"]["id"], row["host_id"], row["address"]) for row in topology["members"]]
+    if topology.get("has_spare_zone"):
+        zones.append({**topology["zone"], "id": "ffffffff" + topology["zone"]["id"][8:], "name": "spare"})
+        members += [(zones[1]["id"], host["id"], host["addresses"][0]) for host in topology["hosts"]]
+    return {"tunnel_zones": zones, "members": [{"tunnelZoneId": zone, "hostId": host, "ipAddress": address} for zone, host, address in members]}
+
+
 def of(topology, state):
     """Build the API's objects from the topology and the agents' state (see state.py)."""
     old = topology["generation"] == "legacy"
@@ -30,8 +40,7 @@ def of(topology, state):
             {"hostId": row["host_id"], "portId": row["port"], "interfaceName": row["interface"]}
             for row in [*topology["bindings"], *topology.get("left_behind", ())]
         ],
-        "tunnel_zones": [topology["zone"]],
-        "members": [{"tunnelZoneId": topology["zone"]["id"], "hostId": row["host_id"], "ipAddress": row["address"]} for row in topology["members"]],
+        **_zones(topology),
         "routers": [{"id": router, "name": topology["router"]["name"], "asNumber": topology["router"]["asn"]}, *made["routers"]],
         "ports": [*_ports(topology, state, network, {port["id"] for port in tenant.filtered_ports()}), *made["ports"]],
         "port_groups": [{"id": group, "name": "uplinks", "tenantId": "admin", "stateful": True}],

@@ -12,6 +12,7 @@ Start with mechanism.py, the interface of everything that a round can decide, an
 - lost_output: commands that did not finish.
 - new_failures: failures that begin during the run.
 - resampling: samples of flows that were too small.
+- path_probes: losses of the path probes, and losses where they could not be sent.
 - recovery: failures that end during the run.
 
 Their input is in first_collection.py and rounds.py.

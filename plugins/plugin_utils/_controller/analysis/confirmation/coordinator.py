@@ -18,6 +18,7 @@ from .first_collection import FirstCollection
 from .lost_output import LostSamples
 from .mechanism import Mechanism, RoundPlan
 from .new_failures import NewFailures
+from .path_probes import PathProbes
 from .problems import OpenProblems
 from .recovery import Recovery
 from .resampling import Resampling
@@ -43,6 +44,7 @@ class Confirmation:
         self._is_concluded = False
         self.problems = OpenProblems(first)
         self._new_failures = NewFailures()
+        self._path_probes = PathProbes(first)
         resampling = Resampling(first)
         self.mechanisms: list[Mechanism] = [
             self.problems,
@@ -50,6 +52,7 @@ class Confirmation:
             LostSamples(first),
             self._new_failures,
             resampling,
+            self._path_probes,
             FailedCommands(first),
             Recovery(),
         ]
@@ -104,7 +107,7 @@ class Confirmation:
 
     def is_unconfirmed(self, finding: Finding) -> bool:
         """Return whether a finding is a thin sample, or belongs to a problem that is still waiting for a round."""
-        is_waiting = not self._is_concluded and self.problems.is_open(finding)
+        is_waiting = not self._is_concluded and (self.problems.is_open(finding) or self._path_probes.is_waiting(finding))
         return is_waiting or finding.state == "thin"
 
     def concluded(self) -> Confirmation:

@@ -26,6 +26,7 @@ class RoundPlan(Struct, frozen=True):
     reads_topology: bool = False
     watched_hosts: list[str] = field(default_factory=list)  # the hosts whose agent may be hung, and is sampled repeatedly
     sampled_hosts: list[str] = field(default_factory=list)  # the hosts that repeat their probes
+    repeats_path_probes: bool = False  # among `hosts`
     addresses: dict[str, list[str]] = field(default_factory=dict)  # by host, the addresses whose flows are sampled first
     waits_for_flow_expiry: bool = False  # flows that are older than the first snapshot must expire before the round starts
     # The UUIDs of the ports and hosts to read, without querying Neutron; empty to read everything.
@@ -52,6 +53,7 @@ class RoundPlan(Struct, frozen=True):
             reads_topology=self.reads_topology or other.reads_topology,
             watched_hosts=self.watched_hosts + other.watched_hosts,
             sampled_hosts=sorted({*self.sampled_hosts, *other.sampled_hosts}),
+            repeats_path_probes=self.repeats_path_probes or other.repeats_path_probes,
             addresses=addresses,
             waits_for_flow_expiry=self.waits_for_flow_expiry or other.waits_for_flow_expiry,
             partial_read_ids=sorted(set[str]().union(*parts)) if all(parts) else [],

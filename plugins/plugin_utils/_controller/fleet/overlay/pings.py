@@ -11,6 +11,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Annotated
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from .....module_utils._host.underlay.ping import PingRun
 from .....module_utils._host.underlay.probes import PING_HEADERS, Path, Ping
@@ -66,6 +67,7 @@ class TunnelPair(PairEntry, kw_only=True):
 FULL_MESH = 30  # up to this many hosts, every host probes all others
 # In a larger zone only one end of a path pings, and 20 pings would often miss a loss of 10% (docs/internals/rates.md).
 ONE_WAY_PINGS = 60
+_OTHER_ZONE = "the pings went to a tunnel zone that the flows do not use"
 
 
 # --- the plan
@@ -102,7 +104,7 @@ def plan_probes(endpoint_by_host: Mapping[str, Endpoint]) -> dict[str, list[str]
     return plan
 
 
-def plan_sliced_probes(fleet: Fleet) -> dict[str, list[str]]:
+def plan_sliced_probes(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint]) -> dict[str, list[str]]:
     """Map each host to the tunnel addresses that it should ping when the fleet is collected in slices (several partial runs).
 
     The sample is drawn from the zones' members as NSDB lists them, dead ones included, so every slice arrives at the same plan whichever
@@ -110,12 +112,13 @@ def plan_sliced_probes(fleet: Fleet) -> dict[str, list[str]]:
     """
     names = {host.id: host.name for host in fleet.topology.hosts.values()}
     plan = {}
-    for _zone_id, zone in sorted(overlay_zones(fleet).items()):
+    for zone_id, zone in sorted(overlay_zones(fleet).items()):
         addresses = {member.host_id: member.address for member in zone.members.known if member.address}
         host_ids = sorted(addresses, key=lambda host_id: (names.get(host_id) or "", host_id))
         for host_id, peer_ids in ring_peers(host_ids).items():
             name = fleet.name_by_host_id(host_id)
-            if name:
+            uses_other_zone = name in endpoint_by_host and endpoint_by_host[name].zone != zone_id
+            if name and not uses_other_zone:
                 plan[name] = [addresses[peer_id] for peer_id in peer_ids]
     return plan
 
@@ -169,9 +172,10 @@ def _pair_entries(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], plan: 
             the hosts followed plan_sliced_probes() instead.
     """
     host_by_address = {endpoint.address: name for name, endpoint in endpoint_by_host.items()}
-    slice_plan = plan_sliced_probes(fleet)
+    slice_plan = plan_sliced_probes(fleet, endpoint_by_host)
     # Slices also ping members that turn out to be in no slice, such as decommissioned hosts.
     uncollected_addresses = set[str | None]().union(*slice_plan.values()) - host_by_address.keys()
+    unused_addresses = _addresses_in_other_zones(fleet, endpoint_by_host)
     for host in fleet.agents:
         endpoint = endpoint_by_host.get(host.name)
         if endpoint is None or not plan.get(host.name):
@@ -181,10 +185,18 @@ def _pair_entries(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], plan: 
         slice_addresses = slice_plan.get(host.name, [])
         if _followed_slice_plan(set(results.small_pings), planned, slice_addresses):
             planned = {address: host_by_address.get(address, "") for address in slice_addresses}
-        for address in dict.fromkeys([*planned, *results.small_pings, *results.full_size_pings]):
+        pinged_other_zone = bool(results.small_pings) and unused_addresses.issuperset(results.small_pings)
+        for address in planned if pinged_other_zone else dict.fromkeys([*planned, *results.small_pings, *results.full_size_pings]):
             if address not in uncollected_addresses:
-                peer = planned.get(address) or fleet.name_by_address(str(address))
-                yield _pair_entry(fleet, host, endpoint, peer, address, results)
+                pair = _pair_entry(fleet, host, endpoint, planned.get(address) or fleet.name_by_address(str(address)), address, results)
+                yield replace(pair, reason=_OTHER_ZONE) if pinged_other_zone else pair
+
+
+def _addresses_in_other_zones(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint]) -> set[str | None]:
+    """Return the addresses that are only in zones which no host uses. A run pings them if the first flows appear after its plan."""
+    used_zones = {endpoint.zone for endpoint in endpoint_by_host.values()}
+    members = (member for member in fleet.topology.zone_members.known if member.zone_id not in used_zones)
+    return {member.address for member in members} - {endpoint.address for endpoint in endpoint_by_host.values()}
 
 
 def _probe_results(host: Host) -> _ProbeResults:

@@ -17,7 +17,7 @@ from .....module_utils._host.underlay.ip_addr import Address
 from .....module_utils._host.underlay.links import Delta
 from ...network import ip
 from ...three_valued import certain
-from ...topology.model import Zone, ZoneMember
+from ...topology.model import Zone, ZoneMember, group_by
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -37,6 +37,7 @@ class Endpoint(HostEntry, kw_only=True):
     zone_type: Annotated[Literal["gre", "vxlan"] | None, "Type of the tunnel zone."] = None
     address: Annotated[str | None, "The host's zone address in NSDB."] = None
     host_id: Annotated[str | None, "The host's UUID in the zone."] = None
+    is_in_use: Annotated[bool | None, "Its tunnels use this zone; null if the host is in several, and no flow shows which."] = True
     likely_address: Annotated[str | None, "If the address looks wrong, the host's only other one that fits the zone."] = None
     address_on_host: Annotated[bool | None, "Whether an interface of the host holds the address."] = None
     lacks_local_route: Annotated[bool, "The host has the address, but not the local route that delivers its packets."] = False
@@ -105,7 +106,7 @@ def build_tunnel_ports(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Iterabl
 
 @intermediate("endpoint_by_host")
 def index_endpoints(endpoints: list[Endpoint]) -> dict[str, Endpoint]:
-    """Map each host that has a tunnel address to its endpoint. A host in several zones keeps only the last one."""
+    """Map each host that has a tunnel address to its endpoint. Of several, it keeps the last, which is the one in use."""
     return {endpoint.host: endpoint for endpoint in endpoints if endpoint.address}
 
 
@@ -122,7 +123,7 @@ class _Member(Struct, frozen=True):
 
 @intermediate("endpoints")
 def endpoints_of(fleet: Fleet) -> list[Endpoint]:
-    """Return the tunnel endpoint of every inventory host in every GRE or VXLAN zone, sorted by host and zone.
+    """Return the tunnel endpoint of every inventory host in every GRE or VXLAN zone, sorted by host, with the one in use last.
 
     An endpoint whose address looks wrong gets a suggested replacement if there is a clear one. If the zones' members were not read, each
     agent host gets one endpoint without a zone or an address.
@@ -144,7 +145,24 @@ def endpoints_of(fleet: Fleet) -> list[Endpoint]:
     for endpoint in endpoints:
         if endpoint.address_on_host is False or endpoint.in_common_subnet is False:
             endpoint.likely_address = _likely_address(fleet, fleet.by_name[endpoint.host], zones[str(endpoint.zone)], endpoint)
-    return sorted(endpoints, key=attrgetter("host", "zone"))
+    _mark_zones_in_use(fleet, endpoints)
+    return sorted(endpoints, key=lambda endpoint: (endpoint.host, endpoint.is_in_use is not False, endpoint.zone))
+
+
+def _mark_zones_in_use(fleet: Fleet, endpoints: Sequence[Endpoint]) -> None:
+    """Decide which zone each host uses that is in several. The agent takes any that it shares with a peer, so only the flows can tell."""
+    choices = [own for own in group_by(endpoints, attrgetter("host")).values() if len(own) > 1]
+    if not choices:
+        return
+    in_flows = {peer["address"] for host in fleet.agents for peer in host.tunnels["peers"] or ()}
+    used_zones = {endpoint.zone for endpoint in endpoints if endpoint.address in in_flows}
+    busy_ports = {name for host in fleet.agents for name, port in host.tunnel_ports.items() if port["tx_packets"]}
+    for own in choices:
+        by_address = [endpoint for endpoint in own if endpoint.zone in used_zones]
+        # A GRE zone and a VXLAN zone may have the same addresses.
+        by_type = [endpoint for endpoint in by_address if PORT_OF_TYPE[str(endpoint.zone_type)] in busy_ports]
+        for endpoint in own:
+            endpoint.is_in_use = endpoint in (by_type or by_address) if by_address else None
 
 
 def _likely_address(fleet: Fleet, host: Host, zone: Zone, endpoint: Endpoint) -> str | None:

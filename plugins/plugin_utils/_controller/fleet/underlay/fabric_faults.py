@@ -1,230 +1,275 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Name the parts of a fabric that explain the lossy flows of the path probes (docs/internals/fabric.md).
+"""Name the parts of a fabric whose flows lose packets significantly more often than the flows that avoid them (docs/internals/fabric.md).
 
-Each flow votes for the parts that it crosses. The smallest part that explains nearly as many flows as any other is a fault, and the flows
-that remain vote again.
+The part that best separates the lossy flows from the clean ones is a fault, and the flows that avoid it are then compared again.
 """
 
 from __future__ import annotations
 
 import math
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import Literal, get_args
 
 from msgspec import Struct
 
-# From the smallest to the largest.
-PartKind = Literal["uplink", "link", "hosts", "host", "racks", "switch", "rack", "network"]
+from .fabric_paths import Flow, Path, resolve_paths
 
-CONFIRMING_LOSS = 4  # packets, of the 300 that repeat a flow
+# Of two parts that fit the flows equally well, the earlier is named. A spine precedes its links, because its name covers them.
+PartKind = Literal["uplink", "host", "switch", "link", "racks", "rack", "network"]
+
+_TRACED_KINDS = ("uplink", "switch", "link")
 _HEAVY_LOSS_RATIO = 0.1  # no background loss gives one flow this much
 # The chance that a flow loses one of its first 16 packets and then four of 300, if every path loses 0.1 %.
 _CHANCE_OF_FALSE_FLOW = 4.3e-6
 _CHANCE_OF_FALSE_ALARM = 0.006
-_NEARLY_ALL = 0.9
-_MOST_FAULTS = 3  # more are one fault that we cannot see, such as a switch that has another address on each link
-_LEAST_RACKS = 3  # with two, nothing tells a rack's switch from the routers between them
-
-
-class End(Struct, frozen=True):
-    """The sender or receiver of a flow."""
-
-    host: str
-    rack: str
-    has_several_uplinks: bool = False
-
-
-class LossyFlow(Struct, frozen=True):
-    """A flow that lost packets again when it was repeated.
-
-    Attributes:
-        source_port: None for a TCP connection, which is not traced either.
-        link: The sender's interface, if it is known.
-        hops: The routers on the way, with None for those that were silent. In a fabric, they are a leaf, a spine and a leaf.
-        is_cut_off: The two hosts lost all their flows, so no choice of path matters.
-    """
-
-    sender: End
-    receiver: End
-    source_port: int | None
-    link: str | None
-    hops: tuple[str | None, ...]
-    sent: int  # of each size
-    small_lost: int
-    large_lost: int
-    is_cut_off: bool = False
-
-    @property
-    def loss_ratio(self) -> float:
-        """The share of the packets of both sizes that were lost."""
-        return (self.small_lost + self.large_lost) / (2 * self.sent)
-
-    @property
-    def spine(self) -> str | None:
-        """The second router, if the flow leaves its rack and that router replied."""
-        return self.hop(2) if self.sender.rack != self.receiver.rack else None
-
-    @property
-    def last_leaf(self) -> str | None:
-        """The router before the receiver, if it replied."""
-        return self.hop(1 if self.sender.rack == self.receiver.rack else 3)
-
-    def hop(self, number: int) -> str | None:
-        """Return the router at a hop, counted from 1."""
-        return self.hops[number - 1] if number <= len(self.hops) else None
+_CHANCE_OF_FALSE_PART = 0.02  # for all parts together
+_LEAST_ODDS_RATIO = 5
+_MOST_FAULTS = 3  # more are likelier to be one that we cannot see
 
 
 class Part(Struct, frozen=True, order=True):
     """A part of the network.
 
     Attributes:
-        names: By kind: uplink (host, interface, leaf), link (rack, spine), hosts (both), host, racks (both), switch (address), rack.
+        names: By kind: uplink (host, interface, leaf), host, switch (address), link (rack, spine), racks (both), and rack for the
+            network between it and all others. An uplink's interface or leaf is empty if it is unknown.
+        rack: The rack that all its flows touch; empty if there is none.
     """
 
     kind: PartKind
     names: tuple[str, ...] = ()
+    rack: str = ""
+
+    def is_crossed_by(self, path: Path) -> bool | None:
+        """Return whether a flow crosses it, or None if the trace does not show that."""
+        flow = path.flow
+        match self.kind:
+            case "uplink":
+                return self._is_uplink_of(path)
+            case "host":
+                return self.names[0] in flow.pair
+            case "switch":
+                return _is_among(self.names[0], path.leaves_in(self.rack) if self.rack else path.spines)
+            case "link":
+                return self.rack in flow.racks and bool(path.spines) and _is_among(self.names[1], [path.spine_next_to(self.rack)])
+            case "racks":
+                return flow.racks == frozenset(self.names)
+            case "rack":
+                return self.rack in flow.racks and len(flow.racks) > 1
+        return True
+
+    def _is_uplink_of(self, path: Path) -> bool | None:
+        host, link, leaf = self.names
+        if host not in path.flow.pair:
+            return False
+        own, taken = (link, path.link) if host == path.flow.sender.host else (leaf, path.last_leaf)
+        return _is_among(own, [taken]) if own else None
 
 
 class Fault(Struct, frozen=True):
-    """A part, and the flows that it explains."""
+    """A part, and the lossy flows that it explains.
+
+    Attributes:
+        is_total: No clean flow is known to cross it.
+    """
 
     part: Part
-    flows: Sequence[LossyFlow]
+    paths: Sequence[Path]
+    is_total: bool
+
+    @property
+    def flows(self) -> list[Flow]:
+        """The flows of its paths."""
+        return [path.flow for path in self.paths]
+
+    @property
+    def pairs(self) -> set[tuple[str, str]]:
+        """The (sender, receiver) of each of its flows."""
+        return {path.flow.pair for path in self.paths}
 
 
-class Traffic(Struct, frozen=True):
-    """The first series of probes from one host to another."""
-
-    sender: End
-    receiver: End
-    flows: int
-    lossy_flows: int
+# The number of flows by (whether they cross a part, whether they are lossy).
+_Table = Counter[tuple[bool | None, bool]]
 
 
-def locate_faults(flows: Sequence[LossyFlow], traffic: Sequence[Traffic]) -> list[Fault]:
-    """Return the faults that explain the lossy flows. Flows that background loss may have produced belong to none."""
-    least = least_votes(sum(pair.flows for pair in traffic))
-    lossy_shares = _lossy_shares(traffic)
-    rack_count = len({end.rack for pair in traffic for end in (pair.sender, pair.receiver)})
+def locate_faults(flows: Sequence[Flow], flow_count: int) -> list[Fault]:
+    """Return the faults that explain the lossy flows. Flows that background loss may have produced belong to none.
+
+    Args:
+        flows: The lossy and the clean ones.
+        flow_count: How many were sent, including those that were not repeated.
+    """
+    if not any(flow.is_lossy for flow in flows):
+        return []
+    least = least_flows(flow_count)
+    paths = remaining = resolve_paths(flows)
+    is_spread = _are_spread(paths)
     faults: list[Fault] = []
-    remaining = list(flows)
-    while len(faults) <= _MOST_FAULTS and (fault := _best_fault(remaining, least, lossy_shares, rack_count)):
-        faults.append(fault)
-        explained = set(fault.flows)
-        remaining = [flow for flow in remaining if flow not in explained]
-    if len(faults) > _MOST_FAULTS:
-        return [Fault(Part("network"), flows)]
-    if len(remaining) >= least or any(flow.loss_ratio >= _HEAVY_LOSS_RATIO for flow in remaining):
-        faults.append(Fault(Part("network"), remaining))
+    while part := _best_part(remaining if is_spread else _one_of_each(remaining), least, is_spread):
+        if len(faults) == _MOST_FAULTS:
+            return [_fault(Part("network"), paths)]
+        faults.append(_fault(part, remaining))
+        remaining = [path for path in remaining if not _is_explained_by(part, path)]
+    lossy = [path.flow for path in remaining if path.flow.is_lossy]
+    if len(lossy) >= least or any(flow.lost >= _HEAVY_LOSS_RATIO * 2 * flow.sent for flow in lossy):
+        shared_hosts = sorted(set.intersection(*(set(flow.pair) for flow in lossy)))
+        faults.append(_fault(Part("host", (shared_hosts[0],)) if shared_hosts else Part("network"), remaining))
     return faults
 
 
-def least_votes(flow_count: int) -> int:
+def least_flows(flow_count: int) -> int:
     """Return how many flows must agree on a fault, so that background loss rarely gives that many among all that were sent."""
     expected = flow_count * _CHANCE_OF_FALSE_FLOW
-    votes = 2
-    while 1 - sum(math.exp(-expected) * expected**count / math.factorial(count) for count in range(votes)) > _CHANCE_OF_FALSE_ALARM:
-        votes += 1
-    return votes
+    least = 2
+    while 1 - sum(math.exp(-expected) * expected**count / math.factorial(count) for count in range(least)) > _CHANCE_OF_FALSE_ALARM:
+        least += 1
+    return least
 
 
-def _parts_by_ends(sender: End, receiver: End) -> Iterator[Part]:
-    """Yield the parts that a flow crosses whichever path it takes."""
-    yield Part("hosts", tuple(sorted((sender.host, receiver.host))))
-    yield from (Part("host", (end.host,)) for end in (sender, receiver))
-    if sender.rack != receiver.rack:
-        yield Part("racks", tuple(sorted((sender.rack, receiver.rack))))
-    yield from (Part("rack", (rack,)) for rack in dict.fromkeys((sender.rack, receiver.rack)))
+def _fault(part: Part, paths: Sequence[Path]) -> Fault:
+    lossy = [path for path in paths if path.flow.is_lossy and _is_explained_by(part, path)]
+    return Fault(part, lossy, is_total=not any(part.is_crossed_by(path) for path in paths if not path.flow.is_lossy))
 
 
-def _lossy_shares(traffic: Sequence[Traffic]) -> dict[Part, float]:
-    """Return the share of its flows that lost packets, for each part whose flows are known without a trace."""
-    sent: Counter[Part] = Counter()
-    lossy: Counter[Part] = Counter()
-    for pair in traffic:
-        for part in _parts_by_ends(pair.sender, pair.receiver):
-            sent[part] += pair.flows
-            lossy[part] += pair.lossy_flows
-    return {part: lossy[part] / count for part, count in sent.items() if count}
+def _is_explained_by(part: Part, path: Path) -> bool:
+    """Return whether a flow crosses a faulty part, or is lossy and may cross it."""
+    is_crossed = part.is_crossed_by(path)
+    return path.flow.is_lossy if is_crossed is None else is_crossed
 
 
-def _best_fault(flows: Sequence[LossyFlow], least: int, lossy_shares: Mapping[Part, float], rack_count: int) -> Fault | None:
-    """Return the smallest part that explains nearly as many of the flows as any other, or None if no part has enough votes."""
-
-    def is_plausible(fault: Fault) -> bool:
-        """Return whether more speaks for a part than that some of the flows happen to cross it."""
-        part = fault.part
-        explains_all = len(fault.flows) >= _NEARLY_ALL * len(flows)
-        loses_all = lossy_shares.get(part, 0) >= _NEARLY_ALL
-        if part.kind in ("rack", "racks") and rack_count < _LEAST_RACKS:
-            return False
-        if part.kind == "racks":
-            return loses_all
-        return part.kind == "uplink" or _is_beyond_leaf(part, fault.flows) or explains_all or loses_all
-
-    candidates = list(filter(is_plausible, _candidates(flows, least)))
-    most = max((len(fault.flows) for fault in candidates), default=0)
-    good = (fault for fault in candidates if len(fault.flows) >= _NEARLY_ALL * most)
-    return min(good, key=lambda fault: (get_args(PartKind).index(fault.part.kind), -len(fault.flows), fault.part), default=None)
+def _is_among(device: str, devices: Collection[str | None]) -> bool | None:
+    if device in devices:
+        return True
+    return None if None in devices else False
 
 
-def _candidates(flows: Sequence[LossyFlow], least: int) -> Iterator[Fault]:
-    """Yield each part that enough flows cross. It also explains the flows that may cross it at a silent hop."""
-    voters: dict[Part, list[LossyFlow]] = defaultdict(list)
-    for flow in flows:
-        for part in {*_parts_by_ends(flow.sender, flow.receiver), *_traced_parts(flow)}:
-            voters[part].append(flow)
-    for part, crossing in voters.items():
-        if len(crossing) >= least:
-            yield Fault(part, crossing + _may_cross(part, crossing, flows))
-    yield from _uplink_candidates([flow for flow in flows if not flow.is_cut_off], least)
+# --- independent samples
 
 
-def _may_cross(part: Part, crossing: Sequence[LossyFlow], flows: Sequence[LossyFlow]) -> list[LossyFlow]:
-    """Return the flows between racks whose spine was silent, and that may therefore cross a spine or a link to one."""
-    if not _is_beyond_leaf(part, crossing):
-        return []
-    unplaced = (flow for flow in flows if not flow.spine and not flow.is_cut_off and flow.sender.rack != flow.receiver.rack)
-    return [flow for flow in unplaced if part.kind == "switch" or part.names[0] in (flow.sender.rack, flow.receiver.rack)]
+def _are_spread(paths: Iterable[Path]) -> bool:
+    """Return whether two flows between the same hosts were seen to take different paths, or one to arrive while another is dead."""
+    seen: dict[tuple[object, ...], set[object]] = defaultdict(set)
+    for path in paths:
+        flow = path.flow
+        if path.spines and path.spines[0]:
+            seen[flow.pair, "spine"].add(path.spines[0])
+        if not flow.is_lossy or flow.large_lost == flow.sent:
+            seen[flow.pair, flow.is_slow].add(flow.is_lossy)
+    return any(len(values) > 1 for values in seen.values())
 
 
-def _is_beyond_leaf(part: Part, crossing: Sequence[LossyFlow]) -> bool:
-    """Return whether a part is a spine, or a link to one."""
-    return any(flow.spine in part.names for flow in crossing)
+def _one_of_each(paths: Iterable[Path]) -> list[Path]:
+    """Return one lossy and one clean flow of each pair, because switches that hash only addresses give all its flows the same path."""
+    best_traced_last = sorted(paths, key=lambda path: sum(map(bool, (path.first_leaf, *path.spines, path.last_leaf))))
+    return list({(path.flow.pair, path.flow.is_lossy): path for path in best_traced_last}.values())
 
 
-def _traced_parts(flow: LossyFlow) -> Iterator[Part]:
-    if flow.is_cut_off:
-        return
-    yield from (Part("switch", (hop,)) for hop in flow.hops if hop)
-    if flow.spine:
-        yield from (Part("link", (end.rack, flow.spine)) for end in (flow.sender, flow.receiver))
+# --- the candidates
 
 
-def _uplink_candidates(flows: Sequence[LossyFlow], least: int) -> Iterator[Fault]:
-    """Yield the worst uplink of each host that has several. It also explains the incoming flows whose last leaf was silent."""
-    outgoing: dict[str, list[LossyFlow]] = defaultdict(list)
-    incoming: dict[str, list[LossyFlow]] = defaultdict(list)
-    for flow in flows:
-        outgoing[flow.sender.host].append(flow)
-        incoming[flow.receiver.host].append(flow)
-    for host in {end.host for flow in flows for end in (flow.sender, flow.receiver) if end.has_several_uplinks}:
-        fault = _worst_uplink(host, outgoing[host], incoming[host])
-        if len(fault.flows) >= least:
-            unplaced = [flow for flow in incoming[host] if not flow.last_leaf]
-            yield Fault(fault.part, [*fault.flows, *unplaced])
+def _candidates(lossy: Sequence[Path], paths: Sequence[Path]) -> set[Part]:
+    """Return the parts that some lossy flow crosses."""
+    parts = {part for path in lossy for part in _parts_of(path)}
+    ends = {end for path in lossy for end in (path.flow.sender, path.flow.receiver) if end.has_several_uplinks}
+    by_host = _by_host(paths)
+    return parts | {Part("uplink", (end.host, *uplink), end.rack) for end in ends for uplink in _uplinks(end.host, by_host[end.host])}
 
 
-def _worst_uplink(host: str, outgoing: Sequence[LossyFlow], incoming: Sequence[LossyFlow]) -> Fault:
-    """Return the uplink that most of a host's flows cross, with those flows. Outgoing ones show its interface, and incoming its leaf."""
-    link = _most_common([flow.link for flow in outgoing])
-    leaving = [flow for flow in outgoing if flow.link == link]
-    leaf = _most_common([flow.hop(1) for flow in leaving]) or _most_common([flow.last_leaf for flow in incoming])
-    return Fault(Part("uplink", (host, link, leaf)), leaving + [flow for flow in incoming if flow.last_leaf == leaf])
+def _parts_of(path: Path) -> Iterator[Part]:
+    flow = path.flow
+    yield from (Part("switch", (spine,)) for spine in path.spines if spine)
+    for end, leaf in ((flow.sender, path.first_leaf), (flow.receiver, path.last_leaf)):
+        yield Part("host", (end.host,), end.rack)
+        if leaf and end.has_several_uplinks:  # a rack's only leaf is the rack
+            yield Part("switch", (leaf,), end.rack)
+        if spine := path.spine_next_to(end.rack):
+            yield Part("link", (end.rack, spine), end.rack)
+        if len(flow.racks) > 1:
+            yield Part("rack", (end.rack,), end.rack)
+    if len(flow.racks) > 1:
+        yield Part("racks", tuple(sorted(flow.racks)), min(flow.racks))
 
 
-def _most_common(names: Sequence[str | None]) -> str:
-    counts = Counter(filter(None, names))
-    return max(sorted(counts), key=counts.__getitem__, default="")
+def _uplinks(host: str, paths: Sequence[Path]) -> set[tuple[str, str]]:
+    """Return (interface, leaf) for a host's uplinks. Its outgoing flows show the interfaces, and its incoming ones only the leaves."""
+    uplinks = {(path.link, path.first_leaf or "") for path in paths if path.flow.sender.host == host and path.link}
+    known = {(link, leaf) for link, leaf in uplinks if leaf}
+    links = {link for link, _leaf in uplinks} - {link for link, _leaf in known}
+    leaves = {path.last_leaf for path in paths if path.flow.receiver.host == host and path.last_leaf} - {leaf for _link, leaf in known}
+    if len(links) == len(leaves) == 1:
+        return {*known, (links.pop(), leaves.pop())}
+    return known | {(link, "") for link in links} | {("", leaf) for leaf in leaves}
+
+
+def _by_host(paths: Iterable[Path]) -> dict[str, list[Path]]:
+    by_host = defaultdict(list)
+    for path in paths:
+        for host in path.flow.pair:
+            by_host[host].append(path)
+    return by_host
+
+
+# --- the contrast
+
+
+class _Sample:
+    """Some flows, indexed so that a part is compared only with those that touch its host or rack."""
+
+    def __init__(self, paths: Sequence[Path]) -> None:
+        self._paths = paths
+        self._totals = Counter(path.flow.is_lossy for path in paths)
+        self._by_host = _by_host(paths)
+        self._by_rack = defaultdict(list)
+        for path in paths:
+            for rack in path.flow.racks:
+                self._by_rack[rack].append(path)
+
+    def table_of(self, part: Part) -> _Table:
+        """Count the flows by whether they cross a part, and whether they are lossy."""
+        if part.kind in ("uplink", "host"):
+            nearby: Sequence[Path] = self._by_host[part.names[0]]
+        else:
+            nearby = self._by_rack[part.rack] if part.rack else self._paths
+        table = Counter((part.is_crossed_by(path), path.flow.is_lossy) for path in nearby)
+        for is_lossy, total in self._totals.items():
+            table[False, is_lossy] = total - table[True, is_lossy] - table[None, is_lossy]
+        return table
+
+
+def _best_part(paths: Sequence[Path], least: int, is_spread: bool) -> Part | None:
+    """Return the part that best separates the lossy flows from the clean ones, or None if none stands out."""
+    sample = _Sample(paths)
+    # Only the confirmation round traces clean flows. Without them, every hop of a lossy flow would look guilty.
+    repeated = {path.flow.pair for path in paths if path.flow.is_slow}
+    traced = _Sample([path for path in paths if path.flow.pair in repeated and path.flow.sent])
+    lossy = [path for path in paths if path.flow.is_lossy]
+    tables = {part: table for part in _candidates(lossy, paths) if (table := sample.table_of(part))[True, True] >= least}
+
+    def stands_out(part: Part) -> bool:
+        table = traced.table_of(part) if part.kind in _TRACED_KINDS else tables[part]
+        has_higher_odds = table[True, True] * table[False, False] > _LEAST_ODDS_RATIO * table[True, False] * table[False, True]
+        return has_higher_odds and _chance_of(table) * len(tables) <= _CHANCE_OF_FALSE_PART
+
+    def rank(part: Part) -> tuple[object, ...]:
+        table = tables[part]
+        cleared = table[False, False] if is_spread else 0  # with one path for each pair, a few clean pairs may be luck
+        return round(_misfit(table), 6), -table[True, True], -cleared, get_args(PartKind).index(part.kind), part
+
+    return next(filter(stands_out, sorted(tables, key=rank)), None)
+
+
+def _misfit(table: _Table) -> float:
+    """Return the negative log-likelihood of the flows, if those that cross a part, avoid it, and may cross it each have their own odds."""
+    totals = {crosses: table[crosses, True] + table[crosses, False] for crosses in (True, False, None)}
+    return -sum(count * math.log(count / totals[crosses]) for (crosses, _is_lossy), count in table.items() if count)
+
+
+def _chance_of(table: _Table) -> float:
+    """Return the chance that so many of the lossy flows cross a part that makes no difference: Fisher's exact test, one-sided."""
+    lossy = table[True, True] + table[False, True]
+    clean = table[True, False] + table[False, False]
+    crossing = table[True, True] + table[True, False]
+    ways = sum(math.comb(lossy, count) * math.comb(clean, crossing - count) for count in range(table[True, True], min(lossy, crossing) + 1))
+    return ways / math.comb(lossy + clean, crossing)

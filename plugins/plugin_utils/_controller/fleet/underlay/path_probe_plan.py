@@ -5,11 +5,13 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections import Counter
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from itertools import chain
 from typing import Annotated
 
 from msgspec import Struct, field
+from msgspec.structs import replace
 
 from ...network import ip
 from ...topology.model import group_by
@@ -28,19 +30,36 @@ _LEAST_LOST_PINGS = 2
 _USUAL_MTU = 1500
 # An older kernel queues a datagram without the VNI flag on the tunnel's socket, where nothing ever reads it.
 _FIRST_KERNEL_THAT_DISCARDS = (4, 9)
-_OTHER_PORT = 6699
+OTHER_PORT = 6699
 _KERNEL_VERSION = re.compile(r"([0-9]{1,3})\.([0-9]{1,3})")
 
 
 class Prober(Struct):
-    """One host's part in the path probes."""
+    """One host's part in the path probes of one tunnel zone."""
 
+    host: Annotated[str, "Its inventory name."]
     address: Annotated[str, "Its tunnel address."]
     port: Annotated[int, "The UDP port that the probes go to."]
     uses_tunnel_port: Annotated[bool, "That is the tunnels' own port."]
     size_bytes: Annotated[int, "Size of the full-size probes, IP header included, in bytes."]
     peers: Annotated[list[str], "The tunnel addresses that it probes."] = field(default_factory=list)
     senders: Annotated[list[str], "The tunnel addresses whose probes it counts."] = field(default_factory=list)
+    optional_peers: Annotated[list[str], "The peers that answer pings, and may have the port closed."] = field(default_factory=list)
+
+
+class ProbedZone(Struct, frozen=True):
+    """A tunnel zone that is, or may be, in use.
+
+    Attributes:
+        endpoints: Its members, by inventory name.
+        racks: The rack of each host of the run, servers included; empty if it is unknown.
+        is_certain: The tunnels are known to use it.
+    """
+
+    name: str
+    endpoints: Mapping[str, Endpoint]
+    racks: Mapping[str, str]
+    is_certain: bool
 
 
 @intermediate("rack_labels")
@@ -70,38 +89,73 @@ def _subnet_of(host: Host, endpoint: Endpoint) -> str:
     return ip.subnet(str(endpoint.address), 24 if length == 32 else length)
 
 
+@intermediate("probed_zones")
+def zones_to_probe(fleet: Fleet, endpoints: list[Endpoint], rack_labels: Mapping[str, str]) -> list[ProbedZone]:
+    """Return the zones that the flows use, or else all. Of two with the same addresses, GRE's is kept, whose port is safe for both."""
+    candidates = [endpoint for endpoint in endpoints if endpoint.address and endpoint.is_in_use is not False]
+    gre_last = sorted(candidates, key=lambda endpoint: endpoint.zone_type == "gre")
+    distinct = {(endpoint.host, endpoint.address): endpoint for endpoint in gre_last}.values()
+    address_counts = Counter(endpoint.host for endpoint in distinct)
+    zones = []
+    for _id, members in sorted(group_by(distinct, lambda endpoint: str(endpoint.zone)).items()):
+        by_host = {member.host: member for member in members}
+        is_certain = any(member.is_in_use or address_counts[member.host] == 1 for member in members)
+        zones.append(ProbedZone(members[0].zone_name or "", by_host, racks_by_host(fleet, by_host, rack_labels), is_certain))
+    return zones
+
+
 @fleet_fact("path_probe_plan")
 def build_path_probe_plan(
-    fleet: Fleet,
-    endpoint_by_host: Mapping[str, Endpoint],
-    racks: Mapping[str, str],
-    tunnel_pairs: Iterable[TunnelPair] | None,
-    largest_tunnel_packet: int | None,
-) -> Built[dict[str, Prober]]:
-    """List each host's part in the path probes, by name. A zone in which all share one subnet and have one uplink is not probed."""
-    able = [endpoint for endpoint in endpoint_by_host.values() if endpoint.address_on_host and fleet.by_name[endpoint.host].links]
-    losing_pings = [(pair.host, pair.peer) for pair in tunnel_pairs or () if _needs_probes(pair)]
-    plan: dict[str, Prober] = {}
-    for members in group_by(able, lambda endpoint: endpoint.zone).values():
-        if not _has_one_path(fleet, members):
-            size_bytes = full_size_bytes(members[0], largest_tunnel_packet) or _USUAL_MTU
-            plan |= _plan_zone(members, racks, losing_pings, _tunnel_port(fleet, members), size_bytes)
-    return plan, about()
+    fleet: Fleet, probed_zones: list[ProbedZone], tunnel_pairs: Iterable[TunnelPair] | None, largest_tunnel_packet: int | None
+) -> Built[list[Prober]]:
+    """List each host's part in the path probes of each zone."""
+    pinged = list(tunnel_pairs or ())
+    return [prober for zone in probed_zones for prober in _plan_zone(fleet, zone, pinged, largest_tunnel_packet)], about()
 
 
-def _plan_zone(
-    members: Sequence[Endpoint], racks: Mapping[str, str], losing_pings: Iterable[tuple[str, str]], port: int | None, size_bytes: int
-) -> dict[str, Prober]:
-    """Return the parts of those members of a zone that send or count. `port` is None unless the tunnels' own can be used."""
-    probers = {member.host: Prober(str(member.address), port or _OTHER_PORT, bool(port), size_bytes) for member in members}
-    by_rack = group_by(sorted(probers), racks.__getitem__)
-    in_zone = (pair for pair in losing_pings if probers.keys() >= set(pair))
-    suspects = sorted(in_zone, key=lambda pair: racks[pair[0]] != racks[pair[1]])  # the sample leaves out the inside of a rack
+def members_to_probe(fleet: Fleet, zone: ProbedZone) -> list[Endpoint]:
+    """Return the members of a zone that can take part, or none if they have only one path, which the pings have tested."""
+    able = [endpoint for endpoint in zone.endpoints.values() if endpoint.address_on_host and fleet.by_name[endpoint.host].links]
+    return [] if zone.is_certain and _has_one_path(fleet, able) else able
+
+
+def _plan_zone(fleet: Fleet, zone: ProbedZone, pinged: Sequence[TunnelPair], largest_tunnel_packet: int | None) -> list[Prober]:
+    """Return the parts of those members of a zone that send or count."""
+    members = members_to_probe(fleet, zone)
+    if not members:
+        return []
+    port = _tunnel_port(fleet, members)
+    size_bytes = full_size_bytes(members[0], largest_tunnel_packet) or _USUAL_MTU
+    probers = {member.host: Prober(member.host, str(member.address), port or OTHER_PORT, bool(port), size_bytes) for member in members}
+    by_rack = group_by(sorted(probers), zone.racks.__getitem__)
+    losing = ((pair.host, pair.peer) for pair in pinged if lost_pings(pair) and probers.keys() >= {pair.host, pair.peer})
+    suspects = sorted(losing, key=lambda pair: zone.racks[pair[0]] != zone.racks[pair[1]])  # the sample leaves out the inside of a rack
     _assign(probers, sample_pairs([by_rack[rack] for rack in sorted(by_rack)]), suspects)
-    return {name: prober for name, prober in probers.items() if prober.peers or prober.senders}
+    if not port:
+        _mark_optional_peers(probers.values(), pinged)
+    return [prober for prober in probers.values() if prober.peers or prober.senders]
 
 
-def _needs_probes(pair: TunnelPair) -> bool:
+def _mark_optional_peers(probers: Iterable[Prober], pinged: Sequence[TunnelPair]) -> None:
+    """Let each host give up on a silent peer that answers pings. In a large zone, the pings of other hosts must do."""
+    answering = {pair.to_address for pair in pinged if pair.received}
+    unanswered = {(pair.from_address, pair.to_address) for pair in pinged if pair.received == 0}
+    for prober in probers:
+        prober.optional_peers = [peer for peer in prober.peers if peer in answering and (prober.address, peer) not in unanswered]
+
+
+def among_hosts(plan: Iterable[Prober], hosts: Collection[str]) -> list[Prober]:
+    """Return the part of a plan that takes place between these hosts."""
+    chosen = [prober for prober in plan if prober.host in hosts]
+    addresses = {prober.address for prober in chosen}
+
+    def inside(others: Iterable[str]) -> list[str]:
+        return [address for address in others if address in addresses]
+
+    return [replace(prober, peers=inside(prober.peers), senders=inside(prober.senders)) for prober in chosen]
+
+
+def lost_pings(pair: TunnelPair) -> bool:
     """Return whether a pair has lost pings that no filter explains."""
     lost = (pair.ping["sent"] or 0) - (pair.received or 0) if pair.ping else 0
     loses_pings = lost >= _LEAST_LOST_PINGS and pair.measured.outcome != "works"

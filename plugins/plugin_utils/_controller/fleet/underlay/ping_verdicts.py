@@ -30,7 +30,8 @@ class PingVerdicts(Struct, frozen=True):
         misleading_routes: The routes on which hosts have lost many pings, and no probe was lost.
         misleading_racks: The racks at the ends of those routes.
         decided_routes: The routes on which some probes were lost, or some hosts get their pings through.
-        doubtful_routes: The routes between racks, without probes, on which hosts have lost most pings, while their tunnels delivered.
+        doubtful_routes: The routes between racks, without probes, on which hosts have lost most pings, while their tunnels delivered;
+            and those that lose probes in a zone that may be unused.
         full_size_pairs: The pairs of hosts that have lost their full-size pings, where datagrams of that size get through.
     """
 
@@ -73,12 +74,14 @@ def judge_pings(
     unfiltered = [pair for pair in pinged_pairs or () if pair.filtered == "none"]
     losing_many = _losing_pings(unfiltered, _MANY_PINGS_RATIO)
     losing_most = _losing_pings(unfiltered, _MOST_PINGS_RATIO)
-    with_result = [pair for pair in probe_results.pairs if pair.loss]
+    in_pinged_zone = [pair for pair in probe_results.pairs if pair.from_address == endpoint_by_host[pair.host].address]
+    with_result = [pair for pair in in_pinged_zone if pair.loss]
     probed = set(map(_ends, with_result))
     lossy = {_ends(pair) for pair in with_result if pair.loss != "none"}
-    clean = {_ends(pair) for pair in with_result if not pair.by_tcp} - lossy
+    clean = probed - lossy
     misleading = routes_of((losing_many & clean) | (losing_most & probed)) - routes_of(lossy)
     doubtful = routes_of(losing_most & _delivering_pairs(unfiltered, list(tunnel_traffic or ()))) - routes_of(probed)
+    maybe_unused = (_ends(pair) for pair in with_result if pair.standing == "other_zone")
     losing_large = _losing_only_full_size(unfiltered, with_result, endpoint_by_host)
     full_size_routes = routes_of(losing_large & clean) - routes_of(lossy)
     return PingVerdicts(
@@ -87,7 +90,7 @@ def judge_pings(
         misleading_routes=misleading,
         misleading_racks=set().union(*misleading),
         decided_routes=routes_of(lossy | (_losing_pings(unfiltered, 0) - losing_many)),
-        doubtful_routes={route for route in doubtful if len(route) == 2},
+        doubtful_routes={route for route in doubtful if len(route) == 2} | routes_of(maybe_unused),
         full_size_pairs=(losing_large & clean) | _on_routes(losing_large, full_size_routes, racks),
         racks=racks,
     )
@@ -100,7 +103,7 @@ def _losing_pings(pairs: Iterable[TunnelPair], least_ratio: float) -> set[_Ends]
 
 def _losing_only_full_size(pairs: Iterable[TunnelPair], probed: Iterable[ProbedPair], endpoints: Mapping[str, Endpoint]) -> set[_Ends]:
     """Return the pairs of hosts that have lost only full-size pings, which were no larger than the probes and the MTU of their uplinks."""
-    probed_bytes = min((pair.size_bytes or 0 for pair in probed if not pair.by_tcp), default=0)
+    probed_bytes = min((pair.size_bytes or 0 for pair in probed), default=0)
     room_bytes = {host: min(probed_bytes, endpoint.mtu or 0) for host, endpoint in endpoints.items()}
 
     def fits(pair: TunnelPair) -> bool:

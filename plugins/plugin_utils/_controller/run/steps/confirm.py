@@ -29,6 +29,7 @@ from ..jobs import Round, Step, WatchAgent
 from ..state import RunState
 from ..verification import Verification
 from .collect import non_empty_params, round_1_jobs, snapshot_jobs
+from .path_probes import repeat_probes
 from .planning import plan_probes
 
 # A real agent took up to 2.2 s to activate a port. Two collections within that time would wrongly confirm that it is inactive.
@@ -160,6 +161,8 @@ def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collectio
             for host, host_params in params_by_responsive_host.items()
         }
     yield Step(title, jobs, then=snapshot_jobs(topology_attempts), confirmation=number)
+    if plan.repeats_path_probes:  # last, so that the counters lie between the two series of probes, and do not count them
+        yield from repeat_probes(run, plan.hosts, number)
     number_secrets(Record.open(round_record.path))  # opened again, because a replay adds to the manifest
 
 

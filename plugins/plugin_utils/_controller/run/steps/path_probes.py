@@ -6,42 +6,60 @@ from __future__ import annotations
 
 import secrets
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Collection, Iterator, Sequence
 from fnmatch import fnmatchcase
 
 from .....module_utils._host.underlay.path_probes import LISTEN, SEND
 from ...analysis.check_config import roles_of
 from ...analysis.gc_tuning import without_garbage_collection
-from ...fleet.underlay.path_probe_plan import Prober
+from ...fleet.underlay.path_probe_plan import Prober, among_hosts
+from ...topology.model import group_by
 from ..jobs import Job, RunTestCommand, Step
 from ..state import RunState
 
-_TIMEOUT_S = 30  # datagrams take a few seconds, but a busy host may need most of it for TCP connections that time out
+_TIMEOUT_S = 30  # for each zone; an idle host needs a third of it at most
 _SUBJECTS = "fleet.probed_pairs"
 
 
 def probe_paths(run: RunState) -> Iterator[Step]:
+    """Send the path probes, if the underlay has several paths."""
+    if _is_wanted(run):
+        yield from _steps(run, _plan(run))
+
+
+def repeat_probes(run: RunState, hosts: Collection[str], round_number: int) -> Iterator[Step]:
+    """Probe again in a confirmation round, as far as these hosts can, and repeat the flows slowly."""
+    if _is_wanted(run):
+        repetition = run.analysis.facts.fleet_facts["path_probe_repetition"]
+        yield from _steps(run, among_hosts(repetition.probers, hosts), repetition.packets, round_number)
+
+
+def _steps(run: RunState, plan: Sequence[Prober], slow_packets: int = 0, round_number: int = 0) -> Iterator[Step]:
     """Start a process that counts on each chosen host, and then let the hosts send. So both ends run at once, however few the forks."""
-    plan = _plan(run) if _is_wanted(run) else {}
-    if not plan:
-        return
+    by_host = group_by(plan, lambda prober: prober.host)
+    timeout_s = _TIMEOUT_S * max(map(len, by_host.values()), default=1)
     # A listener ends when its senders have finished. This limit is for a run that is interrupted, or a sender that is cut off.
-    expires_s = time.time() + _TIMEOUT_S * (1 + run.invocation.fork_batches(len(plan)))
+    expires_s = time.time() + timeout_s * (1 + run.invocation.fork_batches(len(by_host)))
     token = secrets.randbits(31)
 
-    def job(command_id: str, prober: Prober, others: list[str]) -> Job:
-        params = {
-            "tunnel_address": prober.address,
-            "probe_port": prober.port,
-            "probe_port_kind": "tunnel" if prober.uses_tunnel_port else "other",
-            "probe_token": token,
-            "probe_size": prober.size_bytes,
-            "probe_peers": others or ["none"],
+    def jobs(command_id: str, words_of: Callable[[Prober], list[object]]) -> dict[str, Job]:
+        """Give each host one word for each of its zones, as probe_paths.py reads them."""
+        zones = {host: [":".join(map(str, [one.address, one.port, token, *words_of(one)])) for one in own] for host, own in by_host.items()}
+        return {
+            host: RunTestCommand(command_id, {"probe_zones": words, "probe_slow_packets": slow_packets}, timeout_s, expires_s)
+            for host, words in zones.items()
         }
-        return RunTestCommand(command_id, params, _TIMEOUT_S, expires_s)
 
-    yield Step("Prepare the path probes", {host: job(LISTEN, prober, prober.senders) for host, prober in plan.items()})
-    yield Step("Send the path probes", {host: job(SEND, prober, prober.peers) for host, prober in plan.items()})
+    yield Step("Prepare the path probes", jobs(LISTEN, _words_to_listen), confirmation=round_number)
+    yield Step("Send the path probes", jobs(SEND, _words_to_send), confirmation=round_number)
+
+
+def _words_to_listen(prober: Prober) -> list[object]:
+    return ["tunnel" if prober.uses_tunnel_port else "other", *prober.senders]
+
+
+def _words_to_send(prober: Prober) -> list[object]:
+    return [prober.size_bytes, *(f"{peer}%" if peer in prober.optional_peers else peer for peer in prober.peers)]
 
 
 def _is_wanted(run: RunState) -> bool:
@@ -57,5 +75,5 @@ def _is_wanted(run: RunState) -> bool:
 
 
 @without_garbage_collection()
-def _plan(run: RunState) -> dict[str, Prober]:
-    return run.analysis.facts.fleet_facts["path_probe_plan"] or {}
+def _plan(run: RunState) -> list[Prober]:
+    return run.analysis.facts.fleet_facts["path_probe_plan"] or []

@@ -1,0 +1,201 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Describe the faults of the path probes: the part in words, the hosts behind it, and the VMs on both sides (docs/internals/fabric.md)."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Iterable, Mapping
+from typing import Annotated
+
+from msgspec import field
+
+from ...texts import t
+from ...texts.plain import listed, natural
+from ...topology.running_vms import has_running_vm
+from ..builders import fleet_fact
+from ..entry import Built
+from ..index import Fleet
+from .fabric_faults import Fault, PartKind
+from .fabric_paths import hops_reached
+from .path_probes import PathLoss, ProbeResults, Verdict, ZoneResults, example_of
+from .probe_series import kind_of_loss
+from .probe_standing import OtherPackets
+
+_MOST_NAMED_RACKS = 4
+
+
+class FabricPart(PathLoss, kw_only=True):
+    """A part of the network that loses path probes, or the whole network if none does."""
+
+    name: Annotated[str, "The part, in words."]
+    part: Annotated[
+        PartKind, "uplink, host, switch, link, racks for the way between two, rack for that to all others, or network if none stands out."
+    ]
+    place: Annotated[
+        list[str], "uplink: host, interface and leaf; link: rack and spine; switch: its address; rack: the rack; racks: both."
+    ] = field(default_factory=list)
+    tunnel_zone: Annotated[str, "Name of the tunnel zone."] = ""
+    leaves: Annotated[str, "The leaves at which to start looking, in words."] = ""
+    racks: Annotated[list[str], "The racks of the tunnel endpoints, its own and then the most lossy first."] = field(default_factory=list)
+    spines: Annotated[list[str], "The addresses of the spines that its lossy flows cross."] = field(default_factory=list)
+    flows: Annotated[int, "Lossy flows that it explains (count)."] = 0
+    flows_ratio: Annotated[float, "The share of all flows between the racks on its sides that lost a packet, 0 to 1."] = 0
+    hosts: Annotated[list[str], "Inventory names of the hosts behind it, servers included."] = field(default_factory=list)
+    vm_ports: Annotated[list[str], "UUIDs of the ports of the running VMs on both sides."] = field(default_factory=list)
+    is_redundant: Annotated[bool, "Flows between the same hosts avoid it, so other paths can take its traffic."] = False
+    ends_at_leaf: Annotated[bool, "Only flows that leave its rack are lost, before they reach a spine."] = False
+    has_zookeeper: Annotated[bool, "A ZooKeeper server is behind it."] = False
+    has_gateway: Annotated[bool, "A gateway is on one of its sides."] = False
+
+
+@fleet_fact("fabric_parts")
+def build_fabric_parts(fleet: Fleet, probe_results: ProbeResults, other_packets: OtherPackets) -> Built[Iterable[FabricPart] | None]:
+    """List the parts of the network that lose path probes, or else the network as a whole; null if no probe had a result."""
+    verdicts = ((results, verdict) for results in probe_results.zones for verdict in results.verdicts)
+    parts = [_fabric_part(fleet, results, verdict) for results, verdict in verdicts if not _is_left_to_pairs(verdict, other_packets)]
+    if not parts and any(pair.loss for pair in probe_results.pairs):
+        parts = [FabricPart(name=t("fabric.whole"), part="network", loss="none")]
+    # Two zones may cross the same switch.
+    return list({part.name: part for part in parts}.values()), probe_results.source
+
+
+def _is_left_to_pairs(verdict: Verdict, others: OtherPackets) -> bool:
+    """Return whether the checks of pairs describe a fault better: it is on one host, or cuts the racks off from each other altogether."""
+    fault = verdict.fault
+    if verdict.standing != "confirmed":
+        return False
+    passes_no_pings = all(frozenset(pair) in others.without_pings for pair in fault.pairs)
+    return fault.part.kind == "host" or (fault.part.kind == "network" and fault.is_total and passes_no_pings)
+
+
+def _fabric_part(fleet: Fleet, results: ZoneResults, verdict: Verdict) -> FabricPart:
+    fault, zone = verdict.fault, results.zone
+    example = example_of(fault.flows)
+    probes = next(series.probes for series in results.series if series.pair == example.pair)
+    flows_by_rack = Counter(rack for flow in fault.flows for rack in flow.racks)
+    behind = _hosts_behind(fault, zone.racks)
+    own_racks = {zone.racks[host] for host in behind}
+    both_sides = behind if fault.part.kind in ("uplink", "host") else {host for host, rack in zone.racks.items() if flows_by_rack[rack]}
+    routes = {flow.racks for flow in fault.flows}
+    on_routes = [series.first for series in results.series if frozenset((series.sender.rack, series.receiver.rack)) in routes]
+    part = FabricPart(
+        name=_name_of(fault),
+        part=fault.part.kind,
+        standing=verdict.standing,
+        place=list(fault.part.names),
+        tunnel_zone=zone.name,
+        leaves=_leaves_of(fault),
+        racks=sorted({zone.racks[host] for host in zone.endpoints}, key=lambda rack: (rack not in own_racks, -flows_by_rack[rack], rack)),
+        spines=sorted({spine for path in fault.paths for spine in path.spines if spine}),
+        flows=len(fault.paths),
+        flows_ratio=sum(first["lossy_flows"] for first in on_routes) / max(1, sum(first["flows"] for first in on_routes)),
+        hosts=sorted(behind),
+        vm_ports=_running_vm_ports(fleet, both_sides),
+        is_redundant=fault.part.kind in ("uplink", "switch", "link") and not _may_be_link(fault),
+        ends_at_leaf=_ends_at_leaf(fault),
+        has_zookeeper=any(fleet.by_name[host].is_in("zookeeper") for host in behind),
+        has_gateway=any(fleet.by_name[host].is_in("gateway") for host in both_sides),
+        size_bytes=probes["size_bytes"],
+        udp_port=probes["port"],
+        sender=example.sender.host,
+        receiver=example.receiver.host,
+        from_address=zone.endpoints[example.sender.host].address,
+        to_address=zone.endpoints[example.receiver.host].address,
+    )
+    part.describe(fault.flows)
+    if part.loss == "all" and not _passes_nothing(fault):
+        part.loss = "whole_flows"
+    return part
+
+
+def _passes_nothing(fault: Fault) -> bool:
+    """Return whether no probe passes between the sides of a fault. With a hash of addresses, one dead path also cuts some pairs off."""
+    return fault.is_total and fault.part.kind in ("host", "racks", "rack", "network") and kind_of_loss(fault.flows) == "all"
+
+
+def _hosts_behind(fault: Fault, racks: Mapping[str, str]) -> set[str]:
+    """Return the hosts whose traffic may cross a part: one host, those of its rack or of the racks that all its flows touch, or all."""
+    part = fault.part
+    if part.kind in ("uplink", "host"):
+        return {part.names[0]}
+    common = {part.rack} if part.rack and part.kind != "racks" else _common_racks(fault)
+    return {host for host, rack in racks.items() if rack and (rack in common or not common)}
+
+
+def _common_racks(fault: Fault) -> frozenset[str]:
+    return frozenset.intersection(*(flow.racks for flow in fault.flows))
+
+
+def _name_of(fault: Fault) -> str:
+    """Name a fault's part in words, and no more exactly than the flows allow."""
+    part = fault.part
+    match part.kind:
+        case "uplink":
+            return t("fabric.uplink", host=part.names[0], link=part.names[1] or None, leaf=part.names[2] or None)
+        case "host":
+            return t("fabric.host", host=part.names[0])
+        case "link":
+            return t("fabric.link", rack=part.rack, leaf=_leaf_in(part.rack, fault), spine=part.names[1])
+        case "switch" if not part.rack:
+            return t("fabric.spine_or_link" if _may_be_link(fault) else "fabric.spine", address=part.names[0])
+        case "racks" if _passes_nothing(fault):
+            return t("fabric.racks", one=part.names[0], other=part.names[1])
+        case "switch" | "rack":
+            return _name_of_leaf(fault)
+    return _name_of_network(fault)
+
+
+def _name_of_leaf(fault: Fault) -> str:
+    """Name a leaf. If a rack has only one, a loss on all its paths may also come from one link that takes a share of every flow."""
+    rack = fault.part.rack
+    leaf = fault.part.names[0] if fault.part.kind == "switch" else _leaf_in(rack, fault)
+    if _passes_nothing(fault):
+        return t("fabric.leaf", rack=rack, leaf=leaf)
+    if _ends_at_leaf(fault):
+        return t("fabric.leaf_or_link", rack=rack, leaf=leaf)
+    return t("fabric.leaf", rack=rack, leaf=leaf) if fault.part.kind == "switch" else t("fabric.rack", rack=rack)
+
+
+def _name_of_network(fault: Fault) -> str:
+    racks = _racks_of(fault)
+    if len(racks) == 1:
+        return t("fabric.within", rack=racks[0])
+    return t("fabric.between", racks=listed(racks) if len(racks) <= _MOST_NAMED_RACKS else t("fabric.many_racks", n=len(racks)))
+
+
+def _racks_of(fault: Fault) -> list[str]:
+    return sorted(set().union(*(flow.racks for flow in fault.flows)), key=natural)
+
+
+def _leaves_of(fault: Fault) -> str:
+    """Name the leaf of a fault's rack, or else the leaves of all racks between which it loses packets."""
+    if fault.part.kind == "rack":
+        return t("fabric.leaf", rack=fault.part.rack, leaf=_leaf_in(fault.part.rack, fault))
+    return t("fabric.leaves")
+
+
+def _leaf_in(rack: str, fault: Fault) -> str | None:
+    """Return the address of a rack's leaf if the flows agree on one. A rack's only leaf may reply to its own hosts from another address."""
+    leaving = {path.first_leaf for path in fault.paths if path.flow.sender.rack == rack}
+    entering = {path.last_leaf for path in fault.paths if path.flow.receiver.rack == rack and path.flow.receiver.has_several_uplinks}
+    leaves = (leaving | entering) - {None}
+    return leaves.pop() if len(leaves) == 1 else None
+
+
+def _may_be_link(fault: Fault) -> bool:
+    """Return whether a switch's lossy flows may all cross one of its links."""
+    if fault.part.kind != "switch":
+        return False
+    return _ends_at_leaf(fault) if fault.part.rack else bool(_common_racks(fault))
+
+
+def _ends_at_leaf(fault: Fault) -> bool:
+    """Return whether all lossy flows leave the part's rack, and none is seen beyond its leaf, which did reply."""
+    is_leaf = fault.part.kind in ("switch", "rack") and any(flow.hop(1) for flow in fault.flows)
+    return is_leaf and all(flow.sender.rack == fault.part.rack and hops_reached(flow) <= 1 for flow in fault.flows)
+
+
+def _running_vm_ports(fleet: Fleet, hosts: Collection[str]) -> list[str]:
+    ports = (port for port in fleet.topology.ports.values() if has_running_vm(port))
+    return sorted(port.id for port in ports if fleet.name_by_host_id(port.host_id or "") in hosts)

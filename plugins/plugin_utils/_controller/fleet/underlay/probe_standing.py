@@ -1,0 +1,134 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Decide from a slow repetition, and from other packets, whether the VMs lose what the path probes lose (docs/internals/fabric.md)."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from typing import Literal
+
+from msgspec import Struct
+
+from ..builders import intermediate
+from ..connectivity.paths import ProbedPath
+from ..entry import PairEntry
+from ..overlay.pings import TunnelPair
+from ..overlay.tunnel_traffic import TunnelTraffic
+from .fabric_faults import Fault
+from .path_probe_plan import lost_pings
+from .probe_series import Pair, Series, kind_of_loss, loss_ratio_of
+
+Standing = Literal[
+    "confirmed",  # it lasted until the confirmation round or, without one, other packets show it too
+    "unconfirmed",  # only the probes saw it, and no round repeated them
+    "disputed",  # it lasts on some paths, but the tunnels' counters show none
+    "other_zone",  # it is in one of several zones, and no flow shows which is in use
+    "passed",  # the round did not show it
+    "policed",  # the round showed it only in the burst, and not in the slow repetition
+    "filtered",  # it lasts, but the tunnels' own packets get through
+]
+
+REPEATED_PAIRS = 24  # of each fault, at most
+_NEARLY_ALL = 0.9
+_LEAST_PACKETS = 3  # with fewer, a tunnel's silence may be due to the edges of the samples
+_LEAST_MISSED_PACKETS = 20  # the tunnels would have lost this many at the probes' rate
+_RESOLUTION = 0.2  # the two ends count at different times, so the counters cannot show a smaller loss
+
+
+class OtherPackets(Struct, frozen=True):
+    """What other packets than the path probes show between pairs of hosts.
+
+    Attributes:
+        tunnels: The tunnels that carried a few packets, by sender and receiver.
+        losing: The pairs that lost pings, or packets of their tunnels or of the connectivity test.
+        without_pings: The pairs between which no ping was answered, and no firewall explains that.
+        tested: The pairs whose tunnels passed the connectivity test, which takes many paths.
+    """
+
+    tunnels: Mapping[Pair, TunnelTraffic] = {}
+    losing: Collection[frozenset[str]] = ()
+    without_pings: Collection[frozenset[str]] = ()
+    tested: Collection[Pair] = ()
+
+
+@intermediate("other_packets")
+def index_other_packets(
+    pinged_pairs: Iterable[TunnelPair] | None, tunnel_traffic: Iterable[TunnelTraffic] | None, probed_paths: Iterable[ProbedPath] | None
+) -> OtherPackets:
+    """Index the pings, the tunnels' counters and the connectivity test by pair of hosts."""
+    pinged = list(pinged_pairs or ())
+    tunnels = [tunnel for tunnel in tunnel_traffic or () if tunnel.sent >= _LEAST_PACKETS]
+    tests = list(probed_paths or ())
+    failed_tests = (test for test in tests if test.loss not in (None, "none"))
+    losing: list[PairEntry | TunnelTraffic] = [*filter(lost_pings, pinged), *filter(_lost_traffic, tunnels), *failed_tests]
+    return OtherPackets(
+        tunnels={(tunnel.host, tunnel.peer): tunnel for tunnel in tunnels},
+        losing={frozenset((pair.host, pair.peer)) for pair in losing},
+        without_pings={frozenset((pair.host, pair.peer)) for pair in pinged if pair.received == 0 and pair.filtered == "none"},
+        tested={(test.host, test.peer) for test in tests if test.loss == "none"},
+    )
+
+
+def _lost_traffic(tunnel: TunnelTraffic) -> bool:
+    return tunnel.arrived is False or ((tunnel.delivered_ratio or 1) < 1 - _RESOLUTION and not tunnel.may_be_burst)
+
+
+def standing_of(fault: Fault, first: Mapping[Pair, Series], again: Mapping[Pair, Series], others: OtherPackets) -> Standing:
+    """Decide what a fault of the path probes means for the VMs.
+
+    Args:
+        first: The series of the first probes that have a result.
+        again: Those of the confirmation round.
+    """
+    pairs = fault.pairs
+    is_corroborated = any(frozenset(pair) in others.losing for pair in pairs)
+    if any(flow.is_slow for flow in fault.flows):
+        return _standing_of_lasting(fault, [again[pair] for pair in pairs if pair in again], others, is_corroborated)
+    repeated = pairs & again.keys()
+    if 2 * len(repeated) < min(len(pairs), REPEATED_PAIRS):
+        is_refuted = kind_of_loss(fault.flows) == "all" and _tunnels_work(pairs, others)
+        return "confirmed" if is_corroborated and not is_refuted else "unconfirmed"
+    lossy_before, lossy_now = (sum(series[pair].first["lossy_flows"] for pair in repeated) for series in (first, again))
+    return "policed" if 2 * lossy_now >= lossy_before else "passed"
+
+
+def _standing_of_lasting(fault: Fault, series: Sequence[Series], others: OtherPackets, is_corroborated: bool) -> Standing:
+    """Compare a loss that the confirmation round has shown again with the tunnels between the same hosts.
+
+    If only some flows are lost, the counters can raise a doubt but not refute it, because TCP sends very little on a dead path.
+    """
+    flows = [flow for flow in fault.flows if flow.is_slow]
+    pairs = {flow.pair for flow in flows}
+    loss = kind_of_loss(flows)
+    if loss == "all":
+        return "filtered" if _tunnels_work(pairs, others) else "confirmed"
+    if loss == "whole_flows" and not is_corroborated and not pairs.isdisjoint(others.tested):
+        return "filtered"
+    lossy_share = sum(one.first["lossy_flows"] for one in series) / max(1, sum(one.first["flows"] for one in series))
+    if loss == "large" or not _would_have_shown(lossy_share * loss_ratio_of(flows), pairs, others):
+        return "confirmed"
+    if lossy_share >= _NEARLY_ALL:
+        return "filtered"
+    return "confirmed" if is_corroborated else "disputed"
+
+
+def _tunnels_work(pairs: Collection[Pair], others: OtherPackets) -> bool:
+    """Return whether the tunnels deliver between hosts that exchange no probe. Either direction may be the dead one."""
+    directions = {*pairs, *((receiver, sender) for sender, receiver in pairs)}
+    busy = directions & others.tunnels.keys()
+    working = {pair for pair in busy if others.tunnels[pair].arrived} | directions.intersection(others.tested)
+    works_both_ways = any((receiver, sender) in working for sender, receiver in working)
+    return works_both_ways and len(working) >= _NEARLY_ALL * len(busy | working)
+
+
+def _would_have_shown(loss_ratio: float, pairs: Collection[Pair], others: OtherPackets) -> bool:
+    """Return whether the tunnels between these hosts carried enough to show this share of loss, and showed none.
+
+    More bytes received than sent mean that flows have expired with their counters, which could hide a loss.
+    """
+    tunnels = [tunnel for pair in pairs if (tunnel := others.tunnels.get(pair)) and tunnel.sent == tunnel.sent_possibly]
+    if loss_ratio < _RESOLUTION or loss_ratio * sum(tunnel.sent for tunnel in tunnels) < _LEAST_MISSED_PACKETS:
+        return False
+    sent_bytes = sum(tunnel.sent * tunnel.sent_mean_bytes for tunnel in tunnels)
+    received_bytes = sum((tunnel.received or 0) * (tunnel.received_mean_bytes or 0) for tunnel in tunnels)
+    return abs(sent_bytes - received_bytes) < sent_bytes * loss_ratio / 3
