@@ -1459,14 +1459,15 @@ checks:
         run_for: &by_loss
           loss:
             large: traceroute -FnU -p {udp_port} -s {from_address} --sport={source_port} -m 5 -q 1 {to_address} {size_bytes}
-            # Both ends count. Only the sender has the source address, so traceroute ends at once on the other.
-            scattered: >-
-              timeout 20 tcpdump -pni any -w /dev/null src {from_address} and udp src port {source_port} & sleep 3;
-              for i in $(seq 100); do traceroute -nU -p {udp_port} -s {from_address} --sport={source_port} -f 64 -m 64 -q 10 -w 0.002
-              {to_address} {size_bytes}; done >/dev/null 2>&1; wait
-        both_ends: true
-        look_for: &its_routers >-
-          where the trace of this very flow ends on {sender}, or else fewer of its 1000 packets captured on {receiver}. The peer never replies
+            scattered:
+              # Only the sender has the source address, so traceroute ends at once on the receiver.
+              run: >-
+                timeout 15 tcpdump -pni any -w /dev/null src {from_address} and udp src port {source_port} & sleep 3;
+                for i in $(seq 100); do traceroute -nU -p {udp_port} -s {from_address} --sport={source_port} -f 64 -m 64 -q 10 -w 0.002
+                {to_address} 1400; done >/dev/null 2>&1; wait
+              look_for: fewer packets captured on {receiver} than on {sender}, which sends 1000. Each bond or VLAN counts them once more
+              hosts: [sender, receiver]
+        look_for: &its_routers the routers of this very flow, up to where it is dropped. The peer itself never answers
         output: underlay.path_probes
         line: '^flow {to_address} port {source_port} '
       tunnel_map: {fail: lost, pass: pinged}
@@ -1552,7 +1553,7 @@ checks:
       caption: packets lost
       needed_for: [tunnels]
       breaks: {tunnels: {}, outside: {has_gateway: [true]}}
-      proof: {run: *trace_the_flow, run_for: *by_loss, look_for: *its_routers, hosts: [sender, receiver]}
+      proof: {run: *trace_the_flow, run_for: *by_loss, look_for: *its_routers, hosts: [sender]}
       picture: fabric
     causes:
       other_hosts: hosts

@@ -47,7 +47,7 @@ ENVIRONMENT = {
     "LC_ALL": "C.UTF-8",
 }
 LINK = "the link between the leaf 172.16.2.1 of rack2 and spine 10.255.0.3"
-NUMBERED_LINK = "the link between the leaf 10.1.2.1 of rack2 and spine 10.3."
+NUMBERED_LINK = "the link between the leaf 172.16.2.1 of rack2 and spine 10.3."
 ENDS_OF_LINK = (("leaf2", "eth3"), ("spine3", "eth2"))
 DEAD_SPINE = forwarding("spine2", f"{AGENTS} drop")
 LOSSY_CABLE = cable(2, 3, "numgen random mod 100 < 3 drop")
@@ -78,7 +78,7 @@ LONG = {
     "a leaf drops VXLAN": Case(forwarding("leaf3", "udp dport 6677 drop"), ["the leaf 172.16.3.1 of rack3 passes no datagram"]),
     "a lost route": Case(forwarding("leaf2", f"{AGENTS} ip daddr 172.16.3.0/24 drop"), ["the route between rack2 and rack3 is lost"]),
     "numbered links and a dead spine": Case([*NUMBERED_LINKS, *DEAD_SPINE], ["spine 10.2.1.0 drops all packets of some flows"]),
-    "numbered links and a lossy cable": Case([*NUMBERED_LINKS, *LOSSY_CABLE], [NUMBERED_LINK]),
+    "numbered links and a lossy cable": Case([*NUMBERED_LINKS, *LOSSY_CABLE], [f"{NUMBERED_LINK}2.0"]),
     "numbered links and a dead cable": Case([*NUMBERED_LINKS, *cable(2, 3, "drop")], [NUMBERED_LINK]),
     "a hash of addresses and a dead spine": Case([*ADDRESS_HASH, *DEAD_SPINE], ["spine 10.255.0.2|the network between"], "broken"),
     "spraying and a dead spine": Case([*SPRAYING, *DEAD_SPINE], ["the network between rack1, rack2 and rack3 loses 2"], "broken"),

@@ -1,24 +1,23 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A model of the path probes in a fabric, where each flow hashes to one path. It stands in for probe_paths.py and the network."""
+"""A model of the path probes and their confirmation round. It stands in for probe_paths.py, and for switches that run Linux."""
 
 from __future__ import annotations
 
-from collections import defaultdict
-from collections.abc import Callable
+import math
+from collections import Counter, defaultdict
+from collections.abc import Callable, Iterator
 from random import Random
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.fabric_faults import (
-    CONFIRMING_LOSS,
-    End,
-    LossyFlow,
-    Part,
-    Traffic,
-    locate_faults,
-)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.fabric_faults import Fault, locate_faults
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.fabric_paths import End, Flow
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.path_probe_plan import sample_pairs
-from probe_paths import FIRST_PACKETS, FLOWS, MOST_REPEATED, REPEATED_PACKETS
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.path_probes import plan_repetition
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.probe_series import Series, flows_to_compare
+from probe_paths import FIRST_PACKETS, FLOWS, REPEATED_PACKETS, best_flows, lossy_flows, worst_flows
+
+_ICMP_BURST = 6
 
 
 class Fabric(NamedTuple):
@@ -26,15 +25,33 @@ class Fabric(NamedTuple):
     hosts: int  # in each rack
     leaves: int  # likewise
     spines: int
+    balancing: Literal["flows", "addresses", "packets"] = "flows"
+    is_numbered: bool = False
+    sends_icmp: bool = True
 
 
 class Path(NamedTuple):
+    """A leaf is numbered within the whole fabric."""
+
     sender: End
     receiver: End
-    hops: tuple[str, str, str]
+    first_leaf: int
+    spine: int
+    last_leaf: int
 
 
-Loss = Callable[[Path], float]
+# The share of packets that a path loses on each of its four cables, from the sender to the receiver.
+Loss = Callable[[Path], tuple[float, float, float, float]]
+
+
+def spine_address(spine: int) -> str:
+    """Return the address from which a spine replies, unless the links are numbered."""
+    return f"10.255.0.{spine}"
+
+
+def leaf_address(leaf: int) -> str:
+    """Return the address from which a leaf replies, unless the links are numbered."""
+    return f"10.255.1.{leaf}"
 
 
 def lost_of(packets: int, loss: float, random: Random) -> int:
@@ -46,36 +63,96 @@ def lost_of(packets: int, loss: float, random: Random) -> int:
     return lost
 
 
-def locate(fabric: Fabric, loss: Loss, seed: int, is_silent: Callable[[Path, str], bool] = lambda _path, _hop: False) -> list[Part]:
-    """Probe the fabric as probe_paths.py does, and return the parts that are named."""
-    random = Random(seed)
-    ends = {f"r{r}h{h}": End(f"r{r}h{h}", f"r{r}", fabric.leaves > 1) for r in range(fabric.racks) for h in range(fabric.hosts)}
-    racks = [[f"r{r}h{h}" for h in range(fabric.hosts)] for r in range(fabric.racks)]
-    traffic = []
-    ranked = defaultdict(list)
+class _Network:
+    """A fabric with a fault."""
 
-    def draw_path(sender: End, receiver: End) -> Path:
-        first, last = (f"{end.rack}l{random.randrange(fabric.leaves)}" for end in (sender, receiver))
-        return Path(sender, receiver, (first, f"s{random.randrange(fabric.spines)}", last))
+    def __init__(self, fabric: Fabric, loss: Loss, seed: int) -> None:
+        self.fabric, self.loss, self.seed, self.random = fabric, loss, seed, Random(seed)
 
-    for sender, receiver in sample_pairs(racks):
-        paths = [draw_path(ends[sender], ends[receiver]) for _flow in range(FLOWS)]
-        losses = sorted(((lost_of(2 * FIRST_PACKETS, loss(path), random), random.random(), path) for path in paths), reverse=True)
-        lossy = [path for lost, _order, path in losses if lost]
-        is_cut_off = losses[-1][0] == 2 * FIRST_PACKETS
-        traffic.append(Traffic(ends[sender], ends[receiver], FLOWS, len(lossy)))
-        ranked[sender] += [(rank, receiver, path, is_cut_off) for rank, path in enumerate(lossy)]
-    flows = []
-    for candidates in ranked.values():
-        for port, (_rank, _peer, path, is_cut_off) in enumerate(sorted(candidates, key=lambda flow: flow[:2])[:MOST_REPEATED]):
-            small, large = (lost_of(REPEATED_PACKETS, loss(path), random) for _size in range(2))
-            hops = tuple(None if is_silent(path, hop) else hop for hop in path.hops)
-            if small + large >= CONFIRMING_LOSS:
-                link = f"eth{path.hops[0][-1]}"
-                flows.append(LossyFlow(path.sender, path.receiver, port, link, hops, REPEATED_PACKETS, small, large, is_cut_off))
-    return [fault.part for fault in locate_faults(flows, traffic)]
+    def draw_path(self, sender: End, receiver: End) -> Path:
+        random = Random(f"{self.seed} {sender} {receiver}") if self.fabric.balancing == "addresses" else self.random
+        first, last = (int(end.rack[1:]) * self.fabric.leaves + random.randrange(self.fabric.leaves) for end in (sender, receiver))
+        return Path(sender, receiver, first, random.randrange(self.fabric.spines), last)
+
+    def loss_of(self, path: Path) -> float:
+        is_sprayed = self.fabric.balancing == "packets"
+        paths = [path._replace(spine=spine) for spine in range(self.fabric.spines)] if is_sprayed else [path]
+        return sum(1 - math.prod(1 - share for share in self.loss(one)) for one in paths) / len(paths)
+
+    def received(self, path: Path, packets: int) -> tuple[int, int]:
+        small, large = (packets - lost_of(packets, self.loss_of(path), self.random) for _size in range(2))
+        return small, large
+
+    def trace(self, path: Path, replies: Counter) -> Iterator[str | None]:
+        for hop in range(3):
+            taken = self.draw_path(path.sender, path.receiver) if self.fabric.balancing == "packets" else path
+            loopback = (leaf_address(taken.first_leaf), spine_address(taken.spine), leaf_address(taken.last_leaf))[hop]
+            on_link = (loopback, f"10.{taken.spine}.{taken.first_leaf}.0", f"10.{taken.spine}.{taken.last_leaf}.1")[hop]
+            arrives = all(self.random.random() >= share for share in self.loss(taken)[: hop + 1])
+            replies[loopback] += arrives
+            is_answered = arrives and self.fabric.sends_icmp and replies[loopback] <= _ICMP_BURST
+            yield (on_link if self.fabric.is_numbered else loopback) if is_answered else None
+
+    def probe(self, sender: End, peers: list[End], slow_packets: int) -> Iterator[Series]:
+        """Yield what one host finds. The reports of a peer are lost if all paths back are dead."""
+        paths = {peer: [self.draw_path(sender, peer) for _flow in range(FLOWS)] for peer in peers}
+        reporting = [
+            peer
+            for peer in peers
+            if all(any(self.loss_of(self.draw_path(*ends)) < 1 for _path in range(FLOWS)) for ends in ((sender, peer), (peer, sender)))
+        ]
+        totals = {peer: [self.received(path, FIRST_PACKETS) for path in paths[peer]] for peer in reporting}
+        by_name = {peer.host: peer for peer in peers}
+        named = {peer.host: counts for peer, counts in totals.items()}
+        chosen = worst_flows(named, by_name) + (best_flows(named, by_name) if slow_packets else [])
+        packets = slow_packets or REPEATED_PACKETS
+        flows = defaultdict(list)
+        replies: Counter = Counter()
+        for name, number in dict.fromkeys(chosen):
+            path = paths[by_name[name]][number]
+            small, large = self.received(path, packets) if name in named else (0, 0)
+            link, hops = f"eth{path.first_leaf % self.fabric.leaves}", tuple(self.trace(path, replies))
+            lost = packets - small, packets - large
+            flows[name].append(Flow(sender, path.receiver, number, link, hops, packets, *lost, name not in named, bool(slow_packets)))
+        for name, peer in by_name.items():
+            first = {"flows": FLOWS, "lossy_flows": len(lossy_flows(named, name))}
+            yield Series(sender, peer, {}, first, [flow for flow in flows[name] if flow.is_lossy or not flow.lost])
 
 
-def on_link(share: float, background: float = 0) -> Loss:
-    """Return the loss of a fabric whose link between the spine s1 and the leaf r2l0 loses this share of its packets."""
-    return lambda path: share if path.hops[1] == "s1" and "r2l0" in path.hops else background
+def locate(fabric: Fabric, loss: Loss, seed: int) -> list[Fault]:
+    """Probe the fabric, and again if anything was lost. Return the faults that last."""
+    network = _Network(fabric, loss, seed)
+    racks = [[End(f"r{rack}h{host}", f"r{rack}", fabric.leaves > 1) for host in range(fabric.hosts)] for rack in range(fabric.racks)]
+    ends = {end.host: end for rack in racks for end in rack}
+    peers = defaultdict(list)
+    for sender, receiver in sample_pairs([[end.host for end in rack] for rack in racks]):
+        peers[sender].append(ends[receiver])
+    series = [one for sender in peers for one in network.probe(ends[sender], peers[sender], 0)]
+    flow_count = FLOWS * len(series)
+    faults = locate_faults(flows_to_compare(series), flow_count)
+    if not faults:
+        return []
+    hosts, packets = plan_repetition(faults)
+    for sender in sorted(hosts):
+        series += network.probe(ends[sender], [peer for peer in peers[sender] if peer.host in hosts], packets)
+    return [fault for fault in locate_faults(flows_to_compare(series), flow_count) if any(flow.is_slow for flow in fault.flows)]
+
+
+def on_link(leaf: int, spine: int, share: float, background: float = 0) -> Loss:
+    """Return the loss of a fabric in which the cable between a leaf and a spine loses this share of its packets, in both directions."""
+
+    def loss(path: Path) -> tuple[float, float, float, float]:
+        up, down = (share * (end == leaf and path.spine == spine) for end in (path.first_leaf, path.last_leaf))
+        return background, up, down, 0
+
+    return loss
+
+
+def on_spine(spine: int, share: float) -> Loss:
+    """Return the loss of a fabric in which a spine loses this share of what it should forward."""
+    return lambda path: (0, 0, share * (path.spine == spine), 0)
+
+
+def everywhere(share: float) -> Loss:
+    """Return the loss of a fabric in which all paths lose this share."""
+    return lambda _path: (share, 0, 0, 0)

@@ -147,12 +147,20 @@ class Traits(Strict, frozen=True):
 _Module = Annotated[str, Meta(pattern=r"^[a-z][a-z0-9_. =,?{}\[\]-]*$", description="the short name of a module of this collection")]
 
 
+class ProofVariant(Strict, frozen=True):
+    """A proof that shows something else than the usual one. Its fields replace those of the Proof."""
+
+    run: Text
+    look_for: Text
+    hosts: list[FieldName]
+
+
 class Proof(Strict, frozen=True):
     """Instructions with which an operator can verify a failure by hand. Empty fields do not apply."""
 
     run: str = ""  # a read-only command for the host of the finding
     run_legacy: str = ""  # replaces `run` for MidoNet up to 2015.06
-    run_for: dict[FieldName, dict[str, Text]] = {}  # replaces both for a finding with a certain value: {field: {value: command}}
+    run_for: dict[FieldName, dict[str, Text | ProofVariant]] = {}  # replaces both for a certain value: {field: {value: command}}
     both_ends: bool = False  # run it on the finding's peer too
     look_for: str = ""  # what the output shows while the fault lasts
     module: _Module = "midonet_facts"  # the module that shows the data, with any arguments, where there is no command

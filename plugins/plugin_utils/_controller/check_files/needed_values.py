@@ -137,11 +137,13 @@ def _needs_of_report(check: Definition) -> Iterator[Need]:
         yield from (Need(check.id, name, "required", "report.breaks") for name in allowed_values)
     proof = check.report.proof
     templates = [(key, getattr(proof, key)) for key in ("run", "run_legacy", "module", "look_for", "section", "line")]
-    for name in proof.hosts:
-        yield Need(check.id, name, "required", "report.proof.hosts")
+    host_fields = list(proof.hosts)
     for name, by_value in proof.run_for.items():
         yield Need(check.id, name, "required", "report.proof.run_for")
-        templates += [("run_for", command) for command in by_value.values()]
+        for variant in by_value.values():
+            templates += [("run_for", variant if isinstance(variant, str) else f"{variant.run} {variant.look_for}")]
+            host_fields += [] if isinstance(variant, str) else variant.hosts
+    yield from (Need(check.id, name, "required", "report.proof.hosts") for name in host_fields)
     for key, template in templates:
         for placeholder in PLACEHOLDER.findall(template):
             if not _SUPPLIED_PLACEHOLDER.fullmatch(placeholder):

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 
 import yaml
+from msgspec.structs import asdict, replace
 
 from ....module_utils._host.underlay.probes import PING_HEADERS
 from ..check_files.definition import Proof
@@ -200,9 +201,10 @@ def _proof_command(
     if the hosts' names are unsafe to paste.
     """
     first = findings[0]
+    proof = _proof_for(proof, first)
     hosts = _target_hosts(proof, findings, host_by_group)
     targets = [summaries.get(name) or HostSummary(name) for name in hosts]
-    template = _command_for_values(proof, first) or _command_for_generation(proof, targets[0].labels.get("generation"))
+    template = _command_for_generation(proof, targets[0].labels.get("generation"))
     command = _fill_placeholders(template, first)
     if command:
         by_command = group_by(targets, lambda host: command_for(host, command))
@@ -235,10 +237,13 @@ def _target_hosts(proof: Proof, findings: Sequence[FindingEntry], host_by_group:
     return list(dict.fromkeys(filter(_SAFE_HOST_NAME.fullmatch, same_command_hosts))) or [subject["host"]]
 
 
-def _command_for_values(proof: Proof, finding: FindingEntry) -> str:
-    """Return the command that the proof has for one of the finding's values, or "" if the usual one applies."""
-    commands = (by_value.get(str(finding["values"].get(name))) for name, by_value in proof.run_for.items())
-    return next(filter(None, commands), "")
+def _proof_for(proof: Proof, finding: FindingEntry) -> Proof:
+    """Return a proof with the variant that it has for one of the finding's values, if any."""
+    variants = (by_value.get(str(finding["values"].get(name))) for name, by_value in proof.run_for.items())
+    variant = next(filter(None, variants), None)
+    if variant is None:
+        return proof
+    return replace(proof, run_legacy="", **({"run": variant} if isinstance(variant, str) else asdict(variant)))
 
 
 def _command_for_generation(proof: Proof, generation: str | None) -> str:
@@ -255,7 +260,7 @@ def _command_for_generation(proof: Proof, generation: str | None) -> str:
 def look_for(cause: CauseEntry, details: CheckDetails) -> str:
     """Describe what the cause's first proof command prints while the fault lasts, or return "" if there is no such hint."""
     finding = cause["findings"][0]
-    proof = details[finding["check"]].proof
+    proof = _proof_for(details[finding["check"]].proof, finding)
     lacks_its_command = proof.run and not _fill_placeholders(proof.run, finding)
     return "" if lacks_its_command else _fill_placeholders(proof.look_for, finding)
 

@@ -432,8 +432,16 @@ def _has_values(finding: Finding, allowed: Mapping[str, Sequence[Any]]) -> bool:
 
 def hosts_at_fault(cause: CauseEntry) -> set[str]:
     """Return the hosts that a cause blames, or an empty set if the fault is in the network between them."""
+    if cause["grouped_by"] == "rack" or is_on_shared_path(cause):
+        return set()
     is_unreachable_server = cause["grouped_by"] == "server"
     return {cause["group"]} if is_unreachable_server else failing_hosts(cause)
+
+
+def is_on_shared_path(cause: CauseEntry) -> bool:
+    """Return whether a cause is one bad path of several that belongs to no host, so that all its hosts are victims."""
+    pairs = [{subject.host, subject.peer} for subject in map(subject_of, cause["findings"]) if subject.peer]
+    return cause["grouped_by"] == "multipath" and bool(pairs) and not set.intersection(*pairs)
 
 
 def failing_hosts(cause: CauseEntry) -> set[str]:

@@ -17,6 +17,7 @@ from msgspec.structs import replace
 from ..causes.labels import LOCATION_LABELS, Labels, hosts_by_label
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import subject_of, symptoms_of
+from ..diagnosis.impact import is_on_shared_path
 from ..model import Subject
 from ..record.diagnosis import Diagnosis, NumberedCause
 from ..texts import catalogue, count, t
@@ -311,10 +312,12 @@ class DiagramBuilder:
 
 
 def _failures_of(cause: NumberedCause, details: CheckDetails) -> Iterator[_Failure]:
-    """Yield a cause's own findings, followed by its symptoms."""
+    """Yield a cause's own findings, followed by its symptoms. If the fault is on a shared path, a host's own failure is only an effect."""
+    has_only_victims = is_on_shared_path(cause)
     for position, finding in enumerate((*cause["findings"], *symptoms_of(cause))):
         check = finding["check"]
-        state: State = "fault" if position < len(cause["findings"]) else "effect"
+        is_victim = has_only_victims and not finding["subject"]["peer"]
+        state: State = "fault" if position < len(cause["findings"]) and not is_victim else "effect"
         caption = details[check].caption if finding["status"] == "fail" else ""  # it would overstate a warning
         yield _Failure(subject_of(finding), check.partition(".")[0], caption or details.label(check), state)
 

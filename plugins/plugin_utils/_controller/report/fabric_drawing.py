@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Arrange the drawing of racks below their spines, with the faulty part marked. templates/cause_diagram.html.j2 draws it.
 
-Only lossy flows are traced, so the spines that lose nothing share one box.
+The spines that no lossy flow crosses share one box.
 """
 
 from __future__ import annotations
@@ -48,14 +48,14 @@ class FabricDrawing(Struct, frozen=True):
 
 
 def draw_fabric(part: str, place: list[str], lossy_racks: Sequence[str], known_spines: Sequence[str]) -> FabricDrawing:
-    """Arrange the drawing from a finding's values `part`, `place`, `racks` and `spines` (fleet/underlay/path_probes.py)."""
+    """Arrange the drawing from a finding's values `part`, `place`, `racks` and `spines` (fleet/underlay/fabric_parts.py)."""
     spines = _spine_names(known_spines)
     racks = _rack_names(lossy_racks)
     width = _COLUMN_PX * max(len(spines), len(racks), 2)
     upper = _row(0, spines, width, faulty=place if part == "switch" else ())
     lower = _row(1, racks, width, faulty=_faulty_racks(part, place, lossy_racks, known_spines))
     boxes = [*upper, *lower]
-    cables = [Cable(spine, rack, part == "link" and place == [rack.name, spine.name]) for spine, rack in product(upper, lower)]
+    cables = [Cable(spine, rack, part == "link" and place[:2] == [rack.name, spine.name]) for spine, rack in product(upper, lower)]
     if part == "uplink":
         rack = next(rack for rack in lower if rack.name == lossy_racks[0])
         host = Box(place[0], t("diagram.uplink", link=place[1] or None), rack.x, rack.y + _ROW_PX)

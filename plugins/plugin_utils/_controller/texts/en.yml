@@ -134,6 +134,7 @@ coverage:
 
 progress:
   slow: "{host} overran midonet_host_deadline ({deadline} s); it gets {seconds} s more for {n:command}"
+  repeating_path_probes: some path probes were lost; probing and collecting from {hosts} again
   watching_agents: "watching {hosts} for up to {seconds} s, until the agent shows that it handles packets"
   waiting_for_flow_expiry: "waiting {seconds} s for older flows to expire"
   watched: watch

@@ -10,10 +10,13 @@ from __future__ import annotations
 import math
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
+from itertools import product
 from typing import Literal, get_args
 
 from msgspec import Struct
+from msgspec.structs import replace
 
+from ...topology.model import group_by
 from .fabric_paths import Flow, Path, resolve_paths
 
 # Of two parts that fit the flows equally well, the earlier is named. A spine precedes its links, because its name covers them.
@@ -26,6 +29,7 @@ _CHANCE_OF_FALSE_FLOW = 4.3e-6
 _CHANCE_OF_FALSE_ALARM = 0.006
 _CHANCE_OF_FALSE_PART = 0.02  # for all parts together
 _LEAST_ODDS_RATIO = 5
+_SEVERAL_PEERS = 3
 _MOST_FAULTS = 3  # more are likelier to be one that we cannot see
 
 
@@ -33,8 +37,8 @@ class Part(Struct, frozen=True, order=True):
     """A part of the network.
 
     Attributes:
-        names: By kind: uplink (host, interface, leaf), host, switch (address), link (rack, spine), racks (both), and rack for the
-            network between it and all others. An uplink's interface or leaf is empty if it is unknown.
+        names: By kind: uplink (host, interface, leaf), host, switch (address), link (rack, spine, leaf), racks (both), and rack for the
+            network between it and all others. An interface or a leaf is empty if it is unknown, or the rack's only one.
         rack: The rack that all its flows touch; empty if there is none.
     """
 
@@ -53,12 +57,19 @@ class Part(Struct, frozen=True, order=True):
             case "switch":
                 return _is_among(self.names[0], path.leaves_in(self.rack) if self.rack else path.spines)
             case "link":
-                return self.rack in flow.racks and bool(path.spines) and _is_among(self.names[1], [path.spine_next_to(self.rack)])
+                return self._is_link_of(path)
             case "racks":
                 return flow.racks == frozenset(self.names)
             case "rack":
                 return self.rack in flow.racks and len(flow.racks) > 1
         return True
+
+    def _is_link_of(self, path: Path) -> bool | None:
+        rack, spine, leaf = self.names
+        takes_other_leaf = bool(leaf) and _is_among(leaf, path.leaves_in(rack)) is False
+        if rack not in path.flow.racks or not path.spines or takes_other_leaf:
+            return False
+        return _is_among(spine, [path.spine_next_to(rack)])
 
     def _is_uplink_of(self, path: Path) -> bool | None:
         host, link, leaf = self.names
@@ -114,9 +125,22 @@ def locate_faults(flows: Sequence[Flow], flow_count: int) -> list[Fault]:
         remaining = [path for path in remaining if not _is_explained_by(part, path)]
     lossy = [path.flow for path in remaining if path.flow.is_lossy]
     if len(lossy) >= least or any(flow.lost >= _HEAVY_LOSS_RATIO * 2 * flow.sent for flow in lossy):
-        shared_hosts = sorted(set.intersection(*(set(flow.pair) for flow in lossy)))
-        faults.append(_fault(Part("host", (shared_hosts[0],)) if shared_hosts else Part("network"), remaining))
+        faults.append(_fault(_failing_host([path.flow for path in remaining]) or Part("network"), remaining))
     return faults
+
+
+def _failing_host(flows: Sequence[Flow]) -> Part | None:
+    """Return the host of all lossy flows, if it loses packets with all its peers, or with several and in all pairs of one direction.
+
+    A few pairs cannot be significant, but the checks of pairs may add pings and other probes.
+    """
+    lossy = {flow.pair for flow in flows if flow.is_lossy}
+    for host in sorted(set.intersection(*map(set, lossy))):
+        directions = [{flow.pair for flow in flows if flow.pair[end] == host} for end in (0, 1)]
+        failing = [pairs for pairs in directions if pairs <= lossy]
+        if failing == directions or any(len(pairs) >= _SEVERAL_PEERS for pairs in failing):
+            return Part("host", (host,))
+    return None
 
 
 def least_flows(flow_count: int) -> int:
@@ -172,6 +196,10 @@ def _one_of_each(paths: Iterable[Path]) -> list[Path]:
 def _candidates(lossy: Sequence[Path], paths: Sequence[Path]) -> set[Part]:
     """Return the parts that some lossy flow crosses."""
     parts = {part for path in lossy for part in _parts_of(path)}
+    leaves = [part for part in parts if part.kind == "switch" and part.rack]
+    links = [part for part in parts if part.kind == "link"]
+    # A dead cable hides its spine from the flows that leave the rack, and its leaf from those that enter it.
+    parts |= {replace(link, names=(*link.names[:2], *leaf.names)) for link, leaf in product(links, leaves) if link.rack == leaf.rack}
     ends = {end for path in lossy for end in (path.flow.sender, path.flow.receiver) if end.has_several_uplinks}
     by_host = _by_host(paths)
     return parts | {Part("uplink", (end.host, *uplink), end.rack) for end in ends for uplink in _uplinks(end.host, by_host[end.host])}
@@ -185,7 +213,7 @@ def _parts_of(path: Path) -> Iterator[Part]:
         if leaf and end.has_several_uplinks:  # a rack's only leaf is the rack
             yield Part("switch", (leaf,), end.rack)
         if spine := path.spine_next_to(end.rack):
-            yield Part("link", (end.rack, spine), end.rack)
+            yield Part("link", (end.rack, spine, ""), end.rack)
         if len(flow.racks) > 1:
             yield Part("rack", (end.rack,), end.rack)
     if len(flow.racks) > 1:
@@ -222,18 +250,21 @@ class _Sample:
         self._totals = Counter(path.flow.is_lossy for path in paths)
         self._by_host = _by_host(paths)
         self._by_rack = defaultdict(list)
+        self._totals_by_rack: dict[str, Counter[bool]] = defaultdict(Counter)
         for path in paths:
             for rack in path.flow.racks:
                 self._by_rack[rack].append(path)
+                self._totals_by_rack[rack][path.flow.is_lossy] += 1
 
-    def table_of(self, part: Part) -> _Table:
-        """Count the flows by whether they cross a part, and whether they are lossy."""
+    def table_of(self, part: Part, within_rack: bool = False) -> _Table:
+        """Count the flows by whether they cross a part, and whether they are lossy. Those that touch its rack may be enough."""
         if part.kind in ("uplink", "host"):
             nearby: Sequence[Path] = self._by_host[part.names[0]]
         else:
             nearby = self._by_rack[part.rack] if part.rack else self._paths
         table = Counter((part.is_crossed_by(path), path.flow.is_lossy) for path in nearby)
-        for is_lossy, total in self._totals.items():
+        totals = self._totals_by_rack[part.rack] if within_rack else self._totals
+        for is_lossy, total in totals.items():
             table[False, is_lossy] = total - table[True, is_lossy] - table[None, is_lossy]
         return table
 
@@ -245,10 +276,13 @@ def _best_part(paths: Sequence[Path], least: int, is_spread: bool) -> Part | Non
     repeated = {path.flow.pair for path in paths if path.flow.is_slow}
     traced = _Sample([path for path in paths if path.flow.pair in repeated and path.flow.sent])
     lossy = [path for path in paths if path.flow.is_lossy]
+    hosts_by_rack = group_by({end for path in paths for end in (path.flow.sender, path.flow.receiver)}, lambda end: end.rack)
     tables = {part: table for part in _candidates(lossy, paths) if (table := sample.table_of(part))[True, True] >= least}
 
     def stands_out(part: Part) -> bool:
-        table = traced.table_of(part) if part.kind in _TRACED_KINDS else tables[part]
+        """Compare a part of a rack with the rest of that rack, since a fault of the whole rack makes each of its parts stand out."""
+        is_whole_rack = part.kind in ("racks", "rack") or (part.kind == "host" and len(hosts_by_rack[part.rack]) == 1)
+        table = (traced if part.kind in _TRACED_KINDS else sample).table_of(part, within_rack=bool(part.rack) and not is_whole_rack)
         has_higher_odds = table[True, True] * table[False, False] > _LEAST_ODDS_RATIO * table[True, False] * table[False, True]
         return has_higher_odds and _chance_of(table) * len(tables) <= _CHANCE_OF_FALSE_PART
 

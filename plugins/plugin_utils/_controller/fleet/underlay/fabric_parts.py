@@ -33,7 +33,7 @@ class FabricPart(PathLoss, kw_only=True):
         PartKind, "uplink, host, switch, link, racks for the way between two, rack for that to all others, or network if none stands out."
     ]
     place: Annotated[
-        list[str], "uplink: host, interface and leaf; link: rack and spine; switch: its address; rack: the rack; racks: both."
+        list[str], "uplink: host, interface and leaf; link: rack, spine and leaf; switch: its address; rack: the rack; racks: both."
     ] = field(default_factory=list)
     tunnel_zone: Annotated[str, "Name of the tunnel zone."] = ""
     leaves: Annotated[str, "The leaves at which to start looking, in words."] = ""
@@ -136,7 +136,7 @@ def _name_of(fault: Fault) -> str:
         case "host":
             return t("fabric.host", host=part.names[0])
         case "link":
-            return t("fabric.link", rack=part.rack, leaf=_leaf_in(part.rack, fault), spine=part.names[1])
+            return t("fabric.link", rack=part.rack, leaf=part.names[2] or _leaf_in(part.rack, fault), spine=_spine_port(fault))
         case "switch" if not part.rack:
             return t("fabric.spine_or_link" if _may_be_link(fault) else "fabric.spine", address=part.names[0])
         case "racks" if _passes_nothing(fault):
@@ -146,13 +146,19 @@ def _name_of(fault: Fault) -> str:
     return _name_of_network(fault)
 
 
+def _spine_port(fault: Fault) -> str:
+    """Return the spine's address on a faulty link, or else the one that names the spine."""
+    ports = Counter(path.spine_ports[path.flow.sender.rack != fault.part.rack] for path in fault.paths)
+    return max(sorted(filter(None, ports)), key=ports.__getitem__, default=fault.part.names[1])
+
+
 def _name_of_leaf(fault: Fault) -> str:
     """Name a leaf. If a rack has only one, a loss on all its paths may also come from one link that takes a share of every flow."""
     rack = fault.part.rack
     leaf = fault.part.names[0] if fault.part.kind == "switch" else _leaf_in(rack, fault)
     if _passes_nothing(fault):
         return t("fabric.leaf", rack=rack, leaf=leaf)
-    if _ends_at_leaf(fault):
+    if _ends_at_leaf(fault) or _may_be_link(fault):
         return t("fabric.leaf_or_link", rack=rack, leaf=leaf)
     return t("fabric.leaf", rack=rack, leaf=leaf) if fault.part.kind == "switch" else t("fabric.rack", rack=rack)
 
@@ -161,6 +167,8 @@ def _name_of_network(fault: Fault) -> str:
     racks = _racks_of(fault)
     if len(racks) == 1:
         return t("fabric.within", rack=racks[0])
+    if len(racks) > 2 and (common := _common_racks(fault)):
+        return t("fabric.rack", rack=min(common))
     return t("fabric.between", racks=listed(racks) if len(racks) <= _MOST_NAMED_RACKS else t("fabric.many_racks", n=len(racks)))
 
 
@@ -187,7 +195,7 @@ def _may_be_link(fault: Fault) -> bool:
     """Return whether a switch's lossy flows may all cross one of its links."""
     if fault.part.kind != "switch":
         return False
-    return _ends_at_leaf(fault) if fault.part.rack else bool(_common_racks(fault))
+    return not fault.is_total if fault.part.rack else bool(_common_racks(fault))
 
 
 def _ends_at_leaf(fault: Fault) -> bool:

@@ -8,14 +8,14 @@ A trace shows addresses. A switch may reply from one address, or from another on
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
-from ipaddress import AddressValueError, IPv4Address
+from collections.abc import Collection, Mapping, Sequence
 
 from msgspec import Struct
 from msgspec.structs import replace
 
 CONFIRMING_LOSS = 4  # packets, of those that repeat a flow
 _USUAL_HOPS = 3  # a leaf, a spine and a leaf
+_LINK_MASKS = (0b01, 0b11)  # the bits in which the two ends of a /31 and of a /30 differ
 
 
 class End(Struct, frozen=True):
@@ -74,11 +74,12 @@ class Flow(Struct, frozen=True):
 
 
 class Path(Struct, frozen=True):
-    """The devices that a flow crosses, each named by its lowest address. None stands for one that is unknown.
+    """The devices that a flow crosses, each named by one of its addresses. None stands for one that is unknown.
 
     Attributes:
         link: The sender's interface.
         spines: The routers between the two leaves: none within a rack, and more than one in a fabric with more tiers.
+        spine_ports: The spines' addresses on the links by which it leaves the sender's rack and enters the receiver's.
     """
 
     flow: Flow
@@ -86,6 +87,7 @@ class Path(Struct, frozen=True):
     first_leaf: str | None
     spines: tuple[str | None, ...]
     last_leaf: str | None
+    spine_ports: tuple[str | None, str | None] = (None, None)
 
     def leaves_in(self, rack: str) -> list[str | None]:
         """Return the leaves that it crosses in a rack."""
@@ -99,7 +101,9 @@ class Path(Struct, frozen=True):
 
 def resolve_paths(flows: Sequence[Flow]) -> list[Path]:
     """Return the path of each flow."""
-    device_by_address = _resolve_aliases(flows)
+    crossing = [flow for flow in flows if len(flow.racks) > 1]
+    far_ends = _numbered_links(crossing)
+    device_by_address = _resolve_aliases(crossing, far_ends)
     resolved = [replace(flow, hops=tuple(device_by_address.get(hop or "", hop) for hop in flow.hops)) for flow in flows]
     # A leaf answers only a few traces in a burst, but all flows that leave by one interface reach the same leaf.
     leaf_by_uplink = {(flow.sender.host, flow.link): flow.hop(1) for flow in resolved if flow.link and flow.hop(1)}
@@ -114,7 +118,8 @@ def resolve_paths(flows: Sequence[Flow]) -> list[Path]:
         if flow.is_cut_off and last_leaf:  # perhaps only the reports are lost, on a way back that we cannot see
             return Path(flow, None, None, (None,) * (length - 2), None)
         first_leaf = devices.hop(1) or leaf_by_uplink.get((flow.sender.host, flow.link))
-        return Path(flow, flow.link, first_leaf, tuple(map(devices.hop, range(2, length))), last_leaf)
+        spines = tuple(map(devices.hop, range(2, length)))
+        return Path(flow, flow.link, first_leaf, spines, last_leaf, spine_ports=(flow.hop(2), far_ends.get(flow.hop(length))))
 
     return list(map(path_of, flows, resolved))
 
@@ -125,9 +130,10 @@ def hops_reached(flow: Flow) -> int:
 
 
 class _Devices:
-    """Sets of addresses that belong to one device, each named by its lowest."""
+    """Sets of addresses that belong to one device, each named by the one that hosts know, or else by its lowest."""
 
-    def __init__(self) -> None:
+    def __init__(self, first_hops: Collection[str | None]) -> None:
+        self._first_hops = first_hops
         self.name_by_address: dict[str, str] = {}
 
     def name_of(self, address: str) -> str:
@@ -139,17 +145,18 @@ class _Devices:
         names = set(map(self.name_of, addresses))
         if len(names) > 1:
             members = [*addresses, *(address for address, name in self.name_by_address.items() if name in names)]
-            self.name_by_address.update(dict.fromkeys(members, min(names, key=lambda name: (len(name), name))))
+            self.name_by_address.update(dict.fromkeys(members, min(names, key=self._rank)))
+
+    def _rank(self, address: str) -> tuple[bool, int, str]:
+        return address not in self._first_hops, len(address), address
 
 
-def _resolve_aliases(flows: Sequence[Flow]) -> dict[str, str]:
+def _resolve_aliases(crossing: Sequence[Flow], far_ends: Mapping[str | None, str]) -> dict[str, str]:
     """Return the device of each address that is not its only one.
 
     On a numbered link, each switch replies from its own end. So the link's other address belongs to the hop before.
     """
-    crossing = [flow for flow in flows if len(flow.racks) > 1]
-    far_ends = _numbered_links(crossing)
-    devices = _Devices()
+    devices = _Devices({flow.hop(1) for flow in crossing})
     for flow in crossing:
         for number in (2, 3):
             before, hop = flow.hop(number - 1), flow.hop(number)
@@ -160,29 +167,29 @@ def _resolve_aliases(flows: Sequence[Flow]) -> dict[str, str]:
 
 
 def _numbered_links(flows: Sequence[Flow]) -> Mapping[str | None, str]:
-    """Map each end of a numbered link to the other: two addresses of one /31 or /30, of which one leads out of a rack and one into it."""
+    """Map each end of a numbered link to the other; empty if the switches reply from one address each.
+
+    The links are numbered if many addresses that lead out of one rack share a /31 or a /30 with one that leads into it.
+    """
     left: dict[str, set[str]] = defaultdict(set)
     entered: dict[str, set[str]] = defaultdict(set)
     for flow in flows:
         left[flow.hop(2) or ""].add(flow.sender.rack)
         entered[flow.hop(3) or ""].add(flow.receiver.rack)
-    far_ends: dict[str | None, str] = {}
-    for spine_end, racks in left.items():
-        leaf_end = next((address for address in _neighbours(spine_end) if entered.get(address) == racks), None)
-        if leaf_end and len(racks) == 1:
-            far_ends |= {spine_end: leaf_end, leaf_end: spine_end}
-    return far_ends
+    spine_ends = [address for address, racks in left.items() if address and len(racks) == 1]
+    is_shared_by_racks = len(spine_ends) < len(left.keys() - {""}) / 2
+    for mask in () if is_shared_by_racks else _LINK_MASKS:
+        matches = sum(entered.get(_flipped(address, mask)) == left[address] for address in spine_ends)
+        if matches > 1:
+            ends = (*spine_ends, *filter(None, entered))
+            return {end: _flipped(end, mask) for end in ends}
+    return {}
 
 
-def _neighbours(address: str) -> Iterator[str]:
-    """Yield the other address of its /31, and then that of its /30."""
-    try:
-        number = int(IPv4Address(address))
-    except AddressValueError:
-        return
-    yield str(IPv4Address(number ^ 1))
-    if number % 4 in (1, 2):
-        yield str(IPv4Address(number ^ 3))
+def _flipped(address: str, mask: int) -> str:
+    """Return an address with some of its last bits inverted."""
+    network, _dot, last = address.rpartition(".")
+    return f"{network}.{int(last) ^ mask}"
 
 
 def _one_dead_end(flows: Sequence[Flow], devices: _Devices) -> list[str]:

@@ -152,17 +152,22 @@ def build_probe_coverage(fleet: Fleet, probe_results: ProbeResults, other_packet
 
 @fleet_fact("path_probe_repetition")
 def build_path_probe_repetition(probe_results: ProbeResults, path_probe_plan: list[Prober]) -> Built[Repetition | None]:
-    """Plan the probes that confirm the faults; null if there is none.
-
-    The heavier the loss, the fewer packets show it. So after a policer, the repetition is slow enough to pass it.
-    """
+    """Plan the probes that confirm the faults; null if there is none."""
     faults = [verdict.fault for results in probe_results.zones for verdict in results.verdicts]
     if not faults:
         return None, probe_results.source
+    hosts, packets = plan_repetition(faults)
+    return Repetition(among_hosts(path_probe_plan, hosts), packets, len(faults)), probe_results.source
+
+
+def plan_repetition(faults: Sequence[Fault]) -> tuple[set[str], int]:
+    """Return the hosts that probe again, and the packets of each size with which they repeat a flow.
+
+    The heavier the loss, the fewer packets show it. So after a policer, the repetition is slow enough to pass it.
+    """
     pairs = (pair for fault in faults for pair in sorted(fault.pairs)[:: math.ceil(len(fault.pairs) / REPEATED_PAIRS)])
     needed = math.ceil(_EXPECTED_LOSSES / min(loss_ratio_of(fault.flows) for fault in faults))
-    packets = min(max(needed, _FEWEST_PACKETS), _MOST_PACKETS)
-    return Repetition(among_hosts(path_probe_plan, set().union(*pairs)), packets, len(faults)), probe_results.source
+    return set().union(*pairs), min(max(needed, _FEWEST_PACKETS), _MOST_PACKETS)
 
 
 @intermediate("probe_results")

@@ -108,11 +108,15 @@ def _flow(series: Series, flow: RepeatedFlow) -> Flow:
 
 
 def flows_to_compare(series: Sequence[Series]) -> list[Flow]:
-    """Return the flows of these series, and one without a trace for each pair whose flows were mostly clean but not repeated."""
+    """Return the flows of these series, and a clean one without a trace for each pair whose traced flows miss something.
+
+    They miss that a pair was mostly clean if none of them is, and that it was clean on all paths if it lost nothing.
+    """
     flows = [flow for one in series for flow in one.flows]
     with_clean_flow = {flow.pair for flow in flows if not flow.is_lossy}
     mostly_clean = (one for one in series if 2 * one.first["lossy_flows"] <= one.first["flows"])
-    untraced = {one.pair: Flow(one.sender, one.receiver) for one in mostly_clean if one.pair not in with_clean_flow}
+    missed = (one for one in mostly_clean if one.pair not in with_clean_flow or not one.first["lossy_flows"])
+    untraced = {one.pair: Flow(one.sender, one.receiver) for one in missed}
     return [*flows, *untraced.values()]
 
 

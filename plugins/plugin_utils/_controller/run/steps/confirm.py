@@ -176,7 +176,9 @@ def _round_2_params(run: RunState, plan: RoundPlan) -> Mapping[str, Mapping[str,
 def _announce(plan: RoundPlan, note: Callable[[str], None]) -> None:
     """Print which hosts a confirmation round is about to collect from, and which possibly hung agents it will watch."""
     only_watches_agents = not plan.reads_topology
-    if not only_watches_agents:
+    if plan.repeats_path_probes:
+        progress.announce(t("progress.repeating_path_probes", hosts=plain.hosts(plan.hosts)))
+    elif not only_watches_agents:
         progress.announce(t("progress.confirming", n=plan.problem_count - len(plan.watched_hosts), hosts=plain.hosts(plan.hosts)))
     if plan.watched_hosts:
         note(t("progress.watching_agents", hosts=plain.hosts(plan.watched_hosts), seconds=WATCH_LIMIT_S))
