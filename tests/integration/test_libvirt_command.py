@@ -18,7 +18,8 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redactio
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.vm import libvirt
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.nova_vms import NovaState
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.anonymous import Aliases
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.vm_state import HostAges, PortOnHost, find_vm_state
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.vm_condition import HostAges, PortOnHost
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.vm_state import find_vm_state
 
 from tests.support import RECORDED
 from tests.support.hosts.libvirt_host import DEFINITION, LOG, SECRETS, STATUS, TAP, VM_ID, collect, command, files_in, recorded

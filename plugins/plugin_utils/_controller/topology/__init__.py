@@ -19,5 +19,6 @@ Start with model, and with loading.load(), which builds it. Each part imports on
 - matrix: computes which endpoints can reach each other.
 - intent: verifies that the traffic which the configuration intends to allow does pass.
 - diff: finds the connections that differ between two snapshots.
-- vm_state: classifies the libvirt state of the VM on a port.
+- vm_condition: decides the condition of the VM on a port, from libvirt and Nova.
+- vm_state: describes that condition, and writes its fix.
 """

@@ -5,6 +5,7 @@
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.nova_vms import NovaState
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import vm_state
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.vm_condition import PortOnHost
 
 
 @pytest.mark.parametrize(
@@ -13,5 +14,5 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 )
 def test_the_advice_for_a_paused_vm_follows_its_status_and_task_in_nova(status, task, advice):
     """Nova unpauses what it has paused, and virsh what Nova does not know about. While Nova has a task, the operator must wait."""
-    port = vm_state.PortOnHost("compute1", "tap1", nova=NovaState(status=status, task=task))
+    port = PortOnHost("compute1", "tap1", nova=NovaState(status=status, task=task))
     assert vm_state._how_to_unpause({"uuid": "1", "name": "instance-1"}, port).startswith(advice)

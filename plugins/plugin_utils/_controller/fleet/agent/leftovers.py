@@ -15,7 +15,8 @@ from ...model import duration
 from ...texts import t
 from ...topology.explain import names
 from ...topology.explain.remedies import remedy
-from ...topology.vm_state import VmState, has_ended, start_caution
+from ...topology.vm_condition import has_ended
+from ...topology.vm_state import VmState, start_caution
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry
 from ..hosts import Host

@@ -13,19 +13,16 @@ from msgspec.structs import replace
 from ...inventory.nova_vms import PLUG_LIMIT_S
 from ...topology.explain import names
 from ...topology.model import Owner, Port
-from ...topology.vm_state import (
-    ActionOwner,
+from ...topology.vm_condition import (
     HostAges,
-    Outcome,
     PortOnHost,
-    VmState,
-    find_vm_state,
     has_ended,
     is_live,
     may_have_been_stopped_from_outside,
     takes_no_packets,
     uncollected_hosts,
 )
+from ...topology.vm_state import ActionOwner, Outcome, VmState, find_vm_state
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, InNova, about
 from ..hosts import Host

@@ -13,7 +13,7 @@ from ...model import Attachment, Trunk, Vm
 from ...topology.explain import names
 from ...topology.model import NotSimulated, Port, Topology
 from ...topology.relations import distances_from, floating_ips, vlan_networks
-from ...topology.vm_state import has_ended, uncollected_hosts
+from ...topology.vm_condition import has_ended, uncollected_hosts
 from ..agent.bindings import tap_name
 from ..agent.leftovers import find_leftovers
 from ..agent.vms import VmLookup, stopped_taps

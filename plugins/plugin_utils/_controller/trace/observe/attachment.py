@@ -23,7 +23,8 @@ from ...network.ip import is_in_network
 from ...record.commands import with_labels
 from ...texts import t
 from ...topology.model import Host, Port, Topology
-from ...topology.vm_state import HostAges, PortOnHost, VmState, find_vm_state, is_live, takes_no_packets, uncollected_hosts
+from ...topology.vm_condition import HostAges, PortOnHost, is_live, takes_no_packets, uncollected_hosts
+from ...topology.vm_state import VmState, find_vm_state
 from ..endpoints.resolve import ResolvedEndpoint
 from ..phrases import Text, phrase
 from .flows import Flows, count_packets

@@ -17,7 +17,8 @@ from ...texts import t
 from ...topology.explain import drops
 from ...topology.explain.remedies import remedy
 from ...topology.model import Topology
-from ...topology.vm_state import VmState, uncollected_hosts
+from ...topology.vm_condition import uncollected_hosts
+from ...topology.vm_state import VmState
 from ..endpoints.resolve import ResolvedEndpoint
 from .drop_owners import drop_owner
 from .faults import Faults

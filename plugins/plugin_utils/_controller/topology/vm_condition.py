@@ -1,0 +1,240 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Decide the condition of the VM on a bound port, such as "stopped" or "down". vm_state.py has the outcome and the wording of each."""
+
+from __future__ import annotations
+
+from collections.abc import Container, Mapping, Sequence
+
+from msgspec import Struct
+
+from ....module_utils._host.facts import HostFacts
+from ....module_utils._host.underlay.links import Link
+from ....module_utils._host.vm.libvirt import Domain, Interface, Libvirt
+from ..inventory.nova_vms import NovaState
+from .explain import names
+from .model import Topology
+
+# Maps a domain's (state, reason) to a condition.
+# A pause for any other reason means that libvirt is busy, for example with a migration or a snapshot.
+_BY_REASON = {
+    ("paused", "user"): "paused",
+    ("paused", "unknown"): "paused",
+    ("paused", "ioerror"): "blocked",
+    ("paused", "api error"): "blocked",
+    ("paused", "post-copy failed"): "blocked",
+    ("paused", "panicked"): "halted",
+    ("paused", "pmsuspended"): "halted",
+    ("paused", "watchdog"): "halted",
+    ("stopped", "saved"): "suspended",
+    ("crashed", "stale"): "stale",
+    ("crashed", "unrecorded"): "interrupted",
+}
+# The conditions that somebody may have wanted. Only Nova can tell.
+_MAY_BE_WANTED = ("stopped", "suspended", "paused", "busy", "interrupted")
+_ENDED_FROM_OUTSIDE = ("destroyed", "saved")  # libvirt's reasons
+_HOST_SHUTDOWN_S = 600  # libvirt-guests shuts a host's VMs down within about this time
+_FIRST_REFUSING_RELEASE = 9  # from this major release on, libvirt refuses a managed tap that already exists
+
+
+class HostAges(Struct, frozen=True):
+    """For how long a host and the oldest of its VMs have been running, in seconds. None means unknown."""
+
+    uptime_s: float | None = None
+    oldest_vm_s: float | None = None
+
+    @classmethod
+    def of(cls, facts: HostFacts) -> HostAges:
+        """Read the ages from a host's facts."""
+        system = facts["host"]
+        qemu_ages_s = [process["age_s"] for process in facts["processes"] or () if process["program"] == "qemu"]
+        return cls(system["uptime_s"] if system else None, max(filter(None, qemu_ages_s), default=None))
+
+
+class PortOnHost(Struct, frozen=True):
+    """A bound port, as described by sources other than libvirt on its host. None means unknown."""
+
+    host: str
+    tap: str
+    tap_exists: bool | None = None
+    carrier: bool | None = None  # None too if the tap is administratively down
+    vm_id: str | None = None  # Neutron's device_id
+    mac: str | None = None  # in Neutron
+    runs_on: Sequence[str] = ()  # other hosts on which the port's VM is running
+    unchecked_hosts: Sequence[str] = ()  # other hosts that were not checked, and might run the VM
+    nova: NovaState = NovaState()
+    host_ages: HostAges = HostAges()
+    may_be_stalled: bool = False  # see takes_no_packets()
+    nova_states: Mapping[str, NovaState] = {}  # of any VMs, by UUID
+
+
+def is_live(domain: Domain) -> bool:
+    """Return whether a libvirt domain is known to have a QEMU process."""
+    return domain["state"] in ("running", "paused", "frozen")
+
+
+def has_ended(domain: Domain) -> bool:
+    """Return whether a libvirt domain is known to have no QEMU process."""
+    return domain["state"] in ("stopped", "crashed", "failed")
+
+
+def takes_no_packets(tap: Link | None) -> bool:
+    """Return whether a tap is known to have delivered no packet to its VM between two samples."""
+    delta = tap["delta"] if tap else None
+    return bool(delta and delta["tx_packets"] == 0)
+
+
+def may_have_been_stopped_from_outside(libvirt: Libvirt, domain: Domain, host_ages: HostAges) -> bool:
+    """Return whether anything but the shutdown of its own guest may have stopped a domain, so that it matters what Nova was asked."""
+    return domain["reason"] != "shutdown" or _no_vm_has_run_since_before(libvirt, domain, host_ages)
+
+
+def uncollected_hosts(topology: Topology, collected_ids: Container[str | None]) -> list[str]:
+    """Return the sorted names of the hosts in NSDB that may run VMs, but were not collected from.
+
+    A host may run VMs if it has a bound tap, or if it is not a gateway and is not known to be dead.
+
+    Args:
+        collected_ids: The MidoNet host UUIDs of the hosts that were collected from.
+    """
+    with_taps = {binding.host_id for binding in topology.bindings.known if (binding.interface or "").startswith("tap")}
+    gateways = {uplink.host_id for uplinks in topology.uplinks.values() for uplink in uplinks}
+    alive = {host.id for host in topology.hosts.values() if host.alive is not False and host.id not in gateways}
+    return sorted(names.host(topology, host_id) for host_id in with_taps | alive if host_id not in collected_ids)
+
+
+def find_domain(libvirt: Libvirt, port: PortOnHost) -> tuple[Domain | None, Interface | None]:
+    """Find the libvirt domain and interface that use a port's tap, preferring a domain with a QEMU process.
+
+    Returns:
+        (domain, interface) if a domain uses the tap; (domain, None) if the port's VM is on this host but lacks the interface; otherwise
+        (None, None).
+    """
+    candidates = [
+        (domain, interface) for domain in libvirt["domains"] for interface in domain["interfaces"] if interface["tap"] == port.tap
+    ]
+    # A port that has moved to another VM can remain in the old VM's definition.
+    candidates = [(domain, interface) for domain, interface in candidates if is_live(domain) or port.vm_id in (None, "", domain["uuid"])]
+    if candidates:
+        return max(candidates, key=lambda candidate: is_live(candidate[0]))
+    if not port.vm_id or not port.mac or port.carrier:  # a carrier means that some process does hold the tap
+        return None, None
+    for domain in libvirt["domains"]:
+        # If the VM has this MAC address on another tap, the interface is attached and the binding is wrong.
+        if domain["uuid"] == port.vm_id and all(interface["mac"] != port.mac for interface in domain["interfaces"]):
+            return domain, None
+    return None, None
+
+
+def find_condition(libvirt: Libvirt, domain: Domain, interface: Interface | None, port: PortOnHost) -> str:
+    """Return the condition of a port's VM, from libvirt and from what Nova was asked to do."""
+    condition = _classify(libvirt, domain, interface, port)
+    if condition in _MAY_BE_WANTED:
+        return _disagreement_with_nova(libvirt, domain, port) or condition
+    return condition
+
+
+def _classify(libvirt: Libvirt, domain: Domain, interface: Interface | None, port: PortOnHost) -> str:
+    """Return the condition of a VM without regard to Nova. Most libvirt states serve as conditions unchanged.
+
+    The interface is only checked if QEMU is alive and libvirt is not busy with the VM, for example migrating it.
+
+    Args:
+        interface: The domain's interface for the port, or None if it has none.
+    """
+    state = domain["state"]
+    condition = _BY_REASON.get((state, domain["reason"] or ""), "busy" if state == "paused" else state)
+    if has_ended(domain) and port.runs_on:
+        return "elsewhere"
+    if domain["reason"] == "failed early" and cannot_start_through_nova(libvirt, domain):
+        return "refused"
+    if not is_live(domain) or condition == "busy":
+        return condition
+    if interface is None:
+        return "not_attached"
+    if _has_lost_tap(interface, port):
+        return "cut_off"
+    if domain["blocked"] and port.may_be_stalled:
+        return "hung"
+    return condition if interface["link_up"] else "link_down"
+
+
+def _disagreement_with_nova(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> str | None:
+    """Return the condition of a VM that nobody has asked Nova to stop or pause, or None if somebody may have."""
+    nova, reason = port.nova, domain["reason"]
+    if went_down_with_host(domain, port) or was_shut_down_with_all_others(libvirt, domain, port):
+        return "down"
+    if nova.should_run:
+        return "shut_down" if reason == "shutdown" else "down"
+    return "down" if _is_unexplained_by(nova, domain) else None
+
+
+def _is_unexplained_by(nova: NovaState, domain: Domain) -> bool:
+    """Return whether a status other than ACTIVE fails to explain why a VM is stopped or paused."""
+    match nova.status:
+        case "SHUTOFF":
+            return nova.was_found_stopped and domain["reason"] in _ENDED_FROM_OUTSIDE
+        case "ERROR":
+            return has_ended(domain)
+        case "MIGRATING":
+            return domain["reason"] in ("user", *_ENDED_FROM_OUTSIDE)
+        case "VERIFY_RESIZE":  # a VM that was resized while it was stopped has this status too, but no process
+            return is_live(domain) and not nova.task
+    return False
+
+
+def went_down_with_host(domain: Domain, port: PortOnHost) -> bool:
+    """Return whether a VM that Nova took for running has ended with its host, by a crash or by an orderly shutdown."""
+    nova, ended_s, uptime_s = port.nova, domain["ended_s"], port.host_ages.uptime_s
+    if domain["reason"] == "unrecorded":
+        return bool(nova.status) and not nova.is_stopped_on_purpose
+    if ended_s is None or uptime_s is None or ended_s <= uptime_s:
+        return False
+    # An orderly shutdown of the host looks like the guest's own, except that the boot soon follows, or Nova only learns of it then.
+    was_just_before_boot = ended_s - uptime_s < _HOST_SHUTDOWN_S
+    if nova.was_found_stopped:
+        return was_just_before_boot or (nova.unchanged_s or 0) < uptime_s
+    return nova.should_run or (was_just_before_boot and nova.status == "VERIFY_RESIZE")
+
+
+def was_shut_down_with_all_others(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> bool:
+    """Return whether all VMs of a host, of several projects, were shut down at once without Nova. Their guests would not agree on that."""
+
+    def was_shut_down_then(other: Domain) -> bool:
+        nova = port.nova_states.get(other["uuid"] or "", NovaState())
+        is_simultaneous = abs((other["ended_s"] or 0) - (domain["ended_s"] or 0)) < _HOST_SHUTDOWN_S
+        return other["reason"] == "shutdown" and is_simultaneous and (nova.should_run or nova.was_found_stopped)
+
+    if not was_shut_down_then(domain) or not _no_vm_has_run_since_before(libvirt, domain, port.host_ages):
+        return False
+    return len({other["project_id"] for other in filter(was_shut_down_then, libvirt["domains"])}) > 1
+
+
+def _no_vm_has_run_since_before(libvirt: Libvirt, domain: Domain, host_ages: HostAges) -> bool:
+    """Return whether every VM that runs on a host is known to have been started after this domain ended."""
+    if host_ages.oldest_vm_s is not None and domain["ended_s"] is not None:
+        return host_ages.oldest_vm_s < domain["ended_s"]
+    return not any(map(is_live, libvirt["domains"]))
+
+
+def _has_lost_tap(interface: Interface, port: PortOnHost) -> bool:
+    """Return whether QEMU no longer holds the tap open. If the kernel does not show that, go by a missing tap or carrier."""
+    if interface["held"] is not None:
+        return not interface["held"]
+    return port.tap_exists is False or port.carrier is False
+
+
+def refuses_novas_tap(libvirt: Libvirt) -> bool | None:
+    """Return whether this libvirt release refuses a tap that Nova has already created, or None if the release is unknown."""
+    major = (libvirt["version"] or "").partition(".")[0][:4]
+    return int(major) >= _FIRST_REFUSING_RELEASE if major.isdecimal() else None
+
+
+def has_managed_tap(domain: Domain) -> bool:
+    """Return whether libvirt creates and deletes one of a domain's taps."""
+    return any(interface["managed"] for interface in domain["interfaces"])
+
+
+def cannot_start_through_nova(libvirt: Libvirt, domain: Domain) -> bool:
+    """Return whether libvirt manages one of a domain's taps, and would refuse the tap that Nova creates beforehand."""
+    return has_managed_tap(domain) and bool(refuses_novas_tap(libvirt))
