@@ -49,9 +49,9 @@ checks:
     none_reason: no bound port has a libvirt domain
     fails_when: outcome == 'fail'
     warns_when: outcome == 'warn'
-    unknown_when: condition == 'unknown'
+    unknown_when: condition == 'unknown' or may_be_outage
     info_when: outcome == 'info'
-    keeps: [condition, server_id]
+    keeps: [condition, server_id, may_be_outage]
     message:
       - when: party == 'operator'
         text: "{server} {text}; this is for the operator to fix"

@@ -519,7 +519,7 @@ owner-stopped-it-before-the-reboot:
   truth: {outcome: healthy, causes: [], affected_ports: 0}
 
 guest-powered-itself-off-before-the-reboot:
-  about: web1 shut itself down hours before compute1 was rebooted
+  about: web1 shut itself down hours before compute1 was rebooted, and Nova noticed at once
   base: nova-healthy
   edits:
     - *web1_has_no_tap
@@ -528,10 +528,109 @@ guest-powered-itself-off-before-the-reboot:
     - *bound_long_ago
     - hosts: [compute1]
       command: vm.libvirt
-      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"shutdown","ended_s":"90000","name":"web1"']]
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"shutdown","ended_s":"80020","name":"web1"']]
     - nova:
         93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 80000, stopped_by: nova}
       readings: [0]
+  truth: {outcome: healthy, causes: [], affected_ports: 0}
+
+host-was-rebooted-twice:
+  about: compute1 shut web1 down for a reboot, Nova noticed three minutes later, and compute1 was rebooted again after an hour
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"shutdown","ended_s":"5000","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 4820, stopped_by: nova}
+      readings: [0, 1]
+  truth:
+    outcome: faults
+    causes: [vm.guest.state@compute1]
+    most_causes: 1
+    affected_ports: [ea60cddb]
+    says: [went down with its host]
+
+host-was-rebooted-twice-and-nova-hides-its-actions:
+  about: Nova marked web1 as stopped three minutes after its end and before the last boot, and does not report who stopped it
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"shutdown","ended_s":"5000","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 4820}
+      readings: [0, 1]
+  truth: {outcome: incomplete, causes: [], screen_says: [either by its owner or with the host]}
+
+vms-of-one-project-ended-together-before-the-reboot:
+  about: web1 and app1, of one project, were shut down together an hour before compute1 booted, and Nova noticed at once
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"shutdown","ended_s":"5000","name":"web1"']]
+    - *app1_has_no_tap
+    - *app1_left_the_datapath
+    - *app1_is_inactive
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"app1"', '"status":null,"process":"none","ended":"shutdown","ended_s":"5000","name":"app1"']]
+      regex: [['"project_id":"\w+"', '"project_id":"aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 4985, stopped_by: nova}
+        ff07f526-2a18-4887-abc1-93133a275a13: {status: SHUTOFF, host: compute1, unchanged_s: 4985, stopped_by: nova}
+      readings: [0, 1]
+  truth: {outcome: incomplete, causes: [], screen_says: [either by its owner or with the host, last -x shutdown]}
+
+locate-a-vm-that-may-have-gone-down-with-its-host:
+  about: Nova marked web1 as stopped three minutes after its end and before the last boot, and does not report who stopped it
+  base: nova-healthy
+  playbook: locate
+  vars: {midonet_vm: acme/web1}
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"shutdown","ended_s":"5000","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 4820}
+      readings: [0]
+  truth: {outcome: incomplete, screen_says: [either by its owner or with the host], screen_never_says: [up to its tenant]}
+
+guest-powered-itself-off-and-nova-noticed-late:
+  about: web1 shut itself down after the last boot of compute1, and Nova noticed five minutes later
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"shutdown","ended_s":"600","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 300, stopped_by: nova}
+      readings: [0, 1]
   truth: {outcome: healthy, causes: [], affected_ports: 0}
 
 one-vm-paused-and-one-destroyed:

@@ -38,7 +38,7 @@ FindingState = Literal[
     "no_evidence",  # data is missing, and nothing suggests a fault
     "no_output",  # a command timed out or failed every time, and the check could show a broken function
     "doubtful",  # the check's `unknown_when` holds, or a warning could not be confirmed. The message doubles as the reason
-    "inconclusive",  # likewise, but the traffic suggests a fault
+    "inconclusive",  # likewise, but the traffic or the state of a VM suggests a fault
     "unsettled",  # confirmation could neither prove a suspected fault nor rule it out
     # The status is "info":
     "gone",  # a confirmation round no longer showed it
@@ -53,6 +53,8 @@ WITHOUT_EVIDENCE: tuple[FindingState, ...] = ("no_evidence", "no_output")
 # States that another run may well not show.
 PROVISIONAL: tuple[FindingState, ...] = ("transitional", "unsettled", "gone", "overtaken")
 
+# Key in Finding.values. If it is true, a finding in doubt is "inconclusive".
+MAY_BE_OUTAGE = "may_be_outage"
 # Key in Finding.values of a warning that became a failure because it applies to all subjects. It says what the cloud lacks as a result.
 CONSEQUENCE = "true_of_all"
 # Key in Finding.values: the share of lost packets, if it only slows connections. The functions that the failure breaks are then degraded.

@@ -19,6 +19,7 @@ from ..model import (
     BLOCKER,
     CONSEQUENCE,
     LAST_ERROR,
+    MAY_BE_OUTAGE,
     OTHER_HOST,
     PLACEHOLDER,
     SAMPLE_ADDRESSES,
@@ -84,6 +85,7 @@ KNOWN_VALUES = (
     *map(_values_of_picture, PICTURE_VALUES),
     # checks/evaluate.py
     KnownValues(("running",), "if kept", lambda check: check.log),
+    KnownValues((MAY_BE_OUTAGE,), "if kept"),
     KnownValues((LAST_ERROR, BLOCKER, CONSEQUENCE), "added"),
     # titles, remedies and the screen
     KnownValues(("message", "changed", "others", "vms", "domain"), "if quoted"),

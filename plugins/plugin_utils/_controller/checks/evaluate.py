@@ -18,6 +18,7 @@ from ..model import (
     BLOCKER,
     CONSEQUENCE,
     LAST_ERROR,
+    MAY_BE_OUTAGE,
     SAMPLE_HOSTS,
     TRANSITIONAL_STATE,
     UNREPORTED,
@@ -472,7 +473,7 @@ def _state_of(finding: Finding) -> FindingState:
     """Return the state that follows from a new finding's status, message and values."""
     if _is_doubt(finding):
         is_about_traffic = SAMPLE_HOSTS in finding.values or finding.subject.kind == "flow"
-        return "inconclusive" if is_about_traffic else "doubtful"
+        return "inconclusive" if is_about_traffic or finding.values.get(MAY_BE_OUTAGE) else "doubtful"
     if finding.status == "unknown":
         return "no_evidence"
     return "transitional" if TRANSITIONAL_STATE in finding.values else "definite"

@@ -34,6 +34,7 @@ _BY_REASON = {
 _MAY_BE_WANTED = ("stopped", "suspended", "paused", "busy", "interrupted")
 _ENDED_FROM_OUTSIDE = ("destroyed", "saved")  # libvirt's reasons
 _HOST_SHUTDOWN_S = 600  # libvirt-guests shuts a host's VMs down within about this time
+_NOVA_NOTICES_S = 40  # a running nova-compute notices a shutdown within about 20 s, and a quick reboot took a minute
 _FIRST_REFUSING_RELEASE = 9  # from this major release on, libvirt refuses a managed tap that already exists
 
 
@@ -164,6 +165,8 @@ def _disagreement_with_nova(libvirt: Libvirt, domain: Domain, port: PortOnHost) 
     nova, reason = port.nova, domain["reason"]
     if went_down_with_host(domain, port) or was_shut_down_with_all_others(libvirt, domain, port):
         return "down"
+    if _may_have_gone_down_with_host(libvirt, domain, port):
+        return "maybe_down"
     if nova.should_run:
         return "shut_down" if reason == "shutdown" else "down"
     return "down" if _is_unexplained_by(nova, domain) else None
@@ -185,29 +188,58 @@ def _is_unexplained_by(nova: NovaState, domain: Domain) -> bool:
 
 def went_down_with_host(domain: Domain, port: PortOnHost) -> bool:
     """Return whether a VM that Nova took for running has ended with its host, by a crash or by an orderly shutdown."""
-    nova, ended_s, uptime_s = port.nova, domain["ended_s"], port.host_ages.uptime_s
+    nova, ended_before_boot_s = port.nova, _ended_before_boot_s(domain, port)
     if domain["reason"] == "unrecorded":
         return bool(nova.status) and not nova.is_stopped_on_purpose
-    if ended_s is None or uptime_s is None or ended_s <= uptime_s:
+    if not ended_before_boot_s:
         return False
-    # An orderly shutdown of the host looks like the guest's own, except that the boot soon follows, or Nova only learns of it then.
-    was_just_before_boot = ended_s - uptime_s < _HOST_SHUTDOWN_S
+    # An orderly shutdown of the host looks like the guest's own, except that the boot soon follows, or nova-compute is down and misses it.
+    was_just_before_boot = ended_before_boot_s < _HOST_SHUTDOWN_S
     if nova.was_found_stopped:
-        return was_just_before_boot or (nova.unchanged_s or 0) < uptime_s
+        return was_just_before_boot or _was_noticed_late(domain, nova)
     return nova.should_run or (was_just_before_boot and nova.status == "VERIFY_RESIZE")
+
+
+def _may_have_gone_down_with_host(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> bool:
+    """Return whether a VM's shutdown before the last boot fits an earlier shutdown of the host as well as its owner's wish.
+
+    That is so if it ended together with other VMs, or if Nova updated it much later and did not report who stopped it.
+    """
+    nova = port.nova
+    if domain["reason"] != "shutdown" or not _ended_before_boot_s(domain, port):
+        return False
+    if nova.was_found_stopped:
+        return len(_shut_down_together(libvirt, domain, port)) > 1
+    return nova.is_recently_shut_off and not nova.stopped_by and _was_noticed_late(domain, nova)
+
+
+def _ended_before_boot_s(domain: Domain, port: PortOnHost) -> float:
+    """Return how many seconds before its host's last boot a domain ended, or 0 if it is not known to have ended before it."""
+    ended_s, uptime_s = domain["ended_s"], port.host_ages.uptime_s
+    return 0 if ended_s is None or uptime_s is None else max(0, ended_s - uptime_s)
+
+
+def _was_noticed_late(domain: Domain, nova: NovaState) -> bool:
+    """Return whether Nova marked a VM as stopped so long after its end that nova-compute cannot have been working then."""
+    return (domain["ended_s"] or 0) - (nova.unchanged_s or 0) > _NOVA_NOTICES_S
 
 
 def was_shut_down_with_all_others(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> bool:
     """Return whether all VMs of a host, of several projects, were shut down at once without Nova. Their guests would not agree on that."""
+    if not _no_vm_has_run_since_before(libvirt, domain, port.host_ages):
+        return False
+    return len({other["project_id"] for other in _shut_down_together(libvirt, domain, port)}) > 1
+
+
+def _shut_down_together(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> list[Domain]:
+    """Return the domains that were shut down without Nova at about the same time as this one, including it; none if it was not."""
 
     def was_shut_down_then(other: Domain) -> bool:
         nova = port.nova_states.get(other["uuid"] or "", NovaState())
         is_simultaneous = abs((other["ended_s"] or 0) - (domain["ended_s"] or 0)) < _HOST_SHUTDOWN_S
         return other["reason"] == "shutdown" and is_simultaneous and (nova.should_run or nova.was_found_stopped)
 
-    if not was_shut_down_then(domain) or not _no_vm_has_run_since_before(libvirt, domain, port.host_ages):
-        return False
-    return len({other["project_id"] for other in filter(was_shut_down_then, libvirt["domains"])}) > 1
+    return list(filter(was_shut_down_then, libvirt["domains"])) if was_shut_down_then(domain) else []
 
 
 def _no_vm_has_run_since_before(libvirt: Libvirt, domain: Domain, host_ages: HostAges) -> bool:

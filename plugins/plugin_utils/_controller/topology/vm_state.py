@@ -43,6 +43,11 @@ class VmState(Struct, frozen=True):
         """Whether a missing or unattached tap is only a consequence of this state."""
         return has_ended(self.domain) or self.condition in ("cut_off", "not_attached", "busy")
 
+    @property
+    def may_be_outage(self) -> bool:
+        """Whether the VM does not run, and that fits an outage as well as its owner's wish."""
+        return self.condition == "maybe_down"
+
 
 class _Condition(Struct, frozen=True):
     """The template of a VmState. _template_values() supplies the placeholders in `text` and `remedy`."""
@@ -129,6 +134,12 @@ _CONDITIONS = {
         "If it should run: {start}",
     ),
     "down": _Condition("fail", "operator", "{went_down}", "{restore} {find_out_why}"),
+    "maybe_down": _Condition(
+        "unknown",
+        None,
+        "was shut down before the last boot of {host}, either by its owner or with the host",
+        "Compare `last -x shutdown` on {host} with `openstack server event list {uuid}`. If it should run: {start}",
+    ),
     "failed": _Condition("fail", "operator", "failed to start on {host}", "Read {log} and nova-compute's log on {host}. {caution}"),
     "refused": _Condition(
         "fail",

@@ -40,6 +40,7 @@ class BoundVm(HostEntry, kw_only=True):
     domain: Annotated[str | None, "Its name in libvirt."] = None
     condition: Annotated[str | None, "Its state in a word, such as running, stopped, paused, down, crashed, cut_off or link_down."] = None
     outcome: Annotated[Outcome | None, "What that means for the fleet: pass, info, warn or fail."] = None
+    may_be_outage: Annotated[bool, "Whether its state fits an outage as well as its owner's wish."] = False
     party: Annotated[ActionOwner | None, "Who has to act: operator, tenant or guest; null if nobody."] = None
     text: Annotated[str | None, "Its state as a clause that follows the VM's name."] = None
     fix: Annotated[str | None, "What to do."] = None
@@ -285,6 +286,7 @@ def _bound_vm(fleet: Fleet, binding: NsdbBinding, state: VmState) -> BoundVm:
         domain=domain["name"],
         condition=state.condition,
         outcome=None if is_unknown else state.outcome,
+        may_be_outage=state.may_be_outage,
         party=state.owner,
         text=state.text,
         fix=state.remedy,

@@ -57,11 +57,11 @@ def find_receiver_fault(measured: Measurements) -> HopResult | None:
 def find_vm_down(measured: Measurements, attachment: Attachment) -> HopResult | None:
     """Return a failed hop if libvirt shows that the attachment's VM can neither send nor receive, else None.
 
-    A state in which nobody has to act (it has no `owner`) is ignored: a short pause, for example, may be over by now. The VM counts as
-    broken if the operator has to act, and otherwise as idle.
+    A state in which nobody has to act (it has no `owner`) is ignored: a short pause, for example, may be over by now. That does not
+    apply to a possible outage. The VM counts as broken if the operator has to act, and otherwise as idle.
     """
     vm_state = attachment.vm_state
-    if vm_state is None or vm_state.owner is None:
+    if vm_state is None or (vm_state.owner is None and not vm_state.may_be_outage):
         return None
     reason = LossReason.VM_BROKEN if vm_state.owner == "operator" else LossReason.VM_IDLE
     loss = Loss(reason, at_receiver=attachment is measured.receiver, detail=vm_state.text, fix=vm_state.remedy)

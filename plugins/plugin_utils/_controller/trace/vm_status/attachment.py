@@ -68,7 +68,7 @@ class HostedPort(Struct, frozen=True):
         is_plainly_stopped = (
             libvirt_outcome == "info" and self.topology.directory.states[str(self.vm["server"])].status in _STATUSES_SHOWN_BY_LIBVIRT
         )
-        if libvirt_outcome in ("fail", "warn") or is_plainly_stopped:
+        if libvirt_outcome in ("fail", "warn") or is_plainly_stopped or (self.vm_state and self.vm_state.may_be_outage):
             return self._host_stages()
         return [in_nova]
 
@@ -112,7 +112,7 @@ class HostedPort(Struct, frozen=True):
         text = t("stage_text.vm_state", state=state.text)
         if state.outcome == "pass":
             return Stage("guest", Status.WORKS, text)
-        if state.outcome == "unknown" and state.owner is None:
+        if state.outcome == "unknown" and state.owner is None and not state.may_be_outage:
             return Stage("guest", Status.UNKNOWN, text, fix=state.remedy)
         status = Status.SUSPECT if state.outcome == "unknown" else Status.BROKEN
         return Stage("guest", status, text, state.owner, state.remedy)
