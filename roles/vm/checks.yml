@@ -51,7 +51,7 @@ checks:
     warns_when: outcome == 'warn'
     unknown_when: condition == 'unknown' or may_be_outage
     info_when: outcome == 'info'
-    keeps: [condition, server_id, may_be_outage]
+    keeps: [condition, server_id, may_be_outage, needs_counters]
     message:
       - when: party == 'operator'
         text: "{server} {text}; this is for the operator to fix"

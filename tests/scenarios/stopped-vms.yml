@@ -771,14 +771,15 @@ ran-in-error-and-has-just-crashed:
     says: [has crashed]
 
 qemu-hangs-on-its-storage:
-  about: the QEMU of web1 is in state D in both collections, and takes no packets
+  about: the QEMU of web1 is in state D in both collections, and its tap drops all packets for it
   base: nova-healthy
   confirmation_rounds: 1
   edits:
     - hosts: [compute1]
       command: vm.libvirt
       replace: [['"name":"web1"', '"process":"D","name":"web1"']]
-    - {hosts: [compute1], command: underlay.ip_link, link_counters: {tapea60cddb-3f: {rx_packets: 500, tx_packets: 500}}}
+    - &web1_passes_nothing {hosts: [compute1], command: underlay.ip_link, link_counters: {tapea60cddb-3f: {rx_packets: 500, tx_packets: 500}}}
+    - &web1_drops {hosts: [compute1], command: underlay.ip_link, rounds: [2], link_counters: {tapea60cddb-3f: {tx_dropped: 40}}}
   truth:
     outcome: faults
     causes: [vm.guest.state@compute1]
@@ -795,8 +796,45 @@ qemu-waited-for-a-moment:
       command: vm.libvirt
       readings: [0]
       replace: [['"name":"web1"', '"process":"D","name":"web1"']]
-    - {hosts: [compute1], command: underlay.ip_link, link_counters: {tapea60cddb-3f: {rx_packets: 500, tx_packets: 500}}}
+    - *web1_passes_nothing
   truth: {outcome: healthy, causes: [], affected_ports: 0}
+
+qemu-waits-and-its-tap-is-idle:
+  about: the QEMU of web1 is in state D in both collections, and nobody sends it packets
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"process":"D","name":"web1"']]
+    - *web1_passes_nothing
+  truth: {outcome: healthy, causes: [], warnings: [vm.guest.state@compute1], says: [may hang]}
+
+locate-a-vm-that-waits-with-an-idle-tap:
+  about: the QEMU of web1 is in state D in both collections, and nobody sends it packets
+  playbook: locate
+  vars: {midonet_vm: acme/web1}
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"process":"D","name":"web1"']]
+    - *web1_passes_nothing
+  truth: {outcome: incomplete, screen_says: [may hang]}
+
+qemu-hangs-and-the-round-has-no-counters:
+  about: the QEMU of web1 is in state D and its tap drops all packets, but the confirmation round has only one sample of the tap
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"process":"D","name":"web1"']]
+    - *web1_passes_nothing
+    - *web1_drops
+    - {hosts: [compute1], command: underlay.ip_link, readings: [1], rounds: [2], failure: timeout}
+  truth: {outcome: incomplete, causes: []}
 
 qemu-waits-often-and-works:
   about: the QEMU of web1 is in state D in both collections, but takes packets
@@ -852,7 +890,7 @@ qemu-waits-in-a-run-without-counters:
       command: vm.libvirt
       replace: [['"name":"web1"', '"process":"D","name":"web1"']]
     - {hosts: [compute1], command: underlay.ip_link, rounds: [2], failure: timeout}
-  truth: {outcome: healthy, causes: [], affected_ports: 0}
+  truth: {outcome: healthy, causes: [], affected_ports: 0, not_checked: [vm.guest.state]}
 
 host-was-rebooted-and-nova-noticed-first:
   about: compute1 shut web1 down two minutes before it booted, and Nova still noticed that

@@ -78,7 +78,7 @@ KNOWN_VALUES = (
     KnownValues(("arrived", "policy_id", "used_for", TOLERABLE_LOSS, UNPROBED_RACKS), "if kept"),
     KnownValues(("kind", "nodes", "condition"), "if kept", lambda check: check.subject.kind == "object"),
     # confirmation/
-    KnownValues(("needs_watch", "is_presumed", "leftover", "may_linger", "sender", SAMPLE_HOSTS), "if kept"),
+    KnownValues(("needs_watch", "needs_counters", "is_presumed", "leftover", "may_linger", "sender", SAMPLE_HOSTS), "if kept"),
     KnownValues((SAMPLE_ADDRESSES,), "required", lambda check: SAMPLE_HOSTS in check.keeps),
     KnownValues(("source", "destination", "traffic", "sampled_at", "outdated_at"), "if kept", lambda check: check.subject.kind == "flow"),
     # report/pictures.py

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Container, Mapping, Sequence
+from typing import Literal
 
 from msgspec import Struct
 
@@ -14,6 +15,8 @@ from ....module_utils._host.vm.libvirt import Domain, Interface, Libvirt
 from ..inventory.nova_vms import NovaState
 from .explain import names
 from .model import Topology
+
+TapTraffic = Literal["passing", "refused", "idle", "unmeasured"]
 
 # Maps a domain's (state, reason) to a condition.
 # A pause for any other reason means that libvirt is busy, for example with a migration or a snapshot.
@@ -32,6 +35,8 @@ _BY_REASON = {
 }
 # The conditions that somebody may have wanted. Only Nova can tell.
 _MAY_BE_WANTED = ("stopped", "suspended", "paused", "busy", "interrupted")
+# The condition of a running VM whose QEMU is blocked in the kernel, if its tap proves neither that it hangs nor that it works.
+_BLOCKED_BY_TRAFFIC: Mapping[TapTraffic | None, str] = {"idle": "maybe_hung", "unmeasured": "waiting"}
 _ENDED_FROM_OUTSIDE = ("destroyed", "saved")  # libvirt's reasons
 _HOST_SHUTDOWN_S = 600  # libvirt-guests shuts a host's VMs down within about this time
 _NOVA_NOTICES_S = 40  # a running nova-compute notices a shutdown within about 20 s, and a quick reboot took a minute
@@ -65,7 +70,7 @@ class PortOnHost(Struct, frozen=True):
     unchecked_hosts: Sequence[str] = ()  # other hosts that were not checked, and might run the VM
     nova: NovaState = NovaState()
     host_ages: HostAges = HostAges()
-    may_be_stalled: bool = False  # see takes_no_packets()
+    traffic: TapTraffic | None = None  # see traffic_of()
     nova_states: Mapping[str, NovaState] = {}  # of any VMs, by UUID
 
 
@@ -79,10 +84,14 @@ def has_ended(domain: Domain) -> bool:
     return domain["state"] in ("stopped", "crashed", "failed")
 
 
-def takes_no_packets(tap: Link | None) -> bool:
-    """Return whether a tap is known to have delivered no packet to its VM between two samples."""
-    delta = tap["delta"] if tap else None
-    return bool(delta and delta["tx_packets"] == 0)
+def traffic_of(tap: Link) -> TapTraffic:
+    """Classify a tap's traffic between two samples. It is "refused" if the tap dropped packets for its VM and delivered none."""
+    delta = tap["delta"]
+    if delta is None or delta["tx_packets"] is None:
+        return "unmeasured"
+    if not delta["tx_packets"] and delta["tx_dropped"]:
+        return "refused"
+    return "passing" if delta["tx_packets"] or delta["rx_packets"] else "idle"
 
 
 def may_have_been_stopped_from_outside(libvirt: Libvirt, domain: Domain, host_ages: HostAges) -> bool:
@@ -151,13 +160,20 @@ def _classify(libvirt: Libvirt, domain: Domain, interface: Interface | None, por
         return "refused"
     if not is_live(domain) or condition == "busy":
         return condition
+    return _classify_live(condition, domain, interface, port)
+
+
+def _classify_live(condition: str, domain: Domain, interface: Interface | None, port: PortOnHost) -> str:
+    """Return the condition of a VM with a QEMU process: a problem with its interface or its process, or else `condition`."""
     if interface is None:
         return "not_attached"
     if _has_lost_tap(interface, port):
         return "cut_off"
-    if domain["blocked"] and port.may_be_stalled:
+    if domain["blocked"] and port.traffic == "refused":
         return "hung"
-    return condition if interface["link_up"] else "link_down"
+    if not interface["link_up"]:
+        return "link_down"
+    return _BLOCKED_BY_TRAFFIC.get(port.traffic, condition) if domain["blocked"] and condition == "running" else condition
 
 
 def _disagreement_with_nova(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> str | None:

@@ -92,8 +92,20 @@ _CONDITIONS = {
     "hung": _Condition(
         "fail",
         "operator",
-        "hangs on {host}: its QEMU process is blocked in the kernel",
+        "hangs on {host}: its QEMU process is blocked in the kernel, and its tap drops all packets for it",
         "Check the storage of its disks, and the kernel log on {host}. The VM goes on by itself once the storage responds.",
+    ),
+    "maybe_hung": _Condition(
+        "warn",
+        None,
+        "may hang on {host}: its QEMU process is blocked in the kernel, and its tap is idle",
+        "Check whether the VM responds. If it does not, check the storage of its disks, and the kernel log on {host}.",
+    ),
+    "waiting": _Condition(
+        "unknown",
+        None,
+        "may hang on {host}: its QEMU process is blocked in the kernel, and its traffic was not measured",
+        "Check whether the VM responds, or run again.",
     ),
     "link_down": _Condition(
         "fail",

@@ -13,6 +13,7 @@ not_checked:
     api: same_cloud
   compute1:
     underlay: link.drops link.errors
+    vm: guest.state
 outcome: healthy
 unconfirmed:
 - meta.host.answered@compute1

@@ -83,7 +83,7 @@ class OpenProblems(Mechanism):
             problem_count=len(chosen),
             hosts=sorted(hosts),
             vm_ids=self._vms_to_look_up(chosen),
-            reads_counters=first.is_sliced or bool(watched) or "pair" in by_kind,
+            reads_counters=first.is_sliced or any(problem.needs_counters for problem in chosen),
             reads_topology=not only_watches_agents,
             watched_hosts=watched,
             addresses=_addresses_of_flows(by_kind.get("flow", ())),

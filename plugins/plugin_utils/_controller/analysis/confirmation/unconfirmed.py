@@ -56,6 +56,11 @@ class UnconfirmedProblem(Struct):
         return any(map(needs_watch, self.findings))
 
     @property
+    def needs_counters(self) -> bool:
+        """Whether a round must take two samples of the counters to show the problem again."""
+        return self.kind == "pair" or self.needs_watch or any(finding.values.get("needs_counters") for finding in self.findings)
+
+    @property
     def is_leftover(self) -> bool:
         """Whether the problem is only a leftover port. Nova and the host agree on that, so there is no disagreement to confirm."""
         problems = list(filter(is_problem, self.findings))

@@ -19,7 +19,7 @@ from ...topology.vm_condition import (
     has_ended,
     is_live,
     may_have_been_stopped_from_outside,
-    takes_no_packets,
+    traffic_of,
     uncollected_hosts,
 )
 from ...topology.vm_state import ActionOwner, Outcome, VmState, find_vm_state
@@ -41,6 +41,7 @@ class BoundVm(HostEntry, kw_only=True):
     condition: Annotated[str | None, "Its state in a word, such as running, stopped, paused, down, crashed, cut_off or link_down."] = None
     outcome: Annotated[Outcome | None, "What that means for the fleet: pass, info, warn or fail."] = None
     may_be_outage: Annotated[bool, "Whether its state fits an outage as well as its owner's wish."] = False
+    needs_counters: Annotated[bool, "Whether its state depends on its tap's counters, which take two samples."] = False
     party: Annotated[ActionOwner | None, "Who has to act: operator, tenant or guest; null if nobody."] = None
     text: Annotated[str | None, "Its state as a clause that follows the VM's name."] = None
     fix: Annotated[str | None, "What to do."] = None
@@ -111,9 +112,7 @@ class VmLookup:
         link = host.link(port.tap)
         if link is None:
             return replace(port, tap_exists=False if host.lacks_link(port.tap) else None)
-        # A confirmation round may take only one sample, and must still be able to show a stall again.
-        may_be_stalled = takes_no_packets(link) or (host.is_collected_again and link["delta"] is None)
-        return replace(port, tap_exists=True, carrier=link["carrier"] if link["admin_up"] else None, may_be_stalled=may_be_stalled)
+        return replace(port, tap_exists=True, carrier=link["carrier"] if link["admin_up"] else None, traffic=traffic_of(link))
 
     @cached_property
     def _host_ages(self) -> dict[str, HostAges]:
@@ -287,6 +286,7 @@ def _bound_vm(fleet: Fleet, binding: NsdbBinding, state: VmState) -> BoundVm:
         condition=state.condition,
         outcome=None if is_unknown else state.outcome,
         may_be_outage=state.may_be_outage,
+        needs_counters=domain["blocked"],
         party=state.owner,
         text=state.text,
         fix=state.remedy,

@@ -23,7 +23,7 @@ from ...network.ip import is_in_network
 from ...record.commands import with_labels
 from ...texts import t
 from ...topology.model import Host, Port, Topology
-from ...topology.vm_condition import HostAges, PortOnHost, is_live, takes_no_packets, uncollected_hosts
+from ...topology.vm_condition import HostAges, PortOnHost, is_live, traffic_of, uncollected_hosts
 from ...topology.vm_state import VmState, find_vm_state
 from ..endpoints.resolve import ResolvedEndpoint
 from ..phrases import Text, phrase
@@ -448,7 +448,7 @@ def _state_of_vm(attachment: Attachment, topology: Topology, facts: Mapping[str,
         unchecked_hosts=uncollected_hosts(topology, inventory_names_by_host_id(hosts_with_known_vms)),
         nova=topology.nova_state(attachment.endpoint["port"]),
         host_ages=HostAges.of(attachment.facts),
-        may_be_stalled=takes_no_packets(link),
+        traffic=traffic_of(link) if link else None,
         nova_states=topology.directory.states,
     )
     return find_vm_state(attachment.facts["libvirt"], port)

@@ -114,7 +114,7 @@ class HostedPort(Struct, frozen=True):
             return Stage("guest", Status.WORKS, text)
         if state.outcome == "unknown" and state.owner is None and not state.may_be_outage:
             return Stage("guest", Status.UNKNOWN, text, fix=state.remedy)
-        status = Status.SUSPECT if state.outcome == "unknown" else Status.BROKEN
+        status = Status.SUSPECT if state.outcome == "unknown" or state.condition == "maybe_hung" else Status.BROKEN
         return Stage("guest", status, text, state.owner, state.remedy)
 
     def _missing_domain_stage(self) -> Stage:

@@ -1,0 +1,26 @@
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_tested
+  outside: not_tested
+  tunnels: seen_working on compute1 gw1
+locate:
+  deciding:
+  - guest
+  ports:
+    ea60cddb:
+      agent: works
+      binding: works
+      groups: works
+      guest: suspect
+      tap: works
+not_checked:
+  192.0.2.10:
+    api: same_cloud
+outcome: incomplete
+vms:
+  fine: 4
+warnings:
+- vm.guest.state@compute1#tapea60cddb-3f
