@@ -11,7 +11,7 @@ from collections.abc import Iterable, Mapping
 from fnmatch import fnmatchcase
 from typing import Any, Literal
 
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output, State
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import NO_MEMORY_FOR_JVM, Output, State
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import Strict
 from msgspec import UNSET, UnsetType, convert
 
@@ -23,6 +23,13 @@ _LINK_COLUMNS = ("bytes", "packets", "errors", "dropped", "missed", "mcast")
 _FAILURES: dict[str, dict[str, Any]] = {
     "refused": {"state": "failed", "exit_code": 1, "stdout": "", "stderr": "bash: connect: Connection refused\n"},
     "timeout": {"state": "timeout", "exit_code": 143, "stdout": "", "stderr": "", "reason": "still running after 5 s"},
+    "no_memory": {
+        "state": "not_run",
+        "exit_code": None,
+        "stdout": "",
+        "stderr": "",
+        "reason": f"{NO_MEMORY_FOR_JVM}, and the host has only 90 MB of memory left",
+    },
 }
 
 
@@ -59,7 +66,7 @@ class OutputEdit(Strict, frozen=True, kw_only=True):
 
     command: str | list[str]  # IDs of commands, or glob patterns
     rounds: list[int] = []  # by default, both rounds
-    failure: Literal["refused", "timeout"] | UnsetType = UNSET  # its connection was refused, or it timed out
+    failure: Literal["refused", "timeout", "no_memory"] | UnsetType = UNSET  # it could not connect, timed out, or was not started
     stdout: str | UnsetType = UNSET  # the whole new output
     replace: list[tuple[str, str]] = []  # pairs of an old and a new text
     remove_lines: str = ""  # a regular expression: the lines in which it is found are removed

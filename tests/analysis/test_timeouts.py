@@ -7,12 +7,13 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import NO_MEMORY_FOR_JVM, Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails, assertion_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
 from tests.support.analyses import diagnose, function_named, next_confirmation_round
-from tests.support.edits import ChangeOutput, Edit, timed_out
+from tests.support.edits import ChangeOutput, Edit, change_outputs, timed_out
 from tests.support.records import record_with
 
 
@@ -80,3 +81,11 @@ def test_a_function_is_seen_working_without_the_kernel_log_only_if_the_operator_
         file = f"hosts/{record.directory(host)}/host.json"
         record.write_json(file, record.read_json(file) | {"excluded": excluded})
     assert function_named("tunnels", diagnose(record))["state"] == state
+
+
+@pytest.mark.parametrize(("reason", "outcome"), [(NO_MEMORY_FOR_JVM, "incomplete"), ("no response", "healthy")])
+def test_a_command_that_was_not_run_counts_like_a_timeout_if_it_lacked_memory(reason, outcome, tmp_path):
+    def skip(reading: Record) -> None:
+        change_outputs(reading, "compute1", "underlay.firewall", lambda old: Output(old.command_id, old.round, "not_run", reason=reason))
+
+    assert diagnose(healthy_except(tmp_path, [skip]))["verdict"]["outcome"] == outcome

@@ -334,3 +334,47 @@ time-daemon-every-time:
   edits:
     - {hosts: [compute1], command: underlay.time_daemon, failure: timeout}
   truth: {outcome: healthy}
+
+# ---- a command that lacks memory, or fails after printing something
+
+no-memory-for-the-ring:
+  about: no Cassandra host has the memory to run nodetool status
+  base: lab
+  edits:
+    - {hosts: [cas1, cas2], command: cassandra.nodetool_status, failure: no_memory}
+  truth: {outcome: incomplete, screen_says: [free some memory], screen_never_says: [midonet_host_deadline]}
+
+no-memory-for-the-details-of-cassandra:
+  about: cas1 lacks the memory for nodetool's detailed report, whose checks cannot show a broken function
+  base: lab
+  edits:
+    - {hosts: [cas1], command: cassandra.nodetool_details, failure: no_memory}
+  truth: {outcome: healthy}
+
+firewall-listing-fails-after-its-heading:
+  about: compute1's firewall rejects metadata requests, and its listing crashes after printing only a heading
+  base: cloud-metadata-rejected-by-firewall
+  edits:
+    - {hosts: [compute1], command: underlay.firewall, stdout: "### nft\n", stderr: "Segmentation fault\n", exit_code: 139, state: failed}
+  truth: {outcome: incomplete, screen_says: [-e midonet_skip_evidence=underlay.firewall], screen_never_says: [midonet_host_deadline]}
+
+firewall-listing-fails-after-its-heading-once:
+  about: the listing of compute1's firewall crashed after printing only a heading, and a confirmation round has it
+  base: demo-healthy
+  confirmation_rounds: 1
+  edits:
+    - hosts: [compute1]
+      command: underlay.firewall
+      readings: [0]
+      stdout: "### nft\n"
+      stderr: "Segmentation fault\n"
+      exit_code: 139
+      state: failed
+  truth: {outcome: healthy}
+
+firewall-listing-is-whole-and-exits-with-an-error:
+  about: the listing of compute1's firewall is complete, and its last part exits with 1
+  base: demo-healthy
+  edits:
+    - {hosts: [compute1], command: underlay.firewall, exit_code: 1, state: failed}
+  truth: {outcome: healthy}

@@ -14,6 +14,8 @@ GROUPS: tuple[Group, ...] = get_args(Group)
 State = Literal["ok", "failed", "timeout", "killed", "abandoned", "not_run"]
 # Output.reason starts with this if a command was skipped or stopped only because the host's time ran out.
 DEADLINE_PASSED = "the host deadline passed"
+# Output.reason starts with this if a command was skipped for lack of memory.
+NO_MEMORY_FOR_JVM = "it needs a JVM"
 # The reason of a host that returned nothing because it was not contacted.
 ALL_COMMANDS_EXCLUDED = "midonet_skip_evidence excludes all commands of the host"
 

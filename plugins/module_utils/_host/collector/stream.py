@@ -15,7 +15,7 @@ from datetime import datetime, timedelta, timezone
 from typing import NamedTuple
 
 from ..parsing.strings import sent_bytes
-from .command import DEADLINE_PASSED, Command, Output, State
+from .command import DEADLINE_PASSED, NO_MEMORY_FOR_JVM, Command, Output, State
 
 # Prefix of the reason when the remote shell exits without running the collector.
 NOT_RUN = "the remote shell did not run the collector"
@@ -242,7 +242,7 @@ def _skip_reason(free_megabytes: int | None) -> str:
     """Explain why the collector skipped a command: for lack of memory if it reported the free megabytes, otherwise for lack of time."""
     if free_megabytes is None:
         return f"{DEADLINE_PASSED} before it started"
-    return f"it needs a JVM, and the host has only {free_megabytes} MB of memory left"
+    return f"{NO_MEMORY_FOR_JVM}, and the host has only {free_megabytes} MB of memory left"
 
 
 def _build_output(command: Command, round: int, raw_output: _RawOutput, incomplete_reason: str, host_epoch_s: float | None) -> Output:

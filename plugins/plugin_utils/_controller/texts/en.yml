@@ -503,6 +503,8 @@ gap:
     resort, leave it unchecked with -e midonet_skip_evidence={commands}
   failed_fix: >-
     find out on the host why the command does not work; as a last resort, leave it unchecked with -e midonet_skip_evidence={commands}
+  no_memory_fix: >-
+    free some memory on the host and run again; as a last resort, leave it unchecked with -e midonet_skip_evidence={commands}
   no_shell: "the login shell ran no commands on {n:host}: {hosts}"
   no_shell_fix: use an account with an unrestricted shell
   excluded: "midonet_skip_evidence leaves nothing to collect from {hosts}"

@@ -38,7 +38,7 @@ functions:
   outside: broken on gw1 gw2
   tunnels: broken on compute01 compute02 compute03 compute04 compute05 compute06 gw1
     gw2
-gaps: 3
+gaps: 4
 not_checked:
   api1:
     api: same_cloud

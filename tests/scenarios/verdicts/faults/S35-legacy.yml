@@ -27,7 +27,7 @@ functions:
   metadata: not_offered
   outside: broken on node2
   tunnels: broken on node2 node3
-gaps: 2
+gaps: 3
 not_checked:
   fleet:
     agent: bindings.agree bindings.flaps bindings.port_active bindings.unique trace.left_on

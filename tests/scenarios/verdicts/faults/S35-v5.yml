@@ -26,7 +26,7 @@ functions:
   metadata: not_offered
   outside: broken on node2
   tunnels: broken on node2 node3
-gaps: 3
+gaps: 4
 not_checked:
   fleet:
     agent: bindings.agree bindings.flaps bindings.port_active bindings.unique trace.left_on

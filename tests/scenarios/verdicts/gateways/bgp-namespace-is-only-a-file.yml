@@ -10,7 +10,7 @@ functions:
   metadata: not_offered
   outside: unknown on gw1
   tunnels: not_tested
-gaps: 3
+gaps: 4
 not_checked:
   fleet:
     bgp: redundancy

@@ -4,9 +4,9 @@ functions:
   connections: not_tested
   dhcp: not_offered
   metadata: not_offered
-  outside: unknown on gw1 gw2
+  outside: unknown on gw2
   tunnels: not_tested
-gaps: 4
+gaps: 5
 not_checked:
   fleet:
     bgp: redundancy

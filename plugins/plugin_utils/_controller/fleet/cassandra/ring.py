@@ -62,7 +62,7 @@ def build_ring(fleet: Fleet) -> Built[list[RingNode]]:
     nodes = fleet.in_group("cassandra")
     viewers = [host for host in nodes if host.cassandra["ring"] is not None]
     ring = _combine_views(fleet, viewers) if viewers else [_placeholder_node(host) for host in nodes]
-    return ring, about(shared=[{"host": host.name, "item": _STATUS_COMMAND_ID} for host in viewers])
+    return ring, about(shared=[{"host": host.name, "item": _STATUS_COMMAND_ID} for host in viewers or nodes])
 
 
 # --- the ring

@@ -18,6 +18,7 @@ functions:
   metadata: broken on hv1
   outside: broken on hv1
   tunnels: broken on hv1
+gaps: 2
 not_checked:
   db1 db2 db3:
     underlay: kernel.log kernel.messages

@@ -1,0 +1,17 @@
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: unknown on cas1 cas2
+  dhcp: not_offered
+  metadata: not_offered
+  outside: not_tested
+  tunnels: not_tested
+gaps: 1
+not_checked:
+  cas1 cas2:
+    cassandra: ring
+  zk2:
+    zookeeper: latency
+outcome: incomplete
+vms:
+  fine: 6
