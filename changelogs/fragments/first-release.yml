@@ -20,6 +20,8 @@ major_changes:
 minor_changes:
   - The cloud's packets are followed through each host's interfaces, MTUs, routes, queueing disciplines, tc filters and firewall, without traffic.
   - In a routed underlay, ``troubleshoot`` probes many paths, and names the spine, link, leaf or uplink that loses packets.
+  - Lost path probes are confirmed by a slow repetition, so that a policer or a short outage is no cause. Unprobed paths are reported.
+  - If all hosts of a rack lose their carrier, the cause is the rack's switch.
   - A sample of each agent's flows is replayed against the topology. An agent with a stale view is a cause, with the change that it missed.
   - Clouds with several gateways, load balancers, VPNs, trunks and services in containers are checked, and so are clouds without Neutron.
   - Where ZooKeeper's files can be read, a cause says what changed before it. With ``midonet_since``, ``compare``, ``trace`` and ``locate``

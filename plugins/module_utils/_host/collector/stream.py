@@ -22,6 +22,8 @@ NOT_RUN = "the remote shell did not run the collector"
 
 # Reaching the size limit causes SIGPIPE, which is not a failure.
 _SIGPIPE_EXIT_CODE = 141
+_SIGNAL_OFFSET = 128
+_FATAL_SIGNALS = (4, 6, 7, 8, 9, 11)  # on Linux: SIGILL, SIGABRT, SIGBUS, SIGFPE, SIGKILL and SIGSEGV
 # What follows the nonce in a marker: its kind and its fields.
 _AFTER_PREFIX = re.compile(rb"([a-z0-9]+)((?: [^ \r\n]*)*)\r?\n")
 _EPOCH = re.compile(rb"(\d{1,12})(?:\.(\d{1,9}))?(?:\.%?N)?")
@@ -291,6 +293,8 @@ def _final_state(command: Command, raw_output: _RawOutput, truncated: bool, inco
         return "timeout", timeout_reason
     if exit_code is None:
         return "killed", "another process stopped it"
+    if exit_code - _SIGNAL_OFFSET in _FATAL_SIGNALS:  # what it has printed may look complete
+        return "killed", f"it died of signal {exit_code - _SIGNAL_OFFSET}"
     return "failed", _last_line(raw_output.stderr) or f"exit code {exit_code}"
 
 

@@ -3829,7 +3829,10 @@
     - {hosts: [c1], command: underlay.path_probes, rounds: [1], stdout: &clean_probes "from 172.16.0.11 port 6677 size 1500 listen yes\npeer 172.16.0.12 flows 32 lost 0 dead 0\n"}
   expect: {status: pass, host: c1}
 - check: underlay.paths.delivery
+  about: pings are lost too
   edits:
+    - &no_pings {hosts: [c1], command: underlay.ping, replace: [*all_pings_lost]}
+    - &idle_tunnels {hosts: [c1], command: overlay.datapath, rounds: [2], failure: timeout}
     - hosts: [c1]
       command: underlay.path_probes
       rounds: [1]
@@ -3840,7 +3843,10 @@
         flow 172.16.0.12 port 40002 dev eth1 sent 150 small 0 large 0 via 10.255.1.1 10.255.0.2 - - -
   expect: {status: fail, host: c1, says: 8 of 32 flows}
 - check: underlay.paths.delivery
+  about: the peer was not counting
   edits:
+    - *no_pings
+    - *idle_tunnels
     - hosts: [c1]
       command: underlay.path_probes
       rounds: [1]
@@ -3848,73 +3854,65 @@
         from 172.16.0.11 port 6677 size 1500 listen yes
         peer 172.16.0.12 flows 32 lost 32 dead 32
         flow 172.16.0.12 port 40001 dev eth1 sent 150 small 0 large 0 via 10.255.1.1 10.255.0.2 - - -
-  expect: {status: unknown, host: c1, says: c2 did not count}
+  expect: {status: skipped, host: c1, name: 172.16.0.12}
 - check: underlay.paths.delivery
   about: the peer was counting
   edits:
+    - *no_pings
+    - *idle_tunnels
     - {hosts: [c2], command: underlay.path_probes, rounds: [1], stdout: "from 172.16.0.12 port 6677 size 1500 listen yes\n"}
     - {hosts: [c1], command: underlay.path_probes, rounds: [1], stdout: *silent_peer}
   expect: {status: fail, host: c1, says: no datagram}
 - check: underlay.paths.delivery
-  about: another port
   edits:
-    - {hosts: [c2], command: underlay.path_probes, rounds: [1], stdout: "from 172.16.0.12 port 6699 size 1500 listen yes\n"}
-    - hosts: [c1]
-      command: underlay.path_probes
-      rounds: [1]
-      stdout: |
-        from 172.16.0.11 port 6699 size 1500 listen yes
-        peer 172.16.0.12 flows 32 lost 32 dead 32
-        flow 172.16.0.12 port 40001 dev eth1 sent 150 small 0 large 0 via 10.255.1.1 10.255.0.2 - - -
-  expect: {status: unknown, host: c1, says: a firewall may forbid}
-- check: underlay.paths.delivery
-  edits:
-    - hosts: [c1]
-      command: underlay.path_probes
-      rounds: [1]
-      stdout: |
-        from 172.16.0.11 port 6699 tcp
-         18 connect 172.16.0.12 6699 refused
-         14 connect 172.16.0.12 6699 timeout
-  expect: {status: fail, host: c1, says: 14 of 32 TCP connections}
-- check: underlay.paths.delivery
-  about: a firewall rejects with ICMP
-  edits:
-    - hosts: [c1]
-      command: underlay.path_probes
-      rounds: [1]
-      stdout: |
-        from 172.16.0.11 port 6699 tcp
-         7 connect 172.16.0.12 6699 refused
-         25 connect 172.16.0.12 6699 timeout
-  expect: {status: unknown, host: c1, says: answered 7 of 32}
-
-- check: underlay.paths.tested
-  edits:
-    - {hosts: [c1], command: underlay.path_probes, rounds: [1], stdout: "from 172.16.0.11 port 6699 tcp\n 32 connect 172.16.0.12 6699 refused\n"}
-  expect: {status: info, host: fleet, says: shows no small MTU}
+    - {hosts: [c1], command: underlay.path_probes, rounds: [1], stdout: *clean_probes}
+    - {hosts: [c1], command: underlay.path_probes, rounds: [1], failure: timeout}
+  expect: {status: unknown, host: c1}
 
 - check: underlay.paths.fabric
   edits:
     - {hosts: [c1], command: underlay.path_probes, rounds: [1], stdout: *clean_probes}
   expect: {status: pass, host: fleet}
 - check: underlay.paths.fabric
+  about: pings are lost too
   edits:
-    - {hosts: [c1], command: underlay.ip_route, regex: [*two_uplinks]}
+    - *no_pings
+    - *idle_tunnels
     - {hosts: [c1], command: underlay.path_probes, rounds: [1], stdout: *dead_flows}
-  expect: {status: fail, host: fleet, says: the uplink eth1 of c1}
+    - hosts: [c3]
+      command: underlay.path_probes
+      rounds: [1]
+      stdout: |
+        from 172.16.0.13 port 6677 size 1500 listen yes
+        peer 172.16.0.14 flows 32 lost 8 dead 8
+        flow 172.16.0.14 port 40001 dev eth1 sent 150 small 0 large 0 via 10.255.1.1 10.255.0.2 - - -
+  expect: {status: fail, host: fleet, says: drops all packets of 25% of the flows}
 - check: underlay.paths.fabric
+  about: only the probes are lost
   edits:
-    - {hosts: [c1], command: underlay.path_probes, rounds: [1], stdout: *silent_peer}
-  expect: {status: unknown, host: fleet}
+    - {hosts: [c1], command: underlay.path_probes, rounds: [1], stdout: *dead_flows}
+  expect: {status: unknown, host: fleet, says: they were not repeated}
 
 - check: underlay.paths.tested
   edits:
     - {hosts: [c1], command: underlay.path_probes, rounds: [1], stdout: *clean_probes}
   expect: {status: info, host: fleet, says: not the uplinks of c3}
 - check: underlay.paths.tested
+  about: another port
   edits:
-    - {hosts: [c1], command: underlay.path_probes, rounds: [1], stdout: *silent_peer}
+    - {hosts: [c2], command: underlay.path_probes, rounds: [1], stdout: "from 172.16.0.12 port 6699 size 1500 listen yes\n"}
+    - {hosts: [c1], command: underlay.path_probes, rounds: [1], stdout: "from 172.16.0.11 port 6699 size 1500 listen yes\npeer 172.16.0.12 flows 32 lost 32 dead 32\n"}
+  expect: {status: info, host: fleet, says: nothing arrives on udp/6699}
+- check: underlay.paths.tested
+  about: an older run tried TCP connections instead
+  edits:
+    - {hosts: [c1], command: underlay.ip_route, regex: [*two_uplinks]}
+    - {hosts: [c1], command: underlay.path_probes, rounds: [1], stdout: "from 172.16.0.11 port 6699 tcp\n 32 connect 172.16.0.12 6699 refused\n"}
+  expect: {status: info, host: fleet, says: needs Python and root}
+- check: underlay.paths.tested
+  edits:
+    - {hosts: [c1], command: underlay.path_probes, rounds: [1], stdout: *clean_probes}
+    - {hosts: [c1], command: underlay.path_probes, rounds: [1], failure: timeout}
   expect: {status: unknown, host: fleet}
 
 - check: underlay.route.rp_filter

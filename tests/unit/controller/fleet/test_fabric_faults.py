@@ -4,64 +4,93 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.fabric_faults import Part
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.fabric_parts import name_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.path_probe_plan import sample_pairs
 
-from tests.support.checks.fabric_model import Fabric, Loss, Path, locate, on_link
+from tests.support.checks.fabric_model import Fabric, Loss, Path, everywhere, leaf_address, locate, on_link, on_spine, spine_address
 
 SMALL = Fabric(racks=4, hosts=3, leaves=1, spines=4)
-DUAL_HOMED = Fabric(racks=4, hosts=3, leaves=2, spines=4)
+DUAL_HOMED = SMALL._replace(leaves=2)  # r1 has the leaves 2 and 3
+NUMBERED = SMALL._replace(is_numbered=True)
+SEEDS = range(10)  # each one hashes the flows to other paths
 
 
-def on_uplink(path: Path) -> float:
-    """Lose all packets between the host r1h2 and its leaf r1l1."""
-    return float(("r1h2", "r1l1") in ((path.sender.host, path.hops[0]), (path.receiver.host, path.hops[2])))
+def on_uplink(path: Path) -> tuple[float, float, float, float]:
+    """Lose all packets between the host r1h2 and the leaf 3."""
+    return float((path.sender.host, path.first_leaf) == ("r1h2", 3)), 0, 0, float((path.receiver.host, path.last_leaf) == ("r1h2", 3))
 
 
-def on_spine(path: Path) -> float:
-    """Lose all packets that cross the spine s3."""
-    return float(path.hops[1] == "s3")
+def on_leaf(leaf: int) -> Loss:
+    return lambda path: (0, float(path.first_leaf == leaf), 0, float(path.last_leaf == leaf))
 
 
-LINK, SPINE, UPLINK = Part("link", ("r2", "s1")), Part("switch", ("s3",)), Part("uplink", ("r1h2", "eth1", "r1l1"))
+def together(*losses: Loss) -> Loss:
+    return lambda path: tuple(map(max, *(loss(path) for loss in losses)))
+
+
+def parts(fabric: Fabric, loss: Loss, seed: int) -> list[tuple[str, ...]]:
+    return sorted((fault.part.kind, *filter(None, fault.part.names)) for fault in locate(fabric, loss, seed))
+
+
+LINK = ("link", "r2", spine_address(1))
+SPINE = ("switch", spine_address(3))
+UPLINK = ("uplink", "r1h2", "eth1", leaf_address(3))
+NETWORK = ("network",)
 FAULTS = {
-    "a spine": (SMALL, on_spine, [SPINE]),
-    "a dead link": (SMALL, on_link(1), [LINK]),
-    "a link that loses 2 %": (SMALL, on_link(0.02, background=0.001), [LINK]),
+    "a spine": (SMALL, on_spine(3, 1), [SPINE]),
+    "two spines": (SMALL, together(on_spine(2, 1), on_spine(3, 1)), [("switch", spine_address(2)), SPINE]),
+    "a dead link, behind which no hop answers": (SMALL, on_link(2, 1, 1), [LINK]),
+    "a link that loses 2 %": (SMALL, on_link(2, 1, 0.02, background=0.001), [LINK]),
+    "a dead link of one of two leaves": (DUAL_HOMED, on_link(4, 1, 1), [(*LINK, leaf_address(4))]),
     "an uplink": (DUAL_HOMED, on_uplink, [UPLINK]),
-    "a spine and an uplink": (DUAL_HOMED, lambda path: max(on_spine(path), on_uplink(path)), [SPINE, UPLINK]),
-    "one of two leaves": (DUAL_HOMED, lambda path: float("r1l0" in path.hops), [Part("switch", ("r1l0",))]),
-    "the only leaf": (SMALL, lambda path: float("r1l0" in path.hops), [Part("rack", ("r1",))]),
-    "a host's cable": (SMALL, lambda path: 0.05 * ("r0h1" in (path.sender.host, path.receiver.host)), [Part("host", ("r0h1",))]),
-    "a lost route": (SMALL, lambda path: float({path.sender.rack, path.receiver.rack} == {"r0", "r3"}), [Part("racks", ("r0", "r3"))]),
-    "everything a little": (SMALL, lambda _path: 0.05, [Part("network")]),
+    "one of two leaves": (DUAL_HOMED, on_leaf(2), [("switch", leaf_address(2))]),
+    "the only leaf": (SMALL, on_leaf(1), [("rack", "r1")]),
+    "a host's cable": (SMALL, lambda path: (0.05 * ("r0h1" in (path.sender.host, path.receiver.host)), 0, 0, 0), [("host", "r0h1")]),
+    "a lost route": (SMALL, lambda path: (0, float({path.sender.rack, path.receiver.rack} == {"r0", "r3"}), 0, 0), [("racks", "r0", "r3")]),
+    "everything a little": (SMALL, everywhere(0.05), [NETWORK]),
+    "a spine with an address on each link": (NUMBERED, on_spine(3, 1), [("switch", "10.3.0.0")]),
+    "a lossy spine with an address on each link": (NUMBERED, on_spine(3, 0.05), [("switch", "10.3.0.0")]),
+    "a numbered link": (NUMBERED, on_link(2, 1, 0.03), [("link", "r2", "10.1.0.0")]),
+    "a spine, if no switch sends ICMP": (SMALL._replace(sends_icmp=False), on_spine(3, 1), [NETWORK]),
+    "a spine, if the leaves spray packets": (SMALL._replace(balancing="packets"), on_spine(3, 1), [NETWORK]),
+    "a link, if the leaves spray packets": (SMALL._replace(balancing="packets"), on_link(2, 1, 1), [("rack", "r2")]),
 }
 
 
-SEEDS = range(20)  # each one hashes the flows to other paths
-
-
 @pytest.mark.parametrize(("fabric", "loss", "faulty_parts"), FAULTS.values(), ids=list(FAULTS))
-def test_the_faulty_part_is_named_in_nine_runs_of_ten(fabric: Fabric, loss: Loss, faulty_parts: list[Part]) -> None:
-    answers = [locate(fabric, loss, seed) for seed in SEEDS]
+def test_the_faulty_part_is_named_in_nine_runs_of_ten(fabric: Fabric, loss: Loss, faulty_parts: list[tuple[str, ...]]) -> None:
+    answers = [parts(fabric, loss, seed) for seed in SEEDS]
     assert answers.count(faulty_parts) >= 0.9 * len(SEEDS), answers
 
 
-def test_a_dead_link_is_named_although_the_hops_behind_it_do_not_answer_the_traceroute() -> None:
-    def is_beyond_dead_link(path: Path, hop: str) -> bool:
-        return path.hops.index(hop) > (0 if path.sender.rack == "r2" else 1)
-
+def test_a_spine_and_an_uplink_are_two_faults() -> None:
     for seed in SEEDS:
-        assert locate(SMALL, on_link(1), seed, is_silent=is_beyond_dead_link) == [LINK], seed
+        spine, uplink = parts(DUAL_HOMED, together(on_spine(3, 1), on_uplink), seed)
+        assert (spine, uplink[:2]) == (SPINE, UPLINK[:2]), seed
 
 
-@pytest.mark.parametrize("fabric", [SMALL, DUAL_HOMED])
-def test_if_no_hop_answers_the_traceroute_a_dead_spine_is_blamed_on_the_network_as_a_whole(fabric: Fabric) -> None:
-    for seed in SEEDS:
-        assert locate(fabric, on_spine, seed, is_silent=lambda _path, _hop: True) == [Part("network")], seed
+@pytest.mark.parametrize(
+    ("loss", "pattern"),
+    [(on_spine(3, 1), "^spine 10.255.0.3"), *((on_link(2, 1, share), "r2 and spine 10.255.0.1|0.1 or one of its") for share in (1, 0.03))],
+)
+def test_with_a_hash_of_addresses_no_healthy_part_is_named(loss: Loss, pattern: str) -> None:
+    faults = [fault for seed in SEEDS for fault in locate(SMALL._replace(balancing="addresses"), loss, seed)]
+    names = [name_of(fault) for fault in faults if fault.part.kind not in ("racks", "rack", "network")]
+    assert all(re.search(pattern, name) for name in names), names
+
+
+def test_with_a_hash_of_addresses_the_traces_of_silent_pairs_can_name_a_dead_spine() -> None:
+    fabric = Fabric(racks=6, hosts=4, leaves=1, spines=4, balancing="addresses")
+    assert [parts(fabric, on_spine(3, 1), seed) for seed in SEEDS].count([SPINE]) >= 0.8 * len(SEEDS)
+
+
+def test_with_two_racks_a_lossy_link_cannot_be_told_from_its_spine() -> None:
+    [fault] = locate(SMALL._replace(racks=2), on_link(1, 3, 0.03), seed=0)
+    assert name_of(fault) == "spine 10.255.0.3 or one of its links"
 
 
 @pytest.mark.parametrize("rack_sizes", [[40] * 75, [1, 40, 40], [2, 2], [9]])

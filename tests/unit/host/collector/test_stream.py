@@ -85,6 +85,7 @@ def test_a_truncated_stream_gives_every_command_a_result_or_a_reason(share):
         pytest.param({"code": 137, "ms": 800, "limit_ms": 700}, "timeout", "the host deadline passed while it was running", id="deadline"),
         pytest.param({"code": 143, "ms": 30, "limit_ms": 2000}, "failed", "exit code 143", id="terminated early"),
         pytest.param({"code": "-", "ms": 30, "limit_ms": 2000}, "killed", ANY, id="killed early"),
+        pytest.param({"code": "139", "ms": 30, "limit_ms": 2000}, "killed", "it died of signal 11", id="crashed"),
         pytest.param({"code": "-", "end": "abandoned"}, "abandoned", ANY, id="unkillable"),
         pytest.param({"code": 1, "ms": 2500, "limit_ms": 2000}, "failed", "exit code 1", id="failed by itself, but late"),
     ],

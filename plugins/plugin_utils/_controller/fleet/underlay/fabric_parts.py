@@ -80,7 +80,7 @@ def _fabric_part(fleet: Fleet, results: ZoneResults, verdict: Verdict) -> Fabric
     routes = {flow.racks for flow in fault.flows}
     on_routes = [series.first for series in results.series if frozenset((series.sender.rack, series.receiver.rack)) in routes]
     part = FabricPart(
-        name=_name_of(fault),
+        name=name_of(fault),
         part=fault.part.kind,
         standing=verdict.standing,
         place=list(fault.part.names),
@@ -127,7 +127,7 @@ def _common_racks(fault: Fault) -> frozenset[str]:
     return frozenset.intersection(*(flow.racks for flow in fault.flows))
 
 
-def _name_of(fault: Fault) -> str:
+def name_of(fault: Fault) -> str:
     """Name a fault's part in words, and no more exactly than the flows allow."""
     part = fault.part
     match part.kind:

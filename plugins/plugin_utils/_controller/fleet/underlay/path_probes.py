@@ -16,6 +16,7 @@ from .....module_utils._host.underlay.path_probes import SEND, PathProbes
 from ...topology.model import group_by
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, Entry, about
+from ..hosts import Host
 from ..index import Fleet
 from .fabric_faults import Fault, locate_faults
 from .fabric_paths import Flow, hops_reached
@@ -137,16 +138,22 @@ def build_probed_pairs(fleet: Fleet, probe_results: ProbeResults) -> Built[Itera
 
     A host whose results are missing has one entry, with the reason.
     """
-    failed = (host for host in fleet.agents if host.facts["path_probes"] is None and host.collection_state("path_probes") == "unknown")
-    missing = [ProbedPair(host=host.name, peer="", reason=host.why_missing("path_probes")) for host in failed]
+    missing = [ProbedPair(host=host.name, peer="", reason=host.why_missing("path_probes")) for host in _without_results(fleet)]
     pairs = [*probe_results.pairs, *missing]
     return pairs or None, about(evidence=[SEND]) if pairs else about("not_applicable", _NOT_SENT, [SEND])
+
+
+def _without_results(fleet: Fleet) -> list[Host]:
+    """Return the hosts that were asked to send path probes, and whose output is missing."""
+    return [host for host in fleet.agents if host.facts["path_probes"] is None and host.collection_state("path_probes") == "unknown"]
 
 
 @fleet_fact("probe_coverage")
 def build_probe_coverage(fleet: Fleet, probe_results: ProbeResults, other_packets: OtherPackets) -> Built[Iterable[ProbeCoverage] | None]:
     """List what the path probes have not tested in each zone; null if none were sent."""
     entries = [_coverage(fleet, results, is_tested_otherwise=bool(other_packets.tested)) for results in probe_results.zones]
+    if not entries and (failed := _without_results(fleet)):
+        return None, about("unknown", failed[0].why_missing("path_probes"), [SEND])
     return entries or None, probe_results.source
 
 
@@ -189,7 +196,7 @@ def evaluate_probes(
 def _evaluate_zone(fleet: Fleet, zone: ProbedZone, probes: ProbesByHost, repeated: ProbesByHost, others: OtherPackets) -> ZoneResults:
     """Evaluate one zone. A loss that a host's own firewall or MTU explains says nothing about the switches, and needs no confirmation."""
     series = read_series(fleet, zone, probes, others.without_pings)
-    on_hosts = {one.pair: one for one in series if not one.reason and is_lost_on_a_host(fleet, zone, one)}
+    on_hosts = {one.pair: one for one in series if zone.is_certain and not one.reason and is_lost_on_a_host(fleet, zone, one)}
     first = {one.pair: one for one in series if not one.reason and one.pair not in on_hosts}
     again = {one.pair: one for one in read_series(fleet, zone, repeated, others.without_pings) if not one.reason and one.pair in first}
     faults = locate_faults(flows_to_compare([*first.values(), *again.values()]), sum(one.first["flows"] for one in first.values()))
