@@ -55,7 +55,8 @@ def flaws_of_proof(proof: str, check: str) -> Iterator[str]:
     each.
     """
     calls = re.sub(r"(ansible \S+) .*? -m ", rf"\1 {LOGIN} -m ", proof).split("; ansible ")
-    if max(map(len, calls)) > MAX_PROOF_LENGTH:
+    counts_at_both_ends = "tcpdump" in proof and proof.endswith("wait'")  # it starts a counter, and then sends
+    if max(map(len, calls)) > MAX_PROOF_LENGTH * (1 + counts_at_both_ends):
         yield f"too long: {proof}"
     if nests_quotes(proof):
         yield f"nests quotes: {proof}"

@@ -1432,7 +1432,7 @@ checks:
     asserts: Datagrams to the tunnel port arrive on each of many paths through a routed underlay.
     subjects: fleet.probed_pairs
     subject: {kind: pair, name: to_address}
-    skip_when: peer != '' and (not known(loss) or standing != 'confirmed')
+    skip_when: peer != '' and (not known(loss) or (loss != 'none' and standing != 'confirmed'))
     skip_reason: the peer got no probe, or their loss is not confirmed; the other checks of the paths say so
     fails_when: loss != 'none'
     keeps: [arrived, other_path_answered, tolerable_loss_ratio]
@@ -1463,8 +1463,8 @@ checks:
               # Only the sender has the source address, so traceroute ends at once on the receiver.
               run: >-
                 timeout 15 tcpdump -pni any -w /dev/null src {from_address} and udp src port {source_port} & sleep 3;
-                for i in $(seq 100); do traceroute -nU -p {udp_port} -s {from_address} --sport={source_port} -f 64 -m 64 -q 10 -w 0.002
-                {to_address} 1400; done >/dev/null 2>&1; wait
+                seq 100 | xargs -I@ traceroute -nU -p {udp_port} -s {from_address} --sport={source_port} -f 64 -m 64 -q 10 -w 0.002
+                {to_address} 1400 >/dev/null 2>&1; wait
               look_for: fewer packets captured on {receiver} than on {sender}, which sends 1000. Each bond or VLAN counts them once more
               hosts: [sender, receiver]
         look_for: &its_routers the routers of this very flow, up to where it is dropped. The peer itself never answers
@@ -1510,7 +1510,9 @@ checks:
       - when: loss == 'large'
         text: "{name} drops {size_bytes}-byte packets, so some connections stall; small ones pass, as {flows} probed flows show"
       - when: flows_ratio >= 0.9
-        text: "{name} loses {loss_ratio:.0%} of the packets, so connections are slow; {flows} probed flows show it"
+        text: "{name} loses {loss_ratio:.0%} of the packets on all paths; {flows} probed flows show it"
+      - when: not known(tolerable_loss_ratio)
+        text: "{name} loses {loss_ratio:.0%} of the packets of some flows, so some connections stall; {flows} probed flows show it"
       - "{name} loses {loss_ratio:.0%} of the packets of some flows, so some connections are slow; {flows} probed flows show it"
     remedy:
       - when: standing == 'passed'

@@ -57,4 +57,4 @@ locate-does-not-blame-the-tap-for-a-bad-link:
   base: fabric-probed-lag-member
   playbook: locate
   vars: {midonet_vm: 10.0.0.41}
-  truth: {outcome: faults, screen_says: ['!! tunnels', the leaf 10.255.1.1], screen_never_says: ['!! tap']}
+  truth: {outcome: faults, screen_says: ['!! tunnels', between rack1 and the other racks], screen_never_says: ['!! tap']}

@@ -49,6 +49,7 @@ ENVIRONMENT = {
 LINK = "the link between the leaf 172.16.2.1 of rack2 and spine 10.255.0.3"
 NUMBERED_LINK = "the link between the leaf 172.16.2.1 of rack2 and spine 10.3."
 ENDS_OF_LINK = (("leaf2", "eth3"), ("spine3", "eth2"))
+PROOF_PACKETS = 1000
 DEAD_SPINE = forwarding("spine2", f"{AGENTS} drop")
 LOSSY_CABLE = cable(2, 3, "numgen random mod 100 < 3 drop")
 NARROW_LINK = [Change(switch, f"ip link set {nic} mtu 1500") for switch, nic in ENDS_OF_LINK]
@@ -147,6 +148,16 @@ def troubleshoot(directory: Path) -> tuple[Any, str]:
     return json.loads((directory / "records" / "latest" / "diagnosis.json").read_text("utf-8")), " ".join(ended.stdout.split())
 
 
+def packets_captured(cause: Any) -> list[int]:
+    """Run the proof of a partial loss, and return what its sender and its receiver have counted."""
+    environment = {**ENVIRONMENT, "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}"}
+    output = subprocess.check_output(cause["proof"][0], shell=True, env=environment, stdin=subprocess.DEVNULL, text=True)
+    print(output)
+    counts = dict(re.findall(r"(?ms)^(\w+) \| .*?^(\d+) packets captured", output))
+    values = cause["findings"][0]["values"]
+    return [int(counts[values[end]]) for end in ("sender", "receiver")]
+
+
 @pytest.mark.parametrize("name", [*IN_GATE, *(pytest.param(name, marks=pytest.mark.long) for name in LONG)])
 def test_a_fault_in_the_fabric_is_one_cause_that_names_the_faulty_part(name: str, running: RunningLab, tmp_path: Path) -> None:
     case = {**IN_GATE, **LONG}[name]
@@ -155,6 +166,7 @@ def test_a_fault_in_the_fabric_is_one_cause_that_names_the_faulty_part(name: str
         in_lab("exec", change.host, "sh", "-ec", change.do)
     try:
         diagnosis, screen = troubleshoot(tmp_path)
+        captured = packets_captured(diagnosis["causes"][0]) if case.tunnels == "degraded" else []
     finally:
         for change in reversed(case.changes):
             in_lab("exec", change.host, "sh", "-ec", change.undo)
@@ -167,5 +179,9 @@ def test_a_fault_in_the_fabric_is_one_cause_that_names_the_faulty_part(name: str
         assert re.match(phrase, cause), causes
     assert case.tunnels in ("", diagnosis["functions"][0]["state"])
     assert case.screen_says in screen
+    if case.tunnels == "degraded":
+        sent, arrived = captured
+        assert arrived < sent == PROOF_PACKETS
     probes = (tmp_path / "records" / "latest" / "hosts" / "compute1" / "underlay.evidence").read_text("utf-8")
     assert "size 1550 listen yes" in probes, "no full-size path probes were sent"
+    assert CLOSED_PORT[0] not in case.changes or "\nflow " not in probes, "the probes went on although the port is closed"

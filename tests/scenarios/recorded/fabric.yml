@@ -1,5 +1,5 @@
 ---
-# The real records in tests/recorded/fabric, as they were made.
+# The real records in tests/recorded/fabric, as they were made. None has traces of clean flows, so none can name a switch or a link.
 
 fabric-icmp-dropped:
   about: the leaves forward no ICMP, and the VMs lose nothing
@@ -165,13 +165,13 @@ fabric-probed-small-mtu:
   truth:
     outcome: faults
     causes: [underlay.paths.fabric@]
-    screen_says: [the link between the leaf 10.255.1.5 of rack3 and spine 10.255.0.4 drops 1550-byte packets, 172.16.1.41 1550]
+    screen_says: [the network between rack3 and the other racks drops 1550-byte packets, 172.16.1.41 1550]
 
 fabric-probed-lag-member:
   about: one of two members of the link from the leaf 10.255.1.1 to the first spine drops what goes up. No trace gets as far as that spine
   base: fabric-probed-lag-member
   playbook: analyse
-  truth: {outcome: faults, causes: [underlay.paths.fabric@], screen_says: [the leaf 10.255.1.1 of rack1 or its link to a spine]}
+  truth: {outcome: faults, causes: [underlay.paths.fabric@], screen_says: [the network between rack1 and the other racks, On the leaf 10.255.1.1 of rack1]}
 
 fabric-probed-link-fragments:
   about: the link between rack2's leaf and the third spine has an MTU of 1500. Both routers fragment, so no datagram is lost
@@ -186,4 +186,4 @@ fabric-probed-link-cannot-fragment:
   truth:
     outcome: faults
     causes: [underlay.paths.fabric@]
-    screen_says: [the link between the leaf 172.16.2.1 of rack2 and spine 10.255.0.3 drops 1550-byte packets]
+    screen_says: [the network between rack2 and the other racks drops 1550-byte packets]

@@ -87,7 +87,7 @@ ADDRESS_HASH = _setting("fib_multipath_hash_policy", 0, usual=3)
 SPRAYING = [change for rack in _RACKS for change in _spraying(rack)]
 POLICER = on_leaves("iifname eth5 udp dport != 6677 meter hosts { ip saddr limit rate over 500/second burst 100 packets } drop")
 ONLY_VALID_VXLAN = on_leaves(f"{_PROBE} drop")
-CLOSED_PORT = [change for host in _AGENT_HOSTS for change in _rules(host, "input", "udp dport 6699 drop")]
+CLOSED_PORT = [change for host in _AGENT_HOSTS for change in _rules(host, "input", "iifname eth1 udp dport 6699 drop")]
 SPARE_ZONE = [Change("api1", "/opt/lab/nsdb spare-zone", "/opt/lab/nsdb restore")]
 TRAFFIC = [Change(host, "/opt/lab/service overlay talk", "/opt/lab/service overlay hush") for host in _COMPUTES]
 # With this version, the probes go to udp/6699.

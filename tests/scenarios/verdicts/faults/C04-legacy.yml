@@ -1,13 +1,13 @@
 causes:
 - breaks: changes connections dhcp tunnels
-  certainty: direct evidence
+  certainty: inferred
   findings:
   - underlay.link.carrier@cas3#eth1
   - underlay.link.carrier@compute03#eth1
   - underlay.link.carrier@compute06#eth1
   - underlay.link.carrier@gw2#eth1
   - underlay.link.carrier@zk3#eth1
-  grouped_by: group
+  grouped_by: rack
   lost_by_ports:
     changes connections dhcp tunnels: 0526d5e5 138598c4 1969fa10 274bf211 37c216d5
       3f32e4e8 654d300e 8a47f03e 98897496 c4d1c35c

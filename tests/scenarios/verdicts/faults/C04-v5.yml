@@ -1,13 +1,13 @@
 causes:
 - breaks: changes connections dhcp tunnels
-  certainty: direct evidence
+  certainty: inferred
   findings:
   - underlay.link.carrier@cas3#eth1
   - underlay.link.carrier@compute03#eth1
   - underlay.link.carrier@compute06#eth1
   - underlay.link.carrier@gw2#eth1
   - underlay.link.carrier@zk3#eth1
-  grouped_by: group
+  grouped_by: rack
   lost_by_ports:
     changes connections dhcp tunnels: 015a9177 258ae398 6752d94a 85890064 a46daf4f
       a83a0f98 ac1007dc d4c7cca1 eef3d6f6 fa582365

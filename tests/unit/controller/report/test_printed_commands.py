@@ -47,7 +47,8 @@ def test_every_proof_is_short_and_plain():
     flaws = []
     for check in CHECKS:
         proof = details[check].proof
-        for command in (proof.run, proof.run_legacy, *texts_in(proof.run_for)):
+        variants = (getattr(variant, "run", variant) for by_value in proof.run_for.values() for variant in by_value.values())
+        for command in (proof.run, proof.run_legacy, *variants):
             flaws += flaws_of_proof(commands.on_hosts(command.format_map(values), ["compute1"], LOGIN), check)
     assert not flaws, "\n".join(flaws)
 

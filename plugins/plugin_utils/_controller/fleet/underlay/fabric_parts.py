@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
-from typing import Annotated
+from typing import Annotated, get_args
 
 from msgspec import field
 
@@ -20,7 +20,7 @@ from .fabric_faults import Fault, PartKind
 from .fabric_paths import hops_reached
 from .path_probes import PathLoss, ProbeResults, Verdict, ZoneResults, example_of
 from .probe_series import kind_of_loss
-from .probe_standing import OtherPackets
+from .probe_standing import OtherPackets, Standing
 
 _MOST_NAMED_RACKS = 4
 
@@ -56,8 +56,9 @@ def build_fabric_parts(fleet: Fleet, probe_results: ProbeResults, other_packets:
     parts = [_fabric_part(fleet, results, verdict) for results, verdict in verdicts if not _is_left_to_pairs(verdict, other_packets)]
     if not parts and any(pair.loss for pair in probe_results.pairs):
         parts = [FabricPart(name=t("fabric.whole"), part="network", loss="none")]
-    # Two zones may cross the same switch.
-    return list({part.name: part for part in parts}.values()), probe_results.source
+    # Two zones may cross the same switch, and two losses may both be in the network as a whole.
+    worst_last = sorted(parts, key=lambda part: get_args(Standing).index(part.standing), reverse=True)
+    return list({part.name: part for part in worst_last}.values()), probe_results.source
 
 
 def _is_left_to_pairs(verdict: Verdict, others: OtherPackets) -> bool:
@@ -177,10 +178,11 @@ def _racks_of(fault: Fault) -> list[str]:
 
 
 def _leaves_of(fault: Fault) -> str:
-    """Name the leaf of a fault's rack, or else the leaves of all racks between which it loses packets."""
-    if fault.part.kind == "rack":
-        return t("fabric.leaf", rack=fault.part.rack, leaf=_leaf_in(fault.part.rack, fault))
-    return t("fabric.leaves")
+    """Name the leaf of the one rack that all lossy flows touch, or else the leaves of all their racks."""
+    rack, *other_racks = sorted(_common_racks(fault)) or [""]
+    if not rack or other_racks:
+        return t("fabric.leaves")
+    return t("fabric.leaf", rack=rack, leaf=_leaf_in(rack, fault))
 
 
 def _leaf_in(rack: str, fault: Fault) -> str | None:

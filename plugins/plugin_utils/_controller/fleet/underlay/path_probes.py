@@ -7,7 +7,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import chain
-from typing import Annotated
+from typing import Annotated, get_args
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -18,7 +18,7 @@ from ..builders import fleet_fact, intermediate
 from ..entry import Built, Entry, about
 from ..hosts import Host
 from ..index import Fleet
-from .fabric_faults import Fault, locate_faults
+from .fabric_faults import Fault, Part, locate_faults
 from .fabric_paths import Flow, hops_reached
 from .path_probe_plan import OTHER_PORT, ProbedZone, Prober, among_hosts, members_to_probe
 from .probe_series import Loss, ProbesByHost, Series, flows_to_compare, is_lost_on_a_host, kind_of_loss, loss_ratio_of, read_series
@@ -200,7 +200,7 @@ def _evaluate_zone(fleet: Fleet, zone: ProbedZone, probes: ProbesByHost, repeate
     first = {one.pair: one for one in series if not one.reason and one.pair not in on_hosts}
     again = {one.pair: one for one in read_series(fleet, zone, repeated, others.without_pings) if not one.reason and one.pair in first}
     faults = locate_faults(flows_to_compare([*first.values(), *again.values()]), sum(one.first["flows"] for one in first.values()))
-    verdicts = [Verdict(fault, standing_of(fault, first, again, others)) for fault in faults]
+    verdicts = [_verdict(fault, standing_of(fault, first, again, others)) for fault in faults]
     standings: dict[tuple[str, str], dict[Standing, list[Flow]]] = {pair: {"confirmed": one.lossy_flows} for pair, one in on_hosts.items()}
     for verdict in verdicts:
         for flow in verdict.fault.flows:
@@ -208,8 +208,14 @@ def _evaluate_zone(fleet: Fleet, zone: ProbedZone, probes: ProbesByHost, repeate
     return ZoneResults(zone, series, [_probed_pair(one, standings.get(one.pair, {})) for one in series], verdicts)
 
 
+def _verdict(fault: Fault, standing: Standing) -> Verdict:
+    """Name no part for a loss that was seen only once. The flows that seem to avoid it may only have been sent at another time."""
+    was_seen_once = standing in ("passed", "unconfirmed")
+    return Verdict(replace(fault, part=Part("network")) if was_seen_once else fault, standing)
+
+
 def _probed_pair(series: Series, flows_by_standing: Mapping[Standing, Sequence[Flow]]) -> ProbedPair:
-    """Describe a pair by its worst loss. A flow counts only if it belongs to a fault that has not turned out to be harmless."""
+    """Describe a pair by its worst loss. A flow counts only if it belongs to a fault."""
     pair = ProbedPair(
         host=series.sender.host,
         peer=series.receiver.host,
@@ -223,12 +229,11 @@ def _probed_pair(series: Series, flows_by_standing: Mapping[Standing, Sequence[F
         udp_port=series.probes["port"],
         reason=series.reason,
     )
-    worst_first: Sequence[Standing] = ("confirmed", "disputed", "unconfirmed", "filtered")
-    pair.standing = next((standing for standing in worst_first if standing in flows_by_standing), "confirmed")
+    pair.standing = min(flows_by_standing, key=get_args(Standing).index, default="confirmed")
     if pair.standing == "filtered":
         pair.reason = _FILTERED
     if not pair.reason:
-        pair.describe(flows_by_standing.get(pair.standing, ()))
+        pair.describe(() if pair.standing in ("policed", "passed") else flows_by_standing.get(pair.standing, ()))
         pair.other_path_answered = pair.loss == "whole_flows"
     return pair
 

@@ -18,14 +18,15 @@ from .fabric_faults import Fault
 from .path_probe_plan import lost_pings
 from .probe_series import Pair, Series, kind_of_loss, loss_ratio_of
 
+# The worst first.
 Standing = Literal[
     "confirmed",  # it lasted until the confirmation round or, without one, other packets show it too
     "unconfirmed",  # only the probes saw it, and no round repeated them
     "disputed",  # it lasts on some paths, but the tunnels' counters show none
     "other_zone",  # it is in one of several zones, and no flow shows which is in use
-    "passed",  # the round did not show it
-    "policed",  # the round showed it only in the burst, and not in the slow repetition
     "filtered",  # it lasts, but the tunnels' own packets get through
+    "policed",  # the round showed it only in the burst, and not in the slow repetition
+    "passed",  # the round did not show it
 ]
 
 REPEATED_PAIRS = 24  # of each fault, at most
