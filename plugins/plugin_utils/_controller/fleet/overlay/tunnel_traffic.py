@@ -605,7 +605,7 @@ def _coverage(fleet: Fleet, endpoints: list[Endpoint], tested: set[tuple[str, st
 def _hosts_by_zone(endpoints: list[Endpoint]) -> dict[str, set[str]]:
     zones: dict[str, set[str]] = {}
     for endpoint in endpoints:
-        if endpoint.address and endpoint.zone:
+        if endpoint.address and endpoint.zone and endpoint.is_in_use is not False:
             zones.setdefault(endpoint.zone, set()).add(endpoint.host)
     return zones
 
