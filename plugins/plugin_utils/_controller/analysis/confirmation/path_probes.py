@@ -43,11 +43,16 @@ class PathProbes(Mechanism):
         return not self._has_had_round and finding.check in self._probe_checks
 
     def needs(self, available: set[str], so_far: SoFar) -> RoundPlan:
-        """Ask for the probes and the counters of the lossy pairs, unless definite failures explain all losses."""
+        """Ask for the probes and the counters of the lossy pairs, unless all losses have a known reason.
+
+        Lost pings are none, because the round may still name the part that loses them.
+        """
         if self._has_had_round or not self._losses:
             return RoundPlan()
+        config = self._first.check_config
+        effects = config.edges.traits.having("effect").keys() - self._probe_checks
         repetition = self._first.facts.fleet_facts["path_probe_repetition"]
-        if not repetition or not without_symptoms(self._losses, so_far.findings(), self._first.check_config):
+        if not repetition or not without_symptoms(self._losses, (one for one in so_far.findings() if one.check not in effects), config):
             return RoundPlan()
         hosts = available.intersection(prober.host for prober in repetition.probers)
         return replace(RoundPlan.to_sample(repetition.fault_count, hosts), repeats_path_probes=bool(hosts))
