@@ -183,5 +183,6 @@ def test_a_fault_in_the_fabric_is_one_cause_that_names_the_faulty_part(name: str
         sent, arrived = captured
         assert arrived < sent == PROOF_PACKETS
     probes = (tmp_path / "records" / "latest" / "hosts" / "compute1" / "underlay.evidence").read_text("utf-8")
-    assert "size 1550 listen yes" in probes, "no full-size path probes were sent"
+    size = 1500 if "idle zones" in name else 1550  # the VMs are told the MTU of the management network, which may be in use
+    assert f"size {size} listen yes" in probes, "no full-size path probes were sent"
     assert CLOSED_PORT[0] not in case.changes or "\nflow " not in probes, "the probes went on although the port is closed"
