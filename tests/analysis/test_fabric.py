@@ -5,11 +5,14 @@
 from __future__ import annotations
 
 import re
+import shutil
 from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import CONFIRMATION_DIR
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.fabric_drawing import draw_fabric
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.pictures import host_states
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
 from tests.support.analyses import function_named
@@ -26,6 +29,10 @@ id 60 group 42/55,2 proto zebra
 
 def analysis_of(name: str, directory: Path, *edits: Edit) -> Analysis:
     return Analysis(record_with(directory, edits, name=name))
+
+
+def plan_of(analysis: Analysis) -> list:
+    return analysis.facts.fleet_facts["path_probe_plan"]
 
 
 def receiving_only(share: float, host: str) -> Edit:
@@ -47,9 +54,28 @@ def test_full_size_pings_are_as_large_as_the_vms_tunnel_packets_although_the_upl
 
 def test_two_hosts_probe_the_path_to_each_other_if_only_their_full_size_pings_were_lost(tmp_path: Path) -> None:
     """A link from rack2, which has compute3, to a spine has an MTU of 1500. compute6 is in rack3."""
-    plan = analysis_of("fabric-probed-link-fragments", tmp_path).facts.fleet_facts["path_probe_plan"]
+    plan = {prober.host: prober for prober in plan_of(analysis_of("fabric-probed-link-fragments", tmp_path))}
     assert plan["compute3"].address in plan["compute6"].peers
     assert plan["compute6"].address in plan["compute3"].peers
+
+
+@pytest.mark.parametrize(
+    ("name", "networks"), [("fabric2-two-zones-cable-loses-3", {"172.16"}), ("confirmed-two-idle-zones", {"172.16", "10.99."})]
+)
+def test_the_zone_that_the_flows_use_is_probed_or_else_all(name: str, networks: set[str], tmp_path: Path) -> None:
+    assert {prober.address[:6] for prober in plan_of(analysis_of(name, tmp_path))} == networks
+
+
+def test_a_host_may_give_up_on_a_silent_peer_only_on_the_other_port(tmp_path: Path) -> None:
+    assert all(prober.optional_peers == prober.peers for prober in plan_of(analysis_of("confirmed-closed-port", tmp_path / "other")))
+    assert not any(prober.optional_peers for prober in plan_of(analysis_of("confirmed-leaf-drops-vxlan", tmp_path / "tunnel")))
+
+
+def test_lost_pings_do_not_spare_the_round_that_could_name_the_part(tmp_path: Path) -> None:
+    analysis = analysis_of("confirmed-uplink-dead", tmp_path)
+    shutil.rmtree(analysis.record.path / CONFIRMATION_DIR)
+    plan = Analysis.open(analysis.record.path).confirmation().plan_next_round(analysis.record.hosts())
+    assert plan.repeats_path_probes
 
 
 def test_with_the_address_on_lo_dhcp_ignores_the_uplinks(tmp_path: Path) -> None:
@@ -95,9 +121,11 @@ def test_a_bad_path_and_the_lost_sessions_across_it_are_one_cause(name: str, tmp
 @pytest.mark.parametrize(
     ("name", "faulty_boxes", "faulty_cables"),
     [
-        ("fabric-probed-small-mtu", [], [("10.255.0.4", "rack3")]),  # the cable from the fourth spine to rack3 has an MTU of 1520
+        ("confirmed-cable-dead", [], [("10.255.0.3", "rack2")]),
+        ("confirmed-numbered-spine-dead", ["10.2.1.0"], []),
         ("fabric-probed-lost-route", ["rack2", "rack3"], []),  # the leaf of rack2 has no route to rack3
-        ("fabric-probed-lag-member", ["rack1"], []),  # a leaf's link to a spine drops packets, and no trace gets as far as that spine
+        ("confirmed-leaf-drops-vxlan", ["rack3"], []),
+        ("fabric2-spraying-spine-dead", [], []),  # no part stands out
     ],
 )
 def test_the_report_draws_the_fabric_and_marks_the_fault(name: str, faulty_boxes: list, faulty_cables: list, tmp_path: Path) -> None:
@@ -110,6 +138,16 @@ def test_the_report_draws_the_fabric_and_marks_the_fault(name: str, faulty_boxes
 
     assert analysis.write_reports() == []
     assert '<svg class="fabric"' in analysis.record.read_text("report.html")
+
+
+@pytest.mark.parametrize(("name", "at_fault"), [("fabric-spine-black-hole-connectivity", []), ("fabric-routed-uplink-gray", ["compute3"])])
+def test_the_report_blames_a_host_for_a_bad_path_only_if_it_is_its_own(name: str, at_fault: list[str], tmp_path: Path) -> None:
+    analysis = analysis_of(name, tmp_path)
+    assert [host for host, state in host_states(analysis.diagnosis).items() if state == "cause"] == at_fault
+
+    assert analysis.write_reports() == []
+    diagram = analysis.record.read_text("report.html").partition('class="diagram"')[2].partition("Who is affected")[0]
+    assert "at fault" not in diagram
 
 
 def test_a_large_fabric_is_drawn_with_the_faulty_uplink_and_only_a_few_racks() -> None:

@@ -1289,3 +1289,16 @@ zookeeper-in-a-container:
   edits:
     - {hosts: [zk1], command: underlay.firewall, stdout: !file outputs/network/zookeeper-in-a-container-firewall.txt}
   truth: {outcome: healthy, causes: []}
+
+switch-of-a-rack-is-down:
+  about: all hosts of one rack have lost their carrier
+  guards_against: one fault gets a fix for each of its victims
+  base: {faults: [C04]}
+  truth: {outcome: faults, most_causes: 1, says: [seems to be down], no_fix_says: [cable]}
+
+two-hosts-of-a-rack-lose-their-carrier:
+  about: two hosts of a larger rack have lost their carrier, so its switch works
+  base: lab
+  edits:
+    - {hosts: [compute3, compute4], command: underlay.ip_link, regex: [['(eth1@\w+: <)(BROADCAST,MULTICAST,UP),LOWER_UP', '\1NO-CARRIER,\2']]}
+  truth: {outcome: faults, says: [has no carrier], never_says: [the switch of]}

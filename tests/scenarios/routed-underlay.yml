@@ -58,3 +58,47 @@ locate-does-not-blame-the-tap-for-a-bad-link:
   playbook: locate
   vars: {midonet_vm: 10.0.0.41}
   truth: {outcome: faults, screen_says: ['!! tunnels', between rack1 and the other racks], screen_never_says: ['!! tap']}
+
+closed-port-and-lost-connections:
+  about: no probe gets through on udp/6699, and some connections to ZooKeeper in another rack time out
+  base: confirmed-closed-port
+  edits:
+    - {hosts: [compute1, compute5], command: nsdb.zookeeper_connect, regex: [['(172.16.2.12 2181) open.*', '\1 timeout']]}
+  playbook: analyse
+  truth: {outcome: incomplete, causes: [], screen_says: [Open udp/6699]}
+
+hosts-without-python-probe-no-paths:
+  about: no host can send path probes, and the VMs lose nothing
+  base: confirmed-closed-port
+  edits:
+    - {hosts: [gw1, gw2, compute1, compute2, compute3, compute4, compute5, compute6], command: underlay.path_probes, stdout: "not sent\n"}
+  playbook: analyse
+  truth: {outcome: healthy, functions: {tunnels: seen_working}, screen_says: [their other paths were not probed]}
+
+round-lacks-the-probes:
+  about: the probes saw a policer, but no host could repeat them, so nothing shows that the loss is harmless
+  base: confirmed-policer
+  edits:
+    - hosts: [gw1, gw2, compute1, compute2, compute3, compute4, compute5, compute6]
+      readings: [1]
+      command: underlay.path_probes
+      failure: timeout
+  truth: {outcome: incomplete, causes: []}
+
+only-valid-vxlan-and-no-tunnel-delivers:
+  about: no probe arrives, and neither do the tunnels' own packets
+  base: confirmed-only-valid-vxlan
+  edits:
+    - {hosts: [compute1, compute2, compute3, compute4, compute5, compute6], command: overlay.datapath, remove_lines: '^\S+ from '}
+  truth: {outcome: faults, first_cause: underlay.paths.fabric@}
+
+hosts-of-a-rack-drop-their-own-tunnel-packets:
+  about: both hosts of rack3 drop the tunnel packets that they send, so the leaf is not at fault
+  base: confirmed-leaf-drops-vxlan
+  edits:
+    - hosts: [compute5, compute6]
+      command: underlay.firewall
+      replace:
+        - - "### nft\n"
+          - "### nft\ntable ip own {\n\tchain out {\n\t\ttype filter hook output priority filter; policy accept;\n\t\tudp dport 6677 drop\n\t}\n}\n"
+  truth: {outcome: faults, causes: [underlay.firewall.ports@compute5, underlay.firewall.ports@compute6]}

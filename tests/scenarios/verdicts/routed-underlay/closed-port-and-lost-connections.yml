@@ -1,0 +1,22 @@
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: unknown
+gaps: 1
+not_checked:
+  fleet:
+    topology: sync
+    underlay: paths.tested
+notes: agent.flows.replayed overlay.tunnel.tested
+outcome: incomplete
+provisional:
+- underlay.paths.tested@#overlay
+vms:
+  fine: 6
+warnings:
+- nsdb.zookeeper.connect@compute1>zk2#172.16.2.12:2181
+- nsdb.zookeeper.connect@compute5>zk2#172.16.2.12:2181
