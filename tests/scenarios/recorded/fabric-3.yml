@@ -72,10 +72,10 @@ confirmed-policer:
   truth: {outcome: healthy, warnings: [underlay.paths.fabric@], says: [a policer is likely]}
 
 confirmed-policer-and-dead-spine:
-  about: as in policer, and the second spine drops all packets between agents
+  about: as in policer, and the third spine drops all packets between agents. The tunnels' counters were read at uneven times
   base: confirmed-policer-and-dead-spine
   playbook: analyse
-  truth: {outcome: faults, causes: [underlay.paths.fabric@], says: [spine 10.255.0.2 drops all packets]}
+  truth: {outcome: faults, causes: [underlay.paths.fabric@], says: [spine 10.255.0.3 drops all packets]}
 
 confirmed-outage-has-passed:
   about: the second spine dropped UDP for one second, while only some hosts were probing

@@ -102,7 +102,6 @@ class _Analysis:
         self.edges = edges
         self.traits = edges.traits
         self.effect_checks = set(effect_checks).difference(self.traits.having("seen_directly"))
-        self._effects = set(self.traits.having("effect")).difference(self.traits.having("seen_directly"))
         self.index = FindingIndex(findings, self.traits, labels, unreported_of)
         self.confirmation_rules = self.traits.having("needs_confirmation")
         self.witnesses_by_check = {check: find_witnesses(rule, self.index) for check, rule in self.confirmation_rules.items()}
@@ -203,18 +202,17 @@ class _Analysis:
 
     def _link_summaries(self) -> None:
         """Make a finding that only sums up others a symptom, if findings that show a reason explain all of those."""
-        for check, summed_check in self.traits.having("sums_up").items():
-            roots = self.graph.roots()
-            summaries = [node for node in roots if self.nodes[node].check == check]
-            if not summaries:
-                continue
-            reasons = (node for node in roots if self.nodes[node].status == "fail" and self.nodes[node].check not in {check, *self._effects})
-            explained_by = {node: self._symptom_nodes(node, summed_check) for node in reasons}
-            for summary in summaries:
-                summed = self._symptom_nodes(summary, summed_check)
-                if summed and summed <= set().union(*explained_by.values()):
-                    for reason in (node for node, symptoms in explained_by.items() if symptoms & summed):
-                        self.graph.add_effects([reason], [summary], "The lost packets are those of its hosts.")
+        effects = self.traits.having("effect").keys() - self.traits.having("seen_directly").keys()
+        failures = [node for node in self.graph.roots() if self.nodes[node].status == "fail"]
+        summaries = [node for node in self.graph.roots() if self.traits[self.nodes[node].check].sums_up]
+        reasons = [node for node in failures if self.nodes[node].check not in effects and node not in summaries]
+        for summary in summaries:
+            summed_check = self.traits[self.nodes[summary].check].sums_up
+            summed = self._symptom_nodes(summary, summed_check)
+            shares = {reason: summed & self._symptom_nodes(reason, summed_check) for reason in reasons}
+            if summed == set().union(*shares.values()):
+                for reason in filter(shares.get, reasons):
+                    self.graph.add_effects([reason], [summary], "The lost packets are those of its hosts.")
 
     def _symptom_nodes(self, node: int, check: str) -> set[int]:
         return {symptom.node for symptom in self.graph.symptoms_of([node]) if self.nodes[symptom.node].check == check}

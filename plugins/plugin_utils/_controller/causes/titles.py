@@ -27,6 +27,8 @@ def description(group: FindingGroup, traits: ByCheck[Traits], witnesses_by_check
     Args:
         witnesses_by_check: For each check that needs confirmation, {unresponsive host: hosts that cannot reach it}.
     """
+    if group.grouped_by == "rack" and (rack_texts := traits[group.findings[0].check].in_whole_rack):
+        return rack_texts.title.format(rack=group.in_common, n=len(group.hosts))
     statement = _title(group, traits, witnesses_by_check)
     quoted, *details = split_details(group.findings[0].message.rstrip("."))
     return "; ".join([statement, *details]) if quoted in statement else statement
@@ -58,8 +60,6 @@ def _title(group: FindingGroup, traits: ByCheck[Traits], witnesses_by_check: _Wi
             return _message_with_host(first)
         case "set" if outage_texts := traits[group.in_common].outage:  # the outage of a set of servers
             return _title_of_outage(group, outage_texts)
-        case "rack" if rack_texts := traits[first.check].in_whole_rack:
-            return rack_texts.title.format(rack=group.in_common, n=len(group.hosts))
         case "suspect":  # one unevaluated check could explain them all
             return t("title.more", title=_message_with_host(first), n=len(group.findings) - 1)
         case "all" | "configured_value" | "isolated" | "multipath" | "partition" | "route":

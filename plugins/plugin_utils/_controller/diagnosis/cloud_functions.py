@@ -265,10 +265,13 @@ class Functions:
             where=self._format_host_share(function, seen_on),
             pairs=pairs,
         )
-        if function == "tunnels" and any(info.values.get(UNPROBED_RACKS) for info in self._findings_by_status.get("info", ())):
+        if self._has_unprobed_paths(function):
             detail = t("function_detail.unprobed", detail=detail)
         age_s = min(self._inputs.evidence_ages_s.get(check, 0) for check in evidence_by_check)
         return _Assessment("seen_working", t("function_detail.before_run", detail=detail, seconds=age_s), seen_on)
+
+    def _has_unprobed_paths(self, function: Function) -> bool:
+        return function == "tunnels" and any(info.values.get(UNPROBED_RACKS) for info in self._findings_by_status.get("info", ()))
 
     def _unchecked_ways_to_break(self, function: Function) -> list[Finding]:
         """Return the findings that lack evidence and would break the function as failures.

@@ -239,11 +239,10 @@ def _target_hosts(proof: Proof, findings: Sequence[FindingEntry], host_by_group:
 
 def _proof_for(proof: Proof, finding: FindingEntry) -> Proof:
     """Return a proof with the variant that it has for one of the finding's values, if any."""
-    variants = (by_value.get(str(finding["values"].get(name))) for name, by_value in proof.run_for.items())
-    variant = next(filter(None, variants), None)
-    if variant is None:
-        return proof
-    return replace(proof, run_legacy="", **({"run": variant} if isinstance(variant, str) else asdict(variant)))
+    for name, by_value in proof.run_for.items():
+        if variant := by_value.get(str(finding["values"].get(name))):
+            return replace(proof, run_legacy="", **({"run": variant} if isinstance(variant, str) else asdict(variant)))
+    return proof
 
 
 def _command_for_generation(proof: Proof, generation: str | None) -> str:

@@ -28,7 +28,7 @@ functions:
   metadata: not_offered
   outside: broken on gw1 gw2
   tunnels: broken on compute01 compute02 compute03 compute04 compute05 gw1 gw2
-gaps: 4
+gaps: 5
 not_checked:
   api1:
     api: auth http same_cloud writable

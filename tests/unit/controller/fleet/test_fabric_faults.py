@@ -45,6 +45,7 @@ FAULTS = {
     "two spines": (SMALL, together(on_spine(2, 1), on_spine(3, 1)), [("switch", spine_address(2)), SPINE]),
     "a dead link, behind which no hop answers": (SMALL, on_link(2, 1, 1), [LINK]),
     "a link that loses 2 %": (SMALL, on_link(2, 1, 0.02, background=0.001), [LINK]),
+    "a dead link and a lossy one": (SMALL, together(on_link(0, 3, 1), on_link(2, 1, 0.1)), [("link", "r0", spine_address(3)), LINK]),
     "a dead link of one of two leaves": (DUAL_HOMED, on_link(4, 1, 1), [(*LINK, leaf_address(4))]),
     "an uplink": (DUAL_HOMED, on_uplink, [UPLINK]),
     "one of two leaves": (DUAL_HOMED, on_leaf(2), [("switch", leaf_address(2))]),

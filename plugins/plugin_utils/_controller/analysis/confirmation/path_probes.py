@@ -13,7 +13,6 @@ from ...causes.multipath import is_per_path
 from ...diagnosis.entries import FindingKey, finding_key
 from ...model import UNPROBED_RACKS, Finding
 from ...texts import t
-from ...texts.clauses import split_details
 from ..check_results import findings_of
 from .first_collection import FirstCollection
 from .mechanism import Mechanism, RoundPlan, SoFar
@@ -104,7 +103,7 @@ class PathProbes(Mechanism):
         warning = next(filter(warns_of_loss, findings), None)
         if warning is None:
             return coverage
-        reason = t("confirmation.unprobed_loss", host=warning.subject.host, peer=warning.subject.peer, why=split_details(coverage.message)[0])
+        reason = t("confirmation.unprobed_loss", host=warning.subject.host, peer=warning.subject.peer, why=coverage.message)
         return replace(coverage, status="unknown", state="unsettled", message=reason, reason=reason)
 
 

@@ -56,6 +56,7 @@ class TunnelTraffic(Struct, kw_only=True):
         float | None,
         "Bytes per second at the far end, as a share of those sent; null if they cannot be compared. Cards merge packets, not bytes.",
     ] = None
+    rate_ratio: Annotated[float | None, "The same, even with so few packets that only the mean of many tunnels is of use."] = None
     may_be_burst: Annotated[
         bool, "What is missing is no more than a short connection at the edge of a sample, and the flows' totals show no loss."
     ] = False
@@ -495,8 +496,10 @@ def _add_ratios(entry: TunnelTraffic, sent: Peer, received: _Received, timing: T
         entry.proven_ratio = (received.bytes + unassigned_bytes) / delta["bytes"]
     if not delta["intact"]:
         return
-    if timing.periods_coincide and delta["packets"] >= _BUSY_PACKETS:
-        entry.delivered_ratio = (received.bytes / timing.receiver_period.seconds) / (delta["bytes"] / timing.sender_period.seconds)
+    if timing.periods_coincide:
+        entry.rate_ratio = (received.bytes / timing.receiver_period.seconds) / (delta["bytes"] / timing.sender_period.seconds)
+    if entry.rate_ratio is not None and delta["packets"] >= _BUSY_PACKETS:
+        entry.delivered_ratio = entry.rate_ratio
         totals_agree = received.lifetime_bytes >= _LOSSLESS_RATIO * sent["bytes"]
         entry.may_be_burst = totals_agree and (1 - entry.delivered_ratio) * delta["bytes"] <= _BURST_BYTES
     earlier_bytes = sent["bytes"] - delta["bytes"]

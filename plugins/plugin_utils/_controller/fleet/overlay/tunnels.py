@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from operator import attrgetter
 from typing import Annotated, Literal, cast
 
@@ -158,11 +158,15 @@ def _mark_zones_in_use(fleet: Fleet, endpoints: Sequence[Endpoint]) -> None:
     used_zones = {endpoint.zone for endpoint in endpoints if endpoint.address in in_flows}
     busy_ports = {name for host in fleet.agents for name, port in host.tunnel_ports.items() if port["tx_packets"]}
     for own in choices:
-        by_address = [endpoint for endpoint in own if endpoint.zone in used_zones]
-        # A GRE zone and a VXLAN zone may have the same addresses.
-        by_type = [endpoint for endpoint in by_address if PORT_OF_TYPE[str(endpoint.zone_type)] in busy_ports]
+        in_use = _in_use(own, used_zones, busy_ports)
         for endpoint in own:
-            endpoint.is_in_use = endpoint in (by_type or by_address) if by_address else None
+            endpoint.is_in_use = endpoint in in_use if in_use else None
+
+
+def _in_use(endpoints: Sequence[Endpoint], used_zones: Collection[str | None], busy_ports: Collection[str]) -> list[Endpoint]:
+    """Return a host's endpoints in the used zones. If a GRE zone and a VXLAN zone have the same addresses, the datapath's ports decide."""
+    by_address = [endpoint for endpoint in endpoints if endpoint.zone in used_zones]
+    return [endpoint for endpoint in by_address if PORT_OF_TYPE[str(endpoint.zone_type)] in busy_ports] or by_address
 
 
 def _likely_address(fleet: Fleet, host: Host, zone: Zone, endpoint: Endpoint) -> str | None:

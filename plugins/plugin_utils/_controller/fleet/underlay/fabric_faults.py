@@ -222,13 +222,13 @@ def _parts_of(path: Path) -> Iterator[Part]:
 
 def _uplinks(host: str, paths: Sequence[Path]) -> set[tuple[str, str]]:
     """Return (interface, leaf) for a host's uplinks. Its outgoing flows show the interfaces, and its incoming ones only the leaves."""
-    uplinks = {(path.link, path.first_leaf or "") for path in paths if path.flow.sender.host == host and path.link}
-    known = {(link, leaf) for link, leaf in uplinks if leaf}
-    links = {link for link, _leaf in uplinks} - {link for link, _leaf in known}
-    leaves = {path.last_leaf for path in paths if path.flow.receiver.host == host and path.last_leaf} - {leaf for _link, leaf in known}
+    outgoing = [path for path in paths if path.flow.sender.host == host]
+    leaf_by_link = {path.link: path.first_leaf for path in outgoing if path.link and path.first_leaf}
+    links = [link for link in {path.link for path in outgoing} - leaf_by_link.keys() if link]
+    leaves = [leaf for leaf in {path.last_leaf for path in paths if path.flow.receiver.host == host} - set(leaf_by_link.values()) if leaf]
     if len(links) == len(leaves) == 1:
-        return {*known, (links.pop(), leaves.pop())}
-    return known | {(link, "") for link in links} | {("", leaf) for leaf in leaves}
+        return {*leaf_by_link.items(), (links[0], leaves[0])}
+    return {*leaf_by_link.items(), *product(links, [""]), *product([""], leaves)}
 
 
 def _by_host(paths: Iterable[Path]) -> dict[str, list[Path]]:

@@ -18,8 +18,9 @@ from ..entry import Built
 from ..index import Fleet
 from .fabric_faults import Fault, PartKind
 from .fabric_paths import hops_reached
+from .path_probe_plan import ProbedZone
 from .path_probes import PathLoss, ProbeResults, Verdict, ZoneResults, example_of
-from .probe_series import kind_of_loss
+from .probe_series import Series, kind_of_loss
 from .probe_standing import OtherPackets, Standing
 
 _MOST_NAMED_RACKS = 4
@@ -74,12 +75,8 @@ def _fabric_part(fleet: Fleet, results: ZoneResults, verdict: Verdict) -> Fabric
     fault, zone = verdict.fault, results.zone
     example = example_of(fault.flows)
     probes = next(series.probes for series in results.series if series.pair == example.pair)
-    flows_by_rack = Counter(rack for flow in fault.flows for rack in flow.racks)
     behind = _hosts_behind(fault, zone.racks)
-    own_racks = {zone.racks[host] for host in behind}
-    both_sides = behind if fault.part.kind in ("uplink", "host") else {host for host, rack in zone.racks.items() if flows_by_rack[rack]}
-    routes = {flow.racks for flow in fault.flows}
-    on_routes = [series.first for series in results.series if frozenset((series.sender.rack, series.receiver.rack)) in routes]
+    both_sides = behind if fault.part.kind in ("uplink", "host") else _hosts_in(_racks_of(fault), zone.racks)
     part = FabricPart(
         name=name_of(fault),
         part=fault.part.kind,
@@ -87,10 +84,10 @@ def _fabric_part(fleet: Fleet, results: ZoneResults, verdict: Verdict) -> Fabric
         place=list(fault.part.names),
         tunnel_zone=zone.name,
         leaves=_leaves_of(fault),
-        racks=sorted({zone.racks[host] for host in zone.endpoints}, key=lambda rack: (rack not in own_racks, -flows_by_rack[rack], rack)),
+        racks=_racks_to_draw(fault, zone, behind),
         spines=sorted({spine for path in fault.paths for spine in path.spines if spine}),
         flows=len(fault.paths),
-        flows_ratio=sum(first["lossy_flows"] for first in on_routes) / max(1, sum(first["flows"] for first in on_routes)),
+        flows_ratio=_lossy_share(fault, results.series),
         hosts=sorted(behind),
         vm_ports=_running_vm_ports(fleet, both_sides),
         is_redundant=fault.part.kind in ("uplink", "switch", "link") and not _may_be_link(fault),
@@ -110,6 +107,19 @@ def _fabric_part(fleet: Fleet, results: ZoneResults, verdict: Verdict) -> Fabric
     return part
 
 
+def _racks_to_draw(fault: Fault, zone: ProbedZone, behind: Iterable[str]) -> list[str]:
+    own_racks = {zone.racks[host] for host in behind}
+    flows_by_rack = Counter(rack for flow in fault.flows for rack in flow.racks)
+    return sorted({zone.racks[host] for host in zone.endpoints}, key=lambda rack: (rack not in own_racks, -flows_by_rack[rack], rack))
+
+
+def _lossy_share(fault: Fault, series: Iterable[Series]) -> float:
+    """Return the share of flows that lost one of their first packets, between the racks that a fault affects."""
+    routes = {flow.racks for flow in fault.flows}
+    counts = [one.first for one in series if frozenset((one.sender.rack, one.receiver.rack)) in routes]
+    return sum(count["lossy_flows"] for count in counts) / max(1, sum(count["flows"] for count in counts))
+
+
 def _passes_nothing(fault: Fault) -> bool:
     """Return whether no probe passes between the sides of a fault. With a hash of addresses, one dead path also cuts some pairs off."""
     return fault.is_total and fault.part.kind in ("host", "racks", "rack", "network") and kind_of_loss(fault.flows) == "all"
@@ -121,7 +131,11 @@ def _hosts_behind(fault: Fault, racks: Mapping[str, str]) -> set[str]:
     if part.kind in ("uplink", "host"):
         return {part.names[0]}
     common = {part.rack} if part.rack and part.kind != "racks" else _common_racks(fault)
-    return {host for host, rack in racks.items() if rack and (rack in common or not common)}
+    return _hosts_in(common or set(filter(None, racks.values())), racks)
+
+
+def _hosts_in(chosen: Collection[str], racks: Mapping[str, str]) -> set[str]:
+    return {host for host, rack in racks.items() if rack in chosen}
 
 
 def _common_racks(fault: Fault) -> frozenset[str]:

@@ -117,7 +117,7 @@ def resolve_paths(flows: Sequence[Flow]) -> list[Path]:
         last_leaf = devices.hop(length)
         if flow.is_cut_off and last_leaf:  # perhaps only the reports are lost, on a way back that we cannot see
             return Path(flow, None, None, (None,) * (length - 2), None)
-        first_leaf = devices.hop(1) or leaf_by_uplink.get((flow.sender.host, flow.link))
+        first_leaf = devices.hop(1) or leaf_by_uplink.get((flow.sender.host, flow.link or ""))
         spines = tuple(map(devices.hop, range(2, length)))
         return Path(flow, flow.link, first_leaf, spines, last_leaf, spine_ports=(flow.hop(2), far_ends.get(flow.hop(length))))
 

@@ -21,7 +21,7 @@ from ..index import Fleet
 from .fabric_faults import Fault, Part, locate_faults
 from .fabric_paths import Flow, hops_reached
 from .path_probe_plan import OTHER_PORT, ProbedZone, Prober, among_hosts, members_to_probe
-from .probe_series import Loss, ProbesByHost, Series, flows_to_compare, is_lost_on_a_host, kind_of_loss, loss_ratio_of, read_series
+from .probe_series import Loss, Pair, ProbesByHost, Series, flows_to_compare, is_lost_on_a_host, kind_of_loss, loss_ratio_of, read_series
 from .probe_standing import REPEATED_PAIRS, OtherPackets, Standing, standing_of
 
 _NOT_SENT = "no path probes were sent"
@@ -170,10 +170,10 @@ def build_path_probe_repetition(probe_results: ProbeResults, path_probe_plan: li
 def plan_repetition(faults: Sequence[Fault]) -> tuple[set[str], int]:
     """Return the hosts that probe again, and the packets of each size with which they repeat a flow.
 
-    The heavier the loss, the fewer packets show it. So after a policer, the repetition is slow enough to pass it.
+    The slightest loss decides, because a heavy one needs few packets to show. So after a policer, the repetition is slow enough to pass.
     """
     pairs = (pair for fault in faults for pair in sorted(fault.pairs)[:: math.ceil(len(fault.pairs) / REPEATED_PAIRS)])
-    needed = math.ceil(_EXPECTED_LOSSES / min(loss_ratio_of(fault.flows) for fault in faults))
+    needed = math.ceil(_EXPECTED_LOSSES / min(loss_ratio_of([flow]) for fault in faults for flow in fault.flows))
     return set().union(*pairs), min(max(needed, _FEWEST_PACKETS), _MOST_PACKETS)
 
 
@@ -196,16 +196,21 @@ def evaluate_probes(
 def _evaluate_zone(fleet: Fleet, zone: ProbedZone, probes: ProbesByHost, repeated: ProbesByHost, others: OtherPackets) -> ZoneResults:
     """Evaluate one zone. A loss that a host's own firewall or MTU explains says nothing about the switches, and needs no confirmation."""
     series = read_series(fleet, zone, probes, others.without_pings)
-    on_hosts = {one.pair: one for one in series if zone.is_certain and not one.reason and is_lost_on_a_host(fleet, zone, one)}
-    first = {one.pair: one for one in series if not one.reason and one.pair not in on_hosts}
+    with_result = [one for one in series if not one.reason]
+    on_hosts = {one.pair: one.lossy_flows for one in with_result if zone.is_certain and is_lost_on_a_host(fleet, zone, one)}
+    first = {one.pair: one for one in with_result if one.pair not in on_hosts}
     again = {one.pair: one for one in read_series(fleet, zone, repeated, others.without_pings) if not one.reason and one.pair in first}
     faults = locate_faults(flows_to_compare([*first.values(), *again.values()]), sum(one.first["flows"] for one in first.values()))
     verdicts = [_verdict(fault, standing_of(fault, first, again, others)) for fault in faults]
-    standings: dict[tuple[str, str], dict[Standing, list[Flow]]] = {pair: {"confirmed": one.lossy_flows} for pair, one in on_hosts.items()}
+    return ZoneResults(zone, series, _probed_pairs(series, verdicts, on_hosts), verdicts)
+
+
+def _probed_pairs(series: Iterable[Series], verdicts: Iterable[Verdict], lost_on_hosts: Mapping[Pair, list[Flow]]) -> list[ProbedPair]:
+    standings: dict[Pair, dict[Standing, list[Flow]]] = {pair: {"confirmed": flows} for pair, flows in lost_on_hosts.items()}
     for verdict in verdicts:
         for flow in verdict.fault.flows:
             standings.setdefault(flow.pair, {}).setdefault(verdict.standing, []).append(flow)
-    return ZoneResults(zone, series, [_probed_pair(one, standings.get(one.pair, {})) for one in series], verdicts)
+    return [_probed_pair(one, standings.get(one.pair, {})) for one in series]
 
 
 def _verdict(fault: Fault, standing: Standing) -> Verdict:

@@ -63,12 +63,7 @@ def read_series(fleet: Fleet, zone: ProbedZone, probes_by_host: ProbesByHost, wi
     Args:
         without_pings: The pairs of hosts between which no ping was answered.
     """
-    in_zone = {
-        name: probes
-        for name, endpoint in zone.endpoints.items()
-        for probes in probes_by_host.get(name) or ()
-        if probes["address"] == endpoint.address
-    }
+    in_zone = dict(_probes_in(zone, probes_by_host))
     series = list(_series_of(zone, in_zone))
     with_open_port = {host for one in series if not one.is_silent for host in one.pair}
     for one in (one for one in series if one.is_silent):
@@ -80,6 +75,11 @@ def read_series(fleet: Fleet, zone: ProbedZone, probes_by_host: ProbesByHost, wi
         elif not is_tunnel_port and not is_dead_path:
             one.reason = f"no path probe reached {peer} on udp/{port}, which a firewall may forbid"
     return series
+
+
+def _probes_in(zone: ProbedZone, probes_by_host: ProbesByHost) -> Iterator[tuple[str, PathProbes]]:
+    for name, endpoint in zone.endpoints.items():
+        yield from ((name, probes) for probes in probes_by_host.get(name) or () if probes["address"] == endpoint.address)
 
 
 def _series_of(zone: ProbedZone, probes_by_host: Mapping[str, PathProbes]) -> Iterator[Series]:

@@ -105,12 +105,21 @@ def _standing_of_lasting(fault: Fault, series: Sequence[Series], others: OtherPa
         return "filtered" if _tunnels_work(pairs, others) else "confirmed"
     if loss == "whole_flows" and not is_corroborated and not pairs.isdisjoint(others.tested):
         return "filtered"
-    lossy_share = sum(one.first["lossy_flows"] for one in series) / max(1, sum(one.first["flows"] for one in series))
-    if loss == "large" or not _would_have_shown(lossy_share * loss_ratio_of(flows), pairs, others):
+    affected_ratio = _share_of_flows("dead_flows" if loss == "whole_flows" else "lossy_flows", series)
+    if loss == "large" or not _would_have_shown(affected_ratio * loss_ratio_of(flows), pairs, others):
         return "confirmed"
-    if lossy_share >= _NEARLY_ALL:
+    if _loses_on_all_flows(series):
         return "filtered"
     return "confirmed" if is_corroborated else "disputed"
+
+
+def _loses_on_all_flows(series: Sequence[Series]) -> bool:
+    """Return whether the choice of path makes no difference. A policer may spoil all of the first burst, so the slow flows count too."""
+    return _share_of_flows("lossy_flows", series) >= _NEARLY_ALL and all(one.flows == one.lossy_flows for one in series)
+
+
+def _share_of_flows(kind: Literal["dead_flows", "lossy_flows"], series: Sequence[Series]) -> float:
+    return sum(one.first[kind] for one in series) / max(1, sum(one.first["flows"] for one in series))
 
 
 def _tunnels_work(pairs: Collection[Pair], others: OtherPackets) -> bool:
@@ -127,9 +136,10 @@ def _would_have_shown(loss_ratio: float, pairs: Collection[Pair], others: OtherP
 
     More bytes received than sent mean that flows have expired with their counters, which could hide a loss.
     """
-    tunnels = [tunnel for pair in pairs if (tunnel := others.tunnels.get(pair)) and tunnel.sent == tunnel.sent_possibly]
-    if loss_ratio < _RESOLUTION or loss_ratio * sum(tunnel.sent for tunnel in tunnels) < _LEAST_MISSED_PACKETS:
+    tunnels = (others.tunnels[pair] for pair in pairs if pair in others.tunnels)
+    measured = [(tunnel.sent, tunnel.rate_ratio) for tunnel in tunnels if tunnel.rate_ratio is not None]
+    sent = sum(packets for packets, _ratio in measured)
+    if loss_ratio < _RESOLUTION or loss_ratio * sent < _LEAST_MISSED_PACKETS:
         return False
-    sent_bytes = sum(tunnel.sent * tunnel.sent_mean_bytes for tunnel in tunnels)
-    received_bytes = sum((tunnel.received or 0) * (tunnel.received_mean_bytes or 0) for tunnel in tunnels)
-    return abs(sent_bytes - received_bytes) < sent_bytes * loss_ratio / 3
+    delivered_ratio = sum(packets * ratio for packets, ratio in measured) / sent
+    return abs(1 - delivered_ratio) < loss_ratio / 3

@@ -12,7 +12,7 @@ not_checked:
     underlay: mtu.path ping.duplicates ping.peer
   fleet:
     topology: sync
-notes: agent.flows.replayed overlay.tunnel.tested
+notes: agent.flows.replayed
 outcome: incomplete
 vms:
   fine: 6
