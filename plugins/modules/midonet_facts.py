@@ -1083,7 +1083,7 @@ ansible_facts:
             received: {description: Number of replies received., type: int}
             rtt_avg_ms: {description: 'Mean round trip, in milliseconds.', type: float}
         path_probes:
-          description: ''
+          description: The path probes that it sent in each tunnel zone; empty without Python or root.
           type: list
           elements: dict
           contains:

@@ -1435,7 +1435,7 @@ checks:
     skip_when: peer != '' and (not known(loss) or (loss != 'none' and standing != 'confirmed'))
     skip_reason: the peer got no probe, or their loss is not confirmed; the other checks of the paths say so
     fails_when: loss != 'none'
-    keeps: [arrived, other_path_answered, tolerable_loss_ratio]
+    keeps: [arrived, other_path_answered, loss_ratio, tolerable_loss_ratio]
     message:
       - when: loss == 'all'
         text: "no datagram gets through between {host} and {peer} on udp/{udp_port}, on any of {flows} flows"
@@ -1494,7 +1494,7 @@ checks:
       - when: standing == 'filtered'
         text: "a policer or filter is likely in {name}: path probes to udp/{udp_port} are lost, while the tunnels' own packets arrive"
       - when: standing == 'unconfirmed'
-        text: "{name} lost path probes on {flows_ratio:.0%} of the flows, but they were not repeated, and no other packets show a loss"
+        text: "{name} lost path probes on {flows_ratio:.0%} of the flows, which neither a repetition nor other packets have confirmed or cleared"
       - when: standing == 'disputed'
         text: "{name} loses path probes, but the tunnels' counters show no loss, so a filter may drop only the probes"
       - when: standing == 'other_zone'
@@ -1519,8 +1519,6 @@ checks:
         text: Look in the logs of the switches for a link or a route that changed during this run.
       - when: standing in ['policed', 'filtered']
         text: Check whether the switches or firewalls limit or filter udp/{udp_port}. The VMs need no change if their tunnels are exempt.
-      - when: standing == 'unconfirmed'
-        text: run again, so that the probes are repeated
       - when: standing != 'confirmed'
         text: run `ansible-playbook midonet.diagnostics.connectivity`, which sends test packets through the tunnels themselves
       - when: loss == 'all' and part in ['racks', 'network']

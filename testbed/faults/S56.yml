@@ -8,7 +8,7 @@ simulator:
 lab:
   hosts: {A: compute1, B: compute2}
   tunnels: kernel
-  expect: {causes: [overlay.tunnel.delivery@compute1, overlay.tunnel.delivery@compute2]}
+  expect: {causes: [underlay.paths.fabric@*]}  # a generated fleet has no path probes
   inject:
     - {on: spine1, run: iptables -I FORWARD -s 172.16.1.0/24 -p udp --dport 6677 -j DROP}
     # What carries nothing is not tested.
@@ -22,4 +22,4 @@ lab:
       healthy: ' 0% packet loss'
       broken: ' 100% packet loss'
   settle_seconds: 15
-  proof_shows: '\A(?=[\s\S]*^5 packets captured)[\s\S]*^0 packets captured'
+  proof_shows: '^ 1  172\.16\.\d\.1 '

@@ -102,3 +102,33 @@ hosts-of-a-rack-drop-their-own-tunnel-packets:
         - - "### nft\n"
           - "### nft\ntable ip own {\n\tchain out {\n\t\ttype filter hook output priority filter; policy accept;\n\t\tudp dport 6677 drop\n\t}\n}\n"
   truth: {outcome: faults, causes: [underlay.firewall.ports@compute5, underlay.firewall.ports@compute6]}
+
+closed-port-and-lost-pings:
+  about: no probe gets through on udp/6699, and a few pings between the racks are lost
+  base: fabric2-old-kernel-firewall-healthy
+  edits:
+    - {hosts: [compute1, compute5], command: overlay.datapath, rounds: [2], failure: refused}
+    - {hosts: [compute2], command: underlay.ping, regex: [['(?s)(172.16.2.43 ping statistics.*?)20 received, 0%', '\g<1>17 received, 15%']]}
+  playbook: analyse
+  truth: {outcome: incomplete, causes: [], screen_says: [packets are lost between compute2 and compute3]}
+
+slight-loss-stays-after-an-outage:
+  about: after an outage has passed, each slow flow still loses three packets
+  base: confirmed-outage-has-passed
+  edits:
+    - {hosts: [compute1, compute2], readings: [1], command: underlay.path_probes, regex: [['sent \d+ small \d+ large \d+', sent 98 small 97 large 96]]}
+  truth: {outcome: incomplete, causes: []}
+
+peers-do-not-report-on-the-slow-flows:
+  about: a spine is dead, and the round has only the counts of its first burst
+  base: confirmed-numbered-spine-dead
+  edits:
+    - {hosts: &agents [gw1, gw2, compute1, compute2, compute3, compute4, compute5, compute6], readings: [1], command: underlay.path_probes, remove_lines: '^flow '}
+  truth: {outcome: faults, causes: [underlay.paths.fabric@]}
+
+peers-report-dead-flows-and-nothing-more:
+  about: some of the first flows are dead, and no peer reports on their repetition
+  base: fabric2-one-second-outage
+  edits:
+    - {hosts: *agents, command: underlay.path_probes, remove_lines: '^flow '}
+  truth: {outcome: incomplete, causes: []}

@@ -134,7 +134,7 @@ class HostFacts(TypedDict):
     bgp: Bgp | None
     probes: Probes | None
     server_pings: Annotated[list[ServerPing] | None, "Pings to a sample of the servers, in the second round."]
-    path_probes: list[PathProbes] | None
+    path_probes: Annotated[list[PathProbes] | None, "The path probes that it sent in each tunnel zone; empty without Python or root."]
     connectivity: Connectivity | None
     watch: Annotated[list[Series] | None, "What the playbook watch sampled once a second."]
 

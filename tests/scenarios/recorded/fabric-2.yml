@@ -23,13 +23,13 @@ fabric2-old-kernel-udp-policer:
   about: the leaves let each host send 500 datagrams a second to udp/6699, and the VMs lose nothing
   base: fabric2-old-kernel-udp-policer
   playbook: analyse
-  truth: {outcome: incomplete, causes: [], screen_says: [they were not repeated]}
+  truth: {outcome: incomplete, causes: [], screen_says: [neither a repetition nor other packets]}
 
 fabric2-one-second-outage:
   about: a spine dropped UDP for one second, from the first probe on
   base: fabric2-one-second-outage
   playbook: analyse
-  truth: {outcome: incomplete, causes: [], screen_says: [they were not repeated]}
+  truth: {outcome: incomplete, causes: [], screen_says: [neither a repetition nor other packets]}
 
 fabric2-congested-link:
   about: 16 transfers fill one link, whose queue drops a few of the probes, but no ping

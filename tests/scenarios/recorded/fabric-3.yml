@@ -100,3 +100,21 @@ confirmed-two-idle-zones:
   base: confirmed-two-idle-zones
   playbook: analyse
   truth: {outcome: incomplete, causes: [], screen_says: [no flow shows whether the hosts use that zone]}
+
+confirmed-two-racks-drop-vxlan:
+  about: the one router between two racks drops udp/6677, which both the probes and the tunnels' counters show
+  base: confirmed-two-racks-drop-vxlan
+  playbook: analyse
+  truth: {outcome: faults, causes: [underlay.paths.fabric@], says: [the network between rack1 and rack2 passes no datagram]}
+
+confirmed-two-racks-one-pair:
+  about: that router drops udp/6677 only from compute1 to compute3
+  base: confirmed-two-racks-one-pair
+  playbook: analyse
+  truth: {outcome: faults, most_causes: 1, first_cause: overlay.tunnel.delivery@compute1}
+
+confirmed-two-racks-small-mtu:
+  about: that router has an MTU of 1400, which it tells the pings
+  base: confirmed-two-racks-small-mtu
+  playbook: analyse
+  truth: {outcome: faults, most_causes: 1, first_cause: underlay.mtu.path@*, says: ['1400']}

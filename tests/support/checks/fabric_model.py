@@ -116,7 +116,7 @@ class _Network:
             flows[name].append(Flow(sender, path.receiver, number, link, hops, packets, *lost, name not in named, bool(slow_packets)))
         for name, peer in by_name.items():
             first = {"flows": FLOWS, "lossy_flows": len(lossy_flows(named, name))}
-            yield Series(sender, peer, {}, first, [flow for flow in flows[name] if flow.is_lossy or not flow.lost])
+            yield Series(sender, peer, {}, first, flows[name])
 
 
 def locate(fabric: Fabric, loss: Loss, seed: int) -> list[Fault]:

@@ -70,7 +70,7 @@ KNOWN_VALUES = (
     # the rest of causes/
     KnownValues(("historic", OTHER_HOST), "if kept"),
     KnownValues(("exception", "remedy"), "if kept", lambda check: check.causes.from_log),
-    KnownValues(("other_path_answered", "both_ways_loss_ratio"), "if kept", lambda check: check.causes.per_path),
+    KnownValues(("other_path_answered", "both_ways_loss_ratio", "loss_ratio"), "if kept", lambda check: check.causes.per_path),
     KnownValues(("problem",), "if kept", lambda check: check.causes.needs_confirmation),
     KnownValues(("path_mtu", "full_size_bytes"), "if kept"),
     # diagnosis/ and trace/

@@ -3891,7 +3891,7 @@
   about: only the probes are lost
   edits:
     - {hosts: [c1], command: underlay.path_probes, rounds: [1], stdout: *dead_flows}
-  expect: {status: unknown, host: fleet, says: they were not repeated}
+  expect: {status: unknown, host: fleet, says: neither a repetition nor other packets}
 
 - check: underlay.paths.tested
   edits:

@@ -155,7 +155,7 @@ READERS_OF_DECLARED_NAMES = {
     "grouping._kind_of_fault",
     "grouping._value_text",
     "impact._has_values",
-    "commands._command_for_values",
+    "commands._proof_for",
     "commands._fill_placeholders",
     "problems._claims",
     "root_causes._unusual_value",

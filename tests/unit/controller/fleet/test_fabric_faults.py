@@ -46,6 +46,7 @@ FAULTS = {
     "a dead link, behind which no hop answers": (SMALL, on_link(2, 1, 1), [LINK]),
     "a link that loses 2 %": (SMALL, on_link(2, 1, 0.02, background=0.001), [LINK]),
     "a dead link and a lossy one": (SMALL, together(on_link(0, 3, 1), on_link(2, 1, 0.1)), [("link", "r0", spine_address(3)), LINK]),
+    "two dead links": (SMALL, together(on_link(0, 3, 1), on_link(2, 1, 1)), [("link", "r0", spine_address(3)), LINK]),
     "a dead link of one of two leaves": (DUAL_HOMED, on_link(4, 1, 1), [(*LINK, leaf_address(4))]),
     "an uplink": (DUAL_HOMED, on_uplink, [UPLINK]),
     "one of two leaves": (DUAL_HOMED, on_leaf(2), [("switch", leaf_address(2))]),
@@ -87,6 +88,11 @@ def test_with_a_hash_of_addresses_no_healthy_part_is_named(loss: Loss, pattern: 
 def test_with_a_hash_of_addresses_the_traces_of_silent_pairs_can_name_a_dead_spine() -> None:
     fabric = Fabric(racks=6, hosts=4, leaves=1, spines=4, balancing="addresses")
     assert [parts(fabric, on_spine(3, 1), seed) for seed in SEEDS].count([SPINE]) >= 0.8 * len(SEEDS)
+
+
+def test_a_link_that_loses_too_little_to_be_sure_is_not_taken_for_another() -> None:
+    named = {part for seed in range(40) for part in parts(SMALL._replace(racks=3), on_link(2, 1, 0.01), seed)}
+    assert {part for part in named if part[0] == "link"} == {LINK}
 
 
 def test_with_two_racks_a_lossy_link_cannot_be_told_from_its_spine() -> None:

@@ -98,7 +98,8 @@ class PathProbes(Mechanism):
         def warns_of_loss(finding: Finding) -> bool:
             ends = [rack_by_host.get(host) for host in (finding.subject.host, finding.subject.peer)]
             is_unprobed = None not in ends and (ends[0] != ends[1] or len(racks) == 1)
-            return finding.status == "warn" and is_unprobed and is_per_path(finding, index)
+            has_lost_pings = bool(finding.values.get("both_ways_loss_ratio") or finding.values.get("loss_ratio"))
+            return finding.status == "warn" and is_unprobed and (has_lost_pings or is_per_path(finding, index))
 
         warning = next(filter(warns_of_loss, findings), None)
         if warning is None:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import math
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from itertools import product
 from typing import Literal, get_args
 
@@ -29,6 +29,7 @@ _CHANCE_OF_FALSE_FLOW = 4.3e-6
 _CHANCE_OF_FALSE_ALARM = 0.006
 _CHANCE_OF_FALSE_PART = 0.02  # for all parts together
 _LEAST_ODDS_RATIO = 5
+_NEARLY_ALL = 0.9
 _SEVERAL_PEERS = 3
 _MOST_FAULTS = 3  # more are likelier to be one that we cannot see
 
@@ -115,18 +116,38 @@ def locate_faults(flows: Sequence[Flow], flow_count: int) -> list[Fault]:
     if not any(flow.is_lossy for flow in flows):
         return []
     least = least_flows(flow_count)
-    paths = remaining = resolve_paths(flows)
+    paths = resolve_paths(flows)
     is_spread = _are_spread(paths)
-    faults: list[Fault] = []
-    while part := _best_part(remaining if is_spread else _one_of_each(remaining), least, is_spread):
-        if len(faults) == _MOST_FAULTS:
-            return [_fault(Part("network"), paths)]
-        faults.append(_fault(part, remaining))
-        remaining = [path for path in remaining if not _is_explained_by(part, path)]
+    parts = _faulty_parts(paths if is_spread else _one_of_each(paths), least, is_spread)
+    if len(parts) > _MOST_FAULTS:
+        return [_fault(Part("network"), paths)]
+    faults = [_fault(part, _avoiding(parts[:position], paths)) for position, part in enumerate(parts)]
+    remaining = _avoiding(parts, paths)
     lossy = [path.flow for path in remaining if path.flow.is_lossy]
     if len(lossy) >= least or any(flow.lost >= _HEAVY_LOSS_RATIO * 2 * flow.sent for flow in lossy):
-        faults.append(_fault(_failing_host([path.flow for path in remaining]) or Part("network"), remaining))
-    return faults
+        # With a hash of addresses, all pairs of a host may take the bad path by chance.
+        has_path_per_pair = not is_spread and len({path.spines[0] for path in paths if path.spines} - {None}) > 1
+        host = None if has_path_per_pair else _failing_host([path.flow for path in remaining])
+        faults.append(_fault(host or Part("network"), remaining))
+    return [fault for fault in faults if fault.paths]
+
+
+def _faulty_parts(paths: Sequence[Path], least: int, is_spread: bool) -> list[Part]:
+    """Return the parts that stand out, and one more than _MOST_FAULTS at most.
+
+    While the later ones are unknown, their flows may favour a part that is too large. So each is chosen again without those.
+    """
+    parts: list[Part] = []
+    while len(parts) <= _MOST_FAULTS and (part := _best_part(_avoiding(parts, paths), least, is_spread)):
+        parts.append(part)
+    for position in range(len(parts) - 1):
+        others = [*parts[:position], *parts[position + 1 :]]
+        parts[position] = _best_part(_avoiding(others, paths), least, is_spread) or parts[position]
+    return parts
+
+
+def _avoiding(parts: Sequence[Part], paths: Iterable[Path]) -> list[Path]:
+    return [path for path in paths if not any(_is_explained_by(part, path) for part in parts)]
 
 
 def _failing_host(flows: Sequence[Flow]) -> Part | None:
@@ -291,7 +312,21 @@ def _best_part(paths: Sequence[Path], least: int, is_spread: bool) -> Part | Non
         cleared = table[False, False] if is_spread else 0  # with one path for each pair, a few clean pairs may be luck
         return round(_misfit(table), 6), -table[True, True], -cleared, get_args(PartKind).index(part.kind), part
 
-    return next(filter(stands_out, sorted(tables, key=rank)), None)
+    best = next(filter(stands_out, sorted(tables, key=rank)), None)
+    return best and _link_or_spine(best, tables)
+
+
+def _link_or_spine(part: Part, tables: Mapping[Part, _Table]) -> Part:
+    """Return the spine of a link if its link to another rack carries nearly all the same lossy flows, or else the part itself."""
+    if part.kind != "link":
+        return part
+    rivals = (other for other in tables if other.kind == "link" and other.names[1] == part.names[1] and other.rack != part.rack)
+    is_close = any(tables[rival][True, True] >= _NEARLY_ALL * _lossy_count(tables[part]) for rival in rivals)
+    return Part("switch", (part.names[1],)) if is_close else part
+
+
+def _lossy_count(table: _Table) -> int:
+    return table[True, True] + table[None, True]
 
 
 def _misfit(table: _Table) -> float:

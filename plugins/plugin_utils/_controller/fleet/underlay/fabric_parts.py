@@ -63,12 +63,14 @@ def build_fabric_parts(fleet: Fleet, probe_results: ProbeResults, other_packets:
 
 
 def _is_left_to_pairs(verdict: Verdict, others: OtherPackets) -> bool:
-    """Return whether the checks of pairs describe a fault better: it is on one host, or cuts the racks off from each other altogether."""
+    """Return whether the checks of pairs describe a fault better: it is on one host or between two, or the pings say more."""
     fault = verdict.fault
     if verdict.standing != "confirmed":
         return False
-    passes_no_pings = all(frozenset(pair) in others.without_pings for pair in fault.pairs)
-    return fault.part.kind == "host" or (fault.part.kind == "network" and fault.is_total and passes_no_pings)
+    pairs = set(map(frozenset, fault.pairs))
+    is_partition = fault.is_total and pairs.issubset(others.without_pings)
+    has_known_mtu = kind_of_loss(fault.flows) == "large" and pairs.issubset(others.with_path_mtu)
+    return fault.part.kind == "host" or (fault.part.kind == "network" and (len(pairs) == 1 or is_partition or has_known_mtu))
 
 
 def _fabric_part(fleet: Fleet, results: ZoneResults, verdict: Verdict) -> FabricPart:
@@ -208,10 +210,9 @@ def _leaf_in(rack: str, fault: Fault) -> str | None:
 
 
 def _may_be_link(fault: Fault) -> bool:
-    """Return whether a switch's lossy flows may all cross one of its links."""
-    if fault.part.kind != "switch":
-        return False
-    return not fault.is_total if fault.part.rack else bool(_common_racks(fault))
+    """Return whether a link of a switch may be at fault instead: some flows cross the switch without loss, or all touch one rack."""
+    is_spine_of_one_rack = not fault.part.rack and bool(_common_racks(fault))
+    return fault.part.kind == "switch" and (is_spine_of_one_rack or not fault.is_total)
 
 
 def _ends_at_leaf(fault: Fault) -> bool:

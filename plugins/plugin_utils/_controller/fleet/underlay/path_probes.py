@@ -5,14 +5,14 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from itertools import chain
 from typing import Annotated, get_args
 
 from msgspec import Struct
 from msgspec.structs import replace
 
-from .....module_utils._host.underlay.path_probes import SEND, PathProbes
+from .....module_utils._host.underlay.path_probes import SEND
 from ...topology.model import group_by
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, Entry, about
@@ -41,7 +41,7 @@ class PathLoss(Struct, kw_only=True):
     ] = None
     standing: Annotated[
         Standing,
-        "confirmed: it lasts, or other packets show it; unconfirmed: no round repeated the probes; disputed: the tunnels' counters show "
+        "confirmed: it lasts, or other packets show it; unconfirmed: no round has decided it; disputed: the tunnels' counters show "
         "none; other_zone: the zone may be unused; passed: it is over; policed: only bursts lose; filtered: only the probes lose.",
     ] = "confirmed"
     arrived: Annotated[bool | None, "Some probes got through."] = None
@@ -127,7 +127,7 @@ class ProbeResults(Struct, frozen=True):
 
 
 @intermediate("repeated_probes")
-def assume_no_repetition() -> dict[str, list[PathProbes]]:
+def assume_no_repetition() -> ProbesByHost:
     """Return no probes of any host. Those of a confirmation round override this."""
     return {}
 
@@ -151,7 +151,7 @@ def _without_results(fleet: Fleet) -> list[Host]:
 @fleet_fact("probe_coverage")
 def build_probe_coverage(fleet: Fleet, probe_results: ProbeResults, other_packets: OtherPackets) -> Built[Iterable[ProbeCoverage] | None]:
     """List what the path probes have not tested in each zone; null if none were sent."""
-    entries = [_coverage(fleet, results, is_tested_otherwise=bool(other_packets.tested)) for results in probe_results.zones]
+    entries = [_coverage(fleet, results, other_packets.tested) for results in probe_results.zones]
     if not entries and (failed := _without_results(fleet)):
         return None, about("unknown", failed[0].why_missing("path_probes"), [SEND])
     return entries or None, probe_results.source
@@ -261,13 +261,13 @@ def example_of(flows: Sequence[Flow]) -> Flow:
     return choose(flows, key=hops_reached)
 
 
-def _coverage(fleet: Fleet, results: ZoneResults, is_tested_otherwise: bool) -> ProbeCoverage:
+def _coverage(fleet: Fleet, results: ZoneResults, tested_pairs: Collection[Pair]) -> ProbeCoverage:
     zone = results.zone
     tested = {end for pair in results.pairs if pair.loss for end in (pair.host, pair.peer)}
     gre_members = sum(endpoint.zone_type == "gre" for endpoint in zone.endpoints.values())
     closed_ports = (one.probes["port"] for one in results.series if one.reason and one.probes["port"] == OTHER_PORT)
     hosts_by_rack = group_by(sorted(zone.racks), zone.racks.__getitem__)
-    unprobed = set() if is_tested_otherwise else set(_unprobed_racks(fleet, results))
+    unprobed = set(_unprobed_racks(fleet, results, tested_pairs))
     return ProbeCoverage(
         name=zone.name,
         unprobed_racks=[" ".join(hosts_by_rack[rack]) for rack in sorted(unprobed)],
@@ -278,11 +278,12 @@ def _coverage(fleet: Fleet, results: ZoneResults, is_tested_otherwise: bool) -> 
     )
 
 
-def _unprobed_racks(fleet: Fleet, results: ZoneResults) -> Iterator[str]:
-    """Yield both racks of each route on which no probe had a result, and all racks if there is one without any."""
+def _unprobed_racks(fleet: Fleet, results: ZoneResults, tested_pairs: Collection[Pair]) -> Iterator[str]:
+    """Yield both racks of each route that neither probes nor the connectivity test took, and all racks if one has no tested route."""
     racks = results.zone.racks
     by_route = group_by(results.pairs, lambda pair: frozenset((racks[pair.host], racks[pair.peer])))
     probed_routes = {route for route, pairs in by_route.items() if any(pair.loss for pair in pairs)}
+    probed_routes |= {frozenset((racks[host], racks.get(peer, ""))) for host, peer in tested_pairs}
     yield from chain.from_iterable(by_route.keys() - probed_routes)
     all_racks = {racks[member.host] for member in members_to_probe(fleet, results.zone)}
     if all_racks.difference(*probed_routes):

@@ -22,6 +22,7 @@ ProbesByHost = Mapping[str, Sequence[PathProbes] | None]
 Pair = tuple[str, str]  # sender and receiver
 
 _MOSTLY = 0.9
+_FIRST_PACKETS = 8  # of each size, as in probe_paths.py
 
 
 class Series(Struct):
@@ -30,7 +31,7 @@ class Series(Struct):
     Attributes:
         probes: All that the sender sent in the zone.
         first: The counts of this pair's first packets.
-        flows: Its repeated flows that are clearly lossy or clean.
+        flows: Its repeated flows.
         reason: Why it shows nothing; None if it has a result.
     """
 
@@ -87,9 +88,18 @@ def _series_of(zone: ProbedZone, probes_by_host: Mapping[str, PathProbes]) -> It
     for probes in probes_by_host.values():
         for first in (peer for peer in probes["peers"] if peer["address"] in ends):
             series = Series(ends[probes["address"]], ends[first["address"]], probes, first, flows=[])
-            repeated = (_flow(series, flow) for flow in probes["flows"] if flow["peer"] == first["address"] and flow["sent"])
-            series.flows = [flow for flow in repeated if flow.is_lossy or not flow.lost]
+            series.flows = [_flow(series, flow) for flow in probes["flows"] if flow["peer"] == first["address"] and flow["sent"]]
+            if first["lossy_flows"] and not series.flows and not series.is_silent:
+                _complete_without_repetition(series)
             yield series
+
+
+def _complete_without_repetition(series: Series) -> None:
+    """Handle a peer that has reported a loss, and then nothing more. A dead flow is enough to start a round, but not to confirm one."""
+    if series.first["dead_flows"] and not series.probes["is_slow"]:
+        series.flows = [Flow(series.sender, series.receiver, sent=_FIRST_PACKETS, small_lost=_FIRST_PACKETS, large_lost=_FIRST_PACKETS)]
+    else:
+        series.reason = f"{series.receiver.host} did not report on the repeated path probes"
 
 
 def _flow(series: Series, flow: RepeatedFlow) -> Flow:
@@ -108,11 +118,11 @@ def _flow(series: Series, flow: RepeatedFlow) -> Flow:
 
 
 def flows_to_compare(series: Sequence[Series]) -> list[Flow]:
-    """Return the flows of these series, and a clean one without a trace for each pair whose traced flows miss something.
+    """Return the clearly lossy or clean flows, and a clean one without a trace for each pair whose traced flows miss something.
 
     They miss that a pair was mostly clean if none of them is, and that it was clean on all paths if it lost nothing.
     """
-    flows = [flow for one in series for flow in one.flows]
+    flows = [flow for one in series for flow in one.flows if flow.is_lossy or not flow.lost]
     with_clean_flow = {flow.pair for flow in flows if not flow.is_lossy}
     mostly_clean = (one for one in series if 2 * one.first["lossy_flows"] <= one.first["flows"])
     missed = (one for one in mostly_clean if one.pair not in with_clean_flow or not one.first["lossy_flows"])

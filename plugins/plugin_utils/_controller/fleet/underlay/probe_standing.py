@@ -15,13 +15,14 @@ from ..entry import PairEntry
 from ..overlay.pings import TunnelPair
 from ..overlay.tunnel_traffic import TunnelTraffic
 from .fabric_faults import Fault
+from .fabric_paths import CONFIRMING_LOSS, Flow
 from .path_probe_plan import lost_pings
 from .probe_series import Pair, Series, kind_of_loss, loss_ratio_of
 
 # The worst first.
 Standing = Literal[
     "confirmed",  # it lasted until the confirmation round or, without one, other packets show it too
-    "unconfirmed",  # only the probes saw it, and no round repeated them
+    "unconfirmed",  # only the probes saw it, and no round has either confirmed or cleared it
     "disputed",  # it lasts on some paths, but the tunnels' counters show none
     "other_zone",  # it is in one of several zones, and no flow shows which is in use
     "filtered",  # it lasts, but the tunnels' own packets get through
@@ -31,6 +32,7 @@ Standing = Literal[
 
 REPEATED_PAIRS = 24  # of each fault, at most
 _NEARLY_ALL = 0.9
+_BACKGROUND_LOSS_RATIO = 0.0025
 _LEAST_PACKETS = 3  # with fewer, a tunnel's silence may be due to the edges of the samples
 _LEAST_MISSED_PACKETS = 20  # the tunnels would have lost this many at the probes' rate
 _RESOLUTION = 0.2  # the two ends count at different times, so the counters cannot show a smaller loss
@@ -43,12 +45,14 @@ class OtherPackets(Struct, frozen=True):
         tunnels: The tunnels that carried a few packets, by sender and receiver.
         losing: The pairs that lost pings, or packets of their tunnels or of the connectivity test.
         without_pings: The pairs between which no ping was answered, and no firewall explains that.
+        with_path_mtu: The pairs to whose full-size pings a router has named a smaller MTU.
         tested: The pairs whose tunnels passed the connectivity test, which takes many paths.
     """
 
     tunnels: Mapping[Pair, TunnelTraffic] = {}
     losing: Collection[frozenset[str]] = ()
     without_pings: Collection[frozenset[str]] = ()
+    with_path_mtu: Collection[frozenset[str]] = ()
     tested: Collection[Pair] = ()
 
 
@@ -66,6 +70,7 @@ def index_other_packets(
         tunnels={(tunnel.host, tunnel.peer): tunnel for tunnel in tunnels},
         losing={frozenset((pair.host, pair.peer)) for pair in losing},
         without_pings={frozenset((pair.host, pair.peer)) for pair in pinged if pair.received == 0 and pair.filtered == "none"},
+        with_path_mtu={frozenset((pair.host, pair.peer)) for pair in pinged if pair.path_mtu},
         tested={(test.host, test.peer) for test in tests if test.loss == "none"},
     )
 
@@ -89,8 +94,17 @@ def standing_of(fault: Fault, first: Mapping[Pair, Series], again: Mapping[Pair,
     if 2 * len(repeated) < min(len(pairs), REPEATED_PAIRS):
         is_refuted = kind_of_loss(fault.flows) == "all" and _tunnels_work(pairs, others)
         return "confirmed" if is_corroborated and not is_refuted else "unconfirmed"
+    if _still_loses([flow for pair in repeated for flow in again[pair].flows]):
+        return "unconfirmed"
     lossy_before, lossy_now = (sum(series[pair].first["lossy_flows"] for pair in repeated) for series in (first, again))
     return "policed" if 2 * lossy_now >= lossy_before else "passed"
+
+
+def _still_loses(flows: Sequence[Flow]) -> bool:
+    """Return whether some slow flows lose packets together. A slight loss beside a heavy one that has passed may show in none alone."""
+    slight = [flow for flow in flows if not flow.is_lossy]  # the others belong to another fault
+    lost = sum(flow.lost for flow in slight)
+    return lost >= CONFIRMING_LOSS and lost > _BACKGROUND_LOSS_RATIO * sum(2 * flow.sent for flow in slight)
 
 
 def _standing_of_lasting(fault: Fault, series: Sequence[Series], others: OtherPackets, is_corroborated: bool) -> Standing:
@@ -115,7 +129,7 @@ def _standing_of_lasting(fault: Fault, series: Sequence[Series], others: OtherPa
 
 def _loses_on_all_flows(series: Sequence[Series]) -> bool:
     """Return whether the choice of path makes no difference. A policer may spoil all of the first burst, so the slow flows count too."""
-    return _share_of_flows("lossy_flows", series) >= _NEARLY_ALL and all(one.flows == one.lossy_flows for one in series)
+    return _share_of_flows("lossy_flows", series) >= _NEARLY_ALL and all(flow.lost for one in series for flow in one.flows)
 
 
 def _share_of_flows(kind: Literal["dead_flows", "lossy_flows"], series: Sequence[Series]) -> float:
