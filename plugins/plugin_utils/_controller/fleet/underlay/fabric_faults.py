@@ -123,13 +123,20 @@ def locate_faults(flows: Sequence[Flow], flow_count: int) -> list[Fault]:
         return [_fault(Part("network"), paths)]
     faults = [_fault(part, _avoiding(parts[:position], paths)) for position, part in enumerate(parts)]
     remaining = _avoiding(parts, paths)
-    lossy = [path.flow for path in remaining if path.flow.is_lossy]
-    if len(lossy) >= least or any(flow.lost >= _HEAVY_LOSS_RATIO * 2 * flow.sent for flow in lossy):
+    if _exceeds_background([path.flow for path in remaining if path.flow.is_lossy], least):
         # With a hash of addresses, all pairs of a host may take the bad path by chance.
-        has_path_per_pair = not is_spread and len({path.spines[0] for path in paths if path.spines} - {None}) > 1
+        has_path_per_pair = not is_spread and _count_spines(paths) > 1
         host = None if has_path_per_pair else _failing_host([path.flow for path in remaining])
         faults.append(_fault(host or Part("network"), remaining))
     return [fault for fault in faults if fault.paths]
+
+
+def _exceeds_background(lossy: Sequence[Flow], least: int) -> bool:
+    return len(lossy) >= least or any(flow.lost >= _HEAVY_LOSS_RATIO * 2 * flow.sent for flow in lossy)
+
+
+def _count_spines(paths: Iterable[Path]) -> int:
+    return len({path.spines[0] for path in paths if path.spines} - {None})
 
 
 def _faulty_parts(paths: Sequence[Path], least: int, is_spread: bool) -> list[Part]:

@@ -68,11 +68,15 @@ def index_other_packets(
     losing: list[PairEntry | TunnelTraffic] = [*filter(lost_pings, pinged), *filter(_lost_traffic, tunnels), *failed_tests]
     return OtherPackets(
         tunnels={(tunnel.host, tunnel.peer): tunnel for tunnel in tunnels},
-        losing={frozenset((pair.host, pair.peer)) for pair in losing},
-        without_pings={frozenset((pair.host, pair.peer)) for pair in pinged if pair.received == 0 and pair.filtered == "none"},
-        with_path_mtu={frozenset((pair.host, pair.peer)) for pair in pinged if pair.path_mtu},
+        losing=_ends_of(losing),
+        without_pings=_ends_of(pair for pair in pinged if pair.received == 0 and pair.filtered == "none"),
+        with_path_mtu=_ends_of(pair for pair in pinged if pair.path_mtu),
         tested={(test.host, test.peer) for test in tests if test.loss == "none"},
     )
+
+
+def _ends_of(pairs: Iterable[PairEntry | TunnelTraffic]) -> set[frozenset[str]]:
+    return {frozenset((pair.host, pair.peer)) for pair in pairs}
 
 
 def _lost_traffic(tunnel: TunnelTraffic) -> bool:
@@ -94,10 +98,14 @@ def standing_of(fault: Fault, first: Mapping[Pair, Series], again: Mapping[Pair,
     if 2 * len(repeated) < min(len(pairs), REPEATED_PAIRS):
         is_refuted = kind_of_loss(fault.flows) == "all" and _tunnels_work(pairs, others)
         return "confirmed" if is_corroborated and not is_refuted else "unconfirmed"
-    if _still_loses([flow for pair in repeated for flow in again[pair].flows]):
+    return _standing_of_vanished([first[pair] for pair in repeated], [again[pair] for pair in repeated])
+
+
+def _standing_of_vanished(first: Sequence[Series], again: Sequence[Series]) -> Standing:
+    """Explain a loss that no flow of the slow repetition has shown, from the series of the same pairs in both rounds."""
+    if _still_loses([flow for series in again for flow in series.flows]):
         return "unconfirmed"
-    lossy_before, lossy_now = (sum(series[pair].first["lossy_flows"] for pair in repeated) for series in (first, again))
-    return "policed" if 2 * lossy_now >= lossy_before else "passed"
+    return "policed" if 2 * _share_of_flows("lossy_flows", again) >= _share_of_flows("lossy_flows", first) else "passed"
 
 
 def _still_loses(flows: Sequence[Flow]) -> bool:
