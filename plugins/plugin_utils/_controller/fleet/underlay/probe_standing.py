@@ -64,11 +64,9 @@ def index_other_packets(
     pinged = list(pinged_pairs or ())
     tunnels = [tunnel for tunnel in tunnel_traffic or () if tunnel.sent >= _LEAST_PACKETS]
     tests = list(probed_paths or ())
-    failed_tests = (test for test in tests if test.loss not in (None, "none"))
-    losing: list[PairEntry | TunnelTraffic] = [*filter(lost_pings, pinged), *filter(_lost_traffic, tunnels), *failed_tests]
     return OtherPackets(
         tunnels={(tunnel.host, tunnel.peer): tunnel for tunnel in tunnels},
-        losing=_ends_of(losing),
+        losing=_ends_of([*filter(lost_pings, pinged), *filter(_lost_traffic, tunnels), *filter(_failed_test, tests)]),
         without_pings=_ends_of(pair for pair in pinged if pair.received == 0 and pair.filtered == "none"),
         with_path_mtu=_ends_of(pair for pair in pinged if pair.path_mtu),
         tested={(test.host, test.peer) for test in tests if test.loss == "none"},
@@ -77,6 +75,10 @@ def index_other_packets(
 
 def _ends_of(pairs: Iterable[PairEntry | TunnelTraffic]) -> set[frozenset[str]]:
     return {frozenset((pair.host, pair.peer)) for pair in pairs}
+
+
+def _failed_test(test: ProbedPath) -> bool:
+    return test.loss not in (None, "none")
 
 
 def _lost_traffic(tunnel: TunnelTraffic) -> bool:
