@@ -77,6 +77,8 @@ class Hosts:
         self._times_collected.update((host.name, command) for command in commands if command != _LIBVIRT_COMMAND)
         sample = max(1, *(self._times_collected[host.name, command] for command in commands))
         said = dict(self._sample(host.name, sample))
+        if "underlay.path_probes" in commands:  # generated hosts send no packets, and answer like those without root
+            said["underlay.path_probes"] = "not sent\n", "", 0
         if "topology.rest" in commands:
             said["topology.rest"] = self._brief_lists()
         if "topology.neutron" in commands:

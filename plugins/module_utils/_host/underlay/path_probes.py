@@ -52,7 +52,8 @@ class PathProbes(TypedDict):
 _ADDRESS = r"[0-9]{1,3}(?:\.[0-9]{1,3}){3}"
 _NUMBER = r"([0-9]{1,6})"
 _SUMMARY = re.compile(rf"from ({_ADDRESS}) port {_NUMBER} size {_NUMBER} listen (yes|no)( slow)?")
-_NOT_SENT = re.compile(rf"not sent|from {_ADDRESS} port [0-9]+ tcp")  # older records have TCP connections instead, which we ignore
+# Older records have TCP connections instead, which we ignore.
+_NOT_SENT = re.compile(rf"not sent|from {_ADDRESS} port [0-9]+ tcp|[0-9]+ connect {_ADDRESS} [0-9]+ .+")
 _PEER = re.compile(rf"peer ({_ADDRESS}) flows {_NUMBER} lost {_NUMBER} dead {_NUMBER}")
 _FLOW = re.compile(
     rf"flow ({_ADDRESS}) port {_NUMBER} dev (\S{{1,40}}) sent {_NUMBER} small {_NUMBER} large {_NUMBER} via((?: (?:-|{_ADDRESS})){{1,9}})"
@@ -85,10 +86,11 @@ def parse(text: str) -> Parsed[list[PathProbes] | None]:
     """
     scan = Scan(text)
     zones: list[PathProbes] = []
+    was_not_sent = False
     for line, stripped in scan.complete_lines():
         if _NOT_SENT.fullmatch(stripped):
-            return scan.result([], understood=True)
-        if summary := _SUMMARY.fullmatch(stripped):
+            was_not_sent = True
+        elif summary := _SUMMARY.fullmatch(stripped):
             zones.append(_without_results(summary))
         elif zones and (peer := _PEER.fullmatch(stripped)):
             zones[-1]["peers"].append(ProbedPeer(address=peer[1], flows=int(peer[2]), lossy_flows=int(peer[3]), dead_flows=int(peer[4])))
@@ -96,7 +98,8 @@ def parse(text: str) -> Parsed[list[PathProbes] | None]:
             zones[-1]["flows"].append(_repeated_flow(flow))
         else:
             scan.reject(line)
-    return scan.result(zones or None, understood=bool(zones))
+    is_understood = bool(zones) or was_not_sent
+    return scan.result(zones if is_understood else None, understood=is_understood)
 
 
 def _without_results(summary: re.Match[str]) -> PathProbes:

@@ -28,7 +28,7 @@ functions:
   metadata: not_offered
   outside: broken on gw1 gw2
   tunnels: broken on compute01 compute02 compute03 compute04 compute05 gw1 gw2
-gaps: 5
+gaps: 6
 ignored_waivers: meta.waiver.exceeded
 incomplete_hosts:
   zk1: not_reached
