@@ -737,7 +737,7 @@ checks:
         - "{full_size_bytes}-byte packets from {from_address} to {to_address} are lost, while small ones get through"
       warn:
         - when: full_size_probed
-          text: a router between {from_address} and {to_address} has MTU {path_mtu}, so it fragments tunnel packets of {full_size_bytes} bytes
+          text: a router with MTU {path_mtu} fragments tunnel packets; they have {full_size_bytes} bytes, and go from {from_address} to {to_address}
         - when: full_size_probed
           text: "{full_size_bytes}-byte pings from {from_address} to {to_address} are lost, but UDP of that size gets through on many paths"
         - >-
@@ -756,7 +756,7 @@ checks:
       tunnel_map: {fail: narrow, pass: pinged}
     causes:
       effect: true
-      per_path: true
+      per_path: {full_size_probed: [false]}
     explains:
       - checks: [underlay.paths.delivery]
         join: pair
@@ -1205,7 +1205,7 @@ checks:
           some hosts lose their pings while other packets cross the same routers, so ICMP may be limited, or one of several equal-cost paths
           may be dead
       - when: is_overruled
-        text: "{received} of {ping.sent} pings from {from_address} to {to_address} were answered, but UDP gets through on many paths"
+        text: pings are lost, but UDP gets through on many paths; {received} of {ping.sent} from {from_address} to {to_address} were answered
       - when: other_path_answered
         text: "{received} of {ping.sent} pings from {from_address} to {to_address} were answered, but another ping between the two was"
       - when: answers_arp
@@ -1232,7 +1232,7 @@ checks:
     causes:
       effect: true
       needs_network: true
-      per_path: true
+      per_path: {is_overruled: [false]}
       shows_partition: {rank: 1, values: {status: [fail]}}
     explains:
       - checks: [overlay.tunnel.delivery]

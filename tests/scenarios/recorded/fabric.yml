@@ -23,7 +23,7 @@ fabric-routed-healthy:
   about: healthy
   base: fabric-routed-healthy
   playbook: analyse
-  truth: {outcome: healthy, causes: [], functions: {tunnels: seen_working}}
+  truth: {outcome: healthy, causes: [], functions: {tunnels: seen_working}, screen_says: [their other paths were not probed]}
 
 fabric-routed-nexthop-objects-only:
   about: healthy, with net.ipv4.nexthop_compat_mode=0. The record lacks the nexthop objects
@@ -150,7 +150,7 @@ fabric-probed-hosts-limit-icmp:
   about: each host accepts five pings a second, and the VMs lose nothing
   base: fabric-probed-hosts-limit-icmp
   playbook: analyse
-  truth: {outcome: healthy, causes: [], screen_says: [UDP gets through]}
+  truth: {outcome: healthy, causes: [], screen_says: [UDP gets through], screen_never_says: [is bad]}
 
 fabric-probed-lost-route:
   about: rack2's leaf has no route to rack3, so zk2 has also lost its leader
@@ -177,7 +177,7 @@ fabric-probed-link-fragments:
   about: the link between rack2's leaf and the third spine has an MTU of 1500. Both routers fragment, so no datagram is lost
   base: fabric-probed-link-fragments
   playbook: analyse
-  truth: {outcome: healthy, causes: [], screen_says: ['has MTU 1500, so it fragments']}
+  truth: {outcome: healthy, causes: [], screen_says: [MTU 1500 fragments tunnel packets], screen_never_says: [is bad]}
 
 fabric-probed-link-cannot-fragment:
   about: as in link-fragments, and the routers name their MTU to the pings. But they drop the datagrams that they should fragment

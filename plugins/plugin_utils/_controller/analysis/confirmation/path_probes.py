@@ -19,7 +19,7 @@ from .mechanism import Mechanism, RoundPlan, SoFar
 from .rounds import ConfirmationRound
 from .unconfirmed import without_symptoms
 
-_PROBE_FACTS = ("fleet.probed_pairs", "fleet.fabric_parts", "fleet.probe_coverage")
+PROBE_FACTS = ("fleet.probed_pairs", "fleet.fabric_parts", "fleet.probe_coverage")
 _PING_FACTS = ("fleet.tunnel_pairs", "fleet.server_paths")  # the probes may overrule lost pings
 
 
@@ -29,7 +29,7 @@ class PathProbes(Mechanism):
     def __init__(self, first: FirstCollection) -> None:
         self._first = first
         checks = first.check_config.checks_of(*first.results)
-        self._probe_checks = {check.id for check in checks if check.definition.subjects in _PROBE_FACTS}
+        self._probe_checks = {check.id for check in checks if check.definition.subjects in PROBE_FACTS}
         self._ping_checks = [check for check in checks if check.definition.subjects in _PING_FACTS]
         self._losses = [finding for finding in first.findings if finding.check in self._probe_checks and _shows_loss(finding)]
         self._has_had_round = False
@@ -90,7 +90,7 @@ class PathProbes(Mechanism):
         return kept
 
     def _doubted(self, coverage: Finding, findings: Sequence[Finding]) -> Finding:
-        """Return the note about unprobed paths as a suspected fault if another check warns of loss on them, and otherwise as it is."""
+        """Return the note about unprobed paths as a suspected fault if another check warns of an unexplained loss on them."""
         racks = coverage.values[UNPROBED_RACKS]
         rack_by_host = {host: number for number, hosts in enumerate(racks) for host in hosts.split()}
         index = FindingIndex(findings, self._first.check_config.edges.traits, {}, None)
@@ -101,9 +101,11 @@ class PathProbes(Mechanism):
             has_lost_pings = bool(finding.values.get("both_ways_loss_ratio") or finding.values.get("loss_ratio"))
             return finding.status == "warn" and is_unprobed and (has_lost_pings or is_per_path(finding, index))
 
-        warning = next(filter(warns_of_loss, findings), None)
-        if warning is None:
+        warnings = list(filter(warns_of_loss, findings))
+        unexplained = without_symptoms(warnings, findings, self._first.check_config)
+        if not unexplained:
             return coverage
+        warning = unexplained[0]
         reason = t("confirmation.unprobed_loss", host=warning.subject.host, peer=warning.subject.peer, why=coverage.message)
         return replace(coverage, status="unknown", state="unsettled", message=reason, reason=reason)
 

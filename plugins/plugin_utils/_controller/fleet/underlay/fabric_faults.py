@@ -16,7 +16,6 @@ from typing import Literal, get_args
 from msgspec import Struct
 from msgspec.structs import replace
 
-from ...topology.model import group_by
 from .fabric_paths import Flow, Path, resolve_paths
 
 # Of two parts that fit the flows equally well, the earlier is named. A spine precedes its links, because its name covers them.
@@ -283,6 +282,12 @@ class _Sample:
             for rack in path.flow.racks:
                 self._by_rack[rack].append(path)
                 self._totals_by_rack[rack][path.flow.is_lossy] += 1
+        self._host_counts = Counter(end.rack for end in {end for path in paths for end in (path.flow.sender, path.flow.receiver)})
+
+    def is_inside_rack(self, part: Part) -> bool:
+        """Return whether a part belongs to a rack, and is less than all of it."""
+        is_whole_rack = part.kind in ("racks", "rack") or (part.kind == "host" and self._host_counts[part.rack] == 1)
+        return bool(part.rack) and not is_whole_rack
 
     def table_of(self, part: Part, within_rack: bool = False) -> _Table:
         """Count the flows by whether they cross a part, and whether they are lossy. Those that touch its rack may be enough."""
@@ -300,27 +305,33 @@ class _Sample:
 def _best_part(paths: Sequence[Path], least: int, is_spread: bool) -> Part | None:
     """Return the part that best separates the lossy flows from the clean ones, or None if none stands out."""
     sample = _Sample(paths)
-    # Only the confirmation round traces clean flows. Without them, every hop of a lossy flow would look guilty.
-    repeated = {path.flow.pair for path in paths if path.flow.is_slow}
-    traced = _Sample([path for path in paths if path.flow.pair in repeated and path.flow.sent])
+    traced = _Sample(_of_repeated_pairs(paths))
     lossy = [path for path in paths if path.flow.is_lossy]
-    hosts_by_rack = group_by({end for path in paths for end in (path.flow.sender, path.flow.receiver)}, lambda end: end.rack)
     tables = {part: table for part in _candidates(lossy, paths) if (table := sample.table_of(part))[True, True] >= least}
+    for part in sorted(tables, key=lambda part: _rank(part, tables[part], is_spread)):
+        compared = traced if part.kind in _TRACED_KINDS else sample
+        # A fault of a whole rack makes each of its parts stand out, so those are compared with the rest of that rack.
+        if _is_significant(compared.table_of(part, within_rack=sample.is_inside_rack(part)), len(tables)):
+            return _link_or_spine(part, tables)
+    return None
 
-    def stands_out(part: Part) -> bool:
-        """Compare a part of a rack with the rest of that rack, since a fault of the whole rack makes each of its parts stand out."""
-        is_whole_rack = part.kind in ("racks", "rack") or (part.kind == "host" and len(hosts_by_rack[part.rack]) == 1)
-        table = (traced if part.kind in _TRACED_KINDS else sample).table_of(part, within_rack=bool(part.rack) and not is_whole_rack)
-        has_higher_odds = table[True, True] * table[False, False] > _LEAST_ODDS_RATIO * table[True, False] * table[False, True]
-        return has_higher_odds and _chance_of(table) * len(tables) <= _CHANCE_OF_FALSE_PART
 
-    def rank(part: Part) -> tuple[object, ...]:
-        table = tables[part]
-        cleared = table[False, False] if is_spread else 0  # with one path for each pair, a few clean pairs may be luck
-        return round(_misfit(table), 6), -table[True, True], -cleared, get_args(PartKind).index(part.kind), part
+def _of_repeated_pairs(paths: Sequence[Path]) -> list[Path]:
+    """Return the traced flows of the pairs of the confirmation round. Without its clean ones, every hop of a lossy flow looks guilty."""
+    repeated = {path.flow.pair for path in paths if path.flow.is_slow}
+    return [path for path in paths if path.flow.pair in repeated and path.flow.sent]
 
-    best = next(filter(stands_out, sorted(tables, key=rank)), None)
-    return best and _link_or_spine(best, tables)
+
+def _rank(part: Part, table: _Table, is_spread: bool) -> tuple[object, ...]:
+    """Return a sort key that puts the part first which fits the flows best."""
+    cleared = table[False, False] if is_spread else 0  # with one path for each pair, a few clean pairs may be luck
+    return round(_misfit(table), 6), -table[True, True], -cleared, get_args(PartKind).index(part.kind), part
+
+
+def _is_significant(table: _Table, part_count: int) -> bool:
+    """Return whether the flows that cross a part are lossy much more often than the others, and not by chance among so many parts."""
+    has_higher_odds = table[True, True] * table[False, False] > _LEAST_ODDS_RATIO * table[True, False] * table[False, True]
+    return has_higher_odds and _chance_of(table) * part_count <= _CHANCE_OF_FALSE_PART
 
 
 def _link_or_spine(part: Part, tables: Mapping[Part, _Table]) -> Part:

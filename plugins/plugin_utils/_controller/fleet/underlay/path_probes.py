@@ -115,7 +115,7 @@ class ZoneResults(Struct, frozen=True):
 
 
 class ProbeResults(Struct, frozen=True):
-    """The results in each zone that has several paths, or may be in use. There are none if no host was asked to probe."""
+    """The results in each zone that has several paths, or may be in use."""
 
     zones: Sequence[ZoneResults]
     source: Entry
@@ -150,11 +150,11 @@ def _without_results(fleet: Fleet) -> list[Host]:
 
 @fleet_fact("probe_coverage")
 def build_probe_coverage(fleet: Fleet, probe_results: ProbeResults, other_packets: OtherPackets) -> Built[Iterable[ProbeCoverage] | None]:
-    """List what the path probes have not tested in each zone; null if none were sent."""
-    entries = [_coverage(fleet, results, other_packets.tested) for results in probe_results.zones]
-    if not entries and (failed := _without_results(fleet)):
+    """List what the path probes have not tested in each zone, which is everything in a run without them; null if no zone needs them."""
+    failed = _without_results(fleet)
+    if failed and not probe_results.pairs:
         return None, about("unknown", failed[0].why_missing("path_probes"), [SEND])
-    return entries or None, probe_results.source
+    return [_coverage(fleet, results, other_packets.tested) for results in probe_results.zones] or None, probe_results.source
 
 
 @fleet_fact("path_probe_repetition")
@@ -183,8 +183,6 @@ def evaluate_probes(
 ) -> ProbeResults:
     """Find the faults that explain the lossy flows of each zone, and decide what each pair of hosts loses."""
     first_probes = {host.name: host.facts["path_probes"] for host in fleet.agents}
-    if all(probes is None for probes in first_probes.values()):
-        return ProbeResults([], about("not_applicable", _NOT_SENT, [SEND]))
     zones = [_evaluate_zone(fleet, zone, first_probes, repeated_probes, other_packets) for zone in probed_zones]
     zones = [results for results in zones if results.series or members_to_probe(fleet, results.zone)]
     has_working_choice = any(not results.zone.is_certain and not _has_confirmed_loss(results) for results in zones)

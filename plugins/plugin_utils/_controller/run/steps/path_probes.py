@@ -11,6 +11,7 @@ from fnmatch import fnmatchcase
 
 from .....module_utils._host.underlay.path_probes import LISTEN, SEND
 from ...analysis.check_config import roles_of
+from ...analysis.confirmation.path_probes import PROBE_FACTS
 from ...analysis.gc_tuning import without_garbage_collection
 from ...fleet.underlay.path_probe_plan import Prober, among_hosts
 from ...topology.model import group_by
@@ -18,7 +19,6 @@ from ..jobs import Job, RunTestCommand, Step
 from ..state import RunState
 
 _TIMEOUT_S = 30  # for each zone; an idle host needs a third of it at most
-_SUBJECTS = "fleet.probed_pairs"
 
 
 def probe_paths(run: RunState) -> Iterator[Step]:
@@ -71,7 +71,7 @@ def _is_wanted(run: RunState) -> bool:
         return False
     if run.invocation.is_replay:  # round 1 has copied them from the record
         return False
-    return any(check.definition.subjects == _SUBJECTS for check in run.analysis.config.checks_of(*roles_of(record)))
+    return any(check.definition.subjects in PROBE_FACTS for check in run.analysis.config.checks_of(*roles_of(record)))
 
 
 @without_garbage_collection()

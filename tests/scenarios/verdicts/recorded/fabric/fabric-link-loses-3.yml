@@ -15,11 +15,15 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: broken on compute1 compute4
+gaps: 1
 not_checked:
   fleet:
     topology: sync
+    underlay: paths.tested
 notes: agent.flows.replayed overlay.tunnel.tested
 outcome: faults
+provisional:
+- underlay.paths.tested@#overlay
 vms:
   affected: 2
   fine: 4

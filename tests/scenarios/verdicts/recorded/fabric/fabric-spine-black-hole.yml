@@ -6,14 +6,17 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: unknown on compute1 compute2 compute3 compute4 compute5 compute6 gw1 gw2
-gaps: 1
+gaps: 2
 not_checked:
   compute1 compute2 compute3 compute4 compute5 compute6 gw1 gw2:
     underlay: ping.peer
   fleet:
     topology: sync
+    underlay: paths.tested
 notes: agent.flows.replayed
 outcome: incomplete
+provisional:
+- underlay.paths.tested@#overlay
 vms:
   fine: 6
 warnings:
