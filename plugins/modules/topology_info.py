@@ -156,6 +156,26 @@ topology:
         created_s: {description: 'When it was created, in seconds since 1970-01-01 UTC.', type: float}
         limit: {description: 'Maximum packets to trace; null: no limit.', type: int}
         enabled: {description: Whether it is enabled., type: bool}
+    vteps:
+      description: Hardware VTEPs.
+      type: list
+      elements: dict
+      contains:
+        address: {description: Its management address., type: str}
+        id: {description: 'UUID; up to 2015.06, its management address.', type: str}
+        port: {description: The TCP port of its OVSDB server., type: int}
+        zone_id: {description: UUID of its tunnel zone., type: str}
+        bindings:
+          description: Its bindings; not read from the API.
+          type: list
+          elements: dict
+          contains:
+            network_id: {description: UUID of the network., type: str}
+            port_name: {description: Name of the switch's port., type: str}
+            vlan: {description: VLAN; null if it is untagged., type: int}
+        state: {description: 'MidoNet''s connection to it: connected, disconnected or error.', type: str}
+        name: {description: The name that it reports., type: str}
+        tunnel_addresses: {description: The addresses that it reports for tunnels., type: list, elements: str}
     origin:
       description: Where it comes from.
       type: dict
@@ -178,6 +198,7 @@ topology:
         name: {description: Host name., type: str}
         alive: {description: Whether its agent has a session with NSDB., type: bool}
         addresses: {description: Its addresses., type: list, elements: str}
+        flooding_proxy_weight: {description: 'Its chance to flood for hardware VTEPs; 0: never.', type: int}
         interfaces:
           description: Its interfaces.
           type: list
@@ -207,6 +228,8 @@ topology:
         id: {description: UUID., type: str}
         name: {description: Name., type: str}
         type: {description: 'gre, vxlan or vtep.', type: str}
+        flooding_proxy: {description: 'UUID of the host that takes the broadcasts of its VTEPs; empty if there is none,
+            null if that was not read.', type: str}
         members:
           description: Its hosts.
           type: list
@@ -238,8 +261,12 @@ topology:
         out_filter: {description: UUID of the chain for packets to the port., type: str}
         tunnel_key: {description: Its tunnel key; from 5.2 used only while inactive., type: int}
         container_id: {description: UUID of its service container., type: str}
-        redirects: {description: 'Whether it has or serves a service insertion, or puts frames into VXLAN for a peered
-            router.', type: bool}
+        vtep_id: {description: UUID of the hardware VTEP that it leads to (5.x)., type: str}
+        insertions: {description: Number of service insertions that its frames pass., type: int}
+        served_insertions: {description: Number of service insertions that it serves., type: int}
+        vni: {description: VNI of its frames to a peered site., type: int}
+        peering_table: {description: 'With a VNI, the address of the remote VTEP for each MAC address; null if it was
+            not read.', type: dict}
         tunnel_address: {description: Where it takes VXLAN from a peered site., type: str}
         role: {description: 'What it is for, whether it is bound or not. A segment is a physical network other than the
             internet. One of V(vm), V(link), V(uplink), V(trunk), V(dhcp), V(monitor), V(container), V(segment).', type: str}
@@ -465,14 +492,6 @@ topology:
       type: list
       elements: dict
       contains: *id003
-    vteps:
-      description: Hardware VTEPs; only the API knows their state.
-      type: list
-      elements: dict
-      contains:
-        address: {description: Its management address., type: str}
-        port: {description: The TCP port of its OVSDB server., type: int}
-        state: {description: 'MidoNet''s connection to it: connected, disconnected or error.', type: str}
     neutron:
       description: MidoNet's copy of what Neutron sent.
       type: dict
@@ -639,6 +658,7 @@ topology:
     qos_policies: null
     bandwidth_limits: null
     traces: []
+    vteps: null
     origin:
       source: nsdb
       reading: {server: '172.16.1.11:2181', mode: follower, nodes: 147, unread: 0}
@@ -647,12 +667,14 @@ topology:
         name: compute2
         alive: false
         addresses: []
+        flooding_proxy_weight: null
         interfaces: []
         bindings: null
     zones:
       - id: 80162ae9-8198-5698-99d7-22e44bcac9c4
         name: overlay
         type: vxlan
+        flooding_proxy: null
         members:
           - {host_id: 1538307e-4248-58fe-9e8e-ced3147dfde0, address: 172.16.1.31}
     ports:
@@ -675,7 +697,11 @@ topology:
         out_filter: null
         tunnel_key: null
         container_id: null
-        redirects: false
+        vtep_id: null
+        insertions: 0
+        served_insertions: 0
+        vni: null
+        peering_table: null
         tunnel_address: null
         role: uplink
         qos_policy_id: null
@@ -777,7 +803,6 @@ topology:
     address_groups: []
     port_groups: []
     port_bgp_peers: null
-    vteps: null
     neutron:
       networks:
         - {id: 3ff00d59-1405-58cb-915d-f3cf157e95f7, project: null, name: external, kind: null, admin_up: true, status: null,

@@ -64,6 +64,7 @@ tunnel_zones:
     - id: 80162ae9-8198-5698-99d7-22e44bcac9c4
       name: overlay
       type: vxlan
+      flooding_proxy: null
       members:
         - {host_id: 1538307e-4248-58fe-9e8e-ced3147dfde0, host: gw1, alive: true, address: 172.16.1.31}
 about:

@@ -310,9 +310,12 @@ checks:
       fail:
         - "the agent on {host} has missed a change: {actual}, but {expected}; {changed}"
         - "the agent on {host} does not follow the topology: {actual}, but {expected}"
-      unknown: >-
-        this collection's simulator may be wrong: at least three agents contradict it in the same way, and none agrees with it.
-        On {host}, {actual}, but {expected}
+      unknown:
+        - when: is_answered
+          text: "the model and the traffic disagree: new connections on {host} are answered; {actual}, but by this collection's simulation {expected}"
+        - >-
+          this collection's simulator may be wrong: at least three agents contradict it in the same way, and none agrees with it.
+          On {host}, {actual}, but {expected}
     remedy:
       fail: Run `service midolman restart` on {host}, which makes it read the topology again, and interrupts the traffic of its VMs.
       unknown: Leave the agents running. Check this traffic with midonet.diagnostics.trace and midonet_mm_trace, and report it with an anonymised record.
@@ -321,7 +324,7 @@ checks:
       caption: flows contradict the topology
       breaks: [connections, changes]
       merges_healthy: true
-      volatile: [confirmed, source, destination, actual, expected, path, changed, may_linger, sampled_at, outdated_at, traffic]
+      volatile: [confirmed, source, destination, actual, expected, path, changed, is_answered, may_linger, sampled_at, outdated_at, traffic]
       proof:
         run: mm-dpctl datapath --dump midonet | grep -F -A 7 NetworkDst={destination},
         run_legacy: mm-dpctl --dump-dp midonet | grep -F -A 12 -e dst={destination}, -e tip={destination},

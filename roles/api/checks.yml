@@ -36,6 +36,10 @@ checks:
       - checks: [nsdb.zookeeper.session]
         join: same
         because: A stopped API server has no session.
+      - checks: [overlay.vtep.connected]
+        join: all
+        because: The cluster keeps the connections to hardware VTEPs.
+        when: [{effect: state, in: [disconnected]}]
 
   - id: api.config.files
     asserts: The API server's configuration file exists.

@@ -11,6 +11,9 @@ messages:
   - id: tunnel_key_failed
     pattern: Failed to generate tunnel key
     lost: ports cannot be created
+  - id: vtep_sync_failed  # overlay.vtep.synced weighs it against the traffic through that VTEP
+    pattern: Failed to sync new bindings
+    routine: true
   - id: client_hung_up
     pattern: [EofException, ClientAbortException]
     exception: 'Eof|ClientAbort|(?:IO|Socket)Exception: (?:Broken pipe|Connection reset)'

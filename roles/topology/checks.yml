@@ -265,17 +265,25 @@ checks:
     subject: {kind: object, name: name, key: key}
     rests_on: [key, kind, nodes, vm_ports]
     where: kind in ['broken', 'not_simulated', 'not_computed']
-    unknown_when: kind == 'not_computed'
-    fails_when: problem != '' and kind == 'broken'
+    unknown_when: kind == 'not_computed' or answered != ''
+    fails_when: problem != '' and kind == 'broken' and answered == ''
     info_when: problem != ''
-    message: *with_vms
-    remedy: "{fix:remedy}"
+    message:
+      - when: answered != ''
+        text: "the model and the traffic disagree: {answered} was answered, although by this collection's simulation {problem}"
+      - when: len(vm_ports) > 0
+        text: "{problem}; VMs: {vms}{changed:aside}"
+      - "{problem}{changed:aside}"
+    remedy:
+      - when: answered != ''
+        text: Change nothing yet. Check this connection with midonet.diagnostics.trace and midonet_mm_trace, and report it with an anonymised record.
+      - "{fix:remedy}"
     report:
       label: intent violations in the topology
       caption: traffic does not flow as intended
       needed_for: [connections, outside]
       breaks: *its_function
-      volatile: [changed, kind]
+      volatile: [changed, kind, answered]
       proof: {output: topology.rules, line: '{key}'}
     explains:
       - checks: [bgp.uplink.replies, connectivity.gateway.outside, connectivity.gateway.replies]
@@ -388,6 +396,42 @@ checks:
         join: all
         because: The cluster logs its attempts to start a container.
         when: [{effect: signature, in: [container_failed]}]
+
+  - id: topology.peering.route
+    asserts: The packets of each router peering are routed to the far site, and from there to its tunnel address.
+    not_in_trace: true
+    subjects: fleet.peering_tunnels
+    subject: {kind: object, name: name, key: key}
+    rests_on: [key, nodes, vm_ports]
+    none_reason: &no_peering the cloud has no router peering
+    fails_when: &cuts_off_vms problem != '' and len(vm_ports) > 0
+    warns_when: problem != ''
+    message: *with_vms
+    remedy: "{fix:remedy}"
+    report:
+      label: peerings without a route
+      caption: peering not routed
+      breaks: [peering]
+      volatile: [changed]
+      proof: {module: 'topology_info -a id={nodes}', look_for: the routes, output: topology.nsdb, section: Route$}
+
+  - id: topology.peering.remote_macs
+    asserts: Each MAC address of a peered site has its entry in the peering table.
+    not_in_trace: true
+    subjects: fleet.peering_tables
+    subject: {kind: object, name: name, key: key}
+    rests_on: [key, nodes, vm_ports]
+    none_reason: *no_peering
+    fails_when: *cuts_off_vms
+    warns_when: problem != ''
+    message: *with_vms
+    remedy: "{fix:remedy}"
+    report:
+      label: missing remote MAC entries
+      caption: remote MAC entry missing
+      breaks: [peering]
+      volatile: [changed]
+      proof: {module: 'topology_info -a port={key}', look_for: its peering_table, output: topology.nsdb, section: PeeringEntry$}
 
   - id: topology.pools
     asserts: Networks have a free IPv4 address for the next VM, router or floating IP.

@@ -1660,7 +1660,7 @@ checks:
     report:
       label: blocked ports
       caption: blocked by the firewall
-      breaks: {tunnels: {service: [tunnel]}, metadata: {service: [metadata]}, connections: {service: [minion]}}
+      breaks: {tunnels: {service: [tunnel]}, metadata: {service: [metadata]}, connections: {service: [minion]}, vteps: {service: [vtep]}}
       proof:
         run: iptables-save -c; nft list ruleset 2>/dev/null || true
         look_for: the rule that is quoted above; its counter grows, if it has one

@@ -88,8 +88,11 @@ Layer = Literal["underlay", "overlay", "simulation", "topology"]
 # Lowest first, as in MidoNet's troubleshooting guide.
 LAYERS: tuple[Layer, ...] = ("underlay", "overlay", "simulation", "topology")
 
+# What some clouds have, and the simulation does not follow: hardware VTEPs, router peering, service insertion and FIP64.
+Feature = Literal["vteps", "peering", "insertion", "fip64"]
+FEATURES: tuple[Feature, ...] = get_args(Feature)
 # What users need from the network: tunnels, new connections, external connectivity, DHCP, metadata, making changes, and services.
-Function = Literal["tunnels", "connections", "outside", "dhcp", "metadata", "changes", "balancers", "vpns"]
+Function = Literal["tunnels", "connections", "outside", "dhcp", "metadata", "changes", "balancers", "vpns", Feature]
 FUNCTIONS: tuple[Function, ...] = get_args(Function)
 
 _TIME_UNITS = {"days": 86400, "h": 3600, "min": 60}
@@ -263,6 +266,8 @@ class Vm(Struct, frozen=True, array_like=True):
     project_name: str | None = None
     attachment: Attachment = "plugged"
     trunks: Sequence[Trunk] = ()  # those that link its network to physical machines
+    features: Sequence[Feature] = ()  # those that it uses
+    is_simulated: bool = True  # false if a feature of its own port decides about all its packets
 
 
 class RedundancyGroup(Struct, frozen=True, array_like=True):

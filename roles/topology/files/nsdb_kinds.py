@@ -104,6 +104,11 @@ def protobuf(data, kind):
     return message
 
 
+def uuid_text(digits):
+    """Format 32 hexadecimal digits as a UUID."""
+    return "-".join((digits[:8], digits[8:12], digits[12:16], digits[16:20], digits[20:]))
+
+
 def protobuf_value(value, high, low, address, length):
     """Convert the groups of a FIELD match to the field's value.
 
@@ -111,8 +116,7 @@ def protobuf_value(value, high, low, address, length):
     are empty, the field opens a nested message, and the result is an empty dict for the caller to fill.
     """
     if high:
-        digits = "%016x%016x" % (int(high), int(low))
-        return "-".join((digits[:8], digits[8:12], digits[12:16], digits[16:20], digits[20:]))
+        return uuid_text("%016x%016x" % (int(high), int(low)))
     if address:
         return address + "/" + length if length else address
     if not value:
@@ -168,8 +172,18 @@ def member_status(data, _kind):
     return {"status": data.decode("utf-8")[:16]}
 
 
+def vtep_state(data, _kind):
+    """Decode a node that holds the state of the connection to a VTEP as plain text, keeping at most 24 characters."""
+    return {"state": data.decode("utf-8")[:24]}
+
+
+def flooding_proxy(data, _kind):
+    """Decode a node that names a zone's flooding proxy as "HOST#ADDRESS"."""
+    return {"host_id": UUID.findall(data.decode("utf-8"))[0]}
+
+
 def table_entry(name, _kind):
-    """Decode an entry of a bridge's MAC or ARP table from its node's name, "KEY,VALUE,VERSION"."""
+    """Decode an entry of a MAC, ARP or peering table from its node's name, "KEY,VALUE,VERSION"."""
     key, value, version = name.decode("utf-8").split(",")
     return {"entry": [key, value], "version": int(version)}
 
@@ -184,8 +198,9 @@ def router_arp_entry(name, kind):
 
 def learned_route(name, _kind):
     """Decode a route learned by BGP from its node's hexadecimal name (RouteUtil and Route.serialize in 5.x)."""
-    destination, length, source, source_length, gateway, weight = struct.unpack_from(">4sB4sB4si", binascii.unhexlify(name))
+    destination, length, source, source_length, gateway, weight, port = struct.unpack(">4sB4sB4si16x16s", binascii.unhexlify(name))
     return {
+        "next_hop_port_id": uuid_text(binascii.hexlify(port).decode("ascii")),
         "dst_subnet": "%s/%d" % (socket.inet_ntoa(destination), length),
         "src_subnet": "%s/%d" % (socket.inet_ntoa(source), source_length),
         "next_hop_gateway": socket.inet_ntoa(gateway),
@@ -223,7 +238,7 @@ def kind_of(name, pattern, fields="", decode=versioned_json):
 
 def is_object(kind):
     """Return whether nodes of this kind hold configured objects, as opposed to runtime state that the agents write."""
-    return kind.decode in (protobuf, rule, versioned_json) and kind.name not in ("HostState", "ContainerStatus")
+    return kind.decode in (protobuf, rule, versioned_json) and kind.name not in ("HostState", "ContainerStatus", "VtepConfig")
 
 
 def model(name, fields, decode=protobuf):
@@ -263,7 +278,7 @@ V5 = [
     kind_of("HostAlive", "state/*/Host/*/?alive", decode=presence),
     kind_of("HostState", "state/*/Host/*/?host", v5_fields("Interface", "interfaces[]"), protobuf),
     model("TunnelZone", v5_fields("Zone ZoneMember", "hosts[]")),
-    model("Port", v5_fields("Port", "vtep_id port_subnet[] route_ids[] insertion_ids[] srv_insertion_ids[] " + PORT_MIRRORS)),
+    model("Port", v5_fields("Port", "port_subnet[] route_ids[] insertion_ids[] srv_insertion_ids[] " + PORT_MIRRORS)),
     kind_of("PortActive", "state/*/Port/*/?active", decode=presence),
     kind_of("BgpStatus", "state/*/Port/*/?bgp", decode=bgp_status),
     kind_of("LearnedRoute", "state/*/Port/*/?routes/*", decode=learned_route),
@@ -283,6 +298,10 @@ V5 += [model(name, v5_fields(model_class, OTHER_V5_FIELDS.get(name, ""))) for na
 V5 += [
     kind_of("MemberStatus", "state/*/PoolMember/*/?status", decode=member_status),
     kind_of("ContainerStatus", "state/*/ServiceContainer/*/?status", v5_fields("Container"), protobuf),
+    kind_of("VtepState", "state/*/Vtep/*/?connection_state", decode=vtep_state),
+    kind_of("VtepConfig", "state/*/Vtep/*/?config", v5_fields("Vtep"), protobuf),
+    kind_of("FloodingProxy", "state/*/TunnelZone/*/?flooding_proxy", decode=flooding_proxy),
+    kind_of("PeeringEntry", "tables/Port/*/peering_table/*", decode=table_entry),
     model("Chain", v5_fields("Chain", "rule_ids[]")),
 ]
 V5 += [model(name, v5_fields(model_classes, others)) for name, _folder, model_classes, others in NEUTRON]

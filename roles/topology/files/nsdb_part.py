@@ -14,7 +14,11 @@ from nsdb_search import IPV4, Search, covers, names_in
 
 WHOLE_KINDS = ("Host", "HostAlive", "TunnelZone") + KINDS_IN_EVERY_PART
 # If the snapshot has an object of the kind in the key, all nodes of the kinds in the value are read.
-SERVICES = {"LoadBalancer": ("LoadBalancer", "Pool", "Vip", "PoolMember", "MemberStatus"), "ServiceContainer": ("ContainerStatus",)}
+SERVICES = {
+    "LoadBalancer": ("LoadBalancer", "Pool", "Vip", "PoolMember", "MemberStatus"),
+    "ServiceContainer": ("ContainerStatus",),
+    "Vtep": ("VtepState", "VtepConfig", "FloodingProxy"),
+}
 # If a bridge has more ports than this, only the ports of next hops are read.
 MAX_OPENED_PORTS = 100
 # A name that matches more ports than this is ambiguous, so their paths are not followed.

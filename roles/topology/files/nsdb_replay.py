@@ -20,7 +20,7 @@ MAX_NODES_IN_LOG = 280000
 MAX_WRITERS = 600000
 BYTES_PER_OPERATION = 1200
 # Agents rewrite these all the time, and they are no change of the configuration.
-STATUS_REPORTS = ("HostState", "Interface", "BgpStatus", "ContainerStatus", "RouterArpEntry")
+STATUS_REPORTS = ("HostState", "Interface", "BgpStatus", "ContainerStatus", "RouterArpEntry", "VtepState", "VtepConfig", "FloodingProxy")
 NEUTRON_PATH = re.compile(br"/(neutron/|models/(Neutron|SecurityGroup|FloatingIp))")
 BY_NEUTRON = 0x102
 

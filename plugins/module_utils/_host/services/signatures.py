@@ -125,6 +125,7 @@ SIGNATURES: dict[str, tuple[Signature, ...]] = {
         ('application_not_started', ('startup failed due to previous errors',), ''),
         ('cluster_start_failed', ('Failure in Cluster startup',), ''),
         ('tunnel_key_failed', ('Failed to generate tunnel key',), ''),
+        ('vtep_sync_failed', ('Failed to sync new bindings',), '$'),
         ('client_hung_up', ('EofException',), 'Eof|ClientAbort|(?:IO|Socket)Exception: (?:Broken pipe|Connection reset)'),
         ('client_hung_up', ('ClientAbortException',), 'Eof|ClientAbort|(?:IO|Socket)Exception: (?:Broken pipe|Connection reset)'),
     ),

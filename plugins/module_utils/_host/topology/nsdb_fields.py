@@ -17,9 +17,10 @@ PLAIN_KINDS = (
     ("QosPolicy", "", "QosPolicy"),
     ("QosRuleBandwidthLimit", "", "BandwidthLimit"),
     ("TraceRequest", "traces", "TraceRequest"),
+    ("Vtep", "", "Vtep"),
 )
 KINDS_IN_EVERY_PART = (
-    "QosPolicy", "QosRuleBandwidthLimit", "TraceRequest",
+    "QosPolicy", "QosRuleBandwidthLimit", "TraceRequest", "Vtep",
 )
 
 # The fields that may leave a host, by class of the model. "NAME[]" is a repeated field.
@@ -42,7 +43,7 @@ V5_FIELDS = {
     "Group": "",
     "GroupRule": "tenant_id project_id security_group_id direction ethertype protocol port_range remote_ip_prefix remote_group_id",
     "HealthMonitor": "admin_state_up",
-    "Host": "name addresses[]",
+    "Host": "name addresses[] flooding_proxy_weight",
     "Interface": "name mac mtu up has_link type endpoint addresses[]",
     "Lease": "mac ip_address name extra_dhcp_opts[] value",
     "LoadBalancer": "admin_state_up",
@@ -57,7 +58,7 @@ V5_FIELDS = {
     "Pool": "admin_state_up load_balancer_id health_monitor_id mapping_status",
     "PoolMember": "admin_state_up pool_id address protocol_port weight status",
     "Port": "network_id router_id peer_id host_id interface_name vif_id admin_state_up port_mac port_address vlan_id inbound_filter_id"
-    " outbound_filter_id tunnel_key service_container_id insertion_ids srv_insertion_ids vni tunnel_ip qos_policy_id "
+    " outbound_filter_id tunnel_key service_container_id vtep_id insertion_ids[] srv_insertion_ids[] vni tunnel_ip qos_policy_id "
     "inbound_mirror_ids[] post_in_filter_mirror_ids[] pre_out_filter_mirror_ids[] outbound_mirror_ids[] bgpStatus",
     "PortGroup": "name stateful",
     "QosPolicy": "name",
@@ -70,7 +71,7 @@ V5_FIELDS = {
     "gateway",
     "TraceRequest": "name port_id network_id router_id create_timestamp_ms limit enabled",
     "Vip": "admin_state_up pool_id address protocol_port",
-    "Vtep": "",
+    "Vtep": "management_ip management_port tunnel_zone_id bindings[] network_id port_name vlan_id state name tunnel_addresses[]",
     "Zone": "name type",
     "ZoneMember": "host_id ip",
 }
@@ -115,7 +116,7 @@ LEGACY_FIELDS = {
     "Subnet": "subnetAddr defaultGateway serverAddr dnsServerAddrs interfaceMTU enabled opt121Routes rtDstSubnet gateway",
     "TraceRequest": "name deviceType deviceId creationTimestampMs limit enabledRule",
     "Vip": "adminStateUp poolId address protocolPort",
-    "Vtep": "",
+    "Vtep": "name",
     "Zone": "name @type",
     "ZoneMember": "ip",
 }
@@ -128,5 +129,5 @@ SECRET_FIELDS = (
 TEXT_FIELDS = (
     "@type", "agenttype", "bindinghostid", "connectionstate", "deviceowner", "devicetype", "direction", "endpoint", "ethertype",
     "fragmentpolicy", "host", "hostid", "interfacename", "localdevicename", "mappingstatus", "name", "networktype", "nexthop",
-    "optname", "protocol", "providernetworktype", "servicetype", "status", "statuscode", "tenantid", "type",
+    "optname", "portname", "protocol", "providernetworktype", "servicetype", "state", "status", "statuscode", "tenantid", "type",
 )

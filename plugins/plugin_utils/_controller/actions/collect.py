@@ -126,6 +126,8 @@ class ActionModule(FleetAction):
         match job:
             case jobs.Round():
                 return self._run_round(host, job)
+            case jobs.AddToRound1():
+                host.add_to_round_1(self._record, host.run_with_retry(host.commands(*job.commands)))
             case jobs.WatchAgent():
                 return self._watch_agent(host, jobs.Round(number=2, params=job.params))
             case jobs.Watch():

@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 import re
 import tempfile
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
@@ -21,11 +21,12 @@ from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 
 from ..analysis import layers
-from ..analysis.check_config import with_own_checks
+from ..analysis.check_config import collection_checks, with_own_checks
 from ..analysis.connection_changes import WAIVABLE
 from ..checks import override_thresholds
 from ..diagnosis.commands import ANSIBLE_OPTIONS
 from ..diagnosis.waivers import load_waivers
+from ..model import Function
 from ..record.manifest import Criteria, RecordedOptions
 from ..record.playbooks import PLAYBOOKS, RECORD_OPTIONS, RESTRICTED_OPTIONS, TOOL_OPTIONS, Playbook, playbook_named
 from ..run import loaders
@@ -125,6 +126,16 @@ def directory_of_latest(playbook: Playbook, task_vars: Mapping[str, Any], templa
     return ""
 
 
+def _reject_untestable(required: Collection[Function]) -> None:
+    """Raise UserError if midonet_require names a function that no check can show working."""
+    if not required:  # spare most runs the loading of the checks
+        return
+    testable = {function for check in collection_checks() for function in check.definition.report.shows}
+    for function in required:
+        if function not in testable:
+            raise UserError(f"midonet_require={function} can never be met, because no run sends traffic to test it: leave it out")
+
+
 def _validate_options(playbook: Playbook, settings: Settings) -> None:
     """Raise UserError if an option is set that the playbook would ignore, or if a required option is missing.
 
@@ -134,8 +145,7 @@ def _validate_options(playbook: Playbook, settings: Settings) -> None:
     options = settings.options
     if options.dry_run and ("dry_run" not in playbook.options or options.handover):
         raise UserError(dry_run.UNSUPPORTED)
-    if "metadata" in options.require:
-        raise UserError("midonet_require=metadata can never be met, because no run sends a request to the metadata service: leave it out")
+    _reject_untestable(options.require)
     settings.reject_unsupported_options(playbook, RECORD_OPTIONS)
     if options.is_offline(playbook) and not playbook.merges:
         settings.reject_unsupported_options(playbook_named("analyse"), TOOL_OPTIONS, message_suffix=", and not on a record")

@@ -501,7 +501,9 @@ def _vm_state(vm: Vm, *, affected: set[str], changing: set[str], waived: Collect
         return "not_running"
     if vm.port in waived:
         return "waived"
-    return "fine" if vm.attachment == "plugged" and vm.port not in unchecked else "unknown"
+    if vm.attachment != "plugged" or vm.port in unchecked:
+        return "unknown"
+    return "fine" if vm.is_simulated else "not_tested"
 
 
 def _unchecked_ports(inputs: DiagnosisInput, unknown: Iterable[Finding]) -> set[str]:

@@ -14,7 +14,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from ....module_utils._host.overlay import flow_sample
-from ..model import FUNCTIONS, SUSPECTED, TOLERABLE_LOSS, UNPROBED_RACKS, UNREPORTED, Finding, Function, Vm
+from ..model import FEATURES, FUNCTIONS, SUSPECTED, TOLERABLE_LOSS, UNPROBED_RACKS, UNREPORTED, Finding, Function, Vm
 from ..record.diagnosis import FunctionState, FunctionStatus, NotChecked, NumberedCause
 from ..texts import t
 from ..texts.plain import hosts, listed, natural_order
@@ -28,6 +28,7 @@ _SERVER_GROUPS: Mapping[Function, Sequence[str]] = {"changes": ("api", "zookeepe
 # The connectivity test only adds evidence, so a run without this role still counts as complete.
 _OPTIONAL_ROLE = "connectivity"
 _MAX_CAUSES = 4
+_MAX_VMS = 5
 # The functions that consist of tenants' services. The checks that break them have one subject for each service.
 _SERVICE_FUNCTIONS: Sequence[Function] = ("balancers", "vpns")
 
@@ -89,6 +90,7 @@ class Functions:
             or self._assess_unknown(function)
             or self._assess_seen_working(function)
             or self._assess_not_covered(function)
+            or self._assess_feature(function)
             or self._assess_configured(function)
         )
         seems_to_work = assessment.state in ("seen_working", "not_tested")
@@ -377,6 +379,15 @@ class Functions:
         return _Assessment(
             state, t("function_detail.no_servers", group=missing_groups[0]), fix=t("function_fix.no_servers", group=missing_groups[0])
         )
+
+    def _assess_feature(self, function: Function) -> _Assessment | None:
+        """Return "not_tested" with its VMs for a feature, which is neither simulated nor tested, and None for any other function."""
+        if function not in FEATURES:
+            return None
+        names = natural_order({vm.name for vm in self._impact.users_of(function)})
+        shown = t("title.more", title=listed(names[:_MAX_VMS]), n=len(names[_MAX_VMS:]))
+        detail = t("function_detail.users", vms=shown) if names else t(f"function_idle.{function}")
+        return _Assessment("not_tested", detail, fix=t("function_fix.feature"))
 
     def _assess_configured(self, function: Function) -> _Assessment:
         """Return "not_tested": the cloud function's prerequisites were checked, but no traffic showed it working.

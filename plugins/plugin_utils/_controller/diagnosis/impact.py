@@ -14,7 +14,7 @@ from typing import Any
 
 from msgspec import Struct, field
 
-from ..model import AFFECTED_PORTS, FUNCTIONS, Cause, Finding, Function, RedundancyGroup, Subject, Vm
+from ..model import AFFECTED_PORTS, FEATURES, FUNCTIONS, Cause, Finding, Function, RedundancyGroup, Subject, Vm
 from ..record.diagnosis import AffectedProject, AffectedVm, CauseEntry, ImpactEntry, NumberedCause
 from ..texts import t
 from ..texts.plain import natural
@@ -334,7 +334,13 @@ class Impact(Struct, frozen=True, dict=True):
         """Select the VMs that have this function when the cloud is healthy; "outside" is external connectivity."""
         if function == "outside":
             return [vm for vm in vms if vm.has_external_connectivity or vm.floating_ips]
+        if function in FEATURES:
+            return [vm for vm in vms if function in vm.features]
         return vms if self.is_offered(function) else []
+
+    def users_of(self, feature: Function) -> Sequence[Vm]:
+        """Return the running VMs that use a feature, such as "peering"."""
+        return self._vms_using(feature, self._running_vms)
 
     def is_offered(self, function: Function) -> bool:
         """Return whether the cloud offers a function such as metadata, which is assumed unless `providers` has None for it."""

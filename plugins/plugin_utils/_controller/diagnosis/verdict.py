@@ -239,7 +239,8 @@ def summarise_functions(diagnosis: Diagnosis) -> str:
             )
     degraded = (function for function in diagnosis["functions"] if function["state"] == "degraded" and not function["causes"])
     services = [f"{t('function.' + function['name'])}: {function['detail']}" for function in degraded]
-    return "; ".join(filter(None, (*services, ", ".join(parts), diagnosis["verdict"]["scope"])))
+    untested_vms = t("verdict.untested_vms", n=diagnosis["vms"].get("not_tested", 0))
+    return "; ".join(filter(None, (*services, ", ".join(parts), untested_vms, diagnosis["verdict"]["scope"])))
 
 
 def last_line(diagnosis: Diagnosis) -> str:

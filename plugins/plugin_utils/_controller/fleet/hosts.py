@@ -131,11 +131,6 @@ class Host:
         return "compute" in self.groups or "gateway" in self.groups
 
     @property
-    def is_midonet_gateway(self) -> bool:
-        """Whether the host is a gateway that is expected to run a MidoNet agent, which starts its BGP daemons."""
-        return "gateway" in self.groups
-
-    @property
     def is_plain_router(self) -> bool:
         """Whether the host is a gateway without an agent, which speaks BGP with its own FRR or Quagga."""
         return not self.is_agent and "gateway" in (self.info["without_agent"] or ())

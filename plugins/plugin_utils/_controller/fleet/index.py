@@ -77,11 +77,13 @@ class Fleet(Struct, dict=True):
     def bindings(self) -> Iterable[NsdbBinding]:
         """NSDB's port bindings that have both a host ID and an interface, sorted and without duplicates.
 
-        A version 1 health monitor that has moved from a dead host leaves its old port bound there for ever. That binding is left out.
+        A version 1 health monitor that has moved from a dead host leaves its old port bound there for ever, and so does a BGP speaker that
+        has lost its last peer. Those bindings are left out.
         """
         monitor_ports = [port for port in self.topology.ports.values() if port.role == "monitor"]
         running = {(port.device_id, port.interface) for port in monitor_ports if port.is_active}
         replaced = {port.id for port in monitor_ports if not port.is_active and (port.device_id, port.interface) in running}
+        replaced.update(port.id for port in self.topology.leftover_speaker_ports)
         bindings = set()
         for binding in self.topology.bindings.known:
             host_id = binding.host_id

@@ -8,10 +8,12 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from ..model import Function, RedundancyGroup
 from ..topology.explain import names
+from ..topology.features import users_by_feature
 from ..topology.model import NeutronObjects, Port, group_by
 from .agent import metadata
 from .agent.software import writes_to_cassandra
-from .bgp.daemons import are_sessions_known, count_working_sessions, daemons_of, has_peers
+from .bgp.daemons import are_sessions_known, daemons_of, has_peers
+from .bgp.speakers import count_uplink_sessions
 from .cassandra.ring import build_ring
 from .hosts import Host
 from .index import Fleet
@@ -23,7 +25,7 @@ def providers(fleet: Fleet) -> dict[Function, list[str] | None]:
     """Map each cloud function, such as "dhcp", to the hosts of this run that provide it or may provide it.
 
     The value is None if the topology or the settings show that the cloud does not have the function, like tunnels on a single host.
-    Load balancers and VPNs are listed only in a cloud that has some.
+    Load balancers, VPNs and features such as router peering are listed only in a cloud that has them.
     """
     agents = [host.name for host in fleet.agents]
     is_single_host = len(agents) == 1 and len(fleet.topology.hosts) == 1
@@ -39,6 +41,7 @@ def providers(fleet: Fleet) -> dict[Function, list[str] | None]:
         "metadata": None if lacks_metadata else [host.name for host in computes],
         "changes": agents,
         **{function: agents for function, is_used in services.items() if is_used},
+        **dict.fromkeys(users_by_feature(fleet.topology), agents),
     }
 
 
@@ -114,7 +117,7 @@ def _attracts_traffic(fleet: Fleet, gateway: str, exit_ports: Sequence[Port]) ->
     if daemons is None:
         return None
     needs_bgp = bool(daemons) or all(port.is_uplink and has_peers(fleet, port.device_id) for port in usable)
-    if not needs_bgp or any(map(count_working_sessions, daemons)):
+    if not needs_bgp or count_uplink_sessions(fleet, fleet.by_name[gateway], daemons):
         return True
     return False if all(map(are_sessions_known, daemons)) else None
 

@@ -14,7 +14,7 @@ FORMAT = 4
 Outcome = Literal["faults", "incomplete", "partial", "unexplained", "healthy"]
 EvidenceSource = Literal["live", "replay"]
 FixOutcome = Literal["unchecked", "replaced", "improved", "unseen", "fixed"]
-VmState = Literal["fine", "transitional", "not_running", "affected", "waived", "unknown"]
+VmState = Literal["fine", "not_tested", "transitional", "not_running", "affected", "waived", "unknown"]
 FunctionState = Literal["seen_working", "not_tested", "degraded", "broken", "unknown", "not_offered", "left_out"]
 
 
@@ -449,7 +449,7 @@ class Diagnosis(_WithOwnChecks, _WithEarlierCauses, _WithSelection):
     waived_causes: Annotated[list[CauseEntry], "Waived causes and their symptoms. They do not affect the verdict."]
     unknown: Annotated[list[UnknownGroup], "What could not be checked, by reason."]
     notes: Annotated[list[Note], "Information about the whole fleet that is not a fault."]
-    vms: Annotated[dict[VmState, int], "Ports of VMs by state: fine, transitional, not_running, affected, waived and unknown."]
+    vms: Annotated[dict[VmState, int], "Ports of VMs by state: fine, not_tested, transitional, not_running, affected, waived and unknown."]
     affected_vm_count: Annotated[int, "VMs that have lost a function. Each counts once, whatever the number of its ports and causes."]
     out_of_service: Annotated[list[OutOfServiceEntry], "The hosts that are in maintenance, and those that are waived as a whole."]
     ignored_waivers: Annotated[list[Note], "The waivers that match a finding and do not apply, with the reason."]

@@ -25,6 +25,12 @@ class Round(_Job):
     replaces_earlier: bool = False
 
 
+class AddToRound1(_Job):
+    """A job that runs commands which the host's groups do not call for, and saves their output with round 1."""
+
+    commands: list[str]
+
+
 class WatchAgent(_Job):
     """A job that repeats round 2 until it is clear whether the host's agent is processing packets."""
 
@@ -80,7 +86,7 @@ class Store(_Job):
     files: list[str]
 
 
-Job = Round | WatchAgent | Watch | ReadTopology | ListVms | RunTestCommand | Fetch | Store
+Job = Round | AddToRound1 | WatchAgent | Watch | ReadTopology | ListVms | RunTestCommand | Fetch | Store
 
 
 class Result(Struct):

@@ -29,6 +29,7 @@ from .steps import (
     repair,
     report,
     slices,
+    speakers,
     vms,
     waiting,
     watch,
@@ -39,6 +40,7 @@ Stage = Callable[[RunState], Iterable[Step] | None]
 _TROUBLESHOOT: Sequence[Stage] = (
     records.create,
     collect.round_1_and_topology,  # a large fleet collects from its servers first, and from the rest while reading the topology
+    speakers.collect_bgp,  # if a compute host runs a BGP speaker
     collect.nova_states,
     confirm.start_verifying_intents,  # a large cloud is simulated in the background, until check_and_confirm needs the result
     planning.plan_round_2,  # also shows the causes that are certain already
@@ -72,6 +74,7 @@ STAGES: dict[str, Sequence[Stage]] = {
     "smoke": (
         records.create,
         collect.round_1_and_topology,
+        speakers.collect_bgp,
         collect.nova_states,
         waiting.wait_until_healthy,  # with midonet_wait
         confirm.start_verifying_intents,
@@ -86,6 +89,7 @@ STAGES: dict[str, Sequence[Stage]] = {
     "role": (  # one layer's role in the user's own playbook
         records.create,
         collect.round_1_and_topology,
+        speakers.collect_bgp,
         collect.nova_states,
         planning.plan_round_2,
         connectivity.begin_test,
@@ -111,6 +115,7 @@ STAGES: dict[str, Sequence[Stage]] = {
         slices.fetch,  # with midonet_handover
         records.create,
         collect.round_1_and_topology,
+        speakers.collect_bgp,
         collect.nova_states,
         confirm.start_verifying_intents,
         planning.plan_round_2,

@@ -357,6 +357,7 @@ verdict:
   line_healthy: "healthy: no fault found"
   first_functions: "{n:function} {state}"
   further_functions: "{n} {state}"
+  untested_vms: ["{n:VM} not tested", ""]
   accept: -e midonet_accept_incomplete=true makes this exit code 0.
 
 # The time and source of the evidence behind a verdict.
@@ -374,6 +375,10 @@ function:
   changes: making changes
   balancers: load balancers
   vpns: VPNs
+  vteps: hardware VTEPs
+  peering: router peering
+  insertion: service insertion
+  fip64: FIP64
 function_state:
   seen_working: seen working
   not_tested: not tested
@@ -399,6 +404,7 @@ function_detail:
   one_host: this run has only one agent
   unchecked: "traffic showed it {where}, but {gap}"
   no_servers: this run has no host of the group {group}
+  users: used by {vms}
   up: "{n} of {n} up by their own state"
   down: "{n} of {total} down"
   degraded: "{n} of {total} partly down"
@@ -412,6 +418,10 @@ function_idle:
   changes: no test port was created
   balancers: no connection was made
   vpns: no connection was made
+  vteps: &unused no running VM is known to use it
+  peering: *unused
+  insertion: *unused
+  fip64: *unused
 function_absent:
   tunnels: the cloud has a single agent
   outside: no virtual router has an uplink
@@ -425,6 +435,7 @@ function_fix:
   metadata: request http://169.254.169.254/latest/meta-data/ from a VM; no run does that
   changes: *test
   services: open a connection through one of them; no run does that
+  feature: open a connection through it; no run does that, and the simulation stops there
   selection: run again without midonet_checks
   no_servers: add the hosts of the group {group} to the inventory and the run
   unknown: look up the failed command under "Not checked" in the report, correct it and run again
@@ -1265,6 +1276,7 @@ locate:
   role_assumed: allowed to use this address, and assumed to hold it
   unknown_holder: 'no table shows which VM has {address}; it may be the one on {taps}, so name it as {address}@TAP'
   role_vlan: taken for a physical machine in VLAN {vlan}
+  role_vtep: taken for a server behind a hardware VTEP
   role_given: assumed to have this address, which no table shows
   role_reserved: a reserved address, such as one for failover
   not_held: No VM that may use {address} has announced it. Its holder must send a gratuitous ARP reply, because MidoNet ignores such requests

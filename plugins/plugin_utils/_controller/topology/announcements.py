@@ -36,6 +36,10 @@ class Announcements:
             return False
         return any(contains(prefix, address) for prefix in self.expected(edge))
 
+    def is_routed_upstream(self, edge: str) -> bool:
+        """Return whether the upstream routers must have static routes anyway, because Neutron's speaker announces no external network."""
+        return edge in self._topology.speaker_ports
+
     def expected(self, edge: str) -> list[str]:
         """Return the prefixes that an edge router should announce: the IPv4 subnets of Neutron's external networks.
 

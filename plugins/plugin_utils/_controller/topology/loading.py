@@ -109,7 +109,7 @@ def _completeness(attempt: _Attempt) -> tuple[int, ...]:
 def _add_from_other_hosts(topology: Topology, attempts: Sequence[_Attempt]) -> None:
     """Add data that only other hosts read to the chosen topology.
 
-    Neutron's lists may have been fetched by another host, and only the API knows the connection state of VTEPs.
+    Neutron's lists may have been fetched by another host, and so may the VTEPs, which a snapshot of 2015.06 or an older record lacks.
     """
     for attempt in attempts:
         other = attempt.topology

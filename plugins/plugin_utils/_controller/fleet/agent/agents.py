@@ -158,10 +158,14 @@ def _taken_udp_ports(host: Host) -> list[str] | None:
     if not host.lists_all("sockets"):
         return None
     overlay_port = setting(host, "vxlan_overlay_udp_port") or _DEFAULT_OVERLAY_UDP_PORT
-    vtep_port = setting(host, "vxlan_vtep_udp_port") or _DEFAULT_VTEP_UDP_PORT
-    taken = [f"{port} ({', '.join(owners[port])})" for port in (overlay_port, vtep_port) if port in owners]
+    taken = [f"{port} ({', '.join(owners[port])})" for port in (overlay_port, vtep_udp_port(host)) if port in owners]
     # Only root can see who owns a port.
     return certain(taken, is_complete=host.collection_state("sockets") == "known")
+
+
+def vtep_udp_port(host: Host) -> int:
+    """Return the UDP port on which a host exchanges VXLAN with hardware VTEPs."""
+    return setting(host, "vxlan_vtep_udp_port") or _DEFAULT_VTEP_UDP_PORT
 
 
 def tunnel_udp_port(host: Host) -> int:

@@ -63,7 +63,8 @@ class RevalidatedFlows(HostEntry, kw_only=True):
     outdated_at: Annotated[float | None, "When a change of the last minutes made it wrong, in seconds since 1970."] = None
     traffic: Annotated[str, "Its ingress port, destination, service and ending."] = ""
     agreeing: Annotated[list[str], "The same for each flow of the host that agrees; only in a confirmation."] = field(default_factory=list)
-    outvotes_us: Annotated[bool, "Several agents do the same, and nothing supports the simulator."] = False
+    outvotes_us: Annotated[bool, "Several agents do the same, or its connections are answered, and nothing supports the simulator."] = False
+    is_answered: Annotated[bool, "The topology drops its packets, but its new connections are answered."] = False
 
 
 class FlowCounts(Struct, kw_only=True):
@@ -118,6 +119,24 @@ class FlowReplay(Struct, frozen=True):
         sent = self.flow.sent
         addresses = {(delivery.packet.source, delivery.packet.destination) for delivery in self.outcome.deliveries}
         return is_flooded and bool(addresses) and (sent is None or (sent.source, sent.destination) not in addresses)
+
+    @property
+    def has_failed(self) -> bool:
+        """Whether a new connection of this flow was dropped, or got no reply."""
+        return self.flow.is_opening and (self.flow.sent is None or bool(self.handshakes and self.handshakes["failed"]))
+
+    def was_answered_since_change(self, uuids: Iterable[str] = ()) -> bool:
+        """Return whether a new connection got its reply when no flow from before the last change could be left.
+
+        Args:
+            uuids: The objects whose changes count, besides those on the flow's path. Only NSDB shows when they were written.
+        """
+        topology = self.revalidator.topology
+        idle_s = self.handshakes["idle_s"] if self.handshakes and self.handshakes["completed"] else None
+        if idle_s is None or self.host.collected_at is None or topology.origin.source != "nsdb":
+            return False
+        written_at = max((topology.write_times_s.get(uuid, 0) for uuid in (*uuids, *objects_on_path(topology, self.outcome))), default=0)
+        return self.host.collected_at - idle_s - written_at > FLOW_LIFETIME_S
 
     def matches_traffic_key(self, traffic: str) -> bool:
         """Return whether this flow has the ingress port, destination and service in another flow's `traffic` key.
@@ -247,14 +266,20 @@ def _agreement_entry(host: Host, replays: Sequence[FlowReplay]) -> RevalidatedFl
 def _outvoted_decisions(replays: Sequence[FlowReplay]) -> set[tuple[str, str]]:
     """Return the simulator's decisions, as (termination, service), that are in doubt because the agents outvote them.
 
-    No flow agrees with such a decision, and at least three agents disagree in the same way: the simulated reason is the same, and their
-    flows all drop or all forward.
+    No flow agrees with such a decision. Either at least three agents disagree in the same way: the simulated reason is the same, and
+    their flows all drop or all forward. Or the decision is a drop, but new connections were answered and none failed.
     """
     supported = {replay.decision for replay in replays if replay.verdict == "agrees"}
-    unsupported = (replay for replay in replays if replay.verdict == "disagrees" and replay.decision not in supported)
+    unsupported = [replay for replay in replays if replay.verdict == "disagrees" and replay.decision not in supported]
+    answered = {replay.decision for replay in unsupported if _is_answered_although_dropped(replay)}
+    answered -= {replay.decision for replay in replays if replay.has_failed}
     by_kind = group_by(unsupported, lambda replay: (replay.outcome.terminations[0].reason, replay.flow.sent is None))
     widespread = (group for group in by_kind.values() if len({replay.host for replay in group}) >= _MIN_AGENTS_TO_OUTVOTE)
-    return {replay.decision for group in widespread for replay in group}
+    return answered.union(replay.decision for group in widespread for replay in group)
+
+
+def _is_answered_although_dropped(replay: FlowReplay) -> bool:
+    return replay.outcome.disposition is Disposition.DROPPED and replay.was_answered_since_change()
 
 
 def _history_window(topology: Topology, max_age_s: int = sys.maxsize) -> HistoryWindow | None:
@@ -280,8 +305,12 @@ def _disagreements(
     """
     disagreeing = [replay for replay in replays if replay.verdict == "disagrees"]
     by_ends = group_by(disagreeing, lambda replay: (replay.flow.port_id, replay.termination))
-    # Prefer a flow that opens a connection as the example, because it cannot be a reply.
-    examples = [min(group, key=lambda replay: (not replay.flow.is_opening, replay.decision)) for _ends, group in sorted(by_ends.items())]
+
+    def preference(replay: FlowReplay) -> tuple[object, ...]:
+        """Prefer a flow that opens a connection as the example, because it cannot be a reply, and then one that was answered."""
+        return not replay.flow.is_opening, not (replay.decision in outvoted and _is_answered_although_dropped(replay)), replay.decision
+
+    examples = [min(group, key=preference) for _ends, group in sorted(by_ends.items())]
     entries = list(map(_disagreement_entry, examples))
     change_ages_s = []
     for entry, replay in zip(entries, examples[:_MAX_EXPLAINED], strict=False):
@@ -294,6 +323,7 @@ def _disagreements(
         entry.may_linger = max(change_ages_s, default=0) <= FLOW_LIFETIME_S
         entry.outdated_at = _outdated_at(recent_window, replay, entry.path.split())
         entry.outvotes_us = replay.decision in outvoted and not change_ages_s
+        entry.is_answered = _is_answered_although_dropped(replay)
     return entries
 
 

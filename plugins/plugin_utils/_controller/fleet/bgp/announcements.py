@@ -49,7 +49,7 @@ def wanted_networks(fleet: Fleet, host: Host, daemon: Daemon, all_announcements:
     A gateway without an agent is compared with its own configuration, and a MidoNet gateway with NSDB. If NSDB's lists were not read, the
     daemon should announce the networks that all other daemons in its AS announce.
     """
-    if not host.is_midonet_gateway:
+    if not host.is_agent:
         return ExpectedNetworks(configured_networks(daemon), "configuration")
     lists = _network_lists(fleet, host, daemon)
     in_nsdb = sorted({normalise(entry.network) for networks in lists for entry in networks.known})

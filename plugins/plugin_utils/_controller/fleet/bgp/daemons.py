@@ -20,8 +20,9 @@ WORKING_STATES = ("established", "restarting")
 
 
 def bgp_hosts(fleet: Fleet) -> list[Host]:
-    """Return all gateways, with or without a MidoNet agent."""
-    return [host for host in fleet.hosts if host.is_midonet_gateway or host.is_plain_router]
+    """Return all gateways, with or without a MidoNet agent, and the other hosts on which the daemon of a BGP speaker was looked at."""
+    speakers = {fleet.name_by_host_id(port.host_id or "") for port in fleet.topology.speaker_ports.values()}
+    return [host for host in fleet.hosts if host.is_in("gateway") or host.is_plain_router or (host.name in speakers and daemons_of(host))]
 
 
 def daemons_of(host: Host) -> list[Daemon] | None:
@@ -32,7 +33,7 @@ def daemons_of(host: Host) -> list[Daemon] | None:
     bgp = host.facts["bgp"]
     if bgp is None:
         return None
-    daemons = [daemon for daemon in bgp["routers"] if _is_run_by_agent(daemon) == host.is_midonet_gateway]
+    daemons = [daemon for daemon in bgp["routers"] if _is_run_by_agent(daemon) == host.is_agent]
     if not daemons and _hides_namespaces(host, bgp["routers"]):
         return None
     return daemons
@@ -160,14 +161,21 @@ def has_peers(fleet: Fleet, router_id: str) -> bool | None:
     return certain(bool(peers.known), peers.is_whole)
 
 
+def speaker_port_of(fleet: Fleet, daemon: Daemon) -> Port | None:
+    """Return the port of the container in which a daemon runs as Neutron's BGP speaker, or None for any other daemon."""
+    return next((port for port in fleet.topology.speaker_ports.values() if port.interface == daemon["namespace"]), None)
+
+
 def ports_of(fleet: Fleet, host: Host, daemon: Daemon) -> dict[str, Port]:
     """Return the router ports that have one of the daemon's addresses, by UUID.
 
     Several routers can use the same address, so ports that are bound to the daemon's host take precedence. If that still leaves
-    ports of several routers, the daemon's router is unknown and the result is empty.
+    ports of several routers, the daemon's router is unknown and the result is empty. A speaker's namespace names its router.
     """
     addresses = set(map(without_prefix_length, daemon["addresses"] or ()))
     ports = [port for port in fleet.topology.router_ports if without_prefix_length(port.address) in addresses]
+    if speaker := speaker_port_of(fleet, daemon):
+        return {port.id: port for port in (speaker, *ports) if port.device_id == speaker.device_id}
     bound_here = [port for port in ports if fleet.name_by_host_id(port.host_id or "") == host.name]
     candidates = bound_here or ports
     if len({port.device_id for port in candidates}) > 1:

@@ -20,12 +20,12 @@ from .daemons import (
     are_sessions_known,
     as_numbers_by_router,
     bgp_hosts,
-    count_working_sessions,
     daemons_of,
     has_peers,
     nsdb_lists_as_numbers,
     why_daemons_are_unknown,
 )
+from .speakers import count_uplink_sessions
 
 
 class Gateway(HostEntry, kw_only=True):
@@ -103,7 +103,7 @@ def _gateway_entry(fleet: Fleet, host: Host, uplinks: int | None) -> Gateway:
         return replace(gateway, reason=why_daemons_are_unknown(host))
     all_sessions_known = all(map(are_sessions_known, daemons)) and host.is_complete("bgp", "bgp.namespaces", "bgp.summary")
     gateway.namespaces = certain(len(daemons), is_complete=host.is_complete("bgp", "bgp.namespaces"))
-    gateway.established = certain(sum(map(count_working_sessions, daemons)), is_complete=all_sessions_known)
+    gateway.established = certain(count_uplink_sessions(fleet, host, daemons), is_complete=all_sessions_known)
     if uplinks is None:
         gateway.reason = fleet.topology.origin.reason
     return gateway

@@ -28,11 +28,13 @@ from .daemons import (
     nsdb_lists_as_numbers,
     peers_of,
     ports_of,
+    speaker_port_of,
     why_daemons_are_unknown,
     without_prefix_length,
     works_in_nsdb,
 )
 from .route_stages import RouteStop, default_route_stop
+from .speakers import daemons_in_use
 
 
 class BgpRouter(HostEntry, kw_only=True):
@@ -90,15 +92,16 @@ def build_bgp_routers(fleet: Fleet) -> Built[list[BgpRouter]]:
     uplinks = _uplinks_by_address(fleet)
     routers: list[BgpRouter] = []
     for host in bgp_hosts(fleet):
-        daemons = daemons_of(host)
+        daemons = daemons_in_use(fleet, host)
         if daemons is None:
-            routers.append(BgpRouter(host=host.name, by_agent=host.is_midonet_gateway, reason=why_daemons_are_unknown(host)))
+            routers.append(BgpRouter(host=host.name, by_agent=host.is_agent, reason=why_daemons_are_unknown(host)))
             continue
         for daemon in daemons:
             router = _router_entry(fleet, host, daemon)
             wanted = announcements.wanted_networks(fleet, host, daemon, all_announcements)
             _add_interfaces(router, host, daemon)
-            _add_uplink(router, uplinks)
+            if not speaker_port_of(fleet, daemon):  # binding an uplink again does nothing for a speaker
+                _add_uplink(router, uplinks)
             _add_announcements(router, host, daemon, wanted)
             _add_peer_mismatches(router, fleet, host, daemon)
             routers.append(router)
@@ -110,7 +113,7 @@ def _router_entry(fleet: Fleet, host: Host, daemon: Daemon) -> BgpRouter:
 
     A vtysh timeout counts as a hang only if NSDB confirms that the daemon has neither a session nor a learned route.
     """
-    by_agent = host.is_midonet_gateway
+    by_agent = host.is_agent
     router = BgpRouter(
         host=host.name,
         namespace=namespace_label(daemon),
@@ -140,7 +143,7 @@ def _why_values_may_be_null(fleet: Fleet, host: Host) -> str | None:
 
     A gateway without an agent depends only on its daemon's output. A MidoNet gateway also needs the topology.
     """
-    if not host.is_midonet_gateway:
+    if not host.is_agent:
         return "the daemon's output was incomplete, or it has too many routes to list"
     if not (fleet.topology.ports.was_read and fleet.topology.routers.was_read):
         return fleet.topology.origin.reason
@@ -262,9 +265,7 @@ def _add_peer_mismatches(router: BgpRouter, fleet: Fleet, host: Host, daemon: Da
         configured = {neighbour["address"]: neighbour["remote_as"] for neighbour in daemon["configured"]["neighbours"]}
         router.unknown_peers = sorted(configured.keys() - running.keys())
         router.other_as_peers = _peers_with_other_as(running, configured)
-    expected = (
-        _peer_as_numbers_in_nsdb(fleet, host, daemon) if host.is_midonet_gateway else _as_numbers_of_inventory_peers(fleet, host, daemon)
-    )
+    expected = _peer_as_numbers_in_nsdb(fleet, host, daemon) if host.is_agent else _as_numbers_of_inventory_peers(fleet, host, daemon)
     if expected is None:
         return
     mismatched = _peers_with_other_as(running, expected)

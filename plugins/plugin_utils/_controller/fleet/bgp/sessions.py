@@ -19,8 +19,9 @@ from ..hosts import Host
 from ..index import Fleet
 from ..majority import lower
 from . import down_reasons
-from .daemons import bgp_hosts, daemons_of, namespace_label, peers_of, received_prefixes, session_details, why_daemons_are_unknown
+from .daemons import bgp_hosts, namespace_label, peers_of, received_prefixes, session_details, why_daemons_are_unknown
 from .route_stages import find_denying_filter
+from .speakers import daemons_in_use, held_by_other_daemon
 
 
 class BgpPeer(PairEntry, kw_only=True):
@@ -53,16 +54,18 @@ def build_bgp_peers(fleet: Fleet) -> Built[list[BgpPeer]]:
 
 def _session_entries(fleet: Fleet, host: Host) -> Iterator[BgpPeer]:
     """Yield an entry for each BGP session of a host, and a placeholder with a reason wherever the sessions are unknown."""
-    placeholder = BgpPeer(host=host.name, key="", peer="", by_agent=host.is_midonet_gateway, agent_uptime_s=_service_uptime_s(host))
-    daemons = daemons_of(host)
+    placeholder = BgpPeer(host=host.name, key="", peer="", by_agent=host.is_agent, agent_uptime_s=_service_uptime_s(host))
+    daemons = daemons_in_use(fleet, host)
     if daemons is None:
         yield replace(placeholder, reason=why_daemons_are_unknown(host))
         return
     for daemon in daemons:
         if daemon["peers"] is None:
             yield replace(placeholder, namespace=namespace_label(daemon), reason=_why_no_summary(host))
+        held_elsewhere = held_by_other_daemon(fleet, host, daemon)
         for peer in peers_of(daemon):
-            yield _session_entry(fleet, host, daemon, peer)
+            if peer["state"] == "established" or peer["address"] not in held_elsewhere:
+                yield _session_entry(fleet, host, daemon, peer)
 
 
 def _why_no_summary(host: Host) -> str:
@@ -84,7 +87,7 @@ def _session_entry(fleet: Fleet, host: Host, daemon: Daemon, peer: Peer) -> BgpP
         key=peer["address"],
         peer="",
         namespace=namespace_label(daemon),
-        by_agent=host.is_midonet_gateway,
+        by_agent=host.is_agent,
         address=peer["address"],
         session={**peer, "prefixes_received": received_prefixes(peer), "neighbour_state": lower(_neighbour_state(host, peer))},
         inbound_filter=find_denying_filter(daemon, peer, "in"),
@@ -95,7 +98,7 @@ def _session_entry(fleet: Fleet, host: Host, daemon: Daemon, peer: Peer) -> BgpP
         last_reset_reason=details["last_reset_reason"] if details else None,
         down_for=_downtime(peer),
     )
-    if not host.is_midonet_gateway and peer["address"]:
+    if not host.is_agent and peer["address"]:
         entry.peer = fleet.name_by_address(peer["address"])
         entry.key = _plain_router_key(entry)
     down_reason = down_reasons.find_down_reason(host, daemon, peer)
@@ -124,7 +127,7 @@ def _plain_router_key(entry: BgpPeer) -> str:
 
 def _service_uptime_s(host: Host) -> int | None:
     """Return the uptime in seconds of the host's agent, or of bgpd on a gateway without an agent; None if unknown."""
-    return host.agent["uptime_s"] if host.is_midonet_gateway else host.process_age_s("bgpd")
+    return host.agent["uptime_s"] if host.is_agent else host.process_age_s("bgpd")
 
 
 def _downtime(peer: Peer) -> str | None:
@@ -142,7 +145,7 @@ def _neighbour_state(host: Host, peer: Peer) -> str | None:
 
     An agent's daemon uses the table of its namespace, which the peer's row already includes. Any other uses the host's table.
     """
-    if host.is_midonet_gateway:
+    if host.is_agent:
         return peer["neighbour_state"]
     for neighbour in host.facts["neighbours"] or ():
         if neighbour["address"] == peer["address"]:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Describe tunnel zones and hardware VTEPs, and find hosts that must reach each other but share no zone.
+"""Describe tunnel zones, and find hosts that must reach each other but share no zone.
 
 An agent drops packets for a host that shares no zone with it. Hosts must reach each other if they have ports on the same virtual bridge,
 and gateways must reach hosts with VMs.
@@ -10,15 +10,14 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated
 
 from msgspec import Struct
 
 from ...network import ip
 from ...topology.explain.remedies import midonet_cli
 from ...topology.model import Host as NsdbHost
-from ...topology.model import Vtep, Zone, ZoneMember, group_by
-from ...topology.model.fields import as_data, data_type
+from ...topology.model import Zone, ZoneMember, group_by
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -352,28 +351,3 @@ def _possible_computes_outside_run(fleet: Fleet) -> set[str]:
     if not fleet.topology.ports.was_read or fleet.topology.is_partial_read:
         return set(agents.values())
     return {agents[port.host_id] for port in fleet.topology.ports.values() if port.kind == "bridge" and port.host_id in agents}
-
-
-# --- hardware VTEPs: switches that connect physical servers to virtual bridges
-
-
-if TYPE_CHECKING:
-    VtepEntry = dict[str, Any]
-else:
-    VtepEntry = data_type(Vtep)
-
-
-@fleet_fact("vteps")
-def build_vteps(fleet: Fleet) -> Built[Iterable[VtepEntry] | None]:
-    """List the hardware VTEPs; null if the cloud may have some but the API did not list them."""
-    shared = fleet.topology_evidence("topology.rest")
-    vteps = fleet.topology.vteps
-    if vteps.was_read:
-        host = fleet.topology.origin.vteps_host  # the host whose API response listed them
-        return as_data(vteps.known), about(shared=[{"host": host, "item": "topology.rest"}] if host else shared)
-    zones = fleet.topology.zones
-    if not zones.was_read:
-        return None, about("unknown", fleet.topology.origin.reason, shared=shared)
-    if any(zone.type == "vtep" for zone in zones.values()):
-        return None, about("unknown", "the REST API did not list the hardware VTEPs", shared=shared)
-    return [], about(shared=shared)

@@ -15,9 +15,11 @@ from ...topology.explain import changes, names
 from ...topology.explain.events import Event
 from ...topology.model import BrokenObject, Topology
 from ...topology.model.gaps import gaps
+from ..agent.flows import FlowReplay, RevalidatedFlows
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, Entry, about
 from ..index import Fleet
+from .answered_connections import AnsweredConnections
 
 Kind = Literal[
     "missing_chain", "not_made", "too_open", "drift", "leftover", "broken", "disabled", "dead_end", "choice",
@@ -44,6 +46,7 @@ class TopologyProblem(Struct, kw_only=True):
     sender: Annotated[str, "UUID of the port whose connection showed it, if any."] = ""
     nodes: Annotated[str, "UUIDs of the further objects that show it, with spaces between them."] = ""
     changed: Annotated[str, "When and by whom the object that shows it was last changed, as a clause; empty if NSDB does not tell."] = ""
+    answered: Annotated[str, "A connection that it should block and that was answered, while none failed; empty if there is none."] = ""
     reason: Annotated[str | None, "Why it is unknown."] = None
 
 
@@ -100,7 +103,9 @@ def assume_no_focus() -> Focus:
 
 
 @fleet_fact("topology_problems")
-def build_topology_problems(fleet: Fleet, verifier: Verifier, focus: Focus) -> Built[Iterable[TopologyProblem] | None]:
+def build_topology_problems(
+    fleet: Fleet, verifier: Verifier, focus: Focus, replays: list[FlowReplay], revalidated_flows: Iterable[RevalidatedFlows]
+) -> Built[Iterable[TopologyProblem] | None]:
     """List the problems in the virtual topology, with a placeholder for each kind that has none.
 
     Null if the ports were not read, or only a part of the topology was and no VM is in question.
@@ -108,10 +113,18 @@ def build_topology_problems(fleet: Fleet, verifier: Verifier, focus: Focus) -> B
     topology = fleet.topology
     if not topology.ports.was_read or (topology.is_partial_read and not focus.ports):
         return None, _about_missing_ports(fleet)
-    entries = verifier(topology, focus.ports)
+    traffic = AnsweredConnections(topology, replays, revalidated_flows)
+    entries = [_against_traffic(entry, traffic) for entry in verifier(topology, focus.ports)]
     if focus.ports and not focus.is_recheck:
         entries = [entry if entry.key else replace(entry, problem=None, reason=_ONLY_SOME_VMS) for entry in entries]
     return entries, about(shared=_shared_evidence(fleet))
+
+
+def _against_traffic(entry: TopologyProblem, traffic: AnsweredConnections) -> TopologyProblem:
+    """Add a connection that contradicts a problem which only the simulation shows. A difference from Neutron exists either way."""
+    if entry.kind != "broken" or not entry.problem:
+        return entry
+    return replace(entry, answered=traffic.refuting({entry.key, *entry.nodes.split()}, {entry.sender, *entry.vm_ports}))
 
 
 @fleet_fact("topology_coverage")

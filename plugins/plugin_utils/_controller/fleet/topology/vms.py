@@ -11,7 +11,9 @@ from msgspec.structs import asdict, replace
 from ...inventory.nova_vms import STOPPED_STATUSES
 from ...model import Attachment, Trunk, Vm
 from ...topology.explain import names
+from ...topology.features import users_by_feature
 from ...topology.model import NotSimulated, Port, Topology
+from ...topology.model.fields import feature_of
 from ...topology.relations import distances_from, floating_ips, vlan_networks
 from ...topology.vm_condition import has_ended, uncollected_hosts
 from ..agent.bindings import tap_name
@@ -172,6 +174,7 @@ def _vms_in_use(fleet: Fleet, running_ports: Collection[str]) -> list[Vm]:
     topology = fleet.topology
     externally_linked = _linked_to_outside(topology)
     trunks = _trunks_by_network(fleet)
+    feature_users = users_by_feature(topology)
     vms = []
     for port in topology.ports.values():
         is_in_use = port.host_id or port.id in running_ports
@@ -189,6 +192,8 @@ def _vms_in_use(fleet: Fleet, running_ports: Collection[str]) -> list[Vm]:
             floating_ips=addresses,
             has_external_connectivity=is_public or (port.device_id in externally_linked and _may_send_out(topology, port)),
             trunks=trunks.get(port.device_id, ()),
+            features=tuple(feature for feature, users in feature_users.items() if port.id in users or port.device_id in users),
+            is_simulated=feature_of(port) is None,
             **asdict(topology.owner(port.id)),
         )
         vms.append(vm)

@@ -31,7 +31,7 @@ class FirewallPort(HostEntry, kw_only=True):
     """A host firewall's verdict on the traffic of one service, in one direction."""
 
     service: Annotated[
-        str, "The service: tunnel, zookeeper, zookeeper_peers, zookeeper_election, cassandra, cassandra_gossip, api, metadata or minion."
+        str, "One of tunnel, vtep, zookeeper, zookeeper_peers, zookeeper_election, cassandra, cassandra_gossip, api, metadata and minion."
     ]
     key: Annotated[str, "Protocol and port, followed by 'out' for outgoing traffic."]
     outgoing: Annotated[bool, "Whether the host sends this traffic rather than receives it."]
@@ -39,7 +39,7 @@ class FirewallPort(HostEntry, kw_only=True):
     port: Annotated[int | None, "Destination port; null for a protocol without ports."] = None
     source: Annotated[str | None, "Address of a host that sends such packets; null for anywhere."] = None
     verdict: Annotated[Outcome | None, "The firewall's verdict."] = None
-    vm_ports: Annotated[list[str], "If it blocks the metadata of only some VMs, the UUIDs of their ports."] = field(default_factory=list)
+    vm_ports: Annotated[list[str], "If it would cut off only some VMs, the UUIDs of their ports."] = field(default_factory=list)
     is_reply: Annotated[bool, "The verdict is on the server's answers; the requests pass."] = False
     length: Annotated[int | None, "If packets of other lengths pass, a length that does not, in bytes."] = None
     rule: Annotated[str | None, "The rule or policy that decides."] = None
@@ -161,7 +161,7 @@ class _HostFirewall:
         may_be_other_traffic = test.depends_on_length or verdict.outcome == "redirect"
         if may_be_other_traffic and measured.outcome != "fails":
             measured = UNMEASURED
-        is_tunnel = port.service == "tunnel"
+        is_tunnel = port.service in ("tunnel", "vtep")
         if self._rules and verdict.outcome == "undecidable" and is_aimed_at(self._rules, verdict.rule, test.packet, is_tunnel):
             passed = self._traffic.tunnel_packets(port.host, port.key)
             port = replace(port, is_aimed=True, new_packets=_newly_stopped_packets(self._rules, verdict.rule), passed=passed)
@@ -209,9 +209,9 @@ def _is_proved_by_log(host: Host, service: str, verdict: FilterResult) -> bool:
 
 
 def _blocked_vms(service: RequiredTraffic, tests: Iterable[_PacketTest]) -> list[str]:
-    """Return the ports of the VMs whose metadata is blocked, or an empty list if that is all or none of them."""
+    """Return the ports of the VMs that lose the service if it is blocked, or an empty list if that is all or none of the host's."""
     if service.name != "metadata":
-        return []
+        return list(service.vm_ports)
     blocked = [test for test in tests if test.verdict.blocking_action]
     if any(test.clients is None for test in blocked):
         return []

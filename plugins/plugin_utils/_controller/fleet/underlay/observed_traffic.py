@@ -32,6 +32,7 @@ from ..overlay.pings import TunnelPair
 from ..overlay.tunnel_traffic import TunnelTraffic
 from ..server_ports import ensemble_ports, zookeeper_port
 
+_VTEP_PORT = "tnvxlan-vtep"
 # The results that a client can get from each firewall action.
 _FAILURES_BY_ACTION = {"drop": ("timeout", "lost"), "reject": ("unreachable", "refused", "lost"), "redirect": ("lost",)}
 _FAILURE_DESCRIPTIONS = {
@@ -251,7 +252,7 @@ class Traffic:
     def _tunnel_port_delta(self, host_name: str, key: str) -> LinkDelta | None:
         """Return the counter deltas of the host's tunnel port for a key such as "gre" or "udp/6677", or None if there are none."""
         host = self._fleet.by_name[host_name]
-        port_name = _tunnel_port_names(host).get(key, "")
+        port_name = {f"udp/{agents.vtep_udp_port(host)}": _VTEP_PORT, **_tunnel_port_names(host)}.get(key, "")
         port = host.tunnel_ports.get(port_name)
         return port["delta"] if port else None
 

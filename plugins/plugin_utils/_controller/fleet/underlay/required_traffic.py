@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache
 
 from msgspec import Struct, field
@@ -13,6 +13,7 @@ from msgspec.structs import replace
 
 from .....module_utils._host.overlay.mm_dpctl import Port
 from ...network.ip import host_of, is_address
+from ...topology.model import group_by
 from ..agent import agents, metadata
 from ..agent.software import MINION_ADDRESS, sends_to_minion
 from ..builders import intermediate
@@ -20,6 +21,7 @@ from ..hosts import Host
 from ..index import Fleet, FleetAddress
 from ..overlay import tunnels
 from ..overlay.tunnels import Endpoint
+from ..overlay.vteps import VtepPeer
 from ..overlay.zones import overlay_zones
 from ..server_ports import DEFAULT_CLIENT_PORTS, api_port, cassandra_port, ensemble_ports, gossip_port, zookeeper_port
 from .observed_traffic import Traffic
@@ -52,6 +54,7 @@ class RequiredTraffic(Struct):
         unmeasured_senders: The addresses of further senders, whose traffic the run did not measure.
         peers: All the addresses that a firewall fix must admit.
         why_maybe_unneeded: Why the host may not need this traffic. Empty if it certainly does.
+        vm_ports: The UUIDs of the ports of the VMs that need it, if not all of the host's do.
         has_reply: Whether the way of the TCP server's answer is known too. A server in a container answers through other hooks.
     """
 
@@ -63,11 +66,12 @@ class RequiredTraffic(Struct):
     peers: Peers = field(default_factory=Peers)
     why_maybe_unneeded: str = ""
     has_reply: bool = False
+    vm_ports: Sequence[str] = ()
 
     @property
     def lengths(self) -> range:
         """The lengths that its IP packets have, in bytes; empty if they are unknown."""
-        if self.name == "tunnel":
+        if self.name in ("tunnel", "vtep"):
             return _TUNNEL_LENGTHS
         return _TCP_LENGTHS if self.packet.protocol == "tcp" else range(0)
 
@@ -111,14 +115,17 @@ def find_required_traffic(
     metadata_clients: Mapping[str, Mapping[str, str]],
     traffic: Traffic,
     is_limited: bool,
+    vtep_peers: Iterable[VtepPeer] | None,
 ) -> dict[str, list[list[RequiredTraffic]]]:
     """Return the traffic that each host needs, by host name. The connections to all servers on one port share an inner list."""
     peer_lists = PeerLists(fleet, is_limited)
+    vteps_by_host = group_by(vtep_peers or (), lambda peer: peer.host)
     required = {}
     for host in fleet.hosts:
         services = list(_server_traffic(fleet, host, traffic, peer_lists))
         if host.name in metadata_clients:
             services.append(_metadata_traffic(metadata_clients[host.name]))
+        services += _vtep_traffic(host, vteps_by_host.get(host.name, ()))
         if host.is_agent:
             services[:0] = _tunnel_traffic(fleet, host, endpoint_by_host, probed_peers.get(host.name, ()), peer_lists)
         required[host.name] = [[service] for service in services] + list(_agent_traffic(host))
@@ -161,6 +168,21 @@ def _zone_tunnel(
     packet = tunnel_packet(host, endpoint.zone_type, first_sender, str(endpoint.address), endpoint.link or "")
     why_maybe_unneeded = "" if first_sender else _why_zones_are_incomplete(fleet)
     return RequiredTraffic("tunnel", packet, senders, unmeasured_senders=outside_run, peers=peers, why_maybe_unneeded=why_maybe_unneeded)
+
+
+def _vtep_traffic(host: Host, peers: Iterable[VtepPeer]) -> Iterator[RequiredTraffic]:
+    """Yield the VXLAN between a host and the hardware VTEPs that running VMs need there, whatever the type of its other zones."""
+    members = [peer for peer in peers if peer.has_address and peer.vm_ports]
+    if not members:
+        return
+    switches = {peer.vtep: peer.vtep_address for peer in members if peer.vtep_address}
+    address = str(members[0].address)
+    link = next((assigned["link"] for assigned in host.addresses if assigned["address"] == address), None)
+    packet = FirstPacket("udp", agents.vtep_udp_port(host), next(iter(switches.values()), ""), address, link or "", kind="tunnel")
+    vm_ports = sorted({port for peer in members for port in peer.vm_ports})
+    gap = "" if len(switches) == len(members) else "a VTEP has not reported its tunnel address"
+    yield RequiredTraffic("vtep", packet, switches, peers=Peers(tuple(switches.values()), gap), why_maybe_unneeded=gap, vm_ports=vm_ports)
+    yield RequiredTraffic("vtep", packet.reversed(), switches, why_maybe_unneeded=gap, vm_ports=vm_ports)
 
 
 def _guessed_tunnels(fleet: Fleet, host: Host) -> list[RequiredTraffic]:

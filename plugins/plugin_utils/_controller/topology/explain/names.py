@@ -28,6 +28,7 @@ _NOUNS = {
     "RouterArpEntry": "ARP entry of a router",
     "MacEntry": "MAC entry",
     "Lease": "DHCP entry",
+    "PeeringEntry": "remote MAC entry",
     "PortGroup": "port group",
 }
 _CHAIN_NAMES_BY_ROLE = {
@@ -103,6 +104,8 @@ def _port_without_vm(topology: Topology, port_id: str) -> NamedObject:
     virtual_port = topology.ports.get(port_id)
     if virtual_port is None:
         return NamedObject("port", port_id, port_id)
+    if vtep := topology.vteps.get(virtual_port.vtep_id or ""):
+        return NamedObject("port", port_id, f"to {vtep}")
     if virtual_port.role in ("container", "monitor"):  # these all have the same address
         return NamedObject(
             "port", port_id, f"{virtual_port.interface or virtual_port.address} of {device(topology, virtual_port.device_id)}"

@@ -164,14 +164,18 @@ def _wrong_arp_entries(cloud: Cloud, explainer: DropExplainer) -> Iterator[Probl
 
 
 def _stopped_speakers(cloud: Cloud) -> Iterator[Problem]:
-    """Yield a problem for each container of a tenant's BGP speaker that has a port and is stopped or has failed."""
+    """Yield a problem for each container of a BGP speaker that has a port and is stopped or has failed, and a note if it has no peer."""
     topology = cloud.topology
     for container in (container for container in topology.containers.values() if container.kind == "quagga"):
         port = topology.ports.get(container.port_id or "")
-        if port and (trouble := container_trouble(topology, container, "announces nothing")):
-            text = f"the BGP speaker of {names.device(topology, port.device_id)} {trouble.text}"
-            subject = names.NamedObject("container", container.id, container.id)
-            yield Problem(Kind.DEAD_END, subject, text, trouble.fix, cloud.vms_behind(port.device_id))
+        if port is None:
+            continue
+        speaker = f"the BGP speaker of {names.device(topology, port.device_id)}"
+        subject = names.NamedObject("container", container.id, container.id)
+        if port in topology.leftover_speaker_ports:
+            yield Problem(Kind.NOT_MADE, subject, f"{speaker} has no peer; its container and port are harmless leftovers", fix="", vms=[])
+        elif trouble := container_trouble(topology, container, "announces nothing"):
+            yield Problem(Kind.DEAD_END, subject, f"{speaker} {trouble.text}", trouble.fix, cloud.vms_behind(port.device_id))
 
 
 def _unbound_trunks(cloud: Cloud) -> Iterator[Problem]:
@@ -208,8 +212,9 @@ def _unannounced_networks(cloud: Cloud, vms: RunningVms, explainer: DropExplaine
                 vms_by_network[network].append(vm)
         if not announced and not vms_by_network:
             vms_by_network[None] = cloud.vms_behind(edge)
+        kind = Kind.DEAD_END if announcements.is_routed_upstream(edge) else Kind.BROKEN
         for network, affected in vms_by_network.items():
-            yield replace(Problem.of(explainer.explain_unannounced(edge, network), affected), kind=Kind.BROKEN, function="outside")
+            yield replace(Problem.of(explainer.explain_unannounced(edge, network), affected), kind=kind, function="outside")
 
 
 def _edge_of(topology: Topology, port_id: str) -> str:

@@ -19,6 +19,7 @@ from ...network.ip import PRIVATE_NETWORKS, MalformedAddress, is_in_network, is_
 from ...network.packet import ARP
 from ..audit import Kind, Problem
 from ..audit.cloud import Cloud
+from ..features import STOPS_AT
 from ..model import NotSimulated, Topology
 from ..model.gaps import gaps
 from ..progress import tracked
@@ -189,11 +190,13 @@ class Paths:
 
         A second entry marks the run as incomplete if all two-way traffic of a fault-level intent is unknown or filtered, so that nothing
         was verified. It is omitted if the cause is a host that MidoNet does not manage, or an incompletely read topology, which is reported
-        elsewhere.
+        elsewhere. Connections that stop at a feature, such as a service insertion, belong to its own line and get neither entry.
         """
-        reasons = reach.by_location(Disposition.UNKNOWN, unknown)
+        reasons = reach.by_location(Disposition.UNKNOWN, unknown).keys() - STOPS_AT.values()
+        if not reasons:
+            return
         yield not_simulated(min(reasons), self._affected_vms(intent))
-        unmodelled = [reason for reason in reasons if reason not in _UNMANAGED_HOST_REASONS or not self._topology.neutron.ports]
+        unmodelled = sorted(reasons.difference(_UNMANAGED_HOST_REASONS) if self._topology.neutron.ports else reasons)
         two_way = intent.connections & self._space.two_way
         known = two_way - unknown
         is_wholly_unchecked = two_way and not known - reach.connections(Disposition.FILTERED, known)

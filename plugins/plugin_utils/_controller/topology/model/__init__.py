@@ -26,7 +26,7 @@ from __future__ import annotations
 
 from .chains import Chain, Condition, Group, NatTarget, PortGroup, Rule
 from .devices import ArpEntry, BgpNetwork, BgpPeer, Bridge, Device, Lease, MacEntry, Port, Route, Router, RouterArpEntry, Subnet
-from .hosts import Binding, Host, Interface, Vtep, Zone, ZoneMember
+from .hosts import Binding, Host, Interface, Zone, ZoneMember
 from .neutron import (
     FloatingAddress,
     GroupRule,
@@ -44,7 +44,7 @@ from .neutron import (
 from .origin import BrokenObject, Change, Origin, SnapshotInfo
 from .owners import NameDirectory, Owner
 from .partial_collections import NotRead, NotSimulated, PartialCatalog, PartialListing, group_by
-from .services import Container, LoadBalancer, Pool, PoolMember, TraceRequest, Vip
+from .services import Container, LoadBalancer, Pool, PoolMember, TraceRequest, Vip, Vtep
 from .topology import Topology
 
 __all__ = [

@@ -13,7 +13,7 @@ from msgspec import Struct, field
 from .....module_utils._host.bgp import vtysh_neighbors
 from ...network.ip import parse_network
 from ...schema import SET_LATER
-from .fields import ADMIN_STATE, NAME, PROJECT, Keys, ip_address, ip_prefix, lower, mac_address, named, positive
+from .fields import ADMIN_STATE, NAME, PROJECT, Keys, PartOf, ip_address, ip_prefix, lower, mac_address, named, positive
 from .partial_collections import PartialListing, unread
 
 _IN_FILTER = Keys("inbound_filter_id", "inboundFilter", "inboundFilterId")
@@ -23,14 +23,6 @@ _OUT_FILTER = Keys("outbound_filter_id", "outboundFilter", "outboundFilterId")
 def _port_kind(type_name: str) -> str:
     """Reduce BridgePort (NSDB up to 2015.06), ExteriorBridge (the API before 2014.11) or Bridge to "bridge"; other kinds likewise."""
     return str.lower(type_name).removeprefix("exterior").removeprefix("interior").removesuffix("port")
-
-
-def _true_if_set(value: object) -> bool | None:
-    """Return True for a truthy value, and None otherwise.
-
-    Several source keys can feed the same field, and False would overwrite a True from an earlier key.
-    """
-    return True if value else None
 
 
 def _count(values: list[object] | str) -> int:
@@ -106,7 +98,7 @@ class Port(Struct, eq=False):
     """A port of a bridge or router."""
 
     id: Annotated[str, "UUID.", named("id")]
-    kind: Annotated[str, "router, bridge or vxlan.", Keys("", "type", "type", _port_kind, is_text=True)]
+    kind: Annotated[str, "router, bridge or vxlan.", Keys("", "type", "type", _port_kind, is_text=True), PartOf("vteps", "vxlan")]
     device_id: Annotated[str, "UUID of its router or bridge.", Keys("network_id|router_id", "device_id", "deviceId")]
     peer_id: Annotated[str | None, "UUID of the port at the other end of its link.", Keys("peer_id", "peerId", "peerId")] = None
     host_id: Annotated[str | None, "UUID of the host that it is bound to.", Keys("host_id", "hostId", "hostId")] = None
@@ -128,11 +120,17 @@ class Port(Struct, eq=False):
         int | None, "Its tunnel key; from 5.2 used only while inactive.", Keys("tunnel_key", "tunnelKey", "tunnelKey", positive)
     ] = None
     container_id: Annotated[str | None, "UUID of its service container.", Keys("service_container_id", "", "serviceContainerId")] = None
-    redirects: Annotated[
-        bool,
-        "It has or serves a service insertion, or puts frames into VXLAN for a peered router.",
-        Keys("insertion_ids|srv_insertion_ids|vni", "", "insertionIds|serviceInsertionIds|rtrPortVni", _true_if_set),
-    ] = False
+    vtep_id: Annotated[str | None, "UUID of the hardware VTEP that it leads to (5.x).", Keys("vtep_id", "", "vtepId")] = None
+    insertions: Annotated[
+        int, "Service insertions that its frames pass (count).", Keys("insertion_ids", "", "insertionIds", _count), PartOf("insertion")
+    ] = 0
+    served_insertions: Annotated[
+        int, "Service insertions that it serves (count).", Keys("srv_insertion_ids", "", "serviceInsertionIds", _count), PartOf("insertion")
+    ] = 0
+    vni: Annotated[int | None, "VNI of its frames to a peered site.", Keys("vni", "", "rtrPortVni", positive), PartOf("peering")] = None
+    peering_table: Annotated[
+        dict[str, str] | None, "With a VNI, the address of the remote VTEP for each MAC address; null if it was not read."
+    ] = None
     tunnel_address: Annotated[str | None, "Where it takes VXLAN from a peered site.", Keys("tunnel_ip", normalise=ip_address)] = None
     role: Annotated[PortRole, "What it is for, whether it is bound or not. A segment is a physical network other than the internet."] = "vm"
     qos_policy_id: Annotated[str | None, "UUID of its QoS policy.", _QOS_POLICY] = None
@@ -149,6 +147,10 @@ class Port(Struct, eq=False):
     # Set by Topology.link(). peer is None if the peer port was not read, even when peer_id is set.
     device: Device = SET_LATER
     peer: Port | None = None
+
+    def __post_init__(self) -> None:
+        if self.kind == "vxlan":  # no agent plugs it in, so every source has it as inactive, although it works
+            self.active = None
 
     @property
     def filters(self) -> list[str]:
@@ -214,7 +216,12 @@ class Route(Struct):
     """A route of a virtual router."""
 
     router_id: str
-    type: Annotated[str, "normal, blackhole, reject, local or fip64.", Keys("next_hop", "nextHop", "type", _route_type, is_text=True)]
+    type: Annotated[
+        str,
+        "normal, blackhole, reject, local or fip64.",
+        Keys("next_hop", "nextHop", "type", _route_type, is_text=True),
+        PartOf("fip64", "fip64"),
+    ]
     destination: Annotated[
         str, "Destination network.", Keys("dst_subnet", "dstNetworkAddr/dstNetworkLength", "dstNetworkAddr/dstNetworkLength", ip_prefix)
     ]

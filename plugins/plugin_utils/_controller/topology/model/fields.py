@@ -22,6 +22,7 @@ from typing import Annotated, Any, Literal, TypedDict, Union, get_args, get_orig
 
 from msgspec import Struct, StructMeta
 
+from ...model import Feature
 from ...network.ip import parse_address, parse_network
 from .kinds import KindCatalog
 from .partial_collections import OwnerCatalog, PartialCatalog, PartialListing
@@ -55,6 +56,17 @@ class Keys(Struct, frozen=True):
 
 class InvertedBy(Keys, frozen=True):
     """The keys of the flag that negates one of a rule's match fields."""
+
+
+class PartOf(Struct, frozen=True):
+    """A field's mark that an object which sets it uses a feature that is not simulated. The feature then has a line among the functions.
+
+    Attributes:
+        value: The only value that counts, if not any does.
+    """
+
+    feature: Feature
+    value: str | None = None
 
 
 def named(key: str, normalise: Callable[[Any], Any] | None = None, *, is_text: bool = False) -> Keys:
@@ -130,8 +142,27 @@ def shortest_address(text: str) -> str:
 @cache
 def declared_fields(model_class: Any) -> dict[str, tuple[Any, ...]]:
     """Return the Annotated fields of a model class, as {name: (type, description, any Keys…)}."""
+    return {name: tuple(part for part in parts if not isinstance(part, PartOf)) for name, parts in _annotations(model_class).items()}
+
+
+def _annotations(model_class: Any) -> dict[str, tuple[Any, ...]]:
     hints = get_type_hints(model_class, include_extras=True)
     return {name: get_args(hint) for name, hint in hints.items() if get_origin(hint) is Annotated}
+
+
+@cache
+def feature_marks(model_class: Any) -> list[tuple[str, PartOf]]:
+    """Return (field name, mark) for each field of a model class that is declared as a part of a feature."""
+    return [(name, part) for name, parts in _annotations(model_class).items() for part in parts if isinstance(part, PartOf)]
+
+
+def feature_of(entry: object) -> Feature | None:
+    """Return the feature that an object of the model uses according to its fields' marks, or None."""
+    for name, mark in feature_marks(entry.__class__):
+        value = getattr(entry, name)
+        if value and mark.value in (None, value):
+            return mark.feature
+    return None
 
 
 def as_data(value: Any) -> Any:

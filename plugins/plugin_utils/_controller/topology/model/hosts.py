@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Model classes for agent hosts, tunnel zones and hardware VTEPs."""
+"""Model classes for agent hosts and tunnel zones."""
 
 from __future__ import annotations
 
@@ -71,6 +71,9 @@ class Host(Struct, eq=False):
     name: Annotated[str | None, "Host name.", NAME] = None
     alive: Annotated[bool | None, "Its agent has a session with NSDB.", Keys(api="alive")] = None
     addresses: Annotated[list[str], "Its addresses.", named("addresses", _without_slashes)] = field(default_factory=list)
+    flooding_proxy_weight: Annotated[
+        int | None, "Its chance to flood for hardware VTEPs; 0: never.", Keys("flooding_proxy_weight", "", "floodingProxyWeight")
+    ] = None
     interfaces: Annotated[PartialListing[Interface], "Its interfaces."] = unread("a host's interfaces")
     bindings: Annotated[PartialListing[Binding], "Its own list of bindings: 2015.06 stores each one twice."] = unread("a host's bindings")
 
@@ -89,14 +92,7 @@ class Zone(Struct, eq=False):
     id: Annotated[str, "UUID.", named("id")]
     name: Annotated[str | None, "Name.", NAME] = None
     type: Annotated[str | None, "gre, vxlan or vtep.", Keys("type", "@type", "type", lower, is_text=True)] = None
-    members: Annotated[PartialListing[ZoneMember], "Its hosts."] = unread("a tunnel zone's members")
-
-
-class Vtep(Struct):
-    """A hardware switch."""
-
-    address: Annotated[str, "Its management address.", Keys(api="managementIp")]
-    port: Annotated[int | None, "The TCP port of its OVSDB server.", Keys(api="managementPort")] = None
-    state: Annotated[
-        str | None, "MidoNet's connection to it: connected, disconnected or error.", Keys("", "", "connectionState", lower, is_text=True)
+    flooding_proxy: Annotated[
+        str | None, "UUID of the host that takes the broadcasts of its VTEPs; empty if there is none, null if that was not read."
     ] = None
+    members: Annotated[PartialListing[ZoneMember], "Its hosts."] = unread("a tunnel zone's members")

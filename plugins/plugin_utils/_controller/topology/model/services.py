@@ -9,7 +9,7 @@ from typing import Annotated, Any
 
 from msgspec import Struct, field
 
-from .fields import ADMIN_STATE, NAME, Keys, lower, named
+from .fields import ADMIN_STATE, NAME, Keys, PartOf, ip_address, lower, named, positive
 from .kinds import Kind, KindCatalog, catalog_of
 
 _MAX_MESSAGE_LENGTH = 500  # characters; a VPN container's status message is the whole output of `ipsec whack --status`
@@ -52,6 +52,11 @@ def _packet_limit(packets: int) -> int | None:
 
 def _seconds(milliseconds: int) -> float:
     return milliseconds / 1000
+
+
+def _connection_state(state: str) -> str:
+    """Normalise NSDB's "VTEP_CONNECTED" and the API's "CONNECTED" to "connected"."""
+    return str.lower(state).removeprefix("vtep_")
 
 
 class LoadBalancer(Struct):
@@ -159,6 +164,39 @@ class TraceRequest(Struct):
     enabled: Annotated[bool, "It is enabled.", Keys("enabled", "enabledRule", "enabled", bool)] = False
 
 
+class VtepBinding(Struct):
+    """The link between a VLAN on a switch's port and a virtual network."""
+
+    network_id: Annotated[str, "UUID of the network.", Keys("network_id")]
+    port_name: Annotated[str, "Name of the switch's port.", Keys("port_name", is_text=True)] = ""
+    vlan: Annotated[int | None, "VLAN; null if it is untagged.", Keys("vlan_id", normalise=positive)] = None
+
+
+class Vtep(Struct):
+    """A hardware switch that connects physical servers to virtual networks."""
+
+    address: Annotated[str, "Its management address.", Keys("management_ip", "", "managementIp", ip_address), PartOf("vteps")]
+    id: Annotated[str, "UUID; up to 2015.06, its management address.", named("id")] = ""
+    port: Annotated[int | None, "The TCP port of its OVSDB server.", Keys("management_port", "", "managementPort")] = None
+    zone_id: Annotated[str | None, "UUID of its tunnel zone.", Keys("tunnel_zone_id", "", "tunnelZoneId")] = None
+    bindings: Annotated[list[VtepBinding], "Its bindings; not read from the API.", Keys("bindings")] = field(default_factory=list)
+    state: Annotated[
+        str | None,
+        "MidoNet's connection to it: connected, disconnected or error.",
+        Keys("state", "", "connectionState", _connection_state, is_text=True),
+    ] = None
+    name: Annotated[str | None, "The name that it reports.", NAME] = None
+    tunnel_addresses: Annotated[list[str], "The addresses that it reports for tunnels.", Keys("tunnel_addresses", "", "tunnelIpAddrs")] = (
+        field(default_factory=list)
+    )
+
+    def __post_init__(self) -> None:
+        self.id = self.id or self.address
+
+    def __str__(self) -> str:
+        return f"hardware VTEP {self.name or self.address}"
+
+
 class Services(Struct, eq=False, kw_only=True):
     """The catalogs of the plain kinds of object, which Topology inherits. NSDB is read in this order."""
 
@@ -190,6 +228,9 @@ class Services(Struct, eq=False, kw_only=True):
     )
     traces: Annotated[KindCatalog[TraceRequest], "Trace requests."] = catalog_of(
         Kind(TraceRequest, node="TraceRequest", noun="trace request", legacy_folder="traces", api_path="/traces", is_in_every_part=True)
+    )
+    vteps: Annotated[KindCatalog[Vtep], "Hardware VTEPs."] = catalog_of(
+        Kind(Vtep, node="Vtep", noun="hardware VTEP", api_path="/vteps", is_in_every_part=True)
     )
 
     @property

@@ -17,7 +17,7 @@ from ...network.ip import PRIVATE_NETWORKS, is_ipv4, is_within
 from .chains import Chain, Group, PortGroup, Rule
 from .devices import ArpEntry, BgpPeer, Bridge, Device, Lease, MacEntry, Port, Route, Router, Subnet
 from .history import History
-from .hosts import Binding, Host, Vtep, Zone, ZoneMember
+from .hosts import Binding, Host, Zone, ZoneMember
 from .neutron import NeutronObjects, NeutronPort, NeutronResponse, is_neutron_service_port
 from .origin import BrokenObject, Change, Origin
 from .owners import NameDirectory, Owner
@@ -43,7 +43,6 @@ class Topology(Services, eq=False, dict=True):
     address_groups: Annotated[OwnerCatalog[Group], "Address groups."] = catalog("the list of address groups", Group)
     port_groups: Annotated[OwnerCatalog[PortGroup], "Port groups."] = catalog("the list of port groups", PortGroup)
     port_bgp_peers: Annotated[PartialListing[BgpPeer], "The BGP peers of router ports (2015.06)."] = unread("the BGP peers of ports")
-    vteps: Annotated[PartialListing[Vtep], "Hardware VTEPs; only the API knows their state."] = unread("the list of VTEPs")
     neutron: Annotated[NeutronObjects, "MidoNet's copy of what Neutron sent."] = field(default_factory=NeutronObjects)
     neutron_copy_failed: Annotated[bool, "A request to the API for that copy failed or was cut off."] = False
     neutron_answers: Annotated[list[NeutronResponse], "What Neutron itself lists; empty if it was not queried."] = field(
@@ -299,6 +298,18 @@ class Topology(Services, eq=False, dict=True):
     def uplinks(self) -> dict[str, list[Port]]:
         """The uplink ports, by the UUID of their router."""
         return group_by((port for port in self.router_ports if port.is_uplink), lambda port: port.device_id)
+
+    @cached_property
+    def speaker_ports(self) -> dict[str, Port]:
+        """The port of the container that runs Neutron's BGP speaker, by the UUID of its router."""
+        ports = (self.ports.get(container.port_id or "") for container in self.containers.values() if container.kind == "quagga")
+        return {port.device_id: port for port in ports if port}
+
+    @cached_property
+    def leftover_speaker_ports(self) -> list[Port]:
+        """The ports of the speakers that have lost their last peer. MidoNet keeps them bound, but removes their interfaces."""
+        peers = {router: self.routers.resolve(router).bgp_peers for router in self.speaker_ports}
+        return [port for router, port in self.speaker_ports.items() if peers[router].is_whole and not peers[router].known]
 
     @cached_property
     def bindings(self) -> PartialListing[Binding]:

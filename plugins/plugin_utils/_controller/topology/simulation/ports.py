@@ -12,7 +12,9 @@ from functools import partial
 
 from ...network.ip import MalformedAddress
 from ...network.packet import IPV6, PROHIBITED
+from ..features import STOPS_AT
 from ..model import Bridge, NotSimulated, Port, Router, Topology
+from ..model.fields import feature_of
 from . import bridge, router
 from .chains import run_filters
 from .outcome import Disposition, DropReason, StepKind, Termination
@@ -122,15 +124,17 @@ def _move_to_port(context: PacketContext, port: Port, kind: StepKind) -> None:
 
 
 def require_modelled(port: Port, steps: int) -> None:
-    """Raise NotSimulated if a port uses a VLAN link, service insertion or router peering, or if mirrors may use up the packet's steps.
+    """Raise NotSimulated if a port uses a VLAN link or a feature such as router peering, or if mirrors may use up the packet's steps.
 
     Args:
         steps: The devices and mirrors that the packet has passed. Each mirror counts like a device, whether it matches or not (Mirror).
     """
     if steps >= MAX_DEVICES:
         raise NotSimulated(f"the mirrors on the path count towards the limit of {MAX_DEVICES} devices, which may lose the packet")
-    if port.redirects or (port.vlan and port.peer_id):
-        raise NotSimulated(f"port {port.id} has a VLAN, a service insertion or a peered router, which are not modelled")
+    if port.vlan and port.peer_id:
+        raise NotSimulated(f"port {port.id} has a VLAN, which is not modelled")
+    if (feature := feature_of(port)) in STOPS_AT:
+        raise NotSimulated(STOPS_AT[feature])
 
 
 def _apply_filter(context: PacketContext, port: Port, chain: str | None) -> None:

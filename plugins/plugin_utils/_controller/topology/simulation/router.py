@@ -20,6 +20,7 @@ from ...network.packet import (
     TIME_EXCEEDED,
     UDP,
 )
+from ..features import STOPS_AT
 from ..model import NotSimulated, Port, Route, Router, Rule, Topology
 from . import balancer, bridge
 from .chains import run_filters
@@ -29,7 +30,6 @@ from .packet_context import PacketContext
 # A placeholder for the MAC address of a neighbour outside the cloud, which the topology does not store.
 UNKNOWN_MAC = "00:00:00:00:00:00"
 VXLAN_PORT = 4789
-PEERED_VXLAN = "the router unwraps VXLAN from a peered site, which is not modelled"
 _BGP_PORT = 179
 
 
@@ -47,7 +47,7 @@ def forward(context: PacketContext, router: Router, in_port: Port) -> Port:
     _require_routable(context, router, in_port)
     packet = context.packet
     if (packet.protocol, packet.destination_port) == (UDP, VXLAN_PORT) and packet.destination in tunnel_addresses(router):
-        raise NotSimulated(PEERED_VXLAN)
+        raise NotSimulated(STOPS_AT["peering"])
     if not balancer.balance(context, router.balancer_id):
         _filter_inbound(context, router)
     route = _look_up_route(context, router)
@@ -215,8 +215,13 @@ def _follow_route(context: PacketContext, route: Route, in_port: Port) -> Port:
         context.send_error(PROHIBITED, context.packet_at_router_entry)
         context.drop(DropReason.REJECT_ROUTE)
     if route.type != "normal":
-        raise NotSimulated(f"route {route.id} of type {route.type} is not modelled")
+        raise unmodelled_route(route.type)
     return context.topology.port(route.port_id)
+
+
+def unmodelled_route(route_type: str) -> NotSimulated:
+    """Return the error that ends a simulation at a route of this type."""
+    return NotSimulated(STOPS_AT["fip64"] if route_type == "fip64" else f"a route of type {route_type} is not modelled")
 
 
 def is_local(topology: Topology, route: Route) -> bool:

@@ -63,7 +63,7 @@ def _note_failure(evidence: Evidence, command_id: str) -> None:
 
 
 def _from_nsdb(evidence: Evidence) -> Topology:
-    """Build the topology from the host's ZooKeeper snapshot, and add Neutron's lists and the VTEPs, whose state only the API knows.
+    """Build the topology from the host's ZooKeeper snapshot, and add Neutron's lists and, if the snapshot lacks them, the API's VTEPs.
 
     Raises:
         Missing: The host has no usable snapshot.
@@ -73,7 +73,7 @@ def _from_nsdb(evidence: Evidence) -> Topology:
         # Either source would do, so the reason names what is wrong with both.
         _note_failure(evidence, rest.LISTS)
         raise Missing(evidence.describe_gaps())
-    if any(zone.type == "vtep" for zone in topology.zones.values()):
+    if not topology.vteps.was_read and any(zone.type == "vtep" for zone in topology.zones.values()):
         api.ApiSource(evidence.untracked_copy(), topology).read_vteps()
     neutron.add_responses(evidence, topology)
     return topology

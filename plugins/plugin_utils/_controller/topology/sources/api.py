@@ -38,10 +38,10 @@ from ..model import (
     Rule,
     Subnet,
     Topology,
-    Vtep,
     Zone,
     ZoneMember,
 )
+from ..model.kinds import KindCatalog
 from ..model.partial_collections import OwnerCatalog, concatenate
 from .decoding import Malformed, Raw, decode, is_test_object, require_type
 from .rules import RuleDecoder
@@ -102,7 +102,6 @@ class ApiSource:
         self._fill_catalog(topology.bridges, "/bridges", "Network", Bridge)
         self._fill_catalog(topology.chains, "/chains", "Chain", Chain)
         self._read_plain_kinds()
-        self.read_vteps()
         self._read_bgp()
         for router, path in self._requested_paths(topology.routers, _ROUTES):
             self._fill_listing(router.routes, path, "Route", _decoder(Route, router_id=router.id))
@@ -122,8 +121,8 @@ class ApiSource:
             self._topology.note_malformed_port(uuid, routers_by_port.get(uuid), has_routes=uuid in routers_by_port)
 
     def read_vteps(self) -> None:
-        """Fill in the topology's hardware VTEPs."""
-        self._fill_listing(self._topology.vteps, "/vteps", "Vtep", _decoder(Vtep))
+        """Fill in only the hardware VTEPs, for a topology from a ZooKeeper snapshot that lacks them."""
+        self._fill_kind(self._topology.vteps)
 
     def _read_hosts_and_zones(self) -> None:
         """Fill in the hosts with their port bindings, and the tunnel zones with their members."""
@@ -214,9 +213,11 @@ class ApiSource:
     def _read_plain_kinds(self) -> None:
         """Fill in the catalog of each kind that Services declares with a path in the API. The other kinds stay unread."""
         for catalog in self._topology.kind_catalogs.values():
-            kind = catalog.kind
-            if kind.api_path:
-                self._fill_catalog(catalog, kind.api_path, kind.node, kind.model_class)
+            if catalog.kind.api_path:
+                self._fill_kind(catalog)
+
+    def _fill_kind(self, catalog: KindCatalog[Any]) -> None:
+        self._fill_catalog(catalog, catalog.kind.api_path, catalog.kind.node, catalog.kind.model_class)
 
     # Reading a single response
 

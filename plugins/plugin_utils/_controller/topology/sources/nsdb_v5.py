@@ -14,7 +14,7 @@ from typing import Any, TypeVar
 
 from .....module_utils._host.parsing.json_text import get_str, get_strings
 from .....module_utils._host.topology.nsdb_nodes import Node, Tree
-from ...network.ip import is_ipv4, parse_network
+from ...network.ip import is_in_network, is_ipv4, parse_network
 from ..model import (
     BgpNetwork,
     BgpPeer,
@@ -41,10 +41,12 @@ from ..model import (
     Subnet,
     Topology,
     TraceRequest,
+    Vtep,
     Zone,
     ZoneMember,
     group_by,
 )
+from ..model.fields import ip_address, mac_address
 from ..model.kinds import KindCatalog
 from . import neutron
 from .decoding import Malformed, decode, list_in, require_type
@@ -103,6 +105,8 @@ class V5Source(NodeSource):
         self.fill_catalog(topology.address_groups, "IPAddrGroup", _decode_address_group)
         self.fill_catalog(topology.port_groups, "PortGroup", _decode_port_group)
         self.fill_plain_kinds()
+        self._fill_flooding_proxies()
+        self._fill_peering_tables()
         self.fill_neutron_copy()
 
     def _state_node(self, kind: str, host_id: str | None, uuid: str) -> Node:
@@ -150,11 +154,10 @@ class V5Source(NodeSource):
         uuid = uuid_of(node)
         host_id = get_str(node, "host_id")
         self._route_ids[uuid] = list_in(node, "route_ids", str)
+        kind = _port_kind(node)
         is_active = bool(self._state_node("PortActive", host_id, uuid))
         bgp_status = get_str(self._state_node("BgpStatus", host_id, uuid), "bgpStatus")
-        return self.decode_node(
-            Port, {**node, "bgpStatus": bgp_status}, kind=_port_kind(node), active=is_active, network=_port_network(node)
-        )
+        return self.decode_node(Port, {**node, "bgpStatus": bgp_status}, kind=kind, active=is_active, network=_port_network(node))
 
     def _mark_complete_port_lists(self) -> None:
         """Mark the port lists that are complete even though the snapshot is partial.
@@ -207,7 +210,7 @@ class V5Source(NodeSource):
     def _fill_routing_table(self, router: Router, configured: list[Node], learned: list[Node]) -> None:
         """Decode a router's static and BGP routes. Ports carry routes, so the table is incomplete if any of its ports is missing."""
         routes = [self.try_decode("Route", node, partial(_decode_configured_route, router.id)) for node in configured]
-        routes += [self.try_decode("LearnedRoute", node, partial(_decode_learned_route, router.id)) for node in learned]
+        routes += [self.try_decode("LearnedRoute", node, partial(_decode_learned_route, router)) for node in learned]
         fill_well_formed(router.routes, routes)
         if not router.ports.is_whole:
             router.routes.mark_incomplete()
@@ -278,6 +281,8 @@ class V5Source(NodeSource):
             self.fill_catalog(catalog, node, self._decode_container, also_needs=("ContainerStatus", "Port"))
         elif node == "TraceRequest":
             self.fill_catalog(catalog, node, self._decode_trace_request)
+        elif node == "Vtep":
+            self.fill_catalog(catalog, node, self._decode_vtep, also_needs=("VtepState", "VtepConfig"))
         else:
             super().fill_kind(catalog)
 
@@ -331,6 +336,35 @@ class V5Source(NodeSource):
         """Decode a trace request. The ID field that is set shows whether it traces a port, a bridge or a router."""
         device_kind = next((kind for key, kind in _TRACED_DEVICES.items() if key in node), None)
         return self.decode_node(TraceRequest, node, device_kind=device_kind)
+
+    # Hardware VTEPs and peered sites
+
+    def _cluster_state(self, kind: str, uuid: str) -> Node:
+        """Return the state node of a kind, such as "VtepState", that the cluster wrote for an object, or {} if there is none."""
+        return next((node for node in self.nodes(kind) if _described_object_id(node) == uuid), {})
+
+    def _decode_vtep(self, node: Node) -> Vtep:
+        """Decode a VTEP with what the cluster reports about it. Without a report it is disconnected, as in MidoNet's VtepStateStorage."""
+        uuid = uuid_of(node)
+        connection = self._cluster_state("VtepState", uuid) or {"state": "VTEP_DISCONNECTED"}
+        return self.decode_node(Vtep, {**self._cluster_state("VtepConfig", uuid), **connection, **node})
+
+    def _fill_flooding_proxies(self) -> None:
+        """Set the flooding proxy of each zone for VTEPs, if those nodes were read."""
+        if not (self.received_all("FloodingProxy") and self.requested_all("FloodingProxy")):
+            return
+        for zone in (zone for zone in self.topology.zones.values() if zone.type == "vtep"):
+            node = self._cluster_state("FloodingProxy", zone.id)
+            zone.flooding_proxy = get_str(node, "host_id") if node else ""
+
+    def _fill_peering_tables(self) -> None:
+        """Set the table of each port with a VNI, unless its entries were not read or one of them is malformed."""
+        if not (self.received_all("PeeringEntry") and self.requested_all("PeeringEntry")):
+            return
+        nodes_by_port = group_by(self.nodes("PeeringEntry"), uuid_of)
+        for port in (port for port in self.topology.router_ports if port.vni):
+            entries = [self.try_decode("PeeringEntry", node, _decode_peering_entry) for node in nodes_by_port.get(port.id, ())]
+            port.peering_table = None if None in entries else dict(filter(None, entries))
 
     # MidoNet's copy of Neutron's objects
 
@@ -411,9 +445,32 @@ def _decode_configured_route(router_id: str, node: Node) -> Route:
     return route
 
 
-def _decode_learned_route(router_id: str, node: Node) -> Route:
-    """Decode a route learned through BGP. The second part of the node's path is the UUID of the port that learned it."""
-    return decode(Route, "v5", {"next_hop": "PORT", **node}, router_id=router_id, port_id=path_part(node, 1), learned=True)
+def _decode_learned_route(router: Router, node: Node) -> Route:
+    """Decode a route learned through BGP. A speaker stores it under its container's port, which is not the one that it leaves by."""
+    route = decode(Route, "v5", {"next_hop": "PORT", **node}, router_id=router.id, learned=True)
+    route.port_id = route.port_id or _port_towards_peer(router, path_part(node, 1), route.gateway)
+    return route
+
+
+def _port_towards_peer(router: Router, learning_port_id: str, next_hop: str | None) -> str:
+    """Return the outgoing port of a learned route in an older record, which has only the port that learned it."""
+    ports = router.ports.known
+    is_from_speaker = any(port.id == learning_port_id and port.container_id for port in ports)
+    on_link = (port.id for port in ports if is_from_speaker and is_in_network(port.network, next_hop))
+    return next(on_link, learning_port_id)
+
+
+def _decode_peering_entry(node: Node) -> tuple[str, str]:
+    """Decode an entry of a peering table into (MAC address, address of the remote VTEP).
+
+    Raises:
+        Malformed: It is not such a pair.
+    """
+    try:
+        mac, vtep = list_in(node, "entry", str)
+        return mac_address(mac), ip_address(vtep)
+    except ValueError as error:
+        raise Malformed(str(error)) from error
 
 
 def _decode_subnet(node: Node) -> Subnet:

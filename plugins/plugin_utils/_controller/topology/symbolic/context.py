@@ -141,7 +141,7 @@ class Context:
             MalformedAddress: An address cannot be parsed.
         """
         announced = self._announcements.networks.get(edge)
-        if self._routed_upstream or announced is None:
+        if self._routed_upstream or announced is None or self._announcements.is_routed_upstream(edge):
             return self.space.nothing
         return self.within_any(address, self._announcements.expected(edge)) - self.within_any(address, announced)
 

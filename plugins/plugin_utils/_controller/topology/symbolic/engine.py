@@ -123,6 +123,7 @@ class Engine:
         prefixes += [subnet.prefix for subnet in neutron.subnets.values() if subnet.network_id in neutron.external_networks]
         # NAT64 takes its addresses from a network that is routed nowhere else.
         prefixes += [route.destination for route in topology.routes.known if route.type == "fip64"]
+        prefixes += [port.tunnel_address for port in topology.router_ports]
         nat_addresses = set(filter(is_ipv4, _nat_addresses(topology)))
         for edge in topology.uplinks:
             prefixes += _addresses_behind(topology.routers.resolve(edge), nat_addresses)

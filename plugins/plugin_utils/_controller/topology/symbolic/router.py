@@ -8,8 +8,9 @@ from collections import defaultdict
 from functools import partial
 
 from ...network.packet import TCP, UDP
-from ..model import NotSimulated, Port, Router
-from ..simulation.router import PEERED_VXLAN, UNKNOWN_MAC, VXLAN_PORT
+from ..features import STOPS_AT
+from ..model import Port, Router
+from ..simulation.router import UNKNOWN_MAC, VXLAN_PORT, unmodelled_route
 from ..simulation.value_sets import Prefix
 from . import nat
 from .expressions import having
@@ -48,7 +49,7 @@ def _before_routing(leg: Leg, router: Router, flow: Flow) -> list[Flow]:
     if addresses := leg.context.tunnel_addresses(router):
         is_vxlan = leg.space.protocol.equal_to(UDP) & flow.state.destination_port.equal_to(VXLAN_PORT)
         wrapped = flow.connections & is_vxlan & leg.context.within_any(flow.state.destination, addresses)
-        leg.record(Disposition.UNKNOWN, wrapped, PEERED_VXLAN)
+        leg.record(Disposition.UNKNOWN, wrapped, STOPS_AT["peering"])
         flow = flow.without(wrapped)
     balanced, others = _balance(leg, router.balancer_id, flow) if router.balancer_id else ([], flow)
     return balanced + leg.run_filters(router.id, router.in_filters, others)
@@ -100,7 +101,7 @@ def _follow_route(leg: Leg, router: Router, next_hop: NextHop, flow: Flow) -> No
     if next_hop.type in ("blackhole", "reject"):
         return
     if next_hop.type != "normal":
-        raise NotSimulated(f"a route of type {next_hop.type} is not modelled")
+        raise unmodelled_route(next_hop.type)
     port = leg.topology.port(next_hop.port_id)
     flow = flow.without(leg.context.addressed_to_port(port, flow.state.destination))
     for accepted in _after_routing(leg, router, flow.rewrite(out_port=port.id)):

@@ -78,7 +78,10 @@ class DropExplainer:
         cli_paths: list[tuple[str, ...]] = [("router", edge, "port", port, "bgp", session) for session, port in sessions.items()]
         cli_paths = cli_paths or [("router", edge)]
         noun = "route" if sessions else "bgp-network"
-        if network:
+        if self.announcements.is_routed_upstream(edge):
+            public = network or "the cloud's public addresses"
+            text = f"the BGP speaker of {router} announces no external network, so the upstream routers need a route to {public}"
+        elif network:
             text = f"{router} does not announce {network} to its BGP peers, so nothing from outside reaches the addresses in it"
         else:
             text = f"{router} announces no network to its BGP peers, so nothing from outside reaches the cloud"

@@ -19,6 +19,7 @@ from ...network.endpoint import Endpoint
 from ...network.ip import MalformedAddress, contains, is_in_network
 from ...network.packet import ARP, ARP_REQUEST, BROADCAST_ADDRESS, BROADCAST_MAC, ICMP, REMOTE_MAC, TCP, UDP, Packet, first_packet
 from ...network.service import Service
+from .. import vteps
 from ..audit.networks import advice_after_subnet_update, restore_leases
 from ..explain import changes, drops, names
 from ..explain.drops import DropExplanation
@@ -330,7 +331,15 @@ class _Conversation(Struct, frozen=True, dict=True):
             for prefix, mac in claimed:
                 if contains(prefix, neighbour):
                     return mac, port
-        return None, None
+        return self._answer_from_vtep(arp, neighbour)
+
+    def _answer_from_vtep(self, arp: Outcome, neighbour: str) -> tuple[str | None, Port | None]:
+        """Take a destination that no VM has for a server behind the hardware VTEP to which its ARP request is flooded, if there is one."""
+        goal = self.question.destination
+        is_unclaimed_goal = goal.kind == "address" and neighbour == goal.address
+        exits = (port for port in (self.topology.port(delivery.port) for delivery in arp.deliveries) if port.kind == "vxlan")
+        port = next(exits, None) if is_unclaimed_goal else None
+        return (REMOTE_MAC, port) if port else (None, None)
 
     def _conclude_at_trunk(self, arp: Outcome) -> RoundTrip | None:
         """Build the round trip for an ARP request that is flooded into a VLAN, or return None for any other."""
@@ -483,11 +492,11 @@ class _Conversation(Struct, frozen=True, dict=True):
             return True
         if any(vip.address == address for vip in self.topology.vips.values()):
             return True
-        return any(address in own_addresses(self.topology, port) for port in self.topology.router_ports)
+        return any(address in (*own_addresses(self.topology, port), port.tunnel_address) for port in self.topology.router_ports)
 
     def _check_delivery(self, request: Outcome, arrival: Termination | None, conditions: tuple[str, ...]) -> RoundTrip:
         """Build the round trip for a delivered packet that expects no reply. `arrival` is None if a router received it."""
-        inactive = self._explain_inactive_port(self.topology.port(arrival.port)) if arrival else None
+        inactive = self._explain_dead_port(self.topology.port(arrival.port), request) if arrival else None
         if inactive:
             return RoundTrip(Reachability.BLOCKED, request, arrival=arrival, explanation=inactive, conditions=conditions)
         return self._block_if_unannounced(RoundTrip(Reachability.REACHES, request, arrival=arrival, conditions=conditions))
@@ -499,9 +508,12 @@ class _Conversation(Struct, frozen=True, dict=True):
         uplinks, unless the client's address is on the first uplink's own subnet.
         """
         port = self.topology.port(arrival.port)
-        explanation = self._explain_inactive_port(port) or self._explain_bad_reply_gateway(port, arrival.packet)
+        explanation = self._explain_dead_port(port, request) or self._explain_bad_reply_gateway(port, arrival.packet)
         if explanation:
             yield RoundTrip(Reachability.BLOCKED, request, arrival=arrival, explanation=explanation, conditions=tuple(prior_conditions))
+            return
+        if port.kind == "vxlan":
+            yield from self._reply_from_vtep(port, request, arrival, prior_conditions)
             return
         yield from self._reply_by(port, request, arrival, prior_conditions, request.state)
         client = arrival.packet.source
@@ -509,6 +521,29 @@ class _Conversation(Struct, frozen=True, dict=True):
             is_on_link = port.network is not None and contains(port.network, client)
             if not is_on_link and any(contains(prefix, client) for prefix in path.prefixes):
                 yield from self._reply_by_other_uplink(path, request, arrival, prior_conditions)
+
+    def _reply_from_vtep(self, port: Port, request: Outcome, arrival: Termination, prior_conditions: Sequence[str]) -> Iterator[RoundTrip]:
+        """Yield the round trips in which a server behind a hardware VTEP replies.
+
+        The switch learns no router's MAC address, so a routed reply enters at the flooding proxy. Only the sender's host has the
+        connection's flow state.
+        """
+        conditions = (*prior_conditions, f"{arrival.packet.destination} answers from {vteps.describe_exit(self.topology, port)}")
+        trips = list(self._reply_by(port, request, arrival, conditions, request.state))
+        is_routed = any(step.route for step in request.steps)
+        proxy = vteps.flooding_proxy_of(self.topology, port)
+        if not is_routed or proxy == self.topology.port(request.steps[0].port).host_id:
+            yield from trips
+            return
+        no_state = replace(request.state, connections=frozenset(), bindings={})
+        verdicts_only = replace(self, explainer=NullExplainer(self.topology))
+        stateless = worst(list(verdicts_only._reply_by(port, request, arrival, conditions, no_state)))
+        if stateless.verdict is not Reachability.BLOCKED or worst(trips).verdict is not Reachability.REACHES:
+            yield from trips
+        elif proxy is None:
+            yield _unknown_round_trip("the reply passes only if the flooding proxy is the sender's host, and that was not read", request)
+        else:
+            yield replace(stateless, explanation=vteps.explain_stateless_proxy(self.topology, port, proxy, arrival.packet.destination))
 
     def _reply_by_other_uplink(
         self, path: ReturnPath, request: Outcome, arrival: Termination, prior_conditions: Sequence[str]
@@ -544,8 +579,10 @@ class _Conversation(Struct, frozen=True, dict=True):
             if conditions is not None:
                 yield self._check_reply(request, reply, arrival, conditions)
 
-    def _explain_inactive_port(self, port: Port) -> DropExplanation | None:
-        """Return an explanation if the port is known to be inactive, and otherwise None."""
+    def _explain_dead_port(self, port: Port, request: Outcome) -> DropExplanation | None:
+        """Return an explanation if the port that a request is delivered to is inactive, or leads to a VTEP that is out of its reach."""
+        if port.kind == "vxlan":
+            return vteps.explain_unreachable(self.topology, port, self.topology.port(request.steps[0].port).host_id)
         if port.active is not False:
             return None
         port_name = names.port(self.topology, port.id)
@@ -615,7 +652,12 @@ class _Conversation(Struct, frozen=True, dict=True):
             enters_by_uplink = first_step.kind is StepKind.INTO_PORT and port is not None and port.is_uplink
             is_for_uplink_itself = port is not None and port.address == address
             if enters_by_uplink and not is_for_uplink_itself and announcements.is_missing(first_step.device, address):
-                explanation = self.explainer.explain_unannounced(first_step.device, announcements.public_network(address))
+                network = announcements.public_network(address)
+                if announcements.is_routed_upstream(first_step.device):
+                    return replace(
+                        round_trip, conditions=(*round_trip.conditions, f"the upstream routers have a route to {network or address}")
+                    )
+                explanation = self.explainer.explain_unannounced(first_step.device, network)
                 if outcome is round_trip.request:
                     return RoundTrip(Reachability.BLOCKED, explanation=explanation, conditions=round_trip.conditions)
                 return replace(round_trip, verdict=Reachability.BLOCKED, reply=None, explanation=explanation)

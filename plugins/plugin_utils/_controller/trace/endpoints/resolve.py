@@ -203,7 +203,7 @@ def _resolve_name(topology: Topology, query: str) -> list[ResolvedEndpoint]:
         raise EndpointNotFound(reason)
     if vm_ids := _NameMatcher(topology, text).vm_ids:
         raise PortlessVm(topology, query, vm_ids[0])
-    if is_ipv4_address(text) and (role := _describe_translated(topology, text) or _describe_behind_trunk(topology, text)):
+    if is_ipv4_address(text) and (role := _describe_translated(topology, text) or _describe_physical_machine(topology, text)):
         return [_cloud_address(text, role)]
     address = _parse_outside_address(topology, query, knows_vms=bool(vms.ports))
     return [_endpoint_without_port(query, "outside", [address])]
@@ -215,11 +215,15 @@ def _is_reserved_for_vip(topology: Topology, found: list[ResolvedEndpoint], addr
     return are_reservations and any(vip.address == address for vip in topology.vips.values())
 
 
-def _describe_behind_trunk(topology: Topology, address: str) -> str:
-    """Describe an address in a network that a VLAN extends to physical machines. Return "" for any other address."""
-    networks = (str(subnet.bridge) for subnet in subnets_of(topology) if is_in_network(subnet.network, address))
-    link = next(filter(None, (vlan_link(topology.bridges.resolve(network)) for network in networks)), None)
-    return t("locate.role_vlan", vlan=link.vlan) if link else ""
+def _describe_physical_machine(topology: Topology, address: str) -> str:
+    """Describe an address in a network that a VLAN or a hardware VTEP extends to physical machines. Return "" for any other."""
+    subnets = (subnet for subnet in subnets_of(topology) if is_in_network(subnet.network, address))
+    for network in (topology.bridges.resolve(str(subnet.bridge)) for subnet in subnets):
+        if link := vlan_link(network):
+            return t("locate.role_vlan", vlan=link.vlan)
+        if any(port.kind == "vxlan" for port in network.ports.known):
+            return t("locate.role_vtep")
+    return ""
 
 
 def may_name_unread_port(part: Topology, query: str) -> bool:
