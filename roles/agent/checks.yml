@@ -976,6 +976,7 @@ checks:
         dhcp: {signature: [dhcp_beside_ipv6, interface_mtu_unknown]}
         metadata: {signature: [metadata_rejected, metadata_failed, metadata_unreachable, metadata_error]}
         changes: {signature: [zookeeper_refuses]}
+        vteps: {signature: [vtep_error]}
       merges_healthy: true
       proof:
         run: grep -she WARN... -e ERROR /var/log/midolman/mi*.log | sort | tail

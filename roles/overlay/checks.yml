@@ -252,7 +252,7 @@ checks:
     none_reason: no host has a port on a network of a hardware VTEP
     fails_when: (not is_member or not has_address) and len(vm_ports) > 0
     warns_when: not is_member or not has_address
-    keeps: [vm_ports]
+    keeps: [vm_ports, zone, host_id]
     message:
       - when: is_member
         text: "tunnel zone {zone_name} lists {address} for {host}, which does not have that address, so it is cut off from {vtep}{changed:aside}"
@@ -674,8 +674,8 @@ checks:
     subjects: fleet.recirculation_ports
     subject: {kind: port, name: name}
     none_reason: the cloud has no router peering
-    skip_when: not known(loss)
-    skip_reason: needs a second sample of the port's counters
+    skip_when: not present or (present and not known(loss))
+    skip_reason: needs the port and a second sample of its counters
     fails_when: loss.errors > 0
     sample: {lost: loss.errors, total: loss.errors + loss.passed, minimum: "limit('overlay_loss_least')"}
     message: "{name} lost {loss.errors} packets of a router peering during this run, so connections to the peered site open and then stall"

@@ -198,7 +198,7 @@ def router_arp_entry(name, kind):
 
 def learned_route(name, _kind):
     """Decode a route learned by BGP from its node's hexadecimal name (RouteUtil and Route.serialize in 5.x)."""
-    destination, length, source, source_length, gateway, weight, port = struct.unpack(">4sB4sB4si16x16s", binascii.unhexlify(name))
+    destination, length, source, source_length, gateway, weight, port = struct.unpack_from(">4sB4sB4si16x16s", binascii.unhexlify(name))
     return {
         "next_hop_port_id": uuid_text(binascii.hexlify(port).decode("ascii")),
         "dst_subnet": "%s/%d" % (socket.inet_ntoa(destination), length),

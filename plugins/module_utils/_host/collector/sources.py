@@ -22,6 +22,7 @@ _SECTION = re.compile(r"^#:: (\w+)\n", re.MULTILINE)
 _INCLUDE = re.compile(r'"\$\(include ([\w/.]+)\)"')
 _STRING_OR_INDENT = re.compile(r'(?ms)(?P<string>""".*?""")|^(?: {4})+')
 _IMPORT = re.compile(r"^from (\w+) import (?:\([^)]*\)|.*)\n", re.MULTILINE)
+_PLAIN_IMPORT = re.compile(r"^import \w+\n", re.MULTILINE)
 _DOCSTRING = re.compile(r'^ *"""(?:(?!""").)*"""\n', re.MULTILINE | re.DOTALL)
 _TRAILING_COMMENT = re.compile(r"  # .*")
 
@@ -49,7 +50,7 @@ def sections() -> Mapping[str, str]:
 def read_program(path: Path) -> str:
     """Return a shell, awk or Python program in the form that is sent to hosts: self-contained, and without comments."""
     if path.suffix == ".py":
-        python = _inline_imports(path, set())
+        python = _without_repeated_imports(_inline_imports(path, set()))
         python = _strip_comments(_DOCSTRING.sub("", python))
         return _shorten_indents(_TRAILING_COMMENT.sub("", python))
     return expand_includes(_strip_shell(path.read_text(encoding="utf-8")), path.parent)
@@ -72,6 +73,11 @@ def _inline_imports(path: Path, included: set[Path]) -> str:
 
     included.add(path)
     return _IMPORT.sub(replace_import, path.read_text(encoding="utf-8"))
+
+
+def _without_repeated_imports(python: str) -> str:
+    """Keep only the first top-level import of each standard module, since the inlined modules share one namespace."""
+    return _PLAIN_IMPORT.sub(lambda match: "" if f"\n{match[0]}" in python[: match.start()] else match[0], python)
 
 
 def expand_includes(shell: str, directory: Path) -> str:

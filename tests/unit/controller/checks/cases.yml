@@ -4544,7 +4544,133 @@
 - check: overlay.vtep.connected
   edits:
     - {hosts: [a1], command: topology.nsdb, nodes: [{kind: TunnelZone, set: {type: VTEP}}]}
+    - &older_record {hosts: [a1], command: topology.nsdb, regex: [['"(Vtep|FloodingProxy|PeeringEntry)": ?\d+, ?', '']]}
   expect: {status: unknown, host: fleet, says: did not list}
+
+# The tenant's network is bound to a VTEP, whose zone has c1 and c2, but not c3.
+- check: overlay.vtep.connected
+  edits:
+    - &bound_vtep
+      hosts: [a1]
+      command: topology.nsdb
+      nodes:
+        - {kind: TunnelZone, add: {at: [hardware], name: hardware, type: VTEP, hosts: [{host_id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11, ip: 172.16.0.11}, {host_id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a12, ip: 172.16.0.12}]}}
+        - {kind: Vtep, add: {at: [a7e59507], management_ip: 192.0.2.80, management_port: 6632, tunnel_zone_id: hardware}}
+        - {kind: VtepConfig, add: {at: [cluster, a7e59507], name: tor1, tunnel_addresses: [172.16.0.80]}}
+        - {kind: Port, add: {at: [to-tor1], network_id: 6b1d2c3e-44d3-4e1f-91b3-28e2f0000001, vtep_id: a7e59507}}
+  expect: {status: fail, host: fleet, says: is in state disconnected}
+- check: overlay.vtep.connected
+  edits:
+    - *bound_vtep
+    - {hosts: [a1], command: topology.nsdb, nodes: [{kind: VtepState, add: {at: [cluster, a7e59507], state: VTEP_CONNECTED}}]}
+  expect: {status: pass, host: fleet}
+- check: overlay.vtep.flooding_proxy
+  edits:
+    - *bound_vtep
+    - &flooding_proxy {hosts: [a1], command: topology.nsdb, nodes: [{kind: FloodingProxy, add: {at: [cluster, hardware], host_id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11}}]}
+  expect: {status: pass, host: fleet}
+- check: overlay.vtep.flooding_proxy
+  about: all weights are 0
+  edits:
+    - *bound_vtep
+    - {hosts: [a1], command: topology.nsdb, nodes: [{kind: Host, set: {flooding_proxy_weight: 0}}]}
+  expect: {status: fail, host: fleet, says: has no flooding proxy, fix_says: set flooding-proxy-weight 1}
+- check: overlay.vtep.flooding_proxy
+  about: the proxy is dead
+  edits:
+    - *bound_vtep
+    - *flooding_proxy
+    - {hosts: [a1], command: topology.nsdb, nodes: [{kind: HostAlive, id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11, remove: true}]}
+  expect: {status: fail, host: fleet, says: has chosen no live member}
+- check: overlay.vtep.flooding_proxy
+  edits:
+    - *bound_vtep
+    - {hosts: [a1], command: topology.nsdb, regex: [['"FloodingProxy":0,', '']]}
+  expect: {status: unknown, host: fleet, says: was not read}
+- check: overlay.vtep.zone
+  edits: [*bound_vtep]
+  expect: {status: pass, host: c1}
+- check: overlay.vtep.zone
+  edits: [*bound_vtep]
+  expect: {status: fail, host: c3, says: c3 is not in tunnel zone hardware, fix_says: address 172.16.0.13}
+- check: overlay.vtep.zone
+  about: a member has the wrong address
+  edits:
+    - *bound_vtep
+    - {hosts: [a1], command: topology.nsdb, nodes: [{kind: TunnelZone, id: hardware, set: {hosts: [{host_id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11, ip: 172.16.0.99}]}}]}
+  expect: {status: fail, host: c1, says: does not have that address, fix_says: address 172.16.0.11}
+- check: overlay.vtep.zone
+  edits:
+    - *bound_vtep
+    - {hosts: [c1], command: underlay.ip_addr, failure: timeout}
+  expect: {status: unknown, host: c1}
+- check: overlay.vtep.synced
+  edits: [*bound_vtep]
+  expect: {status: pass, host: fleet}
+- check: overlay.vtep.synced
+  edits:
+    - *bound_vtep
+    - hosts: [a1]
+      command: api.log
+      append: "2026.11.22 12:04:07.810 WARN [vtep-sync-1] vxgw [vtep:a7e59507] Failed to sync new bindings to VTEP: the switch was not found.\n"
+  expect: {status: warn, host: fleet, says: the servers behind hardware VTEP tor1 may be cut off}
+- check: overlay.vtep.synced
+  edits:
+    - *bound_vtep
+    - *older_record
+  expect: {status: unknown, host: fleet}
+
+# The edge router peers the tenant's network with a site whose VTEP is 198.18.2.1.
+- check: topology.peering.route
+  edits:
+    - &peering
+      hosts: [a1]
+      command: topology.nsdb
+      nodes:
+        - {kind: Port, add: {at: [to-site], router_id: 5a7d6f1e-33c2-4d0e-90a2-17d1e0000001, peer_id: from-site, vni: 100, tunnel_ip: 198.18.1.1}}
+        - {kind: Port, add: {at: [from-site], network_id: 6b1d2c3e-44d3-4e1f-91b3-28e2f0000001, peer_id: to-site}}
+        - {kind: PeeringEntry, add: {at: [to-site], entry: ['fa:16:3e:b0:00:02', 198.18.2.1], version: 2147483647}}
+        - {kind: NeutronPort, add: {at: [far], network_id: 6b1d2c3e-44d3-4e1f-91b3-28e2f0000001, device_owner: REMOTE_SITE, mac_address: 'fa:16:3e:b0:00:02', fixed_ips: [{ip_address: 10.9.0.200}]}}
+  expect: {status: pass, host: fleet}
+- check: topology.peering.route
+  about: the peering is on a router that is linked to no other
+  edits:
+    - *peering
+    - {hosts: [a1], command: topology.nsdb, nodes: [{kind: Port, id: to-site, set: {router_id: 5a7d6f1e-33c2-4d0e-90a2-17d1e0000002}}]}
+  expect: {status: fail, host: fleet, says: nothing reaches the peered site at 198.18.2.1}
+- check: topology.peering.route
+  about: without the table, the way to the far site is unknown
+  edits:
+    - *peering
+    - {hosts: [a1], command: topology.nsdb, nodes: [{kind: Port, id: to-site, set: {router_id: 5a7d6f1e-33c2-4d0e-90a2-17d1e0000002}}]}
+    - *older_record
+  expect: {status: unknown, host: fleet}
+- check: topology.peering.remote_macs
+  edits: [*peering]
+  expect: {status: pass, host: fleet}
+- check: topology.peering.remote_macs
+  edits:
+    - *peering
+    - {hosts: [a1], command: topology.nsdb, nodes: [{kind: PeeringEntry, remove: true}]}
+  expect: {status: fail, host: fleet, says: 'no remote MAC entry for fa:16:3e:b0:00:02'}
+- check: topology.peering.remote_macs
+  edits:
+    - *peering
+    - *older_record
+  expect: {status: unknown, host: fleet, says: was not read}
+- check: overlay.peering.errors
+  edits: [*peering]
+  expect: {status: pass, host: c1}
+- check: overlay.peering.errors
+  edits:
+    - *peering
+    - {hosts: [c1], command: overlay.datapath, rounds: [2], port_counters: {tnvxlan-recirc: {rxPackets: 40, rxErrors: 60}}}
+  expect: {status: fail, host: c1, says: tnvxlan-recirc lost 60 packets}
+- check: overlay.peering.errors
+  edits:
+    - *peering
+    - {hosts: [c1], command: overlay.datapath, failure: timeout}
+  expect: {status: unknown, host: c1}
 
 # ---- counters of discarded packets
 - check: underlay.packets.discarded

@@ -19,7 +19,9 @@ from ...topology.running_vms import has_running_vm
 from ...topology.simulation.ports import why_not_simulated
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
+from ..hosts import Host
 from ..index import Fleet
+from ..overlay.tunnels import is_in_datapath
 from ..underlay.link_losses import Loss, count_loss
 
 _MAX_NAMED_VMS = 5
@@ -44,6 +46,7 @@ class RecirculationPort(HostEntry, kw_only=True):
     """The datapath port through which a host loops the packets of a peering, to wrap or unwrap them."""
 
     name: Annotated[str, "Name of the port."] = _LOOP_PORT
+    present: Annotated[bool | None, "Whether the datapath has it."]
     loss: Annotated[Loss | None, "What it lost between the samples; null without a second sample."]
 
 
@@ -63,9 +66,14 @@ def build_peering_tables(fleet: Fleet) -> Built[Iterable[PeeringState] | None]:
 def build_recirculation_ports(fleet: Fleet) -> Built[Iterable[RecirculationPort]]:
     """List the port of each agent's loop for peered sites; empty unless the cloud has a router peering."""
     hosts = fleet.agents if _peering_ports(fleet.topology) else []
-    ports = ((host, host.tunnel_ports.get(_LOOP_PORT)) for host in hosts)
-    entries = [RecirculationPort(host=host.name, loss=count_loss(port["delta"])) for host, port in ports if port]
-    return entries, about(evidence=["overlay.datapath"])
+    return list(map(_loop_port, hosts)), about(evidence=["overlay.datapath"])
+
+
+def _loop_port(host: Host) -> RecirculationPort:
+    present = is_in_datapath(host, _LOOP_PORT)
+    port = host.tunnel_ports.get(_LOOP_PORT)
+    reason = host.why_missing("datapath") if present is None else None
+    return RecirculationPort(host=host.name, present=present, loss=count_loss(port["delta"]) if port else None, reason=reason)
 
 
 def _peering_ports(topology: Topology) -> list[Port]:

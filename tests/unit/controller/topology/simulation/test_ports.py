@@ -133,13 +133,13 @@ def test_a_frame_for_a_router_ports_own_mac_enters_that_port_again(cloud):
 
 
 @pytest.mark.parametrize(
-    ("port", "fields", "packet"),
-    [("web2", {"redirects": True}, switched()), ("r-front-peer", {"vlan": 7}, routed())],
+    ("port", "fields", "packet", "reason"),
+    [("web2", {"insertions": 1}, switched(), "a service insertion"), ("r-front-peer", {"vlan": 7}, routed(), "r-front-peer has a VLAN")],
     ids=["service insertion", "tagged link"],
 )
-def test_service_insertion_and_tagged_links_are_not_simulated(cloud, port, fields, packet):
+def test_service_insertion_and_tagged_links_are_not_simulated(cloud, port, fields, packet, reason):
     cloud.ports[port] |= fields
-    assert f"port {port} has a VLAN" in why_not_simulated(cloud.send("web", packet))
+    assert reason in why_not_simulated(cloud.send("web", packet))
 
 
 def test_a_vlan_on_a_bound_port_changes_nothing(cloud):

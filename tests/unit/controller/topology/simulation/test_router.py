@@ -198,7 +198,7 @@ def test_a_black_hole_is_silent_and_a_reject_route_is_not(cloud, kind, error):
 
 def test_a_nat64_route_is_not_simulated(cloud):
     cloud.add_route(f"{DB}/32", type="fip64")
-    assert "of type fip64" in why_not_simulated(cloud.send("web", routed()))
+    assert "a route for NAT64" in why_not_simulated(cloud.send("web", routed()))
 
 
 @pytest.mark.parametrize("fields", [{"active": False}, {"host_id": None}], ids=["inactive", "unbound"])
