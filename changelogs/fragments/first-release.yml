@@ -24,6 +24,7 @@ minor_changes:
   - If all hosts of a rack lose their carrier, the cause is the rack's switch.
   - A sample of each agent's flows is replayed against the topology. An agent with a stale view is a cause, with the change that it missed.
   - Clouds with several gateways, load balancers, VPNs, trunks and services in containers are checked, and so are clouds without Neutron.
+  - Hardware VTEPs, router peering and Neutron's BGP speaker are checked. Service insertion and FIP64 are reported as not tested.
   - Where ZooKeeper's files can be read, a cause says what changed before it. With ``midonet_since``, ``compare``, ``trace`` and ``locate``
     compare with an earlier time, without a record of it.
   - Hosts in ``midonet_maintenance``, or disabled in Nova, are no fault while no VM depends on them. A waiver stops applying once its finding

@@ -99,7 +99,12 @@ class _Tunnel:
         raise NotSimulated("its router has no other port that is plugged in")
 
     def _send(self, port: Port, source: str, destination: str) -> list[Outcome]:
-        return simulate(self._topology, port.id, first_packet(REMOTE_MAC, str(port.mac), source, destination, Service(UDP, VXLAN_PORT)))
+        """Return what may become of a VXLAN packet, or raise NotSimulated if that is unknown for another reason than a peering."""
+        outcomes = simulate(self._topology, port.id, first_packet(REMOTE_MAC, str(port.mac), source, destination, Service(UDP, VXLAN_PORT)))
+        for outcome in outcomes:
+            if outcome.disposition is Disposition.NOT_SIMULATED and not _ends_at_peering(outcome):
+                raise NotSimulated(outcome.terminations[0].detail)
+        return outcomes
 
     def _exits_of(self, end: Termination) -> Sequence[Port]:
         """Return the ports by which the far site is reached. An edge router without a route is left to the checks of BGP."""
@@ -112,14 +117,14 @@ class _Tunnel:
         end = outward.terminations[0]
         # A filter may have dropped the packet only because of the port that it was sent into.
         if end.disposition is not Disposition.DROPPED or end.rule or not self._is_remote_known:
-            raise NotSimulated(end.detail or "the topology does not show by which port the far site is reached")
+            raise NotSimulated("the topology does not show by which port the far site is reached")
         return self._explain_drop(outward, f"nothing reaches the peered site at {self._remote}")
 
     def _explain_inward(self, outward: Outcome, inward: Outcome) -> DropExplanation:
         end = inward.terminations[0]
         effect = f"nothing from the peered site reaches the tunnel address {self._local}"
-        if end.disposition is Disposition.NOT_SIMULATED or (end.rule and not self._is_remote_known):
-            raise NotSimulated(end.detail or "a rule tests the far site's address, which was not read")
+        if end.rule and not self._is_remote_known:
+            raise NotSimulated("a rule tests the far site's address, which was not read")
         if end.disposition is Disposition.DROPPED and end.reason is not DropReason.NO_ROUTE:
             return self._explain_drop(inward, effect)
         visited = {step.device for step in inward.steps}

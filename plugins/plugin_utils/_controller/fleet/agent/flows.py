@@ -132,9 +132,9 @@ class FlowReplay(Struct, frozen=True):
             uuids: The objects whose changes count, besides those on the flow's path. Only NSDB shows when they were written.
         """
         topology = self.revalidator.topology
-        idle_s = self.handshakes["idle_s"] if self.handshakes and self.handshakes["completed"] else None
-        if idle_s is None or self.host.collected_at is None or topology.origin.source != "nsdb":
+        if not (self.handshakes and self.handshakes["completed"] and self.host.collected_at) or topology.origin.source != "nsdb":
             return False
+        idle_s = FLOW_LIFETIME_S if self.handshakes["idle_s"] is None else self.handshakes["idle_s"]  # an older record lacks it
         written_at = max((topology.write_times_s.get(uuid, 0) for uuid in (*uuids, *objects_on_path(topology, self.outcome))), default=0)
         return self.host.collected_at - idle_s - written_at > FLOW_LIFETIME_S
 

@@ -1,0 +1,41 @@
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: seen_working on compute1 gw1
+  dhcp: not_tested
+  metadata: not_offered
+  outside: unknown on gw1
+  peering: not_tested
+  tunnels: seen_working on compute1 gw1
+  vteps: not_tested
+gaps: 1
+not_checked:
+  compute1 controller gw1:
+    underlay: access.apparmor access.selinux kernel.conntrack kernel.log kernel.messages
+      kernel.reassembly link.aggregation link.bond link.failover link.flaps link.speed
+      name.resolves packets.discarded resource.cpu resource.disk resource.iowait resource.load
+      resource.memory route.rp_filter time.offset time.sources time.synced
+  compute1 gw1:
+    agent: config.files jvm.memory log.files process.uptime tools.left version.fleet
+    overlay: datapath.messages
+    underlay: kernel.ovs_loaded kernel.ovs_matches
+  controller:
+    api: config.files
+    zookeeper: config.files disk
+  fleet:
+    bgp: redundancy
+    overlay: vtep.flooding_proxy
+    topology: peering.remote_macs sync
+  gw1:
+    bgp: config listen log.errors namespace neigh ns.link peer.address prefixes process
+      routes.advertised routes.default session session.stable
+    underlay: link.lro_off
+notes: agent.flows.replayed
+outcome: incomplete
+unexplained:
+- agent.log.errors@compute1#minions_exited
+- agent.log.errors@gw1#minions_exited
+vms:
+  fine: 4
+warnings:
+- api.auth@controller
