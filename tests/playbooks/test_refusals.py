@@ -22,6 +22,7 @@ from tests.support.runs.runner import CLONE_CONFIG, EXIT_ERROR, EXIT_OK, VERDICT
         ("midonet_fail_on", "fial", 'did you mean "fail"?'),
         ("midonet_layers", "underlai", 'did you mean "underlay"?'),
         ("midonet_require", "tunnels,metadata", "midonet_require=metadata can never be met"),
+        ("midonet_require", "vteps", "midonet_require=vteps can never be met"),
         ("midonet_color", "blue", "midonet_color=blue is not one of auto, always, never"),
         ("midonet_compute_group", "nova", "midonet_compute_group=nova: the group nova is not in the inventory"),
         ("midonet_compute_group", "empty", "the group empty is empty"),
