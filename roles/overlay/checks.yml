@@ -188,7 +188,8 @@ checks:
     message: "the connection to the hardware VTEP {address} is in state {state}: servers behind it do not learn of new or moved VMs"
     remedy: >-
       Check that the OVSDB server of the switch is running and accepts connections from the API hosts on {address}:{port}, and that the VXLAN
-      gateway service is enabled (cluster.vxgw.enabled in mn-conf).
+      gateway service is enabled (cluster.vxgw.enabled in mn-conf). Then restart midonet-cluster: after a reconnection it writes no more MAC
+      addresses to the switch.
     report:
       label: hardware VTEPs disconnected
       caption: hardware VTEP disconnected
@@ -295,8 +296,8 @@ checks:
       the servers behind {vtep} may be cut off; the cluster on {api_host} failed to write its bindings {age_s:duration} ago, and no
       connection to them was seen to get a reply; VMs: {vms}; it logged: {error}
     remedy: >-
-      Connect to one of those servers from one of the VMs. If that fails, check whether the switch has the VMs' MAC addresses (list-remote-macs
-      in vtep-ctl).
+      Connect to one of those servers from one of the VMs. If that fails, run `service midonet-cluster restart` on {api_host}, so that it
+      writes the VMs' MAC addresses to the switch again.
     report:
       label: VTEP bindings not written
       volatile: [age_s, answered]

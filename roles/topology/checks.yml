@@ -239,6 +239,10 @@ checks:
         join: all
         because: Agents log each packet that meets the broken object.
         when: [{effect: signature, in: [address_group_missing, dhcp_beside_ipv6]}]
+      - checks: [topology.peering.route]
+        join: all
+        because: The route that MidoNet lacks is the one to the tunnel address.
+        when: [{match: fix}]
 
   - id: topology.sg.leftovers
     asserts: The address lists of security groups have no addresses of deleted ports.

@@ -112,11 +112,11 @@ def fix_with_former_value(cause: CauseEntry, changes: Sequence[RecentChange]) ->
     """
     if all(finding["subject"]["kind"] == "flow" for finding in cause["findings"]):  # datapath flows are at fault, not the change
         return str(cause["remedy"])
-    related = [change for change in changes_touching([cause], changes) if change["kind"] != "host"]
+    related = changes_touching([cause], changes)
     mentioned = [change for change in related if any(change["text"] in finding["message"] for finding in cause["findings"])]
     # A status is reported and not set, so nobody can restore it.
     settings = (change for change in mentioned or related if " status " not in (change["previous_value"] or ""))
-    with_former_value = [change for change in settings if change["previous_value"]]
+    with_former_value = [change for change in settings if change["previous_value"] and change["kind"] != "host"]
     sentences = [cause["remedy"]]
     if with_former_value:
         sentences.append(t("past.fix", time=moment(with_former_value[0]["time"]), former=with_former_value[0]["previous_value"]))

@@ -11,14 +11,14 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
 from ..network.endpoint import outside
+from ..network.ip import contains
 from ..network.packet import REMOTE_MAC, UDP, first_packet
 from ..network.service import Service
 from .explain import drops, names
 from .explain.drops import DropExplanation
-from .explain.remedies import add_route, remedy
+from .explain.remedies import add_extra_route, add_route, remedy
 from .features import STOPS_AT
 from .model import NeutronPort, NotSimulated, Port, Topology
-from .relations import is_from_neutron
 from .simulation import Disposition, DropReason, Outcome, StepKind, Termination, simulate
 from .simulation.router import VXLAN_PORT, is_plugged
 
@@ -146,11 +146,16 @@ class _Tunnel:
     def _explain_missing_route(self, way_back: Port, next_hop: Port) -> DropExplanation:
         router = names.device(self._topology, way_back.device_id)
         text = f"{router} does not route the tunnel address {self._local} to {names.device(self._topology, next_hop.device_id)}"
-        prefix = f"{self._local}/32"
-        fix = add_route(router.id, prefix, way_back.id, next_hop.address)
-        if is_from_neutron(self._topology, router.id):
-            fix = remedy("Add the route: `openstack router set --route destination={},gateway={} {}`.", prefix, next_hop.address, router.id)
+        fix = self._add_route(way_back, next_hop.address)
         return DropExplanation(router, f"{text}, so nothing from the peered site arrives", fix, is_fault=True, nodes=[router.id])
+
+    def _add_route(self, port: Port, next_hop: str | None) -> str:
+        prefix = f"{self._local}/32"
+        router = self._topology.neutron.routers.get(port.device_id)
+        if router is None:
+            return add_route(port.device_id, prefix, port.id, next_hop)
+        lost = next((route for route in router.routes or () if route.gateway == next_hop and contains(route.destination, self._local)), None)
+        return add_extra_route(router.id, lost.destination if lost else prefix, next_hop, is_in_neutron=lost is not None)
 
 
 def _ends_at_peering(outcome: Outcome) -> bool:

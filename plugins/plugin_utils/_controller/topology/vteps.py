@@ -66,7 +66,7 @@ def explain_missing_proxy(topology: Topology, vtep: Vtep) -> DropExplanation | N
     live = [host for host in members if host.alive is not False]
     if any(host.id == zone.flooding_proxy for host in live):
         return None
-    text = f"{vtep} has no flooding proxy, so its servers get no answer to ARP"
+    text = f"{vtep} has no flooding proxy, so no host takes its servers' broadcasts and routed packets"
     if not live:
         why, fix = f"no member of tunnel zone {zone.name} is alive", "Start the agent on a member of that zone, or add a host to it."
     elif all(host.flooding_proxy_weight == 0 for host in live):

@@ -14,7 +14,7 @@ from ..explain.api_repairs import rebuild
 from ..explain.changes import nodes_dating_loss
 from ..explain.drops import DropExplanation
 from ..explain.names import NamedObject
-from ..explain.remedies import Command, add_route, associate_again, delete_route, midonet_cli, remedy
+from ..explain.remedies import Command, add_extra_route, add_route, associate_again, delete_route, midonet_cli, remedy
 from ..explain.wrong_routes import replace_route
 from ..model import Bridge, FloatingAddress, NeutronPort, NeutronRouter, Port, Route, Router, Rule, Topology, Vip
 from ..model.vm_addresses import ports_with_any_of
@@ -340,9 +340,8 @@ def extra_routes(cloud: Cloud, neutron_router: NeutronRouter) -> Iterator[Proble
             continue
         if not _has_route(cloud.topology.routers.resolve(router).routes.all(), route.destination, route.gateway):
             subject = names.device(cloud.topology, router)
-            option = Command.of("--route", f"destination={route.destination},gateway={route.gateway}", router)
             text = f"the route of {subject} to {route.destination} via {route.gateway} exists in Neutron, but not in MidoNet"
-            fix = remedy("Delete it in Neutron, and add it again: `openstack router unset {} && openstack router set {}`.", option, option)
+            fix = add_extra_route(router, route.destination, route.gateway, is_in_neutron=True)
             yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.vms_behind(router), place=router, prefixes=[route.destination])
 
 

@@ -256,6 +256,8 @@ class TransactionDescriber(Struct, frozen=True):
         """
         if transaction.writer not in (None, "api"):
             return f" {WRITERS[str(transaction.writer)]}"
+        if all(write.kind == "PeeringEntry" for write in transaction.writes):  # Neutron too deletes one without naming itself
+            return ""
         return ", not through Neutron" if self.topology.neutron.ports and not _is_agent_state_change(transaction) else ""
 
     def _owner_and_subject(self, write: Write, transaction: Transaction) -> tuple[NamedObject, str]:

@@ -42,6 +42,14 @@ def add_route(router: str, destination: str, port: str, next_hop: str | None = N
     return remedy("Add the route: `{}` on an API host.", midonet_cli(route_addition(router, destination, port, next_hop)))
 
 
+def add_extra_route(router: str, destination: str, next_hop: str | None, *, is_in_neutron: bool) -> str:
+    """Return advice on adding a route through Neutron, which translates one that it already has only if that is made again."""
+    option = Command.of("--route", f"destination={destination},gateway={next_hop}", router)
+    if is_in_neutron:
+        return remedy("Delete it in Neutron, and add it again: `openstack router unset {} && openstack router set {}`.", option, option)
+    return remedy("Add the route: `openstack router set {}`.", option)
+
+
 def route_addition(router: str, destination: str, port: str, next_hop: str | None = None, source: str = "0.0.0.0/0") -> tuple[object, ...]:
     """Return the midonet-cli arguments that add a route.
 

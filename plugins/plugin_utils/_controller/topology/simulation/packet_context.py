@@ -27,6 +27,7 @@ class Assumptions(Struct, frozen=True):
         agent_metadata: Whether the agent serves metadata itself (agent.openstack.metadata.enabled), or None if unknown.
         snat_port: The port that dynamic SNAT picks. A rule whose range excludes it uses its first port. None means any port.
         routed_upstream: Whether to assume that the upstream routers have a route to every address, whatever BGP announces.
+        vtep_server: An address that is taken for a server behind a hardware VTEP, if no VM on the VTEP's network has it.
         followed_copy: The port whose copy of a flooded frame is the only one of interest.
         treated_as_deleted: For what-if simulations, a rule or route to treat as deleted.
         condition_overrides: For what-if simulations, replacement conditions by rule.
@@ -36,6 +37,7 @@ class Assumptions(Struct, frozen=True):
     agent_metadata: bool | None = None
     snat_port: int | None = None
     routed_upstream: bool = False
+    vtep_server: str | None = None
     followed_copy: Port | None = None
     treated_as_deleted: Rule | Route | None = None
     condition_overrides: Mapping[Rule, Condition] = field(default_factory=dict)

@@ -16,6 +16,7 @@ from ...network.packet import (
     IPV4,
     NETWORK_UNREACHABLE,
     PROHIBITED,
+    REMOTE_MAC,
     TCP,
     TIME_EXCEEDED,
     UDP,
@@ -326,7 +327,8 @@ def _arp_on_bridge(context: PacketContext, next_hop: str, bridge_id: str) -> str
         NotSimulated: The simulation has no explicit ARP answers, and a port that Neutron does not know might have the address.
     """
     listeners = bridge.arp_listeners(context.topology.device(bridge_id))
-    owner_first = sorted(listeners, key=lambda port: next_hop not in bridge.fixed_addresses(context.topology, port.id))
+    vteps_last = sorted(listeners, key=lambda port: port.kind == "vxlan")
+    owner_first = sorted(vteps_last, key=lambda port: next_hop not in bridge.fixed_addresses(context.topology, port.id))
     for port in owner_first:
         mac = _arp_answer_from(context, port, next_hop)
         if mac:
@@ -347,6 +349,8 @@ def _arp_answer_from(context: PacketContext, port: Port, address: str) -> str | 
     """
     if context.assumptions.arp_answers is not None:
         return context.assumptions.arp_answers.get(port.id, {}).get(address)
+    if port.kind == "vxlan":
+        return REMOTE_MAC if address == context.assumptions.vtep_server else None
     for prefix, mac in bridge.claimed_addresses(context.topology, port):
         if contains(prefix, address):
             context.assume(f"{address} answers ARP")

@@ -130,7 +130,8 @@ def _termination_lines(topology: Topology, termination: Termination) -> Iterator
         yield Line(device, _describe_dhcp_offer(termination.packet.dhcp_answer))
     if termination.disposition is Disposition.DELIVERED:
         port = names.port(topology, str(termination.port))
-        host = "" if port.kind == "uplink" else f" on {names.host(topology, topology.ports[port.id].host_id)}"
+        host_id = topology.ports[port.id].host_id
+        host = f" on {names.host(topology, host_id)}" if host_id and port.kind != "uplink" else ""
         yield Line(device, f"is delivered to {port}{host}", names.headers(termination.packet))
     elif termination.disposition is Disposition.ANSWERED:
         is_for_metadata_proxy = bool(termination.detail)

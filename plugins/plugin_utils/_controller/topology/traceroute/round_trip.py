@@ -111,6 +111,8 @@ def round_trips(
     assumptions = assumptions or Assumptions()
     if question.service.snat_port:
         assumptions = replace(assumptions, snat_port=question.service.snat_port)
+    if question.destination.kind == "address":
+        assumptions = replace(assumptions, vtep_server=question.destination.address)
     try:
         if has_given_address(topology, question.source) or has_given_address(topology, question.destination):
             topology, question = with_given_addresses(topology, question)
