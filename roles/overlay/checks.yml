@@ -185,6 +185,7 @@ checks:
     subject: {kind: vtep, name: address, key: address}
     none_reason: &no_vtep the cloud has no hardware VTEP
     fails_when: state not in ['connected', 'ready']
+    keeps: [vm_ports]
     message: "the connection to the hardware VTEP {address} is in state {state}: servers behind it do not learn of new or moved VMs"
     remedy: >-
       Check that the OVSDB server of the switch is running and accepts connections from the API hosts on {address}:{port}, and that the VXLAN

@@ -1459,7 +1459,7 @@ checks:
         run_for: &by_loss
           loss:
             large: traceroute -FnU -p {udp_port} -s {from_address} --sport={source_port} -m 5 -q 1 {to_address} {size_bytes}
-            scattered:
+            scattered: &count_at_both_ends
               # Only the sender has the source address, so traceroute ends at once on the receiver.
               run: >-
                 timeout 15 tcpdump -pni any -w /dev/null src {from_address} and udp src port {source_port} & sleep 3;
@@ -1467,6 +1467,8 @@ checks:
                 {to_address} 1400 >/dev/null 2>&1; wait
               look_for: fewer packets captured on {receiver} than on {sender}, which sends 1000. Each bond or VLAN counts them once more
               hosts: [sender, receiver]
+            # The peer never answers a trace, so one that is dropped by the last router looks like one that arrives.
+            all: *count_at_both_ends
         look_for: &its_routers the routers of this very flow, up to where it is dropped. The peer itself never answers
         output: underlay.path_probes
         line: '^flow {to_address} port {source_port} '

@@ -22,4 +22,4 @@ lab:
       healthy: ' 0% packet loss'
       broken: ' 100% packet loss'
   settle_seconds: 15
-  proof_shows: '^ 1  172\.16\.\d\.1 '
+  proof_shows: '\A(?=[\s\S]*^1000 packets captured)[\s\S]*^0 packets captured'

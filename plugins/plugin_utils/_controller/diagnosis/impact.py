@@ -191,6 +191,11 @@ class Impact(Struct, frozen=True, dict=True):
         has_other_use = any(use != "trunk" for use in finding.values.get("used_for") or ())
         return bool(self._vms_behind_trunk(finding.subject)) and not has_other_use
 
+    def _is_about_speaker(self, finding: Finding) -> bool:
+        """Return whether a finding is about BGP on a host that is no gateway. A speaker runs there for all VMs, not for that host's."""
+        gateways = [host for group in self.redundancy_groups if group.kind == "gateway" for host in group.members]
+        return finding.check.startswith("bgp.") and bool(gateways) and finding.subject.host not in gateways
+
     def vms_named_by(self, finding: Finding) -> list[Vm] | None:
         """Return the VMs that a finding points to directly, rather than through their host.
 
@@ -203,7 +208,7 @@ class Impact(Struct, frozen=True, dict=True):
         if subject.kind == "fleet" or self.details[finding.check].impact == "outside":
             return self._running_vms
         if self.details[finding.check].impact == "gateway":
-            is_about_one_gateway = bool(subject.host)
+            is_about_one_gateway = bool(subject.host) and not self._is_about_speaker(finding)
             return None if is_about_one_gateway else self._running_vms
         ports = finding.values.get(AFFECTED_PORTS) or [subject.key]
         if named_vms := [self.by_port[port] for port in ports if port in self.by_port]:
