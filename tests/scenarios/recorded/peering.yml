@@ -74,3 +74,78 @@ peering-inserted-service-hangs:
     functions: {connections: seen_working, insertion: not_tested}
     vms: {fine: 4, not_tested: 2}
     screen_says: [service insertion — used by ids1 and web2, 2 VMs not tested]
+
+# The second build, whose records have all nodes.
+
+peering2-working:
+  about: a VTEP, a peering, an insertion and a speaker on compute1 work, and the uplink's own daemon is idle
+  base: peering2-working
+  playbook: analyse
+  truth: {outcome: healthy, causes: [], functions: {outside: seen_working, vteps: not_tested, peering: not_tested, insertion: not_tested}}
+
+peering2-trace-to-a-server:
+  about: db2 reaches the server behind the VTEP, on its own network
+  base: peering2-working
+  playbook: trace
+  vars: {midonet_from: db2, midonet_to: 10.0.2.201, midonet_service: tcp/80}
+  truth: {outcome: incomplete, screen_says: [delivers tcp/80 from db2 to 10.0.2.201, VLAN 10 of swp1], screen_never_says: [on None]}
+
+peering2-trace-routed-to-a-server:
+  about: web1 reaches that server through its router
+  base: peering2-working
+  playbook: trace
+  vars: {midonet_from: web1, midonet_to: 10.0.2.201, midonet_service: tcp/80}
+  truth: {outcome: incomplete, screen_says: [delivers tcp/80 from web1 to 10.0.2.201]}
+
+peering2-no-flooding-proxy:
+  about: both hosts have the flooding proxy weight 0. The VTEP was deleted and made again earlier, which has nothing to do with it
+  base: peering2-no-flooding-proxy
+  playbook: analyse
+  truth:
+    outcome: faults
+    causes: [overlay.vtep.flooding_proxy@]
+    broken: [vteps]
+    screen_says: [set flooding-proxy-weight 1]
+    screen_never_says: [had management IP]
+
+peering2-trace-without-flooding-proxy:
+  about: web1 has lost the server
+  base: peering2-no-flooding-proxy
+  playbook: trace
+  vars: {midonet_from: web1, midonet_to: 10.0.2.201, midonet_service: tcp/80}
+  truth: {outcome: faults, screen_says: [has no flooding proxy]}
+
+peering2-wrong-address-in-zone:
+  about: the VTEP's zone lists 192.0.2.121 for gw1
+  base: peering2-wrong-address-in-zone
+  playbook: analyse
+  truth: {outcome: faults, causes: [overlay.vtep.zone@gw1], affected_vms: [db2], screen_says: [address 192.0.2.21]}
+
+peering2-ovsdb-lost:
+  about: the switch refuses the cluster's connection. The speaker's peer has been restarted three times in half an hour
+  guards_against: a speaker's fault is held to affect the VMs of the host that it runs on
+  base: peering2-ovsdb-lost
+  playbook: analyse
+  truth:
+    outcome: faults
+    causes: [bgp.session.stable@compute1, overlay.vtep.connected@]
+    affected_vms: [db1, db2, web1, web2]
+    screen_says: [restart midonet-cluster]
+
+peering2-remote-mac-missing:
+  about: the far router's MAC entry was deleted through Neutron
+  base: peering2-remote-mac-missing
+  playbook: analyse
+  truth: {outcome: faults, causes: [topology.peering.remote_macs@], broken: [peering], screen_never_says: [not through Neutron]}
+
+peering2-route-deleted-behind-neutron:
+  about: the route to the tunnel address was deleted in MidoNet, so that adding it in Neutron would change nothing
+  base: peering2-route-deleted-behind-neutron
+  playbook: analyse
+  truth: {outcome: faults, causes: [topology.translation@], screen_says: [openstack router unset]}
+
+peering2-speaker-session-down:
+  about: the speaker's only peer is stopped
+  base: peering2-speaker-session-down
+  playbook: analyse
+  truth: {outcome: faults, causes: [bgp.session@compute1], broken: [outside], affected_vms: [db1, db2, web1, web2]}
