@@ -134,6 +134,8 @@ checks:
     info_when: startswith(interface, 'tap') and interface != expected_tap
     message:
       fail:
+        - when: is_speaker
+          text: "the BGP speaker is not running on {host}, although it has a peer: its interface {interface} does not exist"
         - when: purpose == 'container'
           text: "{interface} of virtual port {key} does not exist on {host}: its service container (VPN or health monitor) is not running"
         - when: purpose == 'uplink'
@@ -142,6 +144,10 @@ checks:
       info: "{interface} is bound to virtual port {key}; Nova would have named it {expected_tap}"
     remedy:
       fail:
+        - when: is_speaker
+          text: >-
+            A speaker that has lost its last peer does not come back with a new one. Run `service midolman restart` on {host}, so that its
+            container is made again. This interrupts that host's traffic.
         - when: purpose == 'container'
           text: Search /var/log/midolman on {host} for {interface} to see why the container did not start. It needs libreswan or haproxy.
         - when: known(meant_tap)
@@ -174,6 +180,10 @@ checks:
       - checks: [bgp.uplink.plugged]
         join: port
         because: The uplink does not exist, so its port is inactive.
+      - checks: [bgp.session, bgp.namespace]
+        join: all
+        because: The speaker is not running, and the peer's BGP packets are sent to it and not to the uplink's own daemon.
+        when: [{cause: is_speaker, in: [true]}]
 
   - id: vm.tap.up
     asserts: The interface of a VM or container is up, and its other end is attached.

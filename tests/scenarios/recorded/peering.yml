@@ -148,4 +148,30 @@ peering2-speaker-session-down:
   about: the speaker's only peer is stopped
   base: peering2-speaker-session-down
   playbook: analyse
-  truth: {outcome: faults, causes: [bgp.session@compute1], broken: [outside], affected_vms: [db1, db2, web1, web2]}
+  truth: {outcome: faults, causes: [bgp.session@compute1, bgp.session@gw1], broken: [outside], affected_vms: [db1, db2, web1, web2]}
+
+peering2-speaker-did-not-come-back:
+  about: the speaker's last peer was deleted and added again, so that its container on gw1 has no daemon
+  guards_against: the upstream router is blamed
+  base: peering2-speaker-did-not-come-back
+  playbook: analyse
+  truth: {outcome: faults, causes: [vm.tap.name@gw1], broken: [outside], screen_says: [the BGP speaker is not running on gw1]}
+
+peering2-speaker-without-peers:
+  about: the speaker's last peer was deleted, and a static route leads out
+  base: peering2-speaker-without-peers
+  playbook: analyse
+  truth: {outcome: healthy, causes: []}
+
+peering2-speaker-on-the-gateway:
+  about: all works, but vtysh cannot tell the speaker from the uplink's daemon beside it
+  base: peering2-speaker-on-the-gateway
+  playbook: analyse
+  truth: {outcome: incomplete, causes: []}
+
+peering2-trace-routed-reply-is-lost:
+  about: the flooding proxy is gw1, and the security group of web1 admits no UDP. Three of three real requests got no reply
+  base: peering2-working
+  playbook: trace
+  vars: {midonet_from: web1, midonet_to: 10.0.2.201, midonet_service: udp/53}
+  truth: {outcome: faults, screen_says: [the reply enters at the flooding proxy]}

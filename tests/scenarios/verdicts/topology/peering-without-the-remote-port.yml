@@ -6,6 +6,7 @@ functions:
   dhcp: left_out
   metadata: not_offered
   outside: left_out
+  peering: not_tested
   tunnels: left_out
 not_checked:
   fleet:
