@@ -71,7 +71,7 @@ one-path-to-zookeeper-times-out:
         host: compute01
         command: nsdb.zookeeper_connect
         regex: [['({$zk1.address} 2181) open', '\1 timeout']]
-  truth: {outcome: healthy}
+  truth: {outcome: incomplete, causes: []}  # one dead path among several looks like this, and none was probed
 
 one-path-to-zookeeper-is-lost:
   about: neither the pings nor the connection of one agent reach one ZooKeeper server

@@ -40,7 +40,7 @@ not_checked:
   compute03 compute04:
     underlay: link.speed
   fleet:
-    overlay: vtep.connected
+    overlay: vtep.connected vtep.flooding_proxy vtep.synced vtep.zone
 notes: overlay.tunnel.tested
 outcome: faults
 vms:

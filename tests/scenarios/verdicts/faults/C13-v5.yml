@@ -39,8 +39,6 @@ not_checked:
     underlay: access.apparmor
   compute03 compute04:
     underlay: link.speed
-  fleet:
-    overlay: vtep.connected
 notes: overlay.tunnel.tested
 outcome: faults
 vms:

@@ -63,7 +63,7 @@ functions:
   metadata: not_offered
   outside: unknown on gw1
   tunnels: broken on compute02 compute05 gw1
-gaps: 1
+gaps: 2
 not_checked:
   api1 cas2:
     underlay: time.offset
@@ -83,10 +83,14 @@ not_checked:
     underlay: access.apparmor
   compute03 compute04:
     underlay: link.speed
+  fleet:
+    underlay: paths.tested
   gw1:
     bgp: neigh peer.address prefixes session session.stable
 notes: overlay.tunnel.tested
 outcome: faults
+provisional:
+- underlay.paths.tested@#tz1
 vms:
   affected: 13
   fine: 20

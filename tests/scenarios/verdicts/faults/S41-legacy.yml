@@ -17,7 +17,7 @@ functions:
 gaps: 1
 not_checked:
   fleet:
-    overlay: vtep.connected
+    overlay: vtep.connected vtep.flooding_proxy vtep.synced vtep.zone
   node1:
     api: same_cloud
   node2:

@@ -16,8 +16,6 @@ functions:
   tunnels: unknown on node2 node3
 gaps: 1
 not_checked:
-  fleet:
-    overlay: vtep.connected
   node1:
     api: same_cloud
   node2:

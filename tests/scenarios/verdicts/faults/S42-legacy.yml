@@ -12,7 +12,7 @@ functions:
   tunnels: not_tested
 not_checked:
   fleet:
-    overlay: vtep.connected
+    overlay: vtep.connected vtep.flooding_proxy vtep.synced vtep.zone
   node1:
     api: same_cloud
   node2:

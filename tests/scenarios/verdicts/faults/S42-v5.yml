@@ -11,8 +11,6 @@ functions:
   outside: not_tested
   tunnels: not_tested
 not_checked:
-  fleet:
-    overlay: vtep.connected
   node1:
     api: same_cloud
   node2:

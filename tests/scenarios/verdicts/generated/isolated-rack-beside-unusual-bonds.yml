@@ -58,7 +58,7 @@ functions:
   metadata: not_offered
   outside: unknown on gw1
   tunnels: broken on compute02 compute05 gw1
-gaps: 1
+gaps: 2
 not_checked:
   api1 compute02:
     underlay: time.offset
@@ -70,12 +70,16 @@ not_checked:
   compute04:
     overlay: datapath.messages
     underlay: access.apparmor kernel.log kernel.messages
+  fleet:
+    underlay: paths.tested
   gw1:
     bgp: neigh peer.address prefixes session session.stable
   gw2:
     overlay: flow.drops flow.output_port
 notes: overlay.tunnel.tested
 outcome: faults
+provisional:
+- underlay.paths.tested@#tz1
 vms:
   affected: 12
   fine: 17

@@ -1,12 +1,18 @@
-exit_code: 0
+exit_code: 2
 functions:
   changes: not_tested
   connections: not_tested
   dhcp: not_tested
   metadata: not_offered
   outside: not_tested
-  tunnels: seen_working on compute01 compute02 compute03 gw1 gw2
-outcome: healthy
+  tunnels: unknown
+gaps: 1
+not_checked:
+  fleet:
+    underlay: paths.tested
+outcome: incomplete
+provisional:
+- underlay.paths.tested@#tz1
 vms:
   fine: 14
 warnings:

@@ -14,8 +14,14 @@ functions:
   dhcp: not_tested
   metadata: not_offered
   outside: not_tested
-  tunnels: seen_working on compute01 compute02 compute03 compute04 compute05 gw1 gw2
+  tunnels: unknown
+gaps: 1
+not_checked:
+  fleet:
+    underlay: paths.tested
 outcome: faults
+provisional:
+- underlay.paths.tested@#tz1
 vms:
   fine: 29
 warnings:

@@ -22,6 +22,7 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: broken on compute04
+gaps: 1
 not_checked:
   api1 compute02:
     underlay: time.offset
@@ -30,10 +31,14 @@ not_checked:
   compute04:
     overlay: datapath.messages
     underlay: access.apparmor kernel.log kernel.messages
+  fleet:
+    underlay: paths.tested
   gw2:
     overlay: flow.drops flow.output_port
 notes: overlay.tunnel.tested
 outcome: faults
+provisional:
+- underlay.paths.tested@#tz1
 vms:
   affected: 7
   fine: 22

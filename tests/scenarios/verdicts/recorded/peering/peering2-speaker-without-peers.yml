@@ -1,0 +1,23 @@
+exit_code: 0
+functions:
+  changes: not_tested
+  connections: seen_working on compute1 gw1
+  dhcp: not_tested
+  insertion: not_tested
+  metadata: not_offered
+  outside: seen_working on gw1
+  peering: not_tested
+  tunnels: seen_working on compute1 gw1
+  vteps: not_tested
+not_checked:
+  fleet:
+    topology: sync
+notes: agent.flows.replayed
+outcome: healthy
+vms:
+  fine: 3
+  not_tested: 2
+warnings:
+- agent.process.uptime@compute1
+- api.auth@controller
+- underlay.time.synced@controller
