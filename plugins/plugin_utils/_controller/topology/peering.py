@@ -44,8 +44,10 @@ def explain_missing_entries(topology: Topology, port: Port) -> DropExplanation |
     if None in tables or not topology.neutron.ports.is_intact:
         raise NotSimulated("its table of remote MAC addresses was not read")
     missing = [remote for remote in remotes if not any(remote.mac in table for table in tables if table)]
-    if not missing:
-        return None
+    return _explain_missing_macs(topology, port, missing) if missing else None
+
+
+def _explain_missing_macs(topology: Topology, port: Port, missing: Sequence[NeutronPort]) -> DropExplanation:
     router = names.device(topology, port.device_id)
     addresses = names.listing(address for remote in missing for address in remote.addresses or ())
     macs = names.listing(str(remote.mac) for remote in missing)
@@ -154,7 +156,8 @@ class _Tunnel:
         router = self._topology.neutron.routers.get(port.device_id)
         if router is None:
             return add_route(port.device_id, prefix, port.id, next_hop)
-        lost = next((route for route in router.routes or () if route.gateway == next_hop and contains(route.destination, self._local)), None)
+        by_next_hop = (route for route in router.routes or () if route.gateway == next_hop)
+        lost = next((route for route in by_next_hop if contains(route.destination, self._local)), None)
         return add_extra_route(router.id, lost.destination if lost else prefix, next_hop, is_in_neutron=lost is not None)
 
 

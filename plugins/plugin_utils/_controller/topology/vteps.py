@@ -46,7 +46,7 @@ def member_of(zone: Zone, host_id: str | None) -> ZoneMember | None:
 def flooding_proxy_of(topology: Topology, port: Port) -> str | None:
     """Return the UUID of the host that takes the broadcasts from behind a port; empty if there is none, None if that was not read."""
     vtep = vtep_of(topology, port)
-    zone = vtep and zone_of(topology, vtep)
+    zone = zone_of(topology, vtep) if vtep else None
     return zone.flooding_proxy if zone else None
 
 
@@ -81,7 +81,7 @@ def explain_missing_proxy(topology: Topology, vtep: Vtep) -> DropExplanation | N
 def explain_unreachable(topology: Topology, port: Port, host_id: str | None) -> DropExplanation | None:
     """Explain why a host cannot exchange packets with the servers behind a port, or return None if it can or the port is no VTEP's."""
     vtep = vtep_of(topology, port)
-    zone = vtep and zone_of(topology, vtep)
+    zone = zone_of(topology, vtep) if vtep else None
     if vtep is None or zone is None:
         return None
     if host_id is None or member_of(zone, host_id):

@@ -76,7 +76,8 @@ def test_the_linked_ports_of_a_network_lead_to_its_router_and_have_no_vm():
     [
         (model.Router, {"id": "r", "asNumber": -1}, {}, {"asn": None}),  # -1 means no AS number
         (model.Port, {"id": "p", "type": "ExteriorRouter", "deviceId": "r"}, {}, {"kind": "router", "active": None}),
-        (model.Port, {"id": "p", "type": "Bridge", "deviceId": "b", "insertionIds": ["i"], "rtrPortVni": 0}, {}, {"insertions": 1, "vni": None}),
+        (model.Port, {"id": "p", "type": "Bridge", "deviceId": "b", "insertionIds": ["i"], "rtrPortVni": 0}, {},
+         {"insertions": 1, "vni": None}),
         (model.Interface, {"name": "eth0", "status": 1, "addresses": ["/10.0.0.1"]}, {}, {"link": False, "addresses": ["10.0.0.1"]}),
         (model.BgpPeer, {"id": "p", "address": "192.0.2.1", "password": "secret"}, {}, {"password": True}),
         (model.Subnet, {"subnetPrefix": "10.2.0.0", "subnetLength": 24, "interfaceMTU": 0}, {"bridge_id": "b"}, {"mtu": None}),

@@ -13,7 +13,7 @@ from msgspec.structs import replace
 
 from ...network.ip import network_or_none
 from ...network.packet import ARP, ECHO_REPLY, ECHO_REQUEST, ICMP, IPV4, IPV6, TCP, UDP, Packet
-from ..model import Owner, Route, Rule, Topology
+from ..model import Owner, Port, Route, Rule, Topology
 from ..simulation.conditions import set_fields
 
 PROTOCOL_NUMBERS = {"icmp": ICMP, "tcp": TCP, "udp": UDP, "gre": 47, "esp": 50, "ah": 51, "icmpv6": 58, "vrrp": 112, "sctp": 132}
@@ -104,6 +104,11 @@ def _port_without_vm(topology: Topology, port_id: str) -> NamedObject:
     virtual_port = topology.ports.get(port_id)
     if virtual_port is None:
         return NamedObject("port", port_id, port_id)
+    return _port_without_neutron(topology, virtual_port)
+
+
+def _port_without_neutron(topology: Topology, virtual_port: Port) -> NamedObject:
+    port_id = virtual_port.id
     if vtep := topology.vteps.get(virtual_port.vtep_id or ""):
         return NamedObject("port", port_id, f"to {vtep}")
     if virtual_port.role in ("container", "monitor"):  # these all have the same address

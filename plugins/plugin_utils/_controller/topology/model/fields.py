@@ -156,7 +156,7 @@ def feature_marks(model_class: Any) -> list[tuple[str, PartOf]]:
     return [(name, part) for name, parts in _annotations(model_class).items() for part in parts if isinstance(part, PartOf)]
 
 
-def feature_of(entry: object) -> Feature | None:
+def feature_of(entry: Any) -> Feature | None:
     """Return the feature that an object of the model uses according to its fields' marks, or None."""
     for name, mark in feature_marks(entry.__class__):
         value = getattr(entry, name)
