@@ -51,6 +51,8 @@ tunnel_zones:
     id: {description: UUID of the zone., type: str}
     name: {description: Its name., type: str}
     type: {description: 'V(gre), V(vxlan) or V(vtep).', type: str}
+    flooding_proxy: {description: UUID of the host that takes the broadcasts of its VTEPs; empty if there is none; null
+        if unknown., type: str}
     members:
       description: Its members; null if unavailable.
       type: list

@@ -298,7 +298,7 @@ checks:
       connection to them was seen to get a reply; VMs: {vms}; it logged: {error}
     remedy: >-
       Connect to one of those servers from one of the VMs. If that fails, run `service midonet-cluster restart` on {api_host}, so that it
-      writes the VMs' MAC addresses to the switch again.
+      writes the VMs' MAC addresses to the switch again. This interrupts the API for about a minute.
     report:
       label: VTEP bindings not written
       volatile: [age_s, answered]

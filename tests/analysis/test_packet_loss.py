@@ -25,6 +25,7 @@ WITHOUT_SCALE = {
         agent.metadata.nova bgp.config overlay.tunnel.destination overlay.tunnel.suspect underlay.kernel.messages
     """,
     "the generated fleets have no fabric; test_fabric_faults.py has a model of one": "underlay.paths.delivery underlay.paths.fabric",
+    "the generated fleets have no router peering": "overlay.peering.errors",
     "they watch a state": """
         bgp.watch.session nsdb.watch.session underlay.watch.link underlay.watch.process zookeeper.watch.answers zookeeper.watch.serving
     """,
@@ -47,7 +48,7 @@ def test_every_check_of_a_loss_rate_has_a_scale_or_a_reason_for_having_none() ->
     with_scale = {check for scale in SCALES.values() for check in scale.checks}
     exempt = {check for names in WITHOUT_SCALE.values() for check in names.split()}
     assert about_a_rate - with_scale == exempt
-    assert sampled_again <= with_scale
+    assert sampled_again - with_scale == {"overlay.peering.errors"}
 
 
 @pytest.mark.parametrize("place", ["one path to a ZooKeeper server", "a watched path", "the taps of a host", "a path, one way"])

@@ -74,3 +74,31 @@ model-stands-against-a-stale-agent:
     - *wrong_model
     - *old_changes
   truth: {outcome: faults, causes: [topology.promises@, agent.flows.topology@compute1], says: [has missed a change]}
+
+trace-to-a-server:
+  about: db2 reaches the server behind the VTEP, on its own network
+  base: peering2-working
+  playbook: trace
+  vars: {midonet_from: db2, midonet_to: 10.0.2.201, midonet_service: tcp/80}
+  truth: {outcome: incomplete, screen_says: [delivers tcp/80 from db2 to 10.0.2.201, VLAN 10 of swp1], screen_never_says: [on None]}
+
+trace-routed-to-a-server:
+  about: web1 reaches that server through its router
+  base: peering2-working
+  playbook: trace
+  vars: {midonet_from: web1, midonet_to: 10.0.2.201, midonet_service: tcp/80}
+  truth: {outcome: incomplete, screen_says: [delivers tcp/80 from web1 to 10.0.2.201]}
+
+trace-without-flooding-proxy:
+  about: web1 has lost the server
+  base: peering2-no-flooding-proxy
+  playbook: trace
+  vars: {midonet_from: web1, midonet_to: 10.0.2.201, midonet_service: tcp/80}
+  truth: {outcome: faults, screen_says: [has no flooding proxy]}
+
+trace-routed-reply-is-lost:
+  about: the flooding proxy is gw1, and the security group of web1 admits no UDP. Three of three real requests got no reply
+  base: peering2-working
+  playbook: trace
+  vars: {midonet_from: web1, midonet_to: 10.0.2.201, midonet_service: udp/53}
+  truth: {outcome: faults, screen_says: [the reply enters at the flooding proxy]}

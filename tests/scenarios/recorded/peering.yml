@@ -83,20 +83,6 @@ peering2-working:
   playbook: analyse
   truth: {outcome: healthy, causes: [], functions: {outside: seen_working, vteps: not_tested, peering: not_tested, insertion: not_tested}}
 
-peering2-trace-to-a-server:
-  about: db2 reaches the server behind the VTEP, on its own network
-  base: peering2-working
-  playbook: trace
-  vars: {midonet_from: db2, midonet_to: 10.0.2.201, midonet_service: tcp/80}
-  truth: {outcome: incomplete, screen_says: [delivers tcp/80 from db2 to 10.0.2.201, VLAN 10 of swp1], screen_never_says: [on None]}
-
-peering2-trace-routed-to-a-server:
-  about: web1 reaches that server through its router
-  base: peering2-working
-  playbook: trace
-  vars: {midonet_from: web1, midonet_to: 10.0.2.201, midonet_service: tcp/80}
-  truth: {outcome: incomplete, screen_says: [delivers tcp/80 from web1 to 10.0.2.201]}
-
 peering2-no-flooding-proxy:
   about: both hosts have the flooding proxy weight 0. The VTEP was deleted and made again earlier, which has nothing to do with it
   base: peering2-no-flooding-proxy
@@ -107,13 +93,6 @@ peering2-no-flooding-proxy:
     broken: [vteps]
     screen_says: [set flooding-proxy-weight 1]
     screen_never_says: [had management IP]
-
-peering2-trace-without-flooding-proxy:
-  about: web1 has lost the server
-  base: peering2-no-flooding-proxy
-  playbook: trace
-  vars: {midonet_from: web1, midonet_to: 10.0.2.201, midonet_service: tcp/80}
-  truth: {outcome: faults, screen_says: [has no flooding proxy]}
 
 peering2-wrong-address-in-zone:
   about: the VTEP's zone lists 192.0.2.121 for gw1
@@ -168,10 +147,3 @@ peering2-speaker-on-the-gateway:
   base: peering2-speaker-on-the-gateway
   playbook: analyse
   truth: {outcome: incomplete, causes: []}
-
-peering2-trace-routed-reply-is-lost:
-  about: the flooding proxy is gw1, and the security group of web1 admits no UDP. Three of three real requests got no reply
-  base: peering2-working
-  playbook: trace
-  vars: {midonet_from: web1, midonet_to: 10.0.2.201, midonet_service: udp/53}
-  truth: {outcome: faults, screen_says: [the reply enters at the flooding proxy]}
