@@ -71,8 +71,10 @@ def test_nsdb_and_the_api_agree_on_every_field_that_the_api_shows(name):
     from_nsdb, from_api = map(as_data, load_topologies(name))
     for router in from_nsdb["routers"]:
         router["arp_table"] = None  # the API's list is not requested
-    for host in from_api["hosts"]:
-        host["flooding_proxy_weight"] = None  # the API fills in the default, which NSDB does not hold
+    unweighted = {host["id"] for host in from_nsdb["hosts"] if host["flooding_proxy_weight"] is None}
+    for host in (host for host in from_api["hosts"] if host["id"] in unweighted):
+        host["flooding_proxy_weight"] = None  # the API fills in the default, and 2015.06's is not read from NSDB
+    from_nsdb["vteps"] = None  # the API's list is not requested with the topology
     for zone in from_nsdb["zones"]:
         zone["flooding_proxy"] = None  # the API does not show it
     for pool in from_nsdb["pools"]:
