@@ -26,20 +26,28 @@ from itertools import count
 
 from .. import COLLECTION
 
-# The start of a word, including after an escaped newline in JSON.
-_BEGIN = r"(?:(?<![^\W_])|(?<=\\[nrt]))"
-_END = r"(?![^\W_])"
 _HEX = "[0-9a-fA-F]"
-_IPV4 = rf"{_BEGIN}(?P<ipv4>(?:[0-9]{{1,3}}\.){{3}}[0-9]{{1,3}}){_END}(?!\.[0-9])"
-_ADDRESS = (
-    rf"{_IPV4}"
-    rf"|(?<![:\w])(?P<mac>(?:{_HEX}{{2}}:){{5}}(?:(?:{_HEX}{{2}}:){{14}})?{_HEX}{{2}})(?![:\w])"
-    rf"|(?<!{_HEX})(?P<uuid>{_HEX}{{8}}(?:-{_HEX}{{4}}){{3}}-{_HEX}{{12}}|{_HEX}{{32}})(?!{_HEX})"
-    # interfaces are named after the first digits of a port's UUID
-    rf"|(?:(?<=tap|qvo|qvb|qbr|qr-|qg-)(?P<port>{_HEX}{{8}}-{_HEX}{{2}})|(?<=bgp-)(?P<router>{_HEX}{{7,8}})){_END}"
-    rf"|(?<![:\w.])(?P<ipv6>(?:{_HEX}{{0,4}}:){{2,7}}{_HEX}{{0,4}})(?![:\w]|\.[0-9])"
+# The start of a word, including after an escape in JSON, such as that of a newline.
+_BEGIN = rf"(?:(?<![^\W_])|(?<=\\[nrt])|(?<=\\u{_HEX}{{4}}))"
+_END = r"(?![^\W_])"
+# A fifth number is a port, as tcpdump prints it.
+_IPV4 = rf"{_BEGIN}(?P<ipv4>(?:[0-9]{{1,3}}\.){{3}}[0-9]{{1,3}}){_END}(?!\.[0-9]+\.[0-9])"
+# A colon beside a MAC or IPv6 address may be punctuation, as in "addr:ADDRESS: no answer", or continue a longer value.
+_MAC = rf"{_BEGIN}(?<!::)(?<!\b{_HEX}{{2}}:)(?P<mac>(?:{_HEX}{{2}}:){{5}}(?:(?:{_HEX}{{2}}:){{14}})?{_HEX}{{2}}){_END}(?!:{_HEX}{{0,4}}:|:{_HEX}{{2}}\b)"
+_IPV6 = (
+    rf"{_BEGIN}(?<!\.)(?<![0-9a-fA-F:]:)(?P<ipv6>(?:{_HEX}{{1,4}}:){{7}}{_HEX}{{1,4}}(?=:[0-9]+{_END}(?!:\w))"  # Java appends the port
+    rf"|(?:{_HEX}{{0,4}}:){{2,7}}(?:{_HEX}{{1,4}}|(?<=::))(?!:[:\w]|\.[0-9])){_END}"
 )
-_KINDS = ("ipv4", "mac", "uuid", "port", "router", "ipv6", "name")  # the groups of _ADDRESS, and of names
+_UUID = (
+    rf"(?:(?<!{_HEX})|{_BEGIN})(?P<uuid>{_HEX}{{8}}(?:-{_HEX}{{4}}){{3}}-{_HEX}{{12}}|{_HEX}{{32}})(?!{_HEX})"
+    # interfaces are named after the first digits of a port's UUID
+    rf"|(?:(?<=tap|qvo|qvb|qbr|qr-|qg-|ns-)(?P<port>{_HEX}{{8}}-{_HEX}{{2}})|(?<=bgp-)(?P<router>{_HEX}{{7,8}})){_END}"
+)
+_ADDRESS = f"{_IPV4}|{_MAC}|{_UUID}|{_IPV6}"
+# The first group of a UUID, as in the namespace "hm-26403ec6". It is replaced only if the record has a UUID that begins with it.
+_SHORT_ID = rf"{_BEGIN}(?!0000)(?P<short>{_HEX}{{8}})(?!{_HEX})"
+_KINDS = ("ipv4", "mac", "uuid", "port", "router", "ipv6", "short", "name")  # the groups of these patterns, and of names
+_ANY_UUID = re.compile(_UUID)
 _ANY_ADDRESS = re.compile(_ADDRESS)
 _NETWORK = re.compile(rf"{_IPV4}(?:[/_](?P<length>[0-9]{{1,2}}){_END})?")
 # chrony prints its source's address in hexadecimal too.
@@ -74,6 +82,11 @@ _CLASSES = (range(1, 127), range(128, 192), range(192, 224))
 _WELL_KNOWN_OCTETS = {10, 169, 172, 192}
 _HEX_DIGITS = "0123456789abcdef"
 _FLIPPED = {"0": "1", "1": "0"}
+# The words of a copy's file names, and of the keys that its manifest gets after it was rewritten.
+_RECORD_WORDS = (
+    "by directory errors evidence format given healthy host hosts json judged last log looks maintenance manifest question recheck"
+)
+_DESCRIPTIONS = {"ipv4": "an IPv4 address", "ipv6": "an IPv6 address", "mac": "a MAC address", "name": "a name"}
 
 
 class Aliases:
@@ -91,10 +104,13 @@ class Aliases:
             places: The inventory's names for racks and similar locations.
         """
         self.originals_by_alias: dict[str, str] = {}
+        self._kinds_by_original: dict[str, str] = {}
+        self._written: set[str] = set()
         self._address_aliases = _AddressAliases()
         self._host_names: set[str] = set()
         self._other_names: set[str] = set()
         self._interface_names: set[str] = set()
+        self._short_ids: set[str] = set()
         self._alias_by_name: dict[str, str] = {}
         self._are_aliases_assigned = False
         self._names_by_first_piece: dict[str, list[str]] = {}
@@ -106,13 +122,14 @@ class Aliases:
             self._other_names.update(_identifying_words(place))
 
     def scan(self, text: str) -> None:
-        """Collect the names and IPv4 networks to replace in a text, and the interface names, which must be kept."""
+        """Collect the names, short IDs and IPv4 networks to replace in a text, and the interface names, which must be kept."""
         text = _unescaped(text)
         for alternatives in _LINK.findall(text):
             self._interface_names.update(filter(None, alternatives))
         for match in _NAME_IN_CONTEXT.finditer(text):
             name = match[match.lastindex or 0]  # each alternative of the pattern has one group
             self._other_names.update(_identifying_words(name))
+        self._short_ids.update(match[0][:8].lower() for match in _ANY_UUID.finditer(text))
         for address, length in set(_NETWORK.findall(text)):
             self._address_aliases.note_network(address, length)
 
@@ -129,6 +146,18 @@ class Aliases:
         text = re.sub(self._pattern_for(text), self._replace, text)
         # chrony repeats its source's address in hexadecimal, so derive that again from the alias.
         return _CHRONY_REFERENCE_ID.sub(_address_in_hex, text)
+
+    def hidden_values(self) -> dict[str, str]:
+        """Return each name, address and ID that has an alias, with its kind in words, such as "a MAC address".
+
+        A short ID without letters is left out, because a counter may equal it.
+        """
+        kinds = dict.fromkeys(self._alias_by_name, "name") | self._kinds_by_original
+        return {original: _DESCRIPTIONS.get(kind, "a UUID") for original, kind in kinds.items() if not original.isdigit()}
+
+    def written_values(self) -> set[str]:
+        """Return the aliases that have been used so far, and the special addresses that were kept on purpose."""
+        return set(self._written)
 
     def _assign_names(self) -> None:
         """Assign an alias such as "host07" or "name12" to each scanned name, except interface names and words that parsers need.
@@ -154,7 +183,8 @@ class Aliases:
     def _pattern_for(self, text: str) -> str:
         """Build a regular expression that matches any address, and the known names that may occur in this text.
 
-        It also captures a following prefix length and padding, so that columns can be realigned.
+        It also captures any padding that follows, and a prefix length before that, so that columns can be realigned. Without padding, a
+        number after a slash is left for the next match: it may begin an address or a UUID, as in Java's NAME/ADDRESS.
         """
         names: set[str] = set()
         for piece in set(_ALPHANUMERIC_RUN.findall(_casefold(text))):
@@ -163,17 +193,22 @@ class Aliases:
         if names:
             longest_first = sorted(names, key=lambda name: (-len(name), name))
             any_name = "|".join(map(re.escape, longest_first))
-            value = rf"{_BEGIN}(?P<name>(?i:{any_name})){_END}|{_ADDRESS}"
-        return rf"(?:{value})(?P<length>/[0-9]+)?(?P<blanks>  +)?"
+            # A host "c2" must not take the first byte of a MAC address. The pattern of IPv6 is too loose to go before the names.
+            value = rf"{_IPV4}|{_MAC}|{_UUID}|{_BEGIN}(?P<name>(?i:{any_name})){_END}|{_IPV6}"
+        return rf"(?:{value}|{_SHORT_ID})(?:(?P<length>/[0-9]+)?(?P<blanks>  +))?"
 
     def _replace(self, match: re.Match[str]) -> str:
         """Return the alias for a matched name or address, adjusting any padding after it so that the next column stays aligned."""
         groups = match.groupdict()
         kind = next(kind for kind in _KINDS if groups.get(kind) is not None)
         original = match[kind]
+        if kind == "short" and original.lower() not in self._short_ids:
+            return match[0]
         alias = self._alias_by_name[_casefold(original)] if kind == "name" else self._address_aliases.alias_of(kind, original)
         if alias != original:
             self.originals_by_alias[alias] = original
+            self._kinds_by_original[original] = kind
+        self._written.add(alias)
 
         replacement = alias + (match["length"] or "")
         if match["blanks"]:
@@ -349,7 +384,7 @@ def _reserved_words() -> frozenset[str]:
     """Return the words in the collection's host code and roles, which must not be replaced because parsers may depend on them."""
     files = [*(COLLECTION / "plugins/module_utils/_host").rglob("*.*"), *(COLLECTION / "roles").glob("*/*.yml")]
     files += (COLLECTION / "roles").glob("*/files/*.*")
-    words: set[str] = set()
+    words = set(_RECORD_WORDS.split())
     for file in files:
         if file.suffix in (".awk", ".py", ".sh", ".yml"):
             words.update(re.findall(r"(?<![a-z0-9])[a-z][a-z_-]*(?![a-z0-9])", file.read_text("utf-8").lower()))

@@ -131,8 +131,10 @@ def anonymised(record: Record, target: Path) -> tuple[Record, Aliases]:
 
     for part in (record, *record.confirmation_rounds()):
         aliases.scan(json.dumps(part.manifest))
+        if ERROR_LOG in part.files.names():
+            aliases.scan(part.read_text(ERROR_LOG))
         for directory in map(part.directory, part.hosts()):
-            for file in part.evidence_files(directory):
+            for file in filter(is_host_output_file, part.files.names("hosts", directory)):
                 aliases.scan(part.read_text(f"hosts/{directory}/{file}"))
 
     copy, _notes = merge({str(record.path): record}, target, aliases.rewrite)

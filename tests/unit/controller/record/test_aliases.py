@@ -89,3 +89,44 @@ def test_the_vm_that_locate_was_asked_for_is_renamed_if_known_and_otherwise_drop
     for file in filter(Path.is_file, copy.path.rglob("*")):
         assert not re.search("zenobia|quokka", file.name + file.read_text("utf-8"), re.IGNORECASE)
     assert bool(copy.run.question) == bool(lookup)
+
+
+UUID = "26403ec6-5b1d-4c2e-9f3a-7d8e9f0a1b2c"
+
+
+@pytest.mark.parametrize(
+    ("form", "value"),
+    [
+        ("node-7/{}:2181", "10.20.33.4"),
+        ("/10.20.33.1/{}:2181", "10.20.33.4"),
+        ("node-7/{}", UUID),
+        ("node-7/{}", "2001:db8:0:12::4"),
+        ("10.20.33.1/{}", "02:16:3e:01:02:03"),
+        ("IP {}.6677 > ", "10.20.33.4"),
+        (r'"peer\u003d{}"', "10.20.33.4"),
+        (r'"up\n{}"', "fa:16:3e:01:02:03"),
+        ("addr:{}: unknown", "fa:16:3e:01:02:03"),
+        ("addr:{}: no answer", "2001:db8:0:12::4"),
+        ("node-7/{}:2181", "2001:db8:0:12:0:0:0:4"),
+        ("hpx-{}i", UUID[:8]),
+        ("{}_hm_ns", UUID[:8]),
+    ],
+)
+def test_a_value_gets_the_same_alias_whatever_surrounds_it(form: str, value: str) -> None:
+    _uuid, alias, line = hidden(f"{UUID}\n{value}\n{form.format(value)}", HOST).splitlines()
+    assert alias != value
+    assert alias in line
+
+
+def test_a_mac_address_that_begins_with_the_name_of_a_host_is_replaced_as_a_whole() -> None:
+    text = hidden("c2:16:3e:01:02:03", "c2")
+    assert text.startswith("c2:16:3e:") and not text.endswith("01:02:03")
+
+
+def test_an_interface_of_the_dhcp_agent_is_still_named_after_its_port() -> None:
+    uuid, interface = hidden(f"{UUID} ns-{UUID[:11]}").split()
+    assert interface == f"ns-{uuid[:11]}"
+
+
+def test_a_number_that_begins_no_uuid_remains() -> None:
+    assert hidden(f"{UUID} build-20270101").endswith(" build-20270101")
