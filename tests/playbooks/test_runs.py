@@ -14,6 +14,7 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.anonymous import Aliases
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 
 from tests.support.records import unpack
@@ -77,6 +78,18 @@ def test_an_anonymised_record_has_the_same_causes_and_no_host_name(in_process: I
     content = re.sub(MAC_OR_IPV6_ADDRESS, "", content)  # a part of one may happen to be "a1" or "c2"
     assert host_names.isdisjoint(re.findall(r"[\w-]+", content))
     assert str(live_record.parent) not in content
+
+
+def test_an_anonymised_copy_that_still_has_a_name_is_deleted(
+    in_process: InProcess, live_record: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    rewrite = Aliases.rewrite
+    monkeypatch.setattr(Aliases, "rewrite", lambda self, text: rewrite(self, text).replace("==== end", "z1\n==== end"))
+    ended = in_process.playbook("analyse", "-e", f"midonet_record={live_record} midonet_anonymise=true")
+    assert ended.code not in VERDICT_CODES, ended.output
+    assert ".evidence still contained a name" in " ".join(ended.output.split())
+    assert "contains none" not in ended.output
+    assert not list(live_record.parent.glob("*anonymised*"))
 
 
 def test_compare_fails_only_for_causes_that_the_earlier_record_lacks(in_process: InProcess, live_record: Path) -> None:

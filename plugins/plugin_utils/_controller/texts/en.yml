@@ -632,6 +632,8 @@ records:
   empty: "{option} is empty: name a record, or leave the option out to use the latest"
   required: "no record specified: set report_record to a path, or to latest"
   not_a_link: "{path} is not a link, so it was left alone and does not lead to this run"
+  leak: "the anonymised copy was deleted, because {file} still contained {kind} of your cloud. Please report this bug"
+  not_searched: "the anonymised copy was deleted, because it could not be searched for your names and addresses: {error}"
   no_before: "midonet_before is missing: name the earlier record with -e midonet_before=PATH, or a time with -e midonet_since=2h"
   same: "{path} would be compared with itself: name two different records with midonet_before and midonet_after"
   same_time: both records were collected at the same time, so they may be copies of one run

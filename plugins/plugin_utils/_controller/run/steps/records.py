@@ -9,6 +9,7 @@ import fnmatch
 import json
 import os
 import secrets
+import shutil
 import subprocess
 import tempfile
 from collections import Counter
@@ -32,8 +33,10 @@ from ...checks import override_thresholds
 from ...diagnosis.commands import analyse as analyse_command
 from ...record import archive
 from ...record import merge as merging
+from ...record.anonymous import Aliases
 from ...record.commands import select
 from ...record.files import Directory
+from ...record.leaks import find_leak
 from ...record.manifest import Criteria, PlannedHost, Tool
 from ...record.names import records_in
 from ...record.playbooks import DRY_RUN, playbook_named
@@ -297,14 +300,12 @@ def _anonymise(run: RunState, record: Record, criteria: Criteria, directory: Pat
     """Create an anonymised copy of the record in `directory`, store the anonymised analysis settings in it, and return it.
 
     The mapping between real names and aliases is saved next to the copy.
+
+    Raises:
+        UserError: A real name, address or UUID is left in the copy. Neither the copy nor the mapping is kept.
     """
     target = reserve_subdirectory(directory, f"{record.path.name}-anonymised")
     copy, aliases = merging.anonymised(record, target)
-    aliases_file = f"{target.name}.aliases.json"
-    with contextlib.suppress(OSError):
-        Directory(directory).write(aliases_file, data=json.dumps(aliases.originals_by_alias, indent=1, sort_keys=True).encode())
-    run.note(f"{short_path(target)} contains none of your names or addresses", "record")
-    run.note(f"{short_path(directory / aliases_file)} maps the aliases back: keep it private")
     # Host name patterns would not match the aliases, so expand them to host names first.
     waivers = []
     for waiver in criteria.waivers or record.original_run.waivers:
@@ -313,7 +314,28 @@ def _anonymise(run: RunState, record: Record, criteria: Criteria, directory: Pat
     maintenance = [host for pattern in criteria.maintenance for host in fnmatch.filter(record.hosts(), pattern)]
     criteria = structs.replace(criteria, waivers=waivers, maintenance=maintenance)
     copy.update_manifest({"judged_by": merging.rewrite_json(criteria, aliases.rewrite)})
+    _refuse_leaks(target, aliases)
+
+    aliases_file = f"{target.name}.aliases.json"
+    with contextlib.suppress(OSError):
+        Directory(directory).write(aliases_file, data=json.dumps(aliases.originals_by_alias, indent=1, sort_keys=True).encode())
+    run.note(f"{short_path(target)} contains none of your names or addresses", "record")
+    run.note(f"{short_path(directory / aliases_file)} maps the aliases back: keep it private")
     return copy
+
+
+def _refuse_leaks(copy: Path, aliases: Aliases) -> None:
+    """Search a finished copy for the values that have aliases. Unless it is free of them, delete it and raise UserError."""
+    is_clean = False
+    try:
+        if leak := find_leak(copy, aliases.hidden_values(), aliases.written_values()):
+            raise UserError(t("records.leak", file=plain.plain(leak.file), kind=leak.kind))
+        is_clean = True
+    except OSError as error:
+        raise UserError(t("records.not_searched", error=one_line(error))) from error
+    finally:
+        if not is_clean:  # also after Ctrl-C, because the copy's name says that it is safe to share
+            shutil.rmtree(copy, ignore_errors=True)
 
 
 def _new_path(run: RunState, host_count: int) -> Path:
