@@ -15,6 +15,7 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.anonymous import Aliases
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.compression import compress_output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 
 from tests.support.records import unpack
@@ -54,6 +55,15 @@ def test_analysing_a_record_again_gives_the_same_diagnosis_byte_for_byte(in_proc
     shutil.rmtree(live_record / "findings")
     for name in DERIVED_FILES:
         (live_record / name).unlink()
+    ended = in_process.playbook("analyse", "-e", f"midonet_record={live_record}")
+    assert ended.code == EXIT_FAILED, ended.output
+    assert (live_record / "diagnosis.json").read_bytes() == original
+
+
+def test_a_compressed_record_gives_the_same_diagnosis_byte_for_byte(in_process: InProcess, live_record: Path) -> None:
+    original = (live_record / "diagnosis.json").read_bytes()
+    (live_record / "diagnosis.json").unlink()
+    compress_output(Record.open(live_record))
     ended = in_process.playbook("analyse", "-e", f"midonet_record={live_record}")
     assert ended.code == EXIT_FAILED, ended.output
     assert (live_record / "diagnosis.json").read_bytes() == original

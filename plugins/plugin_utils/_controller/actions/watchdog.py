@@ -13,7 +13,7 @@ import contextlib
 import os
 from pathlib import Path
 
-from ..record.record import EVIDENCE_SUFFIX
+from ..record.record import EVIDENCE_SUFFIX, GZIP_SUFFIX
 from ..texts import t
 
 POLL_S = 5.0
@@ -23,6 +23,7 @@ _MIN_WORK_S = 0.5  # of processor time within BLOCKED_S. A process that only pol
 # The processor time allowed between two messages. docs/decisions/0009-one-planner.md has the measurements.
 LOOP_S = 600.0
 _LOOP_S_PER_BYTE = 5 / 1_000_000  # of the record
+_COMPRESSION_RATIO = 10  # roughly, for evidence
 
 # Positions in /proc/PID/stat, after the program's name.
 _PROCESS_GROUP = 2
@@ -66,9 +67,9 @@ class Watchdog:
 def _evidence_bytes(record: str) -> int:
     """Return the size of a record's evidence, which grows with both the hosts and the ports of a cloud."""
     total = 0
-    for file in Path(record).rglob(f"*{EVIDENCE_SUFFIX}") if record else ():
+    for file in Path(record).rglob(f"*{EVIDENCE_SUFFIX}*") if record else ():
         with contextlib.suppress(OSError):
-            total += file.lstat().st_size
+            total += file.lstat().st_size * (_COMPRESSION_RATIO if file.suffix == GZIP_SUFFIX else 1)
     return total
 
 

@@ -8,6 +8,7 @@ from functools import cached_property
 from pathlib import Path
 
 from ..diagnosis.build import diagnosis as build_diagnosis
+from ..record.archive import open_temporarily
 from ..record.cache import Cache
 from ..record.diagnosis import Diagnosis
 from ..record.record import Record
@@ -50,12 +51,14 @@ class Analysis:
 
     @classmethod
     def open(cls, path: str | Path, *, keeps_passes: bool = False) -> Analysis:
-        """Open the record in a directory, with the checks, thresholds and waivers of its last analysis.
+        """Open the record in a directory or tar archive, with the checks, thresholds and waivers of its last analysis.
+
+        An archive is unpacked into a temporary directory, which exists as long as the object in `record`.
 
         Raises:
-            RecordError: `path` is not a record, or its format is newer than this version can read.
+            RecordError: `path` is neither a record nor an archive of one, or its format is newer than this version can read.
         """
-        return cls(Record.open(Path(path).resolve()), keeps_passes=keeps_passes)
+        return cls(open_temporarily(Path(path).resolve()), keeps_passes=keeps_passes)
 
     # ---- from the record to the verdict
 

@@ -149,7 +149,7 @@ def _evidence_reader(record: Record) -> Quote:
     def quote(host: str, command_id: str) -> tuple[str, str]:
         if host not in hosts:
             return "", ""
-        path = f"hosts/{record.directory(host)}/{evidence_file_of(command_id)}"
+        path = record.stored_name(f"hosts/{record.directory(host)}/{evidence_file_of(command_id)}")
         return path, outputs_of(host).get(command_id, "")
 
     return quote

@@ -6,4 +6,5 @@ Start with record.py, which describes the layout and has the Record class. manif
 file formats, and cache.py stores computed results. A record may come from a stranger, so files.py, names.py and untrusted.py guard every
 access. merge.py, archive.py and anonymous.py combine, pack and anonymise records, and leaks.py checks an anonymised copy.
 playbooks.py lists the properties of each kind of run. upgrade.py converts the content of older records as it is read.
+compression.py shrinks a finished record in place.
 """

@@ -33,7 +33,10 @@ _END = r"(?![^\W_])"
 # A fifth number is a port, as tcpdump prints it.
 _IPV4 = rf"{_BEGIN}(?P<ipv4>(?:[0-9]{{1,3}}\.){{3}}[0-9]{{1,3}}){_END}(?!\.[0-9]+\.[0-9])"
 # A colon beside a MAC or IPv6 address may be punctuation, as in "addr:ADDRESS: no answer", or continue a longer value.
-_MAC = rf"{_BEGIN}(?<!::)(?<!\b{_HEX}{{2}}:)(?P<mac>(?:{_HEX}{{2}}:){{5}}(?:(?:{_HEX}{{2}}:){{14}})?{_HEX}{{2}}){_END}(?!:{_HEX}{{0,4}}:|:{_HEX}{{2}}\b)"
+_MAC = (
+    rf"{_BEGIN}(?<!::)(?<!\b{_HEX}{{2}}:)(?P<mac>(?:{_HEX}{{2}}:){{5}}(?:(?:{_HEX}{{2}}:){{14}})?{_HEX}{{2}})"
+    rf"{_END}(?!:{_HEX}{{0,4}}:|:{_HEX}{{2}}\b)"
+)
 _IPV6 = (
     rf"{_BEGIN}(?<!\.)(?<![0-9a-fA-F:]:)(?P<ipv6>(?:{_HEX}{{1,4}}:){{7}}{_HEX}{{1,4}}(?=:[0-9]+{_END}(?!:\w))"  # Java appends the port
     rf"|(?:{_HEX}{{0,4}}:){{2,7}}(?:{_HEX}{{1,4}}|(?<=::))(?!:[:\w]|\.[0-9])){_END}"

@@ -10,17 +10,29 @@ from __future__ import annotations
 import contextlib
 import fcntl
 import hashlib
+import os
 import shutil
 import tarfile
 import tempfile
+import weakref
 from pathlib import Path, PurePosixPath
 from typing import Any
 
 from msgspec import Struct
 
-from .files import Directory
+from .files import Directory, gunzip
 from .names import is_safe, safe_name
-from .record import CONFIRMATION_DIR, CONFIRMATION_ROUNDS, ERROR_LOG, EVIDENCE_CAP, EVIDENCE_SUFFIX, JSON_CAP, Record, RecordError
+from .record import (
+    CONFIRMATION_DIR,
+    CONFIRMATION_ROUNDS,
+    ERROR_LOG,
+    EVIDENCE_CAP,
+    EVIDENCE_SUFFIX,
+    JSON_CAP,
+    Record,
+    RecordError,
+    plain_name,
+)
 
 # An archive may unpack to a multiple of its size, or to a fixed number of bytes if it is small.
 _MAX_RATIO = 200
@@ -84,6 +96,32 @@ def open_record(path: Path, unpack_into: Path) -> Record:
         raise RecordError(f"{path} cannot be opened: {error}") from error
 
 
+def open_temporarily(path: Path) -> Record:
+    """Open a record's directory, or unpack an archive into a temporary directory that lasts as long as the returned object.
+
+    Raises:
+        RecordError: The path is neither a record nor an archive of one, or the archive cannot be unpacked.
+    """
+    if not path.is_file():
+        return Record.open(path)
+    try:
+        directory = Path(tempfile.mkdtemp(prefix="midonet-record-"))
+    except OSError as error:
+        raise RecordError(f"{path} cannot be unpacked: {error.strerror or error}") from error
+    try:
+        record = open_record(path, directory)
+    except BaseException:
+        shutil.rmtree(directory, ignore_errors=True)
+        raise
+    weakref.finalize(record, _remove_temporary, directory, os.getpid())
+    return record
+
+
+def _remove_temporary(directory: Path, owner_pid: int) -> None:
+    if os.getpid() == owner_pid:  # a forked worker must not delete its parent's record
+        shutil.rmtree(directory, ignore_errors=True)
+
+
 def _unpack_once(archive: Path, parent: Path) -> Path:
     """Return the subdirectory of `parent` with the archive's record. It appears only when it is complete."""
     status = archive.stat()
@@ -145,12 +183,22 @@ def _extract_record(archive: Path, stream: tarfile.TarFile, target: Directory, b
         records.add(location.record)
         if len(records) > 1:
             raise RecordError(f"{archive} contains more than one record: unpack it and list them separately")
-        cap = EVIDENCE_CAP if location.path[-1].endswith(EVIDENCE_SUFFIX) else JSON_CAP
+        file = plain_name(location.path[-1])
+        cap = EVIDENCE_CAP if file.endswith(EVIDENCE_SUFFIX) else JSON_CAP
         content = stream.extractfile(member)
         data = content.read(cap) if content else b""
+        if file != location.path[-1]:
+            _charge_content(data, budget)
         target.write(*location.path, data=data)
     if not records:
         raise RecordError(f"{archive} holds no record: it has neither manifest.json nor hosts/")
+
+
+def _charge_content(compressed: bytes, budget: _Budget) -> None:
+    """Charge the content of a compressed evidence file to the budget, because the readers of the record will decompress it."""
+    with contextlib.suppress(OSError):  # they report a damaged file
+        for chunk in gunzip(compressed, EVIDENCE_CAP):
+            budget.charge(len(chunk))
 
 
 def _locate(name: str) -> _Location | None:
@@ -164,7 +212,7 @@ def _locate(name: str) -> _Location | None:
     match parts:
         case [*_, file] if file in ("manifest.json", ERROR_LOG):
             return _split_path(parts, depth=1)
-        case [*_, "hosts", host, file] if is_safe(host) and _is_safe_output_file(file):
+        case [*_, "hosts", host, file] if is_safe(host) and _is_safe_output_file(plain_name(file)):
             return _split_path(parts, depth=3)
     return None
 

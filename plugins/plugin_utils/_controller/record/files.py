@@ -8,14 +8,19 @@ is therefore opened relative to its parent, without following links.
 
 from __future__ import annotations
 
+import errno
+import gzip
+import io
 import os
 import secrets
 import stat
+import zlib
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
 _DIRECTORY_FLAGS = os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC
+_CHUNK_SIZE = 1024 * 1024
 
 
 class Directory:
@@ -38,6 +43,13 @@ class Directory:
         with self._descriptor(path[:-1]) as handle:
             return _read(handle, path[-1], cap)
 
+    def read_gzip(self, *path: str, cap: int) -> tuple[bytes, bool]:
+        """Read up to `cap` bytes of a gzip file's content, and return (data, whether it was truncated)."""
+        # Data that does not compress grows a little.
+        compressed, _truncated = self.read(*path, cap=cap + _CHUNK_SIZE)
+        data = b"".join(gunzip(compressed, cap + 1))
+        return data[:cap], len(data) > cap
+
     @contextmanager
     def keep_open(self, *directory: str) -> Iterator[None]:
         """Keep a directory open while several files below it are read, which saves most of the system calls."""
@@ -58,14 +70,21 @@ class Directory:
         Archives and copies cannot set ctime, so findings that were shipped with a record are never trusted. The result is empty if the
         directory cannot be read.
         """
-        try:
-            with self._descriptor(directory) as handle:
-                return {name: _cache_key(handle, name) for name in _visible_names(handle)}
-        except OSError:
-            return {}
+        return {name: key for name in self.names(*directory) if (key := self.cache_key(*directory, name))}
 
-    def write(self, *path: str, data: bytes, mode: int | None = None) -> None:
-        """Write a file atomically, creating any missing subdirectories. Without a `mode`, only its owner can read it."""
+    def cache_key(self, *path: str) -> str | None:
+        """Return "size-ctime" for one file, or None if it is missing."""
+        try:
+            with self._descriptor(path[:-1]) as handle:
+                return _cache_key(handle, _checked_name(path[-1]))
+        except OSError:
+            return None
+
+    def write(self, *path: str, data: bytes, mode: int | None = None, sync: bool = False) -> None:
+        """Write a file atomically, creating any missing subdirectories. Without a `mode`, only its owner can read it.
+
+        With `sync`, the data is on the disk before the file appears.
+        """
         with self._descriptor(path[:-1], create=True) as handle:
             name = _checked_name(path[-1])
             temporary = f".{name[:100]}.{secrets.token_hex(6)}"
@@ -75,10 +94,18 @@ class Directory:
                     stream.write(data)
                     if mode is not None:
                         os.fchmod(file, mode)
+                    if sync:
+                        stream.flush()
+                        os.fsync(file)
                 os.rename(temporary, name, src_dir_fd=handle, dst_dir_fd=handle)
             except BaseException:
                 os.unlink(temporary, dir_fd=handle)
                 raise
+
+    def remove(self, *path: str) -> None:
+        """Delete a file, or a link but not its target."""
+        with self._descriptor(path[:-1]) as handle:
+            os.unlink(_checked_name(path[-1]), dir_fd=handle)
 
     @contextmanager
     def _descriptor(self, directory: tuple[str, ...], create: bool = False) -> Iterator[int]:
@@ -105,6 +132,19 @@ class Directory:
                 with suppress(FileExistsError):
                     os.mkdir(name, 0o700, dir_fd=parent)
             return os.open(name, _DIRECTORY_FLAGS | os.O_NOFOLLOW, dir_fd=parent)
+
+
+def gunzip(compressed: bytes, cap: int) -> Iterator[bytes]:
+    """Decompress gzip data in chunks, and stop after `cap` bytes. Raises OSError if the data is damaged."""
+    try:
+        if not compressed:
+            raise EOFError
+        with gzip.GzipFile(fileobj=io.BytesIO(compressed)) as stream:
+            while chunk := stream.read1(min(cap, _CHUNK_SIZE)):
+                cap -= len(chunk)
+                yield chunk
+    except (OSError, EOFError, zlib.error) as error:
+        raise OSError(errno.EBADMSG, "the compressed file is damaged") from error
 
 
 def _visible_names(directory_fd: int) -> list[str]:

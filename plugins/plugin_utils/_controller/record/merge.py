@@ -29,7 +29,6 @@ from .record import (
     HostEntry,
     Record,
     RecordError,
-    is_host_output_file,
     to_json,
 )
 from .secret_numbering import SecretNumbers
@@ -134,7 +133,7 @@ def anonymised(record: Record, target: Path) -> tuple[Record, Aliases]:
         if ERROR_LOG in part.files.names():
             aliases.scan(part.read_text(ERROR_LOG))
         for directory in map(part.directory, part.hosts()):
-            for file in filter(is_host_output_file, part.files.names("hosts", directory)):
+            for file in part.output_files(directory):
                 aliases.scan(part.read_text(f"hosts/{directory}/{file}"))
 
     copy, _notes = merge({str(record.path): record}, target, aliases.rewrite)
@@ -247,12 +246,11 @@ def _copy_output(recorded: _RecordedHost, merged: Record, secret_numbers: Secret
     Redacted secrets are renumbered, because each source record has its own numbering.
     """
     target_directory = safe_name(rewrite(recorded.entry.name))
-    for file in filter(is_host_output_file, recorded.record.files.names("hosts", recorded.entry.directory)):
+    for file in recorded.record.output_files(recorded.entry.directory):
         cap = JSON_CAP if file == "host.json" else EVIDENCE_CAP
-        try:
-            data, _truncated = recorded.record.files.read("hosts", recorded.entry.directory, file, cap=cap)
-        except OSError:
-            continue  # a link or directory, which the record's reader reports
+        data = recorded.record.read_bytes(f"hosts/{recorded.entry.directory}/{file}", cap)
+        if data is None:
+            continue
         text = data.decode("utf-8", "surrogateescape")
         text = rewrite(secret_numbers.renumber(text, str(recorded.record.path)))
         try:

@@ -5,7 +5,7 @@
     manifest.json                    the run's settings and hosts: see manifest.py
     plan/                            the scripts that were run on the hosts
     hosts/<safe name>/host.json      one host's collection status: see HostFile
-    hosts/<safe name>/<role>.evidence    its output: see text.py
+    hosts/<safe name>/<role>.evidence    its output: see text.py. In older records it may be <role>.evidence.gz: see compression.py
     looks/<number>/                  a confirmation round, which collects again to confirm findings: a nested record
     findings/ diagnosis.json report.html report.md affected.csv junit.xml metrics.prom screen.txt    computed from the above
 
@@ -16,6 +16,7 @@ The content of older records is upgraded as it is read (upgrade.py).
 
 from __future__ import annotations
 
+import gzip
 import json
 from collections.abc import Callable, Collection, Iterable, Mapping
 from functools import cached_property
@@ -48,6 +49,7 @@ T = TypeVar("T")
 # Where crashes of our own code are logged during collection; see run/errors.py.
 ERROR_LOG = "errors.log"
 EVIDENCE_SUFFIX = ".evidence"
+GZIP_SUFFIX = ".gz"
 CONFIRMATION_DIR = "looks"
 CONFIRMATION_ROUNDS = ("1", "2", "3")
 
@@ -125,7 +127,7 @@ class Record:
     """A record directory on disk. Get an instance from create(), open() or for_writing().
 
     Hosts are identified by inventory name, and files by their path within the record, such as "hosts/gw1/host.json". Methods that write
-    raise RecordError on failure.
+    raise RecordError on failure. A compressed evidence file goes by its plain name; if both forms exist, the plain one counts.
     """
 
     def __init__(self, path: Path) -> None:
@@ -488,12 +490,16 @@ class Record:
 
         It is built from file sizes and times, so it is cheap, but differs between copies of a record.
         """
-        keys = self.files.cache_keys("hosts", self.directory(name))
-        return " ".join(f"{file}:{key}" for file, key in keys.items() if is_host_output_file(file))
+        directory = self.directory(name)
+        with self.files.keep_open("hosts", directory):
+            return " ".join(f"{file}:{self._file_cache_key(directory, file)}" for file in self.output_files(directory))
 
     def evidence_cache_key(self, name: str, command_id: str) -> str | None:
         """Return a string that changes with the evidence file that holds this command, or None if the host has no such file."""
-        return self.files.cache_keys("hosts", self.directory(name)).get(evidence_file_of(command_id))
+        return self._file_cache_key(self.directory(name), evidence_file_of(command_id))
+
+    def _file_cache_key(self, directory: str, file: str) -> str | None:
+        return self.files.cache_key("hosts", directory, file) or self.files.cache_key("hosts", directory, file + GZIP_SUFFIX)
 
     # ---- files
 
@@ -516,25 +522,50 @@ class Record:
 
     def read_text(self, name: str) -> str:
         """Return the content of a text file in the record, or "" after adding the error to `problems`."""
+        return (self.read_bytes(name, EVIDENCE_CAP) or b"").decode("utf-8", "surrogateescape")
+
+    def read_bytes(self, name: str, cap: int) -> bytes | None:
+        """Return at most `cap` bytes of a file in the record, or None after adding the error to `problems`."""
         try:
-            return self._read(name, EVIDENCE_CAP).decode("utf-8", "surrogateescape")
+            return self._read(name, cap)
         except OSError as error:
             self._add_problem(f"{name}: {_describe_error(error)}")
-            return ""
+            return None
 
     def write_text(self, name: str, content: str) -> None:
         """Atomically write a text file at the relative path `name`, raising RecordError on failure."""
+        stored_name = self.stored_name(name)
+        data = _encode(content)
         try:
-            self.files.write(*name.split("/"), data=_encode(content))
+            self.files.write(*stored_name.split("/"), data=data if stored_name == name else compress(data))
         except OSError as error:
             raise RecordError(f"{self.path / name} cannot be written: {_describe_error(error)}") from error
 
+    def stored_name(self, name: str) -> str:
+        """Return the path that a file has on disk, which ends in ".gz" for compressed evidence."""
+        if not name.endswith(EVIDENCE_SUFFIX) or self.files.cache_key(*name.split("/")):
+            return name
+        compressed = name + GZIP_SUFFIX
+        return compressed if self.files.cache_key(*compressed.split("/")) else name
+
     def _read(self, name: str, cap: int) -> bytes:
         """Read at most `cap` bytes of a file in the record, noting in `problems` if the file is longer."""
-        data, truncated = self.files.read(*name.split("/"), cap=cap)
+        data, truncated = self._read_start(name, cap)
         if truncated:
             self._add_problem(f"{name}: larger than {cap} bytes, the rest is not read")
         return data
+
+    def _read_start(self, name: str, cap: int) -> tuple[bytes, bool]:
+        """Read at most `cap` bytes of a file, which may be compressed, and return (data, whether it was truncated).
+
+        The plain file is tried first, so that this also works while another process replaces it with the compressed one.
+        """
+        try:
+            return self.files.read(*name.split("/"), cap=cap)
+        except FileNotFoundError:
+            if not name.endswith(EVIDENCE_SUFFIX):
+                raise
+        return self.files.read_gzip(*(name + GZIP_SUFFIX).split("/"), cap=cap)
 
     # ---- mapping hosts to directories
 
@@ -576,7 +607,7 @@ class Record:
             return name
         for file in self.evidence_files(directory):
             try:
-                start, _truncated = self.files.read("hosts", directory, file, cap=4096)
+                start, _truncated = self._read_start(f"hosts/{directory}/{file}", cap=4096)
             except OSError:  # it is reported when the host's outputs are read
                 continue
             evidence = text.load(start.decode("utf-8", "surrogateescape"))
@@ -586,7 +617,12 @@ class Record:
 
     def evidence_files(self, directory: str) -> list[str]:
         """Return the names of the evidence files in a host's directory."""
-        return [file for file in self.files.names("hosts", directory) if file.endswith(EVIDENCE_SUFFIX)]
+        return [file for file in self.output_files(directory) if file.endswith(EVIDENCE_SUFFIX)]
+
+    def output_files(self, directory: str) -> list[str]:
+        """Return the sorted names of the files that collection wrote in a host's directory: host.json and the evidence files."""
+        files = set(map(plain_name, self.files.names("hosts", directory)))
+        return sorted(file for file in files if file == "host.json" or file.endswith(EVIDENCE_SUFFIX))
 
     def _add_problem(self, problem: str) -> None:
         """Remember a read error once, summarising all errors beyond MAX_PROBLEMS in a single line."""
@@ -610,9 +646,14 @@ def evidence_file_of(command_id: str) -> str:
     return safe_name(role) + EVIDENCE_SUFFIX
 
 
-def is_host_output_file(file: str) -> bool:
-    """Return whether a file in a host's directory was written by collection: host.json or an evidence file."""
-    return file == "host.json" or file.endswith(EVIDENCE_SUFFIX)
+def plain_name(file: str) -> str:
+    """Return the name that a compressed evidence file had before, and any other name unchanged."""
+    return file.removesuffix(GZIP_SUFFIX) if file.endswith(EVIDENCE_SUFFIX + GZIP_SUFFIX) else file
+
+
+def compress(data: bytes) -> bytes:
+    """Return the content of a compressed evidence file. Higher levels take much longer and save little."""
+    return gzip.compress(data, compresslevel=6, mtime=0)
 
 
 def _looks_like_record(path: Path) -> bool:

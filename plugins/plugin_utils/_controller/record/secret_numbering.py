@@ -11,7 +11,7 @@ import contextlib
 import re
 
 from ....module_utils._host.redaction.pseudonyms import PSEUDONYM_PREFIX
-from .record import Record, RecordError, is_host_output_file
+from .record import Record, RecordError
 
 _REDACTION_MARK = re.compile(rf"{re.escape(PSEUDONYM_PREFIX)}\((?:len=[0-9]+,sha8=)?([0-9a-f]+)\)\*\*\*")
 
@@ -59,7 +59,7 @@ def number_secrets(record: Record) -> None:
 def _number_in_directory(record: Record, directory: str, numbers: SecretNumbers) -> None:
     """Replace secrets' hashes with numbers in one host's output files, rewriting only the files that change."""
     with record.files.keep_open("hosts", directory):
-        for file in filter(is_host_output_file, record.files.names("hosts", directory)):
+        for file in record.output_files(directory):
             path = f"hosts/{directory}/{file}"
             text = record.read_text(path)
             numbered = numbers.renumber(text)

@@ -55,6 +55,11 @@ def test_each_megabyte_of_a_record_allows_five_more_seconds_of_work(monkeypatch,
     assert seconds_until_alarm(monkeypatch, BUSY, record=str(tmp_path)) == ENDLESS_LOOP_ALARM_S + 400 * 5
 
 
+def test_compressed_evidence_counts_with_about_its_plain_size(tmp_path):
+    (tmp_path / "topology.evidence.gz").write_bytes(bytes(100))
+    assert watchdog._evidence_bytes(str(tmp_path)) == 1000
+
+
 def test_the_processor_time_is_that_of_the_main_thread():
     clock = time.pthread_getcpuclockid(threading.main_thread().ident)
     before_s = time.clock_gettime(clock)
