@@ -44,7 +44,10 @@ minor_changes:
     If ``locate`` finds no fault, it says what it has not tested.
   - Each host is reached with its own connection and become variables, even if they are templates and its job is delegated.
   - The result of a run is also in ``diagnosis.json``, which has a JSON Schema.
-  - Each diagnosis is also written as Prometheus metrics. A systemd timer and alert rules notify you once of each root cause.
+  - Each diagnosis is also written as Prometheus metrics. A systemd timer and alert rules notify you once of each incident, with its title
+    and fix. The alert is critical if a function is broken, and stays until there is evidence of the fix.
+  - The playbook ``incidents`` lists what happened last night, and closes an incident by hand. The report shows the same as a timeline.
+  - With ``midonet_keep_records``, older records are compressed, and the first record of each recent incident is kept.
   - A run that is interrupted, hangs or runs out of disk space says so, prints the command that analyses its record, and fails its JUnit report.
   - Your own Python programs can open a record with the class ``Analysis``.
   - Each layer is a role, which can guard a playbook of your own. A guard fails for a host that it could not check.

@@ -151,11 +151,13 @@ def _is_gone(cause: Mapping[str, Any], records: Path) -> bool:
 def _outcomes_of(command: str, records: Path) -> dict[str, str]:
     """Run the command, and return what became of each earlier cause, by title."""
     known = set(records.glob("2*/diagnosis.json"))
+    incidents = {file: file.read_bytes() for file in records.glob("incidents-*.json")}
     on_controller(command)
+    for file, content in incidents.items():  # so that the next try, or that of another cause, also follows the faulty run
+        file.write_bytes(content)
     outcomes = {}
     for file in set(records.glob("2*/diagnosis.json")) - known:
         outcomes = {cause["title"]: cause["outcome"] for cause in json.loads(file.read_text("utf-8")).get("earlier_causes", ())}
-        # A renamed record is no part of the history, so the next try is compared with the faulty run too.
         file.parent.rename(f"{file.parent}-after-fix")
     return outcomes
 

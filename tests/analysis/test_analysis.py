@@ -379,7 +379,7 @@ def test_a_crash_in_one_report_spares_the_others_and_is_saved_in_the_diagnosis(r
     assert error.startswith("report.html: ZeroDivisionError")
     assert (record.path / "junit.xml").exists()
 
-    saved = record.stored_diagnosis()
+    saved = record.read_json("diagnosis.json")
     assert saved["tool_errors"] == [error]
     assert saved["verdict"]["tool_failed"]
 

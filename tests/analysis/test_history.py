@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import lzma
 import shutil
 from pathlib import Path
 from typing import Any
@@ -14,11 +13,14 @@ import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis, Diagnosis
+from msgspec.structs import replace
 from simulator import generate, write
 
+from tests.support import records
 from tests.support.analyses import function_named, path_of_day, record_of_day
-from tests.support.edits import ChangeOutput, Edit, replaced, unresponsive
-from tests.support.nova_edits import OUT_OF_DATAPATH, READER, WRONG_NAT_RULE, metadata_down_on
+from tests.support.edits import ChangeOutput, Edit, NotInInventory, replaced, unresponsive
+from tests.support.nova_edits import NO_DOMAIN, OUT_OF_DATAPATH, PORT, READER, WRONG_NAT_RULE, metadata_down_on, no_tap, nodes
+from tests.support.runs.live_runs import diagnose_live, edit_roots, log_in, open_incidents
 
 METADATA_DOWN = metadata_down_on("gw1")  # affects two VMs
 VM_CUT_OFF = OUT_OF_DATAPATH  # affects one, on compute1
@@ -33,7 +35,7 @@ class DailyRuns:
 
     def run(self, day: int, edits: list[Edit], **manifest: Any) -> Diagnosis:
         """Diagnose the healthy cloud with these edits as the run of a day."""
-        return Analysis(record_of_day(self.directory, day, edits, **manifest)).save_diagnosis()
+        return diagnose_live(record_of_day(self.directory, day, edits, **manifest))
 
     def record(self, day: int) -> Record:
         return Record.open(path_of_day(self.directory, day))
@@ -56,7 +58,7 @@ def day_10(tmp_path_factory: pytest.TempPathFactory) -> Record:
 @pytest.fixture
 def metadata_down_on_day_10(day_10: Record, cloud: DailyRuns) -> DailyRuns:
     """Return a cloud whose only run so far, on day 10, found METADATA_DOWN."""
-    shutil.copytree(day_10.path, path_of_day(cloud.directory, 10))
+    shutil.copytree(day_10.path.parent, cloud.directory, dirs_exist_ok=True)
     return cloud
 
 
@@ -76,11 +78,15 @@ def fate_of_earlier_causes(diagnosis: Diagnosis) -> list[str]:
     return [cause["reason"] or cause["outcome"] for cause in diagnosis.get("earlier_causes", ())]
 
 
+def endings(cloud: DailyRuns) -> list[str]:
+    return [incident.ending or "open" for incident in log_in(cloud.directory).incidents]
+
+
 # ---- the age of a cause
 
 
 def test_the_causes_of_a_first_run_have_no_age(day_10):
-    assert ages(day_10.stored_diagnosis()) == ["unknown"]
+    assert ages(day_10.read_json("diagnosis.json")) == ["unknown"]
 
 
 def test_an_old_outage_stays_ahead_of_a_smaller_new_one_until_that_is_fixed(metadata_down_on_day_10):
@@ -108,65 +114,24 @@ def test_a_cause_on_a_host_that_missed_a_run_is_neither_fixed_nor_new_afterwards
     cloud.run(10, [VM_CUT_OFF])
     line = cloud.run(11, [unresponsive("compute1")])["history"][0]
     assert line.startswith("not checked again: ")
-    assert line.endswith("; compute1 did not respond")
-    assert ages(cloud.run(12, [VM_CUT_OFF])) == ["unknown"]
+    assert line.endswith("; compute1 did not respond; last seen 23 hours ago")
+    assert ages(cloud.run(12, [VM_CUT_OFF])) == ["since day 10"]
 
 
 def test_a_run_with_a_limit_does_not_reset_the_age(metadata_down_on_day_10):
-    """The run of day 11 does not find the cause, but it has left out a host."""
-    metadata_down_on_day_10.run(11, [], left_out=1)
+    metadata_down_on_day_10.run(11, [NotInInventory(["gw1"])], left_out=1)
     assert ages(metadata_down_on_day_10.run(12, [METADATA_DOWN])) == ["since day 10"]
 
 
-def test_a_replay_is_no_part_of_a_live_clouds_history(metadata_down_on_day_10, day_10):
-    replay = metadata_down_on_day_10.run(11, [VM_CUT_OFF], replayed=True)
-    assert "earlier_causes" not in replay
-
-    [earlier] = metadata_down_on_day_10.run(12, [])["earlier_causes"]
-    assert earlier["title"] == day_10.stored_diagnosis()["causes"][0]["title"]
-
-
-# ---- earlier diagnoses that are damaged or old
-
-
-@pytest.mark.parametrize(
-    ("changes", "note"),
-    [({"causes": [7]}, "is damaged"), ({"counts": None}, "is damaged"), ({"tunnel_zones": ["other"]}, "is of another cloud")],
-    ids=["damaged causes", "damaged counts", "another cloud"],
-)
-def test_an_unusable_earlier_diagnosis_is_skipped_with_a_note(changes, note, metadata_down_on_day_10):
-    """The healthy run of day 11 would make the cause new on day 12, if it were not skipped."""
+def test_a_later_analysis_gives_the_diagnosis_of_the_run_and_changes_no_incident(metadata_down_on_day_10):
     cloud = metadata_down_on_day_10
-    healthy = cloud.run(11, [])
-    cloud.record(11).write_json("diagnosis.json", healthy | changes)
+    day_11 = cloud.run(11, [VM_CUT_OFF])
+    cloud.run(12, [METADATA_DOWN])
+    log = log_in(cloud.directory)
+    shutil.rmtree(cloud.record(11).path / "findings")
 
-    diagnosis = cloud.run(12, [METADATA_DOWN])
-    assert ages(diagnosis) == ["since day 10"]
-    assert note in screen(diagnosis)
-
-
-def test_a_diagnosis_without_a_key_that_was_added_later_is_not_damaged(metadata_down_on_day_10):
-    record = metadata_down_on_day_10.record(10)
-    earlier = record.read_json("diagnosis.json")
-    del earlier["affected_vm_count"]
-    record.write_json("diagnosis.json", earlier)
-    assert ages(metadata_down_on_day_10.run(11, [METADATA_DOWN])) == ["since day 10"]
-
-
-@pytest.fixture
-def day_10_in_format_2(cloud: DailyRuns) -> DailyRuns:
-    """Return a cloud whose run of day 10 found METADATA_DOWN, and was diagnosed by the last version that wrote format 2."""
-    stored = Path(__file__).with_name("diagnosis-format-2.json.xz").read_bytes()
-    record_of_day(cloud.directory, 10, [METADATA_DOWN]).files.write("diagnosis.json", data=lzma.decompress(stored))
-    return cloud
-
-
-def test_a_diagnosis_in_an_older_format_shows_which_causes_are_new(day_10_in_format_2):
-    assert ages(day_10_in_format_2.run(11, [METADATA_DOWN, VM_CUT_OFF])) == ["since day 10", "new"]
-
-
-def test_a_cause_in_an_older_format_can_be_fixed(day_10_in_format_2):
-    assert fate_of_earlier_causes(day_10_in_format_2.run(11, [])) == ["fixed"]
+    assert Analysis(cloud.record(11)).save_diagnosis() == day_11
+    assert log_in(cloud.directory) == log
 
 
 # ---- when an earlier cause counts as fixed
@@ -195,30 +160,26 @@ def test_a_cause_is_not_fixed_if_its_check_now_skips_the_subject(cloud):
     assert "missing, down or unused" in earlier["reason"]
 
 
-@pytest.mark.parametrize(("day", "expected"), [(11, ["fixed"]), (20, [])], ids=["the next day", "forgotten after ten days"])
-def test_an_unchecked_cause_is_followed_up_only_for_some_days(day, expected, cloud):
-    cloud.run(10, [METADATA_DOWN], left_out=1)
-    cloud.run(day, [], roles=["underlay"])  # does not check metadata
-    assert fate_of_earlier_causes(cloud.run(day + 1, [])) == expected
+def test_an_unchecked_cause_is_followed_up_however_long_it_takes(metadata_down_on_day_10):
+    metadata_down_on_day_10.run(20, [], roles=["underlay"])  # does not check metadata
+    assert fate_of_earlier_causes(metadata_down_on_day_10.run(30, [])) == ["fixed"]
 
 
 @pytest.mark.parametrize(
-    ("earlier_finding", "expected"),
+    ("changes", "manifest", "reason", "ending"),
     [
-        ({"values": {"limit.underlay_time_offset_fail_s": 0.001}}, ["the threshold underlay_time_offset_fail_s has changed"]),
-        ({"evidence": [{"host": "gw9", "command_id": "underlay.ip_link"}]}, ["this run leaves out gw9"]),
-        ({"values": 7}, []),
+        ({"thresholds": {"underlay_time_offset_fail_s": 0.001}}, {}, "the threshold underlay_time_offset_fail_s has changed", "suppressed"),
+        ({"check": "site.removed"}, {}, "the check site.removed no longer exists", "suppressed"),
+        ({"hosts": ("gw1", "gw9")}, {"left_out": 1}, "this run leaves out gw9", "open"),
+        ({"hosts": ("gw1", "gw9")}, {}, "fixed", "fixed"),
     ],
-    ids=["it had another threshold", "it had evidence from another host", "it is damaged"],
+    ids=["another threshold", "a check that was removed", "evidence of a host that is left out", "evidence of a host that was removed"],
 )
-def test_a_pass_under_other_conditions_is_no_fix(earlier_finding, expected, metadata_down_on_day_10):
-    record = metadata_down_on_day_10.record(10)
-    earlier = record.read_json("diagnosis.json")
-    earlier["causes"][0]["findings"][0].update(earlier_finding)
-    record.write_json("diagnosis.json", earlier)
-    record.update_manifest({"hosts": {**record.manifest["hosts"], "gw9": {"groups": ["gateway"]}}})
-
-    assert fate_of_earlier_causes(metadata_down_on_day_10.run(11, [])) == expected
+def test_a_pass_counts_only_under_the_same_conditions(changes, manifest, reason, ending, metadata_down_on_day_10):
+    cloud = metadata_down_on_day_10
+    edit_roots(cloud.directory, lambda root: replace(root, **changes))
+    assert fate_of_earlier_causes(cloud.run(11, [], **manifest)) == [reason]
+    assert endings(cloud) == [ending]
 
 
 @pytest.mark.parametrize(
@@ -231,7 +192,7 @@ def test_a_wrong_rule_is_fixed_only_in_a_whole_snapshot(edits, outcome, cloud):
     assert {cause["outcome"] for cause in cloud.run(11, edits)["earlier_causes"]} == {outcome}
 
 
-def test_a_waived_cause_is_not_fixed(cloud):
+def test_a_waived_cause_is_suppressed_and_not_fixed(cloud):
     """The first waiver is ignored because it would hide a VM. The second has the keys that the first run suggests."""
     waiver = {"check": "overlay.*", "host": "compute1", "reason": "known", "until": "2099-01-01"}
     [ignored] = cloud.run(10, [VM_CUT_OFF], waivers=[waiver])["ignored_waivers"]
@@ -239,6 +200,7 @@ def test_a_waived_cause_is_not_fixed(cloud):
 
     accepting = waiver | yaml.safe_load(f"{{{suggested_keys}}}")
     assert fate_of_earlier_causes(cloud.run(11, [VM_CUT_OFF], waivers=[accepting])) == ["it is waived"]
+    assert endings(cloud) == ["suppressed"]
 
 
 @pytest.mark.parametrize(
@@ -255,10 +217,77 @@ def test_a_cause_is_fixed_even_if_the_fix_changes_the_subject_of_its_check(fault
     """The fault lasts for two days, in which no cause is gone, and is fixed on the third."""
 
     def run(day: int, fleet_state) -> set[str]:
-        return set(fate_of_earlier_causes(Analysis(write.write(fleet_state, path_of_day(tmp_path, day))).save_diagnosis()))
+        return set(fate_of_earlier_causes(diagnose_live(write.write(fleet_state, path_of_day(tmp_path, day)))))
 
     broken, _expected = generate.fleet(14, "v5", 1, (fault,), laid=())
     healthy, _expected = generate.fleet(14, "v5", 1, laid=())
     assert run(10, broken) == set()
     assert run(11, broken) == set()
     assert run(12, healthy) == {"fixed"}
+
+
+# ---- faults that spread, idle or lose their subject
+
+
+def test_a_fault_that_spreads_stays_one_incident_until_its_last_host_is_seen_fixed(tmp_path):
+    def run(day: int, stopped_agents: int) -> None:
+        fleet_state, _expected = generate.fleet(14, "v5", 3, ("S25",) * stopped_agents, laid=())
+        diagnose_live(write.write(fleet_state, path_of_day(tmp_path, day)))
+
+    def hosts_by_incident() -> dict[str, set[str]]:
+        return {incident.id: {root.subject.host for root in incident.roots} for incident in open_incidents(tmp_path)}
+
+    run(10, stopped_agents=2)
+    [incident] = (incident for incident, hosts in hosts_by_incident().items() if hosts == {"compute04"})
+    run(11, stopped_agents=4)
+    assert hosts_by_incident()[incident] == {"compute01", "compute04"}
+
+    healthy = write.write(generate.fleet(14, "v5", 3, laid=())[0], path_of_day(tmp_path, 12))
+    unresponsive("compute04")(healthy)
+    diagnose_live(healthy)
+    assert hosts_by_incident()[incident] == {"compute04"}
+
+
+def run_recorded(name: str, day: int, directory: Path) -> Diagnosis:
+    return diagnose_live(records.copy(name, path_of_day(directory, day)))
+
+
+def test_a_broken_tunnel_stays_open_while_it_is_idle_and_ends_with_the_second_run_that_sees_it_work(cloud):
+    run_recorded("ha-tunnel-to-one-gateway", 10, cloud.directory)
+    for day in (11, 12):  # in these, compute1 and gw2 exchange no traffic
+        run_recorded("ha-bgp-session-down", day, cloud.directory)
+    assert endings(cloud) == ["open", "open"]
+
+    assert run_recorded("ha-healthy", 13, cloud.directory)["history"][0].startswith("not seen this time: ")
+    assert endings(cloud) == ["open", "fixed"]
+    assert run_recorded("ha-healthy", 14, cloud.directory)["history"][0].startswith("not seen in two runs: ")
+    assert endings(cloud) == ["unseen", "fixed"]
+
+
+def test_a_loss_that_returns_after_one_clean_run_needs_two_more(cloud):
+    for day, name in enumerate(["ha-tunnel-to-one-gateway", "ha-healthy"] * 2, 10):
+        run_recorded(name, day, cloud.directory)
+    assert endings(cloud) == ["open"]
+
+
+VM_DELETED = [nodes({"kind": "Port", "id": PORT, "remove": True}), no_tap(), NO_DOMAIN, OUT_OF_DATAPATH]
+
+
+@pytest.mark.parametrize(
+    ("edits", "ending"),
+    [(VM_DELETED, "gone"), ([*VM_DELETED, replaced(READER, "topology.nsdb", "(?s)### Rule.*", "")], "open")],
+    ids=["a whole snapshot", "a snapshot that was cut off"],
+)
+def test_the_incident_of_a_deleted_vm_ends_if_nsdb_shows_that(edits, ending, cloud):
+    cloud.run(10, [VM_CUT_OFF])
+    cloud.run(11, edits)
+    assert endings(cloud)[0] == ending
+
+
+def test_a_host_that_has_left_the_inventory_keeps_its_incident_while_nsdb_has_its_agent(metadata_down_on_day_10):
+    cloud = metadata_down_on_day_10
+    assert fate_of_earlier_causes(cloud.run(11, [NotInInventory(["gw1"])])) == ["this run leaves out gw1"]
+
+    agent_id = log_in(cloud.directory).cloud.hosts["gw1"].agent_id
+    cloud.run(12, [NotInInventory(["gw1"]), nodes({"kind": "Host", "id": agent_id, "remove": True})])
+    assert endings(cloud)[0] == "gone"

@@ -10,8 +10,10 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.known_messages import MEASUREMENTS, known_messages
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
+from tests.support.runs.live_runs import diagnose_live
 from tests.support.runs.logged_errors import FAULTY_HOST, HEALTHY_HOST, NO_NAT_BINDING, ONGOING, UNKNOWN_ERROR, Logged, record_with_errors
 
 PACKET_ERROR = "Exception while processing packet\n"
@@ -99,9 +101,9 @@ def test_a_known_defect_is_named_only_in_the_releases_that_have_it(text: str, re
 )
 def test_the_next_run_sees_that_a_loss_has_ended(ages_s: Iterable[int], change: str, tmp_path: Path) -> None:
     first = record_with_errors(tmp_path, Logged("gw1", NO_NAT_BINDING)).path.rename(tmp_path / "2026-12-10T03-00-00")
-    Analysis.open(first).save_diagnosis()
+    diagnose_live(Record.open(first))
     second = record_with_errors(tmp_path, Logged("gw1", NO_NAT_BINDING, ages_s)).path.rename(tmp_path / "2026-12-11T03-00-00")
-    diagnosis = Analysis.open(second).save_diagnosis()
+    diagnosis = diagnose_live(Record.open(second))
     assert diagnosis["causes"] == []
     [history] = diagnosis["history"]
     assert history.startswith(f"{change}:")

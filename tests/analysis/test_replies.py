@@ -13,11 +13,13 @@ from pathlib import Path
 from typing import NamedTuple
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis, Diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Diagnosis
 
 from tests.support.analyses import diagnose, function_named, next_confirmation_round, outcome_of, path_of_day
 from tests.support.edits import ChangeOutput, Edit, replaced, rewritten, unresponsive
 from tests.support.records import record_with
+from tests.support.runs.live_runs import diagnose_live
 
 
 class Vm(NamedTuple):
@@ -364,7 +366,7 @@ def test_the_connectivity_test_ends_a_doubt_only_if_it_used_all_uplinks_of_the_g
 def test_a_black_hole_behind_gw2_is_fixed_only_if_the_next_test_uses_that_gateway(probes, outcome, tmp_path):
     def run(day: int, edits: list[Edit]) -> Diagnosis:
         record = record_with(tmp_path, edits, name=BLACK_HOLE_WITH_TEST)
-        return Analysis.open(record.path.rename(path_of_day(tmp_path, day))).save_diagnosis()
+        return diagnose_live(Record.open(record.path.rename(path_of_day(tmp_path, day))))
 
     run(10, [])
     [black_hole] = run(11, all_probes_answered(probes) + sampled([]))["earlier_causes"]

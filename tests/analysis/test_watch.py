@@ -11,13 +11,15 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.collect import outages_so_far
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import previous_causes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import follow_up
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis, Diagnosis
+from msgspec.structs import replace
 from real_records import extract_recording
 
 from tests.support import RECORDED
 from tests.support.analyses import diagnose, outcome_of, path_of_day
+from tests.support.runs.live_runs import diagnose_live, edit_roots
 
 
 @pytest.fixture(scope="module")
@@ -82,11 +84,11 @@ def run_on(day: int, record: Record, directory: Path, **manifest: Any) -> Diagno
     """Diagnose a copy of the record, with these changes to its manifest, as the run of that day."""
     copy = Record.open(shutil.copytree(record.path, path_of_day(directory, day), ignore=shutil.ignore_patterns("findings")))
     copy.update_manifest(manifest)
-    return Analysis(copy).save_diagnosis()
+    return diagnose_live(copy)
 
 
 def pretend_the_watch_sampled_110_seconds(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(previous_causes, "_seconds_sampled", lambda _record, _host: 110)
+    monkeypatch.setattr(follow_up, "_seconds_sampled", lambda _record, _host: 110)
 
 
 @pytest.mark.parametrize(("turns", "minutes"), [(1, 2), (3, 4), (1000, 120)], ids=["one turn", "three turns", "at most two hours"])
@@ -104,9 +106,10 @@ def test_a_recurring_loss_stays_open_until_a_watch_was_long_enough_to_see_it(wat
     """The healthy record has samples for only 24 s, whatever length its manifest claims. The outage recurs every 30 s."""
     qdisc, title = (cause["title"] for cause in run_on(10, watches["outage"], tmp_path, finished=None)["causes"])  # ended by Ctrl-C
     healthy = watches["healthy"]
-    still_open = f"not checked again: {title}; needs a watch with -e midonet_minutes=2"
+    still_open = f"not checked again: {title}; needs a watch with -e midonet_minutes=2; last seen less than a minute ago"
     assert run_on(11, healthy, tmp_path)["history"] == [still_open, f"fixed: {qdisc}"]
-    assert run_on(12, healthy, tmp_path, watch_s=120)["history"] == [f"not checked again: {title}; the watch sampled only 24 s"]
+    [line] = run_on(12, healthy, tmp_path, watch_s=120)["history"]
+    assert line.startswith(f"not checked again: {title}; the watch sampled only 24 s")
 
     pretend_the_watch_sampled_110_seconds(monkeypatch)
     assert run_on(13, healthy, tmp_path, watch_s=120)["history"] == [f"not seen in 120 s: {title}"]
@@ -129,10 +132,9 @@ def test_a_loss_that_returns_under_another_check_is_replaced_and_not_fixed(watch
     ids=["a counter that stands still", "a pair that was not probed"],
 )
 def test_an_earlier_cause_without_a_new_finding_is_unseen_only_if_it_was_watched(watches, check, subject, outcome, tmp_path, monkeypatch):
-    earlier = run_on(10, watches["outage"], tmp_path)
-    root = earlier["causes"][0]["findings"][0]
-    root.update(check=check, subject=root["subject"] | subject)
-    Record.open(path_of_day(tmp_path, 10)).write_json("diagnosis.json", earlier)
+    run_on(10, watches["outage"], tmp_path)
+    edit_roots(tmp_path, lambda root: replace(root, check=check, subject=replace(root.subject, **subject)))
 
     pretend_the_watch_sampled_110_seconds(monkeypatch)
-    assert run_on(11, watches["healthy"], tmp_path, watch_s=120)["earlier_causes"][0]["outcome"] == outcome
+    earlier_causes = run_on(11, watches["healthy"], tmp_path, watch_s=120)["earlier_causes"]
+    assert [cause["outcome"] for cause in earlier_causes if cause["watch_s"]] == [outcome]

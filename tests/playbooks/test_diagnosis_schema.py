@@ -9,7 +9,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from jsonschema import Draft202012Validator
 
 from tests.support import ROOT
@@ -42,13 +41,6 @@ def test_the_schema_describes_a_diagnosis(name: str, in_process) -> None:
     assert violations(diagnosis_file_of(record), STRICT_SCHEMA) == []
 
 
-@pytest.mark.parametrize(("name", "stored_format"), [("cloud-path-mtu-1400", 1), ("demo-broken", 2)])
-def test_the_schema_describes_an_upgraded_diagnosis(name: str, stored_format: int, tmp_path: Path) -> None:
-    record = unpack(name, tmp_path)
-    assert diagnosis_file_of(record)["format"] == stored_format
-    assert violations(Record.open(record).stored_diagnosis(), SCHEMA) == []
-
-
 def test_the_schema_rejects_an_older_format(tmp_path: Path) -> None:
     stored = diagnosis_file_of(unpack("demo-broken", tmp_path))
-    assert "$.format: 4 was expected" in violations(stored, SCHEMA)
+    assert "$.format: 5 was expected" in violations(stored, SCHEMA)

@@ -139,10 +139,7 @@ def test_merging_two_halves_of_a_record_gives_the_diagnosis_of_the_whole(in_proc
 
     assert ended.code == EXIT_FAILED, ended.output
     [merged] = set(in_process.records()) - {live_record}
-    expected = diagnosis_without_name(live_record)
-    for cause in expected["causes"]:
-        cause["since"] = expected["times"]["started"]  # to the merged record, the whole one is an earlier run
-    assert diagnosis_without_name(merged) == expected
+    assert diagnosis_without_name(merged) == diagnosis_without_name(live_record)
 
 
 def test_a_replay_records_the_same_evidence_as_its_source(in_process: InProcess, live_record: Path) -> None:

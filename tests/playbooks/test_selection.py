@@ -11,6 +11,7 @@ import pytest
 
 from tests.support import ROOT
 from tests.support.records import unpack
+from tests.support.runs.live_runs import count_replays_as_live
 from tests.support.runs.replays import BROKEN_FLEET, HEALTHY_FLEET
 from tests.support.runs.runner import EXIT_FAILED, EXIT_OK, VERDICT_CODES, read_json
 
@@ -106,8 +107,9 @@ def test_a_cause_is_only_possible_if_a_layer_that_was_left_out_could_explain_it(
 
 
 @pytest.fixture
-def full_and_partial(in_process):
+def full_and_partial(in_process, monkeypatch):
     """Return the records of a run with all checks, and of a later run whose only check passes."""
+    count_replays_as_live(monkeypatch)
     smoke_with_checks(in_process, "")
     smoke_with_checks(in_process, "zookeeper.process")
     return in_process.records()

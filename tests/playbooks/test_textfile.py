@@ -63,10 +63,10 @@ def test_the_service_replaces_the_file_atomically_and_prunes_records(in_process:
             assert in_process.run("ansible-playbook", *arguments).code == EXIT_FAILED
         assert scrape_in_progress.read() == "earlier"
     [record] = in_process.records()
-    assert published.read_text() == (record / "metrics.prom").read_text()
+    assert published.read_text().rstrip("# \n") == (record / "metrics.prom").read_text().rstrip()
     assert 'outcome="incomplete"} 1' in published.read_text()
     assert stat.S_IMODE(published.stat().st_mode) == 0o644
-    assert list(published.parent.iterdir()) == [published]
+    assert sorted(file.name for file in published.parent.iterdir()) == [".midonet-incidents.json", published.name]
 
 
 @pytest.mark.usefixtures("unreachable")

@@ -46,7 +46,7 @@ def next_confirmation_round(record: Record) -> RoundPlan | None:
 
 
 def path_of_day(directory: Path, day: int) -> Path:
-    """Return where the run of a day in December 2026 has its record. A run finds the earlier ones by these names."""
+    """Return where the run of a day in December 2026 has its record."""
     return directory / f"2026-12-{day}T03-00-00"
 
 

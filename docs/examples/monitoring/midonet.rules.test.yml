@@ -4,46 +4,69 @@ rule_files: [midonet.rules.yml]
 evaluation_interval: 1m
 
 tests:
-  - name: a fault fires at once, outlasts failed scrapes and a new number of VMs, and is resolved by its fix
+  - name: an incident fires at once, gains a critical alert and a new title, and is resolved by its fix
     interval: 1m
     input_series:
-      - series: midonet_diagnosis_cause_affected_vms{instance="ctl", check="underlay.link.admin_up", host="gw1"}
-        values: _x5 6x4 stale _x2 7x6 stale
+      - {series: 'midonet_diagnosis_evidence_timestamp_seconds{instance="ctl"}', values: 0x20}
+      - series: midonet_diagnosis_incident_start_timestamp_seconds{instance="ctl", incident="1a2b3c4d", check="bgp.session", severity="warning"}
+        values: _x5 300x9 stale
+      - series: midonet_diagnosis_incident_start_timestamp_seconds{instance="ctl", incident="1a2b3c4d", check="bgp.session", severity="critical"}
+        values: _x10 600x4 stale
+      - series: >-
+          midonet_diagnosis_incident_info{instance="ctl", incident="1a2b3c4d", title="BGP is down on gw1", impact="no VM is affected",
+          fix="Check the peer.", record="records/first"}
+        values: _x5 1x4 stale
+      - series: >-
+          midonet_diagnosis_incident_info{instance="ctl", incident="1a2b3c4d", title="BGP is down on gw1 and gw2", impact="6 VMs",
+          unchecked="gw1 did not respond", record="records/first"}
+        values: _x10 1x4 stale
     alert_rule_test:
-      - {alertname: MidoNetFault, eval_time: 4m}
-      - alertname: MidoNetFault
+      - {alertname: MidoNetIncident, eval_time: 4m}
+      - alertname: MidoNetIncident
         eval_time: 5m
-        exp_alerts: &six_vms
-          - exp_labels: &uplink {instance: ctl, check: underlay.link.admin_up, host: gw1, severity: critical}
-            exp_annotations:
-              summary: The MidoNet cloud has a fault.
-              description: >-
-                The check underlay.link.admin_up fails on gw1. Affected VMs: 6. The latest record on ctl has the evidence and the fix.
-      - {alertname: MidoNetFault, eval_time: 12m, exp_alerts: *six_vms}
-      - alertname: MidoNetFault
-        eval_time: 13m
         exp_alerts:
-          - exp_labels: *uplink
+          - exp_labels: &warning {instance: ctl, incident: 1a2b3c4d, check: bgp.session, severity: warning}
             exp_annotations:
-              summary: The MidoNet cloud has a fault.
-              description: >-
-                The check underlay.link.admin_up fails on gw1. Affected VMs: 7. The latest record on ctl has the evidence and the fix.
-      - {alertname: MidoNetFault, eval_time: 25m}
+              summary: BGP is down on gw1
+              description: "Incident 1a2b3c4d: no VM is affected. Fix: Check the peer. Evidence: records/first on ctl."
+      - alertname: MidoNetIncident
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: *warning
+            exp_annotations: &spread
+              summary: BGP is down on gw1 and gw2
+              description: "Incident 1a2b3c4d: 6 VMs. Still open, because gw1 did not respond. Evidence: records/first on ctl."
+          - exp_labels: {instance: ctl, incident: 1a2b3c4d, check: bgp.session, severity: critical}
+            exp_annotations: *spread
+      - {alertname: MidoNetIncident, eval_time: 15m}
 
-  - name: a cause without a host or affected VMs fires, and only once
+  - name: a silent controller is reported, and its incident stays until it is back with the fix
     interval: 1m
     input_series:
-      - {series: 'midonet_diagnosis_cause_affected_vms{instance="ctl", check="zookeeper.quorum"}', values: 0x5}
-      - {series: 'midonet_diagnosis_outcome{instance="ctl", outcome="faults"}', values: 1x5}
-      - {series: 'midonet_diagnosis_causes{instance="ctl"}', values: 1x5}
+      - {series: 'midonet_diagnosis_evidence_timestamp_seconds{instance="ctl"}', values: 0x4 stale _x594 36000x5}
+      - {series: 'midonet_diagnosis_evidence_timestamp_seconds{instance="other"}', values: 0+60x610}
+      - series: midonet_diagnosis_incident_start_timestamp_seconds{instance="ctl", incident="1a2b3c4d", check="bgp.session", severity="warning"}
+        values: 0x4 stale
+      - series: midonet_diagnosis_incident_info{instance="ctl", incident="1a2b3c4d", title="BGP is down", impact="6 VMs", record="records/first"}
+        values: 1x4 stale
     alert_rule_test:
-      - alertname: MidoNetFault
-        eval_time: 1m
+      - {alertname: MidoNetControllerSilent, eval_time: 9m}
+      - alertname: MidoNetControllerSilent
+        eval_time: 10m
         exp_alerts:
-          - exp_labels: {instance: ctl, check: zookeeper.quorum, severity: critical}
+          - exp_labels: {instance: ctl, severity: warning}
             exp_annotations:
-              summary: The MidoNet cloud has a fault.
-              description: The check zookeeper.quorum fails. The latest record on ctl has the evidence and the fix.
+              summary: The controller that diagnoses the MidoNet cloud has gone silent.
+              description: >-
+                ctl or its node_exporter is down, or cannot read midonet.prom. Until it is back, new faults go unnoticed and open alerts
+                stay as they are.
+      - alertname: MidoNetIncident
+        eval_time: 599m
+        exp_alerts:
+          - exp_labels: *warning
+            exp_annotations: {summary: BGP is down, description: "Incident 1a2b3c4d: 6 VMs. Evidence: records/first on ctl."}
+      - {alertname: MidoNetIncident, eval_time: 600m}
+      - {alertname: MidoNetControllerSilent, eval_time: 600m}
 
   - name: faults without a root cause fire
     interval: 1m
@@ -51,8 +74,8 @@ tests:
       - {series: 'midonet_diagnosis_outcome{instance="ctl", outcome="faults"}', values: 0 1x5}
       - {series: 'midonet_diagnosis_causes{instance="ctl"}', values: 0x6}
     alert_rule_test:
-      - {alertname: MidoNetFault, eval_time: 0m}
-      - alertname: MidoNetFault
+      - {alertname: MidoNetFaultWithoutCause, eval_time: 0m}
+      - alertname: MidoNetFaultWithoutCause
         eval_time: 1m
         exp_alerts:
           - exp_labels: {instance: ctl, outcome: faults, severity: warning}
@@ -60,20 +83,37 @@ tests:
               summary: The MidoNet cloud has a fault.
               description: The run found faults, but no root cause. The latest record on ctl lists them.
 
-  - name: one incomplete run does not fire, and several do
+  - name: one incomplete run does not fire, several do, and a fault does not resolve that
     interval: 1m
     input_series:
-      - {series: 'midonet_diagnosis_outcome{instance="ctl", outcome="incomplete"}', values: 1x19 0x19 1x40}
+      - {series: 'midonet_diagnosis_outcome{instance="ctl", outcome="incomplete"}', values: 1x19 0x19 1x39 0x20}
+      - {series: 'midonet_diagnosis_gaps{instance="ctl"}', values: 1x19 0x19 1x49 0x10}
+      - {series: 'midonet_diagnosis_gap_info{instance="ctl", text="gw1 did not respond", fix="check SSH"}', values: 1x100}
     alert_rule_test:
       - {alertname: MidoNetDiagnosisIncomplete, eval_time: 19m}
       - {alertname: MidoNetDiagnosisIncomplete, eval_time: 69m}
       - alertname: MidoNetDiagnosisIncomplete
         eval_time: 70m
-        exp_alerts:
-          - exp_labels: {instance: ctl, outcome: incomplete, severity: warning}
+        exp_alerts: &incomplete
+          - exp_labels: {instance: ctl, severity: warning}
             exp_annotations:
-              summary: Part of the MidoNet cloud cannot be checked.
-              description: Hosts do not respond or checks cannot run, which can hide a fault. The latest record on ctl says why.
+              summary: Part of the MidoNet cloud cannot be checked, which can hide an outage.
+              description: "Reason: gw1 did not respond. Fix: check SSH. The latest record on ctl has the details."
+      - {alertname: MidoNetDiagnosisIncomplete, eval_time: 89m, exp_alerts: *incomplete}
+      - {alertname: MidoNetDiagnosisIncomplete, eval_time: 90m}
+
+  - name: a full directory of records fires until there is space, and a damaged file for an hour
+    interval: 1m
+    input_series:
+      - {series: 'midonet_diagnosis_record_dir_full{instance="ctl"}', values: 1x9 0x5}
+      - {series: 'midonet_diagnosis_incident_file_damaged_timestamp_seconds{instance="ctl"}', values: 0x70}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{instance="ctl"})
+        eval_time: 9m
+        exp_samples:
+          - {labels: '{alertname="MidoNetRecordDirectoryFull"}', value: 1}
+          - {labels: '{alertname="MidoNetIncidentFileDamaged"}', value: 1}
+      - {expr: 'ALERTS{instance="ctl"}', eval_time: 60m}
 
   - name: an internal error fires
     interval: 1m

@@ -1,45 +1,65 @@
 ---
 # Alert rules for the metrics of midonet.diagnostics. `promtool test rules midonet.rules.test.yml` tests them.
 #
-# last_over_time() bridges failed scrapes, which would resolve each alert and then send it again.
+# While the controller cannot be scraped, every alert keeps its last state, for up to seven days. Silence must not read as "resolved".
 groups:
   - name: midonet-diagnostics
     rules:
-      # There is no `for`, because the run has already confirmed the fault. The value can be 0, as when only redundancy is lost.
-      - alert: MidoNetFault
-        expr: last_over_time(midonet_diagnosis_cause_affected_vms[5m])
-        labels:
-          severity: critical
+      # An incident has a series with the severity warning, and one with critical once it has broken a function. Let the second inhibit
+      # the first, as in midonet.alertmanager.yml. There is no `for`, because the run has already confirmed the fault.
+      - alert: MidoNetIncident
+        expr: >-
+          max without (alertname, alertstate) (
+            midonet_diagnosis_incident_start_timestamp_seconds
+            or (
+              ALERTS{alertname="MidoNetIncident"}
+              and on (instance) last_over_time(midonet_diagnosis_evidence_timestamp_seconds[7d])
+              unless on (instance) midonet_diagnosis_evidence_timestamp_seconds
+            )
+          )
         annotations:
-          summary: The MidoNet cloud has a fault.
+          summary: >-
+            {{ $info := printf "midonet_diagnosis_incident_info{instance=%q, incident=%q}" $labels.instance $labels.incident -}}
+            {{ with printf "%s or last_over_time(%s[7d])" $info $info | query }}{{ first . | label "title" }}{{ end }}
           description: >-
-            The check {{ $labels.check }} fails{{ with $labels.host }} on {{ . }}{{ end }}.
-            {{- if gt $value 0.0 }} Affected VMs: {{ $value }}.{{ end }}
-            The latest record on {{ $labels.instance }} has the evidence and the fix.
+            {{ $info := printf "midonet_diagnosis_incident_info{instance=%q, incident=%q}" $labels.instance $labels.incident -}}
+            {{ with printf "%s or last_over_time(%s[7d])" $info $info | query }}{{ with (first .).Labels -}}
+            Incident {{ .incident }}: {{ .impact }}.{{ with .fix }} Fix: {{ . }}{{ end }}
+            {{- with .unchecked }} Still open, because {{ . }}.{{ end }}
+            Evidence: {{ .record }} on {{ .instance }}.{{ end }}{{ end }}
 
       # With midonet_fail_on=warn, a run can have this outcome without a root cause.
-      - alert: MidoNetFault
+      - alert: MidoNetFaultWithoutCause
         expr: >-
-          last_over_time(midonet_diagnosis_outcome{outcome="faults"}[5m]) == 1
-          unless ignoring (outcome) last_over_time(midonet_diagnosis_causes[5m]) > 0
+          last_over_time(midonet_diagnosis_outcome{outcome="faults"}[7d]) == 1
+          unless ignoring (outcome) last_over_time(midonet_diagnosis_causes[7d]) > 0
         labels:
           severity: warning
         annotations:
           summary: The MidoNet cloud has a fault.
           description: The run found faults, but no root cause. The latest record on {{ $labels.instance }} lists them.
 
-      # One incomplete run is common, for example while a host reboots. This leaves time for the next one.
+      # One incomplete run is common, for example while a host reboots. This leaves time for the next one. A fault often explains its own
+      # gaps, so those do not start the alert, but they keep it.
       - alert: MidoNetDiagnosisIncomplete
-        expr: last_over_time(midonet_diagnosis_outcome{outcome="incomplete"}[5m]) == 1
+        expr: >-
+          last_over_time(midonet_diagnosis_gaps[7d]) > 0
+          and on (instance) (
+            last_over_time(midonet_diagnosis_outcome{outcome="incomplete"}[7d]) == 1
+            or ALERTS{alertname="MidoNetDiagnosisIncomplete", alertstate="firing"}
+          )
         for: 30m
         labels:
           severity: warning
         annotations:
-          summary: Part of the MidoNet cloud cannot be checked.
-          description: Hosts do not respond or checks cannot run, which can hide a fault. The latest record on {{ $labels.instance }} says why.
+          summary: Part of the MidoNet cloud cannot be checked, which can hide an outage.
+          description: >-
+            {{ with printf "midonet_diagnosis_gap_info{instance=%q}" $labels.instance | query }}{{ with (first .).Labels -}}
+            Reason: {{ .text }}.{{ with .fix }} Fix: {{ . }}.{{ end }} {{ end }}{{ end -}}
+            The latest record on {{ $labels.instance }} has the details.
 
       - alert: MidoNetDiagnosisFailed
-        expr: last_over_time(midonet_diagnosis_outcome{outcome="error"}[5m]) == 1
+        expr: last_over_time(midonet_diagnosis_outcome{outcome="error"}[7d]) == 1
         labels:
           severity: warning
         annotations:
@@ -48,7 +68,7 @@ groups:
 
       # A run that ends before its verdict writes no metrics. The limit suits the timer's pause of 15 minutes and time limit of 20.
       - alert: MidoNetDiagnosisOverdue
-        expr: time() - last_over_time(midonet_diagnosis_evidence_timestamp_seconds[5m]) > 3600
+        expr: time() - last_over_time(midonet_diagnosis_evidence_timestamp_seconds[7d]) > 3600
         labels:
           severity: warning
         annotations:
@@ -56,11 +76,40 @@ groups:
           description: >-
             The last evidence is {{ $value | humanizeDuration }} old. See `journalctl -u midonet-diagnostics` on {{ $labels.instance }}.
 
+      - alert: MidoNetControllerSilent
+        expr: last_over_time(midonet_diagnosis_evidence_timestamp_seconds[7d]) unless midonet_diagnosis_evidence_timestamp_seconds
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The controller that diagnoses the MidoNet cloud has gone silent.
+          description: >-
+            {{ $labels.instance }} or its node_exporter is down, or cannot read midonet.prom. Until it is back, new faults go unnoticed
+            and open alerts stay as they are.
+
       - alert: MidoNetDiagnosisAbsent
-        expr: absent(midonet_diagnosis_evidence_timestamp_seconds)
+        expr: absent_over_time(midonet_diagnosis_evidence_timestamp_seconds[7d])
         for: 30m
         labels:
           severity: warning
         annotations:
           summary: Prometheus has no diagnosis of the MidoNet cloud.
           description: No run has written midonet.prom, or node_exporter on the controller is down or cannot read it.
+
+      - alert: MidoNetRecordDirectoryFull
+        expr: last_over_time(midonet_diagnosis_record_dir_full[7d]) == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: The directory for the records of the MidoNet diagnosis is full or read-only.
+          description: Runs and alerts go on, but only the last record is kept. Free some space on {{ $labels.instance }}.
+
+      - alert: MidoNetIncidentFileDamaged
+        expr: time() - last_over_time(midonet_diagnosis_incident_file_damaged_timestamp_seconds[7d]) < 3600
+        labels:
+          severity: warning
+        annotations:
+          summary: The file of the MidoNet cloud's incidents was missing or damaged.
+          description: >-
+            Unless it could be restored from a copy, alerts that end now may not be fixed. The playbook incidents on
+            {{ $labels.instance }} says which it was.

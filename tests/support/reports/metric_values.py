@@ -13,9 +13,9 @@ def values_of(name: str, text: str) -> dict[tuple[str, ...], float]:
     return {tuple(sample.labels.values()): sample.value for sample in family.samples}
 
 
-def cause_series(text: str) -> dict[tuple[str, ...], float]:
-    """Return the number of affected VMs by the check and host of each cause."""
-    return values_of("cause_affected_vms", text)
+def alerts_in(text: str) -> set[tuple[str, ...]]:
+    """Return the (incident, check, severity) of each series that becomes an alert."""
+    return {(incident, check, severity) for check, incident, severity in values_of("incident_start_timestamp_seconds", text)}
 
 
 def outcome_in(text: str) -> str:

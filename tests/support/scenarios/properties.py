@@ -5,17 +5,20 @@
 from __future__ import annotations
 
 import datetime
+import json
 from collections.abc import Iterator
 from typing import Any
 
 import field_names
+import msgspec
 import printed_commands
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.diagnosis_input import gather_input
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.findings import with_suppression
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.root_causes import find_causes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import diagnosis as build_diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.incidents import RunResults, updated
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.waivers import WaiverRule
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.incidents import Cloud, IncidentLog, encode
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis, Diagnosis
 from msgspec.structs import replace
 
@@ -36,9 +39,12 @@ def texts_and_commands_follow_the_rules(run: ScenarioRun) -> None:
         assert field_names.names_in(run.screen_in_one_line) == []
 
 
-def the_next_run_can_read_the_diagnosis(run: ScenarioRun) -> None:
-    run.analysis.save_diagnosis()
-    assert Record.open(run.analysis.record.path).stored_diagnosis() is not None
+def the_next_run_can_read_the_incidents(run: ScenarioRun) -> None:
+    now = datetime.datetime.now(datetime.timezone.utc)
+    results = RunResults(run.diagnosis, now, now, "record", run.analysis.record.hosts(), False, baseline=[], follow_ups={})
+    log = updated(IncidentLog(id="0" * 8, cloud=Cloud([], {}), incidents=[], runs=[]), results)
+    assert len(log.open_incidents) == len(run.diagnosis["causes"])
+    assert msgspec.convert(json.loads(encode(log)), IncidentLog) == log
 
 
 def exactly_the_injected_faults_are_named(run: ScenarioRun) -> None:
@@ -97,7 +103,7 @@ def _diagnosis_with(analysis: Analysis, **options: Any) -> Diagnosis:
 PROPERTIES = (
     nothing_crashes,
     texts_and_commands_follow_the_rules,
-    the_next_run_can_read_the_diagnosis,
+    the_next_run_can_read_the_incidents,
     exactly_the_injected_faults_are_named,
     every_generated_line_is_parsed,
     no_suppression_hides_an_affected_vm,

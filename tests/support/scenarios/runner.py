@@ -19,10 +19,11 @@ from tests.support import edits, records
 from tests.support.clouds.edited_cloud import EditedCloud
 from tests.support.fleets.generated import GeneratedFleet
 from tests.support.runs.in_process import InProcess
+from tests.support.runs.live_runs import diagnose_live
 from tests.support.scenarios.schema import Scenario
 
 _SCREEN_WIDTH = 400
-_EARLIER, _LATEST = "2027-01-01T00-00-00", "2027-01-01T01-00-00"  # earlier runs are found by the names of their records
+_EARLIER, _LATEST = "2027-01-01T00-00-00", "2027-01-01T01-00-00"  # a live run begins at the time in its name
 
 
 @dataclass(frozen=True)
@@ -61,8 +62,11 @@ class ScenarioRun:
 def run_scenario(scenario: Scenario, directory: Path) -> ScenarioRun:
     """Write the scenario's record into an empty directory, and diagnose it."""
     if scenario.earlier_edits is not UNSET:
-        _write(scenario, scenario.earlier_edits, directory / _EARLIER)[0].save_diagnosis()
+        diagnose_live(_write(scenario, scenario.earlier_edits, directory / _EARLIER)[0].record)
     analysis, injected = _write(scenario, scenario.edits, directory / _LATEST)
+    if scenario.earlier_edits is not UNSET:
+        diagnose_live(analysis.record)
+        analysis = Analysis.open(analysis.record.path)
     if scenario.playbook:
         return _run_playbook(scenario, analysis.record.path, directory)
     verdict = analysis.diagnosis["verdict"]

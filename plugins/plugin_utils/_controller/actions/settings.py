@@ -149,7 +149,7 @@ def _validate_options(playbook: Playbook, settings: Settings) -> None:
     settings.reject_unsupported_options(playbook, RECORD_OPTIONS)
     if options.is_offline(playbook) and not playbook.merges:
         settings.reject_unsupported_options(playbook_named("analyse"), TOOL_OPTIONS, message_suffix=", and not on a record")
-        settings.reject_unsupported_options(playbook, ["since", "checks", "textfile_dir"])
+        settings.reject_unsupported_options(playbook, ["since", "checks", "textfile_dir", "close"])
         settings.reject_empty("after" if playbook.reads_only_topology else "record")
         return
     slices.validate_options(playbook, options, settings.extra_vars)

@@ -8,11 +8,13 @@ from functools import cached_property
 from pathlib import Path
 
 from ..diagnosis.build import diagnosis as build_diagnosis
+from ..diagnosis.incidents import FollowUp
+from ..diagnosis.inputs import DiagnosisInput
 from ..record.archive import open_temporarily
 from ..record.cache import Cache
 from ..record.diagnosis import Diagnosis
+from ..record.incidents import Baseline
 from ..record.record import Record
-from ..report.metrics import CauseSeries
 from ..topology.model import Topology
 from . import reports
 from .cache_keys import RecordVersion
@@ -21,10 +23,11 @@ from .check_results import KeptSubjects, evaluate_checks
 from .confirmation.coordinator import Confirmation
 from .confirmation.first_collection import FirstCollection
 from .diagnosis_input import gather_input
-from .facts import Facts
+from .facts import Facts, HostOverview
 from .findings import Findings, with_adapted_remedies, with_suppression
+from .follow_up import Recheck
 from .gc_tuning import without_garbage_collection
-from .history import History
+from .history import LookUpIncidents, baseline_of, log_of, with_history
 from .root_causes import Causes, find_causes
 
 
@@ -35,17 +38,21 @@ class Analysis:
     record's own checks or waivers are invalid. A crash in our own code is caught where it happens, and listed in the diagnosis.
     """
 
-    def __init__(self, record: Record, *, keeps_passes: bool = False, is_quick: bool = False) -> None:
+    def __init__(
+        self, record: Record, *, keeps_passes: bool = False, is_quick: bool = False, look_up_incidents: LookUpIncidents | None = None
+    ) -> None:
         """Prepare the analysis of an open record.
 
         Args:
             keeps_passes: Keep a finding for each subject that passed or was skipped, instead of just counting most of them.
             is_quick: Leave out the earlier runs, and the slow checks unless their results are saved in the record. A trace needs neither.
+            look_up_incidents: Finds the open incidents of a cloud, for the live run that writes the record.
         """
         self.record = record
         self._keeps_passes = keeps_passes
         self._is_quick = is_quick
-        self._history = History(record, is_ignored=is_quick)
+        self._look_up_incidents = look_up_incidents
+        self._known_baseline = Baseline() if is_quick else None
         self._version = RecordVersion.of(record)
         self._confirmation: Confirmation | None = None
 
@@ -117,15 +124,22 @@ class Analysis:
     @without_garbage_collection()
     def diagnosis(self) -> Diagnosis:
         """The content of diagnosis.json: the causes with their impact and age, what was not checked, and the verdict."""
-        inputs = gather_input(self.findings, self.causes, self.record, self.config)
-        diagnosis = build_diagnosis(inputs)
-        diagnosis = self._history.with_ages(diagnosis, inputs)
-        return self._history.with_earlier_causes(diagnosis, self.findings, self.config)
+        diagnosis, inputs = self._undated_diagnosis
+        return with_history(diagnosis, inputs, self.baseline, self.follow_ups)
+
+    @property
+    def baseline(self) -> Baseline:
+        """The incidents that were open before the record's run."""
+        return self._baseline(self.findings.overview)
 
     @cached_property
-    def previous_series(self) -> CauseSeries:
-        """The causes in the previous run's metrics.prom. They stay known after that run's record is pruned."""
-        return self._history.cause_series(self.findings.overview.zones)
+    def follow_ups(self) -> dict[str, FollowUp]:
+        """What the run found of each of those incidents, by ID."""
+        if not self.baseline.incidents:
+            return {}
+        diagnosis, _inputs = self._undated_diagnosis
+        recheck = Recheck(self.record, self.config, self.findings.by_role.values(), diagnosis, self.baseline)
+        return {incident.id: recheck.follow_up(incident) for incident in self.baseline.incidents}
 
     # ---- its files
 
@@ -140,7 +154,7 @@ class Analysis:
             self._saved_findings = findings
 
     def save_diagnosis(self) -> Diagnosis:
-        """Save the findings and diagnosis.json in the record if that is possible, and return the diagnosis. Later runs compare with it."""
+        """Save the findings and diagnosis.json in the record if that is possible, and return the diagnosis."""
         self.save_findings()
         reports.save_diagnosis(self.record, self.diagnosis)
         return self.diagnosis
@@ -151,7 +165,7 @@ class Analysis:
         Raises:
             RecordError: The record cannot be written.
         """
-        return reports.write_reports(self.record, self.config, self.findings, self.diagnosis, self.previous_series)
+        return reports.write_reports(self.record, self.config, self.findings, self.diagnosis, log_of(self.record))
 
     # ---- for a run that is still adding to the record
 
@@ -166,7 +180,7 @@ class Analysis:
         if is_replaced or now.confirmation_rounds != before.confirmation_rounds:
             self._drop("findings", "_saved_findings")
         if now != before:  # for example, the run has ended or Nova has named a VM
-            self._drop("causes", "diagnosis")
+            self._drop("causes", "_undated_diagnosis", "follow_ups", "diagnosis")
 
     def _drop(self, *cached_properties: str) -> None:
         for name in cached_properties:
@@ -174,10 +188,23 @@ class Analysis:
 
     # ---- helpers
 
+    def _baseline(self, overview: HostOverview) -> Baseline:
+        """Return the incidents that were open before the run. They are looked up once, as soon as the cloud can be recognised."""
+        if self._known_baseline is None:
+            self._known_baseline = baseline_of(self.record, overview, self._look_up_incidents)
+        return self._known_baseline
+
+    @cached_property
+    def _undated_diagnosis(self) -> tuple[Diagnosis, DiagnosisInput]:
+        """The diagnosis without regard to earlier runs, and what it was built from."""
+        inputs = gather_input(self.findings, self.causes, self.record, self.config)
+        return build_diagnosis(inputs), inputs
+
     def _begin_confirmation(self, is_preliminary: bool) -> Confirmation:
         """Evaluate the checks on the first collection, and identify the findings that a further round must confirm."""
         config = self.config.without_slow_checks() if is_preliminary else self._affordable_config()
-        kept = KeptSubjects(self._keeps_passes, followed_up=self._history.checks_to_follow_up(self.facts.overview.zones))
+        open_incidents = self._baseline(self.facts.overview).incidents
+        kept = KeptSubjects(self._keeps_passes, followed_up={root.check for incident in open_incidents for root in incident.roots})
         results = evaluate_checks(self.facts, config, kept)
         if not is_preliminary:
             self.facts.evaluations.clear()  # they list every subject that passed, and no further pass needs them

@@ -59,6 +59,7 @@ class HostOverview(Struct):
     zones: list[str]  # UUIDs of the tunnel zones
     changes_source: str  # a sentence on the period that ZooKeeper's log covers; empty unless the changes come from that log
     last_known: str  # a caveat if the VMs and changes come from a snapshot taken without a ZooKeeper quorum; otherwise empty
+    agent_ids: dict[str, str] = {}  # by host, the UUID that its agent has
     topology_gap: NotChecked | None = None  # set if the hosts' checks need the virtual topology, and it was not read
 
     @property
@@ -203,6 +204,7 @@ class Facts:
             zones=sorted(self.topology.zones),
             changes_source=_describe_log_period("past.source", self.topology.last_known or self.topology),
             last_known=_describe_log_period("past.last_known", self.topology.last_known),
+            agent_ids={host.name: host.host_id for host in self.hosts if host.host_id},
             topology_gap=self._topology_gap(),
         )
 

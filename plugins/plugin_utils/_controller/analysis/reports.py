@@ -20,13 +20,14 @@ from ..diagnosis.verdict import last_line, with_tool_errors
 from ..model import Finding, crash_text
 from ..record.diagnosis import Diagnosis
 from ..record.findings import CheckResults
+from ..record.incidents import IncidentLog
 from ..record.record import Record, RecordError, evidence_file_of
 from ..report.affected_projects import AffectedProjects, affected_projects
 from ..report.evidence_quotes import Quote
 from ..report.html import html
 from ..report.junit import junit
 from ..report.markdown import markdown
-from ..report.metrics import METRICS_FILE, CauseSeries, metrics
+from ..report.metrics import METRICS_FILE, metrics
 from ..report.pictures import checks_drawn
 from ..report.screen import screen
 from ..report.spreadsheet import affected_csv
@@ -54,28 +55,30 @@ def save_diagnosis(record: Record, diagnosis: Diagnosis) -> None:
 
 
 @without_garbage_collection()
-def write_reports(record: Record, check_config: CheckConfig, findings: Findings, diagnosis: Diagnosis, previous: CauseSeries) -> list[str]:
+def write_reports(
+    record: Record, check_config: CheckConfig, findings: Findings, diagnosis: Diagnosis, log: IncidentLog | None
+) -> list[str]:
     """Write all report files into the record, and return one error line for each report that crashed.
 
     A report that crashes is left out, so that the others are not lost. They and diagnosis.json are then written again with its error,
     because the run will end with exit code 4.
 
     Args:
-        previous: The causes in the previous run's metrics.
+        log: The cloud's incidents after the run, if it updated them.
 
     Raises:
         RecordError: The record cannot be written.
     """
-    errors = _render_reports(record, check_config, findings, diagnosis, previous)
+    errors = _render_reports(record, check_config, findings, diagnosis, log)
     if errors:
         with_errors = with_tool_errors(diagnosis, errors)
         save_diagnosis(record, with_errors)
-        _render_reports(record, check_config, findings, with_errors, previous)
+        _render_reports(record, check_config, findings, with_errors, log)
     return errors
 
 
 def _render_reports(
-    record: Record, check_config: CheckConfig, findings: Findings, diagnosis: Diagnosis, previous: CauseSeries
+    record: Record, check_config: CheckConfig, findings: Findings, diagnosis: Diagnosis, log: IncidentLog | None
 ) -> list[str]:
     """Write each report that does not crash, and return one error line for each that does."""
     results = findings.by_role.values()
@@ -84,14 +87,13 @@ def _render_reports(
     to_draw = _findings_to_draw(results, check_config.details)
 
     def render_html() -> str:
-        return html(
-            diagnosis, quote, overview.labels, to_draw, field_labels(check_config.checks), _draw_affected_projects(diagnosis, record)
-        )
+        projects = _draw_affected_projects(diagnosis, record)
+        return html(diagnosis, quote, overview.labels, to_draw, field_labels(check_config.checks), projects, log)
 
     renderers: dict[str, Callable[[], str]] = {
         "screen.txt": lambda: screen(diagnosis, _SCREEN_WIDTH, report="report.html") + f"{plain(last_line(diagnosis))}\n",
         "junit.xml": lambda: _junit_report(diagnosis, results, overview),
-        METRICS_FILE: lambda: metrics(diagnosis, previous),
+        METRICS_FILE: lambda: metrics(diagnosis, log),
         "affected.csv": lambda: affected_csv(diagnosis["causes"], findings.latest_vms(record)),
         "report.md": lambda: markdown(diagnosis, quote),
         "report.html": render_html,

@@ -146,13 +146,17 @@ def diagnosis(inputs: DiagnosisInput, with_age: _AddAge = lambda cause: cause) -
     return verdict.with_tool_errors(result, tool_errors)
 
 
+def subject_entry(subject: Subject) -> SubjectEntry:
+    """Convert a finding's subject to its entry in diagnosis.json."""
+    return cast(SubjectEntry, {**asdict(subject), "text": str(subject)})
+
+
 def finding_dict(finding: Finding, with_evidence: bool = True) -> FindingEntry:
     """Convert a finding to its entry in diagnosis.json."""
-    subject = finding.subject
     evidence = finding.evidence[:_MAX_EVIDENCE] if with_evidence else ()
     return {
         "check": finding.check,
-        "subject": cast(SubjectEntry, {**asdict(subject), "text": str(subject)}),
+        "subject": subject_entry(finding.subject),
         "status": finding.status,
         "state": finding.state,
         "layer": finding.layer,

@@ -147,6 +147,12 @@ def analyse(record: str) -> str:
     return f"ansible-playbook midonet.diagnostics.analyse -i localhost, -e {variable} -e midonet_rules=record"
 
 
+def close_incident(record_dir: str) -> str:
+    """Return the command that closes an incident, up to its ID. `record_dir` is the value of midonet_record_dir, or ""."""
+    directory = f" -e {shlex.quote(_extra_variable('midonet_record_dir', record_dir))}" if record_dir else ""
+    return f"ansible-playbook midonet.diagnostics.incidents -i localhost,{directory} -e midonet_close="
+
+
 def trace_options(command_line: Mapping[str, Any]) -> str:
     """Return the options that make a trace read the same record or inventory as this recorded command line.
 

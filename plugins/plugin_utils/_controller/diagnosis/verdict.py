@@ -56,6 +56,11 @@ def is_partial(scope: Scope) -> bool:
     return any(scope.values())
 
 
+def is_narrowed(scope: Scope) -> bool:
+    """Return whether a run leaves out layers, checks or hosts. Skipped evidence does not count, because a site may always skip it."""
+    return bool(scope["layers"] or scope["checks"] or scope["hosts_left_out"])
+
+
 def exceeded(verdict: str, threshold: str, accept_incomplete: bool, has_unexplained: bool) -> bool:
     """Return whether the run ends with exit code 2.
 

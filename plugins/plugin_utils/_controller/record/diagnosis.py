@@ -8,12 +8,12 @@ from typing import Annotated, Any, Literal, TypedDict
 
 from ..model import FindingState, Function, Layer, Status, Threshold
 
-# Raise this when a field is renamed or removed or changes its meaning, and upgrade the older format in upgrade.py.
-FORMAT = 4
+# Raise this when a field is renamed or removed or changes its meaning.
+FORMAT = 5
 
 Outcome = Literal["faults", "incomplete", "partial", "unexplained", "healthy"]
 EvidenceSource = Literal["live", "replay"]
-FixOutcome = Literal["unchecked", "replaced", "improved", "unseen", "fixed"]
+FixOutcome = Literal["unchecked", "replaced", "improved", "passed_once", "suppressed", "unseen", "fixed", "gone"]
 VmState = Literal["fine", "not_tested", "transitional", "not_running", "affected", "waived", "unknown"]
 FunctionState = Literal["seen_working", "not_tested", "degraded", "broken", "unknown", "not_offered", "left_out"]
 
@@ -289,8 +289,8 @@ class NumberedCause(CauseEntry):
     """A root cause with its rank, age, impact and commands."""
 
     number: Annotated[int, "Its rank, starting at 1. Causes that affect more VMs come first, and then newer ones."]
-    is_new: Annotated[bool, "The run before this one could have seen it and did not, or it has spread since."]
-    since: Annotated[str | None, "When the first of the earlier runs that saw it began, in ISO 8601; null if none did."]
+    is_new: Annotated[bool, "There were earlier runs and it has no open incident, or it has spread since the last run."]
+    since: Annotated[str | None, "When its incident began, in ISO 8601; null if it is new."]
     impact: Annotated[ImpactEntry, "What it breaks, and for whom."]
     proof: Annotated[list[str], "Read-only commands that show the fault, ready to paste where the run was started."]
     look_for: Annotated[str, "What the first of these commands shows while the fault lasts; may be empty."]
@@ -390,16 +390,29 @@ class NextStep(TypedDict):
     action: Annotated[str, "The command, or what to do."]
 
 
-class EarlierCause(TypedDict):
-    """A cause of an earlier run that this run does not name."""
+class EarlierFinding(TypedDict):
+    """A root finding of an earlier run."""
 
-    title: Annotated[str, "Its title in that run."]
-    findings: Annotated[list[FindingEntry], "Its own findings in that run."]
+    check: Annotated[str, "ID of the check."]
+    subject: Annotated[SubjectEntry, "The subject of the finding."]
+
+
+class EarlierCause(TypedDict):
+    """The cause of an open incident that this run does not name."""
+
+    incident: Annotated[str, "ID of the incident."]
+    title: Annotated[str, "Its title in the last run that named it."]
+    findings: Annotated[list[EarlierFinding], "Its root findings that no earlier run saw fixed."]
     hosts: Annotated[list[str], "The hosts that are needed to check it again."]
     watch_s: Annotated[int, "Seconds for which it must be watched; 0 unless it is intermittent."]
-    last_seen: Annotated[str | None, "When that run started, in ISO 8601."]
-    outcome: Annotated[FixOutcome, "unseen: intermittent, and a watch did not see it; improved: a warning; replaced: by a new loss."]
-    reason: Annotated[str, "Why it was not checked again; empty if it was."]
+    last_seen: Annotated[str, "When the last run that found it ended, in ISO 8601."]
+    outcome: Annotated[
+        FixOutcome,
+        "unchecked; replaced: by a new loss; improved: a warning; passed_once: intermittent, and one run did not see it. These keep "
+        "the incident open. suppressed: by a waiver, maintenance or a threshold; unseen: intermittent, and a watch or two runs did not "
+        "see it; fixed; gone: its subject was removed.",
+    ]
+    reason: Annotated[str, "Why it does not count as fixed; empty if it does."]
 
 
 class _WithOwnChecks(TypedDict, total=False):
@@ -426,7 +439,7 @@ class _WithSelection(TypedDict, total=False):
 class Diagnosis(_WithOwnChecks, _WithEarlierCauses, _WithSelection):
     """What is wrong in the fleet and why, what could not be checked, and how much was seen.
 
-    Everything but `times` is the same each time the same record is analysed beside the same earlier one.
+    Everything but `times` is the same each time the same record is analysed.
     """
 
     format: Annotated[int, "Version of this format."]
@@ -453,8 +466,8 @@ class Diagnosis(_WithOwnChecks, _WithEarlierCauses, _WithSelection):
     affected_vm_count: Annotated[int, "VMs that have lost a function. Each counts once, whatever the number of its ports and causes."]
     out_of_service: Annotated[list[OutOfServiceEntry], "The hosts that are in maintenance, and those that are waived as a whole."]
     ignored_waivers: Annotated[list[Note], "The waivers that match a finding and do not apply, with the reason."]
-    history: Annotated[list[str], "Lines about the earlier runs: what became of their causes, and records that were passed over."]
-    tunnel_zones: Annotated[list[str], "UUIDs of the tunnel zones, by which a later run recognises the cloud."]
+    history: Annotated[list[str], "Lines about what became of the causes of earlier runs."]
+    tunnel_zones: Annotated[list[str], "UUIDs of the tunnel zones."]
     provisional: Annotated[list[FindingEntry], "Findings about VMs in a transitional state, and those that were not confirmed."]
     crashed: Annotated[list[FindingEntry], "The findings of checks that crashed."]
     tool_errors: Annotated[list[str], "Internal errors, one line each. If there are any, the diagnosis is incomplete."]

@@ -70,7 +70,7 @@ class Playbook(Struct, frozen=True):
 
     @property
     def has_history(self) -> bool:
-        """Whether a run sees enough of the cloud to be compared with earlier and later runs."""
+        """Whether a run sees enough of the cloud to be compared with another."""
         return self.collects_from_fleet and not self.is_role
 
 
@@ -101,6 +101,7 @@ PLAYBOOKS = (
     Playbook("watch", options=("connectivity", "minutes", "dry_run", "textfile_dir"), collects=True, shows_progress=True, watches=True),
     Playbook("analyse", options=("record", "checks"), is_offline=True),
     Playbook("list_checks", options=("checks",), is_offline=True),
+    Playbook("incidents", options=("since", "close"), is_offline=True),
     Playbook("report", is_offline=True),
     Playbook(
         "repair", options=("repair", "object"), diagnoses=False, shows_progress=True, becomes_latest=False, skipped_commands=_NOT_FOR_REPAIR
@@ -138,7 +139,7 @@ PLAYBOOKS = (
 RECORD_OPTIONS = ("record", "records", "before", "after")
 TOOL_OPTIONS = ("probe", "capture", "mm_trace", "debug_minutes")
 # Playbooks reject these options unless they list them, so the commands suggested in a report must not inherit them from the run.
-RESTRICTED_OPTIONS = (*TOOL_OPTIONS, "minutes", "wait", "since", "repair", "object", "dry_run", "checks", "textfile_dir")
+RESTRICTED_OPTIONS = (*TOOL_OPTIONS, "minutes", "wait", "since", "repair", "object", "dry_run", "checks", "textfile_dir", "close")
 
 
 def playbook_named(kind: str) -> Playbook:

@@ -7,6 +7,7 @@
     hosts/<safe name>/host.json      one host's collection status: see HostFile
     hosts/<safe name>/<role>.evidence    its output: see text.py. In older records it may be <role>.evidence.gz: see compression.py
     looks/<number>/                  a confirmation round, which collects again to confirm findings: a nested record
+    open-incidents.json incidents-<ID>.json    the cloud's incidents before and after a live run: see incidents.py
     findings/ diagnosis.json report.html report.md affected.csv junit.xml metrics.prom screen.txt    computed from the above
 
 Reading is tolerant, because a record may be truncated, edited by hand or malicious. Unreadable parts are listed in `problems`, and
@@ -27,13 +28,13 @@ from typing import Any, Literal, TypeVar, cast, get_args
 from msgspec import Struct, field, structs
 
 from ....module_utils._host.collector.command import Output
-from ..schema import FileError, convert
-from . import diagnosis, text
+from ..schema import FileError
+from . import text
 from .files import Directory
 from .manifest import FORMAT, Criteria, PlannedHost, Run
 from .names import is_safe, name_of, safe_name
 from .untrusted import as_dict, salvage
-from .upgrade import upgrade_diagnosis, upgrade_host_file, upgrade_manifest, upgrade_outputs
+from .upgrade import upgrade_host_file, upgrade_manifest, upgrade_outputs
 
 # The maximum number of bytes to read from one file.
 EVIDENCE_CAP = 1024 * 1024 * 1024  # NSDB takes about 5 kB for each port
@@ -280,23 +281,6 @@ class Record:
         """
         numbers = takewhile(lambda number: self.files.names(CONFIRMATION_DIR, number), CONFIRMATION_ROUNDS)
         return [Record(self.path / CONFIRMATION_DIR / number) for number in numbers]
-
-    def stored_diagnosis(self) -> diagnosis.Diagnosis | None:
-        """Read the diagnosis that the last analysis saved, in the current format; return None if the record has none.
-
-        Raises:
-            RecordError: The diagnosis is damaged, or its format is newer than this version can read.
-        """
-        if "diagnosis.json" not in self.files.names():
-            return None
-        path = self.path / "diagnosis.json"
-        content = self.read_json(path.name)
-        if not isinstance(content, dict):
-            raise RecordError(f"{path} cannot be read")
-        version = content.get("format")
-        if isinstance(version, int) and version > diagnosis.FORMAT:
-            raise RecordError(f"{path} is a diagnosis of format {version}; this version reads up to {diagnosis.FORMAT}")
-        return convert(upgrade_diagnosis(content), diagnosis.Diagnosis, f"{path} is damaged", RecordError)
 
     # ---- hosts
 

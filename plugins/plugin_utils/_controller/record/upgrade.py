@@ -11,13 +11,11 @@ from __future__ import annotations
 import dataclasses
 import re
 from collections.abc import Mapping
-from functools import cache
-from typing import Any, get_args, get_origin, get_type_hints, is_typeddict
+from typing import Any
 
 from ....module_utils._host.collector.command import Output
 from ..check_files.definition import Reporting, Traits
 from ..host_access import NO_OUTPUT
-from . import diagnosis as types
 from .untrusted import as_dict
 
 # A host's outputs, by (command ID, round).
@@ -132,135 +130,3 @@ def _with_end_of_cleanup(outputs: Outputs) -> Outputs:
     key = keys_by_command["vm.undo"]
     stdout = re.sub("^### undone$", "### end", outputs[key].stdout, flags=re.MULTILINE)
     return {**outputs, key: dataclasses.replace(outputs[key], stdout=stdout)}
-
-
-# ---- diagnosis.json
-
-# The keys that format 3 renamed. A key is renamed only in the types that declare its new name.
-_RENAMED_KEYS = {
-    "asserts": "assertions",
-    "bad": "outages",
-    "broken": "crashed",
-    "do": "action",
-    "excused": "suppressed",
-    "folded": "grouped_by",
-    "former": "previous_value",
-    "in_flux": "provisional",
-    "item": "command_id",
-    "judged": "checked",
-    "left": "remaining_redundancy",
-    "missed_by": "not_reached_by",
-    "no_answer": "unresponsive",
-    "not_judged": "not_checked",
-    "partly_judged": "partly_checked",
-    "prove": "proof",
-    "server": "vm_id",
-    "server_name": "vm_name",
-    "zones": "tunnel_zones",
-}
-# The words that format 3 renamed, by the field that has them as its value or as its keys.
-_RENAMED_WORDS = {
-    "grouped_by": {"datum": "configured_value"},
-    "state": {"configured": "not_tested"},
-    "values": {"second_look": "confirmation"},
-    "vms": {"hurt": "affected", "on_its_way": "transitional"},
-}
-_ADDED_TO_CAUSES: dict[str, Any] = {"details": [], "description": "", "quotes": []}
-# The keys that were added within a format, with values that claim nothing. A cause's `impact` has no such value.
-_ADDED_KEYS: dict[type, dict[str, Any]] = {
-    types.Diagnosis: {
-        "affected_vm_count": 0,
-        "changes": [],
-        "changes_source": "",
-        "functions": [],
-        "history": [],
-        "ignored_waivers": [],
-        "out_of_service": [],
-        "provisional": [],
-        "timeline": [],
-        "tunnel_zones": [],
-        "unexplained": [],
-        "vms": {},
-    },
-    types.Coverage: {"scope": {"layers": [], "checks": [], "skipped_commands": [], "hosts_left_out": 0}},
-    types.CauseEntry: _ADDED_TO_CAUSES,
-    types.NumberedCause: {**_ADDED_TO_CAUSES, "is_new": False, "since": None, "look_for": ""},
-    types.ImpactEntry: {
-        "functions": {},
-        "losses": [],
-        "more_ports": [],
-        "only_capacity": False,
-        "projects": [],
-        "remaining_redundancy": [],
-    },
-    types.AffectedVm: {"project": None, "vm_id": None, "vm_name": None},
-    types.DifferenceEntry: {"weight": "remark"},
-    types.RecentChange: {"previous_value": "", "time": None},
-    types.UnknownGroup: {"missing_fields": {}},
-    types.Verdict: {"tested_pairs": 0, "source": "live"},
-    types.WarningGroup: {"details": []},
-}
-
-_field_types = cache(get_type_hints)
-
-
-def upgrade_diagnosis(diagnosis: dict[str, Any]) -> dict[str, Any]:
-    """Return the content of diagnosis.json in the current format. A diagnosis of an unknown format is returned unchanged."""
-    version = diagnosis.get("format")
-    lacks_added_key = not diagnosis.keys() >= _ADDED_KEYS[types.Diagnosis].keys()  # a new key does not change the format
-    is_outdated = version in (1, 2, 3) or (version == types.FORMAT and lacks_added_key)
-    if not is_outdated:
-        return diagnosis
-    return {**_upgrade_value(diagnosis, types.Diagnosis), "format": types.FORMAT}
-
-
-def _upgrade_value(value: Any, declared_type: Any) -> Any:
-    """Upgrade every entry within a part of a diagnosis. Following the types keeps free-form parts, such as facts, as they are."""
-    if isinstance(value, list) and get_origin(declared_type) is list:
-        [element_type] = get_args(declared_type)
-        return [_upgrade_value(element, element_type) for element in value]
-    if isinstance(value, dict) and is_typeddict(declared_type):
-        return _upgrade_entry(value, declared_type)
-    return value
-
-
-def _upgrade_entry(entry: Mapping[str, Any], entry_type: type) -> dict[str, Any]:
-    field_types = _field_types(entry_type)
-    upgraded = dict(_ADDED_KEYS.get(entry_type, {}))
-    for old_key, value in entry.items():
-        key = _RENAMED_KEYS[old_key] if _RENAMED_KEYS.get(old_key) in field_types else old_key
-        upgraded[key] = _upgrade_value(_with_renamed_words(key, value), field_types.get(key))
-    lacks_state = entry_type is types.FindingEntry and "state" not in upgraded
-    return _with_state(upgraded) if lacks_state else upgraded
-
-
-def _with_state(finding: Mapping[str, Any]) -> dict[str, Any]:
-    """Add the `state` of format 4 to an older finding, and remove the values that it replaces."""
-    upgraded = {**finding, "state": _state_of(finding)}
-    if isinstance(finding.get("values"), dict):
-        upgraded["values"] = {name: value for name, value in finding["values"].items() if name not in ("confirmation", "thin_sample")}
-    return upgraded
-
-
-def _state_of(finding: Mapping[str, Any]) -> Any:
-    """Work out a finding's state from the marks that it had before format 4."""
-    values = as_dict(finding.get("values"))
-    if "confirmation" in values:
-        return values["confirmation"]
-    if "thin_sample" in values:
-        return "thin"
-    if finding.get("status") != "unknown":
-        return "transitional" if "transit" in values else "definite"
-    if finding.get("message") != finding.get("reason"):
-        return "no_evidence"
-    is_about_traffic = "sample_hosts" in values or as_dict(finding.get("subject")).get("kind") == "flow"
-    return "inconclusive" if is_about_traffic else "doubtful"
-
-
-def _with_renamed_words(key: str, value: Any) -> Any:
-    renamed = _RENAMED_WORDS.get(key)
-    if renamed and isinstance(value, str):
-        return renamed.get(value, value)
-    if renamed and isinstance(value, dict):
-        return {renamed.get(word, word): part for word, part in value.items()}
-    return value

@@ -26,10 +26,11 @@ from ..diagnosis.entries import age_of, context_lines, entry_key, impact_of, is_
 from ..diagnosis.impact import hosts_at_fault
 from ..model import STATUSES, Finding
 from ..record.diagnosis import Diagnosis, FindingEntry, NumberedCause
+from ..record.incidents import IncidentLog
 from ..record.names import safe_name
 from ..texts import catalogue, count, t
 from ..texts.plain import hosts, moment, plain, value_text, with_commands, with_short_ids
-from . import pictures, timeline
+from . import incident_history, pictures, timeline
 from .affected_projects import AffectedProjects
 from .cause_diagram import DiagramBuilder
 from .change_tables import change_tables, count_by_status, shown_and_omitted
@@ -55,6 +56,7 @@ def html(
     probes: Iterable[Finding] = (),
     meanings: Mapping[str, Mapping[str, str]] | None = None,
     projects: AffectedProjects | None = None,
+    incident_log: IncidentLog | None = None,
 ) -> str:
     """Render a diagnosis as a complete HTML document.
 
@@ -64,6 +66,7 @@ def html(
         probes: The findings of the checks in pictures.checks_drawn(), including passes.
         meanings: Descriptions of the findings' values, as {check ID: {field: description}}.
         projects: The network drawings of the affected projects, if any.
+        incident_log: The cloud's incidents after the run, if it updated them.
     """
     labels = labels or {}
     details = CheckDetails.of(diagnosis)
@@ -98,7 +101,7 @@ def html(
         parts=sections,
         labels=labels,
         drawn=picture_data,
-        timeline=timeline.drawing(diagnosis["timeline"]),
+        timelines=[timeline.drawing(diagnosis["timeline"]), incident_history.drawing(incident_log)],
         projects=projects,
         link=link,
         manual=os.environ.get("MIDONET_MANUAL_URL", "").rstrip("/"),

@@ -2,70 +2,56 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Render a diagnosis as metrics.prom, in Prometheus's text format (docs/tasks/get-alerts.md).
 
-Each series of a cause becomes an alert, which is resolved when the series disappears. So its labels must stay the same while the fault
-lasts, and a run that could not check the cause again must keep it.
+Each open incident has a series for each of its alerts. Their labels never change, because an alert is resolved when its series disappears.
+Texts that do change, such as the title, are the labels of an info metric, which the alert's annotations look up.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from datetime import datetime
 from typing import get_args
 
-from msgspec import Struct
+from msgspec.structs import replace
 from prometheus_client import CollectorRegistry, generate_latest
 from prometheus_client.core import GaugeMetricFamily
 from prometheus_client.parser import text_string_to_metric_families
 from prometheus_client.registry import Collector
 
-from ..diagnosis.entries import absent_hosts, entry_key, subject_of, unresponsive_hosts
-from ..diagnosis.impact import blamed_hosts
-from ..record.diagnosis import CauseEntry, Diagnosis, EarlierCause, FunctionState, NumberedCause, Outcome, Scope
-from ..texts.plain import natural, plain
-from ..topology.model import group_by
+from ..record.diagnosis import Diagnosis, FunctionState, Outcome
+from ..record.incidents import Incident, IncidentLog
+from ..texts import t
+from ..texts.plain import plain, shorten, with_short_ids
 
 METRICS_FILE = "metrics.prom"
-MAX_CAUSE_SERIES = 50
+MAX_INCIDENT_SERIES = 50
 
 _PREFIX = "midonet_diagnosis_"
-_CAUSE_METRIC = "cause_affected_vms"
+_START_METRIC = "incident_start_timestamp_seconds"
 _ERROR = "error"  # the outcome of a run with an internal error, whatever it found
-_MAX_HOSTS_IN_LABEL = 3
+_OVERFLOW = "more"  # takes the place of an ID for the incidents that have no series of their own
+_MAX_TEXT_LENGTH = 300
+_MAX_FIX_LENGTH = 1000
 
 
-class CauseLabels(Struct, frozen=True):
-    """The labels of a cause's series."""
-
-    check: str
-    host: str  # names separated by commas; empty if the cause has no host, or many
-
-
-CauseSeries = Mapping[CauseLabels, float]  # the number of affected VMs
-
-
-def metrics(diagnosis: Diagnosis, previous: CauseSeries) -> str:
-    """Render the metrics of a run. `previous` has the series of the run before it on the same cloud."""
+def metrics(diagnosis: Diagnosis, log: IncidentLog | None) -> str:
+    """Render the metrics of a run. `log` has the cloud's incidents after it, and is None for a run that updates none, such as a replay."""
     registry = CollectorRegistry()
-    registry.register(_DiagnosisCollector(diagnosis, previous))
+    registry.register(_DiagnosisCollector(diagnosis))
+    if log:
+        registry.register(_IncidentCollector(log))
     return generate_latest(registry).decode()
 
 
-def parse_cause_series(text: str) -> CauseSeries:
-    """Return the series of the causes in a run's metrics.prom. Raises ValueError or LookupError if the text is damaged."""
+def incidents_in(text: str) -> set[str]:
+    """Return the IDs of the incidents that have series in a run's metrics. Raises ValueError or LookupError if the text is damaged."""
     samples = (sample for family in text_string_to_metric_families(text) for sample in family.samples)
-    of_causes = (sample for sample in samples if sample.name == _PREFIX + _CAUSE_METRIC)
-    return {CauseLabels(plain(sample.labels["check"]), plain(sample.labels["host"])): sample.value for sample in of_causes}
-
-
-def is_narrowed(scope: Scope) -> bool:
-    """Return whether a run leaves out layers, checks or hosts. Skipped evidence does not count, because a site may always skip it."""
-    return bool(scope["layers"] or scope["checks"] or scope["hosts_left_out"])
+    return {sample.labels["incident"] for sample in samples if sample.name == _PREFIX + _START_METRIC} - {_OVERFLOW}
 
 
 class _DiagnosisCollector(Collector):
-    def __init__(self, diagnosis: Diagnosis, previous: CauseSeries) -> None:
+    def __init__(self, diagnosis: Diagnosis) -> None:
         self._diagnosis = diagnosis
-        self._previous = previous
 
     def collect(self) -> Iterator[GaugeMetricFamily]:
         """Yield all metrics. States that do not hold have the value 0, so that their series never go stale."""
@@ -84,27 +70,63 @@ class _DiagnosisCollector(Collector):
                 functions.add_metric([function["name"], state], state == function["state"])
         yield functions
 
-        causes = _gauge(_CAUSE_METRIC, "VMs that a root cause affects. The series exists as long as the cause does.", "check", "host")
-        for labels, vm_count in self._cause_series().items():
-            causes.add_metric([labels.check, labels.host], vm_count)
-        yield causes
-
         yield _value("causes", "Root causes that the run found.", len(diagnosis["causes"]))
         yield _value("gaps", "Reasons why the run is incomplete, even if it also found faults.", len(verdict["not_checked"]))
+
+        first_gap = _gauge("gap_info", "The first reason why the run is incomplete, and how to complete it.", "text", "fix")
+        for gap in verdict["not_checked"][:1]:
+            first_gap.add_metric([_text(gap["text"]), _fix(gap["fix"])], 1)
+        yield first_gap
 
         evidence = _gauge("evidence_timestamp_seconds", "Unix time at which the evidence was collected; 0 if it is unknown.", "source")
         evidence.add_metric([verdict["source"]], _evidence_time(diagnosis))
         yield evidence
 
-    def _cause_series(self) -> CauseSeries:
-        """Return the series of this run's causes and of those that it could not check again, at most MAX_CAUSE_SERIES."""
-        series = {labels: float(_count_vms(causes)) for labels, causes in group_by(self._diagnosis["causes"], _labels).items()}
-        if _may_have_missed_causes(self._diagnosis):
-            for labels in _not_checked_again(self._diagnosis, self._previous):
-                series.setdefault(labels, self._previous[labels])
-        # A new cause must not displace an old one, whose alert would be resolved.
-        oldest_first = sorted(series, key=lambda labels: labels not in self._previous)
-        return {labels: series[labels] for labels in oldest_first[:MAX_CAUSE_SERIES]}
+
+class _IncidentCollector(Collector):
+    def __init__(self, log: IncidentLog) -> None:
+        self._log = log
+
+    def collect(self) -> Iterator[GaugeMetricFamily]:
+        """Yield the metrics of the open incidents, and of the files in which they are kept."""
+        log = self._log
+        starts = _gauge(_START_METRIC, "Unix time since which an open incident has had a severity.", "incident", "check", "severity")
+        texts = _gauge("incident_info", "What an open incident is about.", "incident", "title", "impact", "fix", "unchecked", "record")
+        last_seen = _gauge("incident_last_seen_timestamp_seconds", "Unix time at which a run last found an open incident.", "incident")
+        vms = _gauge("incident_affected_vms", "The most VMs that an open incident has affected; 0 if they are unknown.", "incident")
+        for incident in _bounded(log.open_incidents):
+            for severity, start in (("warning", incident.first_seen), ("critical", incident.critical_since)):
+                if start:
+                    starts.add_metric([incident.id, _text(incident.check), severity], start.timestamp())
+            described = [_text(incident.title), _text(incident.impact), _fix(incident.fix), _text(incident.reason)]
+            texts.add_metric([incident.id, *described, _fix(incident.first_record)], 1)
+            last_seen.add_metric([incident.id], incident.last_seen.timestamp())
+            vms.add_metric([incident.id], incident.vm_count)
+        yield from (starts, texts, last_seen, vms)
+
+        yield _value("open_incidents", "Open incidents, including those without series of their own.", len(log.open_incidents))
+        yield _value("record_dir_full", "1 if the directory of records was full or read-only in the last run.", bool(log.fallback_dir))
+        damaged = log.damage.time.timestamp() if log.damage else 0
+        yield _value("incident_file_damaged_timestamp_seconds", "Unix time at which the file was last missing or damaged, or 0.", damaged)
+
+
+def _bounded(incidents: Sequence[Incident]) -> list[Incident]:
+    """Return the oldest incidents, and one that stands for all others. A new one must not displace an old one, whose alert would end."""
+    shown, others = incidents[:MAX_INCIDENT_SERIES], incidents[MAX_INCIDENT_SERIES:]
+    if not others:
+        return list(shown)
+    worst = max(others, key=lambda incident: (incident.critical_since is not None, incident.vm_count))
+    title = t("incidents.overflow", n=len(others), title=worst.title)
+    return [*shown, replace(worst, id=_OVERFLOW, check="", title=title)]
+
+
+def _text(text: str) -> str:
+    return shorten(with_short_ids(plain(text)), _MAX_TEXT_LENGTH)
+
+
+def _fix(text: str) -> str:
+    """Return a label's value with its IDs and commands whole, unless it is very long."""
+    return shorten(plain(text), _MAX_FIX_LENGTH)
 
 
 def _gauge(name: str, description: str, *labels: str) -> GaugeMetricFamily:
@@ -121,50 +143,3 @@ def _evidence_time(diagnosis: Diagnosis) -> float:
         return datetime.fromisoformat(diagnosis["times"].get("collected") or "").timestamp()
     except (ValueError, OverflowError):
         return 0
-
-
-def _labels(cause: CauseEntry | EarlierCause) -> CauseLabels:
-    """Return the check of a cause's leading finding, and the hosts at fault."""
-    hosts = sorted(blamed_hosts(map(subject_of, cause["findings"])), key=natural)
-    host = ",".join(hosts) if len(hosts) <= _MAX_HOSTS_IN_LABEL else ""
-    return CauseLabels(plain(cause["findings"][0]["check"]), plain(host))
-
-
-def _count_vms(causes: Sequence[NumberedCause]) -> int:
-    """Count the VMs that any of these causes affects, each only once."""
-    impacts = [cause["impact"] for cause in causes]
-    vm_of_port = {vm["port"]: vm["vm_id"] for impact in impacts for vm in impact["vms"]}
-    ports = set(vm_of_port).union(*(impact["more_ports"] for impact in impacts))
-    vms = {vm_of_port.get(port) or port for port in ports}
-    # A large impact does not name the VMs of all its ports, so a VM with two ports may be in the set twice.
-    return min(len(vms), sum(impact["vm_count"] for impact in impacts))
-
-
-def _may_have_missed_causes(diagnosis: Diagnosis) -> bool:
-    """Return whether the run is incomplete, had an internal error, or is narrowed.
-
-    Any other run also ends the series of a cause whose subject is gone, such as a deleted VM. A narrowed run is never published, but has to
-    pass the series on to the next run.
-    """
-    verdict = diagnosis["verdict"]
-    return bool(verdict["not_checked"]) or verdict["tool_failed"] or is_narrowed(diagnosis["coverage"]["scope"])
-
-
-def _not_checked_again(diagnosis: Diagnosis, previous: CauseSeries) -> list[CauseLabels]:
-    """Return the previous series whose causes this run could not check, unless the operator has suppressed them since."""
-    waived = set(map(entry_key, diagnosis["waived"]))
-    unchecked = {
-        _labels(cause)
-        for cause in diagnosis.get("earlier_causes", ())
-        if cause["outcome"] == "unchecked" and not waived.issuperset(map(entry_key, cause["findings"]))
-    }
-    unresponsive = {entry["host"] for entry in unresponsive_hosts(diagnosis)}
-    out_of_service = absent_hosts(diagnosis["out_of_service"])
-
-    def is_kept(labels: CauseLabels) -> bool:
-        hosts = set(labels.host.split(","))
-        if hosts <= out_of_service:
-            return False
-        return labels in unchecked or not hosts.isdisjoint(unresponsive)
-
-    return list(filter(is_kept, previous))

@@ -9,6 +9,7 @@ from datetime import datetime, timezone
 from typing import Any
 
 from ..record.diagnosis import TimelineRow
+from ..texts import t
 from ..texts.plain import natural
 
 _MAX_ROWS = 40
@@ -46,9 +47,9 @@ def drawing(timeline: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     """Lay out the first rows of a timeline on a common time axis for the HTML report.
 
     Returns:
-        {} for an empty timeline. Otherwise "rows", "more" (the number left out) and "ticks" (the times at the start, middle and end of the
-        axis). Each row gains "watch", a bar for the watched period, and "bars" for its outages. A bar is (x, width, time range as text),
-        with x and width in percent of the axis.
+        {} for an empty timeline. Otherwise "id", "title", "rows", "more" (the number left out) and "ticks" (the times at the start,
+        middle and end of the axis). Each row gains "watch", a bar for the watched period, and "bars" of the CSS class "kind" for its
+        outages. A bar is (x, width, time range as text), with x and width in percent of the axis.
     """
     shown = timeline[:_MAX_ROWS]
     if not shown:
@@ -58,13 +59,15 @@ def drawing(timeline: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
 
     def outage_bar(from_s: float, to_s: float) -> tuple[float, float, str]:
         """Return (x, width, time range as text) for a period, with x and width in percent of the time axis."""
-        width = max(_MIN_BAR_PERCENT, 100 * (to_s - from_s) / length_s)
-        return round(100 * (from_s - start_s) / length_s, 2), round(width, 2), f"{_time_of_day(from_s)} to {_time_of_day(to_s)} UTC"
+        return *bar(from_s, to_s, start_s, start_s + length_s), f"{_time_of_day(from_s)} to {_time_of_day(to_s)} UTC"
 
     return {
+        "id": "timeline",
+        "title": t("watch.timeline"),
         "rows": [
             {
                 **row,
+                "kind": "bad",
                 "watch": outage_bar(row["start_s"], row["start_s"] + row["watched_s"]),
                 "bars": [outage_bar(*span) for span in row["outages"]],
             }
@@ -73,6 +76,13 @@ def drawing(timeline: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
         "more": len(timeline) - len(shown),
         "ticks": [_time_of_day(start_s + length_s * share) for share in (0, 0.5, 1)],
     }
+
+
+def bar(from_s: float, to_s: float, axis_start_s: float, axis_end_s: float) -> tuple[float, float]:
+    """Return the position and width of a period, in percent of a time axis."""
+    length_s = max(1, axis_end_s - axis_start_s)
+    width = max(_MIN_BAR_PERCENT, 100 * (to_s - from_s) / length_s)
+    return round(100 * (from_s - axis_start_s) / length_s, 2), round(width, 2)
 
 
 def _time_of_day(epoch_s: float) -> str:

@@ -224,6 +224,7 @@ class Options(CommandOptions, frozen=True):
     record_dir: _Path = ""  # where records are written, one directory per run
     keep_records: Annotated[int, _parse_number, _between(1, 100_000, "records")] | None = None  # all by default
     textfile_dir: _Path = ""  # where node_exporter reads the metrics of the last run
+    close: _Names = []  # the IDs of the incidents to end by hand
     slice: Annotated[tuple[int, int], _parse_slice, Meta(description="a slice such as 2/7, the second of seven")] | None = None
     handover: _Handover = ""  # where split, gather and merge pass their records
     record: _Path = ""  # the record to analyse

@@ -23,6 +23,7 @@ from .steps import (
     compare,
     confirm,
     connectivity,
+    incidents,
     path_probes,
     planning,
     records,
@@ -52,7 +53,7 @@ _TROUBLESHOOT: Sequence[Stage] = (
     confirm.check_and_confirm,  # evaluates all checks, and collects again where a finding is unconfirmed
     check.show_layers,  # the plays of the layers in troubleshoot.yml run here
     records.close,  # before the diagnosis, which would otherwise treat the run as interrupted
-    report.diagnose,  # prints the causes, and writes the reports
+    report.diagnose,  # prints the causes, updates the incidents, and writes the reports
 )
 _INSPECT_VMS: Sequence[Stage] = (
     records.create,
@@ -132,6 +133,7 @@ STAGES: dict[str, Sequence[Stage]] = {
 OFFLINE_STAGES: dict[str, Sequence[Stage]] = {
     "analyse": (records.reopen, analyse.analyse),
     "list_checks": (check.list_checks,),
+    "incidents": (incidents.close, incidents.show),
     "report": (records.open_unchanged, report.diagnose),  # the role
     "locate": (records.reopen, vms.show_status),
     "trace": (records.reopen, vms.show_trace),
@@ -140,15 +142,15 @@ OFFLINE_STAGES: dict[str, Sequence[Stage]] = {
 }
 
 # These also run after an error that ends the run.
-_CLEANUP: Sequence[Stage] = (connectivity.end_test, vms.undo_tools, records.update_latest)
+_CLEANUP: Sequence[Stage] = (connectivity.end_test, vms.undo_tools, records.update_latest, records.release)
 
 
 def stages_of(invocation: Invocation) -> Sequence[Stage]:
     """Return the stages to run for a playbook and its options. A dry run only creates the record."""
     if invocation.options.dry_run:
-        return (records.create,)
+        return (records.create, records.release)
     table = OFFLINE_STAGES if invocation.options.is_offline(invocation.playbook) else STAGES
-    return (*table[invocation.playbook.name], records.update_latest)
+    return (*table[invocation.playbook.name], records.update_latest, records.release)
 
 
 def steps_of(run: RunState, on_stage: Callable[[], None] = lambda: None) -> Iterator[Step]:

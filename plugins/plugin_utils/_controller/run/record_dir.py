@@ -1,14 +1,19 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The directory that holds the records: free space, names for new records, the link to the latest, and the removal of old ones."""
+"""The directory that holds the records: free space, names for new records, the link to the latest, and a fallback for a full disk."""
 
 from __future__ import annotations
 
 import contextlib
+import fcntl
+import hashlib
 import json
 import os
 import secrets
 import shutil
+import stat
+import tempfile
+from collections.abc import Iterator
 from datetime import datetime
 from pathlib import Path
 
@@ -16,7 +21,7 @@ from ..record.files import Directory
 from ..record.names import records_in
 from ..record.record import JSON_CAP, Record, RecordError
 from ..texts import t
-from .errors import NAME, UserError
+from .errors import UserError
 
 LATEST = "latest"  # the link to the record of the last run
 UNPACKED = "unpacked"  # archives are kept apart, so that they are never taken for earlier runs
@@ -27,7 +32,7 @@ _BYTES_PER_HOST = 400_000
 
 _RECORDS_SEARCHED = 20  # how many recent records are searched for a healthy one
 
-_ABANDONED_S = 86400  # an unfinished record of this age is assumed to have no running playbook
+_MEMORY = Path("/dev/shm")
 
 
 def has_free_space(directory: Path, host_count: int) -> bool:
@@ -41,6 +46,61 @@ def has_free_space(directory: Path, host_count: int) -> bool:
         return True
     needed = _BYTES_PER_RUN + host_count * _BYTES_PER_HOST
     return os.access(existing, os.W_OK) and disk.free >= needed
+
+
+def fallback_dirs(directory: Path) -> list[Path]:
+    """Return the existing directories that have taken records while `directory` was full or read-only."""
+    return list(filter(_is_private, _fallback_paths(directory)))
+
+
+def new_fallback_dir(directory: Path, host_count: int) -> Path | None:
+    """Return a directory, in memory if possible, that has space for a record in place of `directory`; None if there is none."""
+    for path in _fallback_paths(directory):
+        if has_free_space(path.parent, host_count):
+            with contextlib.suppress(OSError):
+                path.mkdir(mode=0o700, exist_ok=True)
+            if _is_private(path):
+                return path
+    return None
+
+
+def is_in_memory(fallback: Path) -> bool:
+    """Return whether a fallback directory takes memory instead of disk space."""
+    return fallback.parent == _MEMORY
+
+
+def _fallback_paths(directory: Path) -> list[Path]:
+    """Return the places of a directory's fallback. They are the same in each run, so that the next one finds what this one leaves."""
+    digest = hashlib.sha256(os.fsencode(os.path.realpath(directory))).hexdigest()[:12]
+    return [parent / f"midonet-{os.geteuid()}-{digest}" for parent in dict.fromkeys((_MEMORY, Path(tempfile.gettempdir())))]
+
+
+def _is_private(path: Path) -> bool:
+    """Return whether a path is a directory that only this user can enter. Anybody could have created one of that name."""
+    try:
+        status = path.lstat()
+    except OSError:
+        return False
+    return stat.S_ISDIR(status.st_mode) and status.st_uid == os.geteuid() and not status.st_mode & 0o077
+
+
+@contextlib.contextmanager
+def lock(directory: Path, operation: int = fcntl.LOCK_EX) -> Iterator[None]:
+    """Lock a directory within a `with` block, which needs no space on its disk. Where the file system has no locks, the block runs anyway.
+
+    Raises:
+        BlockingIOError: `operation` includes LOCK_NB, and another process has the lock.
+    """
+    with contextlib.ExitStack() as stack:
+        try:
+            descriptor = os.open(directory, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC)
+            stack.callback(os.close, descriptor)
+            fcntl.flock(descriptor, operation)
+        except BlockingIOError:
+            raise
+        except OSError:
+            pass
+        yield
 
 
 def last_healthy(directory: Path) -> str:
@@ -139,31 +199,6 @@ def reserve_subdirectory(directory: Path, name: str) -> Path:
             pass  # Record.create() will fail too, and report the reason
         return path
     raise UserError(f"{directory} already has 99 records named {name}")
-
-
-def prune(latest: Path, keep: int | None) -> None:
-    """Delete old records in the directory of `latest`, and keep the last `keep` up to and including `latest`.
-
-    Newer records, the last healthy record and records that are still being written are kept too. Nothing is deleted if `keep` is None.
-    Errors are ignored.
-    """
-    records = records_in(latest.parent)
-    if not keep or latest not in records:
-        return
-    up_to_latest = records[: records.index(latest) + 1]
-    healthy = Path(last_healthy(latest.parent))
-    for path in up_to_latest[:-keep]:
-        with contextlib.suppress(RecordError, OSError):
-            if path != healthy and _may_delete(path, latest):
-                shutil.rmtree(path)
-
-
-def _may_delete(path: Path, latest: Path) -> bool:
-    """Return whether this collection wrote the record, and its run has finished or was abandoned over a day before `latest`."""
-    run = Record.open(path).run
-    age_s = latest.stat().st_mtime - path.stat().st_mtime
-    is_abandoned = run.finished is None and age_s > _ABANDONED_S
-    return run.tool.name == NAME and (bool(run.finished) or is_abandoned)
 
 
 def short_path(path: Path) -> str:

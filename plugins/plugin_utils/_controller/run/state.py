@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Collection, Mapping, Sequence
+from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
 
@@ -20,6 +21,7 @@ from ..record.playbooks import Playbook
 from ..record.record import Record
 from ..schema import SET_LATER
 from ..texts import t
+from .incident_store import IncidentStore
 from .jobs import Round
 from .options import Options
 from .outcome import Outcome
@@ -91,6 +93,8 @@ class RunState(Struct):
     watch: ParamsByHost = field(default_factory=dict)
     test: ConnectivityTest | None = None
     verification: Verification | None = None
+    incidents: IncidentStore | None = None  # set if the run opens and ends incidents
+    held_records: ExitStack = field(default_factory=ExitStack)  # keeps other runs from deleting or compressing them
     outcome: Outcome = field(default_factory=Outcome)
 
     @property
@@ -111,7 +115,7 @@ class RunState(Struct):
 
     def open(self, record: Record) -> None:
         """Set the run's record, and store its path in the outcome."""
-        self._analysis = Analysis(record)
+        self._analysis = Analysis(record, look_up_incidents=self.incidents.baseline if self.incidents else None)
         self.outcome.record = str(record.path)
 
     def note(self, text: str, label: str = "note") -> None:

@@ -31,6 +31,7 @@ nouns:
   maintenance declaration: ["# maintenance declaration", "# maintenance declarations"]
   minute: ["# minute", "# minutes"]
   more cause: ["# more cause", "# more causes"]
+  more incident: ["# more incident", "# more incidents"]
   more host: ["# more host", "# more hosts"]
   more project: ["# more project", "# more projects"]
   more reason: ["# more reason", "# more reasons"]
@@ -87,6 +88,9 @@ word:
   next: next
   note: note
   record: record
+  state: state
+  close: close
+  period: ["{days:day}", "{hours:hour}", "{minutes:minute}", less than a minute]
   fleet: the fleet
   and: "{first} and {last}"
   more: … and {n} more
@@ -617,8 +621,38 @@ history:
   verdict: ["{verdict}; {n:earlier cause} not checked again", "{verdict}"]
   new: new
   since: seen since {time}
-  damaged: the earlier record {record} is damaged, and was passed over
-  foreign: the earlier record {record} is of another cloud, and was passed over
+
+incidents:
+  heading: "The cloud of {hosts}, {period} UTC: {runs:run}"
+  timeline: Incidents of the last day (UTC)
+  span: "{start} to {end}"
+  since: since {start}
+  vms: ["{n:VM}", "{is_critical}", "no VM known to be affected"]
+  vms_unknown: affected VMs unknown
+  id: incident {id}
+  open: ["open, and not found or ruled out for {period}: {reason}", "open, last seen {period} ago"]
+  fixed: fixed
+  unseen: no longer seen
+  suppressed: "suppressed: {reason}"
+  gone: ["ended: {reason}", ended]
+  closed: closed by hand
+  deleted: no longer kept
+  no_runs: no runs
+  incomplete: runs could not check everything
+  count: ["{n:incident}, {open} still open", "{n:incident}, none still open", "no incident was recorded"]
+  summary: ["{counts}; {gaps:period} with missing or incomplete runs", "{counts}"]
+  overflow: "{n:more incident}, which the playbook incidents lists. The worst: {title}"
+  has_closed: closed {n:incident}. Alerts follow with the timer's next run, which opens a new incident if it finds the cause again
+  would_close: without --check, this closes {n:incident}
+  not_open: "midonet_close: there is no open incident {id}"
+  no_file: "no live run has left a file of incidents in {directory}: run troubleshoot first, or set midonet_record_dir"
+  unreadable: "{file} is damaged or unreadable, and there is no copy, so its incidents are not shown"
+  restored_missing: "{file} was missing, so the incidents were restored from the last copy"
+  restored_damaged: "{file} was damaged, so the incidents were restored from the last copy"
+  lost_damaged: "{file} was damaged or unreadable, and there is no copy. Earlier incidents are lost, and their alerts end without a fix"
+  lost_missing: "{directory} has lost {n:published incident}, and there is no copy. Their alerts end without a fix"
+  not_updated: "the incidents and their alerts were not updated: {reason}"
+  not_saved: "the incidents could not be saved in {directory}: {reason}"
 
 records:
   used:
@@ -631,6 +665,8 @@ records:
   none: "there is no record in {directory}: run troubleshoot first, or give the path of a record"
   empty: "{option} is empty: name a record, or leave the option out to use the latest"
   required: "no record specified: set report_record to a path, or to latest"
+  in_fallback: "{directory} is full or read-only; the record is kept in {fallback} until the next run needs that place"
+  in_memory: "{directory} is full or read-only; the record is kept in {fallback} (in memory) until the next run needs that place"
   not_a_link: "{path} is not a link, so it was left alone and does not lead to this run"
   leak: "the anonymised copy was deleted, because {file} still contained {kind} of your cloud. Please report this bug"
   not_searched: "the anonymised copy was deleted, because it could not be searched for your names and addresses: {error}"
@@ -654,23 +690,36 @@ repair:
 
 earlier:
   fixed: "fixed: {title}"
-  unseen: "not seen in {seconds} s: {title}"
+  unseen: ["not seen in {seconds} s: {title}", "not seen in two runs: {title}"]
+  passed_once: "not seen this time: {title}; {reason}"
+  gone: "gone: {title}; {reason}"
+  suppressed: "suppressed: {title}; {reason}"
   improved: "now only a warning: {title}"
   replaced: "may persist as a new cause on the same host: {title}"
-  unchecked: "not checked again: {title}; {reason}"
+  unchecked: "not checked again: {title}; {reason}; last seen {period} ago"
   more: "{n:more cause} of earlier runs, {gone} of them gone: see earlier_causes in diagnosis.json"
 
 textfile:
   replay: "midonet_textfile_dir does not work with midonet_replay: a recording would replace the alerts of the live cloud"
   narrowed: >-
-    midonet_textfile_dir needs a run of the whole cloud: with tags, midonet_layers, midonet_checks or --limit, it would resolve the alerts
-    of all that it leaves out. To run without it, add -e midonet_textfile_dir=
+    midonet_textfile_dir needs a run of the whole cloud: with tags, midonet_layers, midonet_checks or --limit, its metrics would hide
+    the state of all that it leaves out. To run without it, add -e midonet_textfile_dir=
   check_mode: "midonet_textfile_dir does not work with --check, because it changes the alerts"
   not_writable: "midonet_textfile_dir={directory} is not a directory that this user can write to"
+  other_cloud: >-
+    the metrics were not published, because those in {directory} belong to another cloud. Give each cloud its own node_exporter, or delete
+    {file} and {copy} there if this cloud replaces the other
   not_written: "the metrics in {directory} were not updated: {reason}"
 
 unchecked:
   interrupted: the run was interrupted
+  tool_failed: the run had an internal error
+  replaced: another check now finds a loss on the same host
+  passed_once: it is a rate or a loss, so a second run or a watch must confirm that it is over
+  still_warns: its check still warns
+  subject_gone: "{subject} no longer exists or is no longer in use"
+  host_gone: "no longer part of the cloud: {hosts}"
+  check_gone: the check {check} no longer exists
   left_out: this run leaves out {hosts}
   silent: "{hosts} did not respond"
   out_of_service: "out of service: {hosts}"

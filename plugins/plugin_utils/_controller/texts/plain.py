@@ -202,6 +202,12 @@ def value_text(value: object, path: str = "") -> str:
     return plain(term(value) if path == "state" else value) or t("word.none")
 
 
+def period(seconds: float) -> str:
+    """Format a length of time in its largest whole unit, as in "45 minutes", "3 hours" or "2 days"."""
+    minutes = max(0, int(seconds // 60))
+    return t("word.period", days=minutes // 1440, hours=minutes // 60, minutes=minutes)
+
+
 def moment(timestamp: object) -> str:
     """Format an ISO 8601 time in UTC to the minute, as in "2026-11-22 03:14 UTC". A missing time is shown as unknown."""
     if not timestamp:

@@ -4,18 +4,13 @@
 
 from __future__ import annotations
 
-import json
 from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_access import access_problem
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.diagnosis import FORMAT
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record, RecordError
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.upgrade import upgrade_diagnosis
-
-from tests.support.records import unpack
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 
 HOST = "api1"
 NEUTRON = "topology.neutron"
@@ -84,74 +79,3 @@ def test_an_old_error_message_of_neutron_is_reworded(record: Record) -> None:
 def test_the_old_section_undone_becomes_end_except_after_debug_logging_which_stays_on(tool: str, last_section: str, record: Record) -> None:
     record.add_evidence(HOST, [Output(tool, round=2), Output("vm.undo", round=3, stdout="### undone\n")])
     assert record.outputs(HOST)["vm.undo", 3].stdout == last_section
-
-
-# ---- diagnosis.json
-
-
-def upgraded(**old_fields: Any) -> dict[str, Any]:
-    return upgrade_diagnosis({"format": 2, **old_fields})
-
-
-def test_the_states_of_vms_are_renamed() -> None:
-    assert upgraded(vms={"fine": 1, "hurt": 2, "on_its_way": 3})["vms"] == {"fine": 1, "affected": 2, "transitional": 3}
-
-
-def test_the_state_of_a_function_is_renamed() -> None:
-    assert upgraded(functions=[{"state": "configured"}])["functions"] == [{"state": "not_tested"}]
-
-
-def test_of_a_findings_values_only_second_look_is_renamed_and_facts_keep_their_names() -> None:
-    values = {"server": "zk1", "left": 2, "state": "configured"}
-    assert upgraded(in_flux=[{"values": {**values, "second_look": "gone"}}])["provisional"] == [{"values": values, "state": "gone"}]
-
-
-UNKNOWN = {"status": "unknown", "message": "it is unclear", "reason": "it is unclear", "values": {}}
-
-
-@pytest.mark.parametrize(
-    ("finding", "state", "values"),
-    [
-        ({"status": "fail", "values": {"mtu": 1400}}, "definite", {"mtu": 1400}),
-        ({"status": "info", "values": {"transit": "migrating"}}, "transitional", {"transit": "migrating"}),
-        ({"status": "warn", "values": {"sent": 20, "thin_sample": {"lost": 1, "minimum": 4}}}, "thin", {"sent": 20}),
-        ({"status": "info", "values": {"confirmation": "overtaken"}}, "overtaken", {}),
-        ({**UNKNOWN, "reason": "the command timed out"}, "no_evidence", {}),
-        (UNKNOWN, "doubtful", {}),
-        ({**UNKNOWN, "subject": {"kind": "flow"}}, "inconclusive", {}),
-        ({**UNKNOWN, "values": {"sample_hosts": ["gw1"]}}, "inconclusive", {"sample_hosts": ["gw1"]}),
-        ({**UNKNOWN, "values": {"confirmation": "unsettled"}}, "unsettled", {}),
-    ],
-)
-def test_a_finding_of_format_3_gets_its_state(finding: dict[str, Any], state: str, values: dict[str, Any]) -> None:
-    [cause] = upgrade_diagnosis({"format": 3, "causes": [{"findings": [finding]}]})["causes"]
-    assert cause["findings"] == [{**finding, "state": state, "values": values}]
-
-
-def test_an_old_diagnosis_is_upgraded_only_in_memory(tmp_path: Path) -> None:
-    path = unpack("demo-broken", tmp_path)
-    assert Record.open(path).stored_diagnosis()["format"] == FORMAT
-    assert json.loads((path / "diagnosis.json").read_text())["format"] == 2
-
-
-def test_a_record_may_have_no_diagnosis(record: Record) -> None:
-    assert record.stored_diagnosis() is None
-
-
-@pytest.mark.parametrize(
-    ("content", "error"),
-    [
-        ('{"format": 99}', f"diagnosis.json is a diagnosis of format 99; this version reads up to {FORMAT}"),
-        ('{"format": 2, "causes": [7]}', "diagnosis.json is damaged: causes[1]: is a number, not a mapping"),
-        ('{"format": 2, "vms": 7}', "diagnosis.json is damaged: vms: is a number, not a mapping"),
-        ('{"format": []}', "diagnosis.json is damaged: format: is a list, not a number"),
-        ("{}", 'diagnosis.json is damaged: "format" is missing'),
-        ('{"format": 2', "diagnosis.json cannot be read"),
-        ("[]", "diagnosis.json cannot be read"),
-    ],
-)
-def test_an_unusable_diagnosis_gives_a_clear_error(content: str, error: str, record: Record) -> None:
-    record.write_text("diagnosis.json", content)
-    with pytest.raises(RecordError) as caught:
-        record.stored_diagnosis()
-    assert str(caught.value) == f"{record.path}/{error}"

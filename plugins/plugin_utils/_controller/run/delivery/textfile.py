@@ -4,27 +4,35 @@
 
 from __future__ import annotations
 
+import contextlib
+import errno
 import os
 from pathlib import Path
 
 from msgspec import structs
 
 from ...analysis.scope import scope_of
+from ...diagnosis.verdict import is_narrowed
+from ...record import incidents
 from ...record.diagnosis import Diagnosis, Scope
 from ...record.files import Directory
+from ...record.incidents import IncidentLog
 from ...record.manifest import Run
-from ...report.metrics import is_narrowed, metrics
+from ...record.record import JSON_CAP
+from ...report.metrics import incidents_in, metrics
 from ...texts import t
 from ..errors import UserError
+from ..incident_store import PUBLISHED_COPY
 from ..state import Invocation, RunState
 
 FILE = "midonet.prom"
 _WORLD_READABLE = 0o644  # node_exporter runs as another user
+_RESERVED_BYTES = 192 * 1024  # enough for the texts of all series
 
 
 def validate(invocation: Invocation) -> None:
-    """Raise UserError if the run is asked to publish its metrics, and they could not be written or would resolve alerts by mistake."""
-    directory = _directory(invocation)
+    """Raise UserError if the run is asked to publish its metrics, and they could not be written or would not describe the live cloud."""
+    directory = directory_of(invocation)
     if not directory:
         return
     if invocation.is_replay:
@@ -37,23 +45,61 @@ def validate(invocation: Invocation) -> None:
         raise UserError(t("textfile.not_writable", directory=directory))
 
 
-def publish(run: RunState, diagnosis: Diagnosis) -> None:
-    """Replace the published metrics with this run's, if it is asked to. A failure leaves the old ones, which then become overdue."""
-    directory = _directory(run.invocation)
-    if not directory:
+def publish(run: RunState, diagnosis: Diagnosis, log: IncidentLog) -> None:
+    """Replace the published metrics with this run's, if it is asked to. A failure leaves the old ones, which then become overdue.
+
+    Args:
+        log: The incidents after this run. What an overlapping run has changed since is added.
+
+    Raises:
+        UserError: The published metrics are those of another cloud.
+    """
+    store = run.incidents
+    if store is None or store.textfile_dir is None:
         return
-    try:
-        write(Path(directory), metrics(diagnosis, run.analysis.previous_series))
-    except OSError as error:
-        run.note(t("textfile.not_written", directory=directory, reason=error.strerror))
+    directory = store.textfile_dir
+    with store.locked():
+        contents = store.load()
+        if contents.publishes_other_cloud(log):
+            raise UserError(t("textfile.other_cloud", directory=directory, file=FILE, copy=PUBLISHED_COPY))
+        for saved in filter(log.is_same_cloud, contents.logs):
+            log = log.merged(saved)
+        try:
+            write(directory, metrics(diagnosis, log))
+        except OSError as error:
+            run.note(t("textfile.not_written", directory=directory, reason=error.strerror))
+        with contextlib.suppress(OSError):
+            _replace(directory / PUBLISHED_COPY, incidents.encode(log))
 
 
 def write(directory: Path, text: str) -> None:
-    """Replace the file atomically. prometheus-client's own function would leave its mode to the umask."""
-    Directory(directory).write(FILE, data=text.encode(), mode=_WORLD_READABLE)
+    """Replace the published metrics. prometheus-client's own function would leave the file's mode to the umask."""
+    _replace(directory / FILE, text.encode() + b"#", _WORLD_READABLE)  # the padding becomes a comment
 
 
-def _directory(invocation: Invocation) -> str:
+def _replace(file: Path, content: bytes, mode: int | None = None) -> None:
+    """Replace a file atomically, or overwrite it if the disk is full. It is padded with blanks, so that it has the blocks to grow into."""
+    data = content.ljust(_RESERVED_BYTES - 1) + b"\n"
+    try:
+        Directory(file.parent).write(file.name, data=data, mode=mode)
+    except OSError as error:
+        if error.errno not in (errno.ENOSPC, errno.EDQUOT) or not file.is_file() or file.stat().st_size < len(data):
+            raise
+        with os.fdopen(os.open(file, os.O_WRONLY | os.O_NOFOLLOW), "wb") as stream:
+            stream.write(data)
+            stream.truncate()
+
+
+def published_incidents(directory: Path) -> set[str]:
+    """Return the IDs of the incidents in the published metrics; none if those cannot be read."""
+    try:
+        data, _truncated = Directory(directory).read(FILE, cap=JSON_CAP)
+        return incidents_in(data.decode())
+    except (OSError, ValueError, LookupError):
+        return set()
+
+
+def directory_of(invocation: Invocation) -> str:
     """Return the textfile directory, or "" if there is none. Other playbooks ignore one that is set in the inventory."""
     return invocation.options.textfile_dir if "textfile_dir" in invocation.playbook.options else ""
 

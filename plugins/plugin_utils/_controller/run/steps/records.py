@@ -11,7 +11,6 @@ import os
 import secrets
 import shutil
 import subprocess
-import tempfile
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from datetime import datetime, timezone
@@ -44,17 +43,21 @@ from ...record.record import Record, RecordError
 from ...schema import did_you_mean
 from ...texts import count, plain, t
 from ...topology import progress
-from .. import loaders, nova_lookup, selection, topology_readers
+from .. import loaders, nova_lookup, retention, selection, topology_readers
 from .. import options as run_options
 from ..delivery import textfile, unfinished
 from ..errors import NAME, UserError, one_line
+from ..incident_store import IncidentStore
 from ..record_dir import (
     LATEST,
     UNPACKED,
+    fallback_dirs,
     has_free_space,
+    is_in_memory,
     last_healthy,
     latest_record,
     link_latest,
+    new_fallback_dir,
     newest_record,
     reserve_record_path,
     reserve_subdirectory,
@@ -83,6 +86,7 @@ def create(run: RunState) -> None:
     commands = loaders.commands_of_run(options)
     if not commands:
         raise UserError(t("selection.no_command"))
+    _make_room(run)
     manifest = _manifest(invocation)
     record = Record.create(_new_path(run, len(manifest["hosts"])), manifest)
     run.skipped_commands = unneeded_commands(record) if invocation.playbook.diagnoses else ()
@@ -108,6 +112,8 @@ def _open_new(run: RunState, record: Record) -> None:
 
     If the run is to write a JUnit report, "latest" leads to a failing one from now on, because a killed run cannot move the link.
     """
+    run.held_records.enter_context(retention.hold(record.path))
+    run.incidents = _incident_store(run, record)
     run.open(record)
     outcome = run.outcome
     if record.run.playbook.becomes_latest:
@@ -117,6 +123,16 @@ def _open_new(run: RunState, record: Record) -> None:
     unfinished.write_placeholder(outcome)
     if not run.invocation.replays_latest:
         link_latest(Path(outcome.latest_in), record.path)
+
+
+def _incident_store(run: RunState, record: Record) -> IncidentStore | None:
+    """Return the incidents that a run follows up, or None unless it collects from the live cloud as a whole."""
+    invocation = run.invocation
+    is_live = not (record.run.replayed or run.options.is_offline(invocation.playbook))
+    if not (is_live and record.run.playbook.collects and record.run.plan is None):
+        return None
+    textfile_dir = textfile.directory_of(invocation)
+    return IncidentStore(run_options.record_dir(run.options.record_dir), Path(textfile_dir) if textfile_dir else None)
 
 
 def _manifest(invocation: Invocation) -> dict[str, Any]:
@@ -344,20 +360,37 @@ def _new_path(run: RunState, host_count: int) -> Path:
     return reserve_record_path(_usable_directory(run, run.latest_in, host_count))
 
 
-def _usable_directory(run: RunState, directory: Path, host_count: int) -> Path:
-    """Return `directory`, or a new temporary directory if it is read-only or too full for a record of that many hosts.
+def _make_room(run: RunState) -> None:
+    """Prune before a run of the whole fleet, so that its record fits on a full disk. A replay may still need any record."""
+    invocation, options = run.invocation, run.options
+    is_diagnosis = invocation.playbook.collects and invocation.playbook.diagnoses and not options.dry_run
+    if options.keep_records and is_diagnosis and not invocation.is_replay:
+        retention.prune(run_options.record_dir(options.record_dir), options.keep_records - 1)
 
-    If no temporary directory has space either, `directory` is returned anyway.
+
+def _usable_directory(run: RunState, directory: Path, host_count: int) -> Path:
+    """Return `directory`, or else a fallback if it is read-only or too full for a record of that many hosts.
+
+    The fallback may be in memory, so it keeps only one record. If it has no space either, `directory` is returned anyway.
     """
     if has_free_space(directory, host_count):
         return directory
-    for parent in ("/dev/shm", tempfile.gettempdir()):
-        if has_free_space(Path(parent), host_count):
-            fallback = Path(tempfile.mkdtemp(prefix="midonet-", dir=parent))
-            in_memory = " (in memory)" if "shm" in parent else ""
-            run.note(f"{directory} is full or read-only; the record is kept in {fallback}{in_memory}")
-            return fallback
-    return directory
+    record_dir = run_options.record_dir(run.options.record_dir)
+    if not run.invocation.is_replay:  # it may be reading the last one
+        retention.prune_fallback(record_dir)
+    fallback = new_fallback_dir(record_dir, host_count)
+    if fallback is None:
+        return directory
+    run.note(t("records.in_memory" if is_in_memory(fallback) else "records.in_fallback", directory=directory, fallback=fallback))
+    return fallback
+
+
+def release(run: RunState) -> None:
+    """Let other runs delete or compress the records that this one has used. Of those in a fallback, only its own remains."""
+    record_dir = run_options.record_dir(run.options.record_dir)
+    if Path(run.outcome.record).parent in fallback_dirs(record_dir):
+        retention.prune_fallback(record_dir)
+    run.held_records.close()
 
 
 def _expand_record_paths(paths: Iterable[str]) -> list[str]:
@@ -384,6 +417,7 @@ def open_requested(run: RunState, name: str) -> Record:
     if path.is_file():
         directory = _usable_directory(run, directory, host_count=0)
     record = archive.open_record(path, directory / UNPACKED)
+    run.held_records.enter_context(retention.hold(record.path))
     run.note(_describe(record), "record")
     wants_latest = Path(name or LATEST).name == LATEST
     newest = newest_record(record.path.parent) if wants_latest else None

@@ -13,16 +13,17 @@ from ...record.diagnosis import Diagnosis
 from ...record.record import COLLECTED, RecordError
 from ...report.screen import screen
 from ...texts import plain
-from .. import nova_lookup
+from .. import nova_lookup, retention
 from .. import options as run_options
 from ..delivery import textfile, unfinished
 from ..early_causes import EarlyCauses
-from ..record_dir import prune, short_path
+from ..record_dir import short_path
 from ..state import RunState
+from . import incidents
 
 
 def diagnose(run: RunState) -> None:
-    """Evaluate any remaining checks, print the diagnosis, write the reports, prune old records, set the outcome, and publish metrics.
+    """Evaluate any remaining checks, print the diagnosis, update the incidents, write the reports, and publish metrics.
 
     A live run fetches the missing names of affected VMs from Nova, and then builds the diagnosis again with them.
     """
@@ -41,16 +42,30 @@ def diagnose(run: RunState) -> None:
     EarlyCauses(record, run.say).print_corrections(diagnosis)
 
     # Write files after printing, so that a full or slow disk does not delay the result.
+    log = incidents.update(run, diagnosis)
     try:
         diagnosis = with_tool_errors(diagnosis, run.analysis.write_reports())
     except RecordError as error:
         run.note(f"there is no report: {error}")
     run.outcome.tool_errors += diagnosis["tool_errors"]
-    # Analysing an existing record must not delete its neighbours, such as other slices.
-    if not invocation.playbook.is_offline and record.path.parent == run_options.record_dir(options.record_dir):
-        prune(record.path, options.keep_records)
     _set_outcome(run, diagnosis, shared_report)
-    textfile.publish(run, diagnosis)
+    try:
+        if log:
+            textfile.publish(run, diagnosis, log)
+    finally:
+        # Analysing an existing record must not delete its neighbours, such as other slices.
+        if not invocation.playbook.is_offline:
+            _apply_retention(run)
+
+
+def _apply_retention(run: RunState) -> None:
+    """Delete and compress old records if midonet_keep_records asks for it. This comes last, so that it delays no result."""
+    keep = run.options.keep_records
+    if not keep:
+        return
+    directory = run_options.record_dir(run.options.record_dir)
+    retention.prune(directory, keep, run.record.path)
+    retention.compress(directory, run.record.path)
 
 
 def summarize_collection(run: RunState) -> None:
@@ -59,9 +74,9 @@ def summarize_collection(run: RunState) -> None:
     The run is incomplete if a host did not respond, and fails if none did. For the jobs of a sliced run, merge decides that instead.
     """
     record, outcome = run.record, run.outcome
-    if not record.run.left_out and not record.run.plan:  # records that each cover part of a fleet must not delete each other
-        prune(record.path, run.options.keep_records)
     run.note(short_path(record.path), "record")
+    if not record.run.left_out and not record.run.plan:  # records that each cover part of a fleet must not delete each other
+        _apply_retention(run)
     unresponsive = [host for host in record.hosts() if record.host(host).state not in COLLECTED]
     outcome.fails = False
     if unresponsive and not record.run.plan:
