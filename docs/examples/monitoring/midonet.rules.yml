@@ -54,7 +54,7 @@ groups:
         annotations:
           summary: Part of the MidoNet cloud cannot be checked, which can hide an outage.
           description: >-
-            {{ with printf "midonet_diagnosis_gap_info{instance=%q}" $labels.instance | query }}{{ with (first .).Labels -}}
+            {{ range printf "midonet_diagnosis_gap_info{instance=%q}" $labels.instance | query }}{{ with .Labels -}}
             Reason: {{ .text }}.{{ with .fix }} Fix: {{ . }}.{{ end }} {{ end }}{{ end -}}
             The latest record on {{ $labels.instance }} has the details.
 

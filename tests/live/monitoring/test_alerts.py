@@ -27,22 +27,23 @@ from urllib.parse import urlencode
 from urllib.request import ProxyHandler, build_opener
 
 import pytest
+import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.delivery import textfile
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from real_records import ROOT
 
 from tests.support.edits import Edit, unresponsive
 from tests.support.records import unpack
+from tests.support.runs.live_runs import begin, finish, log_in
 
 pytestmark = pytest.mark.long
 
 MONITORING = ROOT / "docs/examples/monitoring"
-BRIDGED_S = 300  # the rules' range, after which an alert without a series is resolved
+SILENT_S = 300  # until the rules report a controller that cannot be scraped
 QUIET_S = 15  # many times the intervals of Prometheus and Alertmanager
 DEADLINE_S = 120
 # The causes in the record demo-broken.
-FAULTS = [("topology.port.bound", "gw1"), ("underlay.link.admin_up", "gw1")]
+FAULTS = ["acme/db2 runs on gw1, but its port is bound to compute1", "gw1: eth1 is administratively down"]
 
 
 def free_address() -> str:
@@ -61,7 +62,7 @@ def wait_until(condition: Callable[[], bool]) -> None:
 
 
 class Monitoring:
-    """The three servers, and a webhook that receives the notifications. Each alert is a group of its own."""
+    """The three servers, and a webhook that receives the notifications. Only the intervals differ from what is shipped."""
 
     def __init__(self, directory: Path, stack: ExitStack) -> None:
         self._directory = directory
@@ -71,10 +72,9 @@ class Monitoring:
         self._exporter, self._prometheus, alertmanager = free_address(), free_address(), free_address()
         for name in ("textfiles", "records"):
             (directory / name).mkdir()
-        routing = {
-            "route": {"receiver": "operator", "group_by": ["..."], "group_wait": "1s", "group_interval": "1s"},
-            "receivers": [{"name": "operator", "webhook_configs": [{"url": self._start_webhook()}]}],
-        }
+        routing = yaml.safe_load((MONITORING / "midonet.alertmanager.yml").read_text())
+        routing["route"] |= {"group_wait": "1s", "group_interval": "1s"}
+        routing["receivers"][0]["webhook_configs"] = [{"url": self._start_webhook()}]
         scraping = {
             "global": {"scrape_interval": "1s", "evaluation_interval": "1s"},
             "rule_files": [str(MONITORING / "midonet.rules.yml")],
@@ -101,11 +101,9 @@ class Monitoring:
         record.update_manifest({"started": now.isoformat(), "finished": now.isoformat()})
         for edit in edits:
             edit(record)
-        analysis = Analysis.open(record.path)
-        analysis.save_diagnosis()
-        assert analysis.write_reports() == []
-        metrics = record.read_text("metrics.prom")
-        textfile.write(self._directory / "textfiles", metrics)
+        run = begin(Record.open(record.path), self._directory / "textfiles")
+        textfile.publish(run, finish(run), log_in(records))
+        metrics = (self._directory / "textfiles/midonet.prom").read_text()
         subprocess.run(["promtool", "check", "metrics"], input=metrics, text=True, check=True)
         wait_until(lambda: self.holds(f"midonet_diagnosis_evidence_timestamp_seconds == {now.timestamp()}"))
         assert self.holds("node_textfile_scrape_error == 0")
@@ -149,10 +147,11 @@ def monitoring(tmp_path: Path) -> Iterator[Monitoring]:
         yield Monitoring(tmp_path, stack)
 
 
-def causes_in(alerts: list[dict[str, Any]], status: str) -> list[tuple[str, str]]:
-    """Assert that all alerts are faults with this status, and return their checks and hosts."""
-    assert {(alert["labels"]["alertname"], alert["status"]) for alert in alerts} == {("MidoNetFault", status)}
-    return sorted((alert["labels"]["check"], alert["labels"]["host"]) for alert in alerts)
+def titles_in(alerts: list[dict[str, Any]], status: str) -> list[str]:
+    """Assert that all alerts are critical incidents with this status, and return their summaries. Their warnings are inhibited."""
+    kinds = {(alert["labels"]["alertname"], alert["labels"]["severity"], alert["status"]) for alert in alerts}
+    assert kinds == {("MidoNetIncident", "critical", status)}
+    return sorted(alert["annotations"]["summary"] for alert in alerts)
 
 
 def test_a_fault_notifies_once_and_its_fix_resolves_it(monitoring: Monitoring) -> None:
@@ -161,26 +160,29 @@ def test_a_fault_notifies_once_and_its_fix_resolves_it(monitoring: Monitoring) -
 
     monitoring.publish("demo-broken")
     alerts = monitoring.notifications(DEADLINE_S)
-    assert causes_in(alerts, "firing") == FAULTS
-    assert any("underlay.link.admin_up fails on gw1. Affected VMs: 6." in alert["annotations"]["description"] for alert in alerts)
+    assert titles_in(alerts, "firing") == FAULTS
+    assert any("Fix: Run `ip link set eth1 up` on gw1" in alert["annotations"]["description"] for alert in alerts)
 
     # The same faults in the next run do not notify again.
     monitoring.publish("demo-broken")
     assert monitoring.notifications(QUIET_S) == []
 
-    # Neither a restart of the exporter nor a run that cannot check the faults resolves them.
+    # Neither a controller that has gone silent nor a run that cannot check the faults resolves them.
     monitoring.exporter_process.terminate()
-    wait_until(lambda: monitoring.holds("up == 0"))
-    assert monitoring.notifications(QUIET_S) == []
+    [silence] = monitoring.notifications(SILENT_S + DEADLINE_S)
+    assert (silence["labels"]["alertname"], silence["status"]) == ("MidoNetControllerSilent", "firing")
     monitoring.start_exporter()
+    [silence] = monitoring.notifications(DEADLINE_S)
+    assert (silence["labels"]["alertname"], silence["status"]) == ("MidoNetControllerSilent", "resolved")
 
     monitoring.publish("demo-healthy", *map(unresponsive, ("gw1", "compute1", "controller")))
     assert monitoring.holds('midonet_diagnosis_outcome{outcome="incomplete"} == 1')
-    assert monitoring.holds(f"count(midonet_diagnosis_cause_affected_vms) == {len(FAULTS)}")
+    assert monitoring.holds(f"midonet_diagnosis_open_incidents == {len(FAULTS)}")
     assert monitoring.notifications(QUIET_S) == []
 
     monitoring.publish("demo-healthy")
-    assert causes_in(monitoring.notifications(BRIDGED_S + DEADLINE_S), "resolved") == FAULTS
+    resolved = monitoring.notifications(DEADLINE_S)
+    assert titles_in([alert for alert in resolved if alert["labels"]["severity"] == "critical"], "resolved") == FAULTS
 
 
 def test_the_rules_pass_their_unit_tests() -> None:

@@ -30,6 +30,7 @@ _PREFIX = "midonet_diagnosis_"
 _START_METRIC = "incident_start_timestamp_seconds"
 _ERROR = "error"  # the outcome of a run with an internal error, whatever it found
 _OVERFLOW = "more"  # takes the place of an ID for the incidents that have no series of their own
+_MAX_GAPS = 5
 _MAX_TEXT_LENGTH = 300
 _MAX_FIX_LENGTH = 1000
 
@@ -73,10 +74,10 @@ class _DiagnosisCollector(Collector):
         yield _value("causes", "Root causes that the run found.", len(diagnosis["causes"]))
         yield _value("gaps", "Reasons why the run is incomplete, even if it also found faults.", len(verdict["not_checked"]))
 
-        first_gap = _gauge("gap_info", "The first reason why the run is incomplete, and how to complete it.", "text", "fix")
-        for gap in verdict["not_checked"][:1]:
-            first_gap.add_metric([_text(gap["text"]), _fix(gap["fix"])], 1)
-        yield first_gap
+        gaps = _gauge("gap_info", "The first few reasons why the run is incomplete, and how to complete it.", "text", "fix")
+        for labels in dict.fromkeys((_text(gap["text"]), _fix(gap["fix"])) for gap in verdict["not_checked"][:_MAX_GAPS]):
+            gaps.add_metric(labels, 1)
+        yield gaps
 
         evidence = _gauge("evidence_timestamp_seconds", "Unix time at which the evidence was collected; 0 if it is unknown.", "source")
         evidence.add_metric([verdict["source"]], _evidence_time(diagnosis))
