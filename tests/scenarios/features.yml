@@ -102,3 +102,11 @@ trace-routed-reply-is-lost:
   playbook: trace
   vars: {midonet_from: web1, midonet_to: 10.0.2.201, midonet_service: udp/53}
   truth: {outcome: faults, screen_says: [the reply enters at the flooding proxy]}
+
+dead-speaker-beside-the-session-of-another-router:
+  about: the speaker is not running, and the session that is down has a peer that the speaker's router does not have
+  guards_against: the speaker hides every BGP fault of the cloud
+  base: peering2-speaker-did-not-come-back
+  edits:
+    - {hosts: [controller], command: topology.nsdb, regex: [['"address":"198.51.100.1"', '"address":"198.51.100.9"']]}
+  truth: {outcome: faults, causes: [vm.tap.name@gw1, bgp.session@gw1]}

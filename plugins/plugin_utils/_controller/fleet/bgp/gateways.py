@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from typing import Annotated
 
 from msgspec import Struct
@@ -32,6 +31,7 @@ class Gateway(HostEntry, kw_only=True):
     """The number of BGP uplinks, namespaces and sessions on one gateway."""
 
     bgp_uplinks: Annotated[int | None, "Ports of virtual routers with an AS number that are bound to this host."] = None
+    bgp_routers: Annotated[list[str] | None, "UUIDs of the routers of those ports."] = None
     namespaces: Annotated[int | None, "Namespaces for BGP."] = None
     established: Annotated[int | None, "Established sessions."] = None
     numbers_told: Annotated[bool | None, "Whether NSDB lists the AS numbers of routers (since 5.0)."] = None
@@ -52,11 +52,11 @@ class BgpSummary(Struct, kw_only=True):
 @fleet_fact("gateways")
 def build_gateways(fleet: Fleet, router_bindings: list[Binding]) -> Built[list[Gateway]]:
     """List every MidoNet gateway."""
-    uplinks = _count_bgp_uplinks(fleet, router_bindings) if _are_uplinks_known(fleet) else None
+    uplinks = _routers_of_bgp_uplinks(fleet, router_bindings) if _are_uplinks_known(fleet) else None
     gateways = []
     for host in fleet.in_group("gateway"):
-        uplink_count = None if uplinks is None else uplinks[host.name]
-        gateways.append(_gateway_entry(fleet, host, uplink_count))
+        routers = None if uplinks is None else uplinks.get(host.name, [])
+        gateways.append(_gateway_entry(fleet, host, routers))
     return gateways, about(evidence=["bgp.namespaces", "bgp.summary"], shared=fleet.topology_evidence("topology.rest"))
 
 
@@ -80,24 +80,27 @@ def _are_uplinks_known(fleet: Fleet) -> bool:
     return fleet.knows_routers("topology.rest", "topology.rest_details")
 
 
-def _count_bgp_uplinks(fleet: Fleet, bindings: list[Binding]) -> Counter[str]:
-    """Count, by host, the bound ports of virtual routers that have an AS number and are not known to lack peers."""
+def _routers_of_bgp_uplinks(fleet: Fleet, bindings: list[Binding]) -> dict[str, list[str]]:
+    """Return, by host, the router of each bound port, if it has an AS number and is not known to lack peers."""
     host_by_port = {binding.key: binding.host for binding in bindings}
     bgp_routers = {router for router in as_numbers_by_router(fleet) if has_peers(fleet, router) is not False}
-    uplinks: Counter[str] = Counter()
+    uplinks: dict[str, list[str]] = {}
     for port in fleet.topology.router_ports:
         if port.id in host_by_port and port.device_id in bgp_routers:
-            uplinks[host_by_port[port.id]] += 1
+            uplinks.setdefault(host_by_port[port.id], []).append(port.device_id)
     return uplinks
 
 
-def _gateway_entry(fleet: Fleet, host: Host, uplinks: int | None) -> Gateway:
+def _gateway_entry(fleet: Fleet, host: Host, routers: list[str] | None) -> Gateway:
     """Build the entry that counts a gateway's BGP daemons and working sessions. A count of 0 from incomplete output becomes None.
 
     Args:
-        uplinks: The number of BGP uplinks that NSDB binds to the host; None if unknown.
+        routers: The router of each BGP uplink that NSDB binds to the host; None if unknown.
     """
-    gateway = Gateway(host=host.name, bgp_uplinks=uplinks, numbers_told=nsdb_lists_as_numbers(fleet))
+    uplinks = None if routers is None else len(routers)
+    gateway = Gateway(
+        host=host.name, bgp_uplinks=uplinks, bgp_routers=sorted(set(routers or ())), numbers_told=nsdb_lists_as_numbers(fleet)
+    )
     daemons = daemons_of(host)
     if daemons is None:
         return replace(gateway, reason=why_daemons_are_unknown(host))
