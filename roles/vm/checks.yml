@@ -134,7 +134,7 @@ checks:
     info_when: startswith(interface, 'tap') and interface != expected_tap
     message:
       fail:
-        - when: len(bgp_routers) > 0
+        - when: len(router_ids) > 0
           text: "the BGP speaker is not running on {host}, although it has a peer: its interface {interface} does not exist"
         - when: purpose == 'container'
           text: "{interface} of virtual port {key} does not exist on {host}: its service container (VPN or health monitor) is not running"
@@ -144,7 +144,7 @@ checks:
       info: "{interface} is bound to virtual port {key}; Nova would have named it {expected_tap}"
     remedy:
       fail:
-        - when: len(bgp_routers) > 0
+        - when: len(router_ids) > 0
           text: >-
             A speaker that has lost its last peer does not come back with a new one. Run `service midolman restart` on {host}, so that its
             container is made again. This interrupts that host's traffic.
@@ -183,7 +183,7 @@ checks:
       - checks: [bgp.session, bgp.namespace]
         join: all
         because: The speaker is not running, and the peer's BGP packets are sent to it and not to the uplink's own daemon.
-        when: [{match: bgp_routers}]
+        when: [{match: router_ids}]
 
   - id: vm.tap.up
     asserts: The interface of a VM or container is up, and its other end is attached.

@@ -270,6 +270,34 @@ def test_a_loss_that_returns_after_one_clean_run_needs_two_more(cloud):
     assert endings(cloud) == ["open"]
 
 
+@pytest.mark.parametrize(
+    ("name", "edits", "manifest"),
+    [
+        pytest.param("demo-broken", [], {"roles": ["bgp", "report"]}, id="a symptom in another layer"),
+        pytest.param("ha-quorum-lost", [NotInInventory(["192.0.2.31", "192.0.2.32", "192.0.2.33"])], {"left_out": 3}, id="on other hosts"),
+        pytest.param("ha-bgp-session-down", [NotInInventory(["gw2"])], {"left_out": 1}, id="without the second gateway"),
+        pytest.param("ha-bgp-session-down", [NotInInventory(["gw1"])], {"left_out": 1}, id="without the first gateway"),
+    ],
+)
+def test_a_narrowed_run_on_a_known_fault_opens_no_second_incident_and_changes_no_severity(name, edits, manifest, tmp_path):
+    def summary() -> list[tuple[Any, ...]]:
+        return [(incident.id, incident.title, incident.critical_since) for incident in open_incidents(tmp_path)]
+
+    run_recorded(name, 10, tmp_path)
+    before = summary()
+    narrowed = records.copy(name, path_of_day(tmp_path, 11))
+    for edit in edits:
+        edit(narrowed)
+    narrowed.update_manifest(manifest)
+    diagnose_live(Record.open(narrowed.path))
+    assert summary() == before
+
+
+def test_a_narrowed_run_opens_an_incident_for_a_fault_of_its_own(metadata_down_on_day_10):
+    metadata_down_on_day_10.run(11, [NotInInventory(["gw1"]), VM_CUT_OFF], left_out=1)
+    assert endings(metadata_down_on_day_10) == ["open", "open"]
+
+
 VM_DELETED = [nodes({"kind": "Port", "id": PORT, "remove": True}), no_tap(), NO_DOMAIN, OUT_OF_DATAPATH]
 
 

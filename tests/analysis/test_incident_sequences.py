@@ -92,11 +92,13 @@ class Night:
             assert alerts <= firing, f"{fault} was resolved by the run of {run.record.path.name}"
         return firing
 
-    def note_alerts(self, firing: set[tuple[str, ...]]) -> None:
-        """Remember the alerts of the incidents that have a lasting fault as a root."""
+    def note_alerts(self, run: RunState, firing: set[tuple[str, ...]]) -> None:
+        """Remember the alerts of the faults that a run has found."""
+        findings = [finding for cause in run.analysis.diagnosis["causes"] for finding in cause["findings"]]
+        found = {(finding["check"], host) for finding in findings for host in (finding["subject"]["host"], "")}
         for incident in log_in(self.directory).open_incidents:
             roots = {(root.check, host) for root in incident.roots for host in (root.subject.host, "")}
-            for fault in roots & self.faults:
+            for fault in roots & found & self.faults:
                 self.alerts[fault] = self.alerts.get(fault, set()) | {alert for alert in firing if alert[0] == incident.id}
 
 
@@ -111,7 +113,7 @@ def test_an_alert_lasts_as_long_as_its_fault(seed: int, tmp_path: Path) -> None:
         if night.overlapping is None and night.chance.random() < 0.25:
             night.overlapping = run  # it ends after the next one, with older evidence
             continue
-        night.note_alerts(night.end(run))
+        night.note_alerts(run, night.end(run))
         has_alerted |= bool(night.alerts)
         if night.overlapping:
             night.end(night.overlapping)

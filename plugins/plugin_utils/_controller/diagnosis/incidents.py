@@ -81,12 +81,20 @@ class IncidentIndex:
         """Return whether no incident has this finding as a root."""
         return _identity(entry_key(finding)) not in self._positions
 
-    def may_explain(self, cause: CauseEntry) -> list[Incident]:
-        """Return the oldest incident that the run could not check and that would explain a cause, or an empty list."""
+    def suspected_of(self, cause: CauseEntry, is_narrowed_run: bool) -> Incident | None:
+        """Return the oldest incident that the run could not check and of which a cause may be a symptom.
+
+        A narrowed run may not even know of the checks or hosts that would explain it, so there the incident's earlier symptoms count too.
+        """
         suspects = {(suspect["check"], host) for suspect in cause["may_follow_from"] for host in suspect["hosts"] or [""]}
-        unchecked = (incident for incident in self._incidents if suspects and self._outcome(incident) == "unchecked")
-        explaining = (incident for incident in unchecked if suspects & {(check, root.host) for check, root in self._open_roots(incident)})
-        return list(explaining)[:1]
+        checks = {finding["check"] for finding in cause["findings"]}
+        for incident in self._incidents:
+            if self._outcome(incident) != "unchecked":
+                continue
+            could_explain = any((check, subject.host) in suspects for check, subject in self._open_roots(incident))
+            if could_explain or (is_narrowed_run and checks.issubset(incident.symptom_checks)):
+                return incident
+        return None
 
     def _outcome(self, incident: Incident) -> Outcome | None:
         follow_up = self._follow_ups.get(incident.id)
@@ -145,6 +153,11 @@ class RunResults(Struct, frozen=True):
     baseline: Sequence[Incident]
     follow_ups: Mapping[str, FollowUp]
 
+    @property
+    def is_narrowed(self) -> bool:
+        """Whether the run left out layers, checks or hosts."""
+        return is_narrowed(self.diagnosis["coverage"]["scope"])
+
 
 def updated(log: IncidentLog, run: RunResults) -> IncidentLog:
     """Return the log after a run. Other runs may have changed it since this one looked it up."""
@@ -159,7 +172,7 @@ def updated(log: IncidentLog, run: RunResults) -> IncidentLog:
             incidents[incident.id] = incident.end(_ENDINGS.get(follow_up.outcome, "gone"), run.started, follow_up.reason)
 
     runs = log.runs
-    if not is_narrowed(run.diagnosis["coverage"]["scope"]):
+    if not run.is_narrowed:
         verdict = run.diagnosis["verdict"]
         runs = sorted({*runs, PastRun(run.started, run.finished, is_complete=not verdict["not_checked"] and not verdict["tool_failed"])})
     return _without_old_entries(replace(log, incidents=list(incidents.values()), runs=runs), run.finished)
@@ -182,37 +195,43 @@ def _followed_up(incident: Incident, follow_up: FollowUp, run: RunResults) -> In
     if follow_up.outcome == "present":
         return replace(incident, last_seen=run.finished, reason="")
     # That a narrowed run has left it out says nothing about the incident.
-    is_left_out = follow_up.outcome == "unchecked" and is_narrowed(run.diagnosis["coverage"]["scope"])
+    is_left_out = follow_up.outcome == "unchecked" and run.is_narrowed
     return incident if is_left_out else replace(incident, reason=follow_up.reason)
 
 
 def _seen_by(run: RunResults, log: IncidentLog, followed_up: Mapping[str, Incident]) -> dict[str, Incident]:
-    """Return the incidents that the run's causes open or continue, by ID."""
+    """Return the incidents that the run's causes open or continue, by ID, the most urgent first."""
     index = IncidentIndex(log.open_incidents, run.follow_ups)
     ended_ids = {incident.id for incident in log.incidents if incident.ended}
     ended_meanwhile = IncidentIndex([incident for incident in run.baseline if incident.id in ended_ids], run.follow_ups)
     seen: dict[str, Incident] = {}
-
-    def latest(incident: Incident) -> Incident:
-        return seen.get(incident.id) or followed_up[incident.id]
-
     for cause in reversed(run.diagnosis["causes"]):  # of several causes of one incident, the most urgent has the last word
         if continued := index.continued_by(cause):
-            oldest, *others = continued
-            # Incidents that have grown together keep their own roots and titles, so that each ends with its own fix.
-            roots_of_others = {other.id: _shared_roots(other, cause) for other in others}
-            taken = {entry_key(finding) for findings in roots_of_others.values() for finding in findings}
-            roots = {oldest.id: [finding for finding in cause["findings"] if entry_key(finding) not in taken], **roots_of_others}
-            for incident in continued:
-                seen[incident.id] = _with_roots(_escalated(latest(incident), cause, run), roots[incident.id], run)
-            if not others:
-                seen[oldest.id] = _described(seen[oldest.id], cause, run)
-        elif suspected := index.may_explain(cause):
-            seen[suspected[0].id] = _escalated(latest(suspected[0]), cause, run)
+            latest = [seen.get(incident.id) or followed_up[incident.id] for incident in continued]
+            seen |= {incident.id: incident for incident in _continued(latest, cause, run)}
+        elif suspect := index.suspected_of(cause, run.is_narrowed):
+            if not run.is_narrowed:
+                seen[suspect.id] = _escalated(seen.get(suspect.id) or followed_up[suspect.id], cause, run)
         elif not ended_meanwhile.continued_by(cause):  # otherwise, this run's evidence is older than the end
-            incident = _described(_opened(cause, run), cause, run)
-            seen[incident.id] = _with_roots(_escalated(incident, cause, run), cause["findings"], run)
+            incident = _escalated(_described(_opened(cause, run), cause, run), cause, run)
+            seen[incident.id] = _with_roots(incident, cause["findings"], run)
     return dict(reversed(seen.items()))
+
+
+def _continued(incidents: Sequence[Incident], cause: NumberedCause, run: RunResults) -> list[Incident]:
+    """Return the incidents that one cause continues, with its roots. The oldest gets those that are new.
+
+    Incidents that have grown together keep their own roots and titles, so that each ends with its own fix. A narrowed run sees too little
+    to change a title or a severity.
+    """
+    oldest, *others = incidents
+    others = [_with_roots(other, _shared_roots(other, cause), run) for other in others]
+    taken = {root.key for other in others for root in other.roots}
+    oldest = _with_roots(oldest, (finding for finding in cause["findings"] if entry_key(finding) not in taken), run)
+    if run.is_narrowed:
+        return [oldest, *others]
+    described = oldest if others else _described(oldest, cause, run)
+    return [_escalated(incident, cause, run) for incident in (described, *others)]
 
 
 def _opened(cause: CauseEntry, run: RunResults) -> Incident:
@@ -231,7 +250,7 @@ def _described(incident: Incident, cause: NumberedCause, run: RunResults) -> Inc
 
 
 def _escalated(incident: Incident, cause: NumberedCause, run: RunResults) -> Incident:
-    """Return the incident with the VMs and functions that its cause affects. They are never taken back, and nor is its severity."""
+    """Return the incident with the VMs, functions and symptoms of its cause. They are never taken back, and nor is its severity."""
     impact = cause["impact"]
     vms = dict.fromkeys([*incident.vms, *(vm["name"] for vm in impact["vms"])])
     return replace(
@@ -240,6 +259,7 @@ def _escalated(incident: Incident, cause: NumberedCause, run: RunResults) -> Inc
         vms=list(vms)[:_MAX_VM_NAMES],
         affected_hosts=sorted({*incident.affected_hosts, *impact["hosts"]}),
         functions=list(dict.fromkeys([*incident.functions, *impact["functions"]])),
+        symptom_checks=sorted({*incident.symptom_checks, *(group["check"] for group in cause["symptoms"])}),
         critical_since=incident.critical_since or (run.started if impact["functions"] else None),
         revision=incident.revision + 1,
     )
@@ -254,7 +274,7 @@ def _shared_roots(incident: Incident, cause: CauseEntry) -> list[FindingEntry]:
 def _with_roots(incident: Incident, findings: Iterable[FindingEntry], run: RunResults) -> Incident:
     """Return the incident as seen by this run, with these findings among its roots. Roots that the run could not check stay."""
     roots = {root.key: root for root in (*incident.roots, *(_root(finding, run) for finding in findings))}
-    return replace(incident, roots=list(roots.values()), last_seen=run.finished, reason="")
+    return replace(incident, roots=list(roots.values()), last_seen=run.finished, reason="", revision=incident.revision + 1)
 
 
 def _root(finding: FindingEntry, run: RunResults) -> Root:

@@ -120,6 +120,7 @@ class Incident(Struct, frozen=True, kw_only=True):
         vm_count: The most VMs that it has affected at once. `vms` has the names of the first few.
         affected_hosts: The hosts of all VMs that it has affected.
         functions: The functions of the cloud that it has broken at any time.
+        symptom_checks: The checks whose findings it has explained at any time.
         first_seen: When the first run that found it began.
         last_seen: When the last run that found it ended.
         critical_since: When the first run began in which it broke a function.
@@ -140,6 +141,7 @@ class Incident(Struct, frozen=True, kw_only=True):
     vms: list[str] = []
     affected_hosts: list[str] = []
     functions: list[str] = []
+    symptom_checks: list[str] = []
     first_seen: Time
     last_seen: Time
     critical_since: Time | None = None

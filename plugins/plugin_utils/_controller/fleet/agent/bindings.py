@@ -34,7 +34,7 @@ class Binding(HostEntry, kw_only=True):
     interface: Annotated[str, "Name of the interface."]
     key: Annotated[str, "Id of the virtual port."]
     purpose: Annotated[Purpose, "What the interface is for: vm (also a pod), container (of a VPN or health monitor), uplink or trunk."]
-    bgp_routers: Annotated[list[str] | None, "UUID of the router whose BGP speaker it belongs to; empty for any other interface."] = None
+    router_ids: Annotated[list[str] | None, "UUID of the router whose BGP speaker it belongs to; empty for any other interface."] = None
     expected_tap: Annotated[str, "The tap's name by convention: tap and the first eleven characters of the port's id."]
     link_exists: Annotated[bool | None, "Whether the host has the interface."] = None
     meant_tap: Annotated[str | None, "If the interface is missing: an unbound tap with the conventional or a very similar name."] = None
@@ -158,7 +158,7 @@ def _binding_entry(fleet: Fleet, nsdb_binding: NsdbBinding, purpose: Purpose) ->
         interface=nsdb_binding.interface,
         key=nsdb_binding.port,
         purpose=purpose,
-        bgp_routers=[router for router, port in fleet.topology.speaker_ports.items() if port.id == nsdb_binding.port],
+        router_ids=[router for router, port in fleet.topology.speaker_ports.items() if port.id == nsdb_binding.port],
         expected_tap=tap_name(nsdb_binding.port),
         guest_explains=False,
         in_datapath=in_datapath,

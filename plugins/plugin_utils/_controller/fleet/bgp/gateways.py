@@ -31,7 +31,7 @@ class Gateway(HostEntry, kw_only=True):
     """The number of BGP uplinks, namespaces and sessions on one gateway."""
 
     bgp_uplinks: Annotated[int | None, "Ports of virtual routers with an AS number that are bound to this host."] = None
-    bgp_routers: Annotated[list[str] | None, "UUIDs of the routers of those ports."] = None
+    router_ids: Annotated[list[str] | None, "UUIDs of the routers of those ports."] = None
     namespaces: Annotated[int | None, "Namespaces for BGP."] = None
     established: Annotated[int | None, "Established sessions."] = None
     numbers_told: Annotated[bool | None, "Whether NSDB lists the AS numbers of routers (since 5.0)."] = None
@@ -64,7 +64,7 @@ def build_gateways(fleet: Fleet, router_bindings: list[Binding]) -> Built[list[G
 def build_bgp(fleet: Fleet, gateways: list[Gateway]) -> Built[BgpSummary | None]:
     """Summarise the BGP sessions of all gateways; null if the run has no gateway."""
     # Gateways without an agent are summarised only in a fleet that has no others.
-    summarised = gateways or [_gateway_entry(fleet, host, uplinks=0) for host in bgp_hosts(fleet)]
+    summarised = gateways or [_gateway_entry(fleet, host, routers=[]) for host in bgp_hosts(fleet)]
     if not summarised:
         return None, about("not_applicable", "the fleet has no gateways")
     return _summarise(summarised), about(shared=[{"host": gateway.host, "item": "bgp.summary"} for gateway in summarised])
@@ -99,7 +99,7 @@ def _gateway_entry(fleet: Fleet, host: Host, routers: list[str] | None) -> Gatew
     """
     uplinks = None if routers is None else len(routers)
     gateway = Gateway(
-        host=host.name, bgp_uplinks=uplinks, bgp_routers=sorted(set(routers or ())), numbers_told=nsdb_lists_as_numbers(fleet)
+        host=host.name, bgp_uplinks=uplinks, router_ids=sorted(set(routers or ())), numbers_told=nsdb_lists_as_numbers(fleet)
     )
     daemons = daemons_of(host)
     if daemons is None:

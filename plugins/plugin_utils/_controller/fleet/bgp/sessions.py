@@ -31,7 +31,7 @@ class BgpPeer(PairEntry, kw_only=True):
     namespace: Annotated[str | None, "Namespace or VRF of the session."] = None
     by_agent: Annotated[bool | None, "A MidoNet agent runs the daemon; else it is the host's own FRR or Quagga."] = None
     address: Annotated[str | None, "Address of the peer."] = None
-    bgp_routers: Annotated[list[str] | None, "UUIDs of the virtual routers that have a BGP peer with this address."] = None
+    router_ids: Annotated[list[str] | None, "UUIDs of the virtual routers that have a BGP peer with this address."] = None
     session: Annotated[Peer | None, "The session in the daemon's summary, with its address families merged."] = None
     inbound_filter: Annotated[str | None, "The filter that denies a default route from the peer; null if none is known to."] = None
     own_networks: Annotated[list[str] | None, "The addresses of the daemon's namespace, with their prefix lengths."] = None
@@ -90,7 +90,7 @@ def _session_entry(fleet: Fleet, host: Host, daemon: Daemon, peer: Peer) -> BgpP
         namespace=namespace_label(daemon),
         by_agent=host.is_agent,
         address=peer["address"],
-        bgp_routers=[known.router_id for known in fleet.topology.bgp_peers.known if known.router_id and known.address == peer["address"]],
+        router_ids=[known.router_id for known in fleet.topology.bgp_peers.known if known.router_id and known.address == peer["address"]],
         session={**peer, "prefixes_received": received_prefixes(peer), "neighbour_state": lower(_neighbour_state(host, peer))},
         inbound_filter=find_denying_filter(daemon, peer, "in"),
         own_networks=uplink_networks,
