@@ -428,6 +428,7 @@ checks:
     unknown_reason: the host ID file was not read
     report:
       label: duplicate host IDs
+      compares_hosts: true
       caption: duplicate host ID
       breaks: [tunnels, connections, outside, dhcp, metadata]
       proof:
@@ -538,6 +539,7 @@ checks:
     unknown_reason: the ZooKeeper servers are missing from the agent's configuration or from their own
     report:
       label: wrong ZooKeeper lists
+      compares_hosts: true
       caption: wrong ZooKeeper list
       proof:
         run: grep -e zookeeper_hosts -e root_key /etc/midolman/midolman.conf
@@ -621,6 +623,7 @@ checks:
         agent, which interrupts VM traffic.
     report:
       label: version mismatches
+      compares_hosts: true
       caption: version mismatch
       proof:
         run: dpkg-query -W midolman || rpm -q midolman

@@ -170,6 +170,7 @@ checks:
       - Check whether {address} is up. If it is gone for good, take it out of the ring (nodetool removenode).
     report:
       label: Cassandra ring degraded
+      compares_hosts: true
       stops_service: true
       needed_for: [connections]
       breaks: []    # connections only need Cassandra to survive a migration or a restart
@@ -246,6 +247,7 @@ checks:
     unknown_reason: cluster_name and seeds were not found in cassandra.yaml
     report:
       label: Cassandra misconfigured
+      compares_hosts: true
       proof:
         run: grep -rh -e ^cluster_name -e -.seeds -e ^[a-z_]*_address /etc/cassandra --include=cassandra.yaml
         look_for: other values than on the other servers

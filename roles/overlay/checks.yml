@@ -150,6 +150,7 @@ checks:
         midonet-cli -e tunnel-zone {zone} add member host {host_id} address ADDRESS` on an API host.
     report:
       label: wrong zone addresses
+      compares_hosts: true
       caption: wrong zone address
       breaks: [tunnels]
       proof:
@@ -624,6 +625,7 @@ checks:
         interrupts VM traffic.
     report:
       label: wrong tunnel ports
+      compares_hosts: true
       caption: wrong tunnel port
       breaks: [tunnels]
       proof:

@@ -668,6 +668,7 @@ checks:
       - Find out whether anything on {host} needs the larger MTU. Then lower it on {link} to {common_mtu}, or raise it on the other hosts.
     report:
       label: MTU mismatches
+      compares_hosts: true
       caption: MTU mismatch
       breaks: [tunnels]
       proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
@@ -709,6 +710,7 @@ checks:
       permanent. Some cards interrupt the link for a moment.
     report:
       label: low uplink MTU
+      compares_hosts: true
       breaks: [outside]
       proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
 
@@ -871,6 +873,7 @@ checks:
       - Change the address on either {host} or {others}. Neighbours may keep the wrong ARP entry for a minute.
     report:
       label: duplicate addresses
+      compares_hosts: true
       caption: duplicate address
       breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}, connections: {used_for: [trunk]}}
       proof: {run: '(ip -o addr show; ip -o link show) | grep -wF {name}', output: underlay.ip_addr, line: '{name}'}
@@ -911,6 +914,7 @@ checks:
     remedy: Change the address of {link} on {host} to {address}/{common_prefix_length} in its network configuration, and restore its routes.
     report:
       label: wrong netmasks
+      compares_hosts: true
       caption: wrong netmask
       proof: {run: ip addr show, output: underlay.ip_addr, line: '{name}'}
     causes:
@@ -948,6 +952,7 @@ checks:
         - Restore the default route on {host}. If your site has none, set underlay_default_route_wanted to false.
     report:
       label: broken default routes
+      compares_hosts: true
       caption: broken default route
       proof: {run: ip route show default | grep . || echo no default route, output: underlay.ip_route, line: ^default}
     causes:
@@ -2485,6 +2490,7 @@ checks:
     unknown_reason: there is no other clock to compare with
     report:
       label: clock skew
+      compares_hosts: true
       proof:
         run: date -u
         look_for: another time than on the other hosts

@@ -401,6 +401,7 @@ checks:
       warn: Add or remove one voting server.
     report:
       label: ensemble misconfigured
+      compares_hosts: true
       proof:
         module: zookeeper_info -a query=zookeeper.config
         look_for: another list than on the other servers, or a myid that is not this server's number in it
@@ -442,6 +443,7 @@ checks:
     report:
       stops_service: true
       label: election ports unreachable
+      compares_hosts: true
     causes:
       effect: true
       needs_network: true
@@ -501,6 +503,7 @@ checks:
       clients, move version-2 out of its dataDir and dataLogDir, and start it again. It then fetches the leader's copy.
     report:
       label: ZooKeeper servers with other data
+      compares_hosts: true
       caption: ZooKeeper data differs
       rate: true
       breaks: [changes]

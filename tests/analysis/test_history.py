@@ -20,7 +20,7 @@ from tests.support import records
 from tests.support.analyses import function_named, path_of_day, record_of_day
 from tests.support.edits import ChangeOutput, Edit, NotInInventory, replaced, unresponsive
 from tests.support.nova_edits import NO_DOMAIN, OUT_OF_DATAPATH, PORT, READER, WRONG_NAT_RULE, metadata_down_on, no_tap, nodes
-from tests.support.runs.live_runs import diagnose_live, edit_roots, log_in, open_incidents
+from tests.support.runs.live_runs import begin, diagnose_live, edit_roots, finish, log_in, open_incidents
 
 METADATA_DOWN = metadata_down_on("gw1")  # affects two VMs
 VM_CUT_OFF = OUT_OF_DATAPATH  # affects one, on compute1
@@ -155,9 +155,9 @@ def test_a_cause_is_not_fixed_if_its_check_now_skips_the_subject(cloud):
     """The check of the datapath's ports skips a tap that is down."""
     all_taps_down = replaced("compute1", "underlay.ip_link", r"(tap[\w-]+: )<[^>]*>", r"\1<BROADCAST,MULTICAST>")
     cloud.run(10, [VM_CUT_OFF])
-    [earlier] = cloud.run(11, [VM_CUT_OFF, all_taps_down])["earlier_causes"]
-    assert earlier["outcome"] == "unchecked"
-    assert "missing, down or unused" in earlier["reason"]
+    cloud.run(11, [VM_CUT_OFF, all_taps_down])
+    first = open_incidents(cloud.directory)[0]
+    assert (first.first_seen.day, first.roots[0].check) == (10, "overlay.datapath.bound_ports")
 
 
 def test_an_unchecked_cause_is_followed_up_however_long_it_takes(metadata_down_on_day_10):
@@ -230,21 +230,15 @@ def test_a_cause_is_fixed_even_if_the_fix_changes_the_subject_of_its_check(fault
 
 
 def test_a_fault_that_spreads_stays_one_incident_until_its_last_host_is_seen_fixed(tmp_path):
-    def run(day: int, stopped_agents: int) -> None:
-        fleet_state, _expected = generate.fleet(14, "v5", 3, ("S25",) * stopped_agents, laid=())
-        diagnose_live(write.write(fleet_state, path_of_day(tmp_path, day)))
-
     def hosts_by_incident() -> dict[str, set[str]]:
         return {incident.id: {root.subject.host for root in incident.roots} for incident in open_incidents(tmp_path)}
 
-    run(10, stopped_agents=2)
+    run_generated(("S25",) * 2, 10, tmp_path)
     [incident] = (incident for incident, hosts in hosts_by_incident().items() if hosts == {"compute04"})
-    run(11, stopped_agents=4)
+    run_generated(("S25",) * 4, 11, tmp_path)
     assert hosts_by_incident()[incident] == {"compute01", "compute04"}
 
-    healthy = write.write(generate.fleet(14, "v5", 3, laid=())[0], path_of_day(tmp_path, 12))
-    unresponsive("compute04")(healthy)
-    diagnose_live(healthy)
+    run_generated((), 12, tmp_path, unresponsive("compute04"))
     assert hosts_by_incident()[incident] == {"compute04"}
 
 
@@ -296,6 +290,50 @@ def test_a_narrowed_run_on_a_known_fault_opens_no_second_incident_and_changes_no
 def test_a_narrowed_run_opens_an_incident_for_a_fault_of_its_own(metadata_down_on_day_10):
     metadata_down_on_day_10.run(11, [NotInInventory(["gw1"]), VM_CUT_OFF], left_out=1)
     assert endings(metadata_down_on_day_10) == ["open", "open"]
+
+
+def run_generated(faults: tuple[str, ...], day: int, directory: Path, *edits: Edit, **manifest: Any) -> Diagnosis:
+    record = write.write(generate.fleet(14, "v5", 3, faults, laid=())[0], path_of_day(directory, day))
+    for edit in edits:
+        edit(record)
+    record.update_manifest(manifest)
+    return diagnose_live(Record.open(record.path))
+
+
+def test_a_comparison_that_passes_for_lack_of_hosts_is_no_fix(cloud):
+    """zk3 has the myid of zk1."""
+    run_generated(("S36",), 10, cloud.directory)
+    run_generated(("S36",), 11, cloud.directory, unresponsive("zk1"))
+    run_generated(("S36",), 12, cloud.directory, NotInInventory(["zk1", "zk2"]), left_out=2)
+    assert endings(cloud)[0] == "open"
+
+
+def test_a_comparison_confirms_a_fix_although_one_of_many_hosts_is_silent(cloud):
+    run_generated(("S09",), 10, cloud.directory)
+    run_generated((), 11, cloud.directory, unresponsive("compute01"))
+    assert endings(cloud)[0] == "fixed"
+
+
+@pytest.mark.parametrize("blind_spot", [unresponsive("compute03"), NotInInventory(["compute03"])], ids=["silent", "not in the inventory"])
+def test_an_incident_goes_on_when_its_true_cause_comes_into_view(blind_spot, cloud):
+    run_generated(("S25",), 10, cloud.directory, blind_spot)
+    [first] = open_incidents(cloud.directory)
+    [cause] = run_generated(("S25",), 11, cloud.directory)["causes"]
+    assert [(incident.id, incident.title) for incident in open_incidents(cloud.directory)] == [(first.id, cause["title"])]
+    run_generated((), 12, cloud.directory)
+    assert endings(cloud) == ["fixed"]
+
+
+def test_lost_redundancy_is_not_critical_because_a_run_left_out_the_other_servers(cloud):
+    run_generated(("S34",), 10, cloud.directory, NotInInventory(["zk1", "zk3"]), left_out=2)
+    assert [incident.critical_since for incident in open_incidents(cloud.directory)] == [None]
+
+
+def test_a_run_whose_evidence_is_older_than_an_incident_does_not_call_it_fixed(metadata_down_on_day_10):
+    overlapping = record_of_day(metadata_down_on_day_10.directory, 11, [], finished="2026-12-10T03:30:00+00:00")
+    overlapping.update_manifest({"started": "2026-12-10T02:59:00+00:00"})
+    assert fate_of_earlier_causes(finish(begin(overlapping))) == ["another run has found it since this one began"]
+    assert endings(metadata_down_on_day_10) == ["open"]
 
 
 VM_DELETED = [nodes({"kind": "Port", "id": PORT, "remove": True}), no_tap(), NO_DOMAIN, OUT_OF_DATAPATH]

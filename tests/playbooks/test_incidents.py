@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import errno
+import json
 import shlex
 import shutil
 from datetime import datetime, timedelta, timezone
@@ -74,11 +75,20 @@ def damage_file(timer: Timer) -> None:
     next(timer.records.glob("incidents-*.json")).write_text('{"format": 1, "incidents": [')
 
 
+def empty_roots(timer: Timer) -> None:
+    file = next(timer.records.glob("incidents-*.json"))
+    content = json.loads(file.read_text())
+    content["incidents"][0]["roots"] = []
+    file.write_text(json.dumps(content))
+
+
 def delete_all_records(timer: Timer) -> None:
     shutil.rmtree(timer.records)
 
 
-@pytest.mark.parametrize(("lose", "note"), [(damage_file, "was damaged"), (delete_all_records, "was missing")])
+@pytest.mark.parametrize(
+    ("lose", "note"), [(damage_file, "was damaged"), (empty_roots, "was damaged"), (delete_all_records, "was missing")]
+)
 def test_a_lost_file_is_reported_and_restored(timer: Timer, lose: Any, note: str) -> None:
     alerts = timer.alerts
     lose(timer)
@@ -97,7 +107,7 @@ def test_a_run_by_hand_restores_the_file_from_a_record(timer: Timer) -> None:
 def test_alerts_of_which_no_copy_is_left_do_not_end_in_silence(timer: Timer) -> None:
     delete_all_records(timer)
     (timer.textfiles / ".midonet-incidents.json").unlink()
-    assert "has lost 1 published incident" in timer.run(SILENT).text
+    assert "lacks 1 published incident" in timer.run(SILENT).text
     assert values_of("incident_file_damaged_timestamp_seconds", timer.published)[()] > 0
 
 
@@ -138,6 +148,9 @@ def test_on_a_full_disk_alerts_go_on_and_one_record_is_kept_elsewhere(timer: Tim
         timer.run(SILENT, unresponsive("compute1"))
         assert (timer.alerts, values_of("record_dir_full", timer.published)) == (alerts, {(): 0})
         assert list(memory.glob("*/incidents-*")) == []
+
+        timer.run(SILENT, metadata_down_on("compute1"))
+        assert all(Path(incident.first_record).exists() for incident in open_incidents(timer.records))
 
 
 def test_the_first_record_of_an_incident_outlives_pruning_and_is_compressed(timer: Timer) -> None:
@@ -189,7 +202,7 @@ def test_check_mode_a_replay_and_locate_change_no_incident(timer: Timer, monkeyp
 def test_the_printed_command_closes_an_incident_that_no_run_can_check(timer: Timer) -> None:
     timer.run(SILENT)
     listed = timer.runner.read_record("incidents", {})
-    assert "not found or ruled out for less than a minute: gw1 did not respond" in listed.text
+    assert "open, last seen less than a minute ago: gw1 did not respond" in listed.text
     [command] = (line.split(maxsplit=1)[1] for line in listed.lines if line.split()[:1] == ["close"])
 
     assert "closed by hand" in timer.runner.run(*shlex.split(command)).text

@@ -4,7 +4,9 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Collection, Iterable, Iterator, Sequence
+from datetime import datetime
 from functools import cache, cached_property, partial
 from typing import get_args
 
@@ -13,7 +15,7 @@ from msgspec import Struct
 from ..checks.evaluate import NOTHING_TO_CHECK
 from ..diagnosis.check_details import assertion_of
 from ..diagnosis.comparison import is_same_subject
-from ..diagnosis.entries import absent_hosts, cause_titles, entry_key, finding_key, subject_of, unresponsive_hosts
+from ..diagnosis.entries import FindingKey, absent_hosts, cause_titles, entry_key, finding_key, subject_of, unresponsive_hosts
 from ..diagnosis.incidents import KINDS_IDENTIFIED_BY_NAME, FollowUp, Outcome, hosts_of
 from ..diagnosis.intermittent import is_intermittent, minutes_to_watch
 from ..diagnosis.verdict import is_narrowed
@@ -31,6 +33,8 @@ from .host_facts import subsystem_of, topology_of
 
 # The share of the required watch time that must have samples. A watch takes none between two calls of its command.
 _MIN_SAMPLED_SHARE = 2 / 3
+_MAX_SILENT_SHARE = 1 / 3  # of a group. From this share on, a comparison between its hosts proves nothing
+_MAX_REASON_LENGTH = 160
 _FLEET_WIDE = ""  # the host of a subject that belongs to no host
 # A check covers all subjects of these kinds, so one that is no longer listed has no problem.
 _KINDS_ALWAYS_COVERED = ("object", "counter", "address")
@@ -72,21 +76,25 @@ class Recheck:
 
     def follow_up(self, incident: Incident) -> FollowUp:
         """Check each root of an incident on its own, so that a fix on one host does not end the fault of another that is silent."""
-        results = {root.key: self._result(root, incident.watch_s) for root in incident.roots}
-        overall = min(results.values(), key=lambda result: _PRECEDENCE.index(result.outcome), default=_Result("gone"))
+        results = {root.key: self._result(root, incident) for root in incident.roots}
+        overall = min(results.values(), key=lambda result: _PRECEDENCE.index(result.outcome))
+        unreported = [root for root in incident.roots if not self._is_still_reported(root)]
+        successors = [key for root in unreported for key in self._successors_of(root)]
+        tentative_roots = [root.key for root in incident.roots] if incident.is_tentative else []
         return FollowUp(
             overall.outcome,
-            with_labels(overall.reason),
+            plain.shorten(with_labels(overall.reason), _MAX_REASON_LENGTH),
             cleared=frozenset(key for key, result in results.items() if result.outcome in _CLEARED),
             passed={key: result.outcome == "passed_once" for key, result in results.items() if result.outcome != "unchecked"},
+            adoptable=frozenset([*successors, *tentative_roots]),
             counterparts=frozenset(finding_key(finding) for root in incident.roots for finding in self._current_findings_for(root)),
         )
 
-    def _result(self, root: Root, watch_s: int) -> _Result:
-        """Decide what has become of one root. `watch_s` is how long it must be watched; 0 unless it is intermittent."""
-        if self._is_still_reported(root):
+    def _result(self, root: Root, incident: Incident) -> _Result:
+        """Decide what has become of one root of an incident."""
+        if self._is_still_reported(root) or self._successors_of(root):
             return _Result("present")
-        if reason := next(self._run_gaps(), ""):
+        if reason := next(self._run_gaps(incident), ""):
             return _Result("unchecked", reason)
         if dismissal := self._dismissal(root):
             return dismissal if self._baseline.may_suppress else _Result("unchecked", dismissal.reason)
@@ -96,7 +104,7 @@ class Recheck:
             return _Result("unchecked", reason)
         if self._is_subject_gone(root):
             return _Result("gone", t("unchecked.subject_gone", subject=root.subject))
-        return self._result_of_repeated_check(root, watch_s)
+        return self._result_of_repeated_check(root, incident.watch_s)
 
     def _result_of_repeated_check(self, root: Root, watch_s: int) -> _Result:
         """Decide about a root whose hosts have responded, and whose check has run.
@@ -120,6 +128,18 @@ class Recheck:
         """Return whether a root, or its counterpart in this run, belongs to a current cause."""
         keys = (root.key, *map(finding_key, self._current_findings_for(root)))
         return not self._keys_in_current_causes.isdisjoint(keys)
+
+    def _successors_of(self, root: Root) -> list[FindingKey]:
+        """Return the findings in this run's causes that are about the same port, agent or other object as a root, by its UUID.
+
+        While there are any, the fault has only changed its look, as when a host with a dead agent is added to the inventory.
+        """
+        return self._current_keys_by_uuid.get(root.subject.key, [])
+
+    @cached_property
+    def _current_keys_by_uuid(self) -> dict[str, list[FindingKey]]:
+        about_objects = (key for key in self._keys_in_current_causes if UUID.fullmatch(key[1].key))
+        return group_by(about_objects, lambda key: key[1].key)
 
     @cached_property
     def _hosts_with_new_intermittent_causes(self) -> set[str]:
@@ -159,12 +179,16 @@ class Recheck:
 
     # ---- why this run could have missed a root
 
-    def _run_gaps(self) -> Iterator[str]:
+    def _run_gaps(self, incident: Incident) -> Iterator[str]:
         """Yield the reasons why nothing that this run lacks counts as evidence."""
         if self._record.run.is_interrupted:
             yield t("unchecked.interrupted")
         if self._diagnosis["verdict"]["tool_failed"]:
             yield t("unchecked.tool_failed")
+        times = self._diagnosis["times"]
+        with contextlib.suppress(ValueError, TypeError):  # the record of a run that was cut off may lack a time
+            if incident.was_seen_between(datetime.fromisoformat(times["started"] or ""), datetime.fromisoformat(times["finished"] or "")):
+                yield t("unchecked.overtaken")
 
     def _coverage_gaps(self, root: Root) -> Iterator[str]:
         """Yield the reasons why a root's check was not repeated: its hosts gave no output, or the run left it out."""
@@ -179,6 +203,15 @@ class Recheck:
             yield t("unchecked.no_test")
         if root.check not in self._diagnosis["assertions"]:
             yield t("unchecked.no_check", check=root.check)
+        if self._check_config.details[root.check].compares_hosts and self._lacks_peers_of(root.subject.host):
+            yield t("unchecked.few_peers")
+
+    def _lacks_peers_of(self, host: str) -> bool:
+        """Return whether the run has left out hosts, or too many in one of this host's groups did not respond."""
+        if self._diagnosis["coverage"]["scope"]["hosts_left_out"]:
+            return True
+        groups = [set(self._record.hosts_in(group)) for group in self._record.planned(host).groups]
+        return any(len(members & self._unresponsive_hosts) >= len(members) * _MAX_SILENT_SHARE for members in groups)
 
     def _watch_gaps(self, root: Root, watch_s: int) -> Iterator[str]:
         """Yield the reasons why this run's watch cannot rule out an intermittent root: it was too short, or took too few samples."""
@@ -203,6 +236,8 @@ class Recheck:
         if root.subject.kind == "object":  # a healthy object has no result while other objects have problems
             if not self._has_covered_topology(root.check):
                 yield t("unchecked.partial_topology")
+        elif not results and root.subject.kind == "pair":
+            yield t("unchecked.idle_path", host=root.subject.host, peer=root.subject.peer or root.subject.name)
         elif not results:
             yield t("unchecked.no_subject", check=root.check, subject=root.subject)
         for finding in results:

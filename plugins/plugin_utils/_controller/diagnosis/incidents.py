@@ -15,8 +15,9 @@ from msgspec.structs import replace
 from ..model import Subject
 from ..record.diagnosis import CauseEntry, Diagnosis, FindingEntry, FixOutcome, NumberedCause
 from ..record.incidents import Ending, Incident, IncidentLog, PastRun, Root
+from ..texts import t
 from .check_details import CheckDetails
-from .entries import FindingKey, entry_key, impact_of, subject_of
+from .entries import FindingKey, entry_key, findings_of, impact_of, subject_of
 from .intermittent import seconds_to_watch
 from .verdict import is_narrowed
 
@@ -41,6 +42,7 @@ class FollowUp(Struct, frozen=True):
         reason: Why it was not checked again, or why it ends without a fix.
         cleared: The roots that need no further run: they are fixed, suppressed or gone.
         passed: For each root that the run could check, whether it has passed for the first of two times.
+        adoptable: The findings whose cause takes the incident over, unless it has one of its own.
         counterparts: This run's findings about its roots. A fix or a spreading fault can change their subjects.
     """
 
@@ -48,6 +50,7 @@ class FollowUp(Struct, frozen=True):
     reason: str = ""
     cleared: frozenset[FindingKey] = frozenset()
     passed: Mapping[FindingKey, bool] = {}
+    adoptable: frozenset[FindingKey] = frozenset()
     counterparts: frozenset[FindingKey] = frozenset()
 
 
@@ -66,16 +69,23 @@ class IncidentIndex:
                 self._positions.setdefault(_identity(key), set()).add(position)
 
     def continued_by(self, cause: CauseEntry) -> list[Incident]:
-        """Return the incidents that share a root with a cause, oldest first, or else one whose path has an end in common with its paths.
+        """Return the incidents that share a root with a cause, oldest first, or else one that is probably the same fault.
 
-        Which of a host's paths show its fault depends on where its VMs happen to send.
+        That is one which the cause may take over, or one whose path has an end in common with its paths. Which of a host's paths show its
+        fault depends on where its VMs happen to send.
         """
         keys = list(map(entry_key, cause["findings"]))
         positions = {position for key in keys for position in self._positions.get(_identity(key), ())}
         if positions:
             return [self._incidents[position] for position in sorted(positions)]
         ends = _path_ends(keys)
-        return [incident for incident in self._incidents if ends and ends & _path_ends(self._open_roots(incident))][:1]
+        adopted = self._adopted_by(cause)
+        return adopted or [incident for incident in self._incidents if ends and ends & _path_ends(self._open_roots(incident))][:1]
+
+    def _adopted_by(self, cause: CauseEntry) -> list[Incident]:
+        keys = set(map(entry_key, findings_of(cause)))
+        followed = (incident for incident in self._incidents if incident.id in self._follow_ups)
+        return [incident for incident in followed if not keys.isdisjoint(self._follow_ups[incident.id].adoptable)][:1]
 
     def is_new_root(self, finding: FindingEntry) -> bool:
         """Return whether no incident has this finding as a root."""
@@ -168,8 +178,8 @@ def updated(log: IncidentLog, run: RunResults) -> IncidentLog:
     incidents |= _seen_by(run, log, incidents)
     for incident in list(incidents.values()):
         if not incident.ended and not incident.roots:
-            follow_up = run.follow_ups.get(incident.id, FollowUp("gone"))  # only a file that was edited has an incident without roots
-            incidents[incident.id] = incident.end(_ENDINGS.get(follow_up.outcome, "gone"), run.started, follow_up.reason)
+            follow_up = run.follow_ups[incident.id]
+            incidents[incident.id] = incident.end(_ENDINGS[follow_up.outcome], run.started, follow_up.reason)
 
     runs = log.runs
     if not run.is_narrowed:
@@ -179,12 +189,9 @@ def updated(log: IncidentLog, run: RunResults) -> IncidentLog:
 
 
 def _was_seen_meanwhile(incident: Incident, run: RunResults) -> bool:
-    """Return whether an overlapping run has found the incident, perhaps with newer evidence than this run has.
-
-    A time after the end of this run, which was known before it, only means that the clock has been set back.
-    """
+    """Return whether an overlapping run has found the incident, perhaps with newer evidence than this run has."""
     was_known = any(known.id == incident.id and known.last_seen == incident.last_seen for known in run.baseline)
-    return not was_known or run.started < incident.last_seen <= run.finished
+    return not was_known or incident.was_seen_between(run.started, run.finished)
 
 
 def _followed_up(incident: Incident, follow_up: FollowUp, run: RunResults) -> Incident:
@@ -193,7 +200,7 @@ def _followed_up(incident: Incident, follow_up: FollowUp, run: RunResults) -> In
     roots = [replace(root, has_passed=follow_up.passed.get(root.key, root.has_passed)) for root in open_roots]
     incident = replace(incident, roots=roots, revision=incident.revision + 1)
     if follow_up.outcome == "present":
-        return replace(incident, last_seen=run.finished, reason="")
+        return replace(incident, last_seen=run.finished, reason=t("unchecked.symptom"))  # unless a cause continues it
     # That a narrowed run has left it out says nothing about the incident.
     is_left_out = follow_up.outcome == "unchecked" and run.is_narrowed
     return incident if is_left_out else replace(incident, reason=follow_up.reason)
@@ -246,12 +253,15 @@ def _opened(cause: CauseEntry, run: RunResults) -> Incident:
 def _described(incident: Incident, cause: NumberedCause, run: RunResults) -> Incident:
     """Return the incident with the title, impact and fix of its cause."""
     watch_s = seconds_to_watch(cause, run.diagnosis["timeline"], CheckDetails.of(run.diagnosis))
-    return replace(incident, title=cause["title"], impact=impact_of(cause), fix=cause["remedy"], watch_s=watch_s)
+    is_tentative = cause["certainty"] == "possible"
+    return replace(incident, title=cause["title"], impact=impact_of(cause), fix=cause["remedy"], watch_s=watch_s, is_tentative=is_tentative)
 
 
 def _escalated(incident: Incident, cause: NumberedCause, run: RunResults) -> Incident:
     """Return the incident with the VMs, functions and symptoms of its cause. They are never taken back, and nor is its severity."""
     impact = cause["impact"]
+    # A run that has left out hosts cannot tell whether they make up for the broken one.
+    breaks_function = impact["functions"] and not run.diagnosis["coverage"]["scope"]["hosts_left_out"]
     vms = dict.fromkeys([*incident.vms, *(vm["name"] for vm in impact["vms"])])
     return replace(
         incident,
@@ -260,7 +270,7 @@ def _escalated(incident: Incident, cause: NumberedCause, run: RunResults) -> Inc
         affected_hosts=sorted({*incident.affected_hosts, *impact["hosts"]}),
         functions=list(dict.fromkeys([*incident.functions, *impact["functions"]])),
         symptom_checks=sorted({*incident.symptom_checks, *(group["check"] for group in cause["symptoms"])}),
-        critical_since=incident.critical_since or (run.started if impact["functions"] else None),
+        critical_since=incident.critical_since or (run.started if breaks_function else None),
         revision=incident.revision + 1,
     )
 

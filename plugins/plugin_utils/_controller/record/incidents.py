@@ -27,7 +27,7 @@ BASELINE_FILE = "open-incidents.json"
 _FILE_NAME = re.compile(r"incidents-[0-9a-f]{8}\.json")
 _CAP = 64 * 1024 * 1024
 
-T = TypeVar("T")
+T = TypeVar("T", "IncidentLog", "Baseline")
 Time = Annotated[datetime, Meta(tz=True)]
 Id = Annotated[str, Meta(pattern=r"^[0-9a-f]{8}$")]
 Ending = Literal["fixed", "unseen", "suppressed", "gone", "closed"]
@@ -124,8 +124,9 @@ class Incident(Struct, frozen=True, kw_only=True):
         first_seen: When the first run that found it began.
         last_seen: When the last run that found it ended.
         critical_since: When the first run began in which it broke a function.
-        first_record: The path of the record of the first run.
+        first_record: The path of the record of the first run. If that is lost while it is open, the next one that shows it.
         roots: The findings that are not known to be fixed; empty once it has ended.
+        is_tentative: Its cause was only possible, so it may turn out to be the symptom of another.
         watch_s: How long a run must watch to rule it out; 0 unless it is intermittent.
         ended: When the run that ended it began, or when the operator closed it.
         reason: Why it is still open although the last run did not find it, or why it has ended without a fix.
@@ -147,11 +148,16 @@ class Incident(Struct, frozen=True, kw_only=True):
     critical_since: Time | None = None
     first_record: str
     roots: list[Root] = []
+    is_tentative: bool = False
     watch_s: int = 0
     ended: Time | None = None
     ending: Ending | None = None
     reason: str = ""
     revision: int = 0
+
+    def was_seen_between(self, start: datetime, end: datetime) -> bool:
+        """Return whether another run has found it during this one. A time after `end` only means that the clock has been set back."""
+        return start < self.last_seen <= end
 
     def end(self, ending: Ending, time: datetime, reason: str = "") -> Incident:
         """Return the incident as ended."""
@@ -249,9 +255,12 @@ def read(directory: Directory, name: str, kind: type[T]) -> T:
     """
     data, _truncated = directory.read(name, cap=_CAP)
     try:
-        return msgspec.convert(json.loads(data), kind)
+        content = msgspec.convert(json.loads(data), kind)
     except (msgspec.ValidationError, RecursionError) as error:
         raise ValueError(str(error)) from None
+    if any(not incident.ended and not incident.roots for incident in content.incidents):
+        raise ValueError("an open incident has no roots")
+    return content
 
 
 def write(directory: Directory, name: str, content: IncidentLog | Baseline) -> None:

@@ -80,14 +80,12 @@ class History(Struct, frozen=True):
                 yield Gap(runs[0].started, runs[-1].finished, "incomplete")
 
     def span(self, start: datetime, end: datetime | None) -> str:
-        """Format a part of the period, such as "03:12 to 03:57". A time has its date unless it is on the period's last day."""
+        """Format a part of the period, such as "03:12 to 03:57". Dates are left out for the period's last day, and are never repeated."""
+        is_one_day = _date(start) == _date(end or self.end)
+        start_text = _clock(start, has_date=_date(start) != _date(self.end))
         if end is None:
-            return t("incidents.since", start=self._clock(start, self.end))
-        end_text = self._clock(end, start) if _date(start) == _date(end) else self._clock(end, self.end)
-        return t("incidents.span", start=self._clock(start, self.end), end=end_text)
-
-    def _clock(self, time: datetime, same_day_as: datetime) -> str:
-        return time.astimezone(timezone.utc).strftime("%H:%M" if _date(time) == _date(same_day_as) else "%Y-%m-%d %H:%M")
+            return t("incidents.since", start=start_text)
+        return t("incidents.span", start=start_text, end=_clock(end, has_date=not is_one_day))
 
     def line(self, incident: Incident) -> str:
         """Describe an incident in one line, such as "03:12 to 03:57, 3 VMs, the tunnel between compute1 and gw2 is broken"."""
@@ -100,6 +98,10 @@ class History(Struct, frozen=True):
             return plain.plain(t(f"incidents.{incident.ending}", reason=incident.reason))
         unchecked = plain.period((self.end - incident.last_seen).total_seconds())
         return plain.plain(t("incidents.open", period=unchecked, reason=incident.reason))
+
+
+def _clock(time: datetime, has_date: bool) -> str:
+    return time.astimezone(timezone.utc).strftime("%F %H:%M" if has_date else "%H:%M")
 
 
 def _date(time: datetime) -> str:
@@ -180,11 +182,11 @@ def drawing(log: IncidentLog | None) -> dict[str, Any]:
         return x, width, f"{history.span(start, until)} UTC"
 
     def row(label: str, pattern: str, bars: list[tuple[float, float, str]], kind: str) -> dict[str, Any]:
-        return {"host": "", "label": label, "pattern": pattern, "watch": bar_of(history.start, end), "bars": bars, "kind": kind}
+        return {"host": "", "label": label, "pattern": pattern, "watch": None, "bars": bars, "kind": kind}
 
     shown = sorted(incidents, key=lambda incident: incident.ended or end)[-_MAX_ROWS:]
     rows = [
-        row(history.line(incident), history.state(incident), [bar_of(incident.first_seen, incident.ended)], "bad")
+        row(history.line(incident), f"({history.state(incident)})", [bar_of(incident.first_seen, incident.ended)], "bad")
         for incident in incidents
         if incident in shown
     ]

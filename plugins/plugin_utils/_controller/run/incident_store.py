@@ -135,7 +135,7 @@ class IncidentStore(Struct, frozen=True):
 def set_aside(file: Path) -> None:
     """Rename a damaged file, so that it is neither lost nor reported again."""
     with contextlib.suppress(OSError):
-        file.rename(file.with_suffix(".damaged"))
+        file.rename(file.with_suffix(f".{secrets.token_hex(2)}.damaged"))
 
 
 def _merge_into(logs: list[IncidentLog], log: IncidentLog) -> None:

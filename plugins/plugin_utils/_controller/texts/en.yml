@@ -634,7 +634,7 @@ incidents:
   vms: ["{n:VM}", "{is_critical}", "no VM known to be affected"]
   vms_unknown: affected VMs unknown
   id: incident {id}
-  open: ["open, and not found or ruled out for {period}: {reason}", "open, last seen {period} ago"]
+  open: ["open, last seen {period} ago: {reason}", "open, last seen {period} ago"]
   fixed: fixed
   unseen: no longer seen
   suppressed: "suppressed: {reason}"
@@ -654,7 +654,7 @@ incidents:
   restored_missing: "{file} was missing, so the incidents were restored from the last copy"
   restored_damaged: "{file} was damaged, so the incidents were restored from the last copy"
   lost_damaged: "{file} was damaged or unreadable, and there is no copy. Earlier incidents are lost, and their alerts end without a fix"
-  lost_missing: "{directory} has lost {n:published incident}, and there is no copy. Their alerts end without a fix"
+  lost_missing: "the file of incidents in {directory} lacks {n:published incident}, and there is no copy. Their alerts end without a fix"
   not_updated: "the incidents and their alerts were not updated: {reason}"
   not_saved: "the incidents could not be saved in {directory}: {reason}"
 
@@ -720,6 +720,10 @@ unchecked:
   tool_failed: the run had an internal error
   replaced: another check now finds a loss on the same host
   passed_once: it is a rate or a loss, so a second run or a watch must confirm that it is over
+  overtaken: another run has found it since this one began
+  few_peers: too few of the hosts that it is compared with were seen
+  idle_path: no traffic or probe from {host} to {peer} was seen
+  symptom: it is now a symptom of another cause
   still_warns: its check still warns
   subject_gone: "{subject} no longer exists or is no longer in use"
   host_gone: "no longer part of the cloud: {hosts}"

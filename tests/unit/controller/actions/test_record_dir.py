@@ -11,7 +11,8 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.incidents import Cloud, Incident, IncidentLog
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Subject
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.incidents import Cloud, Incident, IncidentLog, Root
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import record_dir
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.incident_store import IncidentStore
@@ -78,8 +79,9 @@ def test_pruning_keeps_the_first_records_of_open_incidents_before_those_of_recen
     now = datetime.now(timezone.utc)
     long_ago = now - timedelta(days=8)
     ends = [None, *(now - timedelta(minutes=minutes) for minutes in range(30, 0, -1)), long_ago]
+    common = {"check": "a.b", "roots": [Root("a.b", Subject("host"))], "first_seen": long_ago, "last_seen": long_ago}
     incidents = [
-        Incident(id=f"{number:08}", check="a.b", first_seen=long_ago, last_seen=long_ago, first_record=str(paths[number]), ended=end)
+        Incident(id=f"{number:08}", first_record=str(paths[number]), ended=end, **common)
         for number, end in enumerate(ends)
     ]
     IncidentStore(tmp_path).save(IncidentLog(id="0" * 8, cloud=Cloud([], {}), incidents=incidents, runs=[]))

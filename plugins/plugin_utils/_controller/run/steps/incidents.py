@@ -16,7 +16,7 @@ from ...diagnosis.commands import close_incident
 from ...diagnosis.incidents import RunResults, updated
 from ...record import incidents
 from ...record.diagnosis import Diagnosis
-from ...record.incidents import Damage, IncidentLog
+from ...record.incidents import Damage, Incident, IncidentLog
 from ...report import incident_history
 from ...report.incident_history import History
 from ...schema import did_you_mean
@@ -67,7 +67,7 @@ def _update(run: RunState, store: IncidentStore, diagnosis: Diagnosis) -> Incide
     )
     publishes = store.textfile_dir is not None and not contents.publishes_other_cloud(log)
     log = replace(
-        updated(log, results),
+        _with_kept_records(updated(log, results), results),
         published=_now() if publishes else log.published,
         fallback_dir="" if record.path.parent == store.record_dir else str(record.path.parent),
     )
@@ -78,6 +78,16 @@ def _update(run: RunState, store: IncidentStore, diagnosis: Diagnosis) -> Incide
     with contextlib.suppress(OSError):
         incidents.write(record.files, log.file_name, log)
     return log
+
+
+def _with_kept_records(log: IncidentLog, results: RunResults) -> IncidentLog:
+    """Give this run's record to each incident that it has found, if the first one is gone, as it soon is from a fallback directory."""
+
+    def with_record(incident: Incident) -> Incident:
+        needs_record = incident.last_seen == results.finished and not os.path.lexists(incident.first_record)
+        return replace(incident, first_record=results.record) if needs_record else incident
+
+    return replace(log, incidents=list(map(with_record, log.incidents)))
 
 
 def _with_losses(log: IncidentLog, contents: Contents, store: IncidentStore) -> IncidentLog:
@@ -140,8 +150,8 @@ def show(run: RunState) -> None:
     first_records = {incident.first_record for history in histories for incident in history.incidents}
     kept_records = {path: short_path(Path(path)) for path in first_records if os.path.lexists(path)}
     command = close_incident(run.options.record_dir)
-    for history in histories:
-        run.say(incident_history.screen(history, kept_records, command, invocation.width, invocation.is_coloured))
+    screens = (incident_history.screen(history, kept_records, command, invocation.width, invocation.is_coloured) for history in histories)
+    run.say("\n".join(screens))
 
     outcome = run.outcome
     clouds = [incident_history.entry(history, set(kept_records)) for history in histories]
