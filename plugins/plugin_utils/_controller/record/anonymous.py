@@ -21,7 +21,7 @@ import random
 import re
 import secrets
 from collections.abc import Iterable, Iterator
-from functools import lru_cache
+from functools import lru_cache, partial
 from itertools import count
 
 from .. import COLLECTION
@@ -76,6 +76,7 @@ _LINK = re.compile(r'^[0-9]+: ([^\s:@]+)|"interfaceName" *: *"([^"]*)"|\b(mbgp\w
 _WORD = re.compile(r"[^\W_][\w-]*")
 _TOP_LEVEL_DOMAIN = re.compile(r"(?<=\w)\.[a-zA-Z]{2,}(?=$|[\s,;:/])")
 _ALPHANUMERIC_RUN = re.compile(r"[^\W_]+")
+_BETWEEN_COLUMNS = re.compile(r"(?:/[0-9]+)? ?")
 _ESCAPED = re.compile(r"\\u(00[a-f][0-9a-f]|0[1-9a-f][0-9a-f]{2}|[1-9a-c][0-9a-f]{3})", re.IGNORECASE)
 
 # Not replaced: "this network", loopback, link-local, multicast and netmasks; and where the agent reaches its BGP daemons.
@@ -146,7 +147,7 @@ class Aliases:
             self._address_aliases.assign_first_octets()
             self._are_aliases_assigned = True
         text = _unescaped(text)
-        text = re.sub(self._pattern_for(text), self._replace, text)
+        text = re.sub(self._pattern_for(text), partial(self._replace, _Columns()), text)
         # chrony repeats its source's address in hexadecimal, so derive that again from the alias.
         return _CHRONY_REFERENCE_ID.sub(_address_in_hex, text)
 
@@ -200,7 +201,7 @@ class Aliases:
             value = rf"{_IPV4}|{_MAC}|{_UUID}|{_BEGIN}(?P<name>(?i:{any_name})){_END}|{_IPV6}"
         return rf"(?:{value}|{_SHORT_ID})(?:(?P<length>/[0-9]+)?(?P<blanks>  +))?"
 
-    def _replace(self, match: re.Match[str]) -> str:
+    def _replace(self, columns: _Columns, match: re.Match[str]) -> str:
         """Return the alias for a matched name or address, adjusting any padding after it so that the next column stays aligned."""
         groups = match.groupdict()
         kind = next(kind for kind in _KINDS if groups.get(kind) is not None)
@@ -212,12 +213,24 @@ class Aliases:
             self.originals_by_alias[alias] = original
             self._kinds_by_original[original] = kind
         self._written.add(alias)
+        return alias + (match["length"] or "") + columns.padding_after(match, len(alias) - len(original))
 
-        replacement = alias + (match["length"] or "")
-        if match["blanks"]:
-            column_width = len(original) + len(match["blanks"])
-            replacement += " " * max(column_width - len(alias), 1)
-        return replacement
+
+class _Columns:
+    """The alignment of the columns in one text. A value without enough padding borrows from that of the value next to it."""
+
+    def __init__(self) -> None:
+        self._previous_end = 0
+        self._shift = 0  # characters by which the text after the previous value has moved to the right
+
+    def padding_after(self, match: re.Match[str], growth: int) -> str:
+        """Return the blanks to put after the next value, whose alias is `growth` characters longer (or shorter, if negative)."""
+        is_adjacent = _BETWEEN_COLUMNS.fullmatch(match.string, self._previous_end, match.start())
+        shift = growth + (self._shift if is_adjacent else 0)
+        old_width = len(match["blanks"] or "")
+        new_width = max(old_width - shift, 1) if old_width else 0
+        self._previous_end, self._shift = match.end(), shift + new_width - old_width
+        return " " * new_width
 
 
 class _AddressAliases:

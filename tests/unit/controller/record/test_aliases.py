@@ -60,6 +60,15 @@ def test_the_columns_of_a_bgp_table_stay_aligned() -> None:
     assert column_of_metric(hidden(EVIDENCE, HOST)) == column_of_metric(EVIDENCE)
 
 
+@pytest.mark.parametrize(
+    "start", ["*> 203.0.113.128/25 0.0.0.0", "*> 203.113.213.0/25 0.0.0.0", "*> 200.1.1.128/25   0.0.0.0", "*> 200.1.1.0/25 node-7"]
+)
+def test_a_value_that_fills_its_column_does_not_move_the_numbers_of_the_row(start: str) -> None:
+    row = f"{start}                  0         32768 i"
+    for _attempt in range(20):  # the aliases and their lengths are random
+        assert list(map(len, hidden(f"{row}\n{row}", HOST).splitlines())) == [len(row), len(row)]
+
+
 def test_the_short_and_the_full_name_of_a_host_get_the_same_alias() -> None:
     assert len(set(re.findall(r"host[0-9]+", hidden(EVIDENCE, HOST)))) == 1
 
