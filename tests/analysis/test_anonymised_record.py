@@ -14,6 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis impor
 from simulator.generate import fleet
 from simulator.write import write
 
+from tests.support import records
 from tests.support.fleets.generated import smallest
 
 IPV4 = r"(?<![0-9])(?:[0-9]{1,3}\.){3}[0-9]{1,3}(?![0-9])"
@@ -64,3 +65,10 @@ def test_anonymising_keeps_the_diagnosis_and_removes_every_name_and_address(faul
     hosts = fleet_state.fleet.hosts
     names = {*hosts, "rack1", *(vm.tap for host in hosts.values() for vm in host.vms)}
     assert names.intersection(re.findall(r"[\w-]+", text_of_copy)) == set()
+
+
+@pytest.mark.parametrize("name", ["services-healthy", "six-obvious-faults", "2015.06-blackhole"])
+def test_anonymising_a_real_record_keeps_the_result_of_every_check(name: str, tmp_path: Path) -> None:
+    original = records.copy(name, tmp_path / "cloud")
+    copy, _aliases = anonymised(original, tmp_path / "copy")
+    assert Analysis(copy).diagnosis["counts"] == Analysis(original).diagnosis["counts"]

@@ -3,6 +3,7 @@
 """Replace identifying values in a record with consistent aliases, without changing its diagnosis.
 
 Names of hosts, VMs, tenants, users and domains become "host07" or "name12". Words that the parsers depend on are never replaced.
+A name that software generated, such as OS_SG_<uuid>_INGRESS, keeps everything but its UUID.
 
 Two IPv4 aliases share as many leading bits as the original addresses. The last octet, the class and network boundaries are preserved, and
 no alias begins like an address in the record.
@@ -24,6 +25,7 @@ from collections.abc import Iterable, Iterator
 from functools import lru_cache, partial
 from itertools import count
 
+from ....module_utils._host.connectivity.probe_resources import ID_PREFIX
 from .. import COLLECTION
 
 _HEX = "[0-9a-fA-F]"
@@ -49,7 +51,13 @@ _UUID = (
 _ADDRESS = f"{_IPV4}|{_MAC}|{_UUID}|{_IPV6}"
 # The first group of a UUID, as in the namespace "hm-26403ec6". It is replaced only if the record has a UUID that begins with it.
 _SHORT_ID = rf"{_BEGIN}(?!0000)(?P<short>{_HEX}{{8}})(?!{_HEX})"
-_KINDS = ("ipv4", "mac", "uuid", "port", "router", "ipv6", "short", "name")  # the groups of these patterns, and of names
+# The analysis reads an object's role from a name that software generated: Neutron's chains, and the objects of a connectivity test.
+_GENERATED_NAME = re.compile(
+    rf"{_BEGIN}(?P<generated>OS_[A-Z0-9_]{{1,40}}_{_HEX}{{8}}(?:-{_HEX}{{4}}){{3}}-{_HEX}{{12}}"
+    r"(?:_INBOUND|_OUTBOUND|_INGRESS|_EGRESS|_ANTI_SPOOF)?"
+    rf"|midonet-diagnostics-{_HEX}{{7}}-until-[0-9]{{8}}T[0-9]{{6}}Z){_END}"
+)
+_KINDS = ("generated", "ipv4", "mac", "uuid", "port", "router", "ipv6", "short", "name")  # the groups of these patterns, and of names
 _ANY_UUID = re.compile(_UUID)
 _ANY_ADDRESS = re.compile(_ADDRESS)
 _NETWORK = re.compile(rf"{_IPV4}(?:[/_](?P<length>[0-9]{{1,2}}){_END})?")
@@ -160,7 +168,7 @@ class Aliases:
         return {original: _DESCRIPTIONS.get(kind, "a UUID") for original, kind in kinds.items() if not original.isdigit()}
 
     def written_values(self) -> set[str]:
-        """Return the aliases that have been used so far, and the special addresses that were kept on purpose."""
+        """Return the aliases that have been used so far, and the values that were kept on purpose, such as special addresses."""
         return set(self._written)
 
     def _assign_names(self) -> None:
@@ -199,7 +207,7 @@ class Aliases:
             any_name = "|".join(map(re.escape, longest_first))
             # A host "c2" must not take the first byte of a MAC address. The pattern of IPv6 is too loose to go before the names.
             value = rf"{_IPV4}|{_MAC}|{_UUID}|{_BEGIN}(?P<name>(?i:{any_name})){_END}|{_IPV6}"
-        return rf"(?:{value}|{_SHORT_ID})(?:(?P<length>/[0-9]+)?(?P<blanks>  +))?"
+        return rf"(?:{_GENERATED_NAME.pattern}|{value}|{_SHORT_ID})(?:(?P<length>/[0-9]+)?(?P<blanks>  +))?"
 
     def _replace(self, columns: _Columns, match: re.Match[str]) -> str:
         """Return the alias for a matched name or address, adjusting any padding after it so that the next column stays aligned."""
@@ -208,12 +216,21 @@ class Aliases:
         original = match[kind]
         if kind == "short" and original.lower() not in self._short_ids:
             return match[0]
+        alias = self._alias_of(kind, original)
+        return alias + (match["length"] or "") + columns.padding_after(match, len(alias) - len(original))
+
+    def _alias_of(self, kind: str, original: str) -> str:
+        """Return the alias of a value of one of the _KINDS, and remember both. In a generated name, only the UUID changes."""
+        if kind == "generated":
+            alias = _ANY_UUID.sub(lambda uuid: self._alias_of("uuid", uuid[0]), original)
+            self._written.add(alias)
+            return alias
         alias = self._alias_by_name[_casefold(original)] if kind == "name" else self._address_aliases.alias_of(kind, original)
         if alias != original:
             self.originals_by_alias[alias] = original
             self._kinds_by_original[original] = kind
         self._written.add(alias)
-        return alias + (match["length"] or "") + columns.padding_after(match, len(alias) - len(original))
+        return alias
 
 
 class _Columns:
@@ -326,6 +343,8 @@ class _AddressAliases:
 
     def _uuid_alias(self, original: str) -> str:
         """Return the alias of a UUID, or of the start of one as in a tap name, keeping its dashes and zeros in place."""
+        if original.startswith(ID_PREFIX):  # a connectivity test made up this ID, and the analysis recognises its objects by it
+            return original
         new_digits = iter(self._shift_digits(original.replace("-", "").lower(), keep_zeros=True))
         return "".join("-" if character == "-" else next(new_digits) for character in original)
 
@@ -367,10 +386,11 @@ def _address_in_hex(match: re.Match[str]) -> str:
 
 
 def _identifying_words(text: str) -> Iterator[str]:
-    """Yield the words in a name that need an alias, skipping addresses, numbers and top-level domains.
+    """Yield the words in a name that need an alias, skipping generated names, addresses, numbers and top-level domains.
 
     For example, "web-01.acme.com" yields "web-01" and "acme".
     """
+    text = _GENERATED_NAME.sub(" ", text)
     for word in _WORD.findall(_TOP_LEVEL_DOMAIN.sub(" ", _ANY_ADDRESS.sub(" ", text))):
         if not word.isdigit():
             yield word.rstrip("-_")

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.anonymous import Aliases
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.leaks import find_leak
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import anonymised
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 
@@ -139,3 +140,27 @@ def test_an_interface_of_the_dhcp_agent_is_still_named_after_its_port() -> None:
 
 def test_a_number_that_begins_no_uuid_remains() -> None:
     assert hidden(f"{UUID} build-20270101").endswith(" build-20270101")
+
+
+@pytest.mark.parametrize("form", ["OS_FW_FORWARD_{}", "OS_PORT_{}_ANTI_SPOOF", "OS_FLOAT_NAT64_{}"])
+def test_a_chain_of_neutron_keeps_its_role_even_if_a_vm_is_named_like_a_part_of_it(form: str, tmp_path: Path) -> None:
+    text = f'{UUID}\n"name": "{form.format(UUID)}"\n"name": "os_fw anti_spoof nat64"'
+    aliases = Aliases([])
+    aliases.scan(text)
+    (tmp_path / "file").write_text(aliases.rewrite(text))
+
+    uuid, chain, vms = (tmp_path / "file").read_text().splitlines()
+    assert uuid != UUID
+    assert chain == f'"name": "{form.format(uuid)}"'
+    assert vms == '"name": "name3 name1 name2"'
+    assert find_leak(tmp_path, aliases.hidden_values(), aliases.written_values()) is None
+
+
+@pytest.mark.parametrize("name", [f"ACME_{UUID}", f"OS_SG_{UUID}_ACME", "OS_ACME"])
+def test_a_name_that_only_resembles_a_generated_one_is_hidden(name: str) -> None:
+    assert "ACME" not in hidden(f'"name": "{name}"')
+
+
+def test_the_objects_of_a_connectivity_test_remain_recognisable() -> None:
+    text = '{"id": "d1a67e57-ba1a-4f17-8100-000000000000", "name": "midonet-diagnostics-ba1af17-until-20270103T012642Z-filter"}'
+    assert hidden(text) == text
