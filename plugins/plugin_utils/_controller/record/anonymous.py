@@ -82,6 +82,8 @@ _NAME_IN_CONTEXT = re.compile(
 )
 _LINK = re.compile(r'^[0-9]+: ([^\s:@]+)|"interfaceName" *: *"([^"]*)"|\b(mbgp\w+)', re.MULTILINE)
 _WORD = re.compile(r"[^\W_][\w-]*")
+_WORD_CHARACTER = re.compile(r"[\w-]")
+_LONGEST_RESERVED_WORD = 200  # an upper bound
 _TOP_LEVEL_DOMAIN = re.compile(r"(?<=\w)\.[a-zA-Z]{2,}(?=$|[\s,;:/])")
 _ALPHANUMERIC_RUN = re.compile(r"[^\W_]+")
 _BETWEEN_COLUMNS = re.compile(r"(?:/[0-9]+)? ?")
@@ -215,6 +217,9 @@ class Aliases:
         kind = next(kind for kind in _KINDS if groups.get(kind) is not None)
         original = match[kind]
         if kind == "short" and original.lower() not in self._short_ids:
+            return match[0]
+        if kind == "name" and (word := _word_around(match, kind).lower()) in _reserved_words():
+            self._written.add(word)  # such as the key "local_redirect_chain_id", if something is named "local_redirect"
             return match[0]
         alias = self._alias_of(kind, original)
         return alias + (match["length"] or "") + columns.padding_after(match, len(alias) - len(original))
@@ -394,6 +399,17 @@ def _identifying_words(text: str) -> Iterator[str]:
     for word in _WORD.findall(_TOP_LEVEL_DOMAIN.sub(" ", _ANY_ADDRESS.sub(" ", text))):
         if not word.isdigit():
             yield word.rstrip("-_")
+
+
+def _word_around(match: re.Match[str], group: str) -> str:
+    """Return the text of a group, extended on both sides over letters, digits, underscores and dashes."""
+    text = match.string
+    start, end = match.span(group)
+    while start > 0 and _WORD_CHARACTER.match(text, start - 1) and end - start < _LONGEST_RESERVED_WORD:
+        start -= 1
+    while _WORD_CHARACTER.match(text, end) and end - start < _LONGEST_RESERVED_WORD:
+        end += 1
+    return text[start:end]
 
 
 def _casefold(text: str) -> str:

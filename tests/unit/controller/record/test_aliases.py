@@ -164,3 +164,13 @@ def test_a_name_that_only_resembles_a_generated_one_is_hidden(name: str) -> None
 def test_the_objects_of_a_connectivity_test_remain_recognisable() -> None:
     text = '{"id": "d1a67e57-ba1a-4f17-8100-000000000000", "name": "midonet-diagnostics-ba1af17-until-20270103T012642Z-filter"}'
     assert hidden(text) == text
+
+
+def test_a_name_is_not_replaced_inside_a_word_that_the_parsers_need(tmp_path: Path) -> None:
+    text = '{"name": "local_redirect", "local_redirect_chain_id": "local_redirect_2"}'
+    aliases = Aliases([])
+    aliases.scan(text)
+    (tmp_path / "file").write_text(aliases.rewrite(text))
+
+    assert (tmp_path / "file").read_text() == '{"name": "name1", "local_redirect_chain_id": "name1_2"}'
+    assert find_leak(tmp_path, aliases.hidden_values(), aliases.written_values()) is None
