@@ -18,12 +18,13 @@ from __future__ import annotations
 
 import hashlib
 import ipaddress  # not netaddr, which would write some IPv6 pseudonyms with an IPv4 address at their end
+import os
 import random
 import re
 import secrets
 from collections.abc import Iterable, Iterator
-from functools import lru_cache, partial
-from itertools import count
+from functools import cache, lru_cache, partial
+from itertools import count, groupby
 
 from ....module_utils._host.connectivity.probe_resources import ID_PREFIX
 from .. import COLLECTION
@@ -94,6 +95,7 @@ _SPECIAL_NETWORKS = list(map(ipaddress.ip_network, ("0.0.0.0/8", "127.0.0.0/8", 
 # First octets by address class. An alias keeps its class, because old routing daemons omit classful prefix lengths.
 _CLASSES = (range(1, 127), range(128, 192), range(192, 224))
 _WELL_KNOWN_OCTETS = {10, 169, 172, 192}
+_MAX_NESTING = 20  # of the groups in the pattern of names; `re` parses them recursively
 _HEX_DIGITS = "0123456789abcdef"
 _FLIPPED = {"0": "1", "1": "0"}
 # The words of a copy's file names, and of the keys that its manifest gets after it was rewritten.
@@ -121,6 +123,7 @@ class Aliases:
         self._kinds_by_original: dict[str, str] = {}
         self._written: set[str] = set()
         self._address_aliases = _AddressAliases()
+        self._alias_of_address = cache(self._address_aliases.alias_of)
         self._host_names: set[str] = set()
         self._other_names: set[str] = set()
         self._interface_names: set[str] = set()
@@ -205,8 +208,7 @@ class Aliases:
             names.update(self._names_by_first_piece.get(piece, ()))
         value = _ADDRESS
         if names:
-            longest_first = sorted(names, key=lambda name: (-len(name), name))
-            any_name = "|".join(map(re.escape, longest_first))
+            any_name = _any_of(names)
             # A host "c2" must not take the first byte of a MAC address. The pattern of IPv6 is too loose to go before the names.
             value = rf"{_IPV4}|{_MAC}|{_UUID}|{_BEGIN}(?P<name>(?i:{any_name})){_END}|{_IPV6}"
         return rf"(?:{_GENERATED_NAME.pattern}|{value}|{_SHORT_ID})(?:(?P<length>/[0-9]+)?(?P<blanks>  +))?"
@@ -230,7 +232,7 @@ class Aliases:
             alias = _ANY_UUID.sub(lambda uuid: self._alias_of("uuid", uuid[0]), original)
             self._written.add(alias)
             return alias
-        alias = self._alias_by_name[_casefold(original)] if kind == "name" else self._address_aliases.alias_of(kind, original)
+        alias = self._alias_by_name[_casefold(original)] if kind == "name" else self._alias_of_address(kind, original)
         if alias != original:
             self.originals_by_alias[alias] = original
             self._kinds_by_original[original] = kind
@@ -399,6 +401,22 @@ def _identifying_words(text: str) -> Iterator[str]:
     for word in _WORD.findall(_TOP_LEVEL_DOMAIN.sub(" ", _ANY_ADDRESS.sub(" ", text))):
         if not word.isdigit():
             yield word.rstrip("-_")
+
+
+def _any_of(words: Iterable[str], depth: int = 0) -> str:
+    """Build a regular expression that matches any of the words, and tries the longest first.
+
+    Words with a common start share a branch, because `re` would otherwise try thousands of alternatives at each position.
+    """
+    ordered = sorted(words, reverse=True)  # a word comes after the longer ones that begin with it
+    if len(ordered) == 1 or depth == _MAX_NESTING:
+        return "|".join(map(re.escape, ordered))
+    branches = []
+    for _first_character, group in groupby(ordered, key=lambda word: word[:1]):
+        similar = list(group)
+        start = os.path.commonprefix(similar)
+        branches.append(f"{re.escape(start)}(?:{_any_of((word[len(start) :] for word in similar), depth + 1)})")
+    return "|".join(branches)
 
 
 def _word_around(match: re.Match[str], group: str) -> str:

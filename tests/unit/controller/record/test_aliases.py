@@ -174,3 +174,9 @@ def test_a_name_is_not_replaced_inside_a_word_that_the_parsers_need(tmp_path: Pa
 
     assert (tmp_path / "file").read_text() == '{"name": "name1", "local_redirect_chain_id": "name1_2"}'
     assert find_leak(tmp_path, aliases.hidden_values(), aliases.written_values()) is None
+
+
+def test_the_longest_of_many_names_with_a_common_start_is_replaced() -> None:
+    names = ["zq" + "-x" * length for length in range(400)]
+    aliases = hidden(" ".join(names), *names).split()
+    assert aliases == [f"host{number:03}" for number in range(1, 401)]
