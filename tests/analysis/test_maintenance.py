@@ -63,6 +63,13 @@ def test_a_host_that_is_disabled_in_nova_is_in_maintenance_also_in_an_anonymised
     assert outcome_of(diagnose(copy)) == "healthy"
 
 
+def test_an_anonymised_copy_lists_the_hosts_in_maintenance_instead_of_their_pattern(drained, tmp_path):
+    drained.update_manifest({"maintenance": ["comp*e1"]})
+    copy, aliases = merge.anonymised(drained, tmp_path / "copy")
+    assert copy.original_run.maintenance == [aliases.rewrite("compute1")]
+    assert outcome_of(diagnose(copy)) == "healthy"
+
+
 def test_an_expired_waiver_is_shown_on_the_screen(drained):
     diagnosis = diagnose_with(drained, waivers=[waiver("compute1", until="2020-01-01")])
     assert "it ended on 2020-01-01" in screen(diagnosis, 400)

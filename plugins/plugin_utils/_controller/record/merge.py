@@ -8,6 +8,7 @@ records are untrusted.
 
 from __future__ import annotations
 
+import fnmatch
 import json
 import shutil
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -140,7 +141,9 @@ def anonymised(record: Record, target: Path) -> tuple[Record, Aliases]:
     manifest = rewrite_json(record.manifest, aliases.rewrite)
     for key in _KEYS_WITH_LOCAL_PATHS:
         manifest[key] = {}
-    manifest["maintenance"] = []  # patterns contain fragments of host names, which have no aliases
+    # Patterns contain fragments of host names, which have no aliases, so list the hosts that they match.
+    in_maintenance = {host for pattern in record.original_run.maintenance for host in fnmatch.filter(record.hosts(), pattern)}
+    manifest["maintenance"] = sorted(map(aliases.rewrite, in_maintenance))
     if not record.manifest.get("lookup"):  # the names in a question get their aliases from the lookup, which this run did not finish
         manifest["question"] = {}
     copy.update_manifest(manifest)
