@@ -414,7 +414,7 @@ def _any_of(words: Iterable[str], depth: int = 0) -> str:
     branches = []
     for _first_character, group in groupby(ordered, key=lambda word: word[:1]):
         similar = list(group)
-        start = os.path.commonprefix(similar)
+        start = os.path.commonprefix(similar)  # noqa: RUF071  # these are words, not paths
         branches.append(f"{re.escape(start)}(?:{_any_of((word[len(start) :] for word in similar), depth + 1)})")
     return "|".join(branches)
 
