@@ -258,6 +258,12 @@ def test_a_broken_tunnel_stays_open_while_it_is_idle_and_ends_with_the_second_ru
     assert endings(cloud) == ["unseen", "fixed"]
 
 
+def test_a_second_broken_tunnel_of_the_same_gateway_is_an_incident_of_its_own(cloud):
+    run_recorded("ha-tunnel-between-gateways", 10, cloud.directory)
+    run_recorded("ha-tunnel-to-one-gateway", 11, cloud.directory)
+    assert len(endings(cloud)) == 2
+
+
 def test_a_loss_that_returns_after_one_clean_run_needs_two_more(cloud):
     for day, name in enumerate(["ha-tunnel-to-one-gateway", "ha-healthy"] * 2, 10):
         run_recorded(name, day, cloud.directory)

@@ -69,18 +69,9 @@ class IncidentIndex:
                 self._positions.setdefault(_identity(key), set()).add(position)
 
     def continued_by(self, cause: CauseEntry) -> list[Incident]:
-        """Return the incidents that share a root with a cause, oldest first, or else one that is probably the same fault.
-
-        That is one which the cause may take over, or one whose path has an end in common with its paths. Which of a host's paths show its
-        fault depends on where its VMs happen to send.
-        """
-        keys = list(map(entry_key, cause["findings"]))
-        positions = {position for key in keys for position in self._positions.get(_identity(key), ())}
-        if positions:
-            return [self._incidents[position] for position in sorted(positions)]
-        ends = _path_ends(keys)
-        adopted = self._adopted_by(cause)
-        return adopted or [incident for incident in self._incidents if ends and ends & _path_ends(self._open_roots(incident))][:1]
+        """Return the incidents that share a root with a cause, oldest first, or else the oldest that it may take over."""
+        positions = {position for finding in cause["findings"] for position in self._positions.get(_identity(entry_key(finding)), ())}
+        return [self._incidents[position] for position in sorted(positions)] or self._adopted_by(cause)
 
     def _adopted_by(self, cause: CauseEntry) -> list[Incident]:
         keys = set(map(entry_key, findings_of(cause)))
@@ -122,11 +113,6 @@ def _identity(key: FindingKey) -> _Identity:
         return check, frozenset([subject.host]), subject.name
     name = "" if subject.kind == "pair" and subject.peer else subject.key or subject.name
     return check, frozenset([subject.host, subject.peer]), name
-
-
-def _path_ends(keys: Iterable[FindingKey]) -> set[tuple[str, str]]:
-    """Return (check ID, host) for both ends of each finding that is about a path."""
-    return {(check, host) for check, subject in keys if subject.kind == "pair" for host in hosts_of(subject)}
 
 
 def hosts_of(subject: Subject) -> set[str]:
