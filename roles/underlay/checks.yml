@@ -1301,6 +1301,10 @@ checks:
       - checks: [underlay.paths.delivery]
         join: pair
         because: The path probes take the same paths.
+      - checks: [underlay.paths.delivery]
+        join: centre
+        because: When a host loses a few packets, pings and probes notice that on different paths.
+        when: [{effect: loss, not_in: [all, whole_flows, large]}]
       - checks: [underlay.kernel.reassembly]
         join: pair
         because: A packet cannot be reassembled when one of its fragments is lost.

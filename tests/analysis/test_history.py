@@ -5,11 +5,13 @@
 from __future__ import annotations
 
 import shutil
+from itertools import permutations
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Subject
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis, Diagnosis
@@ -262,6 +264,31 @@ def test_a_second_broken_tunnel_of_the_same_gateway_is_an_incident_of_its_own(cl
     run_recorded("ha-tunnel-between-gateways", 10, cloud.directory)
     run_recorded("ha-tunnel-to-one-gateway", 11, cloud.directory)
     assert len(endings(cloud)) == 2
+
+
+def test_a_lossy_host_keeps_its_incident_although_other_paths_show_the_loss(cloud):
+    """The roots of the first run are moved to paths that the second does not probe."""
+    lossy, _expected = generate.fleet(14, "v5", 2, ("S11",), laid=())
+    [cause] = diagnose_live(write.write(lossy, path_of_day(cloud.directory, 10)))["causes"]
+    assert cause["grouped_by"] == "host"
+    edit_roots(cloud.directory, lambda root: replace(root, subject=replace(root.subject, peer="zk1")))
+    diagnose_live(write.write(lossy, path_of_day(cloud.directory, 11)))
+    assert endings(cloud) == ["open"]
+
+
+def test_the_path_of_an_open_incident_is_probed_although_the_sample_leaves_it_out(tmp_path):
+    def probed_paths(day: int) -> set[tuple[str, str]]:
+        run = begin(records.copy("fabric-probed-lost-route", path_of_day(tmp_path, day)))
+        finish(run)
+        plan = run.analysis.facts.fleet_facts["path_probe_plan"]
+        host_of = {prober.address: prober.host for prober in plan}
+        return {(prober.host, host_of[peer]) for prober in plan for peer in prober.peers}
+
+    sample = probed_paths(10)
+    senders = sorted({host for host, _peer in sample})
+    host, peer = next(path for path in permutations(senders, 2) if path not in sample)
+    edit_roots(tmp_path, lambda root: replace(root, subject=Subject("pair", host, peer=peer)))
+    assert (host, peer) in probed_paths(11)
 
 
 def test_a_loss_that_returns_after_one_clean_run_needs_two_more(cloud):

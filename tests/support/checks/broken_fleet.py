@@ -113,7 +113,7 @@ def _agent(host: str, agents: list[str], number: int, zks: list[str], cass: list
     if len(agents) > 30:  # a large fleet probes only a sample of peers
         others = [agents[(number + 2**step) % len(agents)] for step in range(5)]
     for peer in others:
-        for check in ("underlay.ping.peer", "underlay.ping.quality", "underlay.mtu.path"):
+        for check in ("underlay.ping.peer", "underlay.ping.quality", "underlay.mtu.path", "underlay.paths.delivery"):
             yield finding(check, kind="pair", host=host, peer=peer)
         yield finding("underlay.neigh.peers", kind="neighbour", host=host, peer=peer, name=f"address of {peer}", link="eth1")
         yield finding("underlay.route.peers", kind="route", host=host, peer=peer, name=f"address of {peer}", link="eth1")

@@ -169,6 +169,10 @@ class Analysis:
 
     # ---- for a run that is still adding to the record
 
+    def look_up_incidents(self) -> None:
+        """Save the open incidents in the record now, if that has not happened yet, so that probes can be planned for them."""
+        self._baseline(self.facts.overview)
+
     def refresh(self) -> None:
         """Drop the results that depend on whatever has changed in the record since they were computed."""
         before, now = self._version, RecordVersion.of(self.record)

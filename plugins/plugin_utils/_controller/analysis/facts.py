@@ -26,6 +26,7 @@ from ..fleet.topology.vms import all_vms, hosts_with_unknown_vms
 from ..model import Function, RedundancyGroup, Vm, crash_text
 from ..record.commands import with_labels
 from ..record.diagnosis import NotChecked, RecentChange, TimelineRow
+from ..record.incidents import Baseline, saved_baseline
 from ..record.record import Record
 from ..report import timeline
 from ..texts import t
@@ -173,6 +174,7 @@ class Facts:
             focus=self.focus,
             is_limited=is_limited,
             rack_labels=racks,
+            incident_paths=lambda: (saved_baseline(self.initial_record.files) or Baseline()).paths,
             repeated_probes=self.repeated_probes,
         )
 

@@ -35,8 +35,8 @@ def cloud_of(record: Record, overview: HostOverview) -> Cloud:
 
 def baseline_of(record: Record, overview: HostOverview, look_up: LookUpIncidents | None) -> Baseline:
     """Return the incidents that were open before a record's run. The run itself looks them up, and saves them for later analyses."""
-    with contextlib.suppress(OSError, ValueError):
-        return incidents.read(record.files, BASELINE_FILE, Baseline)
+    if saved := incidents.saved_baseline(record.files):
+        return saved
     if look_up is None:
         return Baseline()
     baseline = look_up(cloud_of(record, overview))

@@ -74,9 +74,15 @@ class IncidentIndex:
         return [self._incidents[position] for position in sorted(positions)] or self._adopted_by(cause)
 
     def _adopted_by(self, cause: CauseEntry) -> list[Incident]:
+        """Return the oldest incident that a cause explains better, or whose other paths blamed the same host; or an empty list."""
         keys = set(map(entry_key, findings_of(cause)))
-        followed = (incident for incident in self._incidents if incident.id in self._follow_ups)
-        return [incident for incident in followed if not keys.isdisjoint(self._follow_ups[incident.id].adoptable)][:1]
+        host = _host_of_paths(cause)
+        for incident in self._incidents:
+            follow_up = self._follow_ups.get(incident.id)
+            has_same_host = bool(host) and incident.host_of_paths == host and bool(self._open_roots(incident))
+            if has_same_host or (follow_up and not keys.isdisjoint(follow_up.adoptable)):
+                return [incident]
+        return []
 
     def is_new_root(self, finding: FindingEntry) -> bool:
         """Return whether no incident has this finding as a root."""
@@ -113,6 +119,12 @@ def _identity(key: FindingKey) -> _Identity:
         return check, frozenset([subject.host]), subject.name
     name = "" if subject.kind == "pair" and subject.peer else subject.key or subject.name
     return check, frozenset([subject.host, subject.peer]), name
+
+
+def _host_of_paths(cause: CauseEntry) -> str:
+    """Return the host that a cause blames for the failures of several paths, or "". Which paths show its fault differs from run to run."""
+    is_about_paths = all(finding["subject"]["kind"] == "pair" for finding in cause["findings"])
+    return cause["group"] if is_about_paths and cause["grouped_by"] == "host" else ""
 
 
 def hosts_of(subject: Subject) -> set[str]:
@@ -239,8 +251,15 @@ def _opened(cause: CauseEntry, run: RunResults) -> Incident:
 def _described(incident: Incident, cause: NumberedCause, run: RunResults) -> Incident:
     """Return the incident with the title, impact and fix of its cause."""
     watch_s = seconds_to_watch(cause, run.diagnosis["timeline"], CheckDetails.of(run.diagnosis))
-    is_tentative = cause["certainty"] == "possible"
-    return replace(incident, title=cause["title"], impact=impact_of(cause), fix=cause["remedy"], watch_s=watch_s, is_tentative=is_tentative)
+    return replace(
+        incident,
+        title=cause["title"],
+        impact=impact_of(cause),
+        fix=cause["remedy"],
+        watch_s=watch_s,
+        is_tentative=cause["certainty"] == "possible",
+        host_of_paths=_host_of_paths(cause) or incident.host_of_paths,
+    )
 
 
 def _escalated(incident: Incident, cause: NumberedCause, run: RunResults) -> Incident:

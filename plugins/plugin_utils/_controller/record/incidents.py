@@ -126,6 +126,7 @@ class Incident(Struct, frozen=True, kw_only=True):
         critical_since: When the first run began in which it broke a function.
         first_record: The path of the record of the first run. If that is lost while it is open, the next one that shows it.
         roots: The findings that are not known to be fixed; empty once it has ended.
+        host_of_paths: The host that it blames for the failures of several paths; otherwise empty.
         is_tentative: Its cause was only possible, so it may turn out to be the symptom of another.
         watch_s: How long a run must watch to rule it out; 0 unless it is intermittent.
         ended: When the run that ended it began, or when the operator closed it.
@@ -148,6 +149,7 @@ class Incident(Struct, frozen=True, kw_only=True):
     critical_since: Time | None = None
     first_record: str
     roots: list[Root] = []
+    host_of_paths: str = ""
     is_tentative: bool = False
     watch_s: int = 0
     ended: Time | None = None
@@ -245,6 +247,12 @@ class Baseline(Struct, frozen=True):
     may_suppress: bool = False
     agent_ids: dict[str, str] = {}
 
+    @property
+    def paths(self) -> list[tuple[str, str]]:
+        """The (host, peer) of each root that is about a path between two hosts."""
+        subjects = (root.subject for incident in self.incidents for root in incident.roots)
+        return [(subject.host, subject.peer) for subject in subjects if subject.kind == "pair" and subject.peer]
+
 
 def read(directory: Directory, name: str, kind: type[T]) -> T:
     """Read an IncidentLog or a Baseline.
@@ -261,6 +269,14 @@ def read(directory: Directory, name: str, kind: type[T]) -> T:
     if any(not incident.ended and not incident.roots for incident in content.incidents):
         raise ValueError("an open incident has no roots")
     return content
+
+
+def saved_baseline(record: Directory) -> Baseline | None:
+    """Return the baseline in a record, or None if it has none that can be read."""
+    try:
+        return read(record, BASELINE_FILE, Baseline)
+    except (OSError, ValueError):
+        return None
 
 
 def write(directory: Directory, name: str, content: IncidentLog | Baseline) -> None:

@@ -202,3 +202,15 @@ A disk that is too slow for ZooKeeper:
   fail: [nsdb.zookeeper.session@compute1, nsdb.zookeeper.session@gw1]
   causes: []
   warnings: [zookeeper.log.errors@zk1]
+Pings and path probes notice one host's loss on different paths:
+  fail:
+    - "underlay.ping.quality@compute1>compute2"
+    - "underlay.ping.quality@compute1>gw1"
+    - {select: "underlay.paths.delivery@compute1>compute3", loss: scattered}
+  causes: [[underlay.ping.quality@compute1]]
+A host loses a few pings, and one of its paths loses whole flows:
+  fail:
+    - "underlay.ping.quality@compute1>compute2"
+    - "underlay.ping.quality@compute1>gw1"
+    - {select: "underlay.paths.delivery@compute1>compute3", loss: whole_flows}
+  causes: [[underlay.ping.quality@compute1, underlay.paths.delivery@compute1]]

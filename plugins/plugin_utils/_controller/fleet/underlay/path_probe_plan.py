@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from itertools import chain
 from typing import Annotated
 
@@ -68,6 +68,12 @@ def assume_no_labels() -> dict[str, str]:
     return {}
 
 
+@intermediate("incident_paths")
+def assume_no_incidents() -> Callable[[], list[tuple[str, str]]]:
+    """Return a function that lists no path. A recorded run overrides it with the (host, peer) pairs of its open incidents."""
+    return list
+
+
 @intermediate("racks")
 def racks_by_host(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], rack_labels: Mapping[str, str]) -> dict[str, str]:
     """Return the rack of each host that has a label or an address in a subnet of the tunnels. Without a label, that subnet is the rack.
@@ -106,11 +112,16 @@ def zones_to_probe(fleet: Fleet, endpoints: list[Endpoint], rack_labels: Mapping
 
 @fleet_fact("path_probe_plan")
 def build_path_probe_plan(
-    fleet: Fleet, probed_zones: list[ProbedZone], tunnel_pairs: Iterable[TunnelPair] | None, largest_tunnel_packet: int | None
+    fleet: Fleet,
+    probed_zones: list[ProbedZone],
+    tunnel_pairs: Iterable[TunnelPair] | None,
+    largest_tunnel_packet: int | None,
+    incident_paths: Callable[[], list[tuple[str, str]]],
 ) -> Built[list[Prober]]:
     """List each host's part in the path probes of each zone."""
     pinged = list(tunnel_pairs or ())
-    return [prober for zone in probed_zones for prober in _plan_zone(fleet, zone, pinged, largest_tunnel_packet)], about()
+    paths = incident_paths()
+    return [prober for zone in probed_zones for prober in _plan_zone(fleet, zone, pinged, largest_tunnel_packet, paths)], about()
 
 
 def members_to_probe(fleet: Fleet, zone: ProbedZone) -> list[Endpoint]:
@@ -119,8 +130,14 @@ def members_to_probe(fleet: Fleet, zone: ProbedZone) -> list[Endpoint]:
     return [] if zone.is_certain and _has_one_path(fleet, able) else able
 
 
-def _plan_zone(fleet: Fleet, zone: ProbedZone, pinged: Sequence[TunnelPair], largest_tunnel_packet: int | None) -> list[Prober]:
-    """Return the parts of those members of a zone that send or count."""
+def _plan_zone(
+    fleet: Fleet,
+    zone: ProbedZone,
+    pinged: Sequence[TunnelPair],
+    largest_tunnel_packet: int | None,
+    incident_paths: Iterable[tuple[str, str]],
+) -> list[Prober]:
+    """Return the parts of those members of a zone that send or count. Only a probe of its own path can end an incident."""
     members = members_to_probe(fleet, zone)
     if not members:
         return []
@@ -130,7 +147,8 @@ def _plan_zone(fleet: Fleet, zone: ProbedZone, pinged: Sequence[TunnelPair], lar
     by_rack = group_by(sorted(probers), zone.racks.__getitem__)
     losing = ((pair.host, pair.peer) for pair in pinged if lost_pings(pair) and probers.keys() >= {pair.host, pair.peer})
     suspects = sorted(losing, key=lambda pair: zone.racks[pair[0]] != zone.racks[pair[1]])  # the sample leaves out the inside of a rack
-    _assign(probers, sample_pairs([by_rack[rack] for rack in sorted(by_rack)]), suspects)
+    followed_up = (path for path in incident_paths if probers.keys() >= set(path))
+    _assign(probers, chain(sample_pairs([by_rack[rack] for rack in sorted(by_rack)]), followed_up), suspects)
     if not port:
         _mark_optional_peers(probers.values(), pinged)
     return [prober for prober in probers.values() if prober.peers or prober.senders]

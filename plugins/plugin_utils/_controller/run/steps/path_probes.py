@@ -76,4 +76,6 @@ def _is_wanted(run: RunState) -> bool:
 
 @without_garbage_collection()
 def _plan(run: RunState) -> list[Prober]:
-    return run.analysis.facts.fleet_facts["path_probe_plan"] or []
+    analysis = run.analysis
+    analysis.look_up_incidents()
+    return analysis.facts.fleet_facts["path_probe_plan"] or []
