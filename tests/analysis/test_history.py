@@ -338,7 +338,7 @@ def test_a_comparison_that_passes_for_lack_of_hosts_is_no_fix(cloud):
     run_generated(("S36",), 10, cloud.directory)
     run_generated(("S36",), 11, cloud.directory, unresponsive("zk1"))
     run_generated(("S36",), 12, cloud.directory, NotInInventory(["zk1", "zk2"]), left_out=2)
-    assert endings(cloud)[0] == "open"
+    assert endings(cloud) == ["open"]
 
 
 def test_a_comparison_confirms_a_fix_although_one_of_many_hosts_is_silent(cloud):
@@ -355,6 +355,15 @@ def test_an_incident_goes_on_when_its_true_cause_comes_into_view(blind_spot, clo
     assert [(incident.id, incident.title) for incident in open_incidents(cloud.directory)] == [(first.id, cause["title"])]
     run_generated((), 12, cloud.directory)
     assert endings(cloud) == ["fixed"]
+
+
+def test_an_incident_goes_on_while_a_symptom_outlasts_its_cause(cloud):
+    """The root is moved to a healthy host, where it passes. Then the former symptom is the cause: NSDB shows a dead agent."""
+    run_generated(("S25",), 10, cloud.directory)
+    edit_roots(cloud.directory, lambda root: replace(root, subject=replace(root.subject, host="compute01"), hosts=("compute01",)))
+    [cause] = run_generated(("S25",), 11, cloud.directory, unresponsive("compute03"))["causes"]
+    assert [incident.title for incident in log_in(cloud.directory).incidents] == [cause["title"]]
+    assert endings(cloud) == ["open"]
 
 
 def test_lost_redundancy_is_not_critical_because_a_run_left_out_the_other_servers(cloud):

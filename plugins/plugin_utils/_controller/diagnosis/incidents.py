@@ -17,7 +17,7 @@ from ..record.diagnosis import CauseEntry, Diagnosis, FindingEntry, FixOutcome, 
 from ..record.incidents import Ending, Incident, IncidentLog, PastRun, Root
 from ..texts import t
 from .check_details import CheckDetails
-from .entries import FindingKey, entry_key, findings_of, impact_of, subject_of
+from .entries import FindingKey, entry_key, findings_of, impact_of, subject_of, symptoms_of
 from .intermittent import seconds_to_watch
 from .verdict import is_narrowed
 
@@ -28,6 +28,7 @@ _KEPT = timedelta(days=30)  # how long ended incidents and past runs stay in the
 _MAX_ENDED = 500
 _MAX_RUNS = 1000
 _MAX_VM_NAMES = 20
+_MAX_SYMPTOMS = 1000
 _ENDINGS: dict[str, Ending] = {"fixed": "fixed", "unseen": "unseen", "suppressed": "suppressed", "gone": "gone"}
 
 Outcome = FixOutcome | Literal["present"]
@@ -74,13 +75,17 @@ class IncidentIndex:
         return [self._incidents[position] for position in sorted(positions)] or self._adopted_by(cause)
 
     def _adopted_by(self, cause: CauseEntry) -> list[Incident]:
-        """Return the oldest incident that a cause explains better, or whose other paths blamed the same host; or an empty list."""
+        """Return the oldest incident whose fault a cause only describes differently, or an empty list."""
         keys = set(map(entry_key, findings_of(cause)))
+        roots = set(map(_digest, cause["findings"]))
         host = _host_of_paths(cause)
         for incident in self._incidents:
             follow_up = self._follow_ups.get(incident.id)
+            if follow_up is None:
+                continue
             has_same_host = bool(host) and incident.host_of_paths == host and bool(self._open_roots(incident))
-            if has_same_host or (follow_up and not keys.isdisjoint(follow_up.adoptable)):
+            symptom_remains = follow_up.outcome not in ("present", "unchecked") and not roots.isdisjoint(incident.symptoms)
+            if has_same_host or symptom_remains or not keys.isdisjoint(follow_up.adoptable):
                 return [incident]
         return []
 
@@ -88,18 +93,15 @@ class IncidentIndex:
         """Return whether no incident has this finding as a root."""
         return _identity(entry_key(finding)) not in self._positions
 
-    def suspected_of(self, cause: CauseEntry, is_narrowed_run: bool) -> Incident | None:
-        """Return the oldest incident that the run could not check and of which a cause may be a symptom.
-
-        A narrowed run may not even know of the checks or hosts that would explain it, so there the incident's earlier symptoms count too.
-        """
+    def suspected_of(self, cause: CauseEntry) -> Incident | None:
+        """Return the oldest incident that the run could not check, and of which a cause was or may be a symptom."""
         suspects = {(suspect["check"], host) for suspect in cause["may_follow_from"] for host in suspect["hosts"] or [""]}
-        checks = {finding["check"] for finding in cause["findings"]}
+        roots = set(map(_digest, cause["findings"]))
         for incident in self._incidents:
             if self._outcome(incident) != "unchecked":
                 continue
             could_explain = any((check, subject.host) in suspects for check, subject in self._open_roots(incident))
-            if could_explain or (is_narrowed_run and checks.issubset(incident.symptom_checks)):
+            if could_explain or roots.issubset(incident.symptoms):
                 return incident
         return None
 
@@ -119,6 +121,12 @@ def _identity(key: FindingKey) -> _Identity:
         return check, frozenset([subject.host]), subject.name
     name = "" if subject.kind == "pair" and subject.peer else subject.key or subject.name
     return check, frozenset([subject.host, subject.peer]), name
+
+
+def _digest(finding: FindingEntry) -> str:
+    """Return a short hash of a finding's identity, so that a thousand of them take little space."""
+    check, hosts, name = _identity(entry_key(finding))
+    return hashlib.sha256(ascii((check, sorted(hosts), name)).encode()).hexdigest()[:10]
 
 
 def _host_of_paths(cause: CauseEntry) -> str:
@@ -214,7 +222,7 @@ def _seen_by(run: RunResults, log: IncidentLog, followed_up: Mapping[str, Incide
         if continued := index.continued_by(cause):
             latest = [seen.get(incident.id) or followed_up[incident.id] for incident in continued]
             seen |= {incident.id: incident for incident in _continued(latest, cause, run)}
-        elif suspect := index.suspected_of(cause, run.is_narrowed):
+        elif suspect := index.suspected_of(cause):
             if not run.is_narrowed:
                 seen[suspect.id] = _escalated(seen.get(suspect.id) or followed_up[suspect.id], cause, run)
         elif not ended_meanwhile.continued_by(cause):  # otherwise, this run's evidence is older than the end
@@ -267,6 +275,7 @@ def _escalated(incident: Incident, cause: NumberedCause, run: RunResults) -> Inc
     impact = cause["impact"]
     # A run that has left out hosts cannot tell whether they make up for the broken one.
     breaks_function = impact["functions"] and not run.diagnosis["coverage"]["scope"]["hosts_left_out"]
+    symptoms = dict.fromkeys([*map(_digest, symptoms_of(cause)), *incident.symptoms])
     vms = dict.fromkeys([*incident.vms, *(vm["name"] for vm in impact["vms"])])
     return replace(
         incident,
@@ -274,7 +283,7 @@ def _escalated(incident: Incident, cause: NumberedCause, run: RunResults) -> Inc
         vms=list(vms)[:_MAX_VM_NAMES],
         affected_hosts=sorted({*incident.affected_hosts, *impact["hosts"]}),
         functions=list(dict.fromkeys([*incident.functions, *impact["functions"]])),
-        symptom_checks=sorted({*incident.symptom_checks, *(group["check"] for group in cause["symptoms"])}),
+        symptoms=list(symptoms)[:_MAX_SYMPTOMS],
         critical_since=incident.critical_since or (run.started if breaks_function else None),
         revision=incident.revision + 1,
     )

@@ -120,7 +120,7 @@ class Incident(Struct, frozen=True, kw_only=True):
         vm_count: The most VMs that it has affected at once. `vms` has the names of the first few.
         affected_hosts: The hosts of all VMs that it has affected.
         functions: The functions of the cloud that it has broken at any time.
-        symptom_checks: The checks whose findings it has explained at any time.
+        symptoms: A hash of each of the latest findings that it has explained.
         first_seen: When the first run that found it began.
         last_seen: When the last run that found it ended.
         critical_since: When the first run began in which it broke a function.
@@ -143,7 +143,7 @@ class Incident(Struct, frozen=True, kw_only=True):
     vms: list[str] = []
     affected_hosts: list[str] = []
     functions: list[str] = []
-    symptom_checks: list[str] = []
+    symptoms: list[str] = []
     first_seen: Time
     last_seen: Time
     critical_since: Time | None = None
@@ -163,7 +163,7 @@ class Incident(Struct, frozen=True, kw_only=True):
 
     def end(self, ending: Ending, time: datetime, reason: str = "") -> Incident:
         """Return the incident as ended."""
-        return replace(self, roots=[], ended=time, ending=ending, reason=reason, revision=self.revision + 1)
+        return replace(self, roots=[], symptoms=[], ended=time, ending=ending, reason=reason, revision=self.revision + 1)
 
 
 class PastRun(Struct, frozen=True, order=True, array_like=True):
