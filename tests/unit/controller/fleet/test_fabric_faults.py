@@ -16,6 +16,7 @@ from tests.support.checks.fabric_model import Fabric, Loss, Path, everywhere, le
 SMALL = Fabric(racks=4, hosts=3, leaves=1, spines=4)
 DUAL_HOMED = SMALL._replace(leaves=2)  # r1 has the leaves 2 and 3
 NUMBERED = SMALL._replace(is_numbered=True)
+ONE_PATH = Fabric(racks=2, hosts=3, leaves=1, spines=1)
 SEEDS = range(10)  # each one hashes the flows to other paths
 
 
@@ -26,6 +27,10 @@ def on_uplink(path: Path) -> tuple[float, float, float, float]:
 
 def on_leaf(leaf: int) -> Loss:
     return lambda path: (0, float(path.first_leaf == leaf), 0, float(path.last_leaf == leaf))
+
+
+def on_sender(host: str) -> Loss:
+    return lambda path: (0.05 * (path.sender.host == host), 0, 0, 0)
 
 
 def together(*losses: Loss) -> Loss:
@@ -52,6 +57,8 @@ FAULTS = {
     "one of two leaves": (DUAL_HOMED, on_leaf(2), [("switch", leaf_address(2))]),
     "the only leaf": (SMALL, on_leaf(1), [("rack", "r1")]),
     "a host's cable": (SMALL, lambda path: (0.05 * ("r0h1" in (path.sender.host, path.receiver.host)), 0, 0, 0), [("host", "r0h1")]),
+    "one direction of a host's cable, with one path": (ONE_PATH, on_sender("r0h1"), [("host", "r0h1")]),
+    "the only link of a rack": (ONE_PATH, on_link(0, 0, 0.05), [NETWORK]),
     "a lost route": (SMALL, lambda path: (0, float({path.sender.rack, path.receiver.rack} == {"r0", "r3"}), 0, 0), [("racks", "r0", "r3")]),
     "everything a little": (SMALL, everywhere(0.05), [NETWORK]),
     "a spine with an address on each link": (NUMBERED, on_spine(3, 1), [("switch", "10.3.0.0")]),

@@ -29,7 +29,7 @@ _CHANCE_OF_FALSE_ALARM = 0.006
 _CHANCE_OF_FALSE_PART = 0.02  # for all parts together
 _LEAST_ODDS_RATIO = 5
 _NEARLY_ALL = 0.9
-_SEVERAL_PEERS = 3
+_SEVERAL_PEERS = 2  # the sample gives each host two
 _MOST_FAULTS = 3  # more are likelier to be one that we cannot see
 
 
