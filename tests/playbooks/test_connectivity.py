@@ -11,6 +11,7 @@ import pytest
 
 from tests.support.records import unpack
 from tests.support.runs.in_process import InProcess
+from tests.support.runs.live_runs import count_replays_as_live
 from tests.support.runs.runner import EXIT_ERROR, EXIT_FAILED, EXIT_OK, AnsibleRunner
 
 AGENT_ADDRESSES = {"compute1": "192.0.2.11", "compute2": "192.0.2.12", "gw1": "192.0.2.21"}
@@ -96,7 +97,8 @@ def test_a_test_with_only_one_agent_is_incomplete(in_process: InProcess) -> None
     assert ended.code == EXIT_FAILED and "sent no packet through a tunnel" in ended.lines[-1], ended.output
 
 
-def test_only_another_connectivity_test_confirms_that_its_fault_is_fixed(in_process: InProcess) -> None:
+def test_only_another_connectivity_test_confirms_that_its_fault_is_fixed(in_process: InProcess, monkeypatch: pytest.MonkeyPatch) -> None:
+    count_replays_as_live(monkeypatch)
     set_up_fleet(in_process, "tcp-dropped")
     assert in_process.play("connectivity").code == EXIT_FAILED
     [confirm_command] = in_process.last_diagnosis()["causes"][0]["confirm"]

@@ -20,6 +20,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 
 from tests.support.records import unpack
 from tests.support.runs.in_process import InProcess
+from tests.support.runs.live_runs import count_replays_as_live
 from tests.support.runs.replays import BROKEN_FLEET, BROKEN_RECORD, HEALTHY_FLEET, HEALTHY_RECORD, fleet_replaying
 from tests.support.runs.runner import DEFAULT_CALLBACK, EXIT_FAILED, EXIT_OK, PATIENCE_S, VERDICT_CODES, AnsibleRunner, read_json
 
@@ -156,7 +157,8 @@ def test_a_replay_records_the_same_evidence_as_its_source(in_process: InProcess,
         assert evidence_of(host, in_process.records()[-1]) == evidence_of(host, live_record) != {}
 
 
-def test_the_printed_command_keeps_the_options_and_confirms_a_fix(in_process: InProcess) -> None:
+def test_the_printed_command_keeps_the_options_and_confirms_a_fix(in_process: InProcess, monkeypatch: pytest.MonkeyPatch) -> None:
+    count_replays_as_live(monkeypatch)
     cloud = shutil.copytree(BROKEN_RECORD, in_process.path / "cloud")
     options = "midonet_record_dir=elsewhere underlay_time_offset_fail_s=0.9"
     broken = in_process.playbook("troubleshoot", *fleet_replaying(cloud), "-e", options, "-v")

@@ -12,6 +12,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import facts_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 
+from tests.support.runs.live_runs import count_replays_as_live
 from tests.support.runs.replays import HEALTHY_RECORD, fleet_replaying, replay
 from tests.support.runs.runner import EXIT_ERROR, EXIT_FAILED
 
@@ -52,7 +53,8 @@ def test_another_host_reads_nsdb_in_place_of_the_api_host(in_process, cloud, lim
     assert ("zk1", NSDB) in [(source["host"], source["command_id"]) for source in findings["topology.router.state"]["evidence"]]
 
 
-def test_a_disabled_router_is_not_called_fixed_when_nsdb_can_no_longer_be_read(in_process, cloud):
+def test_a_disabled_router_is_not_called_fixed_when_nsdb_can_no_longer_be_read(in_process, cloud, monkeypatch):
+    count_replays_as_live(monkeypatch)
     in_process.playbook("troubleshoot", *cloud, "-e", "midonet_layers=topology")
     Record.open(in_process.path / "cloud").forget_outputs("zk1", [NSDB])
     ended = in_process.playbook("troubleshoot", *cloud, "-e", "midonet_layers=topology")

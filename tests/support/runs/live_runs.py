@@ -14,7 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.incident_store import IncidentStore
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.state import RunState
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import incidents
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import incidents, path_probes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Diagnosis
 from msgspec.structs import replace
 from run_states import state_of
@@ -25,6 +25,7 @@ RUN_LENGTH = timedelta(minutes=1)
 def count_replays_as_live(monkeypatch: pytest.MonkeyPatch) -> None:
     """Let the playbooks that run in this process treat replayed hosts as if they had been contacted."""
     monkeypatch.setattr(Inventory, "is_replay", property(lambda _self: False, lambda _self, _value: None), raising=False)
+    monkeypatch.setattr(path_probes, "_is_wanted", lambda _run: False)  # as in any replay, round 1 copies the recorded probes
 
 
 def dated(record: Record, start: datetime) -> Record:
