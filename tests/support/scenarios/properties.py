@@ -16,6 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.an
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.findings import with_suppression
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.root_causes import find_causes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import diagnosis as build_diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.entries import entry_key
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.incidents import RunResults, updated
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.waivers import WaiverRule
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.incidents import Cloud, IncidentLog, encode
@@ -43,7 +44,8 @@ def the_next_run_can_read_the_incidents(run: ScenarioRun) -> None:
     now = datetime.datetime.now(datetime.timezone.utc)
     results = RunResults(run.diagnosis, now, now, "record", run.analysis.record.hosts(), False, baseline=[], follow_ups={})
     log = updated(IncidentLog(id="0" * 8, cloud=Cloud([], {}), incidents=[], runs=[]), results)
-    assert len(log.open_incidents) == len(run.diagnosis["causes"])
+    # Causes with the same check and subject cannot be followed up separately, so they share an incident.
+    assert len(log.open_incidents) == len({entry_key(cause["findings"][0]) for cause in run.diagnosis["causes"]})
     assert msgspec.convert(json.loads(encode(log)), IncidentLog) == log
 
 
