@@ -112,7 +112,7 @@ def last_healthy(directory: Path) -> str:
     newest = sorted(diagnoses, reverse=True)[:_RECORDS_SEARCHED]
     for file in newest:
         with contextlib.suppress(OSError, ValueError, KeyError, TypeError):
-            # These two keys are the same in every format, so the diagnosis needs no upgrade, and a newer version's record is kept too.
+            # These two keys are the same in every format, so the record of an older or newer version is kept too.
             content, _truncated = Directory(file.parent).read(file.name, cap=JSON_CAP)
             verdict = json.loads(content)["verdict"]
             if verdict["outcome"] in ("healthy", "unexplained") and verdict["scope"] == "":
