@@ -1,6 +1,6 @@
 # Everything that a developer or a newcomer does with this tree. `make help-all` lists it.
 #
-# PYTHON=…   the interpreter for the virtual environments (3.11 or newer); looked for when not given
+# PYTHON=…   the interpreter for the virtual environments (3.15 or newer); looked for when not given
 # MIDONET_LAB=…  which lab, when several are up side by side (default: "default")
 # ARGS=…     more arguments for ansible-playbook (demo, diagnose), pytest (quick, units, pins) or the script (demo-real, lab, bench, same)
 # BASE=…     the commit or branch that quick, test, same and bench compare with, or whose tests mutants measures
@@ -26,23 +26,6 @@ endif
 # Steps that may run side by side print one after the other.
 sync := $(if $(filter output-sync,$(.FEATURES)),--output-sync=target)
 
-# The oldest ansible-core that each Python can drive; the newest is what requirements/run.txt pins.
-oldest_3.11 := 2.16
-oldest_3.12 := 2.16
-oldest_3.13 := 2.18
-oldest_3.14 := 2.20
-python_version = $(shell .venv/bin/python -c 'import sys; print("%d.%d" % sys.version_info[:2])')
-oldest = $(or $(oldest_$(python_version)),2.22)
-
-# The Python for each ansible-core that `make matrix` covers.
-pythons_2.16 := 3.12 3.11
-pythons_2.18 := 3.13 3.12 3.11
-pythons_2.19 := 3.13 3.12 3.11
-pythons_2.20 := 3.13 3.12 3.14
-pythons_2.21 := 3.13 3.12 3.14
-pythons_2.22 := 3.13 3.14
-matrix := 2.16 2.19 2.20 2.21 2.22
-
 quick_linters := generated density imports shellcheck changelog ruff
 slow_linters := ansible-lint mypy docs importer yamllint
 
@@ -52,8 +35,8 @@ side_by_side = -n $$(($$(getconf _NPROCESSORS_ONLN) + $(waiting))) --dist workst
 
 when_idle = $(if $(shell chrt --idle 0 echo yes 2>/dev/null),chrt --idle 0,nice -n 19)
 
-.PHONY: help help-all setup demo quick test test-all lint ruff density mypy imports yamllint ansible-lint changelog docs importer generated generate shellcheck sanity artefact release units units-oldest accuracy bench live kernel \
-	lab lab-stress molecule matrix setup-test farm clean FORCE
+.PHONY: help help-all setup demo quick test test-all lint ruff density mypy imports yamllint ansible-lint changelog docs importer generated generate shellcheck sanity artefact release units accuracy bench live kernel \
+	lab lab-stress molecule setup-test farm clean FORCE
 
 first_targets := setup demo demo-real diagnose docs quick test pins generate release clean help-all
 describe = sed -n "s/^\($(1)\):.*\#\# /\1|/p" Makefile | awk -F'|' '{ printf "  make %-14s %s\n", $$1, $$2 }'
@@ -94,21 +77,19 @@ test: .venv/.lint ## the quick linters, the unit tests, a sample of the scenario
 times := .cache/gate-times
 timed = $(addprefix timed-,$(1))
 
-test-all: setup-test ## the gate: all linters and tests, with sanity, the tarball, molecule, the oldest ansible-core, kernel, and as root live
+test-all: setup-test ## the gate: all linters and tests, with sanity, the tarball, molecule, kernel, and as root live
 	@rm -f $(times)
 	@tools/timed.sh $(times) "the whole gate" $(MAKE) gate-parts; code=$$?; echo "The parts of the gate, some side by side:"; cat $(times); exit $$code
 
-# Sanity and the tarball each run with one ansible-core here, and with all in `make matrix`.
 # The live tests mostly wait, but have deadlines. So the linters beside them get only the processor time that nothing else wants.
 .PHONY: gate-parts lint-when-idle
 gate-parts:
-	@$(MAKE) -j2 -k $(sync) $(call timed,kernel $(quick_linters) artefact-oldest molecule)
+	@$(MAKE) -j2 -k $(sync) $(call timed,kernel $(quick_linters) artefact molecule)
 	@$(MAKE) timed-units ARGS=--durations=15
-	@$(MAKE) timed-units-oldest
 	@$(MAKE) -j2 -k $(sync) timed-live lint-when-idle
 
 lint-when-idle:
-	@$(when_idle) $(MAKE) -j2 -k $(sync) $(call timed,sanity-newest $(slow_linters))
+	@$(when_idle) $(MAKE) -j2 -k $(sync) $(call timed,sanity $(slow_linters))
 
 timed-%: FORCE
 	@tools/timed.sh $(times) $* $(MAKE) $*
@@ -170,25 +151,14 @@ generate: .venv/.run ## regenerate role READMEs, argument specs, the fields read
 	.venv/bin/python tools/generate_info_modules.py
 	.venv/bin/python tools/generate_diagnosis_schema.py
 
-sanity: sanity-oldest sanity-newest ## ansible-test sanity with the oldest and the newest ansible-core
-
-sanity-newest: .venv/.lint
+sanity: .venv/.lint ## run ansible-test sanity
 	tools/sanity.sh .venv
 
-# Style is checked once, by the newest. `make matrix` runs every sanity test with every version.
-sanity-oldest: .venv-oldest
-	tools/sanity.sh .venv-$(oldest) --skip-test pylint --skip-test pep8 --skip-test yamllint
-
-artefact: artefact-oldest artefact-newest ## build, install and use the tarball with the oldest and the newest ansible-core
+artefact: .venv/.run ## build, install and use the tarball
+	tools/artefact.sh "$$(cat .cache/python)" requirements/run.txt
 
 release: .venv/.run ## build the tarball of this commit into releases/, with its checksum and the list of its dependencies
 	@tools/export.sh .cache/release && .venv/bin/python tools/release.py .cache/release releases && ls releases
-
-artefact-newest: .venv/.run
-	tools/artefact.sh "$$(cat .cache/python)" requirements/run.txt
-
-artefact-oldest: .venv/.run
-	tools/artefact.sh "$$(cat .cache/python)" requirements/core-$(oldest).txt
 
 units: .venv/.lint ## all tests but live, kernel and accuracy (ARGS="tests/unit/host -k ip_link" selects some)
 	.venv/bin/python -m pytest $(side_by_side) $(ARGS)
@@ -207,13 +177,6 @@ coverage: .venv/.lint ## run make units, and list the lines of plugins/ that no 
 
 mutants: .venv/.mutants ## count the mutants of a seeded sample that the tests of a commit kill (BASE=HEAD; long)
 	@.venv/bin/python tools/mutants/run.py $(or $(BASE),HEAD) $(ARGS)
-
-# The only tests whose outcome can depend on the version of Ansible: `make imports` keeps it out of all other packages.
-meets_ansible := tests/unit/controller/actions tests/unit/controller/report/test_html.py tests/unit/modules tests/integration/actions \
-	tests/integration/modules tests/playbooks
-
-units-oldest: .venv-oldest ## the tests that depend on Ansible, with the oldest ansible-core
-	.venv-$(oldest)/bin/python -m pytest $(side_by_side) -m "not newest_only" $(meets_ansible) $(ARGS)
 
 # By default the day's number, so that daily runs take turns with the long sweeps.
 SEED := $(shell echo $$(($$(date +%s) / 86400)))
@@ -273,23 +236,12 @@ molecule: $(addprefix molecule-,$(SCENARIO)) ## run the molecule scenarios repla
 molecule-%: .venv-molecule/.made FORCE
 	@tools/molecule.sh .venv-molecule $*
 
-matrix: .venv/.lint ## sanity, artefact and units with ansible-core 2.16, 2.19, 2.20, 2.21 and 2.22, where their Pythons exist
-	@for core in $(matrix); do $(MAKE) matrix-$$core || exit 1; done
-
-matrix-%: FORCE
-	@if python=$$(tools/find_python.sh $(pythons_$*)); then \
-		$(MAKE) .venv-$*/.test interpreter="$$python" && \
-		tools/sanity.sh .venv-$* && tools/artefact.sh "$$python" requirements/core-$*.txt && .venv-$*/bin/python -m pytest $(side_by_side) $(meets_ansible); \
-	else \
-		echo "matrix: ansible-core $* left out"; \
-	fi
-
 clean: ## remove all build output and caches, but keep records
 	rm -rf .venv .venv-* .build .cache .mypy_cache .ruff_cache .pytest_cache .ansible .import_linter_cache .hypothesis
 
 # --- environments -----------------------------------------------------------------------------------------------------
 
-setup-test: .venv/.lint .venv-oldest .venv-molecule/.made
+setup-test: .venv/.lint .venv-molecule/.made
 
 farm: FORCE
 	@tools/link_farm.sh
@@ -324,12 +276,4 @@ farm: FORCE
 
 .venv-bench/.made: .venv/.run requirements/bench.txt
 	@tools/venv.sh .venv-bench "$$(cat .cache/python)" requirements/bench.txt
-	@touch $@
-
-.PHONY: .venv-oldest
-.venv-oldest: .venv/.run
-	@$(MAKE) .venv-$(oldest)/.test interpreter="$$(cat .cache/python)"
-
-.venv-%/.test: requirements/core-%.txt requirements/test.txt requirements/connections.txt requirements/base.txt
-	@tools/venv.sh .venv-$* "$(interpreter)" requirements/core-$*.txt requirements/test.txt requirements/connections.txt
 	@touch $@

@@ -74,7 +74,6 @@ def real_records() -> dict[str, RealRecord]:
 def extract_recording(path: Path, directory: Path) -> list[str]:
     """Extract one of this repository's own archives into a directory, and return the names of its members."""
     with tarfile.open(path) as archive:
-        archive.extraction_filter = getattr(tarfile, "data_filter", None)  # Debian 12's Python 3.11.2 has no filters
         archive.extractall(directory)
         return archive.getnames()
 

@@ -37,7 +37,7 @@ minor_changes:
   - The playbook ``list_checks`` describes the checks, and the option ``midonet_checks`` runs only some of them.
   - Every option that takes a record also takes a tar archive, and the link ``records/latest`` points to the latest one.
   - The stdout callback ``midonet.diagnostics.json`` prints the result of any playbook as one JSON document.
-  - The controller needs the Python packages in ``meta/requirements.txt``. Hosts need none.
+  - The controller needs Python 3.15, ansible-core 2.22 and the packages in ``meta/requirements.txt``. Hosts need none.
   - The command ``make docs`` builds a searchable offline manual, with a reference of all playbooks, checks, modules and roles.
   - A run that is limited to some hosts, layers, checks or commands is at best ``partial``, and never ``healthy``.
   - A run refuses a record that it would ignore, a near miss of a layer's tag, and a guard that was given only another role's ``*_fail_on``.

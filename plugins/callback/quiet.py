@@ -53,16 +53,8 @@ def _runs_module(task: Any, *modules: str) -> bool:
 
 
 def _unpack(result: Any) -> tuple[dict[str, Any], str, Any]:
-    """Return a task result as (result data, host name, task).
-
-    The attributes are private in ansible-core 2.16 and public in 2.21, so both spellings are tried.
-    """
-    data = getattr(result, "result", None)
-    if data is None:
-        data = result._result
-    host = getattr(result, "host", None) or result._host
-    task = getattr(result, "task", None) or result._task
-    return data, host.get_name(), task
+    """Return a task result as (result data, host name, task)."""
+    return result.result, result.host.get_name(), result.task
 
 
 class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no types

@@ -116,7 +116,7 @@ attributes:
     support: full
     platforms: posix
     details:
-      - Needs Python 2.7 or 3.6+ on the host, in a version that your ansible-core supports.
+      - Needs a Python on the host that ansible-core supports there, which is 3.9 or newer.
 notes:
   - C(mm-dpctl) needs privileges; use C(become).
   - Never run C(ovs-dpctl) or C(ovs-appctl dpctl/...) on a MidoNet host. Even their show and dump commands can cut the agent off from

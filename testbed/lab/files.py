@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import os
 import shlex
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 from formats import old_logs
@@ -278,7 +278,7 @@ def _agent(host: Host, layer: Layer) -> None:
 
 def _old_log(host: Host) -> str:
     """Return the beginning of the agent's log: warnings and errors of the day before."""
-    yesterday = datetime.now(timezone.utc) - timedelta(days=1)
+    yesterday = datetime.now(UTC) - timedelta(days=1)
     entries = old_logs.of_agent(host.fleet.generation, is_gateway=host.role == "gateway")
     return "".join(f"{yesterday:%Y.%m.%d %H:%M:%S}.000 {level:<5} [main] {logger} -  {message}\n" for level, logger, message in entries)
 

@@ -13,14 +13,11 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
 from threading import Thread
-from typing import Any, TypeVar
+from typing import Any
 
 import msgspec
 
 from random_faults.errors import ExperimentError, HostLostError
-
-T = TypeVar("T")
-R = TypeVar("R")
 
 # Each module comes after those that it imports.
 MODULES = ("namespaces", "dhcp", "connections", "system", "main")
@@ -43,7 +40,7 @@ class Output(msgspec.Struct, frozen=True):
     succeeded: bool
 
 
-def in_parallel(function: Callable[[T], R], items: Iterable[T]) -> list[R]:
+def in_parallel[T, R](function: Callable[[T], R], items: Iterable[T]) -> list[R]:
     with ThreadPoolExecutor(32) as pool:
         return list(pool.map(function, items))
 

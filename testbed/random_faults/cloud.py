@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Annotated, Literal, TypeVar
+from typing import Annotated, Literal
 
 import yaml
 from lab.collection import Strict, convert
@@ -11,7 +11,6 @@ from msgspec import Meta, field
 
 from random_faults.errors import ExperimentError
 
-T = TypeVar("T")
 Command = Annotated[tuple[str, ...], Meta(min_length=1)]
 Name = Annotated[str, Meta(pattern=r"^[\w.-]{1,60}$", description="one word")]
 Address = Annotated[str, Meta(pattern=r"^\d+(\.\d+){3}$", description="an IPv4 address")]
@@ -77,7 +76,7 @@ class Cloud(Strict, frozen=True):
             raise ValueError(f"unknown endpoints: {', '.join(sorted(unknown))}")
 
 
-def load_yaml(path: Path, kind: type[T]) -> T:
+def load_yaml[T](path: Path, kind: type[T]) -> T:
     """Read and validate a hand-written file."""
     try:
         data = yaml.safe_load(path.read_text("utf-8"))

@@ -7,13 +7,11 @@ import math
 import random
 import re
 from collections.abc import Mapping, Sequence
-from typing import TypeVar
 
 import msgspec
 
 from random_faults.space import Header, Link, Space
 
-T = TypeVar("T")
 BUSY_LINK_SHARE = 0.92
 
 
@@ -54,10 +52,10 @@ class Dice(random.Random):
     def chance(self, probability: float) -> bool:
         return self.random() < probability
 
-    def entry(self, table: Mapping[str, T]) -> tuple[str, T]:
+    def entry[T](self, table: Mapping[str, T]) -> tuple[str, T]:
         return self.choice(sorted(table.items()))
 
-    def some(self, options: Sequence[T]) -> list[T]:
+    def some[T](self, options: Sequence[T]) -> list[T]:
         """Keep each option with a chance of one half."""
         return [option for option in options if self.chance(0.5)]
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from pathlib import Path
-from typing import Literal, TypeVar
+from typing import Literal
 
 import msgspec
 
@@ -55,7 +55,6 @@ class Stacked(msgspec.Struct, frozen=True, tag=True):
 
 
 Entry = Started | Screened | Diagnosed | Stacked
-E = TypeVar("E", bound=Entry)
 
 
 def say(text: str) -> None:
@@ -81,7 +80,7 @@ class Journal:
         with self._path.open("ab") as file:
             file.write(msgspec.json.encode(entry) + b"\n")
 
-    def entries(self, kind: type[E]) -> list[E]:
+    def entries[E: Entry](self, kind: type[E]) -> list[E]:
         return [entry for entry in self._entries if isinstance(entry, kind)]
 
     def screened(self) -> dict[str, Screened]:

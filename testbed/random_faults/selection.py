@@ -5,7 +5,6 @@ from __future__ import annotations
 import itertools
 from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
-from typing import TypeVar
 
 import msgspec
 
@@ -13,7 +12,6 @@ from random_faults.draws import Draw
 from random_faults.families import HOST_FAMILIES, UNCOUNTED_FAMILIES
 from random_faults.journal import Journal, Stacked
 
-T = TypeVar("T")
 STACK_SIZE = 10
 
 
@@ -25,7 +23,7 @@ class Counts(msgspec.Struct, frozen=True):
     uncounted: int = 12
 
 
-def halve(items: Sequence[T], is_clean: Callable[[Sequence[T]], bool]) -> None:
+def halve[T](items: Sequence[T], is_clean: Callable[[Sequence[T]], bool]) -> None:
     """Test a group, and the halves of every group that is not clean, down to single items."""
     if not items or is_clean(items) or len(items) == 1:
         return

@@ -13,13 +13,12 @@ import random
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from ipaddress import IPv4Network
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from simulator import layout
 from simulator.model import Fleet, Vm
 
 Row = dict[str, Any]
-Choice = TypeVar("Choice")
 
 
 class _Service(NamedTuple):
@@ -192,7 +191,7 @@ class _Cloud:
     def _happens(self, share: float) -> bool:
         return self._rng.random() < share
 
-    def _draw(self, weights: Mapping[Choice, int]) -> Choice:
+    def _draw[Choice](self, weights: Mapping[Choice, int]) -> Choice:
         return self._rng.choices(list(weights), list(weights.values()))[0]
 
     def _add(self, kind: str, project: str, **fields: object) -> Row:

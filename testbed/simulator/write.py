@@ -10,7 +10,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator
 from copy import deepcopy
 from dataclasses import dataclass, replace
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from functools import cache, cached_property
 from itertools import zip_longest
 from pathlib import Path
@@ -179,7 +179,7 @@ def manifest(fleet: Fleet) -> dict[str, object]:
 
 
 def _instant(seconds: float, zone: str) -> str:
-    return datetime.fromtimestamp(seconds, timezone.utc).strftime("%Y-%m-%dT%H:%M:%S") + zone
+    return datetime.fromtimestamp(seconds, UTC).strftime("%Y-%m-%dT%H:%M:%S") + zone
 
 
 def host_outputs(

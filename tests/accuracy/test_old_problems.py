@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -17,7 +17,7 @@ from simulator.model import STARTED, Fleet, Host
 
 pytestmark = pytest.mark.parametrize("size", [30, 300])
 
-NOW = datetime.fromtimestamp(STARTED, timezone.utc)
+NOW = datetime.fromtimestamp(STARTED, UTC)
 MAX_LINES = 60
 
 

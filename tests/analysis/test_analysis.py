@@ -215,7 +215,7 @@ def test_a_waiver_applies_until_the_day_of_the_run(record: Record) -> None:
 
 def test_waivers_expire_by_today_if_the_run_has_no_date(record: Record) -> None:
     record.update_manifest({"started": "yesterday"})
-    today = datetime.datetime.now(datetime.timezone.utc).date()
+    today = datetime.datetime.now(datetime.UTC).date()
     assert abs(Analysis(record).config.today - today) <= datetime.timedelta(days=1)  # midnight may pass
 
 

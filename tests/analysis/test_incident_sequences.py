@@ -10,7 +10,7 @@ from __future__ import annotations
 import os
 import random
 from dataclasses import dataclass, field
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
@@ -39,7 +39,7 @@ class Night:
 
     directory: Path
     chance: random.Random
-    time: datetime = datetime(2027, 1, 1, tzinfo=timezone.utc)
+    time: datetime = datetime(2027, 1, 1, tzinfo=UTC)
     faults: set[Fault] = field(default_factory=set)
     alerts: dict[Fault, set[tuple[str, ...]]] = field(default_factory=dict)
     overlapping: RunState | None = None

@@ -10,18 +10,6 @@ import pytest
 from tests.support.runs.in_process import InProcess
 from tests.support.runs.runner import AnsibleRunner, ForkServers
 
-# These files test what passes through Ansible's templating and its validation of arguments, also where they run in this process.
-_DEPEND_ON_ANSIBLE = ("test_ad_hoc.py", "test_refusals.py")
-
-
-@pytest.hookimpl(tryfirst=True)
-def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
-    """Mark the runs in this process as newest_only, because they test our own logic."""
-    for item in items:
-        is_ours = item.path.parent == Path(__file__).parent
-        if is_ours and "in_process" in item.fixturenames and item.path.name not in _DEPEND_ON_ANSIBLE:
-            item.add_marker("newest_only")
-
 
 @pytest.fixture(scope="session")
 def fork_servers(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ForkServers]:

@@ -107,14 +107,12 @@ def test_every_example_playbook_is_linked_and_has_a_test_below() -> None:
     assert all(f"(../examples/{name})" in PAGE for name in playbooks)
 
 
-@pytest.mark.newest_only
 def test_the_example_playbooks_find_nothing_in_a_healthy_fleet(ansible: AnsibleRunner) -> None:
     ended = run_example(ansible, "small_mtu.yml", str(EXAMPLES / "bgp_not_established.yml"), *HEALTHY_FLEET)
     assert ended.code == EXIT_OK, ended.output
     assert '"msg"' not in ended.output
 
 
-@pytest.mark.newest_only
 def test_the_example_small_mtu_lists_the_links_of_only_the_wrong_host(ansible: AnsibleRunner) -> None:
     record = Record.open(shutil.copytree(HEALTHY_RECORD, ansible.path / "record"))
     replaced("compute5", "underlay.ip_link", "UP,LOWER_UP> mtu 1500", "UP,LOWER_UP> mtu 1400")(record)
@@ -123,7 +121,6 @@ def test_the_example_small_mtu_lists_the_links_of_only_the_wrong_host(ansible: A
     assert (ended.code, messages_by_host) == (EXIT_OK, [("compute5", "eth0, eth1")]), ended.output
 
 
-@pytest.mark.newest_only
 def test_the_example_bgp_not_established_names_the_peer(ansible: AnsibleRunner) -> None:
     record = Record.open(shutil.copytree(HEALTHY_RECORD, ansible.path / "record"))
     # After a peer's uptime, the summary shows its number of prefixes, or else the state of its session.
@@ -133,7 +130,6 @@ def test_the_example_bgp_not_established_names_the_peer(ansible: AnsibleRunner) 
     assert re.search(r'"msg": "bgp-\w+: 203\.0\.113\.\d+ is active"', ended.output), ended.output
 
 
-@pytest.mark.newest_only
 def test_the_example_zookeeper_leader_fails_only_without_the_leader(ansible: AnsibleRunner) -> None:
     assert run_example(ansible, "zookeeper_leader.yml", *HEALTHY_FLEET).code == EXIT_OK
     [leader] = [file.parent.name for file in HEALTHY_RECORD.glob("hosts/zk*/zookeeper.evidence") if "Mode: leader" in file.read_text()]
@@ -142,7 +138,6 @@ def test_the_example_zookeeper_leader_fails_only_without_the_leader(ansible: Ans
     assert "The servers are follower, follower" in ended.output
 
 
-@pytest.mark.newest_only
 def test_the_example_facts_gathers_them_in_one_task(ansible: AnsibleRunner) -> None:
     """One "ok" is for gathering both Ansible's and MidoNet's facts. The only other task prints "msg", if the host has facts of an agent.
 
@@ -155,7 +150,6 @@ def test_the_example_facts_gathers_them_in_one_task(ansible: AnsibleRunner) -> N
     assert ended.output.count("ok: [compute1]") == 1 + tasks_that_printed
 
 
-@pytest.mark.newest_only
 def test_the_ad_hoc_commands_of_the_page_succeed(ansible: AnsibleRunner) -> None:
     assert len(QUERY_COMMANDS) == 4
     for command in QUERY_COMMANDS:

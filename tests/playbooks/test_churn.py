@@ -28,7 +28,6 @@ from tests.support.runs.in_process import InProcess
 from tests.support.runs.runner import EXIT_FAILED, EXIT_OK, AnsibleRunner
 
 pytestmark = [
-    pytest.mark.newest_only,
     pytest.mark.skipif(not zookeeper_server.is_installed(), reason="NOT RUN: needs Java and Debian's libzookeeper-java"),
 ]
 

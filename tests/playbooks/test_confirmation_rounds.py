@@ -29,7 +29,6 @@ def test_smoke_collects_again_until_a_booting_vm_is_up(ansible: AnsibleRunner) -
     assert [reading.path.name for reading in Record.open(ansible.records()[0]).confirmation_rounds()] == ["1", "2"]
 
 
-@pytest.mark.newest_only
 def test_a_role_passes_if_its_finding_is_gone_in_the_confirmation_round(ansible: AnsibleRunner) -> None:
     replay(ansible, record_with(ansible.path, VM_NOT_STARTED, HEALTHY).path)
     ended = ansible.own_playbook(

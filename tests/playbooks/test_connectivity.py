@@ -74,7 +74,6 @@ def test_an_awx_worker_runs_the_test_if_only_a_limit_excludes_hosts(in_process: 
     assert connectivity_evidence(in_process)
 
 
-@pytest.mark.newest_only
 def test_check_mode_only_says_what_it_would_create(ansible: AnsibleRunner) -> None:
     set_up_fleet(ansible, "healthy")
     ended = ansible.play("connectivity", "--check")
@@ -114,7 +113,6 @@ def test_only_another_connectivity_test_confirms_that_its_fault_is_fixed(in_proc
     assert with_test.code == EXIT_OK and TEST_PASSED in with_test.lines[-1], with_test.output
 
 
-@pytest.mark.newest_only
 @pytest.mark.parametrize(
     ("serial", "message"),
     [pytest.param(0, "routed TCP", id="it finds the fault"), pytest.param(2, "use it in a play without serial", id="it refuses batches")],

@@ -28,7 +28,6 @@ ONE_HOST_AND_LAYER = (*HEALTHY_FLEET, "--limit", "compute1", "--tags", "midonet_
 COLLECTION = "ansible_collections/midonet/diagnostics"
 CONTROLLER = "plugin_utils/_controller"
 AT_IMPORT = None
-newest_only = pytest.mark.newest_only
 
 PlantCrash = Callable[[str, str | None], None]
 
@@ -86,7 +85,7 @@ def test_a_crash_in_one_part_still_leaves_a_report(in_process: InProcess, monkey
 
 
 @pytest.mark.parametrize(
-    "path", [f"{CONTROLLER}/actions/collect.py", pytest.param(f"{CONTROLLER}/actions/transport.py", marks=newest_only)]
+    "path", [f"{CONTROLLER}/actions/collect.py", f"{CONTROLLER}/actions/transport.py"]
 )
 def test_collecting_code_that_cannot_be_imported_still_leaves_a_report(ansible: AnsibleRunner, plant_crash: PlantCrash, path: str) -> None:
     plant_crash(path, AT_IMPORT)
@@ -94,7 +93,6 @@ def test_collecting_code_that_cannot_be_imported_still_leaves_a_report(ansible: 
     assert ansible.last_diagnosis()["verdict"]["tool_failed"] is True
 
 
-@newest_only
 @pytest.mark.parametrize("function", ["act", AT_IMPORT], ids=["when it runs", "at import"])
 def test_a_crash_in_a_layers_task_leaves_a_report_and_a_traceback(ansible: AnsibleRunner, plant_crash: PlantCrash, function) -> None:
     plant_crash(f"{CONTROLLER}/actions/check.py", function)
@@ -113,10 +111,10 @@ def test_a_crash_in_an_action_that_leads_the_run_ends_it_with_one_line(in_proces
     ("path", "function"),
     [
         (f"{CONTROLLER}/actions/plan.py", AT_IMPORT),
-        pytest.param(f"{CONTROLLER}/run/steps/report.py", "diagnose", marks=newest_only),
-        pytest.param(f"{CONTROLLER}/run/steps/report.py", AT_IMPORT, marks=newest_only),
-        pytest.param(f"{CONTROLLER}/actions/verdict.py", AT_IMPORT, marks=newest_only),
-        pytest.param("module_utils/_host/facts.py", AT_IMPORT, marks=newest_only),
+        pytest.param(f"{CONTROLLER}/run/steps/report.py", "diagnose"),
+        pytest.param(f"{CONTROLLER}/run/steps/report.py", AT_IMPORT),
+        pytest.param(f"{CONTROLLER}/actions/verdict.py", AT_IMPORT),
+        pytest.param("module_utils/_host/facts.py", AT_IMPORT),
     ],
 )
 def test_a_crash_that_prevents_the_report_ends_the_run_with_one_line(
@@ -126,7 +124,6 @@ def test_a_crash_that_prevents_the_report_ends_the_run_with_one_line(
     assert_internal_error(ansible.playbook("smoke", *ONE_HOST_AND_LAYER))
 
 
-@pytest.mark.newest_only
 def test_a_role_does_not_pass_a_healthy_host_after_a_crash(ansible: AnsibleRunner, plant_crash: PlantCrash) -> None:
     plant_crash(f"{CONTROLLER}/fleet/underlay/filesystems.py", "build_used_filesystems")
     role = {"role": "midonet.diagnostics.zookeeper", "vars": {"zookeeper_fail_on": "fail"}}
@@ -150,9 +147,9 @@ def test_the_plugins_that_report_a_crash_do_not_import_the_analysis() -> None:
     [
         "action/plan.py",
         "action/collect.py",
-        pytest.param("action/check.py", marks=newest_only),
-        pytest.param("action/verdict.py", marks=newest_only),
-        pytest.param(f"{CONTROLLER}/actions/base.py", marks=newest_only),
+        "action/check.py",
+        "action/verdict.py",
+        f"{CONTROLLER}/actions/base.py",
     ],
 )
 def test_an_action_plugin_that_ansible_cannot_import_gives_no_verdict(ansible: AnsibleRunner, plant_crash: PlantCrash, path: str) -> None:

@@ -15,8 +15,6 @@ from tests.support import ROOT
 from tests.support.records import unpack
 from tests.support.runs.runner import read_json
 
-pytestmark = [pytest.mark.newest_only]
-
 SCHEMA = read_json(ROOT / "docs/reference/diagnosis.schema.json")
 # The published schema allows further fields, which would hide one that it does not describe.
 STRICT_SCHEMA = {**SCHEMA, "$defs": {name: {**entry, "additionalProperties": False} for name, entry in SCHEMA["$defs"].items()}}

@@ -52,7 +52,6 @@ def test_a_role_refuses_a_dry_run(in_process: InProcess) -> None:
     assert "midonet_dry_run only works" in in_process.refusal("role", {"midonet_dry_run": True}, role="connectivity")
 
 
-@pytest.mark.newest_only
 def test_a_module_refuses_a_dry_run(ansible: AnsibleRunner) -> None:
     play = {"hosts": "all", "vars": {"midonet_dry_run": True}, "tasks": [{"midonet.diagnostics.flows_info": {}}]}
     ended = ansible.own_playbook([play], "-i", "fleet.yml")

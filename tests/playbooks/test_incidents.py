@@ -8,7 +8,7 @@ import errno
 import json
 import shlex
 import shutil
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 from unittest.mock import Mock
@@ -214,7 +214,7 @@ def test_the_printed_command_closes_an_incident_that_no_run_can_check(timer: Tim
 
 def test_the_list_and_the_report_show_each_incident_and_the_periods_without_runs(in_process: InProcess) -> None:
     directory = in_process.path / "records"
-    night = datetime.now(timezone.utc).replace(second=0, microsecond=0) - timedelta(hours=5)
+    night = datetime.now(UTC).replace(second=0, microsecond=0) - timedelta(hours=5)
     for minutes, edits in [(0, []), (15, [FAULT]), (30, [SILENT]), (45, []), (299, [])]:
         start = night + timedelta(minutes=minutes)
         record = records.record_with(in_process.path / str(minutes), edits)

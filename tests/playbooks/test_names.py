@@ -76,7 +76,6 @@ def text_of_all_files(directory: Path) -> str:
     return "".join(file.read_text(errors="replace") for file in directory.rglob("*") if file.is_file())
 
 
-@pytest.mark.newest_only
 def test_a_name_is_resolved_by_the_compute_hosts_and_only_those_with_the_vm_are_recorded(cloud: Cloud, ansible: AnsibleRunner) -> None:
     shutil.copy(cloud.record / "hosts/compute01/vm.evidence", cloud.record / "hosts/compute02")  # both hosts have the VM's domain
     screen, record = cloud.locate(ansible, "t0/web1")

@@ -18,8 +18,6 @@ from tests.support.runs.logged_errors import HEALTHY_HOST, UNKNOWN_ERROR, Logged
 from tests.support.runs.replays import demo_replaying
 from tests.support.runs.runner import EXIT_ERROR, EXIT_FAILED, EXIT_OK, AnsibleRunner, read_json
 
-pytestmark = [pytest.mark.newest_only]
-
 # Saves what AWX would pass to the next job.
 ARTIFACTS_CALLBACK = """
 import json

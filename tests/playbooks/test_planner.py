@@ -106,7 +106,6 @@ def output_of(process: subprocess.Popen[bytes]) -> str:
     return process.communicate(timeout=PATIENCE_S)[0].decode()
 
 
-@pytest.mark.newest_only
 def test_no_process_outlives_a_run(ansible):
     """started() asserts it, here for the planner and its child."""
     with started(ansible, "troubleshoot", VERIFIES_IN_BACKGROUND) as process:
@@ -121,7 +120,6 @@ def assert_ended_early(ansible: AnsibleRunner) -> None:
     assert not list(ansible.path.glob(".ansible/tmp/ansible-local-*"))
 
 
-@pytest.mark.newest_only
 def test_a_killed_planner_leaves_a_record_and_the_command_that_analyses_it(ansible):
     with started(ansible, "troubleshoot", NEVER_VERIFIES, HANGS_IN_PLANNING) as process:
         os.kill(hanging_planner(ansible, process), signal.SIGKILL)
@@ -133,7 +131,6 @@ def test_a_killed_planner_leaves_a_record_and_the_command_that_analyses_it(ansib
     assert analysed.code == EXIT_FAILED and THEIR_FAULT in analysed.output, analysed.output
 
 
-@pytest.mark.newest_only
 def test_a_hanging_planner_is_stopped(ansible):
     """The watchdog's decision is planted, so that the test needs no clock. test_watchdog.py covers it."""
     impatient = "watchdog.POLL_S = 0.05; watchdog.Watchdog.poll = lambda self, record: 'planted' if os.path.exists('hangs') else ''"
@@ -149,7 +146,7 @@ def test_a_hanging_planner_is_stopped(ansible):
     ("signal_number", "callback"),
     [
         pytest.param(signal.SIGINT, "midonet.diagnostics.quiet", id="Ctrl-C"),
-        pytest.param(signal.SIGTERM, "default", id="SIGTERM", marks=pytest.mark.newest_only),
+        pytest.param(signal.SIGTERM, "default", id="SIGTERM"),
     ],
 )
 def test_an_interrupted_run_is_diagnosed(ansible, signal_number, callback):
@@ -163,7 +160,6 @@ def test_an_interrupted_run_is_diagnosed(ansible, signal_number, callback):
     assert not list(ansible.path.glob(".ansible/tmp/ansible-local-*"))
 
 
-@pytest.mark.newest_only
 def test_a_run_that_is_interrupted_after_its_last_collection_has_failed(ansible):
     """Its record is complete, so an analysis could end with 0."""
     options = ("-e", f"midonet_replay={HEALTHY_RECORD}")
@@ -176,7 +172,6 @@ def test_a_run_that_is_interrupted_after_its_last_collection_has_failed(ansible)
     assert_ended_early(ansible)
 
 
-@pytest.mark.newest_only
 def test_no_process_outlives_a_killed_ansible(ansible):
     with started(ansible, "troubleshoot", NEVER_VERIFIES, HANGS_IN_PLANNING) as process:
         hanging_planner(ansible, process)
@@ -195,7 +190,7 @@ def test_a_run_may_have_more_steps_than_there_are_plays(ansible):
 
 
 @pytest.mark.parametrize(
-    "options", [pytest.param((), id="all", marks=pytest.mark.newest_only), pytest.param(("--limit", "compute"), id="first host of a limit")]
+    "options", [pytest.param((), id="all"), pytest.param(("--limit", "compute"), id="first host of a limit")]
 )
 def test_a_host_whose_name_has_a_space_is_collected_in_both_rounds(ansible, options):
     ansible.write("fleet.yml", {"compute": {"hosts": {"rack 1": None}, "vars": {"ansible_connection": "local"}}})

@@ -54,7 +54,6 @@ def test_the_picture_shows_the_first_example_and_loads_nothing_from_the_web() ->
     assert "https:" not in picture
 
 
-@pytest.mark.newest_only
 def test_the_example_of_troubleshoot_finds_the_wrong_binding_in_a_replay(ansible: AnsibleRunner) -> None:
     ended = run(ansible, example_of("troubleshoot"))
     assert ended.code == EXIT_FAILED and "is bound to compute1" in ended.text, ended.output
@@ -67,7 +66,6 @@ def test_the_example_of_locate_gives_the_reason_once(in_process: InProcess) -> N
     assert ended.text.count("runs on gw1, but its port is bound to compute1") == 1
 
 
-@pytest.mark.newest_only
 def test_the_example_of_trace_gives_the_reason_once_in_24_lines(ansible: AnsibleRunner) -> None:
     ended = run(ansible, example_of("trace"))
     assert ended.code == EXIT_FAILED, ended.output
@@ -93,7 +91,6 @@ def test_the_examples_of_the_other_playbooks_pass(in_process: InProcess, playboo
     assert ended.code == EXIT_OK and expected in ended.text, ended.output
 
 
-@pytest.mark.newest_only
 @pytest.mark.parametrize(
     ("module", "table"),
     [

@@ -22,16 +22,15 @@ from tests.support.scenarios import schema, truth
 from tests.support.scenarios.runner import ScenarioRun
 
 SCENARIOS = schema.of_real_records()
-newest_only = pytest.mark.newest_only
 
 # One record for each playbook and exit code.
 ONE_OF_EACH_KIND = [
     pytest.param("demo-broken", marks=pytest.mark.representative, id="analyse fails"),
-    pytest.param("demo-healthy", marks=newest_only, id="analyse passes"),
+    pytest.param("demo-healthy", id="analyse passes"),
     pytest.param("demo-broken-locate", marks=pytest.mark.representative, id="locate fails"),
-    pytest.param("nova-ticket-works", marks=newest_only, id="locate passes"),
+    pytest.param("nova-ticket-works", id="locate passes"),
     pytest.param("neutron-group-lacks-ssh", marks=pytest.mark.representative, id="trace fails"),
-    pytest.param("healthy-trace-bridged", marks=newest_only, id="trace passes"),
+    pytest.param("healthy-trace-bridged", id="trace passes"),
 ]
 
 
@@ -106,7 +105,6 @@ def test_a_replay_of_locate_gets_its_truth_without_querying_nova(in_process: InP
 OUT_OF_SYNC = "cloud-changed-while-cluster-down"
 
 
-@newest_only
 def test_the_proof_of_a_difference_shows_the_object_in_neutron_and_in_midonet(ansible: AnsibleRunner, in_process: InProcess) -> None:
     replay(in_process, OUT_OF_SYNC)
     in_process.play("troubleshoot", "--become")

@@ -73,7 +73,6 @@ def test_a_limit_that_excludes_all_our_groups_is_refused(ansible):
     assert "--limit w1 matches no host in the groups" in ended.output
 
 
-@pytest.mark.newest_only
 def test_a_limit_that_matches_no_host_is_ansibles_own_error(ansible):
     assert ansible.play("troubleshoot", "--limit", "nosuch").code == 1
 
@@ -169,7 +168,6 @@ def test_compare_refuses_to_run_without_an_earlier_record(in_process, name, mess
     assert message in in_process.refusal("compare", {name: "nowhere"})
 
 
-@pytest.mark.newest_only
 def test_compare_gives_no_verdict_if_ansible_cannot_start_it(ansible):
     ended = ansible.playbook("compare", "-e", "ansible_connection=nosuch")
     assert ended.code not in VERDICT_CODES and "nosuch" in ended.output, ended.output
@@ -189,7 +187,6 @@ def test_a_role_refuses_a_wrong_option(in_process, name, value, message):
     assert message in in_process.refusal("role", {name: value}, role="zookeeper")
 
 
-@pytest.mark.newest_only
 def test_ansible_debug_is_refused_because_it_would_print_secrets(tmp_path):
     ansible = AnsibleRunner(tmp_path)  # without a fork server, which would print from its first import on
     ended = ansible.play("troubleshoot", ANSIBLE_DEBUG="1")
@@ -211,7 +208,7 @@ def test_an_unknown_connection_plugin_gives_no_verdict(ansible):
     [
         ("troubleshoot", "ansible_become_method=nosuch"),
         ("smoke", "ansible_host={{ nothing_of_this_name }}"),
-        pytest.param("gather", "ansible_become_method=nosuch", marks=pytest.mark.newest_only),
+        pytest.param("gather", "ansible_become_method=nosuch"),
     ],
 )
 def test_a_setting_that_keeps_ansible_from_every_host_gives_no_verdict(ansible, playbook, option):
@@ -220,7 +217,7 @@ def test_a_setting_that_keeps_ansible_from_every_host_gives_no_verdict(ansible, 
     assert "Ansible could not query any host: " in ended.output
 
 
-@pytest.mark.parametrize("tags", ["all", pytest.param("midonet_overlay", marks=pytest.mark.newest_only)])
+@pytest.mark.parametrize("tags", ["all", "midonet_overlay"])
 def test_skipping_the_tag_always_gives_no_verdict(ansible, tags):
     ended = ansible.play("smoke", "--skip-tags", "always", "--tags", tags)
     assert ended.code not in VERDICT_CODES, ended.output
@@ -239,7 +236,7 @@ def test_the_clones_configuration_refuses_an_inventory_that_is_only_partly_parse
     "task",
     [
         "Show the results of its checks",
-        *(pytest.param(task, marks=pytest.mark.newest_only) for task in ("End the play", "Set the exit code")),
+        *(pytest.param(task) for task in ("End the play", "Set the exit code")),
     ],
 )
 def test_starting_at_a_later_task_gives_no_verdict(ansible, task):

@@ -40,10 +40,10 @@ def bare_python(tmp_path_factory):
 @pytest.mark.parametrize(
     ("command", "callback"),
     [
-        pytest.param(PLAYBOOK, "default", id="action", marks=pytest.mark.newest_only),
+        pytest.param(PLAYBOOK, "default", id="action"),
         pytest.param(PLAYBOOK, "midonet.diagnostics.quiet", id="callback"),
         pytest.param((*AD_HOC, "midonet.diagnostics.bgp_info"), "default", id="info"),
-        pytest.param((*AD_HOC, "midonet.diagnostics.flows_info"), "default", id="flows", marks=pytest.mark.newest_only),
+        pytest.param((*AD_HOC, "midonet.diagnostics.flows_info"), "default", id="flows"),
         pytest.param(("inventory", "--list", "-i", str(ROOT / "inventories/cloud.midonet.yml")), "default", id="inventory"),
     ],
 )

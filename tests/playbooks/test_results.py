@@ -22,8 +22,6 @@ from tests.support.runs.in_process import InProcess
 from tests.support.runs.replays import BROKEN_RECORD
 from tests.support.runs.runner import EXIT_FAILED, read_json
 
-pytestmark = [pytest.mark.newest_only]
-
 EXAMPLES = ROOT / "docs" / "examples"
 CI = EXAMPLES / "ci"
 EARLIER_DIAGNOSIS = "/0/diagnosis.json"  # records/2*/diagnosis.json also matches earlier runs

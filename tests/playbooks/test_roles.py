@@ -8,8 +8,6 @@ import re
 import sys
 from pathlib import Path
 
-import pytest
-
 from tests.support.runs.replays import BROKEN_RECORD, HEALTHY_RECORD
 from tests.support.runs.runner import EXIT_FAILED, EXIT_OK, AnsibleRunner, read_json
 
@@ -58,7 +56,6 @@ def test_a_role_prints_commands_with_the_login_of_its_play(ansible: AnsibleRunne
     assert "ansible zk2 -i servers.yml --user ops --become -m" in ended.output, ended.output
 
 
-@pytest.mark.newest_only
 def test_a_role_fails_the_other_members_while_one_is_in_maintenance(ansible: AnsibleRunner) -> None:
     """Restarting another server would cost the quorum. midonet_maintenance also names a host that does not exist."""
     hosts = inventory(ansible, HEALTHY_RECORD, zookeeper=["zk1", "zk2", "zk3"], repair=["zk3"])

@@ -196,7 +196,6 @@ def test_a_closed_pipe_does_not_change_the_exit_code(ansible: AnsibleRunner) -> 
         assert process.wait(PATIENCE_S) == EXIT_FAILED
 
 
-@pytest.mark.newest_only
 def test_a_full_disk_for_the_output_does_not_change_the_exit_code(ansible: AnsibleRunner) -> None:
     with Path("/dev/full").open("wb") as full, ansible.start(*analysis_with_faults(ansible), "-vv", stdout=full) as process:
         assert process.wait(PATIENCE_S) == EXIT_FAILED

@@ -169,8 +169,8 @@ def test_the_analysis_and_the_replay_of_all_layers_are_partial_if_the_record_was
     "options",
     [
         ["--start-at-task", "No such task"],
-        pytest.param(["--start-at-task", "End the play after the first host"], marks=pytest.mark.newest_only),
-        pytest.param(["--skip-tags", "always"], marks=pytest.mark.newest_only),
+        ["--start-at-task", "End the play after the first host"],
+        ["--skip-tags", "always"],
     ],
     ids=" ".join,
 )

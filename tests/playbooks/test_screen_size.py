@@ -47,7 +47,7 @@ def run_demo(ansible: AnsibleRunner, open_output: Callable[[], tuple[int, int]])
     return received.decode()
 
 
-@pytest.mark.parametrize("is_terminal", [pytest.param(False, marks=pytest.mark.newest_only, id="log"), pytest.param(True, id="terminal")])
+@pytest.mark.parametrize("is_terminal", [pytest.param(False, id="log"), pytest.param(True, id="terminal")])
 def test_the_demo_shows_both_causes_in_at_most_35_rows(ansible: AnsibleRunner, is_terminal: bool) -> None:
     output = run_demo(ansible, os.openpty if is_terminal else os.pipe)
     assert rows(output) <= 35, output

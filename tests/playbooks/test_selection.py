@@ -132,7 +132,6 @@ def test_analyse_uses_the_records_selection_only_on_request(in_process, full_and
     assert in_process.read_record("analyse", {"midonet_record": full, "midonet_checks": "zookeeper.process"}).code == EXIT_OK
 
 
-@pytest.mark.newest_only
 def test_a_role_checks_only_its_selection_and_fails_if_that_applies_to_nothing(ansible):
     """The first play ignores bgp.*, which belongs to another role. The second fails, because zookeeper.watch.* needs a watch."""
 

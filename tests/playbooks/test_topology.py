@@ -62,7 +62,6 @@ def test_a_disabled_router_is_not_called_fixed_when_nsdb_can_no_longer_be_read(i
     assert "not checked again" in ended.output and "fixed: " not in ended.output, ended.output
 
 
-@pytest.mark.newest_only
 def test_a_role_on_the_api_host_delegates_reading_nsdb_to_another_host(ansible, cloud):
     ended = ansible.own_playbook([{"hosts": "api", "roles": ["midonet.diagnostics.topology"]}], *cloud, "-e", "topology_fail_on=fail")
     assert "only-in-nsdb" in ended.output, ended.output

@@ -112,7 +112,6 @@ def test_locate_describes_an_address_from_the_topology_alone(
     assert ended.code == code
 
 
-@pytest.mark.newest_only
 def test_ansible_ends_locate_with_an_error_if_the_address_is_ambiguous(ansible: AnsibleRunner) -> None:
     ended = ansible.play("locate", "-e", json.dumps(record_of("no-default-route", ansible.path) | {"midonet_vm": "10.0.1.11"}))
     assert ended.code == EXIT_ERROR and "matches 2 VMs" in ended.text, ended.output
@@ -155,7 +154,6 @@ def test_without_zookeeper_the_api_is_read(playbook: str, variables: dict[str, s
     assert words in ended.text, ended.output
 
 
-@pytest.mark.newest_only
 def test_trace_uses_the_second_api_host_and_finds_vms_without_neutron(ansible: AnsibleRunner) -> None:
     """The first API host refuses SSH. Without Neutron's ports, the addresses are found in the ARP and MAC tables."""
     closed_port = {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1}

@@ -68,7 +68,6 @@ def test_smoke_does_not_wait_for_a_host_that_refuses_its_password(in_process: In
     assert ended.code == EXIT_FAILED and "not waiting for compute1" in ended.output, ended.output
 
 
-@pytest.mark.newest_only
 def test_ctrl_c_ends_a_watch_with_a_diagnosis_of_the_samples_so_far(ansible: AnsibleRunner) -> None:
     def evidence() -> str:
         return "".join(path.read_text() for path in ansible.path.glob("records/2*/hosts/z1/underlay.evidence"))

@@ -5,12 +5,10 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 import msgspec
 import yaml
-
-T = TypeVar("T")
 
 
 class _Loader(yaml.CSafeLoader):
@@ -40,7 +38,7 @@ def read(file: Path) -> Any:
         raise ValueError(f"{file}: {error}") from None
 
 
-def convert(data: Any, kind: type[T], where: object) -> T:
+def convert[T](data: Any, kind: type[T], where: object) -> T:
     """Convert plain data to a type that is built of `Strict` structs, or raise ValueError with `where` and the mistake."""
     try:
         return msgspec.convert(data, kind)
@@ -48,6 +46,6 @@ def convert(data: Any, kind: type[T], where: object) -> T:
         raise ValueError(f"{where}: {error}") from None
 
 
-def load(file: Path, kind: type[T]) -> T:
+def load[T](file: Path, kind: type[T]) -> T:
     """Read a file, and convert its content."""
     return convert(read(file), kind, file)

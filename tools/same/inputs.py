@@ -76,7 +76,6 @@ def _holds_record(archive: Path) -> bool:
 
 def _unpack(archive: Path, target: Path) -> None:
     with tempfile.TemporaryDirectory() as directory, tarfile.open(archive) as tar:
-        tar.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
         tar.extractall(directory)
         manifest = min(Path(directory).rglob("manifest.json"), key=lambda path: len(path.parts))  # confirmation rounds have their own
         shutil.copytree(manifest.parent, target)

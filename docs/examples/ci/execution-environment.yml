@@ -3,7 +3,7 @@ version: 3
 images:
   base_image: {name: quay.io/fedora/fedora:latest}
 dependencies:
-  python_interpreter: {package_system: python3.13, python_path: /usr/bin/python3.13}
+  python_interpreter: {package_system: python3.15, python_path: /usr/bin/python3.15}
   ansible_core: {package_pip: ansible-core}
   ansible_runner: {package_pip: ansible-runner}
   system: [openssh-clients, sshpass]

@@ -1,4 +1,4 @@
-# .github/workflows/midonet.yml: the runner needs Python 3.11 or newer, SSH access to the hosts, and their keys in ~/.ssh/known_hosts.
+# .github/workflows/midonet.yml: the runner needs Python 3.15 or newer, SSH access to the hosts, and their keys in ~/.ssh/known_hosts.
 name: midonet
 on:
   workflow_dispatch:

@@ -1,7 +1,7 @@
 # .gitlab-ci.yml: run it after each deployment. It waits up to five minutes for the cloud to come up.
 # Define SSH_KEY and SSH_KNOWN_HOSTS as CI/CD variables of type "File".
 midonet:
-  image: python:3.12
+  image: python:3.15
   variables: {ANSIBLE_STDOUT_CALLBACK: midonet.diagnostics.quiet, ANSIBLE_FORKS: "50"}
   before_script:
     - pip install ansible-core

@@ -13,9 +13,6 @@ from typing import Annotated, Any, Literal, TypeVar, Union, get_args, get_origin
 
 import msgspec
 
-T = TypeVar("T")
-
-
 Schema = Mapping[str, Any]
 
 
@@ -32,7 +29,8 @@ SET_LATER: Any = msgspec.UNSET
 
 NOT_EMPTY = msgspec.Meta(min_length=1)
 Text = Annotated[str, NOT_EMPTY]
-OneOrMore = Annotated[list[T], NOT_EMPTY]
+_Element = TypeVar("_Element")
+OneOrMore = Annotated[list[_Element], NOT_EMPTY]  # not a `type` statement, which get_origin() would not see through
 
 _JSON_TYPES = {str: "string", bool: "boolean", int: "integer", float: "number", NoneType: "null"}
 _MAX_WORDS_LISTED = 12
@@ -154,7 +152,7 @@ def types_of(schema: Schema) -> set[str]:
     return {declared} if isinstance(declared, str) else set(declared)
 
 
-def convert(value: Any, kind: type[T], place: str, error_type: type[Exception] = FileError) -> T:
+def convert[T](value: Any, kind: type[T], place: str, error_type: type[Exception] = FileError) -> T:
     """Validate plain data from YAML or JSON, and convert it to the type `kind`.
 
     An error is reported in one line, with list positions counted from 1:

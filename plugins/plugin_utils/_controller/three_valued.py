@@ -5,9 +5,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TypeVar
-
-T = TypeVar("T")
 
 
 def all_of(conditions: Iterable[bool | None]) -> bool | None:
@@ -31,7 +28,7 @@ def negate(condition: bool | None) -> bool | None:
     return None if condition is None else not condition
 
 
-def certain(found: T, is_complete: bool) -> T | None:
+def certain[T](found: T, is_complete: bool) -> T | None:
     """Return the result of a search, or None (unknown) if it found nothing in incomplete data.
 
     Args:

@@ -3,7 +3,7 @@ galaxy_info:
   author: the MidoNet diagnostics authors
   description: "Datapaths, tunnel zones and tunnels."
   license: GPL-3.0-or-later
-  min_ansible_version: "2.16"
+  min_ansible_version: "2.22"
   platforms:
     - name: GenericLinux
       versions: [all]

@@ -3,7 +3,7 @@ galaxy_info:
   author: the MidoNet diagnostics authors
   description: "The underlay: links, addresses, routes, neighbours, clocks, disks, firewalls and the paths between hosts."
   license: GPL-3.0-or-later
-  min_ansible_version: "2.16"
+  min_ansible_version: "2.22"
   platforms:
     - name: GenericLinux
       versions: [all]

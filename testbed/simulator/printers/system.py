@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta, timezone
 
 from simulator.model import Clock, Filesystem, Firewall, Host, Kernel
 
@@ -114,7 +114,7 @@ def time_daemon(clock: Clock) -> tuple[str, str, int]:
         parts["ntpq"] = _peers(clock)
     else:
         now = local_time(clock)
-        utc = now.astimezone(timezone.utc)
+        utc = now.astimezone(UTC)
         parts["timedatectl"] = (
             f"      Local time: {now:%a %Y-%m-%d %H:%M:%S} {clock.zone}\n  Universal time: {utc:%a %Y-%m-%d %H:%M:%S} UTC\n"
             f"        RTC time: {utc:%a %Y-%m-%d %H:%M:%S}\n       Time zone: Asia/Tokyo ({clock.zone}, {now:%z})\n Network time on: yes\n"

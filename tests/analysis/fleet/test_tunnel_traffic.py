@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from random import Random
 from typing import NamedTuple
 
@@ -79,7 +79,7 @@ def sampled(name: str, packets: list[Packet], times: tuple[float, float], seed: 
         port = read_datapath.Port(2, "tnvxlan-overlay", "VXLan", (len(past), 0, sum(packet.size for packet in past), 0, 0, 0, 0, 0))
         totals = read_datapath.totals(flows_at(now, past, name == "c1", seed), [], 100 * now)
         text = "\n".join(["Name: midonet", "Index: 7", read_datapath.describe_port(port), "### tunnels", *totals, ""])
-        started = datetime.fromtimestamp(BOOTED + int(now), timezone.utc).isoformat()
+        started = datetime.fromtimestamp(BOOTED + int(now), UTC).isoformat()
         evidence["overlay.datapath", round_number] = Output("overlay.datapath", round_number, exit_code=0, stdout=text, started=started)
     return CollectedHost(evidence, healthy.host(name))
 

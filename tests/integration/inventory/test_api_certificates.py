@@ -12,7 +12,7 @@ import ssl
 import subprocess
 import sys
 import threading
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
@@ -43,7 +43,7 @@ def self_signed(file: str, address: str = "127.0.0.1", days_left: int = 1) -> ss
     """Write a certificate that is its own CA, and return the settings of a server that presents it."""
     key = ec.generate_private_key(ec.SECP256R1())
     name = x509.Name.from_rfc4514_string(f"CN={file}")
-    expires = datetime.now(timezone.utc) + timedelta(days=days_left)
+    expires = datetime.now(UTC) + timedelta(days=days_left)
     builder = x509.CertificateBuilder(name, name, key.public_key(), 1, expires - timedelta(days=9), expires)
     builder = builder.add_extension(x509.SubjectAlternativeName([x509.IPAddress(ipaddress.ip_address(address))]), critical=False)
     pem = serialization.Encoding.PEM

@@ -14,7 +14,6 @@ import sys
 import time
 from pathlib import Path
 
-import ansible
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.modules import flows_info
 
@@ -23,9 +22,7 @@ from tests.support.hosts.flows_info import NEW, OLD, install_dpctl, params, run_
 from tests.support.hosts.shells import processes_with
 
 BIN = Path(sys.executable).parent
-# The oldest Python 3 that each ansible-core release supports on managed hosts.
-OLDEST = {"2.16": (3, 6), "2.17": (3, 7), "2.18": (3, 8), "2.19": (3, 8), "2.20": (3, 9), "2.21": (3, 9)}
-CORE = ".".join(ansible.release.__version__.split(".")[:2])
+OLDEST = (3, 9)  # of the Pythons that ansible-core supports on managed hosts
 
 
 def pythons():
@@ -83,9 +80,8 @@ def test_the_reducer_gives_the_same_results_on_every_python(tree, version, pytho
 @pytest.mark.parametrize(("version", "python"), PYTHONS)
 def test_ansible_runs_the_module_on_every_python_that_it_supports(tmp_path, version, python):
     number = tuple(int(part) for part in version.split("."))
-    oldest = OLDEST.get(CORE, (3, 9))
-    if number < oldest and not (number == (2, 7) and oldest <= (3, 6)):
-        pytest.skip(f"ansible-core {CORE} does not drive Python {version}")
+    if number < OLDEST:
+        pytest.skip(f"ansible-core does not drive Python {version}")
     variables = {"ansible_python_interpreter": str(python), "ansible_connection": "local"}
     # With a filter such as in_port, the option `top` limits the flows listed under "matches".
     options = {"path": str(NEW / "dump-06.txt"), "in_port": 3, "top": 2}

@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import json
-from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import info
 
-from tests.support.live.runner import AnsibleRunner, ansible_bin_dirs
+from tests.support.live.runner import AnsibleRunner
 from tests.support.live.ssh_fleet import NETWORK
 
 LOGGING = {"ANSIBLE_CALLBACKS_ENABLED": "junit,tree", "ANSIBLE_LOG_PATH": "ansible.log"}
@@ -59,10 +58,9 @@ def play_of_all_queries(hosts: str) -> dict[str, object]:
     return {"hosts": hosts, "gather_facts": False, "tasks": tasks}
 
 
-@pytest.mark.parametrize("bin_dir", ansible_bin_dirs(), ids=lambda path: path.parent.name)
-def test_every_info_module_returns_its_facts_and_leaks_no_secret(ansible: AnsibleRunner, bin_dir: Path) -> None:
+def test_every_info_module_returns_its_facts_and_leaks_no_secret(ansible: AnsibleRunner) -> None:
     (ansible.path / "play.yml").write_text(json.dumps([play_of_all_queries("compute1:bare:gateway1:api1:cassandra1:zookeeper1:chatty")]))
-    ended = ansible.run("ansible-playbook", "play.yml", bin_dir=bin_dir, **all_logs(ansible), ANSIBLE_STDOUT_CALLBACK="default")
+    ended = ansible.run("ansible-playbook", "play.yml", **all_logs(ansible), ANSIBLE_STDOUT_CALLBACK="default")
     assert ended.code == 0, ended.output[-3000:]
     for name in info.QUERIES:
         assert f'"msg": "known: {name}"' in ended.output
@@ -93,7 +91,6 @@ def test_modules_run_in_check_mode_with_and_without_python(ansible: AnsibleRunne
     assert "changed=1" not in ended.output
 
 
-@pytest.mark.parametrize("bin_dir", ansible_bin_dirs(), ids=lambda path: path.parent.name)
 @pytest.mark.parametrize(
     ("module", "hosts", "key_in_result"),
     [
@@ -102,17 +99,16 @@ def test_modules_run_in_check_mode_with_and_without_python(ansible: AnsibleRunne
     ],
 )
 def test_an_ad_hoc_command_prints_facts_and_leaks_no_secret(
-    ansible: AnsibleRunner, bin_dir: Path, module: str, hosts: str, key_in_result: str
+    ansible: AnsibleRunner, module: str, hosts: str, key_in_result: str
 ) -> None:
     """Ansible exits with 4 if a host is unreachable, as "swallowed" is."""
-    ended = ansible.run("ansible", hosts, "-m", f"midonet.diagnostics.{module}", "-vvvv", bin_dir=bin_dir, **all_logs(ansible))
+    ended = ansible.run("ansible", hosts, "-m", f"midonet.diagnostics.{module}", "-vvvv", **all_logs(ansible))
     assert ended.code == (4 if "swallowed" in hosts else 0), ended.output[-3000:]
     assert key_in_result in ended.output
     assert ansible.leaks() == []
 
 
-@pytest.mark.parametrize("bin_dir", ansible_bin_dirs(), ids=lambda path: path.parent.name)
-def test_midonet_facts_leaks_no_secret_as_a_facts_module(ansible: AnsibleRunner, bin_dir: Path) -> None:
+def test_midonet_facts_leaks_no_secret_as_a_facts_module(ansible: AnsibleRunner) -> None:
     """With gather_facts, the module itself runs on the host, and Ansible prints all of its output.
 
     Ansible then also prints a login shell's own output, for any module, so the host with the noisy shell is left out.
@@ -139,7 +135,7 @@ def test_midonet_facts_leaks_no_secret_as_a_facts_module(ansible: AnsibleRunner,
             ]
         )
     )
-    ended = ansible.run("ansible-playbook", "play.yml", "-vvvv", bin_dir=bin_dir, **all_logs(ansible), ANSIBLE_STDOUT_CALLBACK="default")
+    ended = ansible.run("ansible-playbook", "play.yml", "-vvvv", **all_logs(ansible), ANSIBLE_STDOUT_CALLBACK="default")
     assert ended.code == 0, ended.output[-3000:]
     assert '"midonet"' in ended.output
     assert ansible.leaks() == []

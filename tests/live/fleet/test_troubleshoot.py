@@ -17,7 +17,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import facts_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 
-from tests.support.live.runner import AnsibleRunner, RunResult, ansible_bin_dirs
+from tests.support.live.runner import AnsibleRunner, RunResult
 from tests.support.live.ssh_fleet import SshFleet
 
 # All hosts share the processors of this machine. On two cores, the healthy ones sometimes miss a deadline of 6 s.
@@ -248,15 +248,13 @@ def test_a_killed_run_leaves_clean_hosts_and_a_usable_record(first_run: Troubles
     assert first_run.changed_files() == {}
 
 
-@pytest.mark.parametrize("bin_dir", ansible_bin_dirs(), ids=lambda path: path.parent.name)
-def test_other_callbacks_and_releases_keep_secrets_too(ansible: AnsibleRunner, bin_dir: Path) -> None:
+def test_other_callbacks_keep_secrets_too(ansible: AnsibleRunner) -> None:
     """Callbacks that print raw results leak no secrets either. Only hosts that respond promptly are used."""
     ended = ansible.play(
         "gather",
         "-vvvv",
         "--limit",
         "compute1,gateway1,api1,cassandra1,chatty",
-        bin_dir=bin_dir,
         ANSIBLE_STDOUT_CALLBACK="default",
         ANSIBLE_CALLBACKS_ENABLED="junit,tree",
         ANSIBLE_LOG_PATH="ansible.log",

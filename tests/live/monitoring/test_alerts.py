@@ -18,7 +18,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, suppress
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from itertools import count
 from pathlib import Path
@@ -97,7 +97,7 @@ class Monitoring:
         """Diagnose a real record as if it had just been collected, and wait until Prometheus has its metrics."""
         records = self._directory / "records"
         record = Record.open(unpack(name, records).rename(records / f"2027-01-01T00-00-{next(self._run_numbers):02}"))
-        now = datetime.now(timezone.utc).replace(microsecond=0)
+        now = datetime.now(UTC).replace(microsecond=0)
         record.update_manifest({"started": now.isoformat(), "finished": now.isoformat()})
         for edit in edits:
             edit(record)

@@ -72,13 +72,6 @@ class ActionModule(ActionBase):
 """
 
 
-def _ansibles() -> list[str]:
-    """Find ansible-playbook in this environment and in those of the other ansible-core versions."""
-    places = [Path(sys.executable).parent, *(Path(p) for p in os.environ.get("MIDONET_TEST_ANSIBLES", "").split(":") if p)]
-    places += [path / "bin" for path in sorted(ROOT.glob(".venv-[0-9]*"))]
-    return [str(place / "ansible-playbook") for place in places if (place / "ansible-playbook").exists()]
-
-
 def _port() -> int:
     with socket.socket() as free:
         free.bind(("127.0.0.1", 0))
@@ -192,10 +185,6 @@ class Controller:
         assert all((work / f"{name}.json").exists() for name in questions), run["screen"]
         return {name: {**json.loads((work / f"{name}.json").read_text()), **run} for name in questions}
 
-    def has_paramiko(self) -> bool:
-        probe = "import paramiko, ansible.plugins.connection.paramiko_ssh"
-        return subprocess.run([self.program.with_name("python"), "-c", probe], capture_output=True, check=False).returncode == 0
-
     def login(self) -> dict[str, object]:
         return {
             "ansible_host": "127.0.0.1",
@@ -207,17 +196,12 @@ class Controller:
         }
 
 
-@pytest.fixture(scope="module", params=_ansibles(), ids=lambda path: Path(path).parents[1].name)
-def controller(request, sshd):
-    return Controller(Path(request.param), *sshd)
+@pytest.fixture(scope="module")
+def controller(sshd):
+    return Controller(Path(sys.executable).with_name("ansible-playbook"), *sshd)
 
 
 BECOME = {"become": True, "environment": {"FLAVOUR": "very vanilla"}}
-PARAMIKO = {
-    "ansible_connection": "paramiko_ssh",
-    "ansible_paramiko_host_key_checking": False,
-    "ansible_paramiko_private_key_file": "{{ ansible_ssh_private_key_file }}",
-}
 SUDO_PASS = {"ansible_user": PASS, "ansible_become_password": PASSWORD}
 TTY = {"ansible_user": TTY_USER}
 SU = {"ansible_become_method": "su", "ansible_become_user": FREE, "ansible_become_password": PASSWORD}
@@ -234,16 +218,12 @@ WAYS = {
     "local": (LOCAL, {"environment": {"FLAVOUR": "very vanilla"}}, "root"),
     "local-sudo": ({**LOCAL, "ansible_become_user": FREE}, BECOME, FREE),
     "local-su": ({**LOCAL, **SU}, BECOME, FREE),
-    "paramiko": (PARAMIKO, {"environment": {"FLAVOUR": "very vanilla"}}, FREE),
-    "paramiko-sudo": (PARAMIKO, BECOME, "root"),
-    "paramiko-sudo-password": ({**PARAMIKO, **SUDO_PASS}, BECOME, "root"),
 }
 
 
 @pytest.fixture(scope="module", params=["True", "False"], ids=["pipelining", "no-pipelining"])
 def outputs_by_way(request, controller):
-    has_paramiko = controller.has_paramiko()
-    questions = {way: Question(host_vars, task) for way, (host_vars, task, _user) in WAYS.items() if has_paramiko or "paramiko" not in way}
+    questions = {way: Question(host_vars, task) for way, (host_vars, task, _user) in WAYS.items()}
     verbosity = ["-vvvvv"] if request.param == "True" else []
     return controller.collect_each(questions, *verbosity, ANSIBLE_PIPELINING=request.param)
 
@@ -251,8 +231,6 @@ def outputs_by_way(request, controller):
 @pytest.mark.parametrize("way", WAYS)
 def test_output_arrives_intact_over_every_connection_and_become_method(outputs_by_way, way):
     """Each output is a list of state, exit code, standard output, standard error and reason."""
-    if way not in outputs_by_way:
-        pytest.skip("this ansible-core has no paramiko connection, or paramiko is not installed")
     collected = outputs_by_way[way]
     _host_vars, _task, user = WAYS[way]
     assert collected.get("complete"), collected | {"screen": collected["screen"][-1500:]}
@@ -320,18 +298,14 @@ def test_a_delegated_task_runs_on_the_other_host(controller):
     assert user == "root\n"
 
 
-@pytest.mark.parametrize("connection", ["ssh", "paramiko"])
-def test_delegated_jobs_use_each_hosts_own_account_and_password(controller, connection):
+def test_delegated_jobs_use_each_hosts_own_account_and_password(controller):
     """Both hosts have the same address. Their shell notes who runs it, and passes only sudo on, so the topology is tried on both."""
-    if connection == "paramiko" and not controller.has_paramiko():
-        pytest.skip("this ansible-core has no paramiko connection, or paramiko is not installed")
     work = Path(tempfile.mkdtemp(dir=controller.directory))
     work.chmod(0o777)
     (work / "shell").write_text(f'#!/bin/sh\n[ -n "$SUDO_USER" ] || exec /bin/sh "$@"\ntouch "{work}/became-$SUDO_USER"\nexit 1\n')
     (work / "shell").chmod(0o755)
     variables = {
         **controller.login(),
-        **(PARAMIKO if connection == "paramiko" else {}),
         "accounts": {"zk1": {"user": PASS, "password": PASSWORD}, "zk2": {"user": OTHER_PASS, "password": OTHER_PASSWORD}},
         "ansible_user": "{{ accounts[inventory_hostname].user }}",
         "ansible_become": True,
@@ -341,7 +315,6 @@ def test_delegated_jobs_use_each_hosts_own_account_and_password(controller, conn
     runner = AnsibleRunner(work)
     runner.write("fleet.yml", {"all": {"children": {"zookeeper": {"hosts": {"zk1": None, "zk2": None}}}, "vars": variables}})
 
-    # The absolute path selects this controller's ansible-core.
     ended = runner.run(str(controller.program), "midonet.diagnostics.compare", "-i", "fleet.yml", "-e", "midonet_since=1h")
 
     assert {file.name for file in work.glob("became-*")} == {f"became-{PASS}", f"became-{OTHER_PASS}"}, ended.output

@@ -6,14 +6,11 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterable
-from typing import TypeVar
-
-T = TypeVar("T")
 
 # make accuracy sets and prints it.
 SEED = int(os.environ.get("ACCURACY_SEED", "0"))
 
 
-def in_turn(cases: Iterable[T], one_in: int) -> list[T]:
+def in_turn[T](cases: Iterable[T], one_in: int) -> list[T]:
     """Return one case in so many. That many consecutive seeds cover all of them."""
     return list(cases)[SEED % one_in :: one_in]

@@ -17,13 +17,6 @@ from tests.support.live.host_profiles import CANARY
 from tests.support.live.ssh_fleet import SshFleet
 
 
-def ansible_bin_dirs() -> list[Path]:
-    """Return Ansible's bin directories, in this environment and in those of the other ansible-core versions."""
-    places = [Path(sys.executable).parent, *(Path(p) for p in os.environ.get("MIDONET_TEST_ANSIBLES", "").split(":") if p)]
-    places += sorted(path / "bin" for path in ROOT.glob(".venv-[0-9]*"))
-    return [place for place in dict.fromkeys(places) if (place / "ansible-playbook").exists()]
-
-
 @dataclass(frozen=True)
 class RunResult:
     """The exit code, output and duration of a run."""
@@ -53,18 +46,18 @@ class AnsibleRunner:
             **more,
         }
 
-    def start(self, program: str, *arguments: str, bin_dir: Path | None = None, **environment: str) -> subprocess.Popen[bytes]:
+    def start(self, program: str, *arguments: str, **environment: str) -> subprocess.Popen[bytes]:
         """Start an Ansible program in the controller's network namespace, in its own process group."""
-        command = [str((bin_dir or ansible_bin_dirs()[0]) / program), "-i", "fleet.json", *arguments]
+        command = [str(Path(sys.executable).with_name(program)), "-i", "fleet.json", *arguments]
         return subprocess.Popen(
             ["ip", "netns", "exec", self.fleet.controller, *command],
             cwd=self.path, env=self.environment(**environment), start_new_session=True,
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
         )  # fmt: skip
 
-    def run(self, program: str, *arguments: str, bin_dir: Path | None = None, **environment: str) -> RunResult:
+    def run(self, program: str, *arguments: str, **environment: str) -> RunResult:
         began = time.monotonic()
-        process = self.start(program, *arguments, bin_dir=bin_dir, **environment)
+        process = self.start(program, *arguments, **environment)
         output, _ = process.communicate(timeout=180)
         text = output.decode("utf-8", "replace")
         (self.path / f"output-{time.time()}.txt").write_text(text)

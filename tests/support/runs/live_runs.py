@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
@@ -55,7 +55,7 @@ def finish(run: RunState) -> Diagnosis:
 
 def diagnose_live(record: Record) -> Diagnosis:
     """Diagnose a record as a live run that began at the time in its name."""
-    start = datetime.strptime(record.path.name, "%Y-%m-%dT%H-%M-%S").replace(tzinfo=timezone.utc)
+    start = datetime.strptime(record.path.name, "%Y-%m-%dT%H-%M-%S").replace(tzinfo=UTC)
     return finish(begin(dated(record, start)))
 
 

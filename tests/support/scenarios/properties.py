@@ -41,7 +41,7 @@ def texts_and_commands_follow_the_rules(run: ScenarioRun) -> None:
 
 
 def the_next_run_can_read_the_incidents(run: ScenarioRun) -> None:
-    now = datetime.datetime.now(datetime.timezone.utc)
+    now = datetime.datetime.now(datetime.UTC)
     results = RunResults(run.diagnosis, now, now, "record", run.analysis.record.hosts(), False, baseline=[], follow_ups={})
     log = updated(IncidentLog(id="0" * 8, cloud=Cloud([], {}), incidents=[], runs=[]), results)
     # Causes with the same check and subject cannot be followed up separately, so they share an incident.

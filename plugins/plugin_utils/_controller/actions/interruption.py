@@ -106,7 +106,7 @@ def _become_analysis(record: str) -> NoReturn:
         prepare()
     with contextlib.suppress(OSError):
         for stream in (0, 1, 2):
-            os.set_inheritable(stream, True)  # ansible-core 2.19 and later switch this off
+            os.set_inheritable(stream, True)  # Ansible switches this off
     options = json.dumps({"midonet_record": record, "midonet_rules": "record"})
     command = [sys.executable, sys.argv[0], "midonet.diagnostics.analyse", "-i", "localhost,", "-e", options]
     settings = {"ANSIBLE_COLLECTIONS_PATH": str(_COLLECTIONS_PATH), "ANSIBLE_INVENTORY_ENABLED": "host_list"}
@@ -119,7 +119,7 @@ def _kill_worker(worker: Any) -> None:
     SIGKILL is needed because a worker that has only just been forked would run its parent's handler for SIGTERM, and survive.
     """
     worker.kill()
-    with contextlib.suppress(OSError):  # a worker leads a process group only from ansible-core 2.19 on
+    with contextlib.suppress(OSError):  # a worker that has only just been forked has no process group yet
         os.killpg(worker.pid, signal.SIGTERM)
 
 

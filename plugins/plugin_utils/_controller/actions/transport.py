@@ -136,8 +136,7 @@ class Transport:
         """Return whether both the connection plugin and the become plugin can pass standard input to a remote command."""
         connection = self._action._connection
         become = connection.become
-        # ansible-core before 2.19 has no such attribute and special-cases "su".
-        become_passes_stdin = become is None or getattr(become, "pipelining", become.name.rpartition(".")[2] != "su")
+        become_passes_stdin = become is None or become.pipelining
         return bool(connection.has_pipelining and become_passes_stdin)
 
     def _run_from_stdin(self, script_text: str, nonce: str) -> _Reply | None:

@@ -219,7 +219,7 @@ def day_of(record: Record) -> datetime.date:
     try:
         return datetime.date.fromisoformat(str(record.run.started)[:10])
     except ValueError:
-        return datetime.datetime.now(datetime.timezone.utc).date()
+        return datetime.datetime.now(datetime.UTC).date()
 
 
 def with_stored_checks(files: Sequence[Mapping[str, Any]], source: str) -> tuple[Sequence[Check], causes.Edges]:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from functools import cache, cached_property, partial
-from typing import Any, TypeVar
+from typing import Any
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -35,8 +35,6 @@ from ..topology.model.history import as_datetime
 from .host_facts import facts_of_hosts, topology_of
 from .intent_verification import find_violations
 from .scope import wants_topology
-
-T = TypeVar("T")
 
 # The facts that become labels of a host, besides those from the inventory.
 _LABELS = ("kernel", "os_version", "generation")
@@ -220,7 +218,7 @@ class Facts:
         hosts = [host.name for host in self.hosts if host.is_agent or host.is_in("api")]
         return gap("no_topology", hosts, reason=with_labels(self.topology.origin.reason)) if hosts else None
 
-    def _try_build(self, activity: str, build: Callable[[], T]) -> T | None:
+    def _try_build[T](self, activity: str, build: Callable[[], T]) -> T | None:
         """Return the result of `build()`, or None after adding its exception to `errors`, prefixed with `activity`."""
         try:
             return build()

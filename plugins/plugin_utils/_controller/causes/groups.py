@@ -7,7 +7,6 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from itertools import chain
-from typing import TypeVar
 
 from msgspec import Struct
 
@@ -20,8 +19,6 @@ BY_CONFIGURED_VALUE = "configured_value"
 _GROUPINGS_THAT_INFER_LOCATION = ("partition", "path", "server", "fleet", BY_CONFIGURED_VALUE, "isolated", "multipath", "route", "rack")
 
 Pair = frozenset[str]  # two hosts, in either direction
-Key = TypeVar("Key", bound=Hashable)
-Value = TypeVar("Value")
 
 
 class FindingGroup(Struct, frozen=True):
@@ -107,7 +104,7 @@ def sorted_union(host_lists: Iterable[Iterable[str]]) -> tuple[str, ...]:
     return tuple(sorted(set(chain.from_iterable(host_lists))))
 
 
-def without(values: Iterable[Value], unwanted: Iterable[Value]) -> list[Value]:
+def without[Value](values: Iterable[Value], unwanted: Iterable[Value]) -> list[Value]:
     """Return the values that are not in `unwanted`, in order.
 
     Objects are compared by identity, because findings cannot be hashed and comparing their fields is slow.
@@ -116,7 +113,7 @@ def without(values: Iterable[Value], unwanted: Iterable[Value]) -> list[Value]:
     return [value for value in values if id(value) not in unwanted_ids]
 
 
-def group_by(values: Iterable[Value], key: Callable[[Value], Key]) -> dict[Key, list[Value]]:
+def group_by[Value, Key: Hashable](values: Iterable[Value], key: Callable[[Value], Key]) -> dict[Key, list[Value]]:
     """Group values by key, keeping their order. The result is a defaultdict, so an unknown key gives an empty list."""
     grouped: dict[Key, list[Value]] = defaultdict(list)
     for value in values:

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from functools import cache
 from pathlib import Path
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 import yaml
 from msgspec import Struct
@@ -20,10 +20,8 @@ from .. import COLLECTION
 from ..schema import FileError, convert, name_of_entry
 from .definition import CheckFile, Definition, Reporting, SharedEffects, Threshold, Traits
 
-Section = TypeVar("Section", Traits, Reporting)
 
-
-class ByCheck(Generic[Section]):
+class ByCheck[Section: (Traits, Reporting)]:
     """One section of every check, `causes` or `report`, by the check's ID. An unknown check has the defaults."""
 
     def __init__(self, sections: Mapping[str, Section], defaults: Section) -> None:

@@ -10,7 +10,7 @@ from __future__ import annotations
 import inspect
 from collections.abc import Callable, Iterable, Iterator
 from functools import cached_property
-from typing import Annotated, Any, TypeVar, get_args, get_type_hints
+from typing import Annotated, Any, get_args, get_type_hints
 
 from msgspec import Struct
 
@@ -19,9 +19,6 @@ from ..topology.model import Topology
 from .entry import Built, about
 from .hosts import Host
 from .index import Fleet, index_hosts
-
-_FactFunction = TypeVar("_FactFunction", bound=Callable[..., Built[Any]])
-_Function = TypeVar("_Function", bound=Callable[..., Any])
 
 
 class Builder(Struct, frozen=True, dict=True):
@@ -39,7 +36,7 @@ class Builder(Struct, frozen=True, dict=True):
     @property
     def declared_type(self) -> Any:
         """The fact's type (T in the return annotation Built[T]), annotated with the builder's docstring as its description."""
-        value_type, _about_type = get_args(get_type_hints(self.function, include_extras=True)["return"])
+        [value_type] = get_args(get_type_hints(self.function, include_extras=True)["return"])
         description = " ".join((self.function.__doc__ or "").split())
         return Annotated[value_type, description]
 
@@ -47,7 +44,7 @@ class Builder(Struct, frozen=True, dict=True):
 BUILDERS: dict[str, Builder] = {}
 
 
-def fleet_fact(name: str) -> Callable[[_FactFunction], _FactFunction]:
+def fleet_fact[FactFunction: Callable[..., Built[Any]]](name: str) -> Callable[[FactFunction], FactFunction]:
     """Return a decorator that registers a function as the builder of the fact ``fleet.<name>``.
 
     Checks are compiled against the function's return type, and its docstring becomes the fact's documentation.
@@ -55,7 +52,7 @@ def fleet_fact(name: str) -> Callable[[_FactFunction], _FactFunction]:
     return lambda function: _register(name, function, is_fact=True)
 
 
-def intermediate(name: str) -> Callable[[_Function], _Function]:
+def intermediate[Function: Callable[..., Any]](name: str) -> Callable[[Function], Function]:
     """Return a decorator that registers the builder of a value that only other builders read.
 
     If the builder returns an iterator, it is stored as a list, so that it can be read more than once.
@@ -63,7 +60,7 @@ def intermediate(name: str) -> Callable[[_Function], _Function]:
     return lambda function: _register(name, function, is_fact=False)
 
 
-def _register(name: str, function: _Function, is_fact: bool) -> _Function:
+def _register[Function: Callable[..., Any]](name: str, function: Function, is_fact: bool) -> Function:
     """Add a builder to BUILDERS and return its function unchanged, raising ValueError if the name is taken."""
     if name in BUILDERS:
         raise ValueError(f'"{name}" is built by both {BUILDERS[name].function.__module__} and {function.__module__}')

@@ -8,15 +8,14 @@ An entry refers to the host facts that it is about, and declares only the fields
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import Annotated, Any, Literal, TypedDict, TypeVar
+from typing import Annotated, Any, Literal, TypedDict
 
 from msgspec import Struct
 
 Facts = Mapping[str, Any]
 Entry = dict[str, Any]
 
-T = TypeVar("T")
-Built = tuple[T, Entry]  # what the builder of a fact returns: the value, and where it came from (see about())
+type Built[T] = tuple[T, Entry]  # what the builder of a fact returns: the value, and where it came from (see about())
 InNova = Annotated[str | None, "The VM's status, host and task in Nova, in words; null unless Nova reported them."]
 
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cache, cached_property
-from typing import Any, Literal, TypeVar, cast
+from typing import Any, Literal, cast
 
 from msgspec import Struct
 
@@ -39,12 +39,10 @@ from .entry import Facts
 _VIRTUAL_PORT_KINDS = ("veth", "tun", "dummy", "macvtap")
 
 
-Record = TypeVar("Record")
-
 _blank_record: Callable[[type], Any] = cache(blank)  # all hosts share one blank record of each type
 
 
-def _or_unknown(facts: Record | None, kind: type[Record]) -> Record:
+def _or_unknown[Record](facts: Record | None, kind: type[Record]) -> Record:
     """Return a dict of facts, or if it is missing, a dict with None for every key of the TypedDict `kind`."""
     return facts or cast(Record, _blank_record(kind))
 

@@ -6,9 +6,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable
-from typing import Any, TypeVar
-
-T = TypeVar("T")
+from typing import Any
 
 
 def lower(word: Any) -> str | None:
@@ -16,7 +14,7 @@ def lower(word: Any) -> str | None:
     return None if word is None else str(word).lower()
 
 
-def most_common(values: Iterable[T], preferred: object = None) -> T | None:
+def most_common[T](values: Iterable[T], preferred: object = None) -> T | None:
     """Return the most frequent value, or None if there are no values.
 
     A tie goes to `preferred`, or else to the greatest value, so that the result does not depend on the order.

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import statistics
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from itertools import pairwise
 from typing import Annotated, Any
 
@@ -355,7 +355,7 @@ def _describe_episodes(episodes: Sequence[BadEpisode], series: Series, watched_s
 
 def _clock_time(epoch_s: float) -> str:
     """Format a Unix time as "03:14:07 UTC", clamping it to the range that datetime accepts."""
-    return datetime.fromtimestamp(min(max(epoch_s, 0), _LAST_SECOND), timezone.utc).strftime("%H:%M:%S UTC")
+    return datetime.fromtimestamp(min(max(epoch_s, 0), _LAST_SECOND), UTC).strftime("%H:%M:%S UTC")
 
 
 # --- what each host samples

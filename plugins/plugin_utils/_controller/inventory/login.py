@@ -12,14 +12,12 @@ import threading
 from collections.abc import Callable, Iterator
 from http import HTTPStatus
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 from urllib.parse import urlsplit
 
 from msgspec import Struct
 
 from .client import ApiError, ApiUnavailable, Client, Credentials, Refused
-
-T = TypeVar("T")
 
 # Older releases of openstacksdk raise the first, newer ones the second.
 _NOT_IN_CATALOG = ("EndpointNotFound", "ServiceDisabledException")
@@ -55,7 +53,7 @@ class _Login(Struct, frozen=True):
     get_token: Callable[[], str]  # raises ApiError
 
 
-def read_as_administrator(client: Client, settings: Settings, read: Callable[[], T]) -> T:
+def read_as_administrator[T](client: Client, settings: Settings, read: Callable[[], T]) -> T:
     """Call `read` with each configured login until the API accepts one, and return its result.
 
     The last attempt uses no token, because the API may not require one. The accepted token is left in `client.token`.
@@ -182,7 +180,7 @@ def log_in_to_keystone(cloud: str, timeout_s: float) -> tuple[Any, str]:
         raise Refused(f"the login at Keystone failed ({type(error).__name__}): check its URL, and that user and project are set") from None
 
 
-def query_openstack(cloud: str, deadline_s: float, activity: str, query: Callable[[Any], T]) -> T:
+def query_openstack[T](cloud: str, deadline_s: float, activity: str, query: Callable[[Any], T]) -> T:
     """Log in to OpenStack, call `query` with an openstacksdk Connection, and return its result.
 
     Args:

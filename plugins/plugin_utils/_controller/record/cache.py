@@ -11,17 +11,14 @@ import contextlib
 import hashlib
 import json
 from collections.abc import Callable
-from typing import Generic, TypeVar
 
 import msgspec
 
 from .names import safe_name
 from .record import JSON_CAP, Record, RecordError
 
-T = TypeVar("T")
 
-
-class Cache(Generic[T]):
+class Cache[T]:
     """One cached result in a record. A missing, damaged or unwritable file never raises an exception."""
 
     def __init__(self, record: Record, name: str, value_type: type[T], key: str) -> None:

@@ -11,7 +11,7 @@ from __future__ import annotations
 import json
 import re
 from datetime import datetime
-from typing import Annotated, Any, Literal, TypeVar
+from typing import Annotated, Any, Literal
 
 import msgspec
 from msgspec import Meta, Struct
@@ -27,7 +27,6 @@ BASELINE_FILE = "open-incidents.json"
 _FILE_NAME = re.compile(r"incidents-[0-9a-f]{8}\.json")
 _CAP = 64 * 1024 * 1024
 
-T = TypeVar("T", "IncidentLog", "Baseline")
 Time = Annotated[datetime, Meta(tz=True)]
 Id = Annotated[str, Meta(pattern=r"^[0-9a-f]{8}$")]
 Ending = Literal["fixed", "unseen", "suppressed", "gone", "closed"]
@@ -254,7 +253,7 @@ class Baseline(Struct, frozen=True):
         return [(subject.host, subject.peer) for subject in subjects if subject.kind == "pair" and subject.peer]
 
 
-def read(directory: Directory, name: str, kind: type[T]) -> T:
+def read[T: (IncidentLog, Baseline)](directory: Directory, name: str, kind: type[T]) -> T:
     """Read an IncidentLog or a Baseline.
 
     Raises:

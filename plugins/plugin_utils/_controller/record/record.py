@@ -23,7 +23,7 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 from functools import cached_property
 from itertools import takewhile
 from pathlib import Path
-from typing import Any, Literal, TypeVar, cast, get_args
+from typing import Any, Literal, cast, get_args
 
 from msgspec import Struct, field, structs
 
@@ -45,7 +45,6 @@ CollectionState = Literal["complete", "partial", "not_reached", "failed"]
 COLLECTION_STATES: tuple[CollectionState, ...] = get_args(CollectionState)
 COLLECTED: tuple[CollectionState, ...] = ("complete", "partial")
 
-T = TypeVar("T")
 
 # Where crashes of our own code are logged during collection; see run/errors.py.
 ERROR_LOG = "errors.log"
@@ -138,7 +137,7 @@ class Record:
         self._problems: dict[str, None] = {}  # used as an ordered set
         self._memos: dict[str, tuple[object, Any]] = {}
 
-    def memo(self, name: str, key: object, build: Callable[[], T]) -> T:
+    def memo[T](self, name: str, key: object, build: Callable[[], T]) -> T:
         """Return the result of `build()`, cached in memory under `name` until a call passes a different `key`."""
         if not self.has_memo(name, key):
             self._memos.pop(name, None)  # free the old value first, as it may be large

@@ -7,13 +7,11 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import suppress
 from types import UnionType
-from typing import Any, TypeVar, get_args, get_origin, get_type_hints
+from typing import Any, get_args, get_origin, get_type_hints
 
 import msgspec
 
 from ..schema import FileError, convert
-
-T = TypeVar("T")
 
 # Marks a bool or str field, as in Annotated[bool, COERCED], that must not be dropped because that could make the verdict look better.
 # A value of the wrong type is reported, and converted with bool() or str().
@@ -25,7 +23,7 @@ def as_dict(value: Any) -> dict[str, Any]:
     return value if isinstance(value, dict) else {}
 
 
-def salvage(content: dict[str, Any], expected_type: type[T], report: Callable[[str], None]) -> T:
+def salvage[T](content: dict[str, Any], expected_type: type[T], report: Callable[[str], None]) -> T:
     """Convert parsed JSON to a Struct, dropping invalid fields and elements instead of failing.
 
     Args:

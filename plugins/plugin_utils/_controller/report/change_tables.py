@@ -7,7 +7,6 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, zip_longest
-from typing import TypeVar
 
 from msgspec import Struct
 
@@ -60,9 +59,6 @@ class ChangeTable(Struct, frozen=True):
         return self.status not in ("gained", "suppressed")
 
 
-_Entry = TypeVar("_Entry", ChangeTable, Row)
-
-
 def change_tables(changes: Iterable[ConnectionChange]) -> list[ChangeTable]:
     """Build one table for each change to the topology, worst first."""
     groups = defaultdict(list)
@@ -79,7 +75,7 @@ def count_by_status(tables: Iterable[ChangeTable]) -> dict[str, int]:
     return {status: counts[status] for status in _STATUSES if counts[status]}
 
 
-def shown_and_omitted(entries: Sequence[_Entry], most: int) -> tuple[list[_Entry], list[_Entry]]:
+def shown_and_omitted[Entry: (ChangeTable, Row)](entries: Sequence[Entry], most: int) -> tuple[list[Entry], list[Entry]]:
     """Split entries after the first `most`, but show at least one of each status, so that many losses cannot hide an exposure."""
     shown = list(entries[:most])
     omitted = []

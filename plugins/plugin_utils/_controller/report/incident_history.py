@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from itertools import groupby, pairwise
 from statistics import median
 from typing import Any, Literal
@@ -101,11 +101,11 @@ class History(Struct, frozen=True):
 
 
 def _clock(time: datetime, has_date: bool) -> str:
-    return time.astimezone(timezone.utc).strftime("%F %H:%M" if has_date else "%H:%M")
+    return time.astimezone(UTC).strftime("%F %H:%M" if has_date else "%H:%M")
 
 
 def _date(time: datetime) -> str:
-    return f"{time.astimezone(timezone.utc):%F}"
+    return f"{time.astimezone(UTC):%F}"
 
 
 def entry(history: History, kept_records: set[str]) -> dict[str, Any]:
@@ -199,5 +199,5 @@ def drawing(log: IncidentLog | None) -> dict[str, Any]:
         "title": t("incidents.timeline"),
         "rows": rows,
         "more": len(incidents) - len(shown),
-        "ticks": [f"{tick.astimezone(timezone.utc):%H:%M}" for tick in ticks],
+        "ticks": [f"{tick.astimezone(UTC):%H:%M}" for tick in ticks],
     }

@@ -11,7 +11,6 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Sequence
 from operator import itemgetter
-from typing import TypeVar
 
 from msgspec import Struct
 from rich.cells import cell_len
@@ -41,8 +40,6 @@ from ..texts.clauses import split_details, without_names
 from ..texts.plain import hosts, natural_order, plain, shorten, with_short_ids
 from ..topology.model import group_by
 from .terminal_page import TerminalPage
-
-_Entry = TypeVar("_Entry")
 
 _MAX_FULL_CAUSES = 3  # causes with all their lines
 _MAX_LISTED_CAUSES = 6  # causes with title and advice; any further causes share one line
@@ -124,7 +121,7 @@ class _Screen(TerminalPage):
         self._add_footer(diagnosis, report)
         return self.text()
 
-    def _split(self, entries: Sequence[_Entry], limit: int) -> tuple[Sequence[_Entry], Sequence[_Entry]]:
+    def _split[Entry](self, entries: Sequence[Entry], limit: int) -> tuple[Sequence[Entry], Sequence[Entry]]:
         """Return (the entries to show, the omitted ones). The verbose screen omits none."""
         return (entries, ()) if self.is_verbose else (entries[:limit], entries[limit:])
 

@@ -167,7 +167,7 @@ def _aligned(rows: Sequence[Sequence[str]]) -> Iterator[str]:
     """
     widths = [max(map(cell_len, column)) for column in zip(*rows, strict=True)]
     for row in rows:
-        yield "  ".join(map(set_cell_size, row, widths)).rstrip()
+        yield "  ".join(map(set_cell_size, row, widths, strict=False)).rstrip()
 
 
 def _gaps(results: Mapping[str, Result]) -> Iterator[str]:

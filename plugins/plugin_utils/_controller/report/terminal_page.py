@@ -91,8 +91,8 @@ class TerminalPage:
         while sum(widths) > available:
             widths[widths.index(max(widths))] -= 1
         for row in texts:
-            for cells in zip_longest(*map(wrap, row, widths), fillvalue=""):
-                self.line(lead, gap.join(map(set_cell_size, cells, widths)).rstrip(), "dim" if row is headings else "")
+            for cells in zip_longest(*map(wrap, row, widths, strict=False), fillvalue=""):
+                self.line(lead, gap.join(map(set_cell_size, cells, widths, strict=False)).rstrip(), "dim" if row is headings else "")
 
     def more(self, lead: str, omitted: Sized, style: str = "dim", text_key: str = "word.more") -> None:
         """Add a line that counts the omitted entries, if there are any, worded by the catalogue entry `text_key`."""

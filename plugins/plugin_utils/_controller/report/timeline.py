@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import Any
 
 from ..record.diagnosis import TimelineRow
@@ -87,4 +87,4 @@ def bar(from_s: float, to_s: float, axis_start_s: float, axis_end_s: float) -> t
 
 def _time_of_day(epoch_s: float) -> str:
     """Format seconds since 1970 as HH:MM:SS in UTC, clamping values that are out of range."""
-    return datetime.fromtimestamp(min(max(epoch_s, 0), _LAST_SECOND), timezone.utc).strftime("%H:%M:%S")
+    return datetime.fromtimestamp(min(max(epoch_s, 0), _LAST_SECOND), UTC).strftime("%H:%M:%S")

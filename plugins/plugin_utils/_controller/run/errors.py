@@ -3,7 +3,7 @@
 """Report user errors and internal errors so that they cannot be mistaken for findings.
 
 `ansible-playbook` exits with 2 both for a failed task (our verdict) and for a plugin that raises, so our plugins must never raise. A result
-with `unreachable: true` gives exit code 4 in ansible-core 2.16 to 2.21, unless the task is run_once or bypasses the host loop.
+with `unreachable: true` gives exit code 4, unless the task is run_once or bypasses the host loop.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ from __future__ import annotations
 import os
 import traceback
 from collections.abc import Sized
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
@@ -139,7 +139,7 @@ def log_internal_error(record: str, where: str, error: BaseException) -> None:
         where: A short description of the work that failed.
     """
     try:
-        now = datetime.now(timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
+        now = datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
         entry = f"{_ENTRY_PREFIX}{now} {one_line(where)}: {reason_of(error)}\n{full_text(error)}\n"
         descriptor = os.open(Path(record) / ERRORS, os.O_WRONLY | os.O_APPEND | os.O_CREAT | os.O_NOFOLLOW | os.O_NONBLOCK, 0o600)
         try:

@@ -8,7 +8,7 @@ import contextlib
 import os
 import secrets
 from collections.abc import Iterator
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 from msgspec import Struct
@@ -67,7 +67,7 @@ class IncidentStore(Struct, frozen=True):
         contents = self.load()
         log = contents.log_of(cloud)
         publishes = self.textfile_dir is not None and not contents.publishes_other_cloud(log)
-        has_timer = log.published is not None and datetime.now(timezone.utc) - log.published < _TIMER_PRESUMED
+        has_timer = log.published is not None and datetime.now(UTC) - log.published < _TIMER_PRESUMED
         agent_ids = {name: host.agent_id for name, host in log.cloud.hosts.items() if host.agent_id}
         needed = {host for incident in log.open_incidents for root in incident.roots for host in root.hosts}
         return Baseline(
@@ -129,7 +129,7 @@ class IncidentStore(Struct, frozen=True):
     def _marked_as_restored(self, log: IncidentLog) -> IncidentLog:
         file = self.record_dir / log.file_name
         text = t("incidents.restored_damaged" if os.path.lexists(file) else "incidents.restored_missing", file=short_path(file))
-        return replace(log, damage=Damage(datetime.now(timezone.utc).replace(microsecond=0), text))
+        return replace(log, damage=Damage(datetime.now(UTC).replace(microsecond=0), text))
 
 
 def set_aside(file: Path) -> None:

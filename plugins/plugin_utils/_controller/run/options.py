@@ -15,10 +15,10 @@ import difflib
 import os
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from inspect import isfunction
 from pathlib import Path
-from typing import Annotated, Any, Literal, TypeVar, get_args, get_type_hints
+from typing import Annotated, Any, Literal, get_args, get_type_hints
 
 import msgspec
 from msgspec import Meta, Struct
@@ -52,7 +52,6 @@ _SECONDS_PER_UNIT = {"S": 1, "M": 60, "H": 3600, "D": 86400}
 _SWITCH_WORDS = {"always": True, "true": True, "yes": True, "never": False, "false": False, "no": False}
 
 Template = Callable[[Any], Any]
-SomeOptions = TypeVar("SomeOptions", bound=Struct)
 
 
 def _parse_scalar(value: Any) -> str:
@@ -114,10 +113,10 @@ def _parse_since(value: Any) -> Since:
     if match := re.fullmatch(r"([1-9]\d{0,6}) ?(S|M|MIN|H|D)", text):
         amount, unit = match.groups()
         return Since(ago_s=int(amount) * _SECONDS_PER_UNIT[unit[0]])
-    now = datetime.now(timezone.utc)
+    now = datetime.now(UTC)
     is_time_of_day = re.match(r"\d\d:", text)
     moment = datetime.fromisoformat(f"{now.date()}T{text}" if is_time_of_day else text)
-    ago_s = (now - moment.replace(tzinfo=moment.tzinfo or timezone.utc)).total_seconds()
+    ago_s = (now - moment.replace(tzinfo=moment.tzinfo or UTC)).total_seconds()
     if is_time_of_day:
         ago_s %= _SECONDS_PER_UNIT["D"]  # a time that is still to come today means yesterday
     if not 0 <= ago_s < now.timestamp():
@@ -128,7 +127,7 @@ def _parse_since(value: Any) -> Since:
 def _format_since(since: Since) -> str:
     """Return a value of midonet_since that means the same on any later day."""
     if since.since_s:
-        return datetime.fromtimestamp(since.since_s, timezone.utc).isoformat()
+        return datetime.fromtimestamp(since.since_s, UTC).isoformat()
     unit = next(unit for unit in reversed(_SECONDS_PER_UNIT) if since.ago_s % _SECONDS_PER_UNIT[unit] == 0)
     return f"{since.ago_s // _SECONDS_PER_UNIT[unit]}{unit.lower()}"
 
@@ -322,7 +321,7 @@ OPTIONS = {variable_of(field): kind for field, kind in _TYPES.items()}
 FILE_OPTIONS = tuple(name for name, kind in OPTIONS.items() if kind in (_Path, _Paths))
 
 
-def read(kind: type[SomeOptions], task_vars: Mapping[str, Any], template: Template) -> SomeOptions:
+def read[SomeOptions: Struct](kind: type[SomeOptions], task_vars: Mapping[str, Any], template: Template) -> SomeOptions:
     """Build an instance of the options class `kind` from the task's variables. Raises UserError for an invalid value."""
     values = {field: read_one(variable_of(field), task_vars, template) for field in kind.__struct_fields__}
     return kind(**{field: value for field, value in values.items() if value is not None})

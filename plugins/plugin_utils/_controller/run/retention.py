@@ -9,7 +9,7 @@ import fcntl
 import shutil
 import time
 from collections.abc import Iterator, Sequence
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 from ..record.compression import compress_output
@@ -67,7 +67,7 @@ def _records_up_to(directory: Path, latest: Path | None) -> list[Path]:
 
 def _first_records_of_incidents(directory: Path, records: Sequence[Path]) -> list[str]:
     """Return the names of the first records of recent incidents: of the open ones first, and then of those that ended last."""
-    now = datetime.now(timezone.utc)
+    now = datetime.now(UTC)
     incidents = [incident for log in IncidentStore(directory).load().logs for incident in log.incidents]
     recent = [incident for incident in incidents if now - (incident.ended or now) < _INCIDENT_RECORDS_KEPT]
     recent.sort(key=lambda incident: (not incident.ended, incident.ended or incident.first_seen), reverse=True)

@@ -8,9 +8,7 @@ import time
 from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
-from typing import TypeVar
 
-_Item = TypeVar("_Item")
 _INTERVAL_S = 5.0
 
 
@@ -63,7 +61,7 @@ def expect_wait(seconds: float) -> None:
         reporter.on_wait(seconds)
 
 
-def tracked(items: Collection[_Item], activity: str) -> Iterator[_Item]:
+def tracked[Item](items: Collection[Item], activity: str) -> Iterator[Item]:
     """Yield the items, and report progress in lines such as "checking the connections of VMs: 1,200 of 5,541".
 
     Nothing is reported outside a shown_by() block.

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TypeAlias
 
 from msgspec import Struct
 
@@ -20,7 +19,7 @@ class Phrase(Struct, frozen=True):
 
 
 # A string is rendered as it is. The members of a tuple are rendered and joined with spaces.
-Text: TypeAlias = "Phrase | str | tuple[Text, ...]"
+type Text = "Phrase | str | tuple[Text, ...]"
 
 
 def phrase(key: str, /, **values: object) -> Phrase:

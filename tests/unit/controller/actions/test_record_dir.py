@@ -7,7 +7,7 @@ from __future__ import annotations
 import json
 import shutil
 from collections import namedtuple
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
@@ -76,7 +76,7 @@ def test_pruning_spares_a_record_that_a_run_is_using(tmp_path: Path) -> None:
 
 def test_pruning_keeps_the_first_records_of_open_incidents_before_those_of_recent_ones_up_to_a_limit(tmp_path: Path) -> None:
     paths = finished_records(tmp_path, 40)
-    now = datetime.now(timezone.utc)
+    now = datetime.now(UTC)
     long_ago = now - timedelta(days=8)
     ends = [None, *(now - timedelta(minutes=minutes) for minutes in range(30, 0, -1)), long_ago]
     common = {"check": "a.b", "roots": [Root("a.b", Subject("host"))], "first_seen": long_ago, "last_seen": long_ago}

@@ -34,7 +34,7 @@ def on_sender(host: str) -> Loss:
 
 
 def together(*losses: Loss) -> Loss:
-    return lambda path: tuple(map(max, *(loss(path) for loss in losses)))
+    return lambda path: tuple(map(max, *(loss(path) for loss in losses), strict=False))
 
 
 def parts(fabric: Fabric, loss: Loss, seed: int) -> list[tuple[str, ...]]:

@@ -12,7 +12,7 @@ from collections import ChainMap, Counter
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from functools import partial
-from typing import Annotated, TypeVar
+from typing import Annotated
 
 from msgspec import Struct, field
 
@@ -33,8 +33,6 @@ from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from .packet_processing import FLOW_LIFETIME_S, has_stopped
-
-T = TypeVar("T")
 
 _PROTOCOLS = {"tcp": TCP, "udp": UDP, "icmp": ICMP, "arp": ARP_REQUEST}
 _MIN_AGENTS_TO_OUTVOTE = 3  # if this many agents contradict the simulator in the same way, it may be wrong itself
@@ -209,7 +207,7 @@ def _to_installed_flow(sampled: SampledFlow, port_id: str, output: str | None) -
     return InstalledFlow(port_id, packet(sampled["received"]), sampled["is_opening"], sent, output)
 
 
-def with_sample_provenance(fleet: Fleet, fact: T) -> Built[T | None]:
+def with_sample_provenance[T](fleet: Fleet, fact: T) -> Built[T | None]:
     """Return (fact, provenance) for a fleet fact derived from flow samples. The fact becomes None if no agent's sample was read."""
     if fleet.agents and all(host.collection_state("flow_sample") == "unknown" for host in fleet.agents):
         return None, about("unknown", fleet.agents[0].why_missing("flow_sample"))

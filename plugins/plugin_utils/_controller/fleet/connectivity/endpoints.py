@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from itertools import chain
 from statistics import median
 from typing import Annotated, Any
@@ -216,7 +216,7 @@ def build_test_networks(fleet: Fleet) -> Built[list[ProbeNetwork] | None]:
 def _seconds_since(timestamp: str, now_s: float | None) -> float | None:
     """Return the seconds from a timestamp such as "20240131T120000Z" to the Unix time now_s; None if it is invalid or now_s is None."""
     try:
-        expiry = datetime.strptime(timestamp, "%Y%m%dT%H%M%SZ").replace(tzinfo=timezone.utc)
+        expiry = datetime.strptime(timestamp, "%Y%m%dT%H%M%SZ").replace(tzinfo=UTC)
     except ValueError:
         return None
     return None if now_s is None else now_s - expiry.timestamp()

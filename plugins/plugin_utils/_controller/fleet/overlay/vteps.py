@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from typing import Annotated, TypeVar
+from typing import Annotated
 
 from msgspec import Struct
 
@@ -20,8 +20,6 @@ from ..entry import Built, Entry, HostEntry, about
 from ..index import Fleet
 from ..log_messages import LogMessage
 from ..underlay.routing import source_towards
-
-T = TypeVar("T")
 
 _MAX_NAMED_VMS = 5
 _SYNC_FAILED = "vtep_sync_failed"
@@ -97,7 +95,7 @@ def build_vtep_syncs(
     return _if_read(fleet, [_sync_entry(topology, vtep, failures, conversations) for vtep in topology.vteps.values()])
 
 
-def _if_read(fleet: Fleet, entries: list[T]) -> Built[list[T] | None]:
+def _if_read[T](fleet: Fleet, entries: list[T]) -> Built[list[T] | None]:
     """Return the entries with their source, or None if the cloud may have VTEPs that were not read. Without a zone for them it has none."""
     topology = fleet.topology
     api_host = topology.origin.vteps_host

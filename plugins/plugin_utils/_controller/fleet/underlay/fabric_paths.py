@@ -121,7 +121,7 @@ def resolve_paths(flows: Sequence[Flow]) -> list[Path]:
         spines = tuple(map(devices.hop, range(2, length)))
         return Path(flow, flow.link, first_leaf, spines, last_leaf, spine_ports=(flow.hop(2), far_ends.get(flow.hop(length))))
 
-    return list(map(path_of, flows, resolved))
+    return list(map(path_of, flows, resolved, strict=False))
 
 
 def hops_reached(flow: Flow) -> int:

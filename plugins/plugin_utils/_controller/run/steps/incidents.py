@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import os
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 
 from msgspec.structs import replace
@@ -173,7 +173,7 @@ def _start(run: RunState, end: datetime) -> datetime:
     if since is None:
         return end - incident_history.DEFAULT_PERIOD
     start_s = since.since_s or max(0, end.timestamp() - since.ago_s)
-    return datetime.fromtimestamp(round(start_s), timezone.utc)
+    return datetime.fromtimestamp(round(start_s), UTC)
 
 
 def _store(run: RunState) -> IncidentStore:
@@ -181,4 +181,4 @@ def _store(run: RunState) -> IncidentStore:
 
 
 def _now() -> datetime:
-    return datetime.now(timezone.utc).replace(microsecond=0)
+    return datetime.now(UTC).replace(microsecond=0)

@@ -13,7 +13,7 @@ import shutil
 import subprocess
 from collections import Counter
 from collections.abc import Iterable, Sequence
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
@@ -444,7 +444,7 @@ def _describe(record: Record) -> str:
     path = plain.plain(short_path(record.path))
     collected = collection_time(record.run, map(record.host, record.hosts()))
     try:
-        age = datetime.now(timezone.utc) - datetime.fromisoformat(collected or "")
+        age = datetime.now(UTC) - datetime.fromisoformat(collected or "")
     except (ValueError, TypeError):
         return t("records.undated", path=path)
     minutes = max(0, int(age.total_seconds() // 60))
@@ -480,7 +480,7 @@ def try_collector() -> str:
 
 def now() -> str:
     """Return the current UTC time in the manifest's format, such as "2026-11-22T03:00:00+00:00"."""
-    return datetime.now(timezone.utc).strftime("%Y-%m-%dT%H:%M:%S+00:00")
+    return datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%S+00:00")
 
 
 def write_scripts(record: Record, commands: Sequence[Command], hosts: Iterable[PlannedHost], deadline_s: float) -> list[str]:

@@ -5,17 +5,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from functools import cached_property
-from typing import Generic, TypeVar
 
 from msgspec import Struct
 
 from .....module_utils._host.topology.nsdb_nodes import Node
 from .chains import Rule
 from .neutron import NeutronObjects
-
-T = TypeVar("T")
 
 
 class Since(Struct, frozen=True):
@@ -59,7 +56,7 @@ class Transaction(Struct, frozen=True):
     writes: list[Write]
 
 
-class History(Struct, Generic[T], eq=False, dict=True):
+class History[T](Struct, eq=False, dict=True):
     """All transactions from `since_ms` to `until_ms`, oldest first. Times are in milliseconds since 1970."""
 
     since_ms: int
@@ -115,4 +112,4 @@ def _binding_fields(port: Node | None) -> list[object]:
 
 def as_datetime(time_ms: int) -> datetime:
     """Convert milliseconds since 1970 to a UTC datetime, rounded down to the second."""
-    return datetime.fromtimestamp(time_ms // 1000, timezone.utc)
+    return datetime.fromtimestamp(time_ms // 1000, UTC)

@@ -8,13 +8,11 @@ The declaration is a field of Services. The programs that read NSDB, the loaders
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any
 
 from msgspec import Struct, field
 
 from .partial_collections import PartialCatalog
-
-T = TypeVar("T")
 
 
 class Kind(Struct, frozen=True):
@@ -37,7 +35,7 @@ class Kind(Struct, frozen=True):
     is_in_every_part: bool = False
 
 
-class KindCatalog(PartialCatalog[T]):
+class KindCatalog[T](PartialCatalog[T]):
     """A catalog that the sources fill according to its `kind`. It stays unread if the source or the record does not have that kind."""
 
     def __init__(self, label: str, kind: Kind) -> None:

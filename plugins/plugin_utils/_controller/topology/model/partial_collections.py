@@ -6,12 +6,9 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from msgspec import field
-
-T = TypeVar("T")
-Key = TypeVar("Key")
 
 
 class NotSimulated(Exception):
@@ -22,7 +19,7 @@ class NotRead(NotSimulated):
     """The result depends on a list that was not read in full."""
 
 
-class PartialListing(Generic[T]):
+class PartialListing[T]:
     """A possibly incomplete list that belongs to one object, such as a router's routes.
 
     It is deliberately not iterable. Callers use all() if they need every entry, or `known` if a subset will do.
@@ -99,7 +96,7 @@ def unread(label: str) -> Any:
     return field(default_factory=lambda: PartialListing(label))
 
 
-class PartialCatalog(dict[str, T]):
+class PartialCatalog[T](dict[str, T]):
     """A possibly incomplete dictionary of all objects of one kind, by UUID.
 
     A missing key does not prove that the object does not exist: use lacks() for that.
@@ -144,7 +141,7 @@ class PartialCatalog(dict[str, T]):
         return self.is_whole or uuid in self.absent
 
 
-class OwnerCatalog(PartialCatalog[T]):
+class OwnerCatalog[T](PartialCatalog[T]):
     """A catalog of objects that own lists, such as routers with their routes.
 
     A reference to an unlisted object resolves to a stub: a placeholder that `make_stub` builds from the UUID alone.
@@ -184,7 +181,7 @@ class OwnerCatalog(PartialCatalog[T]):
         return concatenate(label, lists, is_whole)
 
 
-def concatenate(label: str, lists: Collection[PartialListing[T]], is_whole: bool) -> PartialListing[T]:
+def concatenate[T](label: str, lists: Collection[PartialListing[T]], is_whole: bool) -> PartialListing[T]:
     """Join several lists into one, which counts as read if any of them was read.
 
     Args:
@@ -206,7 +203,7 @@ def catalog(label: str, make_stub: Callable[[str], Any] | None = None) -> Any:
     return field(default_factory=lambda: OwnerCatalog(label, make_stub) if make_stub else PartialCatalog(label))
 
 
-def group_by(objects: Iterable[T], key: Callable[[T], Key | None]) -> dict[Key, list[T]]:
+def group_by[T, Key](objects: Iterable[T], key: Callable[[T], Key | None]) -> dict[Key, list[T]]:
     """Group objects by key, preserving their order. Objects whose key is None or otherwise false are grouped under ""."""
     groups: dict[Any, list[T]] = defaultdict(list)
     for entry in objects:

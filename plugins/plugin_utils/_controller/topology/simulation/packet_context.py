@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from typing import Any, NoReturn, TypeVar
+from typing import Any, NoReturn
 
 from msgspec import Struct, field
 from msgspec.structs import replace
@@ -14,8 +14,6 @@ from ...network.ip import parse_network
 from ...network.packet import BROADCAST_ADDRESS, ICMP, IPV4, IcmpError, Packet, is_multicast_mac
 from ..model import Condition, Port, Route, Rule, Topology
 from .outcome import Disposition, DropReason, State, Step, StepKind, Termination
-
-T = TypeVar("T")
 
 
 class Assumptions(Struct, frozen=True):
@@ -148,7 +146,7 @@ class PacketContext(Struct):
         if condition not in self.assumed_clauses:
             self.assumed_clauses.append(condition)
 
-    def choose(self, options: Sequence[T], describe: Callable[[T], str]) -> T:
+    def choose[T](self, options: Sequence[T], describe: Callable[[T], str]) -> T:
         """Return the option that this simulation run takes. simulate() repeats the run for each of the other options.
 
         Args:

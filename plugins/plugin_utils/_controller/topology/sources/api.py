@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 from msgspec import Struct
 
@@ -46,9 +46,6 @@ from ..model.partial_collections import OwnerCatalog, concatenate
 from .decoding import Malformed, Raw, decode, is_test_object, require_type
 from .rules import RuleDecoder
 
-T = TypeVar("T")
-G = TypeVar("G", bound=Group)
-
 _PORTS = "/ports"
 _ROUTES = "/routers/{}/routes"
 _RULES = "/chains/{}/rules"
@@ -75,7 +72,7 @@ class _DecodedList(Struct, frozen=True):
     is_whole: bool
 
 
-def _decoder(model_class: Callable[..., T], **extra_fields: Any) -> Callable[[Raw], T]:
+def _decoder[T](model_class: Callable[..., T], **extra_fields: Any) -> Callable[[Raw], T]:
     """Return a function that decodes one API object into `model_class`, and also sets `extra_fields` on it."""
     return partial(decode, model_class, "api", **extra_fields)
 
@@ -192,7 +189,7 @@ class ApiSource:
         topology.port_groups_failed = was_requested and not topology.port_groups.is_whole
         self._read_members(topology.port_groups, _GROUP_PORTS, PortGroup, member_key="portId")
 
-    def _read_members(self, groups: PartialCatalog[G], template: str, make_group: Callable[[str], G], member_key: str) -> None:
+    def _read_members[G: Group](self, groups: PartialCatalog[G], template: str, make_group: Callable[[str], G], member_key: str) -> None:
         """Fill in the members of each group for which they were requested.
 
         A group whose members were returned is added to `groups`, and a group that gave HTTP 404 is removed.
@@ -221,11 +218,11 @@ class ApiSource:
 
     # Reading a single response
 
-    def _requested_paths(self, owners: OwnerCatalog[T], template: str) -> Iterator[tuple[T, str]]:
+    def _requested_paths[T](self, owners: OwnerCatalog[T], template: str) -> Iterator[tuple[T, str]]:
         """Yield (parent object, API path) for each request that matches a template such as "/routers/{}/routes"."""
         return ((owners.resolve(uuid), path) for uuid, path in self._responses.paths_like(template).items())
 
-    def _fill_catalog(self, catalog: PartialCatalog[T], path: str, kind: str, model_class: Callable[..., T]) -> None:
+    def _fill_catalog[T](self, catalog: PartialCatalog[T], path: str, kind: str, model_class: Callable[..., T]) -> None:
         """Fill a catalog from the response for an API path. Without a usable response, the catalog stays unread.
 
         Args:
@@ -236,7 +233,7 @@ class ApiSource:
             catalog.fill(body.entries, body.is_whole)
             catalog.malformed = body.malformed
 
-    def _fill_listing(self, listing: PartialListing[T], path: str, kind: str, convert: Callable[[Raw], T]) -> None:
+    def _fill_listing[T](self, listing: PartialListing[T], path: str, kind: str, convert: Callable[[Raw], T]) -> None:
         """Fill a list from the response for an API path, decoding each object with `convert`.
 
         Without a usable response, the list stays unread. A malformed object makes it incomplete.
@@ -268,7 +265,7 @@ class ApiSource:
         return _DecodedList(entries, {entry.id for entry in broken}, is_whole=path in self._responses.complete_paths)
 
 
-def _decode_or_report(kind: str, convert: Callable[[Raw], T], raw: Raw) -> T | BrokenObject | None:
+def _decode_or_report[T](kind: str, convert: Callable[[Raw], T], raw: Raw) -> T | BrokenObject | None:
     """Decode an API object with `convert`, or return a BrokenObject of the NSDB class `kind` if it is malformed.
 
     A malformed object without a UUID gives None, which the caller counts as unparsed output.

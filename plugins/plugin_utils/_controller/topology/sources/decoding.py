@@ -7,14 +7,13 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache, partial
 from types import UnionType
-from typing import Any, TypeVar, Union, get_origin
+from typing import Any, Union, get_origin
 
 from msgspec import Struct, StructMeta
 
 from .....module_utils._host.connectivity.probe_resources import has_test_id
 from ..model.fields import Dialect, Keys, declared_fields, inner_type
 
-T = TypeVar("T")
 Raw = dict[str, Any]  # an undecoded object from NSDB or an API
 
 
@@ -61,7 +60,7 @@ class FieldReader(Struct, frozen=True):
         return self.validate(value)
 
 
-def decode(model_class: Callable[..., T], dialect: Dialect, raw: Raw, /, **extra_fields: Any) -> T:
+def decode[T](model_class: Callable[..., T], dialect: Dialect, raw: Raw, /, **extra_fields: Any) -> T:
     """Validate a raw object and convert it to an instance of `model_class`. Unknown keys and null values are ignored.
 
     Args:
@@ -85,14 +84,14 @@ def decode(model_class: Callable[..., T], dialect: Dialect, raw: Raw, /, **extra
         raise Malformed(str(error)) from error
 
 
-def require_type(expected: type[T], value: object) -> T:
+def require_type[T](expected: type[T], value: object) -> T:
     """Return `value` if it has the expected type, and otherwise raise Malformed. A bool does not count as an int."""
     if not isinstance(value, expected) or (expected is int and isinstance(value, bool)):
         raise Malformed(f"{type(value).__name__} in place of {expected.__name__}")
     return value
 
 
-def list_in(raw: Raw, key: str, element_type: type[T]) -> list[T]:
+def list_in[T](raw: Raw, key: str, element_type: type[T]) -> list[T]:
     """Return the list under `key` in a raw object, or an empty list if the key is missing or null.
 
     Raises:

@@ -12,7 +12,6 @@ import re
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from functools import partial
-from typing import TypeVar
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -25,8 +24,6 @@ from .....module_utils._host.topology import neutron_list
 from ..model import GroupRule, NeutronAgent, NeutronObjects, NeutronResponse, PartialCatalog, Topology
 from ..model.fields import Dialect, declared_fields, inner_type
 from .decoding import Malformed, Raw, decode, list_in
-
-T = TypeVar("T")
 
 COMMAND = "topology.neutron"
 COPY_COMMAND = "topology.neutron_copy"
@@ -50,7 +47,7 @@ class _Output(Struct, frozen=True):
     is_cut: bool = False
 
 
-def decode_neutron_object(model_class: Callable[..., T], dialect: Dialect, raw: Raw) -> T:
+def decode_neutron_object[T](model_class: Callable[..., T], dialect: Dialect, raw: Raw) -> T:
     """Decode an object in the format of Neutron's API into `model_class`.
 
     Empty strings count as unset. The port bounds of a security group rule are joined into one field, such as "22:22".
@@ -65,7 +62,7 @@ def decode_neutron_object(model_class: Callable[..., T], dialect: Dialect, raw: 
     return decode(model_class, dialect, fields)
 
 
-def decode_neutron_copy(model_class: Callable[..., T], dialect: Dialect, raw: Raw) -> T:
+def decode_neutron_copy[T](model_class: Callable[..., T], dialect: Dialect, raw: Raw) -> T:
     """Decode MidoNet's copy of a Neutron object, restoring the empty lists that MidoNet omits.
 
     Raises:
@@ -226,7 +223,7 @@ def _parse_complete_list(text: str) -> list[Raw] | None:
     return parsed.data if parsed.state == OK else None
 
 
-def _fill_if_valid(catalog: PartialCatalog[T], entries: list[Raw] | None, convert: Callable[[Raw], T]) -> None:
+def _fill_if_valid[T](catalog: PartialCatalog[T], entries: list[Raw] | None, convert: Callable[[Raw], T]) -> None:
     """Decode all entries into a catalog. The catalog stays unread if `entries` is None or any entry is malformed."""
     if entries is not None:
         with suppress(Malformed):

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 from .....module_utils._host.topology.nsdb_nodes import Node, Tree
 from ..model import ArpEntry, BrokenObject, Chain, MacEntry, PartialCatalog, PartialListing, RouterArpEntry, Rule, Topology, group_by
@@ -19,8 +19,6 @@ from ..model.kinds import KindCatalog
 from .decoding import Malformed, decode, is_test_object, list_in, require_type
 from .neutron import decode_neutron_copy
 from .rules import RuleDecoder
-
-T = TypeVar("T")
 
 PERSISTENT = 2**31 - 1  # the version of a table entry that was configured rather than learned
 _UNANSWERED = "00:00:00:00:00:00"  # what the reader prints for an ARP request that has had no reply
@@ -83,7 +81,7 @@ class NodeSource:
 
     # Decoding
 
-    def decode_node(self, model_class: Callable[..., T], node: Node, **extra_fields: Any) -> T:
+    def decode_node[T](self, model_class: Callable[..., T], node: Node, **extra_fields: Any) -> T:
         """Decode a node into `model_class`, taking its `id` from the node's path and also setting `extra_fields`.
 
         Raises:
@@ -91,7 +89,7 @@ class NodeSource:
         """
         return decode(model_class, self.dialect, node, id=uuid_of(node), **extra_fields)
 
-    def decode_neutron_node(self, model_class: Callable[..., T], node: Node) -> T:
+    def decode_neutron_node[T](self, model_class: Callable[..., T], node: Node) -> T:
         """Decode a node that holds MidoNet's copy of a Neutron object, taking its `id` from the node's path.
 
         Raises:
@@ -99,7 +97,7 @@ class NodeSource:
         """
         return decode_neutron_copy(model_class, self.dialect, {**node, "id": uuid_of(node)})
 
-    def try_decode(self, kind: str, node: Node, convert: Callable[..., T], *arguments: object) -> T | None:
+    def try_decode[T](self, kind: str, node: Node, convert: Callable[..., T], *arguments: object) -> T | None:
         """Return convert(node, *arguments), or None if the node is malformed, in which case it is recorded in `topology.broken`."""
         if "malformed" in node:  # the host could not decode it, and nsdb.read() has already recorded that
             return None
@@ -111,7 +109,7 @@ class NodeSource:
 
     # Filling
 
-    def fill_catalog(self, catalog: PartialCatalog[T], kind: str, convert: Callable[[Node], T], also_needs: Sequence[str] = ()) -> None:
+    def fill_catalog[T](self, catalog: PartialCatalog[T], kind: str, convert: Callable[[Node], T], also_needs: Sequence[str] = ()) -> None:
         """Decode all nodes of one kind into a catalog, unless the snapshot is missing some of them.
 
         The catalog also records which UUIDs are malformed, and which a partial snapshot found not to exist. The temporary objects of
@@ -128,7 +126,7 @@ class NodeSource:
         if self.tree.partial_scope:
             catalog.absent = self.tree.partial_scope.absent_ids
 
-    def fill_children(
+    def fill_children[T](
         self,
         lists: Mapping[str, PartialListing[T]],
         kind: str,
@@ -245,7 +243,7 @@ class NodeSource:
         is_trusted = self.tree.time_s is not None and row["stale"] > self.tree.time_s * 1000
         return decode(RouterArpEntry, self.dialect, row, is_trusted=is_trusted)
 
-    def _current_entries(self, entry_class: type[T], nodes: Sequence[Node]) -> Iterator[T | None]:
+    def _current_entries[T](self, entry_class: type[T], nodes: Sequence[Node]) -> Iterator[T | None]:
         """Yield the effective entries of one MAC or ARP table, and None for each malformed entry.
 
         ZooKeeper can hold several entries for the same VLAN and key. Agents use the most recently learned entry (the highest version),
@@ -280,7 +278,7 @@ def _router_arp_row(node: Node) -> Node:
     return {**_table_row(node), "stale": require_type(int, node.get("stale"))}
 
 
-def fill_well_formed(listing: PartialListing[T], entries: Collection[T | None]) -> None:
+def fill_well_formed[T](listing: PartialListing[T], entries: Collection[T | None]) -> None:
     """Fill a list with decoded entries, leaving out the temporary objects of connectivity tests.
 
     A None entry represents a malformed node. It is skipped, and makes the list incomplete.

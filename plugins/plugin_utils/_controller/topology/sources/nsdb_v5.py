@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import cached_property, partial
-from typing import Any, TypeVar
+from typing import Any
 
 from .....module_utils._host.parsing.json_text import get_str, get_strings
 from .....module_utils._host.topology.nsdb_nodes import Node, Tree
@@ -52,8 +52,6 @@ from . import neutron
 from .decoding import Malformed, decode, list_in, require_type
 from .nodes import NodeSource, fill_well_formed, path_part, uuid_of
 from .rules import raw_condition_fields
-
-T = TypeVar("T")
 
 _STATE_KINDS = ("HostAlive", "HostState", "PortActive", "BgpStatus", "MemberStatus", "ContainerStatus")
 _RULE_KEYS = frozenset(("at", "type", "action", "condition", "jump_rule_data", "nat_rule_data", "transform_rule_data"))
@@ -144,7 +142,7 @@ class V5Source(NodeSource):
 
     # Devices and ports
 
-    def _decode_device(self, device_class: Callable[..., T], node: Node) -> T:
+    def _decode_device[T](self, device_class: Callable[..., T], node: Node) -> T:
         """Decode a bridge or router, and save its route UUIDs for _fill_routes(). Protobuf omits admin_state_up if it is false."""
         self._route_ids[uuid_of(node)] = list_in(node, "route_ids", str)
         return self.decode_node(device_class, {"admin_state_up": False, **node})

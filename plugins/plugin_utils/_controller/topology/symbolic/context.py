@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from functools import cache, cached_property, partial
-from typing import Any, TypeVar
+from typing import Any
 
 from msgspec.structs import replace
 
@@ -27,8 +27,6 @@ from .neighbours import NeighbourTable
 from .sets import Connections
 from .space import Space
 from .tables import RoutingTable, compile_chain
-
-T = TypeVar("T")
 
 
 class Context:
@@ -113,7 +111,7 @@ class Context:
         port = self.transport_field(destination.port, flow.state.destination_port.icmp)
         return flow.rewrite(destination=destination.address, destination_port=port, destination_rewritten=True)
 
-    def explore_options(self, flow: Flow, options: Sequence[T]) -> list[tuple[T, Flow]]:
+    def explore_options[T](self, flow: Flow, options: Sequence[T]) -> list[tuple[T, Flow]]:
         """Explore every option where MidoNet would pick one, and return (option, the flow under that pick) for each.
 
         The pick is modelled as an extra variable of the packet set. Each pick among several options uses up one of Space.choices.

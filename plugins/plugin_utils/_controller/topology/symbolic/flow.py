@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any, TypeVar
+from typing import Any
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -16,8 +16,6 @@ from .expressions import Address, PortNumber, TransportField, where_equal
 from .neighbours import ResolvedMac
 from .sets import Connections, Expression, Variable
 from .space import Space
-
-T = TypeVar("T")
 
 
 class Socket(Struct, frozen=True):
@@ -136,7 +134,7 @@ class Flow(Struct, frozen=True):
         """Return a copy of the flow with these fields of its State replaced."""
         return Flow(self.connections, replace(self.state, **fields))
 
-    def split_by(self, choice: Variable, options: Sequence[T]) -> list[tuple[T, Flow]]:
+    def split_by[T](self, choice: Variable, options: Sequence[T]) -> list[tuple[T, Flow]]:
         """Split the flow to explore every option that could be picked, such as each equal route or pool member.
 
         Args:

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Iterator
-from typing import TypeVar
 
 from ...network.ip import MalformedAddress, parse_network
 from ...network.packet import REMOTE_MAC
@@ -21,8 +20,6 @@ from .flow import Flow, State, merge
 from .neighbours import UNKNOWN_ARP_ANSWER, NeighbourTable
 from .reach import Disposition
 from .sets import Connections
-
-Target = TypeVar("Target")
 
 
 class Leg(ABC):
@@ -56,7 +53,7 @@ class Leg(ABC):
     def deliver_to_router(self, router: Router, flow: Flow) -> None:
         """Handle a flow that is addressed to the router itself."""
 
-    def attempt(self, step: Callable[[Target, Flow], None], target: Target, flow: Flow) -> None:
+    def attempt[Target](self, step: Callable[[Target, Flow], None], target: Target, flow: Flow) -> None:
         """Call step(target, flow) unless the flow is empty. If the step cannot be simulated, record the flow as UNKNOWN."""
         try:
             if flow:

@@ -57,7 +57,7 @@ def unite(manager: BCDDManager, sets: Iterable[Connections]) -> Connections:
     diagrams = [connections.diagram for connections in sets] or [manager.false()]
     while len(diagrams) > 1:
         unpaired = diagrams[-1:] if len(diagrams) % 2 else []
-        diagrams = [*map(or_, diagrams[::2], diagrams[1::2]), *unpaired]
+        diagrams = [*map(or_, diagrams[::2], diagrams[1::2], strict=False), *unpaired]
     return Connections(diagrams[0])
 
 

@@ -29,7 +29,7 @@ def presence_edits(versions: TopologyVersions, port_id: str) -> Iterator[Edit]:
     port = versions.examined.ports[port_id]
     other_port = versions.other.ports.get(port_id)
     name = _port_name(versions.examined, port)
-    by_neutron = versions.differ(lambda topology: topology.neutron.ports.keys().isdisjoint((port_id, port.peer_id)))
+    by_neutron = versions.differ(lambda topology: topology.neutron.ports.keys().isdisjoint((port_id, port.peer_id or "")))
     if other_port is None:
         yield Edit(port_id, f"{name} {versions.new_or_gone_phrase}", by_neutron)
     elif port.peer_id and port.peer_id != other_port.peer_id:

@@ -5,13 +5,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TypeVar
 
 from msgspec import Struct
 
 from ...model import Rule, Topology
-
-T = TypeVar("T")
 
 
 class Edit(Struct, frozen=True):
@@ -64,7 +61,7 @@ class TopologyVersions(Struct, frozen=True):
         """Return the same pair of snapshots from the other snapshot's point of view."""
         return TopologyVersions(self.other, self.examined, not self.examined_is_later)
 
-    def earlier_and_later(self, look_up: Callable[[Topology], T]) -> tuple[T, T]:
+    def earlier_and_later[T](self, look_up: Callable[[Topology], T]) -> tuple[T, T]:
         """Apply `look_up` to both snapshots, and return (earlier value, later value)."""
         return look_up(self.earlier), look_up(self.later)
 
