@@ -171,6 +171,7 @@ class Facts:
             verifier=verifier,
             focus=self.focus,
             is_limited=is_limited,
+            groups_left_out=self.initial_record.run.groups_left_out,
             rack_labels=racks,
             incident_paths=lambda: (saved_baseline(self.initial_record.files) or Baseline()).paths,
             repeated_probes=self.repeated_probes,

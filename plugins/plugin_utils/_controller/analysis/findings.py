@@ -154,6 +154,7 @@ def build_suppression(findings: Findings, results: FindingIndex, record: Record,
         failures=[finding for finding in results.findings if finding.status == "fail" and not finding.waiver],
         counts=results.status_counts_by_check,
         is_limited=record.run.is_limited,
+        groups_left_out=record.run.groups_left_out,
     )
     in_maintenance = frozenset(filter(check_config.is_in_maintenance, overview.hosts))
     being_verified = set()

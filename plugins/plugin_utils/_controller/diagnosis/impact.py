@@ -54,6 +54,7 @@ class Impact(Struct, frozen=True, dict=True):
         failures: All failed findings of the run.
         counts: The number of subjects with each status, by check ID.
         is_limited: Whether the run left out some hosts.
+        groups_left_out: The groups of those hosts.
     """
 
     vms: Sequence[Vm] = ()
@@ -64,6 +65,7 @@ class Impact(Struct, frozen=True, dict=True):
     failures: Sequence[Finding] = ()
     counts: Mapping[str, Mapping[str, int]] = field(default_factory=dict)
     is_limited: bool = False
+    groups_left_out: Collection[str] = ()
 
     @cached_property
     def by_port(self) -> dict[str, Vm]:
@@ -276,15 +278,17 @@ class Impact(Struct, frozen=True, dict=True):
         """Return whether a finding breaks a cloud function once redundancy is taken into account.
 
         The subjects of a `redundant` check back each other up. While another subject may work, the failure counts only if its host's whole
-        redundancy group is down.
+        redundancy group is down. So it never does if the run has left out members of that group.
         """
         if not self.functions_broken_by(finding):
             return False
         status_counts = self.counts.get(finding.check, {})
-        others_may_work = any(map(status_counts.get, ("pass", "warn", "unknown")))
+        groups = self.service_groups(finding)
+        lacks_members = any(group.kind in self.groups_left_out for group in groups)
+        others_may_work = lacks_members or any(map(status_counts.get, ("pass", "warn", "unknown")))
         if not (self.details[finding.check].redundant and others_may_work):
             return True
-        return any(group.is_down for group in self.service_groups(finding))
+        return not lacks_members and any(group.is_down for group in groups)
 
     def _losses_of_named_vms(self, failure: Finding, vms: Sequence[Vm]) -> list[FunctionLoss]:
         """Return the losses from a failure that points to particular VMs, or to all running VMs.

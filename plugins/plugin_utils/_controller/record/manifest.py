@@ -123,6 +123,7 @@ class Run(Criteria):
 
     hosts: dict[str, PlannedHost] = {}  # all hosts that the run planned to collect from, by inventory name
     left_out: int = 0  # the number of the fleet's hosts that the run excluded
+    groups_left_out: list[str] = []  # the groups of those hosts
     nova: NovaHosts = NovaHosts()
     connectivity: Annotated[bool, COERCED] = False  # the run includes a connectivity test
     turns: int = 1  # the number of fork batches that Ansible needs to cover all hosts

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from ...three_valued import certain
 from ..agent.bindings import Binding
-from ..builders import fleet_fact
+from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
@@ -60,14 +60,21 @@ def build_gateways(fleet: Fleet, router_bindings: list[Binding]) -> Built[list[G
     return gateways, about(evidence=["bgp.namespaces", "bgp.summary"], shared=fleet.topology_evidence("topology.rest"))
 
 
+@intermediate("groups_left_out")
+def assume_whole_groups() -> list[str]:
+    """Return no group. A recorded run overrides this with the groups of the hosts that it has left out."""
+    return []
+
+
 @fleet_fact("bgp")
-def build_bgp(fleet: Fleet, gateways: list[Gateway]) -> Built[BgpSummary | None]:
+def build_bgp(fleet: Fleet, gateways: list[Gateway], groups_left_out: list[str]) -> Built[BgpSummary | None]:
     """Summarise the BGP sessions of all gateways; null if the run has no gateway."""
     # Gateways without an agent are summarised only in a fleet that has no others.
     summarised = gateways or [_gateway_entry(fleet, host, routers=[]) for host in bgp_hosts(fleet)]
     if not summarised:
         return None, about("not_applicable", "the fleet has no gateways")
-    return _summarise(summarised), about(shared=[{"host": gateway.host, "item": "bgp.summary"} for gateway in summarised])
+    summary = _summarise(summarised, lacks_gateways="gateway" in groups_left_out)
+    return summary, about(shared=[{"host": gateway.host, "item": "bgp.summary"} for gateway in summarised])
 
 
 def _are_uplinks_known(fleet: Fleet) -> bool:
@@ -112,11 +119,13 @@ def _gateway_entry(fleet: Fleet, host: Host, routers: list[str] | None) -> Gatew
     return gateway
 
 
-def _summarise(gateways: list[Gateway]) -> BgpSummary:
+def _summarise(gateways: list[Gateway], lacks_gateways: bool) -> BgpSummary:
     """Divide the gateways into those with and without a working BGP session, and name any whose sessions are unknown."""
     working = [gateway.host for gateway in gateways if gateway.established]
     without_session = [gateway.host for gateway in gateways if gateway.established == 0]
     unknown_reasons = {gateway.host: gateway.reason for gateway in gateways if gateway.established is None}
+    if gateways and lacks_gateways:
+        unknown_reasons["the other gateways"] = "this run leaves them out"
     summary = BgpSummary(
         gateways=len(gateways),
         working=working,

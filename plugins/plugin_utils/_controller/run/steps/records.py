@@ -159,6 +159,7 @@ def _manifest(invocation: Invocation) -> dict[str, Any]:
         "last_healthy": last_healthy(run_options.record_dir(options.record_dir)),
         "hosts": hosts,
         "left_out": len(invocation.left_out(invocation.hosts)),
+        "groups_left_out": [group for group in layers.GROUPS if invocation.left_out(invocation.hosts, [group])],
         "plan": plan,
         "connectivity": invocation.tests_connectivity and not invocation.is_check_mode,
         "turns": invocation.fork_batches(len(hosts)),
