@@ -15,6 +15,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis impor
 from simulator import layout, simulate, write
 from simulator.model import STARTED, Fleet, Host
 
+from tests.support.runs.live_runs import begin, finish
+
 pytestmark = pytest.mark.parametrize("size", [30, 300])
 
 NOW = datetime.fromtimestamp(STARTED, UTC)
@@ -112,6 +114,6 @@ def _smoke_record(fleet: Fleet, directory: Path, waived: list[Host]) -> Record:
 
 
 def _diagnose(record: Record) -> dict[str, Any]:
-    diagnosis = Analysis(record).save_diagnosis()
+    diagnosis = finish(begin(record))
     assert not diagnosis["tool_errors"]
     return diagnosis

@@ -7,22 +7,23 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.spreadsheet import affected_csv
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
 from tests.support.fleets.generated import GENERATIONS, GeneratedFleet, faults_of
 from tests.support.records import add_confirmation_round
+from tests.support.runs.live_runs import diagnose_live
 
 
 @pytest.mark.parametrize(("fault", "generation"), [(fault, generation) for generation in GENERATIONS for fault in faults_of(generation)])
 def test_the_next_days_run_affects_the_same_vms(fault: str, generation: str, tmp_path: Path) -> None:
     fleet = GeneratedFleet((fault,), generation, confirms=False)
     first, _expected = fleet.collect(tmp_path / "2027-01-01T00-00-00")
-    if "affected" not in first.save_diagnosis()["vms"]:
+    if "affected" not in diagnose_live(first.record)["vms"]:
         return
     record = fleet.collect(tmp_path / "2027-01-02T00-00-00")[0].record
     add_confirmation_round(record)
-    second = Analysis.open(record.path).diagnosis
+    second = diagnose_live(Record.open(record.path))
 
     assert second["tool_errors"] == []
     assert second["verdict"]["exceeded"]

@@ -16,7 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis, Diagnosis
 from msgspec.structs import replace
-from simulator import generate, write
+from simulator import generate, simulate, write
 
 from tests.support import records
 from tests.support.analyses import function_named, path_of_day, record_of_day
@@ -352,7 +352,8 @@ def test_an_incident_goes_on_when_its_true_cause_comes_into_view(blind_spot, clo
     run_generated(("S25",), 10, cloud.directory, blind_spot)
     [first] = open_incidents(cloud.directory)
     [cause] = run_generated(("S25",), 11, cloud.directory)["causes"]
-    assert [(incident.id, incident.title) for incident in open_incidents(cloud.directory)] == [(first.id, cause["title"])]
+    title = f"{cause['title']}; it began as: {first.title}"
+    assert [(incident.id, incident.title) for incident in open_incidents(cloud.directory)] == [(first.id, title)]
     run_generated((), 12, cloud.directory)
     assert endings(cloud) == ["fixed"]
 
@@ -362,13 +363,36 @@ def test_an_incident_goes_on_while_a_symptom_outlasts_its_cause(cloud):
     run_generated(("S25",), 10, cloud.directory)
     edit_roots(cloud.directory, lambda root: replace(root, subject=replace(root.subject, host="compute01"), hosts=("compute01",)))
     [cause] = run_generated(("S25",), 11, cloud.directory, unresponsive("compute03"))["causes"]
-    assert [incident.title for incident in log_in(cloud.directory).incidents] == [cause["title"]]
-    assert endings(cloud) == ["open"]
+    [incident] = log_in(cloud.directory).incidents
+    assert (incident.title, incident.ended) == (f"{cause['title']}; it began as: the agent (Midolman) is not running on compute03", None)
 
 
-def test_lost_redundancy_is_not_critical_because_a_run_left_out_the_other_servers(cloud):
-    run_generated(("S34",), 10, cloud.directory, NotInInventory(["zk1", "zk3"]), left_out=2)
-    assert [incident.critical_since for incident in open_incidents(cloud.directory)] == [None]
+def test_a_host_that_dies_gets_its_own_incident_although_one_of_its_vms_has_one(cloud):
+    [tap] = run_generated(("S52",), 10, cloud.directory)["causes"]
+    host = tap["findings"][0]["subject"]["host"]
+    fleet, _expected = generate.fleet(14, "v5", 3, ("S52",), laid=())
+    fleet.fleet.hosts[host].powered = False
+    diagnose_live(write.write(simulate.fleet_state(fleet.fleet), path_of_day(cloud.directory, 11)))
+    assert endings(cloud) == ["open", "open"]
+
+
+def test_causes_with_the_same_subject_share_an_incident_that_counts_them(cloud):
+    run_recorded("router-ports-without-addresses", 10, cloud.directory)
+    assert [incident.title.endswith("; and 1 more cause") for incident in open_incidents(cloud.directory)] == [False, True]
+
+
+@pytest.mark.parametrize(
+    ("fault", "left_out", "group", "is_critical"),
+    [
+        pytest.param("S34", ["zk1", "zk3"], "zookeeper", False, id="one server, without the others"),
+        pytest.param("S43", ["gw2"], "gateway", False, id="one gateway, without the other"),
+        pytest.param("S35", ["compute01"], "compute", True, id="a lost quorum, without a compute host"),
+    ],
+)
+def test_a_run_with_a_limit_calls_a_function_broken_only_if_it_has_seen_all_that_provide_it(fault, left_out, group, is_critical, tmp_path):
+    diagnosis = run_generated((fault,), 10, tmp_path, NotInInventory(left_out), left_out=len(left_out), groups_left_out=[group])
+    assert any(function["state"] == "broken" for function in diagnosis["functions"]) == is_critical
+    assert [bool(incident.critical_since) for incident in open_incidents(tmp_path)] == [is_critical]
 
 
 def test_a_run_whose_evidence_is_older_than_an_incident_does_not_call_it_fixed(metadata_down_on_day_10):

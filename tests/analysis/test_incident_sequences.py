@@ -23,7 +23,7 @@ from tests.support.edits import NotInInventory, replaced, unresponsive
 from tests.support.reports.metric_values import alerts_in
 from tests.support.runs.live_runs import begin, finish, log_in
 
-SEQUENCES = int(os.environ.get("INCIDENT_SEQUENCES", "4"))
+SEQUENCES = int(os.environ.get("INCIDENT_SEQUENCES", "6"))
 RUNS = 9
 AGENTS = ("compute1", "gw1", "gw2")
 
@@ -69,7 +69,7 @@ class Night:
     def hinder(self, record: Record) -> None:
         """Make a run blind in one of several ways, or leave it as it is."""
         host = self.chance.choice(AGENTS)
-        match self.chance.choice(["none", "none", "silent", "limit", "layers", "interrupted", "crashed"]):
+        match self.chance.choice(["none", "none", "silent", "limit", "layers", "interrupted", "crashed", "damaged"]):
             case "silent":
                 unresponsive(host)(record)
             case "limit":
@@ -79,6 +79,10 @@ class Night:
                 record.update_manifest({"roles": [self.chance.choice(["underlay", "bgp", "zookeeper"]), "report"]})
             case "interrupted":
                 record.update_manifest({"finished": None})
+            case "damaged":
+                for file in self.directory.glob("incidents-*.json"):
+                    file.write_text("{")
+                unresponsive(host)(record)
             case "crashed":
                 record.forget_outputs(host, ["underlay.filesystems"])
                 record.write_text("errors.log", "==== 2027-01-01T00:00:00Z collect: ValueError\n")

@@ -14,6 +14,7 @@ from typing import Any
 from unittest.mock import Mock
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import analysis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.files import Directory
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import record_dir
@@ -117,6 +118,15 @@ def test_a_crash_in_the_update_changes_neither_the_exit_code_nor_the_alerts(time
     ended = timer.run()
     assert (ended.code, timer.published) == (EXIT_OK, published)
     assert "the incidents and their alerts were not updated: ZeroDivisionError" in ended.text
+
+
+@pytest.mark.parametrize("function", ["baseline_of", "Recheck", "with_history"])
+def test_a_crash_while_following_up_is_shown_and_leaves_the_exit_code(timer: Timer, monkeypatch: pytest.MonkeyPatch, function: str) -> None:
+    alerts = timer.alerts
+    monkeypatch.setattr(analysis, function, Mock(side_effect=ZeroDivisionError))
+    ended = timer.run()
+    assert (ended.code, "were not checked again, because of an internal error" in ended.text) == (EXIT_OK, True)
+    assert timer.alerts == (set() if function == "with_history" else alerts)  # that one only words what was found
 
 
 # ---- space

@@ -4,17 +4,20 @@
 
 from __future__ import annotations
 
-from functools import cached_property
+from collections.abc import Callable
+from functools import cached_property, partial
 from pathlib import Path
 
 from ..diagnosis.build import diagnosis as build_diagnosis
 from ..diagnosis.incidents import FollowUp
 from ..diagnosis.inputs import DiagnosisInput
+from ..model import crash_text
 from ..record.archive import open_temporarily
 from ..record.cache import Cache
 from ..record.diagnosis import Diagnosis
 from ..record.incidents import Baseline
 from ..record.record import Record
+from ..texts import t
 from ..topology.model import Topology
 from . import reports
 from .cache_keys import RecordVersion
@@ -53,6 +56,7 @@ class Analysis:
         self._is_quick = is_quick
         self._look_up_incidents = look_up_incidents
         self._known_baseline = Baseline() if is_quick else None
+        self._history_errors: dict[str, None] = {}  # used as an ordered set
         self._version = RecordVersion.of(record)
         self._confirmation: Confirmation | None = None
 
@@ -125,7 +129,8 @@ class Analysis:
     def diagnosis(self) -> Diagnosis:
         """The content of diagnosis.json: the causes with their impact and age, what was not checked, and the verdict."""
         diagnosis, inputs = self._undated_diagnosis
-        return with_history(diagnosis, inputs, self.baseline, self.follow_ups)
+        diagnosis = self._unless_history_crashes(lambda: with_history(diagnosis, inputs, self.baseline, self.follow_ups), diagnosis)
+        return {**diagnosis, "history": [*diagnosis["history"], *self._history_errors]}
 
     @property
     def baseline(self) -> Baseline:
@@ -138,8 +143,12 @@ class Analysis:
         if not self.baseline.incidents:
             return {}
         diagnosis, _inputs = self._undated_diagnosis
-        recheck = Recheck(self.record, self.config, self.findings.by_role.values(), diagnosis, self.baseline)
-        return {incident.id: recheck.follow_up(incident) for incident in self.baseline.incidents}
+
+        def follow_up() -> dict[str, FollowUp]:
+            recheck = Recheck(self.record, self.config, self.findings.by_role.values(), diagnosis, self.baseline)
+            return {incident.id: recheck.follow_up(incident) for incident in self.baseline.incidents}
+
+        return self._unless_history_crashes(follow_up, {})
 
     # ---- its files
 
@@ -195,8 +204,17 @@ class Analysis:
     def _baseline(self, overview: HostOverview) -> Baseline:
         """Return the incidents that were open before the run. They are looked up once, as soon as the cloud can be recognised."""
         if self._known_baseline is None:
-            self._known_baseline = baseline_of(self.record, overview, self._look_up_incidents)
+            look_up = partial(baseline_of, self.record, overview, self._look_up_incidents)
+            self._known_baseline = self._unless_history_crashes(look_up, Baseline())
         return self._known_baseline
+
+    def _unless_history_crashes[T](self, compute: Callable[[], T], fallback: T) -> T:
+        """Return a result about earlier runs. A crash gives a line on the screen, ends no incident, and leaves the verdict alone."""
+        try:
+            return compute()
+        except Exception as error:
+            self._history_errors[t("incidents.not_followed_up", reason=crash_text(error))] = None
+            return fallback
 
     @cached_property
     def _undated_diagnosis(self) -> tuple[Diagnosis, DiagnosisInput]:

@@ -15,7 +15,7 @@ from msgspec import Struct
 from ..checks.evaluate import NOTHING_TO_CHECK
 from ..diagnosis.check_details import assertion_of
 from ..diagnosis.comparison import is_same_subject
-from ..diagnosis.entries import FindingKey, absent_hosts, cause_titles, entry_key, finding_key, subject_of, unresponsive_hosts
+from ..diagnosis.entries import absent_hosts, cause_titles, entry_key, finding_key, subject_of, unresponsive_hosts
 from ..diagnosis.incidents import KINDS_IDENTIFIED_BY_NAME, FollowUp, Outcome, hosts_of
 from ..diagnosis.intermittent import is_intermittent, minutes_to_watch
 from ..diagnosis.verdict import is_narrowed
@@ -78,21 +78,17 @@ class Recheck:
         """Check each root of an incident on its own, so that a fix on one host does not end the fault of another that is silent."""
         results = {root.key: self._result(root, incident) for root in incident.roots}
         overall = min(results.values(), key=lambda result: _PRECEDENCE.index(result.outcome))
-        unreported = [root for root in incident.roots if not self._is_still_reported(root)]
-        successors = [key for root in unreported for key in self._successors_of(root)]
-        tentative_roots = [root.key for root in incident.roots] if incident.is_tentative else []
         return FollowUp(
             overall.outcome,
             plain.shorten(with_labels(overall.reason), _MAX_REASON_LENGTH),
             cleared=frozenset(key for key, result in results.items() if result.outcome in _CLEARED),
             passed={key: result.outcome == "passed_once" for key, result in results.items() if result.outcome != "unchecked"},
-            adoptable=frozenset([*successors, *tentative_roots]),
             counterparts=frozenset(finding_key(finding) for root in incident.roots for finding in self._current_findings_for(root)),
         )
 
     def _result(self, root: Root, incident: Incident) -> _Result:
         """Decide what has become of one root of an incident."""
-        if self._is_still_reported(root) or self._successors_of(root):
+        if self._is_still_reported(root):
             return _Result("present")
         if reason := next(self._run_gaps(incident), ""):
             return _Result("unchecked", reason)
@@ -128,18 +124,6 @@ class Recheck:
         """Return whether a root, or its counterpart in this run, belongs to a current cause."""
         keys = (root.key, *map(finding_key, self._current_findings_for(root)))
         return not self._keys_in_current_causes.isdisjoint(keys)
-
-    def _successors_of(self, root: Root) -> list[FindingKey]:
-        """Return the findings in this run's causes that are about the same port, agent or other object as a root, by its UUID.
-
-        While there are any, the fault has only changed its look, as when a host with a dead agent is added to the inventory.
-        """
-        return self._current_keys_by_uuid.get(root.subject.key, [])
-
-    @cached_property
-    def _current_keys_by_uuid(self) -> dict[str, list[FindingKey]]:
-        about_objects = (key for key in self._keys_in_current_causes if UUID.fullmatch(key[1].key))
-        return group_by(about_objects, lambda key: key[1].key)
 
     @cached_property
     def _hosts_with_new_intermittent_causes(self) -> set[str]:

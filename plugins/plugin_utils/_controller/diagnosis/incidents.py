@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import hashlib
+from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import datetime, timedelta
 from typing import Literal
@@ -12,12 +13,12 @@ from typing import Literal
 from msgspec import Struct
 from msgspec.structs import replace
 
-from ..model import Subject
+from ..model import UUID, Subject
 from ..record.diagnosis import CauseEntry, Diagnosis, FindingEntry, FixOutcome, NumberedCause
 from ..record.incidents import Ending, Incident, IncidentLog, PastRun, Root
 from ..texts import t
 from .check_details import CheckDetails
-from .entries import FindingKey, entry_key, findings_of, impact_of, subject_of, symptoms_of
+from .entries import FindingKey, entry_key, impact_of, subject_of, symptoms_of
 from .intermittent import seconds_to_watch
 from .verdict import is_narrowed
 
@@ -28,7 +29,7 @@ _KEPT = timedelta(days=30)  # how long ended incidents and past runs stay in the
 _MAX_ENDED = 500
 _MAX_RUNS = 1000
 _MAX_VM_NAMES = 20
-_MAX_SYMPTOMS = 1000
+_MAX_FINGERPRINTS = 1000
 _ENDINGS: dict[str, Ending] = {"fixed": "fixed", "unseen": "unseen", "suppressed": "suppressed", "gone": "gone"}
 
 Outcome = FixOutcome | Literal["present"]
@@ -43,7 +44,6 @@ class FollowUp(Struct, frozen=True):
         reason: Why it was not checked again, or why it ends without a fix.
         cleared: The roots that need no further run: they are fixed, suppressed or gone.
         passed: For each root that the run could check, whether it has passed for the first of two times.
-        adoptable: The findings whose cause takes the incident over, unless it has one of its own.
         counterparts: This run's findings about its roots. A fix or a spreading fault can change their subjects.
     """
 
@@ -51,7 +51,6 @@ class FollowUp(Struct, frozen=True):
     reason: str = ""
     cleared: frozenset[FindingKey] = frozenset()
     passed: Mapping[FindingKey, bool] = {}
-    adoptable: frozenset[FindingKey] = frozenset()
     counterparts: frozenset[FindingKey] = frozenset()
 
 
@@ -70,48 +69,31 @@ class IncidentIndex:
                 self._positions.setdefault(_identity(key), set()).add(position)
 
     def continued_by(self, cause: CauseEntry) -> list[Incident]:
-        """Return the incidents that share a root with a cause, oldest first, or else the oldest that it may take over."""
+        """Return the incidents that share a root with a cause, oldest first, or else the oldest that it only describes differently."""
         positions = {position for finding in cause["findings"] for position in self._positions.get(_identity(entry_key(finding)), ())}
-        return [self._incidents[position] for position in sorted(positions)] or self._adopted_by(cause)
+        if positions:
+            return [self._incidents[position] for position in sorted(positions)]
+        of_roots = _fingerprints(map(entry_key, cause["findings"])) | _fingerprint_of_host(cause)
+        of_symptoms = _fingerprints(map(entry_key, symptoms_of(cause)))
+        return [incident for incident in self._incidents if self._is_same_fault(incident, of_roots, of_symptoms)][:1]
 
-    def _adopted_by(self, cause: CauseEntry) -> list[Incident]:
-        """Return the oldest incident whose fault a cause only describes differently, or an empty list."""
-        keys = set(map(entry_key, findings_of(cause)))
-        roots = set(map(_digest, cause["findings"]))
-        host = _host_of_paths(cause)
-        for incident in self._incidents:
-            follow_up = self._follow_ups.get(incident.id)
-            if follow_up is None:
-                continue
-            has_same_host = bool(host) and incident.host_of_paths == host and bool(self._open_roots(incident))
-            symptom_remains = follow_up.outcome not in ("present", "unchecked") and not roots.isdisjoint(incident.symptoms)
-            if has_same_host or symptom_remains or not keys.isdisjoint(follow_up.adoptable):
-                return [incident]
-        return []
+    def _is_same_fault(self, incident: Incident, of_roots: set[str], of_symptoms: set[str]) -> bool:
+        """Return whether a cause with these fingerprints is an incident's fault, seen by another check.
+
+        Either the cause is what is left of the incident, or it explains the incident. A larger new fault explains older ones too, and must
+        get its own alert. So the second counts only if the incident was a mere guess, or would otherwise end.
+        """
+        follow_up = self._follow_ups.get(incident.id)
+        if follow_up is None:
+            return False
+        of_incident = _fingerprints(root.key for root in incident.roots)
+        is_remainder = follow_up.outcome != "present" and not of_roots.isdisjoint(of_incident.union(incident.fingerprints))
+        is_explanation = (incident.is_tentative or follow_up.outcome in _ENDINGS) and not of_symptoms.isdisjoint(of_incident)
+        return is_remainder or is_explanation
 
     def is_new_root(self, finding: FindingEntry) -> bool:
         """Return whether no incident has this finding as a root."""
         return _identity(entry_key(finding)) not in self._positions
-
-    def suspected_of(self, cause: CauseEntry) -> Incident | None:
-        """Return the oldest incident that the run could not check, and of which a cause was or may be a symptom."""
-        suspects = {(suspect["check"], host) for suspect in cause["may_follow_from"] for host in suspect["hosts"] or [""]}
-        roots = set(map(_digest, cause["findings"]))
-        for incident in self._incidents:
-            if self._outcome(incident) != "unchecked":
-                continue
-            could_explain = any((check, subject.host) in suspects for check, subject in self._open_roots(incident))
-            if could_explain or roots.issubset(incident.symptoms):
-                return incident
-        return None
-
-    def _outcome(self, incident: Incident) -> Outcome | None:
-        follow_up = self._follow_ups.get(incident.id)
-        return follow_up.outcome if follow_up else None
-
-    def _open_roots(self, incident: Incident) -> list[FindingKey]:
-        follow_up = self._follow_ups.get(incident.id)
-        return [root.key for root in incident.roots if not follow_up or root.key not in follow_up.cleared]
 
 
 def _identity(key: FindingKey) -> _Identity:
@@ -123,16 +105,22 @@ def _identity(key: FindingKey) -> _Identity:
     return check, frozenset([subject.host, subject.peer]), name
 
 
-def _digest(finding: FindingEntry) -> str:
+def _fingerprints(keys: Iterable[FindingKey]) -> set[str]:
+    """Return a hash of each finding's identity, and the UUID of each port, agent or other object that one is about."""
+    keys = list(keys)
+    return {*map(_digest, keys), *(subject.key for _check, subject in keys if UUID.fullmatch(subject.key))}
+
+
+def _digest(key: FindingKey) -> str:
     """Return a short hash of a finding's identity, so that a thousand of them take little space."""
-    check, hosts, name = _identity(entry_key(finding))
+    check, hosts, name = _identity(key)
     return hashlib.sha256(ascii((check, sorted(hosts), name)).encode()).hexdigest()[:10]
 
 
-def _host_of_paths(cause: CauseEntry) -> str:
-    """Return the host that a cause blames for the failures of several paths, or "". Which paths show its fault differs from run to run."""
+def _fingerprint_of_host(cause: CauseEntry) -> set[str]:
+    """Return one for the host that a cause blames for several paths, if it does. Which paths show its fault differs from run to run."""
     is_about_paths = all(finding["subject"]["kind"] == "pair" for finding in cause["findings"])
-    return cause["group"] if is_about_paths and cause["grouped_by"] == "host" else ""
+    return {f"paths of {cause['group']}"} if is_about_paths and cause["grouped_by"] == "host" else set()
 
 
 def hosts_of(subject: Subject) -> set[str]:
@@ -218,64 +206,63 @@ def _seen_by(run: RunResults, log: IncidentLog, followed_up: Mapping[str, Incide
     ended_ids = {incident.id for incident in log.incidents if incident.ended}
     ended_meanwhile = IncidentIndex([incident for incident in run.baseline if incident.id in ended_ids], run.follow_ups)
     seen: dict[str, Incident] = {}
-    for cause in reversed(run.diagnosis["causes"]):  # of several causes of one incident, the most urgent has the last word
-        if continued := index.continued_by(cause):
-            latest = [seen.get(incident.id) or followed_up[incident.id] for incident in continued]
-            seen |= {incident.id: incident for incident in _continued(latest, cause, run)}
-        elif suspect := index.suspected_of(cause):
-            if not run.is_narrowed:
-                seen[suspect.id] = _escalated(seen.get(suspect.id) or followed_up[suspect.id], cause, run)
-        elif not ended_meanwhile.continued_by(cause):  # otherwise, this run's evidence is older than the end
-            incident = _escalated(_described(_opened(cause, run), cause, run), cause, run)
-            seen[incident.id] = _with_roots(incident, cause["findings"], run)
-    return dict(reversed(seen.items()))
+    own_causes: dict[str, list[NumberedCause]] = defaultdict(list)  # those that belong to no other incident
+    for cause in run.diagnosis["causes"]:
+        continued = index.continued_by(cause)
+        if not continued and ended_meanwhile.continued_by(cause):  # this run's evidence is older than that end
+            continue
+        incidents = [followed_up[incident.id] for incident in continued] or [_opened(cause, run)]
+        incidents = _with_roots_of([seen.get(incident.id, incident) for incident in incidents], cause, run)
+        # A narrowed run sees too little to change a title or a severity. Incidents that have grown together keep their titles too.
+        may_describe = not (continued and run.is_narrowed)
+        seen |= {incident.id: _escalated(incident, cause, run) if may_describe else incident for incident in incidents}
+        if may_describe and len(incidents) == 1:
+            own_causes[incidents[0].id].append(cause)
+    return seen | {incident_id: _described(seen[incident_id], causes, run) for incident_id, causes in own_causes.items()}
 
 
-def _continued(incidents: Sequence[Incident], cause: NumberedCause, run: RunResults) -> list[Incident]:
-    """Return the incidents that one cause continues, with its roots. The oldest gets those that are new.
-
-    Incidents that have grown together keep their own roots and titles, so that each ends with its own fix. A narrowed run sees too little
-    to change a title or a severity.
-    """
+def _with_roots_of(incidents: Sequence[Incident], cause: NumberedCause, run: RunResults) -> list[Incident]:
+    """Share a cause's roots among its incidents. Each keeps its own, so that it ends with its own fix, and the oldest gets the new ones."""
     oldest, *others = incidents
     others = [_with_roots(other, _shared_roots(other, cause), run) for other in others]
     taken = {root.key for other in others for root in other.roots}
-    oldest = _with_roots(oldest, (finding for finding in cause["findings"] if entry_key(finding) not in taken), run)
-    if run.is_narrowed:
-        return [oldest, *others]
-    described = oldest if others else _described(oldest, cause, run)
-    return [_escalated(incident, cause, run) for incident in (described, *others)]
+    return [_with_roots(oldest, (finding for finding in cause["findings"] if entry_key(finding) not in taken), run), *others]
 
 
 def _opened(cause: CauseEntry, run: RunResults) -> Incident:
     """Return a new incident, as yet without roots."""
-    key = entry_key(cause["findings"][0])
+    key = entry_key(cause["findings"][0])  # causes with the same check and subject cannot be followed up separately, so they share an ID
     digest = hashlib.sha256(ascii((run.record, run.started, key)).encode()).hexdigest()
     return Incident(
         id=digest[:8], check=cause["findings"][0]["check"], first_seen=run.started, last_seen=run.finished, first_record=run.record
     )
 
 
-def _described(incident: Incident, cause: NumberedCause, run: RunResults) -> Incident:
-    """Return the incident with the title, impact and fix of its cause."""
-    watch_s = seconds_to_watch(cause, run.diagnosis["timeline"], CheckDetails.of(run.diagnosis))
+def _described(incident: Incident, causes: Sequence[NumberedCause], run: RunResults) -> Incident:
+    """Return the incident with the title, impact and fix of its most urgent cause.
+
+    If another check names it now, the title also says how it began, because that is what the operator was told and has worked on.
+    """
+    cause = causes[0]
+    title = t("incidents.title", title=cause["title"], n=len(causes) - 1)
+    has_changed = all(finding["check"] != incident.check for finding in cause["findings"])
+    details = CheckDetails.of(run.diagnosis)
     return replace(
         incident,
-        title=cause["title"],
+        title=t("incidents.changed_title", title=title, first=incident.first_title) if has_changed else title,
+        first_title=incident.first_title if has_changed else title,
         impact=impact_of(cause),
         fix=cause["remedy"],
-        watch_s=watch_s,
+        watch_s=max(seconds_to_watch(each, run.diagnosis["timeline"], details) for each in causes),
         is_tentative=cause["certainty"] == "possible",
-        host_of_paths=_host_of_paths(cause) or incident.host_of_paths,
     )
 
 
 def _escalated(incident: Incident, cause: NumberedCause, run: RunResults) -> Incident:
     """Return the incident with the VMs, functions and symptoms of its cause. They are never taken back, and nor is its severity."""
     impact = cause["impact"]
-    # A run that has left out hosts cannot tell whether they make up for the broken one.
-    breaks_function = impact["functions"] and not run.diagnosis["coverage"]["scope"]["hosts_left_out"]
-    symptoms = dict.fromkeys([*map(_digest, symptoms_of(cause)), *incident.symptoms])
+    symptoms = (_digest(entry_key(symptom)) for symptom in symptoms_of(cause))
+    fingerprints = dict.fromkeys([*_fingerprint_of_host(cause), *symptoms, *incident.fingerprints])
     vms = dict.fromkeys([*incident.vms, *(vm["name"] for vm in impact["vms"])])
     return replace(
         incident,
@@ -283,8 +270,8 @@ def _escalated(incident: Incident, cause: NumberedCause, run: RunResults) -> Inc
         vms=list(vms)[:_MAX_VM_NAMES],
         affected_hosts=sorted({*incident.affected_hosts, *impact["hosts"]}),
         functions=list(dict.fromkeys([*incident.functions, *impact["functions"]])),
-        symptoms=list(symptoms)[:_MAX_SYMPTOMS],
-        critical_since=incident.critical_since or (run.started if breaks_function else None),
+        fingerprints=list(fingerprints)[:_MAX_FINGERPRINTS],
+        critical_since=incident.critical_since or (run.started if impact["functions"] else None),
         revision=incident.revision + 1,
     )
 

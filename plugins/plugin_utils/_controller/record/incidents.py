@@ -116,16 +116,16 @@ class Incident(Struct, frozen=True, kw_only=True):
         id: Never changes, and is the label of its alerts.
         check: The check that first found it.
         title: The title of the cause in the last run that named it. `impact` and `fix` come from the same run.
+        first_title: Its last title while `check` named it.
         vm_count: The most VMs that it has affected at once. `vms` has the names of the first few.
         affected_hosts: The hosts of all VMs that it has affected.
         functions: The functions of the cloud that it has broken at any time.
-        symptoms: A hash of each of the latest findings that it has explained.
+        fingerprints: Of the latest findings that it has explained, and of the host that it blames for several paths.
         first_seen: When the first run that found it began.
         last_seen: When the last run that found it ended.
         critical_since: When the first run began in which it broke a function.
         first_record: The path of the record of the first run. If that is lost while it is open, the next one that shows it.
         roots: The findings that are not known to be fixed; empty once it has ended.
-        host_of_paths: The host that it blames for the failures of several paths; otherwise empty.
         is_tentative: Its cause was only possible, so it may turn out to be the symptom of another.
         watch_s: How long a run must watch to rule it out; 0 unless it is intermittent.
         ended: When the run that ended it began, or when the operator closed it.
@@ -136,19 +136,19 @@ class Incident(Struct, frozen=True, kw_only=True):
     id: Id
     check: str
     title: str = ""
+    first_title: str = ""
     impact: str = ""
     fix: str = ""
     vm_count: int = 0
     vms: list[str] = []
     affected_hosts: list[str] = []
     functions: list[str] = []
-    symptoms: list[str] = []
+    fingerprints: list[str] = []
     first_seen: Time
     last_seen: Time
     critical_since: Time | None = None
     first_record: str
     roots: list[Root] = []
-    host_of_paths: str = ""
     is_tentative: bool = False
     watch_s: int = 0
     ended: Time | None = None
@@ -162,7 +162,7 @@ class Incident(Struct, frozen=True, kw_only=True):
 
     def end(self, ending: Ending, time: datetime, reason: str = "") -> Incident:
         """Return the incident as ended."""
-        return replace(self, roots=[], symptoms=[], ended=time, ending=ending, reason=reason, revision=self.revision + 1)
+        return replace(self, roots=[], fingerprints=[], ended=time, ending=ending, reason=reason, revision=self.revision + 1)
 
 
 class PastRun(Struct, frozen=True, order=True, array_like=True):

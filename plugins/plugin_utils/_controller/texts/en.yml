@@ -634,6 +634,9 @@ incidents:
   vms: ["{n:VM}", "{is_critical}", "no VM known to be affected"]
   vms_unknown: affected VMs unknown
   id: incident {id}
+  title: ["{title}; and {n:more cause}", "{title}"]
+  changed_title: "{title}; it began as: {first}"
+  not_followed_up: "earlier incidents were not checked again, because of an internal error: {reason}"
   open: ["open, last seen {period} ago: {reason}", "open, last seen {period} ago"]
   fixed: fixed
   unseen: no longer seen
