@@ -18,6 +18,8 @@ export ANSIBLE_COLLECTIONS_PATH := $(CURDIR)/.build
 export ANSIBLE_HOME ?= $(CURDIR)/.cache/ansible
 # Container images often set this, and every test process would then compile the collection again.
 unexport PYTHONDONTWRITEBYTECODE
+# With cryptography 51, ansible-core 2.22.1 would begin each run with a warning about its own imports.
+export PYTHONWARNINGS ?= ignore:DSA is deprecated
 # ansible-core refuses to start under a locale that is not UTF-8.
 ifeq (,$(filter %.UTF-8 %.utf8 %.UTF8 %.utf-8,$(or $(LC_ALL),$(LC_CTYPE),$(LANG))))
 export LC_ALL := C.UTF-8

@@ -49,7 +49,7 @@ def bare_python(tmp_path_factory):
 )
 def test_missing_packages_are_named_in_one_line_with_the_command_that_installs_them(bare_python, tmp_path, command, callback):
     settings = {"ANSIBLE_COLLECTIONS_PATH": str(COLLECTIONS), "ANSIBLE_STDOUT_CALLBACK": callback, "ANSIBLE_HOME": str(tmp_path)}
-    environment = {"PATH": os.environ["PATH"], "LC_ALL": "C.UTF-8", **settings}
+    environment = {"PATH": os.environ["PATH"], "LC_ALL": "C.UTF-8", "PYTHONWARNINGS": "ignore:DSA is deprecated", **settings}
     ended = subprocess.run(
         [bare_python, "-m", "ansible", *command], cwd=tmp_path, env=environment, input="", capture_output=True, text=True, check=False
     )

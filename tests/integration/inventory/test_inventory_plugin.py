@@ -135,7 +135,8 @@ def test_a_wrong_password_and_a_dead_api_are_reported(tmp_path):
     assert refused.returncode != 0 and dead.returncode != 0
     assert "refused the login of admin: check password and project" in " ".join(refused.stderr.split())
     assert "does not respond" in " ".join(dead.stderr.split())
-    assert len(dead.stderr.splitlines()) == 1 and "openrc" not in dead.stderr
+    assert len([line for line in dead.stderr.splitlines() if "cryptography" not in line.lower()]) == 1  # Ansible's own warning aside
+    assert "openrc" not in dead.stderr
     assert PASSWORD not in refused.stderr and "Traceback" not in refused.stderr + dead.stderr
 
 

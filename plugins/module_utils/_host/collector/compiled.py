@@ -1023,8 +1023,8 @@ SCRIPT: str = (
     "c_code=$?\ncase $net:$c_code:$c_text in\nbash:0:* | *:*[Cc]onnected* | *:*succeeded* | *:*') open'*) c_text=open ;;\n*refused*) c_text"
     '=refused ;;\n*unreachable* | *\'o route to\'*) c_text="unreachable ${c_text##*: }" ;;\n*\'not known\'* | *\'not resolve\'* | *\'lookup'
     " fail'* | *'bad address'* | *'forward host'* | *'name resolution'* | *'ervname'*)\n"
-    'c_text=unresolved ;;\n*\'imed out\'* | *TIMEOUT* | *:143:*) c_text=timeout ;;\n*:0:*) c_text=open ;;\n*:1:) c_text="timeout no word fr'
-    'om $net" ;;\n*) c_text="unreachable ${c_text##*"$nl"}" ;;\nesac\necho "connect $1 $2 $c_text"\n}\n'
+    'c_text=unresolved ;;\n*\'imed out\'* | *TIMEOUT* | *:143:*) c_text=\'timeout\' ;;\n*:0:*) c_text=open ;;\n*:1:) c_text="timeout no wor'
+    'd from $net" ;;\n*) c_text="unreachable ${c_text##*"$nl"}" ;;\nesac\necho "connect $1 $2 $c_text"\n}\n'
     'has_timer() {\n[ -r "$1/timer" ] && read -r c_pid <"$1/timer" && [ "/proc/$c_pid/fd/9" -ef "$1/undo" ]\n}\n'
     'c_filter() {\n(ulimit -t $(($2 / 200 + 1)); eval "$4")\ncase $(($? % 128)) in 9 | 24) cat >/dev/null; printf \'\\n%s -\\n\' "$nonce" >'
     '&6 ;; esac\n}\n'

@@ -18,13 +18,12 @@ from __future__ import annotations
 
 import hashlib
 import ipaddress  # not netaddr, which would write some IPv6 pseudonyms with an IPv4 address at their end
-import os
 import random
 import re
 import secrets
 from collections.abc import Iterable, Iterator
 from functools import cache, lru_cache, partial
-from itertools import count, groupby
+from itertools import count, groupby, takewhile
 
 from ....module_utils._host.connectivity.probe_resources import ID_PREFIX
 from .. import COLLECTION
@@ -414,9 +413,14 @@ def _any_of(words: Iterable[str], depth: int = 0) -> str:
     branches = []
     for _first_character, group in groupby(ordered, key=lambda word: word[:1]):
         similar = list(group)
-        start = os.path.commonprefix(similar)  # noqa: RUF071  # these are words, not paths
+        start = _common_start(similar[0], similar[-1])  # they are sorted
         branches.append(f"{re.escape(start)}(?:{_any_of((word[len(start) :] for word in similar), depth + 1)})")
     return "|".join(branches)
+
+
+def _common_start(first: str, second: str) -> str:
+    pairs = zip(first, second, strict=False)
+    return "".join(character for character, _same in takewhile(lambda pair: pair[0] == pair[1], pairs))
 
 
 def _word_around(match: re.Match[str], group: str) -> str:

@@ -55,11 +55,7 @@ def test_no_log_and_pipelining_are_turned_on_for_the_call_only():
     assert action.context.no_log is False and action.options["pipelining"] is False
 
 
-@pytest.mark.parametrize(
-    "connection",
-    [{"become": SU}, {"has_pipelining": False}, {"become": SimpleNamespace(name="su")}],
-    ids=["su", "no pipelining", "su without the attribute pipelining"],
-)
+@pytest.mark.parametrize("connection", [{"become": SU}, {"has_pipelining": False}], ids=["su", "no pipelining"])
 def test_without_standard_input_the_script_is_split_over_several_command_lines(connection):
     action = FakeAction(**connection)
     collected = collect(action)

@@ -117,7 +117,7 @@ connect() {
     *unreachable* | *'o route to'*) c_text="unreachable ${c_text##*: }" ;;
     *'not known'* | *'not resolve'* | *'lookup fail'* | *'bad address'* | *'forward host'* | *'name resolution'* | *'ervname'*)
       c_text=unresolved ;;
-    *'imed out'* | *TIMEOUT* | *:143:*) c_text=timeout ;;
+    *'imed out'* | *TIMEOUT* | *:143:*) c_text='timeout' ;;
     *:0:*) c_text=open ;;
     *:1:) c_text="timeout no word from $net" ;;
     *) c_text="unreachable ${c_text##*"$nl"}" ;;
