@@ -203,8 +203,7 @@ def _followed_up(incident: Incident, follow_up: FollowUp, run: RunResults) -> In
 def _seen_by(run: RunResults, log: IncidentLog, followed_up: Mapping[str, Incident]) -> dict[str, Incident]:
     """Return the incidents that the run's causes open or continue, by ID, the most urgent first."""
     index = IncidentIndex(log.open_incidents, run.follow_ups)
-    ended_ids = {incident.id for incident in log.incidents if incident.ended}
-    ended_meanwhile = IncidentIndex([incident for incident in run.baseline if incident.id in ended_ids], run.follow_ups)
+    ended_meanwhile = IncidentIndex(_ended_meanwhile(run, log), run.follow_ups)
     seen: dict[str, Incident] = {}
     own_causes: dict[str, list[NumberedCause]] = defaultdict(list)  # those that belong to no other incident
     for cause in run.diagnosis["causes"]:
@@ -219,6 +218,12 @@ def _seen_by(run: RunResults, log: IncidentLog, followed_up: Mapping[str, Incide
         if may_describe and len(incidents) == 1:
             own_causes[incidents[0].id].append(cause)
     return seen | {incident_id: _described(seen[incident_id], causes, run) for incident_id, causes in own_causes.items()}
+
+
+def _ended_meanwhile(run: RunResults, log: IncidentLog) -> list[Incident]:
+    """Return the incidents that were open when the run looked them up, and that another run or the operator has ended since."""
+    ended_ids = {incident.id for incident in log.incidents if incident.ended}
+    return [incident for incident in run.baseline if incident.id in ended_ids]
 
 
 def _with_roots_of(incidents: Sequence[Incident], cause: NumberedCause, run: RunResults) -> list[Incident]:
