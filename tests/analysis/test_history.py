@@ -266,6 +266,18 @@ def test_a_second_broken_tunnel_of_the_same_gateway_is_an_incident_of_its_own(cl
     assert len(endings(cloud)) == 2
 
 
+def test_a_tunnel_ends_within_two_runs_although_another_of_the_same_gateway_breaks(cloud):
+    for day, name in enumerate(["ha-tunnel-to-one-gateway", "ha-tunnel-between-gateways", "ha-tunnel-between-gateways"], 10):
+        run_recorded(name, day, cloud.directory)
+    assert endings(cloud) == ["unseen", "open"]
+
+
+def test_another_fault_of_the_same_vm_is_an_incident_of_its_own(cloud):
+    cloud.run(10, [VM_CUT_OFF])
+    cloud.run(11, [nodes({"kind": "Port", "id": PORT, "set": {"admin_state_up": False}})])
+    assert endings(cloud)[:2] == ["fixed", "open"]
+
+
 def test_a_lossy_host_keeps_its_incident_although_other_paths_show_the_loss(cloud):
     """The roots of the first run are moved to paths that the second does not probe."""
     lossy, _expected = generate.fleet(14, "v5", 2, ("S11",), laid=())

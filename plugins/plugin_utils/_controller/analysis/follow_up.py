@@ -94,7 +94,7 @@ class Recheck:
             return _Result("unchecked", reason)
         if dismissal := self._dismissal(root):
             return dismissal if self._baseline.may_suppress else _Result("unchecked", dismissal.reason)
-        if self._hosts_with_new_intermittent_causes & hosts_of(root.subject):
+        if self._may_be_replaced(root):
             return _Result("replaced", t("unchecked.replaced"))
         if reason := next(self._coverage_gaps(root), ""):
             return _Result("unchecked", reason)
@@ -125,15 +125,17 @@ class Recheck:
         keys = (root.key, *map(finding_key, self._current_findings_for(root)))
         return not self._keys_in_current_causes.isdisjoint(keys)
 
-    @cached_property
-    def _hosts_with_new_intermittent_causes(self) -> set[str]:
-        """The hosts involved in intermittent causes that have no incident yet.
+    def _may_be_replaced(self, root: Root) -> bool:
+        """Return whether another check finds a new loss on one of a root's hosts. It may be the same fault, for example seen by a watch."""
+        own_hosts = hosts_of(root.subject)
+        others = (cause for cause in self._new_intermittent_causes if cause["findings"][0]["check"] != root.check)
+        return any(own_hosts & _hosts_involved(cause) for cause in others)
 
-        Such a cause may be an old fault that a different check has detected this time, for example a check of the watch.
-        """
+    @cached_property
+    def _new_intermittent_causes(self) -> list[CauseEntry]:
         known = {root.key for incident in self._baseline.incidents for root in incident.roots}
-        new_causes = [cause for cause in self._diagnosis["causes"] if known.isdisjoint(map(entry_key, cause["findings"]))]
-        return {host for cause in new_causes if is_intermittent(cause, self._check_config.details) for host in _hosts_involved(cause)}
+        new_causes = (cause for cause in self._diagnosis["causes"] if known.isdisjoint(map(entry_key, cause["findings"])))
+        return [cause for cause in new_causes if is_intermittent(cause, self._check_config.details)]
 
     # ---- what the operator has taken out of the diagnosis
 

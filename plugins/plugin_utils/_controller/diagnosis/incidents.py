@@ -106,9 +106,13 @@ def _identity(key: FindingKey) -> _Identity:
 
 
 def _fingerprints(keys: Iterable[FindingKey]) -> set[str]:
-    """Return a hash of each finding's identity, and the UUID of each port, agent or other object that one is about."""
+    """Return a hash of each finding's identity, and the UUID of each agent that one is about. The inventory may know it by no name."""
     keys = list(keys)
-    return {*map(_digest, keys), *(subject.key for _check, subject in keys if UUID.fullmatch(subject.key))}
+    return {*map(_digest, keys), *(subject.key for _check, subject in keys if _is_agent(subject))}
+
+
+def _is_agent(subject: Subject) -> bool:
+    return subject.kind in ("agent", "host") and bool(UUID.fullmatch(subject.key))
 
 
 def _digest(key: FindingKey) -> str:
