@@ -26,6 +26,10 @@ for version in $(grep -oE "'[0-9]+\.[0-9]+(\.[0-9]+)?'" "$library/_internal/pyth
     cp tools/get_pip.py "$home/.ansible/test/cache/get_pip_$(echo "$version" | tr . _).py"
 done
 
+# ansible-core 2.22 takes pylint's dill from GitHub. The registry's release does for one run of pylint.
+pinned=$library/_data/requirements/sanity.pylint.txt
+sed 's|^dill @ .*|dill==0.4.1|' "$pinned" >"$pinned.new" && mv "$pinned.new" "$pinned"
+
 mkdir -p "$home/.config/pip"
 "$environment/bin/python" tools/pip_conf.py >"$home/.config/pip/pip.conf"
 

@@ -364,7 +364,7 @@ def test_an_incident_goes_on_when_its_true_cause_comes_into_view(blind_spot, clo
     run_generated(("S25",), 10, cloud.directory, blind_spot)
     [first] = open_incidents(cloud.directory)
     [cause] = run_generated(("S25",), 11, cloud.directory)["causes"]
-    title = f"{cause['title']}; it began as: {first.title}"
+    title = f"{first.title}; later: {cause['title']}"
     assert [(incident.id, incident.title) for incident in open_incidents(cloud.directory)] == [(first.id, title)]
     run_generated((), 12, cloud.directory)
     assert endings(cloud) == ["fixed"]
@@ -376,7 +376,7 @@ def test_an_incident_goes_on_while_a_symptom_outlasts_its_cause(cloud):
     edit_roots(cloud.directory, lambda root: replace(root, subject=replace(root.subject, host="compute01"), hosts=("compute01",)))
     [cause] = run_generated(("S25",), 11, cloud.directory, unresponsive("compute03"))["causes"]
     [incident] = log_in(cloud.directory).incidents
-    assert (incident.title, incident.ended) == (f"{cause['title']}; it began as: the agent (Midolman) is not running on compute03", None)
+    assert (incident.title, incident.ended) == (f"the agent (Midolman) is not running on compute03; later: {cause['title']}", None)
 
 
 def test_a_host_that_dies_gets_its_own_incident_although_one_of_its_vms_has_one(cloud):

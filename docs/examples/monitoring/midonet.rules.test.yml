@@ -35,7 +35,7 @@ tests:
           - exp_labels: *warning
             exp_annotations: &spread
               summary: BGP is down on gw1 and gw2
-              description: "Incident 1a2b3c4d: 6 VMs. Still open, because gw1 did not respond. Evidence: records/first on ctl."
+              description: "Incident 1a2b3c4d: 6 VMs. Last update: gw1 did not respond. Evidence: records/first on ctl."
           - exp_labels: {instance: ctl, incident: 1a2b3c4d, check: bgp.session, severity: critical}
             exp_annotations: *spread
       - {alertname: MidoNetIncident, eval_time: 15m}

@@ -25,7 +25,7 @@ groups:
             {{ $info := printf "midonet_diagnosis_incident_info{instance=%q, incident=%q}" $labels.instance $labels.incident -}}
             {{ with printf "%s or last_over_time(%s[7d])" $info $info | query }}{{ with (first .).Labels -}}
             Incident {{ .incident }}: {{ .impact }}.{{ with .fix }} Fix: {{ . }}{{ end }}
-            {{- with .unchecked }} Still open, because {{ . }}.{{ end }}
+            {{- with .unchecked }} Last update: {{ . }}.{{ end }}
             Evidence: {{ .record }} on {{ .instance }}.{{ end }}{{ end }}
 
       # With midonet_fail_on=warn, a run can have this outcome without a root cause.

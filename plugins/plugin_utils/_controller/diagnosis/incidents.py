@@ -250,7 +250,7 @@ def _opened(cause: CauseEntry, run: RunResults) -> Incident:
 def _described(incident: Incident, causes: Sequence[NumberedCause], run: RunResults) -> Incident:
     """Return the incident with the title, impact and fix of its most urgent cause.
 
-    If another check names it now, the title also says how it began, because that is what the operator was told and has worked on.
+    If another check names it now, the title still begins with the first one, because that is what the operator was told and has worked on.
     """
     cause = causes[0]
     title = t("incidents.title", title=cause["title"], n=len(causes) - 1)

@@ -635,7 +635,7 @@ incidents:
   vms_unknown: affected VMs unknown
   id: incident {id}
   title: ["{title}; and {n:more cause}", "{title}"]
-  changed_title: "{title}; it began as: {first}"
+  changed_title: "{first}; later: {title}"
   not_followed_up: "earlier incidents were not checked again, because of an internal error: {reason}"
   open: ["open, last seen {period} ago: {reason}", "open, last seen {period} ago"]
   fixed: fixed
@@ -722,7 +722,7 @@ unchecked:
   interrupted: the run was interrupted
   tool_failed: the run had an internal error
   replaced: another check now finds a loss on the same host
-  passed_once: it is a rate or a loss, so a second run or a watch must confirm that it is over
+  passed_once: one run has not seen it, and a rate or a loss takes a second run or a watch to end
   overtaken: another run has found it since this one began
   few_peers: too few of the hosts that it is compared with were seen
   idle_path: no traffic or probe from {host} to {peer} was seen
