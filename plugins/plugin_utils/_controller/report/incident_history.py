@@ -17,7 +17,7 @@ from ..record.incidents import Incident, IncidentLog, PastRun
 from ..texts import plain, t
 from ..topology.model import group_by
 from .terminal_page import TerminalPage
-from .timeline import bar
+from .timeline import extent
 
 DEFAULT_PERIOD = timedelta(hours=24)
 
@@ -178,7 +178,7 @@ def drawing(log: IncidentLog | None) -> dict[str, Any]:
         return {}
 
     def bar_of(start: datetime, until: datetime | None) -> tuple[float, float, str]:
-        x, width = bar(max(start, history.start).timestamp(), (until or end).timestamp(), history.start.timestamp(), end.timestamp())
+        x, width = extent(max(start, history.start).timestamp(), (until or end).timestamp(), history.start.timestamp(), end.timestamp())
         return x, width, f"{history.span(start, until)} UTC"
 
     def row(label: str, pattern: str, bars: list[tuple[float, float, str]], kind: str) -> dict[str, Any]:

@@ -59,7 +59,7 @@ def drawing(timeline: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
 
     def outage_bar(from_s: float, to_s: float) -> tuple[float, float, str]:
         """Return (x, width, time range as text) for a period, with x and width in percent of the time axis."""
-        return *bar(from_s, to_s, start_s, start_s + length_s), f"{_time_of_day(from_s)} to {_time_of_day(to_s)} UTC"
+        return *extent(from_s, to_s, start_s, start_s + length_s), f"{_time_of_day(from_s)} to {_time_of_day(to_s)} UTC"
 
     return {
         "id": "timeline",
@@ -78,7 +78,7 @@ def drawing(timeline: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     }
 
 
-def bar(from_s: float, to_s: float, axis_start_s: float, axis_end_s: float) -> tuple[float, float]:
+def extent(from_s: float, to_s: float, axis_start_s: float, axis_end_s: float) -> tuple[float, float]:
     """Return the position and width of a period, in percent of a time axis."""
     length_s = max(1, axis_end_s - axis_start_s)
     width = max(_MIN_BAR_PERCENT, 100 * (to_s - from_s) / length_s)
