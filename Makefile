@@ -142,7 +142,7 @@ generated: .venv/.run ## check that generated files are up to date
 	.venv/bin/python tools/generate_role_docs.py --check
 	.venv/bin/python tools/generate_fault_table.py --check
 	.venv/bin/python tools/generate_info_modules.py --check
-	.venv/bin/python tools/generate_diagnosis_schema.py --check
+	.venv/bin/python tools/generate_schemas.py --check
 
 generate: .venv/.run ## regenerate role READMEs, argument specs, the fields read from NSDB, the compiled collector, the *_info modules and the schema of diagnosis.json
 	.venv/bin/python tools/generate_nsdb_fields.py
@@ -151,7 +151,7 @@ generate: .venv/.run ## regenerate role READMEs, argument specs, the fields read
 	.venv/bin/python tools/generate_role_docs.py
 	.venv/bin/python tools/generate_fault_table.py
 	.venv/bin/python tools/generate_info_modules.py
-	.venv/bin/python tools/generate_diagnosis_schema.py
+	.venv/bin/python tools/generate_schemas.py
 
 sanity: .venv/.lint ## run ansible-test sanity
 	tools/sanity.sh .venv

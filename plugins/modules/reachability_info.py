@@ -49,6 +49,12 @@ options:
       - A directory on the controller, in which the whole matrix is written as C(matrix.json), C(matrix.csv) and the page C(matrix.html).
       - It is created if it is missing. The files are written in check mode too.
     type: path
+  project:
+    description:
+      - The name or ID of a project, for which C(expectations.yml) is written in O(dest) too. It says what is open to the internet and what
+        reaches what, in the form that the playbooks take as C(midonet_expectations).
+      - An existing file is never replaced.
+    type: str
 seealso:
   - module: midonet.diagnostics.topology_info
 extends_documentation_fragment:
@@ -91,6 +97,12 @@ EXAMPLES = r"""
       - >-
         result.matrix.destinations | map(attribute='from_outside') | flatten | selectattr('result', 'in', ['answered', 'on_some_paths'])
         | map(attribute='services') | flatten is subset(['icmp', 'tcp/80', 'tcp/443'])
+
+- name: Write a first file of expectations, as shop/expectations.yml
+  midonet.diagnostics.reachability_info:
+    dest: shop
+    project: acme
+  become: true
 """
 
 RETURN = r"""

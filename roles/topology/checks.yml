@@ -295,6 +295,46 @@ checks:
         because: The virtual topology provides no external connectivity.
         when: [{cause: function, in: [outside]}]
 
+  - id: topology.expectations
+    asserts: The virtual topology allows the connections that midonet_expectations requires, and none that it forbids.
+    not_in_trace: true
+    subjects: fleet.expectations
+    subject: {kind: expectation, name: name}
+    rests_on: [name]
+    keeps: [scope]
+    unknown_when: state == 'unknown'
+    fails_when: state == 'broken'
+    info_when: state == 'holds'
+    message:
+      fail: 'expectation "{name}" is broken in the simulation: {text}{extent:aside}{scope:aside}'
+      unknown: 'expectation "{name}" was not verified: {text}'
+      info: "{text}{scope:aside}"
+    remedy:
+      fail: "{fix:remedy}"
+      unknown: "{fix:remedy}"
+    report:
+      label: broken expectations
+      caption: expectation broken
+      proof: {module: 'topology_info -a id={decided_by}', output: topology.rules, line: '{decided_by}'}
+      volatile: [key, decided_by]
+    causes:
+      split_by: name
+    explained_by:
+      - checks: [topology.sg.chains, topology.promises, topology.router.state, topology.router.bgp, topology.router.routes, topology.port.admin,
+                 topology.port.vm_admin, topology.disabled, topology.dead_ends, topology.load_balancers, topology.vpns]
+        join: all
+        from_warning: true
+        because: The same object stops the expected connection.
+        when: [{match: key}, {effect: expect, in: [reaches]}]
+      - checks: [topology.translation]
+        join: all
+        because: MidoNet lacks what would let the expected connection pass.
+        when: [{match: key}, {effect: expect, in: [reaches]}, {cause: kind, in: [not_made]}]
+      - checks: [topology.translation]
+        join: all
+        because: MidoNet lets more pass than Neutron allows.
+        when: [{match: key}, {effect: expect, in: [blocked]}, {cause: kind, in: [too_open]}]
+
   - id: topology.disabled
     asserts: The routers, networks, firewalls and DHCP that running VMs use are enabled.
     guide: [G40]

@@ -53,6 +53,9 @@ WITHOUT_EVIDENCE: tuple[FindingState, ...] = ("no_evidence", "no_output")
 # States that another run may well not show.
 PROVISIONAL: tuple[FindingState, ...] = ("transitional", "unsettled", "gone", "overtaken")
 
+# The check that has a finding for each entry of midonet_expectations. Its "info" means that the expectation is met.
+EXPECTATIONS_CHECK = "topology.expectations"
+
 # Key in Finding.values. If it is true, a finding in doubt is "inconclusive".
 MAY_BE_OUTAGE = "may_be_outage"
 # Key in Finding.values of a warning that became a failure because it applies to all subjects. It says what the cloud lacks as a result.

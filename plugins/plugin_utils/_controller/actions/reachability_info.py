@@ -15,6 +15,9 @@ from msgspec import Struct
 from msgspec.structs import asdict
 
 from ..analysis.gc_tuning import without_garbage_collection
+from ..expectations.draft import draft
+from ..expectations.ends import Undecided
+from ..expectations.file import ALL
 from ..report.matrix import matrix_csv
 from ..report.matrix_page import matrix_html
 from ..run import nova_lookup
@@ -52,9 +55,10 @@ ARGUMENTS = {
         },
     },
     "dest": {"type": "path"},
+    "project": {"type": "str"},
 }
 
-_ALL = "all"
+_DRAFT_FILE = "expectations.yml"
 _UNNEEDED_COMMANDS = ("topology.host_bindings", "topology.neutron", "topology.rest_details")
 
 
@@ -73,6 +77,8 @@ class ActionModule(InfoAction):
         arguments = validate_arguments(self, "reachability_info", arguments, ARGUMENTS)
         if arguments["dest"] and arguments["questions"] is not None:
             raise UserError("dest is for the whole matrix, so it cannot be combined with questions")
+        if arguments["project"] and not arguments["dest"]:
+            raise UserError("project needs dest, the directory for its file of expectations")
         query = Query(arguments["query"], documented_schema("reachability_info")) if arguments["query"] else None
         result = run_module(self, arguments, task_vars)
         if query is None or "unreachable" in result:
@@ -100,6 +106,8 @@ def run_module(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapp
         record = run_options.read_one("midonet_record", task_vars, action.template)
         record_option = {"midonet_record": record} if record else {}
         cli_options = command_line_options(load_extra_vars(action.loader), action._task) | record_option
+        if arguments["project"]:
+            _save_draft(topology, arguments["project"], Path(arguments["dest"], _DRAFT_FILE), facts["started"])
         matrix = _build_and_save_matrix(topology, arguments["dest"], facts["started"], cli_options)
         return {"matrix": matrix, "about": _status_from_caveats(_caveats_of_matrix(matrix))}
     groups = [_QuestionGroup(entry, _build_questions(topology, entry)) for entry in arguments["questions"]]
@@ -145,7 +153,7 @@ def _read_topology(action: BaseAction, arguments: Mapping[str, Any], task_vars: 
     """
     questions = arguments["questions"] or ()
     user_queries = tuple(UserQuery((entry["from"], entry["to"]), run_options.service(entry["service"])) for entry in questions)
-    covers_all_vms = not questions or any(entry["from"] == _ALL for entry in questions)
+    covers_all_vms = not questions or any(entry["from"] == ALL for entry in questions)
     directory = _look_up_vm_names(action, task_vars, None if covers_all_vms else user_queries)
 
     def read(only_for: Sequence[UserQuery]) -> QueryFacts | str:
@@ -210,6 +218,26 @@ def _build_and_save_matrix(topology: Topology, dest: str | None, date: str, cli_
     return matrix
 
 
+@without_garbage_collection()
+def _save_draft(topology: Topology, project: str, path: Path, date: str) -> None:
+    """Write a first file of expectations for a project.
+
+    Raises:
+        UserError: The project is unknown, nothing about it can be verified, or the file exists or cannot be written.
+    """
+    try:
+        text = draft(topology, project, date)
+        path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+        with path.open("x", encoding="utf-8", errors="backslashreplace") as file:
+            file.write(text)
+    except (Undecided, NotComputed, ValueError) as error:
+        raise UserError(f"project: {error}") from None
+    except FileExistsError:
+        raise UserError(f"dest: {path} exists, and may have your edits: move it away first") from None
+    except OSError as error:
+        raise UserError(f"dest: {path} cannot be written: {error.strerror}") from error
+
+
 def _build_questions(topology: Topology, entry: Mapping[str, str]) -> list[Question]:
     """Convert one entry of the `questions` option (from, to, service) into the questions to simulate.
 
@@ -223,7 +251,7 @@ def _build_questions(topology: Topology, entry: Mapping[str, str]) -> list[Quest
     if traffic.is_assumed:
         raise UserError(f"service {entry['service']} needs a port, such as {traffic.simulated}")
     destinations = _resolve_endpoints(topology, entry["to"])
-    if entry["from"] == _ALL:
+    if entry["from"] == ALL:
         running = {port.id for port in Cloud(topology).running} - {endpoint["port"] for endpoint in destinations}
         senders = [[endpoint] for endpoint in all_port_endpoints(topology) if endpoint["port"] in running]
     else:

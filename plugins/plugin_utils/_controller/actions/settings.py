@@ -26,6 +26,7 @@ from ..analysis.connection_changes import WAIVABLE
 from ..checks import override_thresholds
 from ..diagnosis.commands import ANSIBLE_OPTIONS
 from ..diagnosis.waivers import load_waivers
+from ..expectations.file import read_expectations
 from ..model import Function
 from ..record.manifest import Criteria, RecordedOptions
 from ..record.playbooks import PLAYBOOKS, RECORD_OPTIONS, RESTRICTED_OPTIONS, TOOL_OPTIONS, Playbook, playbook_named
@@ -335,6 +336,11 @@ class Settings:
                 suggestion = did_you_mean(waiver.check, check_ids)
                 raise UserError(f"{path}: waiver {number}: there is no check {waiver.check}{suggestion}")
 
+    def expectations(self) -> list[dict[str, Any]]:
+        """Validate the file in midonet_expectations and return its entries as written."""
+        path = self.options.expectations
+        return read_expectations(loaders.file_option("midonet_expectations", path)) if path else []
+
     def maintenance(self) -> list[str]:
         """Return the host names and patterns in midonet_maintenance, with inventory groups expanded to their hosts."""
         groups = self._task_vars.get("groups", {})
@@ -374,6 +380,7 @@ class Settings:
         return Criteria(
             limits=override_thresholds(self._default_thresholds, self.thresholds),
             waivers=self.waivers(),
+            expectations=self.expectations() if playbook.collects_from_fleet else [],
             maintenance=self.maintenance(),
             checks=self.checks(),
             roles=roles,

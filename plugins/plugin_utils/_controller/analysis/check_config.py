@@ -22,7 +22,8 @@ from ..check_files import role_files
 from ..checks import Check, CheckError, load_checks
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.waivers import WaiverRule, load_waivers
-from ..model import Finding
+from ..expectations.file import Expectation, load_expectations
+from ..model import EXPECTATIONS_CHECK, Finding
 from ..record.commands import only_for_other_layers
 from ..record.names import safe_name
 from ..record.record import Record
@@ -60,13 +61,14 @@ class CheckConfig(Struct, frozen=True, dict=True):
     maintenance: Sequence[str]
     today: datetime.date
     unselected: frozenset[str] = frozenset()
+    expectations: Sequence[Expectation] = ()
 
     @classmethod
     def of(cls, record: Record) -> CheckConfig:
         """Build the configuration that a record's manifest asks for.
 
         Raises:
-            FileError: The operator's checks or waivers in the record are invalid.
+            FileError: The operator's checks, waivers or expectations in the record are invalid.
         """
         run = record.run
         checks, edges = record.memo("checks", run.checks, lambda: with_stored_checks(run.checks, str(record.path)))
@@ -80,6 +82,7 @@ class CheckConfig(Struct, frozen=True, dict=True):
             maintenance=[*run.maintenance, *sorted(set(run.nova.disabled).intersection(record.hosts()))],
             today=day_of(record),
             unselected=_unselected(checks, run.options.checks),
+            expectations=load_expectations(run.expectations),
         )
 
     def is_in_maintenance(self, host: str) -> bool:
@@ -261,6 +264,8 @@ def _applicable(checks: Sequence[Check], record: Record) -> Sequence[Check]:
         checks = [check for check in checks if check.id != "meta.evidence.age"]
     if record.run.left_out or record.run.hosts_of_missing_slices:  # uncollected hosts would look like agents missing from the inventory
         checks = [check for check in checks if check.id != "meta.inventory.matches"]
+    if not record.run.expectations:
+        checks = [check for check in checks if check.id != EXPECTATIONS_CHECK]
     return checks if record.run.playbook.simulates_cloud else _without_cloud_simulation(checks)
 
 

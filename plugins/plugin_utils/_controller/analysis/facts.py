@@ -18,9 +18,12 @@ from ..checks.evaluate import Evaluation
 from ..diagnosis.entries import change_entry
 from ..diagnosis.inputs import HostSummary
 from ..diagnosis.verdict import gap
+from ..expectations.file import load_expectations
+from ..expectations.verifier import verify as verify_expectations
 from ..fleet import probe_failures
 from ..fleet.index import Fleet, index_hosts
 from ..fleet.redundancy_groups import providers, redundancy_groups
+from ..fleet.topology.expectations import ExpectationResult
 from ..fleet.topology.problems import Focus, recent_changes
 from ..fleet.topology.vms import all_vms, hosts_with_unknown_vms
 from ..model import Function, RedundancyGroup, Vm, crash_text
@@ -32,9 +35,11 @@ from ..report import timeline
 from ..texts import t
 from ..topology.model import Topology
 from ..topology.model.history import as_datetime
+from .gc_tuning import without_garbage_collection
 from .host_facts import facts_of_hosts, topology_of
 from .intent_verification import find_violations
 from .scope import wants_topology
+from .vm_names import directory_of
 
 # The facts that become labels of a host, besides those from the inventory.
 _LABELS = ("kernel", "os_version", "generation")
@@ -169,6 +174,7 @@ class Facts:
             self.topology,
             self.errors,
             verifier=verifier,
+            expectation_verifier=self._verify_expectations,
             focus=self.focus,
             is_limited=is_limited,
             groups_left_out=self.initial_record.run.groups_left_out,
@@ -176,6 +182,14 @@ class Facts:
             incident_paths=lambda: (saved_baseline(self.initial_record.files) or Baseline()).paths,
             repeated_probes=self.repeated_probes,
         )
+
+    @without_garbage_collection()
+    def _verify_expectations(self) -> list[ExpectationResult]:
+        """Verify the run's expectations. A confirmation round has only some hosts, so the names of VMs come from the first collection."""
+        expectations = load_expectations(self.initial_record.run.expectations)
+        if not expectations:
+            return []
+        return verify_expectations(replace(self.topology, directory=directory_of(self.initial_record)), expectations)
 
     @cached_property
     def overview(self) -> HostOverview:

@@ -44,10 +44,11 @@ class Content(Struct, frozen=True):
 
 
 class LocatedMapping(dict[Any, Any]):
-    """A YAML mapping with the number of the line on which it begins, for error messages."""
+    """A YAML mapping with the numbers of the lines on which it and each of its keys begin, for error messages."""
 
-    __slots__ = ("line",)
+    __slots__ = ("line", "line_by_key")
     line: int
+    line_by_key: dict[Any, int]
 
 
 class _Loader(getattr(yaml, "CSafeLoader", yaml.SafeLoader)):  # type: ignore[misc]
@@ -58,6 +59,7 @@ def _construct_mapping(loader: _Loader, node: yaml.MappingNode) -> LocatedMappin
     """Build a dict from a YAML mapping and record its line. Raise MarkedYAMLError for a duplicate key or one of an unsupported type."""
     data = LocatedMapping()
     data.line = node.start_mark.line + 1
+    data.line_by_key = {}
     for key_node, value_node in node.value:
         key = _construct(loader, key_node)
         if not isinstance(key, (str, int, float, bool)):
@@ -65,6 +67,7 @@ def _construct_mapping(loader: _Loader, node: yaml.MappingNode) -> LocatedMappin
         if key in data:
             raise yaml.MarkedYAMLError(problem=f'"{key}" is given twice', problem_mark=key_node.start_mark)
         data[key] = _construct(loader, value_node)
+        data.line_by_key[key] = key_node.start_mark.line + 1
     return data
 
 

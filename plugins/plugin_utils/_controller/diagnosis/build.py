@@ -19,6 +19,7 @@ from ..host_access import access_problem
 from ..model import (
     AFFECTED_PORTS,
     EVALUATED,
+    EXPECTATIONS_CHECK,
     LAYERS,
     PROVISIONAL,
     RUN_CHECK_PREFIX,
@@ -63,6 +64,7 @@ from . import verdict
 from .cloud_functions import Functions
 from .commands import look_for, on_hosts, prove, rerun, trace, waiver_for
 from .entries import absent_hosts, finding_key, fix_with_former_value
+from .expectations import expectation_entries, expectation_gaps
 from .impact import affected_ports, count_vms
 from .inputs import DiagnosisInput, HostSummary
 from .intermittent import minutes_to_watch, seconds_to_watch
@@ -94,6 +96,7 @@ def diagnosis(inputs: DiagnosisInput, with_age: _AddAge = lambda cause: cause) -
     unresponsive = inputs.unresponsive - absent_hosts(inputs.out_of_service)
     vms = _vms_by_state(inputs, index, failed_causes)
     functions = Functions(inputs, index.by_status, failed_causes, vms.get("unknown", [])).statuses()
+    expectations = expectation_entries(inputs.run.expectations, inputs.findings, EXPECTATIONS_CHECK in inputs.assertion_by_check)
     result: Diagnosis = {
         "format": FORMAT,
         "tool": {"name": "midonet.diagnostics", "version": inputs.run.tool.version},
@@ -133,7 +136,7 @@ def diagnosis(inputs: DiagnosisInput, with_age: _AddAge = lambda cause: cause) -
         "crashed": list(map(finding_dict, index.with_status("error"))),
         "tool_errors": [],
         "functions": functions,
-        "verdict": _verdict(index, inputs, functions, unresponsive),
+        "verdict": _verdict(index, inputs, functions, unresponsive, expectation_gaps(expectations)),
         "next": _next_steps(bool(tool_errors), failed_causes, functions, unresponsive, inputs),
     }
     if inputs.run.options.checks:
@@ -141,6 +144,8 @@ def diagnosis(inputs: DiagnosisInput, with_age: _AddAge = lambda cause: cause) -
             "checks": sorted(inputs.selected_checks),
             "without_result": sorted(inputs.selected_checks - _checks_with(EVALUATED, index)),
         }
+    if expectations:
+        result["expectations"] = expectations
     if inputs.details.custom_sections:
         result["own_checks"] = inputs.details.custom_sections
     return verdict.with_tool_errors(result, tool_errors)
@@ -183,7 +188,7 @@ def _notes(infos: Sequence[Finding], inputs: DiagnosisInput) -> list[Note]:
     fleet_wide = [info for info in infos if info.subject.kind == "fleet"]
     notes += map(_note, fleet_wide)
     for check in dict.fromkeys([*inputs.details.having("note"), *sorted(inputs.selected_checks)]):
-        host_infos = [info for info in infos if info.check == check and info.subject.kind != "fleet"]
+        host_infos = [info for info in infos if info.check == check and info.subject.kind not in ("fleet", "expectation")]
         notes += map(_note, host_infos[:_NOTES_PER_CHECK])
     return notes
 
@@ -718,15 +723,21 @@ def _unknown_groups(findings: Sequence[Finding], unresponsive: set[str]) -> list
     )
 
 
-def _verdict(index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[FunctionStatus], unresponsive: set[str]) -> Verdict:
+def _verdict(
+    index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[FunctionStatus], unresponsive: set[str], unverified: list[NotChecked]
+) -> Verdict:
     """Decide the overall result of the run, and whether it ends with exit code 2.
 
     Accepting incomplete runs does not cover a run that checked nothing, nor a cloud function that midonet_require names and that was not
     seen working. Unexplained log messages count as a warning.
+
+    Args:
+        unverified: A gap for each expectation that was not verified.
     """
     worst = _worst_status(index, inputs.unconfirmed)
     unmet = verdict.unmet_requirements(functions)
     gaps = _gaps(index, inputs, functions, unresponsive) + unmet
+    gaps += [gap for gap in unverified if gap not in gaps]
     has_output = any(host.name not in unresponsive for host in inputs.hosts)
     checked_anything = has_output and bool(_evaluated_checks(index))
     accept_incomplete = inputs.run.accept_incomplete and checked_anything and not unmet

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
 from ..host_access import access_problem
-from ..model import Finding, Subject
+from ..model import EXPECTATIONS_CHECK, Finding, Subject
 from ..record.diagnosis import (
     CauseEntry,
     Diagnosis,
@@ -24,6 +24,7 @@ from ..texts.plain import moment, plain
 from ..topology.explain import names
 from ..topology.explain.events import Event
 from ..topology.model.history import as_datetime
+from .expectations import summarise_expectations
 
 _MAX_NAMED = 3  # VMs or projects
 
@@ -74,14 +75,20 @@ def absent_hosts(out_of_service: Iterable[OutOfServiceEntry]) -> set[str]:
 
 
 def context_lines(diagnosis: Diagnosis) -> list[str]:
-    """Return the lines about hosts that are out of service, waivers that do not apply, and earlier runs."""
+    """Return the lines about expectations, hosts that are out of service, waivers that do not apply, and earlier runs."""
+    expectations = filter(None, [summarise_expectations(diagnosis.get("expectations", ()))])
     waivers = [f"{note['message']}. {note['remedy']}" for note in diagnosis["ignored_waivers"]]
-    return [*(entry["text"] for entry in diagnosis["out_of_service"]), *waivers, *diagnosis["history"]]
+    return [*expectations, *(entry["text"] for entry in diagnosis["out_of_service"]), *waivers, *diagnosis["history"]]
 
 
 def findings_of(cause: CauseEntry) -> list[FindingEntry]:
     """Return a cause's own findings, followed by its symptoms."""
     return [*cause["findings"], *symptoms_of(cause)]
+
+
+def broken_expectations(cause: CauseEntry) -> list[str]:
+    """Return the names of the expectations that a cause breaks, or that are the cause."""
+    return [entry["subject"]["name"] for entry in findings_of(cause) if entry["check"] == EXPECTATIONS_CHECK and entry["status"] == "fail"]
 
 
 def cause_titles(diagnosis: Diagnosis) -> dict[FindingKey, str]:
@@ -159,9 +166,13 @@ def impact_of(cause: NumberedCause) -> str:
     if impact["only_capacity"]:
         remaining_redundancy = impact["remaining_redundancy"]
         return "; ".join([t("cause.no_impact"), *remaining_redundancy])
-    if not impact["vm_count"]:
-        return t("cause.impact_unknown" if impact["functions"] else "cause.no_known_impact")
-    return t("cause.impact", vms=impact["vm_count"], which=plain(_name_affected(impact)))
+    expectations = names.listing(f'"{plain(name)}"' for name in broken_expectations(cause))
+    parts = [t("cause.impact_on_expectations", names=expectations)] if expectations else []
+    if impact["vm_count"]:
+        parts.insert(0, t("cause.impact", vms=impact["vm_count"], which=plain(_name_affected(impact))))
+    elif impact["functions"]:
+        parts.insert(0, t("cause.impact_unknown"))
+    return "; ".join(parts) or t("cause.no_known_impact")
 
 
 def _name_affected(impact: ImpactEntry) -> str:

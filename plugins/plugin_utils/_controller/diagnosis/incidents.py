@@ -18,7 +18,7 @@ from ..record.diagnosis import CauseEntry, Diagnosis, FindingEntry, FixOutcome, 
 from ..record.incidents import Ending, Incident, IncidentLog, PastRun, Root
 from ..texts import t
 from .check_details import CheckDetails
-from .entries import FindingKey, entry_key, impact_of, subject_of, symptoms_of
+from .entries import FindingKey, broken_expectations, entry_key, impact_of, subject_of, symptoms_of
 from .intermittent import seconds_to_watch
 from .verdict import is_narrowed
 
@@ -280,7 +280,7 @@ def _escalated(incident: Incident, cause: NumberedCause, run: RunResults) -> Inc
         affected_hosts=sorted({*incident.affected_hosts, *impact["hosts"]}),
         functions=list(dict.fromkeys([*incident.functions, *impact["functions"]])),
         fingerprints=list(fingerprints)[:_MAX_FINGERPRINTS],
-        critical_since=incident.critical_since or (run.started if impact["functions"] else None),
+        critical_since=incident.critical_since or (run.started if impact["functions"] or broken_expectations(cause) else None),
         revision=incident.revision + 1,
     )
 

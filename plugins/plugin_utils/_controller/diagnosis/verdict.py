@@ -278,6 +278,9 @@ def _faults_line(diagnosis: Diagnosis) -> str:
     if not diagnosis["affected_vm_count"]:  # "no VM" would reassure, although an unknown function may be broken for all
         has_unknown_impact |= any(function["state"] == "unknown" for function in diagnosis["functions"])
     vms = t("verdict.some_vms" if has_unknown_impact else "verdict.vms", n=diagnosis["affected_vm_count"])
+    if broken := sum(entry["state"] == "broken" for entry in diagnosis.get("expectations", ())):
+        has_other_impact = has_unknown_impact or diagnosis["affected_vm_count"]
+        vms = ", ".join([*([vms] if has_other_impact else []), t("expectation.impact", n=broken)])
     return t("verdict.line_faults", vms=vms, causes=len(causes))
 
 

@@ -223,7 +223,7 @@ def find_vms(cloud: str, names: Collection[str] | None, deadline_s: float) -> li
 
     Args:
         cloud: An entry of clouds.yaml, or "" for the default.
-        names: NAME or PROJECT/NAME for each VM, in lower case, or None to list all VMs.
+        names: NAME or PROJECT/NAME for each VM, in lower case and possibly with * and ?, or None to list all VMs.
 
     Raises:
         ApiError: The query failed or took more than `deadline_s` seconds. The message contains no secrets.
@@ -251,8 +251,9 @@ def _name_filters(name: str, projects: Mapping[str, str]) -> Iterator[dict[str, 
     Args:
         projects: The project names by ID.
     """
-    if "/" not in name:
-        yield {"name": _name_regex(name)}
+    project, slash, rest = name.partition("/")
+    if not slash or "*" in project or "?" in project:
+        yield {"name": _name_regex(rest if slash else name)}
     for project_id, project_name in projects.items():
         for prefix in (f"{project_id}/".lower(), f"{project_name}/".lower()):
             if name.startswith(prefix):
@@ -264,5 +265,5 @@ def _name_regex(name: str) -> str:
 
     Nova's database evaluates the expression, so special characters are replaced by wildcards instead of being escaped.
     """
-    with_wildcards = re.sub(r"[^a-z0-9_-]+", ".+", name)
+    with_wildcards = re.sub(r"[^a-z0-9_-]+", lambda special: ".*" if "*" in special[0] else ".+", name)
     return "^" + "".join(f"[{char}{char.upper()}]" if char.isalpha() else char for char in with_wildcards) + "$"

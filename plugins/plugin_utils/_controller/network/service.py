@@ -16,7 +16,7 @@ Fragment = Literal["first", "later"]
 
 PROTOCOL_NAMES: dict[int | None, str] = {ICMP: "icmp", TCP: "tcp", UDP: "udp", SCTP: "sctp"}
 _PROTOCOL_NUMBERS = {name: number for number, name in PROTOCOL_NAMES.items()}
-_REQUEST_REPLY_PORTS = (53, 123, 161)  # DNS, NTP and SNMP
+REQUEST_REPLY_PORTS = (53, 123, 161)  # DNS, NTP and SNMP
 _PING = (ECHO_REQUEST, 0)
 _BYTE_RANGE = range(256)
 _PORT_RANGE = range(65536)
@@ -74,7 +74,7 @@ class Service(Struct, frozen=True):
     @property
     def may_be_one_way(self) -> bool:
         """Whether it is normal for the receiver to send nothing back, as with UDP other than DNS, NTP and SNMP."""
-        expects_reply = self.protocol in (None, ICMP, TCP) or self.port in _REQUEST_REPLY_PORTS
+        expects_reply = self.protocol in (None, ICMP, TCP) or self.port in REQUEST_REPLY_PORTS
         return self.is_one_way or not expects_reply
 
 

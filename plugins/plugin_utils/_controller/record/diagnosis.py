@@ -436,7 +436,24 @@ class _WithSelection(TypedDict, total=False):
     selection: Annotated[Selection, "Present only in a run with midonet_checks."]
 
 
-class Diagnosis(_WithOwnChecks, _WithEarlierCauses, _WithSelection):
+ExpectationState = Literal["met", "broken", "waived", "unknown", "left_out"]
+
+
+class ExpectationEntry(TypedDict):
+    """The result of one entry of midonet_expectations. It was simulated, and is no evidence that packets passed."""
+
+    name: Annotated[str, "Its name in the file."]
+    state: Annotated[ExpectationState, "unknown makes the run incomplete; left_out: the run's layers or checks exclude it."]
+    message: Annotated[str, "What was simulated, or what breaks it, or why it is unknown."]
+    remedy: Annotated[str, "What to do about it."]
+    ipv4_only: Annotated[bool, "One of its ends has IPv6, which was not simulated."]
+
+
+class _WithExpectations(TypedDict, total=False):
+    expectations: Annotated[list[ExpectationEntry], "In the order of the file; present only in a run with midonet_expectations."]
+
+
+class Diagnosis(_WithOwnChecks, _WithEarlierCauses, _WithSelection, _WithExpectations):
     """What is wrong in the fleet and why, what could not be checked, and how much was seen.
 
     Everything but `times` is the same each time the same record is analysed.

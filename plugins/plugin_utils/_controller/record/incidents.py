@@ -123,7 +123,7 @@ class Incident(Struct, frozen=True, kw_only=True):
         fingerprints: Of the latest findings that it has explained, and of the host that it blames for several paths.
         first_seen: When the first run that found it began.
         last_seen: When the last run that found it ended.
-        critical_since: When the first run began in which it broke a function.
+        critical_since: When the first run began in which it broke a function or an expectation.
         first_record: The path of the record of the first run. If that is lost while it is open, the next one that shows it.
         roots: The findings that are not known to be fixed; empty once it has ended.
         is_tentative: Its cause was only possible, so it may turn out to be the symptom of another.

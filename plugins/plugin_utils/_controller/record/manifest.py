@@ -98,6 +98,7 @@ class Criteria(Struct):
 
     limits: dict[str, Any] = {}  # thresholds, by name
     waivers: list[Any] = []  # as the operator wrote them
+    expectations: list[Any] = []  # likewise
     checks: list[dict[str, Any]] = []  # the operator's own check files as written, each with its name under "file"
     maintenance: list[str] = []  # names and patterns of hosts
     roles: list[str] = []  # the roles whose checks are evaluated, in this order; empty for all

@@ -35,7 +35,9 @@ from .record import (
 from .secret_numbering import SecretNumbers
 
 # Settings that must match for all slices to be checked consistently.
-_SHARED_SETTINGS = ("kind", "limits", "waivers", "maintenance", "checks", "roles", "threshold", "accept_incomplete", "require")
+_SHARED_SETTINGS = (
+    "kind", "limits", "waivers", "expectations", "maintenance", "checks", "roles", "threshold", "accept_incomplete", "require",
+)  # fmt: skip
 
 # Keys of the manifest that contain the author's local paths. Only old records have the last one.
 _KEYS_WITH_LOCAL_PATHS = ("given", "last_healthy", "recheck")
@@ -144,6 +146,7 @@ def anonymised(record: Record, target: Path) -> tuple[Record, Aliases]:
     # Patterns contain fragments of host names, which have no aliases, so list the hosts that they match.
     in_maintenance = {host for pattern in record.original_run.maintenance for host in fnmatch.filter(record.hosts(), pattern)}
     manifest["maintenance"] = sorted(map(aliases.rewrite, in_maintenance))
+    manifest["expectations"] = []  # their names are free text, and their patterns would not match the aliases
     if not record.manifest.get("lookup"):  # the names in a question get their aliases from the lookup, which this run did not finish
         manifest["question"] = {}
     copy.update_manifest(manifest)

@@ -18,8 +18,8 @@ from ..diagnosis.check_descriptions import perhaps_from, why
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import FindingKey, cause_titles, entry_key, finding_key
 from ..diagnosis.verdict import HEALTHY, INCOMPLETE, describe_function, last_line
-from ..model import LAYERS, Finding, Subject, UnreportedCount
-from ..record.diagnosis import Diagnosis, FunctionStatus
+from ..model import EXPECTATIONS_CHECK, LAYERS, Finding, Subject, UnreportedCount
+from ..record.diagnosis import Diagnosis, ExpectationEntry, FunctionStatus
 from ..texts import t
 from ..texts.plain import plain
 
@@ -37,6 +37,7 @@ _ELEMENT_BY_OUTCOME: dict[str, type[Failure | Error | Skipped | SystemOut] | Non
     "not applicable": Skipped,
 }
 _OUTCOME_OF_STATUS = {"unknown": "not checked", "warn": "warned"}  # outcomes that the status alone decides
+_OUTCOME_OF_EXPECTATION = {"met": "noted", "broken": "failed", "waived": "waived", "unknown": "not checked", "left_out": "not checked"}
 _MAX_LINES = 50  # per case
 
 
@@ -118,7 +119,7 @@ def _suites(
 ) -> dict[str, dict[tuple[str, str], _Case]]:
     """Group the findings into test cases, as {layer: {(check ID, host role): case}}.
 
-    Two extra suites hold the state of the cloud's functions ("functions") and internal errors ("tool").
+    Extra suites hold the operator's "expectations", the state of the cloud's functions ("functions") and internal errors ("tool").
 
     Args:
         roles: The role of each host. Findings without a known host get the role "fleet".
@@ -128,11 +129,11 @@ def _suites(
     caveats = _caveats(diagnosis)
     unexplained = _unexplained_findings(diagnosis)
     accepted = _accepted_failures(diagnosis)
-    suites: dict[str, dict[tuple[str, str], _Case]] = {layer: defaultdict(_Case) for layer in (*LAYERS, "functions", "tool")}
+    suites: dict[str, dict[tuple[str, str], _Case]] = {name: defaultdict(_Case) for name in (*LAYERS, "expectations", "functions", "tool")}
     for counted in unreported:
         example = Finding(counted.check, Subject("fleet"), counted.status, counted.layer, "", reason=counted.reason)
         suites[counted.layer][counted.check, counted.role].add(*_outcome_and_description(example, symptom_titles, caveats), counted.number)
-    for finding in findings:
+    for finding in (finding for finding in findings if finding.check != EXPECTATIONS_CHECK):
         role = roles.get(finding.subject.host, "fleet")
         case = suites[finding.layer][finding.check, role]
         case.cause_title = case.cause_title or root_titles.get(finding_key(finding), "")
@@ -145,6 +146,8 @@ def _suites(
             case.counts[outcome] += 1
         else:
             case.add(*_outcome_and_description(finding, symptom_titles, caveats))
+    for expectation in diagnosis.get("expectations", ()):
+        suites["expectations"][expectation["name"], "fleet"].add(*_expectation_outcome(expectation, symptom_titles))
     for function in diagnosis["functions"]:
         suites["functions"][function["name"], "fleet"].add(_function_outcome(function), describe_function(function))
     for error in diagnosis["tool_errors"]:
@@ -173,6 +176,13 @@ def _function_outcome(function: FunctionStatus) -> str:
     if function["required"] or function["causes"]:
         return "failed"
     return {"not_tested": "noted", "degraded": "noted", "not_offered": "not applicable"}.get(function["state"], "not checked")
+
+
+def _expectation_outcome(expectation: ExpectationEntry, symptom_titles: Mapping[FindingKey, str]) -> tuple[str, str]:
+    """Return an expectation's test outcome and description. A broken one fails even as a symptom, because the operator asked about it."""
+    cause = symptom_titles.get((EXPECTATIONS_CHECK, Subject("expectation", name=expectation["name"])))
+    advice = t("junit.follows", cause=cause) if cause else expectation["remedy"] and f"{t('word.fix')}: {expectation['remedy']}"
+    return _OUTCOME_OF_EXPECTATION[expectation["state"]], "; ".join(filter(None, (expectation["message"], advice)))
 
 
 def _root_and_symptom_titles(diagnosis: Diagnosis) -> tuple[dict[FindingKey, str], dict[FindingKey, str]]:

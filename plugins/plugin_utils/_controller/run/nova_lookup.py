@@ -15,6 +15,8 @@ from msgspec import structs
 from ....module_utils._host.redaction.outputs import Pseudonymiser
 from ..analysis.analysis import Analysis
 from ..analysis.vm_names import directory_of, late_names, owner_of
+from ..expectations.ends import compile_pattern
+from ..expectations.file import names_for_nova
 from ..fleet.agent.vms import vms_not_running
 from ..inventory import nova
 from ..inventory.client import ApiError
@@ -22,7 +24,7 @@ from ..inventory.login import has_openstack_settings
 from ..inventory.nova_vms import START_COMMANDS, NovaState, NovaVm
 from ..network.endpoint import extract_vm_name
 from ..record.diagnosis import Diagnosis
-from ..record.manifest import NovaHosts
+from ..record.manifest import NovaHosts, QueriedName
 from ..record.record import Record
 from ..texts import plain, t
 from ..topology.model import NameDirectory, group_by
@@ -179,6 +181,29 @@ def fetch_maintenance_state(analysis: Analysis, cloud: str, note: Note) -> None:
     disabled = [host for host in map(inventory_name, nova_hosts.disabled) if record.planned(host).groups == ["compute"]]
     idle = [host for host in map(inventory_name, nova_hosts.idle) if host]
     record.update_manifest({"nova": NovaHosts(disabled, idle=idle)})
+
+
+def fetch_vms_of_expectations(analysis: Analysis, cloud: str, note: Note) -> None:
+    """Ask Nova for the VMs that the run's expectations name, and save them in the record's manifest.
+
+    libvirt lacks the VMs of a silent host and the shelved ones, and keeps the old name of a renamed one. Nothing happens without OpenStack
+    credentials. A failed query is only reported through `note`.
+
+    Raises:
+        RecordError: The manifest cannot be written.
+    """
+    names = names_for_nova(analysis.config.expectations)
+    if not names or not has_openstack_settings(cloud):
+        return
+    vms, gaps = fetch_vms(names, cloud, note)
+    if gaps:
+        return
+    lookup = analysis.record.run.lookup
+    distinct = {vm["id"]: vm for vm in vms}.values()
+    for name in names:
+        matches = compile_pattern(name).fullmatch
+        lookup.names.append(QueriedName(name, [{**vm, "host": None} for vm in distinct if any(map(matches, owner_of(vm).vm_aliases))]))
+    analysis.record.update_manifest({"lookup": lookup})
 
 
 def hosts_with_vms(record: Record) -> set[str]:

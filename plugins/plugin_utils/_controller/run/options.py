@@ -259,6 +259,7 @@ class Options(CommandOptions, frozen=True):
     checks: _Names = []  # evaluate only these, by ID or a pattern such as bgp.*; all by default
     maintenance: _Names = []  # hosts that are out of service on purpose: names, groups, or patterns such as rack3-*
     waivers: _Path = ""  # a file of accepted findings, each with a reason and an expiry date
+    expectations: _Path = ""  # a file of connections that must work, and that must not
     check_paths: _Paths = []  # files or directories with the operator's own checks
     rules: Annotated[Literal["ours", "record"], _parse_keyword, Meta(description="one of")] = "ours"  # for an existing record
 

@@ -17,6 +17,7 @@ nouns:
   day: ["# day", "# days"]
   difference: ["# difference", "# differences"]
   earlier cause: ["# earlier cause", "# earlier causes"]
+  expectation: ["# expectation", "# expectations"]
   failure: ["# failure", "# failures"]
   finding: ["# finding", "# findings"]
   former cause: ["# former cause", "# former causes"]
@@ -198,6 +199,7 @@ cause:
   in_container: '{fix}. The files are in a container: while it runs, {host} has them under {root}.'
   impact: ["affects {vms:VM}: {which}", "affects {vms:VM}"]
   no_impact: no VM is affected
+  impact_on_expectations: "not as expected: {names}"
   no_known_impact: nothing shows that a VM has lost connectivity
   impact_unknown: which VMs it affects, if any, is not known
   impact_port: "port {ports}"
@@ -662,6 +664,7 @@ incidents:
   not_saved: "the incidents could not be saved in {directory}: {reason}"
 
 records:
+  no_expectations: the copy has no expectations, because they would reveal names
   used:
     - "{path}, collected {time}, {days:day} ago"
     - "{path}, collected {time}, {hours:hour} ago"
@@ -1296,6 +1299,77 @@ leftover:
   fix_failed: Nova's fault, if it has one, is in the output of {show}.
   fix_stuck: Check that nova-compute is running on its host, and search that log for the VM.
   fix_vm: '{advice} If its owner no longer needs it, delete the VM and its local disks: {delete}.'
+
+expectation:
+  holds_reaches: in the simulation, every connection from {sources} to {destinations} works
+  holds_blocked: in the simulation, no connection from {sources} to {destinations} gets through
+  vms: ["{n:VM}", ""]
+  external_hosts: external hosts
+  ipv4_only: IPv4 only
+  extent: ["it is broken from {sources} to {destinations}", "it is broken from {sources}"]
+  open: ["{source} reaches {destination} {service} if {condition}: {reason}", "{source} reaches {destination} {service}: {reason}"]
+  arrives: "requests from {source} arrive at {destination} {service}, although the replies are lost: {reason}"
+  unfiltered: ["no rule of {chains} drops it", "nothing on the way filters it"]
+  routed: "{router} takes the route to {route}, and {reason}"
+  no_port_security: "{port} has no port security, so no security group filters it"
+  add_filter: If it is not wanted, add a rule that drops it.
+  fix:
+    - "{fix} To see the connection, run `{trace}`. If the cloud is as it should be, change the expectation."
+    - "To see the connection, run `{trace}`. If the cloud is as it should be, change the expectation."
+  without_result_left_out: "this run's layers or checks leave out topology.expectations"
+  without_result_unknown: 'expectation "{name}" was not verified'
+  line:
+    - "expectations, simulated without sending packets: {states}; IPv4 only for the {with_ipv6} with an end that has IPv6"
+    - "expectations, simulated without sending packets: {states}"
+  title: Expectations
+  impact: "{n:expectation} broken"
+
+draft:
+  source: What project {project} allowed at {date}. It shows what is, which need not be what should be.
+  advice: Delete what does not matter, rename the rest for your alerts, and pass the file as midonet_expectations.
+  left_out: 'Left out: "{name}", because {reason}.'
+  all_open: The internet gets through to {vms} on every service.
+  project: the project's VMs
+  closed: no other VM of the project is open to the internet
+  nothing_else: nothing else of {vms} is open to the internet
+  only_some: only some of the internet reaches more of {vms}
+  open: "{sources} to {destinations}"
+
+expectation_state: {met: met, broken: broken, waived: broken but waived, unknown: not verified, left_out: left out}
+
+expectation_gap:
+  no_topology: ["the virtual topology was not read in full: {reason}", "the virtual topology was not read in full"]
+  no_topology_fix: ""
+  not_found: "{reason}"
+  not_found_fix: Correct the name in the file of expectations.
+  no_match: "{term} matches no VM"
+  no_match_fix: Correct it in the file of expectations. The names of VMs and projects come from libvirt or Nova, and IDs need neither.
+  ambiguous: "{term} is ambiguous: it fits {ids}"
+  ambiguous_fix: Use the ID, or network:PROJECT/NAME.
+  cloud_prefix: "{term} overlaps the cloud's subnet {subnet}"
+  cloud_prefix_fix: Write network:NAME for the VMs of a network, or PREFIX@external for external hosts.
+  unnamed: "{term} may miss {n:VM} whose name is unknown"
+  unnamed_fix: Give the controller credentials for Nova, or use project:NAME or network:NAME.
+  nothing_left: its exceptions leave no source or no destination
+  nothing_left_fix: Correct the exceptions.
+  no_connection: it covers no connection
+  no_connection_fix: One end must be in the cloud, the two must differ, and the exceptions must leave a service.
+  no_address: the IPv4 or MAC address of {vm} is unknown
+  no_address_fix: Leave it out with except_from or except_to if it has none. Without Neutron or DHCP, an address shows once its VM sends.
+  no_sender: "{address} belongs to no VM, so it cannot be a source"
+  no_sender_fix: Name the VMs that send.
+  too_many: "{sources} sources and {destinations} destinations are too many to verify pair by pair"
+  too_many_fix: Split the expectation, for example by project.
+  no_uplink: no virtual router has an uplink, so it is unknown where external hosts enter
+  no_uplink_fix: Test these connections with real packets.
+  physical: external hosts can also enter by {port} of {device}, which is not simulated
+  physical_fix: Test these connections with real packets.
+  not_simulated: "it could not be simulated: {reason}"
+  not_simulated_fix: Test these connections with real packets.
+  sender_not_simulated: some connections of {sender} could not be simulated, because {reason}
+  sender_not_simulated_fix: Test them with real packets, and leave them out with an exception.
+  mismatch: the sets and the simulator disagree on {trace}
+  mismatch_fix: Please report this as a bug, with the record.
 
 lookup:
   no_states: 'Nova could not be queried for the state of its VMs: {why}'

@@ -21,7 +21,7 @@ from ..check_config import CheckConfig
 from .first_collection import FirstCollection
 from .recent_writes import QUIET_PERIOD_S, RecentWrites
 
-_TOPOLOGY_KINDS = ("object", "fleet")  # the kinds of subject whose findings are based on the snapshot alone
+_TOPOLOGY_KINDS = ("object", "fleet", "expectation")  # the kinds of subject whose findings are based on the snapshot alone
 _NEEDS_WATCH = "needs_watch"
 _LEFTOVER = "leftover"
 

@@ -103,6 +103,7 @@ def plan_rounds(run: RunState, available: Collection[str] | None) -> Iterator[Ro
             preliminary = run.analysis.confirmation(is_preliminary=True)
         show_early_causes(preliminary)
         if run.verification:
+            run.analysis.facts.fleet_facts.get("expectations")  # verified here, while the other process is still at work
             run.verification.finish(run.analysis, progress.announce)
 
     confirmation = run.analysis.confirmation()

@@ -178,6 +178,7 @@ def _find_maintenance(run: RunState) -> None:
             run.note(t("service.no_host", pattern=pattern) + did_you_mean(pattern, inventory_hosts, lists_known=False))
     if run.record.run.playbook.collects_from_fleet and not run.invocation.is_replay:
         nova_lookup.fetch_maintenance_state(run.analysis, run.invocation.cloud, run.note)
+        nova_lookup.fetch_vms_of_expectations(run.analysis, run.invocation.cloud, run.note)
 
 
 def open_unchanged(run: RunState) -> None:
@@ -279,6 +280,7 @@ def criteria_for(run: RunState, record: Record, note_prefix: str = "") -> Criter
         note = f"used: {differences} that came with the record"
         criteria.limits = override_thresholds(loaders.default_thresholds(), {**recorded.limits, **run.invocation.thresholds})
         criteria.waivers = criteria.waivers or recorded.waivers
+        criteria.expectations = criteria.expectations or recorded.expectations
         criteria.maintenance = criteria.maintenance or recorded.maintenance
         criteria.checks = criteria.checks or recorded.checks
         if "checks" in run.invocation.playbook.options and not criteria.options.checks:
@@ -306,6 +308,7 @@ def _describe_differences(recorded: Criteria, current: Criteria) -> str:
     """Count the record's settings that differ from the current ones, as in "2 waivers, 1 threshold"; return "" if none do."""
     differences = {
         "waiver": sum(waiver not in current.waivers for waiver in recorded.waivers),
+        "expectation": sum(entry not in current.expectations for entry in recorded.expectations),
         "maintenance declaration": sum(pattern not in current.maintenance for pattern in recorded.maintenance),
         "check": sum(file not in current.checks for file in recorded.checks),
         "threshold": sum(current.limits.get(name, value) != value for name, value in recorded.limits.items()),
@@ -329,7 +332,9 @@ def _anonymise(run: RunState, record: Record, criteria: Criteria, directory: Pat
         hosts = fnmatch.filter(record.hosts(), waiver["host"]) if "host" in waiver else ["*"]
         waivers += [{**waiver, "host": host} for host in hosts]
     maintenance = [host for pattern in criteria.maintenance for host in fnmatch.filter(record.hosts(), pattern)]
-    criteria = structs.replace(criteria, waivers=waivers, maintenance=maintenance)
+    if criteria.expectations or record.original_run.expectations:
+        run.note(t("records.no_expectations"))
+    criteria = structs.replace(criteria, waivers=waivers, maintenance=maintenance, expectations=[])
     copy.update_manifest({"judged_by": merging.rewrite_json(criteria, aliases.rewrite)})
     _refuse_leaks(target, aliases)
 

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 
 from msgspec.structs import replace
@@ -15,6 +15,7 @@ from ..explain import names
 from ..model import BgpPeer, Container, Port, Route, Topology
 
 _DEFAULT_PREFIX = "0.0.0.0/0"
+_ANY_HOST = "any host"
 
 
 def outages(topology: Topology) -> list[str]:
@@ -57,6 +58,20 @@ def as_if_up(topology: Topology) -> Iterator[Topology]:
             container.tunnels = tunnels
         for table, routes in real_routes.items():
             table.fill(routes)
+
+
+@contextmanager
+def as_if_bound(topology: Topology, port_ids: Iterable[str]) -> Iterator[None]:
+    """Bind those of these ports that have no host, as after Nova has stopped or shelved their VMs, and restore them on exit."""
+    ports = [port for port in map(topology.ports.__getitem__, port_ids) if not port.is_bound and not port.peer_id]
+    real_bindings = [(port, port.host_id, port.interface, port.active) for port in ports]
+    try:
+        for port in ports:
+            port.host_id, port.interface, port.active = port.host_id or _ANY_HOST, port.interface or port.id, True
+        yield
+    finally:
+        for port, host_id, interface, active in real_bindings:
+            port.host_id, port.interface, port.active = host_id, interface, active
 
 
 def _inactive_ports(topology: Topology) -> list[Port]:

@@ -56,6 +56,7 @@ class NameDirectory(Struct, dict=True):
     def add(self, owners: Iterable[Owner]) -> None:
         """Register VM and project names. An ID keeps its first name, so add the most reliable source first."""
         vars(self).pop("_vms_by_name", None)
+        vars(self).pop("_vms_by_alias", None)
         for owner in owners:
             if owner.server and owner.server_name:
                 self.vms.setdefault(owner.server, owner)
@@ -91,7 +92,15 @@ class NameDirectory(Struct, dict=True):
         """
         if text in self.resolved:
             return self.resolved[text]
-        return sorted(uuid for uuid, vm in self.vms.items() if text in self._lower_case_aliases(vm))
+        return sorted(self._vms_by_alias.get(text, ()))
+
+    @cached_property
+    def _vms_by_alias(self) -> dict[str, set[str]]:
+        uuids: dict[str, set[str]] = {}
+        for uuid, vm in self.vms.items():
+            for alias in self._lower_case_aliases(vm):
+                uuids.setdefault(alias, set()).add(uuid)
+        return uuids
 
     def _lower_case_aliases(self, vm: Owner) -> list[str]:
         """Return every NAME and PROJECT/NAME by which a user can refer to a VM, in lower case.

@@ -85,7 +85,7 @@ def _step_line(topology: Topology, step: Step, device: NamedObject) -> Iterator[
     elif step.rule is not None and step.rule.type in NAT_TYPES:
         yield Line(device, _describe_nat(topology, step, step.rule), names.headers(step.packet))
     elif step.rule is not None:
-        text = _describe_accepting_rule(topology, step.rule)
+        text = describe_accepting_rule(topology, step.rule)
         if text:
             yield Line(device, text)
 
@@ -105,7 +105,7 @@ def _describe_nat(topology: Topology, step: Step, rule: Rule) -> str:
     return "undoes the NAT of the request"
 
 
-def _describe_accepting_rule(topology: Topology, rule: Rule) -> str:
+def describe_accepting_rule(topology: Topology, rule: Rule) -> str:
     """Describe a rule that lets a packet pass.
 
     Return "" for a rule that only links Neutron's chains, and for a drop, which the round trip's explanation already covers.

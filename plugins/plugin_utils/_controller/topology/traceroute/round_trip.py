@@ -161,7 +161,7 @@ def _summary(question: Question, verdict: Reachability, shown: RoundTrip) -> str
     source = question.source
     goal = question.destination.label
     if question.destination.kind not in ("dhcp", "metadata"):
-        goal += f" {_describe_service(question.service)}"
+        goal += f" {describe_service(question.service)}"
     if shown.explanation is None:
         return f"the virtual topology lets {source.label} reach {goal}"
     if verdict is Reachability.UNKNOWN:
@@ -174,7 +174,7 @@ def _summary(question: Question, verdict: Reachability, shown: RoundTrip) -> str
     return f"{source.label} cannot reach {goal}: {reply_note}{shown.explanation.text}"
 
 
-def _describe_service(service: Service) -> str:
+def describe_service(service: Service) -> str:
     """Describe a service for the end of "A can reach B ...": "on tcp/22" if it names ports, and otherwise "with ..."."""
     has_only_protocol = service == Service(service.protocol)
     if has_only_protocol:

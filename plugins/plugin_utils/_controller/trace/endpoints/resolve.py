@@ -6,13 +6,14 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Iterable, Iterator, Mapping
+from functools import cached_property
 from itertools import chain, product
 from typing import Any, TypedDict
 
 from msgspec.structs import replace
 
 from ...network.endpoint import ANYWHERE, EXTERNAL, KEYWORDS, EndpointKind, extract_vm_name, split_place
-from ...network.ip import is_in_network, is_ipv4_address, parse_address, short_name
+from ...network.ip import is_address, is_in_network, is_ipv4_address, parse_address, short_name
 from ...texts import t
 from ...topology.explain import names as object_names
 from ...topology.model import Host, Lease, NeutronObjects, NeutronPort, Port, Topology, group_by, is_neutron_service_port
@@ -76,12 +77,13 @@ class PortlessVm(EndpointNotFound):
         self.endpoint.update({"server": vm_id, "owner": object_names.vm_with_ids(owner), "troubles": [str(self)]})
 
 
-def resolve_vm(topology: Topology, query: str) -> list[ResolvedEndpoint]:
+def resolve_vm(topology: Topology, query: str, vms: VmIndex | None = None) -> list[ResolvedEndpoint]:
     """Resolve a user's input to endpoints: one for each port if it names a VM, and otherwise exactly one.
 
     Args:
         query: A VM's UUID, NAME or PROJECT/NAME; a port's address, floating IP, MAC address, UUID, tap or name; "external" for any address
             outside; "dhcp" or "metadata"; or ADDRESS@VM, ADDRESS@external or ADDRESS@any (docs/reference/names.md).
+        vms: The topology's index, for a caller with many names.
 
     Raises:
         EndpointNotFound: Nothing matches, the name is ambiguous, or the topology was only partly read, for other names.
@@ -93,14 +95,15 @@ def resolve_vm(topology: Topology, query: str) -> list[ResolvedEndpoint]:
         raise EndpointNotFound(t("locate.not_in_part", vm=query, names=", ".join(sorted(topology.searched_names))))
     address, place = split_place(text)
     if not address:
-        return _resolve_name(topology, query)
+        return _resolve_name(topology, query, vms or VmIndex(topology))
     if place == EXTERNAL:
         return [_endpoint_without_port(address, "outside", [address])]
     if place == ANYWHERE:
         return [_cloud_address(address, t("locate.role_any"))]
-    ports = _resolve_name(topology, place)
+    vms = vms or VmIndex(topology)
+    ports = _resolve_name(topology, place, vms)
     ports_with_address = [port for port in ports if address in ipv4_addresses(port)]
-    endpoint = _resolve_address_at_vm(topology, _only_port(ports_with_address or ports), address)
+    endpoint = _resolve_address_at_vm(topology, _only_port(ports_with_address or ports), address, vms)
     return [{**endpoint, "asked": address}]
 
 
@@ -131,7 +134,7 @@ def _only_port(ports: list[ResolvedEndpoint]) -> ResolvedEndpoint:
     return ports[0]
 
 
-def _resolve_address_at_vm(topology: Topology, vm: ResolvedEndpoint, address: str) -> ResolvedEndpoint:
+def _resolve_address_at_vm(topology: Topology, vm: ResolvedEndpoint, address: str, vms: VmIndex) -> ResolvedEndpoint:
     """Resolve ADDRESS@VM to an endpoint.
 
     The address may be the VM's own, a shared address that the VM currently holds, or one that Neutron allows it to use. Any other address
@@ -144,7 +147,6 @@ def _resolve_address_at_vm(topology: Topology, vm: ResolvedEndpoint, address: st
         return vm
     if vm["kind"] != "vm":
         raise EndpointNotFound(t("locate.no_place", place=vm["asked"]))
-    vms = _VmIndex(topology)
     for candidate in chain(vms.find_by_name(address), vms.find_by_shared_address(address)):
         if candidate["port"] == vm["port"]:
             return {**candidate, "security_group_names": vm["security_group_names"]}
@@ -174,7 +176,7 @@ def _describe_translated(topology: Topology, address: str) -> str:
     return t("locate.role_vip") if any(vip.address == address for vip in topology.vips.values()) else ""
 
 
-def _resolve_name(topology: Topology, query: str) -> list[ResolvedEndpoint]:
+def _resolve_name(topology: Topology, query: str, vms: VmIndex) -> list[ResolvedEndpoint]:
     """Resolve a name or address to a VM's ports, or else to another address in the cloud, or else to an external address.
 
     Raises:
@@ -183,8 +185,7 @@ def _resolve_name(topology: Topology, query: str) -> list[ResolvedEndpoint]:
         EndpointNotFound: Nothing that can be traced matches.
     """
     text = query.strip().lower()
-    vms = _VmIndex(topology)
-    role = _describe_cloud_address(topology, text)
+    role = _describe_cloud_address(topology, text) if is_address(text) else ""
     found = vms.find_by_name(text)
     if _is_reserved_for_vip(topology, found, text):
         return [_cloud_address(text, t("locate.role_vip"))]
@@ -245,7 +246,7 @@ def may_name_unread_port(part: Topology, query: str) -> bool:
 
 def all_port_endpoints(topology: Topology) -> list[ResolvedEndpoint]:
     """Return an endpoint for each port that resolve_endpoint() can find."""
-    vms = _VmIndex(topology)
+    vms = VmIndex(topology)
     return list(map(vms.endpoint_of, vms.ports))
 
 
@@ -388,7 +389,7 @@ def _vm_addresses_were_read(topology: Topology) -> bool:
 
 def labels_by_id(topology: Topology) -> dict[str, str]:
     """Map the UUID of each host, network, router, chain and port to its label. A port is named after its VM, router or network."""
-    vms = _VmIndex(topology)
+    vms = VmIndex(topology)
     routers, networks = _names_by_id(topology.routers), _names_by_id(topology.bridges)
     names = {**routers, **networks, **_names_by_id(topology.hosts), **_names_by_id(topology.chains)}
     for port in topology.ports.values():
@@ -510,7 +511,7 @@ class _NameMatcher:
         return self.matches(vm_id, [port.id, port.mac, *(port.addresses or ())], [port.name])
 
 
-class _VmIndex:
+class VmIndex:
     """An index that joins each VM's MidoNet port with its Neutron port, MAC address, DHCP entries and floating IPs."""
 
     def __init__(self, topology: Topology) -> None:
@@ -525,7 +526,17 @@ class _VmIndex:
     def find_by_name(self, text: str) -> list[ResolvedEndpoint]:
         """Return the endpoints that match a lower-case name, UUID or address."""
         name = _NameMatcher(self._topology, text)
-        return [self._follow_shared_address(self.endpoint_of(port), text) for port in self.ports if self._has_name(port, name)]
+        candidates = {port.id: port for word in (text, *name.vm_ids) for port in self._ports_by_word.get(word, ())}.values()
+        return [self._follow_shared_address(self.endpoint_of(port), text) for port in candidates if self._has_name(port, name)]
+
+    @cached_property
+    def _ports_by_word(self) -> dict[str, list[Port]]:
+        """The ports by everything that may refer to them, in lower case. _has_name() decides whether it does."""
+        ports: dict[str, list[Port]] = {}
+        for port in self.ports:
+            for word in _lowercase_set([self._topology.owner(port.id).server, *self._identifiers(port), *self._names(port)]):
+                ports.setdefault(word, []).append(port)
+        return ports
 
     def _follow_shared_address(self, endpoint: ResolvedEndpoint, text: str) -> ResolvedEndpoint:
         """Replace an unbound port that only reserves a shared address (as with VRRP) with the VM that currently holds the address.
@@ -585,8 +596,10 @@ class _VmIndex:
 
     def _has_name(self, port: Port, name: _NameMatcher) -> bool:
         """Return whether the user's input refers to this port, by its VM, UUID, MAC address, tap, IP address or name."""
-        identifiers = [port.id, self._mac(port), port.interface, *self._fixed_addresses(port), *self._public_addresses_of(port)]
-        return name.matches(self._topology.owner(port.id).server, identifiers, self._names(port))
+        return name.matches(self._topology.owner(port.id).server, self._identifiers(port), self._names(port))
+
+    def _identifiers(self, port: Port) -> list[str | None]:
+        return [port.id, self._mac(port), port.interface, *self._fixed_addresses(port), *self._public_addresses_of(port)]
 
     def label_of(self, port: Port) -> str | None:
         """Return the screen label of a VM's port: the VM's name, or else the port's first fixed IP, name or tap."""

@@ -1,0 +1,55 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Report what has become of each of the operator's expectations."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any, get_args
+
+from ..model import EXPECTATIONS_CHECK, Finding
+from ..record.diagnosis import ExpectationEntry, ExpectationState, NotChecked
+from ..texts import t
+
+
+def expectation_entries(written: Sequence[Mapping[str, Any]], findings: Iterable[Finding], is_selected: bool) -> list[ExpectationEntry]:
+    """Return an entry for every expectation in the file, including one for which the run has no finding.
+
+    Args:
+        is_selected: Whether the run's layers and checks include the check of expectations.
+    """
+    if not written:
+        return []
+    by_name = {finding.subject.name: finding for finding in findings if finding.check == EXPECTATIONS_CHECK}
+    return [_entry(expectation["name"], by_name.get(expectation["name"]), is_selected) for expectation in written]
+
+
+def _entry(name: str, finding: Finding | None, is_selected: bool) -> ExpectationEntry:
+    """Build the entry of one expectation from its finding."""
+    if finding is None:
+        state: ExpectationState = "unknown" if is_selected else "left_out"
+        return ExpectationEntry(name=name, state=state, message=t(f"expectation.without_result_{state}", name=name), remedy="", ipv4_only=False)
+    has_ipv6 = bool(finding.values.get("scope"))
+    return ExpectationEntry(name=name, state=_state_of(finding), message=finding.message, remedy=finding.remedy, ipv4_only=has_ipv6)
+
+
+def _state_of(finding: Finding) -> ExpectationState:
+    """Return an expectation's state. A failure that a change during the run has overtaken is an info too, but nothing was seen to hold."""
+    if finding.status == "fail":
+        return "waived" if finding.waiver else "broken"
+    return "met" if finding.status == "info" and finding.state == "definite" else "unknown"
+
+
+def expectation_gaps(entries: Iterable[ExpectationEntry]) -> list[NotChecked]:
+    """Return a reason why the run is incomplete for each expectation that was not verified."""
+    return [{"text": entry["message"], "hosts": [], "fix": entry["remedy"]} for entry in entries if entry["state"] == "unknown"]
+
+
+def summarise_expectations(entries: Sequence[ExpectationEntry]) -> str:
+    """Count the expectations by state in one line, or return "" if there are none."""
+    if not entries:
+        return ""
+    counts = Counter(entry["state"] for entry in entries)
+    states = ", ".join(f"{counts[state]} {t(f'expectation_state.{state}')}" for state in get_args(ExpectationState) if counts[state])
+    return t("expectation.line", states=states, with_ipv6=sum(entry["ipv4_only"] for entry in entries))

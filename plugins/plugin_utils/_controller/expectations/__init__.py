@@ -1,0 +1,12 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Expectations: connections that the operator says must work, or must not (docs/reference/expectations.md).
+
+file           the format of the operator's file, and its validation
+ends           finds the VMs and addresses that the words under `from` and `to` stand for
+translations   finds the addresses and ports that NAT and load balancers lead to a VM
+connections    turns an expectation into sets of connections, one for each sender
+verifier       simulates these sets; start at verify()
+examples       explains one connection that breaks an expectation
+draft          writes a first file from what a project allows now
+"""

@@ -1,0 +1,291 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Turn an expectation into sets of connections, one for each sender. All sets here are labelled with their receivers (Space.receiver)."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from functools import cache, cached_property
+
+from msgspec import Struct
+
+from ..network.endpoint import EXTERNAL
+from ..network.ip import PRIVATE_NETWORKS, is_ipv4, is_ipv4_address, overlap
+from ..network.packet import CLIENT_PORT
+from ..network.service import PING
+from ..topology.explain import names
+from ..topology.matrix.symbolic_cloud import SymbolicCloud
+from ..topology.relations import nearest_uplinks
+from ..topology.running_vms import RunningVm
+from ..topology.simulation.value_sets import Prefix
+from ..topology.symbolic import OUTSIDE, Connections
+from ..topology.symbolic.sets import AddressVariable
+from ..topology.traceroute.question import destination_address
+from ..trace.endpoints.pairs import choose_pair
+from ..trace.endpoints.resolve import ResolvedEndpoint, ipv4_addresses, resolve_endpoint
+from ..trace.expected import Traffic, build_question
+from .ends import End, Member, Undecided
+from .file import Expectation, ServiceRange, Term, services
+from .translations import Translations
+
+# The receiver of a connection to an address that no VM has, such as a VIP. Whoever answers it counts.
+ANYBODY = "anybody"
+# A VM, or the UUID of the edge router at which external hosts enter.
+Sender = RunningVm | str
+
+_MAX_PAIRS = 100_000  # of a source's network and a destination, for each of which the address to use is chosen singly
+
+
+class Demand(Struct, frozen=True):
+    """The connections of one sender that an expectation is about."""
+
+    sender: Sender
+    connections: Connections
+
+
+class Target(Struct, frozen=True):
+    """The address at which a source reaches a destination, and the receiver that must get the connection."""
+
+    address: str
+    receiver: str
+
+
+class ConnectionSets:
+    """A builder of the demands of expectations in one cloud."""
+
+    def __init__(self, cloud: SymbolicCloud) -> None:
+        self._cloud = cloud
+        self._topology = cloud.topology
+        self._space = cloud.space
+
+    def demands(self, expectation: Expectation, sources: End, destinations: End) -> Iterator[Demand | Undecided]:
+        """Yield the connections that an expectation is about, and the reason for each part that is left out.
+
+        Raises:
+            Undecided, NotSimulated, MalformedAddress: The rest of the connections cannot be determined.
+        """
+        for port in (*sources.vm_ports, *destinations.vm_ports):
+            if not self.senders_on(port):
+                yield Undecided("no_address", vm=names.port(self._topology, port["port"]).name)
+        for address in _other_addresses(sources.members):
+            yield Undecided("no_sender", address=address)
+        vms = self._addressed_vms(sources.members)
+        wanted = self._services_of(expectation)
+        if expectation.must_reach:
+            yield from self._required_of_vms(vms, destinations, wanted)
+            yield from self._required_of_outside(sources, destinations, wanted)
+            return
+        # An exception names the service as the client asks for it, so it also covers a port that is translated to a forbidden one.
+        forbidden = self._leading_to(destinations, wanted) - self._union_of(services(expectation.except_service))
+        yield from self._forbidden_to_vms(vms, destinations, forbidden, wanted)
+        yield from self._forbidden_to_outside(sources, destinations, forbidden)
+
+    def senders_on(self, port: ResolvedEndpoint) -> list[RunningVm]:
+        """Return a port's IPv4 addresses as senders, or only the one by which it was named. Empty if none is known."""
+        addresses = list(filter(is_ipv4_address, port["addresses"]))
+        name = names.port(self._topology, port["port"]).name
+        chosen = [port["asked"]] if port["asked"] in addresses else addresses
+        return [RunningVm(port["port"], name, port["mac"], address) for address in chosen if port["mac"]]
+
+    def _addressed_vms(self, members: Iterable[Member]) -> list[Member]:
+        """Keep the ports of VMs that can be simulated."""
+        ports = ([port for port in member if port["kind"] == "vm" and self.senders_on(port)] for member in members)
+        return list(filter(None, ports))
+
+    # Services
+
+    def _services_of(self, expectation: Expectation) -> Connections:
+        """Return an expectation's services after its exceptions. Fragments, and ICMP other than pings, count only if they are named."""
+        space = self._space
+        named = services(expectation.service)
+        wanted = self._union_of(named, has_usual_client_port=expectation.must_reach) if named else ~space.one_way
+        return (wanted & space.valid) - self._union_of(services(expectation.except_service))
+
+    def _union_of(self, ranges: Iterable[ServiceRange], has_usual_client_port: bool = False) -> Connections:
+        """Return the connections of some services. `has_usual_client_port` narrows an unspecified client port to the one of a trace."""
+        space = self._space
+        parts = []
+        for entry in ranges:
+            service = entry.service
+            connections = space.of_service(service)
+            if service.port and entry.last_port:
+                connections = space.server_port.forget(connections) & space.server_port.within(range(service.port, entry.last_port + 1))
+            if has_usual_client_port and service.has_ports and not service.client_port:
+                connections &= space.client_port.equal_to(CLIENT_PORT)
+            parts.append(connections)
+        return space.union(parts)
+
+    # What must work: each destination at the address that a trace would use
+
+    def _required_of_vms(self, vms: Sequence[Member], destinations: End, wanted: Connections) -> Iterator[Demand]:
+        """Yield the connections that each VM must be able to open. Raises Undecided if there are too many pairs."""
+        by_position: dict[tuple[object, ...], list[Member]] = defaultdict(list)
+        for vm in vms:  # the choice of ports and addresses depends on nothing else
+            by_position[tuple((port["network"], bool(port["floating"])) for port in vm)].append(vm)
+        if len(by_position) * len(destinations.members) > _MAX_PAIRS:
+            raise Undecided("too_many", sources=len(vms), destinations=len(destinations.members))
+        reachable = self._simulable(destinations.members)
+        for alike in by_position.values():
+            for index, connections in self._required_by_port(alike[0], reachable, destinations).items():
+                for vm in alike:
+                    yield Demand(self.senders_on(vm[index])[0], (connections & wanted) - self._to_itself(vm))
+
+    def _required_by_port(self, vm: Member, members: Iterable[Member], destinations: End) -> dict[int, Connections]:
+        """Return the connections to all destinations, by the index of the VM's port that opens them."""
+        parts: dict[int, list[Connections]] = defaultdict(list)
+        for member in members:
+            source, target = self.choose_target(vm, member)
+            parts[vm.index(source)].append(self.to_target(target))
+        if destinations.external:
+            source = choose_pair(self._topology, vm, [self._outside_endpoint]).source
+            parts[vm.index(source)].append(self._to_external(destinations, source["port"], must_reach=True))
+        return {index: self._space.union(connections) for index, connections in parts.items()}
+
+    def _required_of_outside(self, sources: End, destinations: End, wanted: Connections) -> Iterator[Demand | Undecided]:
+        """Yield the connections that external hosts must be able to open, through the edge router nearest to each destination."""
+        if not sources.external:
+            return
+        yield from self._gaps_of_outside(sources, destinations)
+        by_edge: dict[str, list[Connections]] = defaultdict(list)
+        for member in self._simulable(destinations.members):
+            _source, target = self.choose_target([self._outside_endpoint], member)
+            port = self._topology.ports.get(target.receiver)
+            clients = self.external_addresses(sources, target.receiver, self._space.client, must_reach=True)
+            for uplink in nearest_uplinks(self._topology, port.device_id if port else None)[:1]:
+                by_edge[uplink.device_id].append(clients & self.to_target(target))
+        yield from (Demand(edge, self._space.union(parts) & wanted) for edge, parts in by_edge.items())
+
+    def choose_target(self, source: Member, destination: Member) -> tuple[ResolvedEndpoint, Target]:
+        """Return the source's port and the destination's address that `trace` would use. Raises NotSimulated."""
+        pair = choose_pair(self._topology, source, destination)
+        question = build_question(self._topology, pair.source, pair.destination, Traffic(PING))
+        receiver = str(question.destination.port) if question.destination.kind == "vm" else ANYBODY
+        return pair.source, Target(str(destination_address(self._topology, question)), receiver)
+
+    def to_target(self, target: Target) -> Connections:
+        """Return the connections to an address that are received by the right receiver."""
+        return self._space.server.equal_to(target.address) & self._space.receiver.equal_to(target.receiver)
+
+    def _simulable(self, members: Sequence[Member]) -> list[Member]:
+        """Keep the destinations that have an address."""
+        return self._addressed_vms(members) + [member for member in members if member[0]["kind"] != "vm"]
+
+    # What must not work: each destination at every address that may lead to it
+
+    def _forbidden_to_vms(self, vms: Iterable[Member], destinations: End, forbidden: Connections, wanted: Connections) -> Iterator[Demand]:
+        """Yield the connections that no port or address of these VMs may open."""
+        for vm in vms:
+            for port in vm:
+                connections = forbidden
+                if destinations.external:
+                    connections |= self._to_external(destinations, port["port"], must_reach=False) & wanted
+                yield from (Demand(sender, connections - self._to_itself(vm)) for sender in self.senders_on(port))
+
+    def _forbidden_to_outside(self, sources: End, destinations: End, forbidden: Connections) -> Iterator[Demand | Undecided]:
+        """Yield the connections that external hosts may not open, through any edge router."""
+        if not sources.external:
+            return
+        yield from self._gaps_of_outside(sources, destinations)
+        space = self._space
+        receivers_by_clients: dict[Connections, set[str]] = defaultdict(set)
+        for receiver in (_receiver_of(port) for member in destinations.members for port in member):
+            receivers_by_clients[self.external_addresses(sources, receiver, space.client, must_reach=False)].add(receiver)
+        pairs = space.union(clients & space.receiver.within(frozenset(receivers)) for clients, receivers in receivers_by_clients.items())
+        yield from (Demand(edge, pairs & forbidden) for edge in self._topology.uplinks)
+
+    def _leading_to(self, destinations: End, wanted: Connections) -> Connections:
+        """Return the connections that may arrive at a destination in the cloud. One that was named by an address counts only there."""
+        ports = [port for member in self._simulable(destinations.members) for port in member]
+        whole_ports = [port for port in ports if not _named_address(port)]
+        addresses = [address for port in whole_ports for address in self._addresses_of(port)]
+        receivers = self._space.receiver.within(frozenset(port["port"] for port in whole_ports))
+        at_one_address = (self.to_target(Target(_named_address(port), _receiver_of(port))) for port in ports if _named_address(port))
+        return (self._translations.leading_to(addresses, wanted) & receivers) | (self._space.union(at_one_address) & wanted)
+
+    def _addresses_of(self, port: ResolvedEndpoint) -> list[str]:
+        """Return a VM's own addresses and those that it may take over. One that may use every address is a router, and not their owner."""
+        neutron_port = self._topology.neutron.ports.get(port["port"])
+        pairs = (neutron_port.address_pairs if neutron_port else None) or ()
+        return [prefix for prefix in (*port["addresses"], *pairs) if is_ipv4(prefix) and not prefix.endswith("/0")]
+
+    @cached_property
+    def _translations(self) -> Translations:
+        return Translations(self._topology, self._space)
+
+    def _to_itself(self, vm: Member) -> Connections:
+        return self._space.union(self._space.receiver.equal_to(port["port"]) for port in vm)
+
+    # External hosts
+
+    def _to_external(self, destinations: End, port_id: str, must_reach: bool) -> Connections:
+        """Return the connections from a port to the external hosts among the destinations."""
+        return self.external_addresses(destinations, port_id, self._space.server, must_reach) & self._space.receiver.equal_to(OUTSIDE)
+
+    def external_addresses(self, end: End, other_end: str, variable: AddressVariable, must_reach: bool) -> Connections:
+        """Return the connections in which an address is one of an end's external hosts.
+
+        Args:
+            other_end: The UUID of the port in the cloud, whose own networks hide external ones; or ANYBODY.
+            variable: The address to constrain: Space.client or Space.server.
+        """
+        cloud = self._cloud
+        possible = cloud.outside_addresses(variable) if other_end == ANYBODY else cloud.outside_addresses_for(other_end, variable)
+        included = self._space.union(self._addresses_of_term(term, variable, must_reach) for term in end.external)
+        excepted = self._space.union(self._addresses_of_term(term, variable, must_reach=False) for term in end.except_external)
+        return (possible & included) - excepted
+
+    def _addresses_of_term(self, term: Term, variable: AddressVariable, must_reach: bool) -> Connections:
+        """Return the addresses of a prefix or keyword. Most addresses of the routers' own links have no host that could answer."""
+        if term.kind == "prefix":
+            return variable.within(Prefix(term.value))
+        left_out = set(PRIVATE_NETWORKS if term.kind == "internet" else ())
+        return ~variable.within(frozenset(left_out) | (self._link_networks if must_reach else frozenset()))
+
+    @cached_property
+    def _link_networks(self) -> frozenset[str]:
+        networks = (str(port.network) for port in self._topology.router_ports if is_ipv4(port.network))
+        return frozenset(network for network in networks if not network.endswith("/0"))
+
+    def _gaps_of_outside(self, sources: End, destinations: End) -> Iterator[Undecided]:
+        """Yield a reason if external hosts may enter other than by an uplink, which is the only way that is simulated."""
+        topology = self._topology
+        if not topology.uplinks:
+            yield Undecided("no_uplink")
+        segments = [port for port in topology.ports.values() if port.role == "segment" and port.is_bound]
+        prefixes = [term.value for term in sources.external if term.kind == "prefix" and not term.value.endswith("/0")]
+        nearby = cache(lambda: self._networks_near(destinations))
+        for port in segments:
+            is_named = is_ipv4(port.network) and any(overlap(prefix, str(port.network)) for prefix in prefixes)
+            if is_named or (port.device_id in topology.neutron.external_networks and port.device_id in nearby()):
+                yield Undecided("physical", port=names.port(topology, port.id), device=names.device(topology, port.device_id))
+
+    def _networks_near(self, destinations: End) -> set[str]:
+        """Return the UUIDs of the networks that the destinations or their routers are on."""
+        if _other_addresses(destinations.members):  # these may be anywhere
+            return set(self._topology.bridges)
+        devices = {device for port in destinations.vm_ports for device in self._cloud.local_devices(port["port"])}
+        return devices.union(*(self._cloud.linked_to(device) for device in devices if device in self._topology.routers))
+
+    @cached_property
+    def _outside_endpoint(self) -> ResolvedEndpoint:
+        return resolve_endpoint(self._topology, EXTERNAL)
+
+
+def _receiver_of(port: ResolvedEndpoint) -> str:
+    """Return the UUID of the VM's port that must receive the connections to an endpoint, or ANYBODY."""
+    is_router_port = port["kind"] != "vm" and port["network"]
+    return port["port"] if port["port"] and not is_router_port else ANYBODY
+
+
+def _named_address(port: ResolvedEndpoint) -> str:
+    """Return the one address that an endpoint stands for, or "" for a VM that was not named by an address."""
+    addresses = ipv4_addresses(port)
+    if port["asked"] in addresses:
+        return port["asked"]
+    return "" if port["kind"] == "vm" else next(iter(addresses), "")
+
+
+def _other_addresses(members: Iterable[Member]) -> list[str]:
+    """Return the addresses among the members that no VM has."""
+    return [_named_address(port) for member in members for port in member if port["kind"] != "vm"]

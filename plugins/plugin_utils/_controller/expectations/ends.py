@@ -1,0 +1,205 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Find the VMs and addresses that one end of an expectation stands for."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+from fnmatch import translate
+from functools import cache, cached_property
+
+from msgspec import Struct, field
+
+from ..network.endpoint import EXTERNAL
+from ..network.ip import is_ipv4, is_ipv6, overlap, parse_network
+from ..texts import t
+from ..topology.explain import names
+from ..topology.model import Topology, group_by
+from ..topology.relations import subnets_of
+from ..trace.endpoints.resolve import EndpointNotFound, ResolvedEndpoint, VmIndex, resolve_vm
+from .file import Term
+
+# The ports of one VM, or a single address in the cloud that no VM has, such as a VIP.
+Member = list[ResolvedEndpoint]
+
+
+class Undecided(Exception):
+    """An expectation cannot be verified. The message is a clause that says why."""
+
+    def __init__(self, key: str, **values: object) -> None:
+        """Build the reason and its `fix` from the texts expectation_gap.KEY and expectation_gap.KEY_fix."""
+        super().__init__(t(f"expectation_gap.{key}", **values))
+        self.fix = t(f"expectation_gap.{key}_fix")
+
+
+class End(Struct):
+    """The sources or the destinations of an expectation, after its exceptions.
+
+    Attributes:
+        external: The terms for hosts beyond the uplinks: keywords and prefixes.
+        except_external: The same for the exceptions.
+        doubt: Why further VMs may belong here. A broken connection counts nonetheless.
+    """
+
+    members: list[Member] = field(default_factory=list)
+    external: list[Term] = field(default_factory=list)
+    except_external: list[Term] = field(default_factory=list)
+    doubt: Undecided | None = None
+
+    @property
+    def vm_ports(self) -> list[ResolvedEndpoint]:
+        return [port for member in self.members for port in member if port["kind"] == "vm"]
+
+    @property
+    def has_ipv6(self) -> bool:
+        return any(is_ipv6(address) for port in self.vm_ports for address in port["addresses"])
+
+
+class Ends:
+    """A resolver of the terms of expectations in one topology."""
+
+    def __init__(self, topology: Topology) -> None:
+        self._topology = topology
+        self._index = VmIndex(topology)
+        self.of_term = cache(self._resolve)
+
+    def resolve(self, included: Sequence[Term], excepted: Sequence[Term]) -> End:
+        """Return what `included` stands for, without what `excepted` does.
+
+        Raises:
+            Undecided: A term matches nothing or is ambiguous, or the exceptions leave nothing.
+        """
+        parts = list(map(self.of_term, included))
+        exceptions = list(map(self.of_term, excepted))
+        left_out = {_identity(port) for part in exceptions for member in part.members for port in member}
+        members = ([port for port in member if _identity(port) not in left_out] for part in parts for member in part.members)
+        end = End(
+            members=list(filter(None, members)),
+            external=[term for part in parts for term in part.external],
+            except_external=[term for part in exceptions for term in part.external],
+            doubt=next(filter(None, (part.doubt for part in parts)), None),
+        )
+        if not end.members and not end.external:
+            raise Undecided("nothing_left")
+        return end
+
+    @cached_property
+    def vm_ports(self) -> list[ResolvedEndpoint]:
+        """The ports of all VMs, running or not. A port that has neither a VM nor a binding only reserves an address."""
+        ports = (port for port in self._index.ports if port.role == "vm" and (port.is_bound or self._topology.owner(port.id).server))
+        return list(map(self._index.endpoint_of, ports))
+
+    def _resolve(self, term: Term) -> End:
+        """Return what a single term stands for. Raises Undecided."""
+        match term.kind:
+            case "internet" | "external":
+                return End(external=[term])
+            case "prefix":
+                self._reject_cloud_prefix(term)
+                return End(external=[term])
+            case "name":
+                return self._resolve_name(term)
+            case "pattern":
+                return End(self._vms_among(term, self._matching(term.value)), doubt=self._doubt_about_names(term))
+            case "project":
+                return End(self._vms_among(term, self._in_project(term)))
+            case "network":
+                return End(self._vms_among(term, self._on_network(term)))
+            case "all":
+                return End(self._vms_among(term, self.vm_ports))
+
+    def _resolve_name(self, term: Term) -> End:
+        """Resolve a VM or an address, as `trace` does."""
+        try:
+            ports = resolve_vm(self._topology, term.written, self._index)
+        except EndpointNotFound as error:
+            raise Undecided("not_found", reason=str(error).rstrip(".")) from None
+        if ports[0]["outside"]:
+            return End(external=[Term(term.written, "prefix", f"{ports[0]['addresses'][0]}/32")])
+        return End([ports])
+
+    def _vms_among(self, term: Term, ports: Iterable[ResolvedEndpoint]) -> list[Member]:
+        """Group the ports that a term matches by VM, in the order of their names. Raises Undecided if there are none."""
+        in_order = sorted(ports, key=lambda port: (port["label"], port["names"], port["addresses"], port["port"]))
+        if not in_order:
+            raise Undecided("no_match", term=term.written)
+        return list(group_by(in_order, lambda port: port["server"] or port["port"]).values())
+
+    def _matching(self, pattern: str) -> list[ResolvedEndpoint]:
+        """Return the ports whose VM, own name or tap matches a pattern."""
+        matches = compile_pattern(pattern).fullmatch
+        return [port for port, aliases in self._aliases if any(map(matches, aliases))]
+
+    @cached_property
+    def _aliases(self) -> list[tuple[ResolvedEndpoint, list[str]]]:
+        """Each port of a VM, with all names that a pattern can match. A port's own name can be qualified like that of a VM."""
+
+        def aliases_of(port: ResolvedEndpoint) -> list[str]:
+            own = list(filter(None, (port["server_name"], *port["names"], port["interface"])))
+            projects = filter(None, (port["project"], port["project_name"]))
+            return [*own, *(f"{project}/{name}" for project in projects for name in own)]
+
+        return [(port, aliases_of(port)) for port in self.vm_ports]
+
+    def _doubt_about_names(self, term: Term) -> Undecided | None:
+        """Return a doubt if a pattern may miss VMs whose names are unknown, for example because their host did not respond."""
+        if term.value in self._topology.directory.resolved:  # Nova was asked for this very pattern
+            return None
+        project, slash, _name = term.value.partition("/")
+        is_in_project = compile_pattern(project if slash else "*").fullmatch
+        unnamed = {
+            port["server"]
+            for port in self._nameless_ports
+            if not port["project_name"] or is_in_project(port["project_name"]) or is_in_project(port["project"] or "")
+        }
+        return Undecided("unnamed", term=term.written, n=len(unnamed)) if unnamed else None
+
+    @cached_property
+    def _nameless_ports(self) -> list[ResolvedEndpoint]:
+        return [port for port in self.vm_ports if port["server"] and not port["server_name"] and not port["names"]]
+
+    def _in_project(self, term: Term) -> list[ResolvedEndpoint]:
+        """Return the ports of the VMs of the project with this name or ID. Raises Undecided if several projects have the name."""
+        ports = [port for port in self.vm_ports if term.value in _project_aliases(port["project"], port["project_name"])]
+        _reject_ambiguous(term, {str(port["project"]) for port in ports})
+        return ports
+
+    def _on_network(self, term: Term) -> list[ResolvedEndpoint]:
+        """Return the ports of the VMs on the network with this UUID, NAME or PROJECT/NAME. Raises Undecided if there are several."""
+        networks = set()
+        for bridge in self._topology.bridges.values():
+            name = (bridge.name or "").lower()
+            projects = _project_aliases(bridge.project, self._topology.directory.projects.get(bridge.project or ""))
+            if term.value in (bridge.id, name, *(f"{project}/{name}" for project in projects)):
+                networks.add(bridge.id)
+        _reject_ambiguous(term, networks)
+        return [port for port in self.vm_ports if port["network"] in networks]
+
+    def _reject_cloud_prefix(self, term: Term) -> None:
+        """Raise Undecided if a prefix may be meant for VMs: it overlaps a subnet of the cloud, and is not marked as external."""
+        if term.written.lower().endswith(f"@{EXTERNAL}") or not parse_network(term.value).prefixlen:
+            return
+        linked = (port.network for port in self._topology.router_ports if port.peer_id)
+        for subnet in (*(subnet.network for subnet in subnets_of(self._topology)), *linked):
+            if is_ipv4(subnet) and overlap(term.value, str(subnet)):
+                raise Undecided("cloud_prefix", term=term.written, subnet=subnet)
+
+
+def compile_pattern(pattern: str) -> re.Pattern[str]:
+    """Compile a pattern in which only * and ? are special, and case does not matter."""
+    return re.compile(translate(pattern.replace("[", "[[]")), re.IGNORECASE)
+
+
+def _identity(port: ResolvedEndpoint) -> str:
+    """Return what an exception removes: a VM's port with all its addresses, or a single other address."""
+    return port["port"] if port["kind"] == "vm" else str(port["addresses"])
+
+
+def _project_aliases(project: str | None, name: str | None) -> list[str]:
+    return [alias.lower() for alias in (project, name) if alias]
+
+
+def _reject_ambiguous(term: Term, ids: set[str]) -> None:
+    if len(ids) > 1:
+        raise Undecided("ambiguous", term=term.written, ids=names.listing(sorted(ids)))

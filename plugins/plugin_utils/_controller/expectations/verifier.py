@@ -1,0 +1,241 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Verify expectations by simulating all their connections. Start at verify()."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager
+from functools import cached_property
+
+from msgspec import Struct, field
+
+from ..fleet.topology.expectations import ExpectationResult
+from ..network.ip import MalformedAddress, is_ipv4
+from ..network.packet import TCP, UDP
+from ..network.service import REQUEST_REPLY_PORTS
+from ..texts import t
+from ..topology.explain import names
+from ..topology.matrix.outages import as_if_bound, as_if_up
+from ..topology.matrix.symbolic_cloud import SymbolicCloud
+from ..topology.model import NotSimulated, Topology
+from ..topology.progress import tracked
+from ..topology.running_vms import RunningVm
+from ..topology.symbolic import OUTSIDE, Connections, Disposition, NotComputed, SenderReachability, header_space
+from .connections import ANYBODY, ConnectionSets, Demand, Sender
+from .ends import End, Ends, Undecided
+from .examples import Examples
+from .file import Expectation, terms
+
+
+class _Case(Struct):
+    """An expectation, with what has been found out about it so far.
+
+    Attributes:
+        senders: The senders that have connections to verify.
+        breaches: The connections that break the expectation, for each sender that has any.
+        gaps: The reasons why some of its connections were not verified.
+    """
+
+    expectation: Expectation
+    sources: End = field(default_factory=End)
+    destinations: End = field(default_factory=End)
+    senders: set[Sender] = field(default_factory=set)
+    breaches: list[Demand] = field(default_factory=list)
+    gaps: list[Undecided] = field(default_factory=list)
+
+
+def verify(topology: Topology, expectations: Sequence[Expectation]) -> list[ExpectationResult]:
+    """Return the result of each expectation, in their order. Never raises for a broken topology.
+
+    They are judged on the configuration, as if all VMs, agents, links and BGP sessions were up.
+    """
+    if topology.is_partial_read or not topology.ports.is_intact:
+        gap = Undecided("no_topology", reason=topology.origin.reason)
+        return [_undecided(expectation, gap) for expectation in expectations]
+    ends = Ends(topology)
+    cases = [_resolve(ends, expectation) for expectation in expectations]
+    ports = {port["port"] for case in cases for port in (*case.sources.vm_ports, *case.destinations.vm_ports)}
+    try:
+        with configured_cloud(topology, ports) as cloud:
+            return _Verifier(cloud).results(cases)
+    except NotComputed as error:
+        return [_undecided(expectation, Undecided("not_simulated", reason=error)) for expectation in expectations]
+
+
+@contextmanager
+def configured_cloud(topology: Topology, vm_ports: Iterable[str]) -> Iterator[SymbolicCloud]:
+    """Yield the cloud as if nothing were down, and the VMs on these ports were running. Raises NotComputed."""
+    with as_if_bound(topology, vm_ports), as_if_up(topology) as configured, header_space(configured) as space:
+        yield SymbolicCloud(configured, space)
+
+
+def _resolve(ends: Ends, expectation: Expectation) -> _Case:
+    """Find the sources and destinations of an expectation. If that fails, the case has neither, and a gap."""
+    try:
+        sources = ends.resolve(terms(expectation.from_), terms(expectation.except_from))
+        destinations = ends.resolve(terms(expectation.to), terms(expectation.except_to))
+    except Undecided as gap:
+        return _Case(expectation, gaps=[gap])
+    return _Case(expectation, sources, destinations, gaps=list(filter(None, (sources.doubt, destinations.doubt))))
+
+
+def _undecided(expectation: Expectation, gap: Undecided) -> ExpectationResult:
+    return ExpectationResult(name=expectation.name, expect=expectation.expect, state="unknown", text=str(gap), fix=gap.fix)
+
+
+class SenderOutcome:
+    """What becomes of some connections of one sender. The sets are labelled with their receivers, and still depend on MidoNet's picks."""
+
+    def __init__(self, cloud: SymbolicCloud, sender: Sender, connections: Connections, virtual_addresses: Connections) -> None:
+        """Simulate the connections.
+
+        Args:
+            virtual_addresses: The connections to the addresses of routers and VIPs. No external host may answer in their place.
+        """
+        space = self._space = cloud.space
+        self._is_from_outside = not isinstance(sender, RunningVm)
+        self._virtual_addresses = virtual_addresses
+        self._among = space.receiver.forget(connections)
+        may_ping_router = connections & virtual_addresses & space.pings
+        followed = None if may_ping_router else self._among  # the engine follows such pings only along with everything else
+        engine = cloud.engine
+        self._reach: SenderReachability = (
+            engine.reach(sender, followed) if isinstance(sender, RunningVm) else engine.reach_from_outside(sender, followed)
+        )
+        self.unknown = self._reach.connections(Disposition.UNKNOWN, self._among)
+
+    @cached_property
+    def working(self) -> Connections:
+        """The connections that are answered, or that arrive and have no reply."""
+        return self._labelled(Disposition.ANSWERED, self._among) | self._labelled(Disposition.ARRIVED, self._among & self._space.one_way)
+
+    @cached_property
+    def getting_through(self) -> Connections:
+        """The working connections, and the requests that do harm without a reply: those from outside, and datagrams such as syslog's."""
+        space = self._space
+        asks_server = space.protocol.equal_to(UDP) & space.server_port.within(frozenset(REQUEST_REPLY_PORTS))
+        needs_reply = space.nothing if self._is_from_outside else space.protocol.equal_to(TCP) | space.pings | asks_server
+        return self._labelled(Disposition.ANSWERED, self._among) | self._labelled(Disposition.ARRIVED, self._among - needs_reply)
+
+    def failing(self, required: Connections) -> Connections:
+        """Return the required connections that fail on some path.
+
+        A port that is forwarded at a router's address takes the replies to the one SNAT port with its number, which does not count.
+        """
+        return ~self._space.snat_port.forget(~(required - self.working - self.unknown))
+
+    def reason_for(self, unknown: Connections) -> str:
+        """Return why some of these connections cannot be simulated."""
+        return min(self._reach.by_location(Disposition.UNKNOWN, self._space.receiver.forget(unknown)))
+
+    def _labelled(self, disposition: Disposition, among: Connections) -> Connections:
+        """Return the connections with a disposition, each labelled both with its receiver and with ANYBODY."""
+        receiver = self._space.receiver
+        labelled = self._reach.labelled(disposition, among)
+        by_impostor = receiver.equal_to(OUTSIDE) & self._virtual_addresses
+        return labelled | (receiver.forget(labelled - by_impostor) & receiver.equal_to(ANYBODY))
+
+
+def virtual_addresses_of(cloud: SymbolicCloud) -> Connections:
+    """Return the connections to the addresses of routers and VIPs."""
+    topology = cloud.topology
+    addresses = (*(port.address for port in topology.router_ports), *(vip.address for vip in topology.vips.values()))
+    return cloud.space.server.within(frozenset(filter(is_ipv4, addresses)))
+
+
+class _Verifier:
+    """A single-use verifier, which simulates each sender once for all expectations."""
+
+    def __init__(self, cloud: SymbolicCloud) -> None:
+        self._cloud = cloud
+        self._sets = ConnectionSets(cloud)
+        self._examples = Examples(cloud)
+        self._demands_by_sender: dict[Sender, list[tuple[_Case, Connections]]] = defaultdict(list)
+
+    def results(self, cases: Sequence[_Case]) -> list[ExpectationResult]:
+        """Verify the cases, and return their results."""
+        for case in cases:
+            self._add_demands(case)
+        virtual_addresses = virtual_addresses_of(self._cloud)
+        for sender, demands in tracked(self._demands_by_sender.items(), "verifying the expectations"):
+            connections = self._cloud.space.union(connections for _case, connections in demands)
+            outcome = SenderOutcome(self._cloud, sender, connections, virtual_addresses)
+            for case, connections in demands:
+                _judge(case, Demand(sender, connections), outcome)
+        return list(map(self._result, cases))
+
+    def _add_demands(self, case: _Case) -> None:
+        """File a case's connections under their senders."""
+        try:
+            for entry in self._sets.demands(case.expectation, case.sources, case.destinations):
+                if isinstance(entry, Undecided):
+                    case.gaps.append(entry)
+                elif entry.connections:
+                    case.senders.add(entry.sender)
+                    self._demands_by_sender[entry.sender].append((case, entry.connections))
+        except Undecided as gap:
+            case.gaps.append(gap)
+        except (NotSimulated, MalformedAddress) as error:
+            case.gaps.append(Undecided("not_simulated", reason=error))
+        if not case.senders:
+            case.gaps.append(Undecided("no_connection"))
+
+    def _result(self, case: _Case) -> ExpectationResult:
+        """Conclude a case. One broken connection decides it, whatever else could not be verified."""
+        expectation = case.expectation
+        scope = t("expectation.ipv4_only") if case.sources.has_ipv6 or case.destinations.has_ipv6 else ""
+        if not case.breaches:
+            if case.gaps:
+                return _undecided(expectation, case.gaps[0])
+            text = t(f"expectation.holds_{expectation.expect}", sources=_count(case.sources), destinations=_count(case.destinations))
+            return ExpectationResult(name=expectation.name, expect=expectation.expect, state="holds", text=text, scope=scope)
+        breaches = sorted(case.breaches, key=lambda breach: (isinstance(breach.sender, RunningVm), _name_of(breach.sender)))
+        try:
+            example = self._examples.of_blocked(breaches[0]) if expectation.must_reach else self._examples.of_open(breaches[0])
+        except Undecided as gap:
+            return _undecided(expectation, gap)
+        return ExpectationResult(
+            name=expectation.name,
+            expect=expectation.expect,
+            state="broken",
+            text=example.text,
+            scope=scope,
+            extent=self._extent(breaches),
+            fix=example.fix,
+            decided_by=next(iter(example.deciding_ids), ""),
+            key=example.deciding_ids,
+        )
+
+    def _extent(self, breaches: Sequence[Demand]) -> str:
+        """Name the sources and the VMs among the destinations that break an expectation; empty if the example has them all."""
+        topology, receiver = self._cloud.topology, self._cloud.space.receiver
+        broken = self._cloud.space.union(breach.connections for breach in breaches)
+        sources = list(dict.fromkeys(_name_of(breach.sender) for breach in breaches))
+        ports = [name for name in list(receiver.names) if name in topology.ports and broken & receiver.equal_to(name)]
+        destinations = sorted(names.port(topology, port).name for port in ports)
+        if len(sources) == 1 and len(destinations) <= 1:
+            return ""
+        return t("expectation.extent", sources=names.listing(sources), destinations=names.listing(destinations))
+
+
+def _judge(case: _Case, demand: Demand, outcome: SenderOutcome) -> None:
+    """Add to a case the connections of one sender that break it, or else the reason why some could not be simulated."""
+    must_reach = case.expectation.must_reach
+    broken = outcome.failing(demand.connections) if must_reach else demand.connections & outcome.getting_through
+    if broken:
+        case.breaches.append(Demand(demand.sender, broken))
+    elif not case.gaps and (unknown := demand.connections & outcome.unknown):
+        case.gaps.append(Undecided("sender_not_simulated", sender=_name_of(demand.sender), reason=outcome.reason_for(unknown)))
+
+
+def _name_of(sender: Sender) -> str:
+    return sender.name if isinstance(sender, RunningVm) else t("expectation.external_hosts")
+
+
+def _count(end: End) -> str:
+    """Describe an end briefly, as in "3 VMs and internet"."""
+    vms = sum(member[0]["kind"] == "vm" for member in end.members)
+    others = [member[0]["asked"] for member in end.members if member[0]["kind"] != "vm"]
+    return names.listing(filter(None, (t("expectation.vms", n=vms), *others, *(term.written for term in end.external))))

@@ -1,0 +1,43 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Report whether the operator's expectations hold. The package `expectations` decides that, and a run passes in its results."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from typing import Annotated, Literal
+
+from msgspec import Struct
+
+from ..builders import fleet_fact, intermediate
+from ..entry import Built, about
+from ..index import Fleet
+
+
+class ExpectationResult(Struct, kw_only=True):
+    """The result of simulating one entry of midonet_expectations."""
+
+    name: Annotated[str, "Its name in the file."]
+    expect: Annotated[Literal["reaches", "blocked"], "Whether its connections must work, or must not."]
+    state: Annotated[Literal["holds", "broken", "unknown"], "unknown: none was found broken, but not all could be simulated."]
+    text: Annotated[str, "What was simulated, or a connection that breaks it and why, or why it is unknown."]
+    scope: Annotated[str, "A remark that only IPv4 was simulated; empty unless an end has IPv6."] = ""
+    extent: Annotated[str, "The sources and destinations that break it; empty if the text names them all."] = ""
+    fix: Annotated[str, "What to do about it."] = ""
+    decided_by: Annotated[str, "UUID of the rule, route or other object that decides the connection in the text."] = ""
+    key: Annotated[list[str], "That UUID, and those of related objects. A fault in any of them explains the result."] = []
+
+
+ExpectationVerifier = Callable[[], list[ExpectationResult]]
+
+
+@intermediate("expectation_verifier")
+def assume_no_expectations() -> ExpectationVerifier:
+    """Return a function that gives no results. A run overrides it with one that verifies the operator's file."""
+    return list
+
+
+@fleet_fact("expectations")
+def build_expectations(fleet: Fleet, expectation_verifier: ExpectationVerifier) -> Built[Iterable[ExpectationResult]]:
+    """List the entries of midonet_expectations, each with its result."""
+    return expectation_verifier(), about(shared=fleet.topology_evidence("topology.rules"))
