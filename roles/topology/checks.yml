@@ -321,11 +321,15 @@ checks:
       split_by: name
     explained_by:
       - checks: [topology.sg.chains, topology.promises, topology.router.state, topology.router.bgp, topology.router.routes, topology.port.admin,
-                 topology.port.vm_admin, topology.disabled, topology.dead_ends, topology.load_balancers, topology.vpns]
+                 topology.port.vm_admin, topology.disabled, topology.dead_ends]
         join: all
         from_warning: true
         because: The same object stops the expected connection.
         when: [{match: key}, {effect: expect, in: [reaches]}]
+      - checks: [bgp.prefixes, bgp.uplink.plugged]
+        join: all
+        because: The edge router has no route to external hosts.
+        when: [{effect: is_decided_at_edge, in: [true]}, {effect: expect, in: [reaches]}]
       - checks: [topology.translation]
         join: all
         because: MidoNet lacks what would let the expected connection pass.

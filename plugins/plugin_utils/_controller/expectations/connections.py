@@ -14,9 +14,10 @@ from ..network.endpoint import EXTERNAL
 from ..network.ip import PRIVATE_NETWORKS, is_ipv4, is_ipv4_address, overlap
 from ..network.packet import CLIENT_PORT
 from ..network.service import PING
+from ..topology.announcements import is_peer_of
 from ..topology.explain import names
 from ..topology.matrix.symbolic_cloud import SymbolicCloud
-from ..topology.relations import nearest_uplinks
+from ..topology.relations import is_default_route, nearest_uplinks
 from ..topology.running_vms import RunningVm
 from ..topology.simulation.value_sets import Prefix
 from ..topology.symbolic import OUTSIDE, Connections
@@ -78,6 +79,8 @@ class ConnectionSets:
             return
         # An exception names the service as the client asks for it, so it also covers a port that is translated to a forbidden one.
         forbidden = self._leading_to(destinations, wanted) - self._union_of(services(expectation.except_service))
+        if destinations.external:
+            yield from self._gaps_of_way_out()
         yield from self._forbidden_to_vms(vms, destinations, forbidden, wanted)
         yield from self._forbidden_to_outside(sources, destinations, forbidden)
 
@@ -259,6 +262,17 @@ class ConnectionSets:
             is_named = is_ipv4(port.network) and any(overlap(prefix, str(port.network)) for prefix in prefixes)
             if is_named or (port.device_id in topology.neutron.external_networks and port.device_id in nearby()):
                 yield Undecided("physical", port=names.port(topology, port.id), device=names.device(topology, port.device_id))
+
+    def _gaps_of_way_out(self) -> Iterator[Undecided]:
+        """Yield a reason if an outage closes the way out, and so hides whether it is allowed: an edge router has learned no route at all."""
+        topology = self._topology
+        for router in map(topology.routers.resolve, {port.device_id for port in topology.router_ports if port.role == "uplink"}):
+            uplinks = topology.uplinks.get(router.id, [])
+            has_peers = any(is_peer_of(uplink, peer) for uplink in uplinks for peer in topology.bgp_peers.known)
+            has_way_out = any(route.learned or is_default_route(route) for route in router.routes.known)
+            is_unbound = not uplinks and router.id in topology.neutron.edge_routers
+            if is_unbound or (has_peers and not has_way_out):
+                yield Undecided("no_way_out", router=names.device(topology, router.id))
 
     def _networks_near(self, destinations: End) -> set[str]:
         """Return the UUIDs of the networks that the destinations or their routers are on."""

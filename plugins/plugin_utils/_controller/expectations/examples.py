@@ -86,7 +86,7 @@ class Examples:
             reason=opening.text,
             condition=" and ".join(trip.conditions) if len(arriving) < len(trips) else "",
         )
-        changed = changes.last_change(topology, [*opening.nodes, *self._other_suspects(steps, question)], text)
+        changed = changes.last_change(topology, [*opening.nodes, *self._other_suspects(steps, question)])
         return Example("; ".join(filter(None, (text, changed))), _with_trace(opening.fix, question, witness), opening.deciding_ids)
 
     def _pick(self, breach: Demand) -> tuple[Question, Witness]:

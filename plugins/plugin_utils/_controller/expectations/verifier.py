@@ -6,23 +6,27 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from functools import cached_property
 
 from msgspec import Struct, field
 
 from ..fleet.topology.expectations import ExpectationResult
+from ..network.endpoint import Endpoint, outside
 from ..network.ip import MalformedAddress, is_ipv4
 from ..network.packet import TCP, UDP
 from ..network.service import REQUEST_REPLY_PORTS
 from ..texts import t
 from ..topology.explain import names
-from ..topology.matrix.outages import as_if_bound, as_if_up
+from ..topology.matrix.outages import as_if_running, as_if_up
 from ..topology.matrix.symbolic_cloud import SymbolicCloud
 from ..topology.model import NotSimulated, Topology
 from ..topology.progress import tracked
 from ..topology.running_vms import RunningVm
 from ..topology.symbolic import OUTSIDE, Connections, Disposition, NotComputed, SenderReachability, header_space
+from ..topology.traceroute import Question
+from ..topology.traceroute.given_addresses import has_given_address, with_given_addresses
+from ..trace.endpoints.resolve import ResolvedEndpoint
 from .connections import ANYBODY, ConnectionSets, Demand, Sender
 from .ends import End, Ends, Undecided
 from .examples import Examples
@@ -45,6 +49,10 @@ class _Case(Struct):
     breaches: list[Demand] = field(default_factory=list)
     gaps: list[Undecided] = field(default_factory=list)
 
+    @property
+    def vm_ports(self) -> list[ResolvedEndpoint]:
+        return [*self.sources.vm_ports, *self.destinations.vm_ports]
+
 
 def verify(topology: Topology, expectations: Sequence[Expectation]) -> list[ExpectationResult]:
     """Return the result of each expectation, in their order. Never raises for a broken topology.
@@ -56,9 +64,11 @@ def verify(topology: Topology, expectations: Sequence[Expectation]) -> list[Expe
         return [_undecided(expectation, gap) for expectation in expectations]
     ends = Ends(topology)
     cases = [_resolve(ends, expectation) for expectation in expectations]
-    ports = {port["port"] for case in cases for port in (*case.sources.vm_ports, *case.destinations.vm_ports)}
+    if (completed := _with_given_addresses(topology, cases)) is not topology:
+        topology, ends = completed, Ends(completed)
+        cases = [_resolve(ends, expectation) for expectation in expectations]
     try:
-        with configured_cloud(topology, ports) as cloud:
+        with configured_cloud(topology, {port["port"] for case in cases for port in case.vm_ports}) as cloud:
             return _Verifier(cloud).results(cases)
     except NotComputed as error:
         return [_undecided(expectation, Undecided("not_simulated", reason=error)) for expectation in expectations]
@@ -67,7 +77,7 @@ def verify(topology: Topology, expectations: Sequence[Expectation]) -> list[Expe
 @contextmanager
 def configured_cloud(topology: Topology, vm_ports: Iterable[str]) -> Iterator[SymbolicCloud]:
     """Yield the cloud as if nothing were down, and the VMs on these ports were running. Raises NotComputed."""
-    with as_if_bound(topology, vm_ports), as_if_up(topology) as configured, header_space(configured) as space:
+    with as_if_running(topology, vm_ports), as_if_up(topology) as configured, header_space(configured) as space:
         yield SymbolicCloud(configured, space)
 
 
@@ -79,6 +89,16 @@ def _resolve(ends: Ends, expectation: Expectation) -> _Case:
     except Undecided as gap:
         return _Case(expectation, gaps=[gap])
     return _Case(expectation, sources, destinations, gaps=list(filter(None, (sources.doubt, destinations.doubt))))
+
+
+def _with_given_addresses(topology: Topology, cases: Iterable[_Case]) -> Topology:
+    """Return a copy of the topology that knows the addresses which only the file tells (ADDRESS@VM), or the topology itself if none."""
+    for port in (port for case in cases for port in case.vm_ports if port["role"]):  # it says why the VM has the address
+        vm = Endpoint("vm", port["asked"], port["addresses"][0], port["port"], port["mac"])
+        with suppress(NotSimulated):  # the VM's address then remains unknown
+            if has_given_address(topology, vm):
+                topology, _question = with_given_addresses(topology, Question(vm, outside()))
+    return topology
 
 
 def _undecided(expectation: Expectation, gap: Undecided) -> ExpectationResult:
@@ -205,8 +225,15 @@ class _Verifier:
             extent=self._extent(breaches),
             fix=example.fix,
             decided_by=next(iter(example.deciding_ids), ""),
+            is_decided_at_edge=self._is_at_edge(example.deciding_ids),
             key=example.deciding_ids,
         )
+
+    def _is_at_edge(self, ids: Iterable[str]) -> bool:
+        """Return whether one of these objects is an edge router or an uplink."""
+        topology = self._cloud.topology
+        uplinks = [port for port in topology.router_ports if port.role == "uplink"]
+        return not {uuid for port in uplinks for uuid in (port.id, port.device_id)}.isdisjoint(ids)
 
     def _extent(self, breaches: Sequence[Demand]) -> str:
         """Name the sources and the VMs among the destinations that break an expectation; empty if the example has them all."""

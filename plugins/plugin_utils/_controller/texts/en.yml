@@ -1362,6 +1362,8 @@ expectation_gap:
   too_many_fix: Split the expectation, for example by project.
   no_uplink: no virtual router has an uplink, so it is unknown where external hosts enter
   no_uplink_fix: Test these connections with real packets.
+  no_way_out: "{router} has no way out at present, which hides what would get through"
+  no_way_out_fix: Restore its uplinks and BGP sessions first.
   physical: external hosts can also enter by {port} of {device}, which is not simulated
   physical_fix: Test these connections with real packets.
   not_simulated: "it could not be simulated: {reason}"

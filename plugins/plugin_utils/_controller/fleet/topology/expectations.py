@@ -25,6 +25,7 @@ class ExpectationResult(Struct, kw_only=True):
     extent: Annotated[str, "The sources and destinations that break it; empty if the text names them all."] = ""
     fix: Annotated[str, "What to do about it."] = ""
     decided_by: Annotated[str, "UUID of the rule, route or other object that decides the connection in the text."] = ""
+    is_decided_at_edge: Annotated[bool, "That object is an edge router or an uplink."] = False
     key: Annotated[list[str], "That UUID, and those of related objects. A fault in any of them explains the result."] = []
 
 

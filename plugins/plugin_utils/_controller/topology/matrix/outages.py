@@ -61,17 +61,25 @@ def as_if_up(topology: Topology) -> Iterator[Topology]:
 
 
 @contextmanager
-def as_if_bound(topology: Topology, port_ids: Iterable[str]) -> Iterator[None]:
-    """Bind those of these ports that have no host, as after Nova has stopped or shelved their VMs, and restore them on exit."""
+def as_if_running(topology: Topology, port_ids: Iterable[str]) -> Iterator[None]:
+    """Assume that VMs run: bind those of these ports that Nova has unbound, and let all pool members answer their monitors.
+
+    The ports and members are restored on exit.
+    """
     ports = [port for port in map(topology.ports.__getitem__, port_ids) if not port.is_bound and not port.peer_id]
     real_bindings = [(port, port.host_id, port.interface, port.active) for port in ports]
+    real_statuses = [(member, member.status, member.status_by_host) for member in topology.pool_members.values()]
     try:
         for port in ports:
             port.host_id, port.interface, port.active = port.host_id or _ANY_HOST, port.interface or port.id, True
+        for member in topology.pool_members.values():
+            member.status, member.status_by_host = "active", None
         yield
     finally:
         for port, host_id, interface, active in real_bindings:
             port.host_id, port.interface, port.active = host_id, interface, active
+        for member, status, status_by_host in real_statuses:
+            member.status, member.status_by_host = status, status_by_host
 
 
 def _inactive_ports(topology: Topology) -> list[Port]:
