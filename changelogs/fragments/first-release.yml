@@ -46,6 +46,8 @@ minor_changes:
   - The result of a run is also in ``diagnosis.json``, which has a JSON Schema.
   - Each diagnosis is also written as Prometheus metrics. A systemd timer and alert rules notify you once of each incident, with its title
     and fix. The alert is critical if a function is broken, and stays until there is evidence of the fix.
+  - With ``midonet_expectations``, a run fails unless the connections in a file work, or are blocked, as it says. ``reachability_info`` writes
+    a first such file for a project.
   - The playbook ``incidents`` lists what happened last night, and closes an incident by hand. The report shows the same as a timeline.
   - With ``midonet_keep_records``, older records are compressed, and the first record of each recent incident is kept.
   - A run that is interrupted, hangs or runs out of disk space says so, prints the command that analyses its record, and fails its JUnit report.

@@ -12,6 +12,7 @@ import time
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import neutron
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import HostOutput, redact
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.vm_names import directory_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory import login, nova
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.client import ApiError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
@@ -61,6 +62,8 @@ def real_response(request: str) -> dict:
         pytest.param(["acme/shop-1"], ["s1"], id="with the project's name"),
         pytest.param(["b/shop-1"], ["s2"], id="with the project's ID"),
         pytest.param(["acme/büro (c++/x"], ["s4"], id="with special characters"),
+        pytest.param(["acme/shop-1*"], ["s1", "s3"], id="with a pattern"),
+        pytest.param(["*/shop-?"], ["s1", "s2", "s3"], id="with a pattern for the project, and loosely"),
         pytest.param(None, ["s1", "s2", "s3", "s4"], id="all"),
     ],
 )
@@ -82,6 +85,13 @@ def test_a_login_that_never_ends_is_given_up(monkeypatch):
     with pytest.raises(ApiError, match="no response within"):
         nova.find_vms(DEFAULT_CLOUD, ["shop-1"], 0.01)
     released.set()
+
+
+def test_a_run_records_the_vms_that_its_expectations_name(cloud, tmp_path):
+    entry = {"name": "a", "from": "shop-?", "to": ["project:other", "10.0.0.5"], "expect": "blocked"}
+    analysis = Analysis(Record.create(tmp_path / "record", {"expectations": [entry]}))
+    nova_lookup.fetch_vms_of_expectations(analysis, DEFAULT_CLOUD, pytest.fail)
+    assert directory_of(analysis.record).resolved == {"other/*": ["s2"], "shop-?": ["s1", "s2"]}
 
 
 # ---- the states of VMs

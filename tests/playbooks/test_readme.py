@@ -33,7 +33,7 @@ def example_of(playbook_or_module: str) -> str:
 
 
 def test_each_example_has_a_test_below() -> None:
-    tested = ["troubleshoot", "locate", "trace", "compare", "smoke", "bgp_info", "reachability_info", "list_checks"]
+    tested = ["troubleshoot", "locate", "trace", "compare", "smoke", "analyse", "bgp_info", "reachability_info", "list_checks"]
     assert list(map(example_of, tested)) == EXAMPLES
 
 
@@ -83,6 +83,15 @@ def test_the_example_of_compare_shows_a_lost_connection_and_a_command_that_prove
     proof = re.search(r" prove (.*diagnostics\.trace.*)", ended.output)[1]
     traced = run(in_process, proof)
     assert traced.code == EXIT_FAILED and "cannot reach" in traced.text, traced.output
+
+
+def test_the_example_of_expectations_is_met_before_the_change_and_broken_after_it(in_process: InProcess) -> None:
+    command = example_of("analyse").replace("=docs/", f"={ROOT}/docs/")
+    after = run(in_process, command)
+    assert after.code == EXIT_FAILED and "acme/web1 cannot reach acme/db1 on tcp/5432" in after.text, after.output
+    assert after.lines[-1].startswith("faults: 1 expectation broken; 1 cause;")
+    before = run(in_process, command.replace("demo/after", "demo/before"))
+    assert before.code == EXIT_OK and "simulated without sending packets: 3 met" in before.text, before.output
 
 
 @pytest.mark.parametrize(("playbook", "expected"), [("smoke", "report records/healthy/"), ("list_checks", "underlay.mtu.path")])

@@ -27,6 +27,9 @@ ansible_become: true
 # Accepted findings, each with a reason and an expiry date.
 # midonet_waivers: waivers.yml
 
+# Connections that must work, and that must not.
+# midonet_expectations: expectations.yml
+
 # Files or directories with your own checks.
 # midonet_check_paths: [checks/]
 

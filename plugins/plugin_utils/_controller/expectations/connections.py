@@ -239,16 +239,18 @@ class ConnectionSets:
         return (possible & included) - excepted
 
     def _addresses_of_term(self, term: Term, variable: AddressVariable, must_reach: bool) -> Connections:
-        """Return the addresses of a prefix or keyword. Most addresses of the routers' own links have no host that could answer."""
+        """Return the addresses of a prefix, or of the internet. As in the matrix, that is anything beyond the uplinks.
+
+        But nobody expects private addresses there to be reachable, or the unused addresses of the routers' own links.
+        """
         if term.kind == "prefix":
             return variable.within(Prefix(term.value))
-        left_out = set(PRIVATE_NETWORKS if term.kind == "internet" else ())
-        return ~variable.within(frozenset(left_out) | (self._link_networks if must_reach else frozenset()))
+        return ~variable.within(self._not_public) if must_reach else self._space.everything
 
     @cached_property
-    def _link_networks(self) -> frozenset[str]:
-        networks = (str(port.network) for port in self._topology.router_ports if is_ipv4(port.network))
-        return frozenset(network for network in networks if not network.endswith("/0"))
+    def _not_public(self) -> frozenset[str]:
+        links = (str(port.network) for port in self._topology.router_ports if is_ipv4(port.network))
+        return frozenset([*PRIVATE_NETWORKS, *(network for network in links if not network.endswith("/0"))])
 
     def _gaps_of_outside(self, sources: End, destinations: End) -> Iterator[Undecided]:
         """Yield a reason if external hosts may enter other than by an uplink, which is the only way that is simulated."""

@@ -12,7 +12,8 @@ import msgspec
 import yaml
 from msgspec import Struct
 
-from ..network.ip import networks_between
+from ..network.endpoint import EXTERNAL
+from ..network.ip import PRIVATE_NETWORKS, is_within, networks_between
 from ..network.packet import ICMP, TCP, UDP
 from ..network.service import PROTOCOL_NAMES
 from ..texts import t
@@ -139,7 +140,9 @@ class _Drafter:
             else:
                 yield entry | ({"except_service": open_services} if open_services else {})
             prefixes = self._prefixes(exposure.clients)
-            if exposure.restricted and len(prefixes) <= _MAX_LISTED:
+            if len(prefixes) > _MAX_LISTED:
+                self.remarks.append(t("draft.restricted", vms=", ".join(words), services=", ".join(self._service_words(exposure.restricted))))
+            elif prefixes:
                 entry = _entry(t("draft.only_some", vms=self._title(words)), [INTERNET], words, "blocked")
                 yield entry | {"service": self._service_words(exposure.restricted), "except_from": prefixes}
 
@@ -163,7 +166,8 @@ class _Drafter:
     def _prefixes(self, clients: Connections) -> list[str]:
         client = self._space.client
         ranges = (values for ranges in client.partition(clients).values() for values in ranges)
-        return [prefix for values in ranges for prefix in networks_between(client.text(values[0]), client.text(values[-1]))]
+        prefixes = (prefix for values in ranges for prefix in networks_between(client.text(values[0]), client.text(values[-1])))
+        return [f"{prefix}@{EXTERNAL}" if is_within(prefix, PRIVATE_NETWORKS) else prefix for prefix in prefixes]
 
     # What is open
 

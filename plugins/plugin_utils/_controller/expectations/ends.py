@@ -37,7 +37,7 @@ class End(Struct):
     """The sources or the destinations of an expectation, after its exceptions.
 
     Attributes:
-        external: The terms for hosts beyond the uplinks: keywords and prefixes.
+        external: The terms for hosts beyond the uplinks: the internet and prefixes.
         except_external: The same for the exceptions.
         doubt: Why further VMs may belong here. A broken connection counts nonetheless.
     """
@@ -93,7 +93,7 @@ class Ends:
     def _resolve(self, term: Term) -> End:
         """Return what a single term stands for. Raises Undecided."""
         match term.kind:
-            case "internet" | "external":
+            case "internet":
                 return End(external=[term])
             case "prefix":
                 self._reject_cloud_prefix(term)

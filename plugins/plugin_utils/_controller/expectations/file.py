@@ -21,7 +21,7 @@ from ..schema import FileError, OneOrMore, Strict, Text, convert, did_you_mean
 ALL = "all"
 INTERNET = "internet"
 Group = Literal["project", "network"]
-TermKind = Literal["all", "internet", "external", "prefix", "project", "network", "pattern", "name"]
+TermKind = Literal["all", "internet", "prefix", "project", "network", "pattern", "name"]
 
 _END_KEYS = ("from", "to", "except_from", "except_to")
 _PORT_RANGE = re.compile(r"(?P<first>\w+/\d+)-(?P<last>\d+)", re.ASCII)
@@ -31,7 +31,7 @@ _PORTS = range(1, 65536)
 
 _Ends = Text | OneOrMore[Text]
 _Services = Text | int | OneOrMore[Text | int]
-_ENDS = "a VM or address, a pattern such as web*, project:NAME, network:NAME, all (VMs), internet, external or an external prefix"
+_ENDS = "a VM or address, a pattern such as web*, project:NAME, network:NAME, all (VMs), internet or an external prefix"
 
 
 class Term(Struct, frozen=True):
@@ -166,7 +166,7 @@ def _as_list(words: Any) -> list[Any]:
 def _parse_term(written: str) -> Term:
     """Classify a word by its form. Raises ValueError."""
     text = written.lower()
-    keywords: dict[str, TermKind] = {ALL: "all", INTERNET: "internet", EXTERNAL: "external"}
+    keywords: dict[str, TermKind] = {ALL: "all", INTERNET: "internet", EXTERNAL: "internet"}  # the last is what a trace calls it
     if text in keywords:
         return Term(written, keywords[text], text)
     if not text or text in KEYWORDS:

@@ -1329,6 +1329,7 @@ draft:
   advice: Delete what does not matter, rename the rest for your alerts, and pass the file as midonet_expectations.
   left_out: 'Left out: "{name}", because {reason}.'
   all_open: The internet gets through to {vms} on every service.
+  restricted: Only some of the internet reaches {vms} on {services}. Add an entry that says who may.
   project: the project's VMs
   closed: no other VM of the project is open to the internet
   nothing_else: nothing else of {vms} is open to the internet

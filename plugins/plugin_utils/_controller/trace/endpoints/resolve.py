@@ -623,7 +623,9 @@ class VmIndex:
         return self._neutron_ports.get(port.vif or port.id, _NO_NEUTRON_PORT)
 
     def _mac(self, port: Port) -> str | None:
-        return self._macs.get(port.id, self._neutron_port(port).mac)
+        """Return the MAC address of a port's VM from the tables or Neutron, or else the only one that was reported for the port."""
+        reported = {source.mac for source in self._topology.reported_addresses.get(port.id, ())}
+        return self._macs.get(port.id, self._neutron_port(port).mac) or (reported.pop() if len(reported) == 1 else None)
 
     def _leases_of(self, port: Port) -> list[Lease]:
         return self._leases.get((port.device_id, self._mac(port) or ""), [])
