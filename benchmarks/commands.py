@@ -11,6 +11,7 @@ large   300 generated hosts with 10,000 ports
 
 In a generated cloud, locate and trace ask about a VM that is out of its datapath. locate-nat asks about one that has lost a NAT rule, and
 locate-working and trace-working about a healthy one. During troubleshoot-in-use, a tenant adds rules and boots VMs.
+In troubleshoot-expecting, only this tree gets fifty expectations, so BASE=HEAD shows what they cost.
 
 The floor is a playbook with one task that does nothing, on the same inventory. The ratio is this tree's median divided by BASE's.
 The exit code is 1 if two runs of a command differ in their exit code or causes.
@@ -35,7 +36,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from support.builds import ANSIBLE_PLAYBOOK, ROOT, Build, export_commit, export_working_tree, patch_build
+from support.builds import ANSIBLE_PLAYBOOK, ROOT, WORKING_TREE, Build, export_commit, export_working_tree, patch_build
 from support.resource_usage import Measurement, cpu_seconds, measure
 
 sys.path += [str(ROOT / name) for name in (".build", "testbed", "tools")]
@@ -43,6 +44,7 @@ sys.path += [str(ROOT / name) for name in (".build", "testbed", "tools")]
 from changing_cloud import calls, hosts, injected_faults
 from changing_cloud.cloud import Cloud
 from changing_cloud.in_use import Tenant
+from changing_cloud.expectations import write_expectations
 from real_records import unpack_demo
 from simulator import generate
 
@@ -53,7 +55,7 @@ ROUTES_TO_NOWHERE = 3
 LOG_AGE_S = 600  # the faults are older
 PLAYBOOKS = ("troubleshoot", "smoke", "locate", "trace", "compare")
 # The cloud in use comes last, because it is no longer quiet afterwards.
-COMMANDS = (*PLAYBOOKS, "locate-nat", "locate-working", "trace-working", "troubleshoot-in-use")
+COMMANDS = (*PLAYBOOKS, "locate-nat", "locate-working", "trace-working", "troubleshoot-expecting", "troubleshoot-in-use")
 FLOOR_PLAYBOOK = "- {hosts: all, gather_facts: false, tasks: [ansible.builtin.debug: {msg: ''}]}\n"
 DIAGNOSIS_EXIT_CODES = (0, 2)
 WALL_TIME, CPU_TIME = "wall time, s", "CPU time, s"
@@ -103,17 +105,20 @@ class GeneratedCloud:
         self._zookeeper_variables = {"MIDO_ZOOKEEPER_HOSTS": f"127.0.0.1:{zookeeper_port}", "ZOO_CFG": str(zookeeper_config)}
         unplugged = next(vm.port for host in cloud.computes for vm in host.vms if not vm.in_datapath)
         self._port_by_variant = {"": unplugged, "nat": port_without_nat, "working": cloud.take()["id"]}
+        self._expectations = write_expectations(cloud, directory / "expectations.yml")
 
     def run(self, build: Build, command: str) -> Run:
         """Run one of COMMANDS."""
         playbook, _dash, variant = command.partition("-")
         port = self._port_by_variant.get(variant, "")
         options = {"locate": f"midonet_vm={port}", "trace": f"midonet_from={port} midonet_to=external", "compare": "midonet_since=10s"}
+        if variant == "expecting" and build.name == WORKING_TREE:
+            options[playbook] = f"midonet_expectations={self._expectations}"
         with self._tenant.at_work() if variant == "in-use" else contextlib.nullcontext(self._hosts.respond) as listener:
             measurement, causes = self._run_with_replayed_hosts(build, playbook, options.get(playbook, ""), listener)
         if playbook in ("locate", "trace"):  # their answer is about one VM, whatever else they have seen
             causes = [cause for cause in causes if any(vm["port"] == port for vm in cause["impact"]["vms"])]
-        run = summarize(measurement, causes)
+        run = summarize(measurement, [cause for cause in causes if cause["findings"][0]["check"] != "topology.expectations"])
         if command == "troubleshoot":
             vm_cause = next((cause for cause in causes if cause["findings"][0]["subject"]["key"] == port), None)
             if vm_cause is None:

@@ -12,6 +12,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 ANSIBLE_PLAYBOOK = str(Path(sys.executable).with_name("ansible-playbook"))
+WORKING_TREE = "this tree"
 _EXPORTED = ("ansible.cfg", "galaxy.yml", "meta", "playbooks", "plugins", "roles", "testbed")
 # Text replacements in the copy of a build that reads a generated cloud.
 _PATCHES = {
@@ -63,7 +64,7 @@ def export_commit(commit: str, directory: Path) -> Build:
 
 def export_working_tree(directory: Path) -> Build:
     """Copy the working tree into a new directory, with its uncommitted changes."""
-    build = Build("this tree", directory)
+    build = Build(WORKING_TREE, directory)
     subprocess.run(["tools/export.sh", build.tree, *_EXPORTED], cwd=ROOT, check=True)
     return build
 

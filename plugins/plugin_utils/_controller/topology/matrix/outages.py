@@ -50,7 +50,7 @@ def as_if_up(topology: Topology) -> Iterator[Topology]:
             container.tunnels = [replace(tunnel, is_up=True) for tunnel in tunnels]
         for uplink, peer in sessions:
             _add_default_route(topology, uplink, peer)
-        yield replace(topology)  # a shallow copy, whose cached properties are computed afresh
+        yield topology.without_caches()
     finally:
         for port in ports:
             port.active = False

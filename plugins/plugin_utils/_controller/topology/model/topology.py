@@ -11,6 +11,7 @@ from functools import cached_property
 from typing import Annotated
 
 from msgspec import field
+from msgspec.structs import replace
 
 from ...inventory.nova_vms import NovaState
 from ...network.ip import PRIVATE_NETWORKS, is_ipv4, is_within
@@ -76,6 +77,10 @@ class Topology(Services, eq=False, dict=True):
     def __repr__(self) -> str:
         """Show only the origin: the objects of a large cloud would fill megabytes."""
         return f"Topology(origin={self.origin!r})"
+
+    def without_caches(self) -> Topology:
+        """Return a shallow copy, which shares the objects but computes all that is derived from them afresh."""
+        return replace(self, _missing_chains={}, _missing_groups={})
 
     @property
     def is_finished_partial_read(self) -> bool:
