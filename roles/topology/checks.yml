@@ -306,7 +306,7 @@ checks:
     fails_when: state == 'broken'
     info_when: state == 'holds'
     message:
-      fail: 'expectation "{name}" is broken in the simulation: {text}{extent:aside}{scope:aside}'
+      fail: 'expectation "{name}" is broken in the simulation: {text}{changed:aside}{extent:aside}{scope:aside}'
       unknown: 'expectation "{name}" was not verified: {text}'
       info: "{text}{scope:aside}"
     remedy:
@@ -316,7 +316,7 @@ checks:
       label: broken expectations
       caption: expectation broken
       proof: {module: 'topology_info -a id={decided_by}', output: topology.rules, line: '{decided_by}'}
-      volatile: [key, decided_by]
+      volatile: [key, objects, decided_by, changed]
     causes:
       split_by: name
     explained_by:
@@ -326,6 +326,10 @@ checks:
         from_warning: true
         because: The same object stops the expected connection.
         when: [{match: key}, {effect: expect, in: [reaches]}]
+      - checks: [topology.sync]
+        join: all
+        because: MidoNet does not have the deciding object as Neutron has it.
+        when: [{match: objects}]
       - checks: [bgp.prefixes, bgp.uplink.plugged]
         join: all
         because: The edge router has no route to external hosts.

@@ -20,7 +20,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ex
 from tests.support.clouds.known_clouds import CLOUDS, WHOLE_CLOUD, editable_topology, real_topology
 from tests.support.clouds.random_clouds import TopologyMutator
 from tests.support.clouds.small_cloud import DB, WEB, Cloud, nat, rule
-from tests.support.clouds.small_neutron_cloud import NeutronCloud
+from tests.support.clouds.small_neutron_cloud import UUID, NeutronCloud
 
 PUBLIC = "203.0.113.21"
 REAL_OUTSIDE_HOSTS = {"outside": "100.64.9.9@external", "office": "100.64.7.7@external"}
@@ -61,7 +61,7 @@ def test_a_real_change_breaks_an_expectation_that_its_twin_meets(twin, changed, 
     assert result(twin, *entry).state == "holds"
     broken = result(changed, *entry)
     assert broken.state == "broken"
-    assert reason in broken.text
+    assert reason in f"{broken.text}; {broken.changed}"
     assert "midonet.diagnostics.trace -e midonet_from=" in broken.fix
 
 
@@ -157,17 +157,46 @@ def test_a_firewall_without_rules_is_named():
     assert "no rule of chain r-in drops it" in result(cloud, "internet", "tap-db", "blocked", "tcp/5432").text
 
 
+def test_a_firewall_of_neutron_that_has_lost_its_rules_decides_and_not_the_last_filter():
+    cloud = NeutronCloud()
+    cloud.filter_out("db", rule("accept"))
+    cloud.filter_in("r")
+    cloud.chain_names["r-in"] = f"OS_FW_FORWARD_{UUID}"
+    assert result(cloud, "internet", "db", "blocked", "tcp/22").text.endswith("firewall 00000000 has no rules, so it drops nothing")
+
+
+@pytest.mark.parametrize("has_entry", [True, False])
+def test_a_failover_address_that_nobody_has_announced_counts_as_held(has_entry):
+    cloud, shared, mac = NeutronCloud(), "10.0.1.100", "fa:16:3e:00:00:64"
+    cloud.add_port("shared", "front")
+    cloud.add_neutron_port("shared", shared, mac=mac)
+    for vm in ("web", "web2"):
+        cloud.neutron_port(vm)["address_pairs"] = [shared]
+    if has_entry:
+        cloud.table_entries += [{"bridge": "front", "mac": mac, "port": "shared"}, {"bridge": "front", "mac": mac, "address": shared}]
+    topology = cloud.topology()
+    assert states(topology, "db", shared, "tcp/80") == ("holds", "broken")
+    assert topology.bridges["front"].mac_of_address(shared) == (mac if has_entry else None), "the real state is restored"
+
+
+def test_the_removal_of_a_floating_ip_is_named_as_the_change():
+    broken = result("demo-after-change", "internet", "acme/web2", "reaches", "tcp/80")
+    assert broken.changed.startswith("floating IP 203.0.113.22 was deleted at 04:34:50 UTC by Neutron")
+
+
 def test_a_connection_that_works_on_some_paths_fails_both():
     cloud = Cloud()
     cloud.add_route("10.0.2.0/24", type="blackhole")
     assert states(cloud, "tap-web", "tap-db", "tcp/22") == ("broken", "broken")
 
 
-def test_a_forwarded_port_counts_as_the_port_that_arrives_unless_it_is_excepted():
+def test_a_forwarded_port_counts_as_asked_for_and_as_it_arrives_unless_it_is_excepted():
     cloud = NeutronCloud()
     forward = nat("dnat", DB, (22, 22), destination=f"{PUBLIC}/32", protocol=6, destination_ports=[2222, 2222])
     cloud.filter_in("r", forward, rule("drop", in_ports=["uplink"]))
     assert f"db at {PUBLIC} on tcp/2222" in result(cloud, "internet", "db", "blocked", "tcp/22").text
+    assert result(cloud, "internet", "db", "blocked", "tcp/2222").state == "broken"
+    assert result(cloud, "internet", "db", "blocked", except_service="tcp/22").state == "broken"
     assert result(cloud, "internet", "db", "blocked", "tcp/80").state == "holds"
     assert result(cloud, "internet", "db", "blocked", except_service="tcp/2222").state == "holds"
 

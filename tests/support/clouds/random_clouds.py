@@ -14,14 +14,18 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     Condition,
     Group,
     NatTarget,
+    PartialListing,
     PortGroup,
     Route,
     Rule,
     Topology,
 )
+from msgspec.structs import force_setattr
 
 FAR_ADDRESSES = ["192.0.2.3", "192.0.2.200", "100.64.9.9"]
 _PORTS = [22, 53, 80, 443, 5432, 1023, 1024, 40000, 49152]
+# The fields by which objects find each other. The model derives its indexes from them while it is loaded.
+_STRUCTURE = ("id", "kind", "device", "device_id", "peer", "peer_id", "ports", "router_ports", "chain_id", "router_id", "bridge_id", "type")
 _PROTOCOLS = [1, 1, 6, 6, 6, 17, 47, 132]
 
 
@@ -62,6 +66,32 @@ class TopologyMutator:
     def change(self) -> None:
         changes = [self.add_filter] * 4 + [self.add_nat, self.add_route] * 2 + [self.delete] * 3 + [self.redirect_entry, self.disable]
         self.random.choice(changes)()
+
+    def change_anything(self) -> None:
+        """Make one of the usual changes, or alter a field of any object."""
+        self.random.choice([self.change, self.alter_field])()
+
+    def alter_field(self) -> None:
+        """Give a random field of a random object the value that another object of its kind has, or change an address group."""
+        topology, choice = self.topology, self.random.choice
+        bridges = topology.bridges.values()
+        kinds = [
+            *(list(catalog.values()) for catalog in (topology.ports, topology.bridges, topology.routers, *topology.neutron.catalogs.values())),
+            *(list(catalog.values()) for catalog in (topology.balancers, topology.pools, topology.vips, topology.pool_members)),
+            [route for router in self.routers for route in router.routes.known],
+            [rule for chain in topology.chains.values() for rule in chain.rules.known],
+            [subnet for bridge in bridges for subnet in bridge.subnets.known],
+            [group.members for group in (*topology.address_groups.values(), *topology.port_groups.values())],
+        ]
+        entries = choice([entries for entries in kinds if len(entries) > 1])
+        target, donor = self.random.sample(entries, 2)
+        if isinstance(target, PartialListing):
+            target.fill(donor.known)
+            return
+        differing = [name for name in target.__struct_fields__ if name not in _STRUCTURE and getattr(target, name) != getattr(donor, name)]
+        if differing:
+            name = choice(differing)
+            force_setattr(target, name, getattr(donor, name))
 
     def new_id(self) -> str:
         self.added += 1

@@ -86,6 +86,11 @@ def test_the_installed_collection_has_the_settings_of_the_clone() -> None:
     assert is_in_the_tarball(ROOT / "docs/examples/ansible.cfg")
 
 
+def test_the_service_has_its_own_directory_for_shared_ssh_connections() -> None:
+    unit = (ROOT / "docs/examples/monitoring/midonet-diagnostics.service").read_text()
+    assert re.search(r"(?m)^Environment=ANSIBLE_SSH_CONTROL_PATH_DIR=%t/", unit)
+
+
 def test_each_row_of_the_page_behaviour_names_a_test_or_scenario_that_exists() -> None:
     first_section = (ROOT / "docs/behaviour.md").read_text().partition("\n## ")[0]
     _heading, _rule, *rows = (line for line in first_section.splitlines() if line.startswith("| "))

@@ -97,6 +97,7 @@ def _compare_topologies(earlier: Topology, later: Topology, context: _Context) -
         changes=changes,
         added_vms=difference.added_vms,
         removed_vms=difference.removed_vms,
+        is_bounded=difference.is_bounded,
         not_simulated=difference.not_simulated,
         unaddressed=difference.unaddressed,
         has_regression=any(change["kind"] in WAIVABLE and not (change["waiver"] or change["accepted"]) for change in changes),

@@ -141,6 +141,7 @@ def not_compared(reason: str, is_gap: bool) -> ConnectionChanges:
         changes=[],
         added_vms=[],
         removed_vms=[],
+        is_bounded=False,
         not_simulated=0,
         unaddressed=0,
         has_regression=False,

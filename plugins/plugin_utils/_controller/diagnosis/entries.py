@@ -144,9 +144,11 @@ def _text_about_own_objects(finding: FindingEntry) -> str:
     """Return the text to search for the IDs of the objects that a finding is about.
 
     For a virtual object, the remedy and the list of affected VMs are omitted. They also name uninvolved objects, such as the sender of an
-    example packet.
+    example packet. Of an expectation, only the deciding object counts.
     """
     subject, values = finding["subject"], finding["values"]
+    if subject["kind"] == "expectation":
+        return str(values.get("decided_by", ""))
     if subject["kind"] == "object":
         message_without_vms = finding["message"].replace(values.get("vms") or "", "")
         return f"{subject['key']} {values.get('nodes', '')} {message_without_vms}"

@@ -4,7 +4,6 @@
 
 file           the format of the operator's file, and its validation
 ends           finds the VMs and addresses that the words under `from` and `to` stand for
-translations   finds the addresses and ports that NAT and load balancers lead to a VM
 connections    turns an expectation into sets of connections, one for each sender
 verifier       simulates these sets; start at verify()
 examples       explains one connection that breaks an expectation

@@ -22,13 +22,13 @@ from ..topology.running_vms import RunningVm
 from ..topology.simulation.value_sets import Prefix
 from ..topology.symbolic import OUTSIDE, Connections
 from ..topology.symbolic.sets import AddressVariable
+from ..topology.symbolic.translations import Translations
 from ..topology.traceroute.question import destination_address
 from ..trace.endpoints.pairs import choose_pair
 from ..trace.endpoints.resolve import ResolvedEndpoint, ipv4_addresses, resolve_endpoint
 from ..trace.expected import Traffic, build_question
 from .ends import End, Member, Undecided
 from .file import Expectation, ServiceRange, Term, services
-from .translations import Translations
 
 # The receiver of a connection to an address that no VM has, such as a VIP. Whoever answers it counts.
 ANYBODY = "anybody"
@@ -59,6 +59,7 @@ class ConnectionSets:
         self._cloud = cloud
         self._topology = cloud.topology
         self._space = cloud.space
+        self._senders: dict[tuple[str, str], list[RunningVm]] = {}  # by the port's UUID and the name that it was given by
 
     def demands(self, expectation: Expectation, sources: End, destinations: End) -> Iterator[Demand | Undecided]:
         """Yield the connections that an expectation is about, and the reason for each part that is left out.
@@ -86,10 +87,13 @@ class ConnectionSets:
 
     def senders_on(self, port: ResolvedEndpoint) -> list[RunningVm]:
         """Return a port's IPv4 addresses as senders, or only the one by which it was named. Empty if none is known."""
-        addresses = list(filter(is_ipv4_address, port["addresses"]))
-        name = names.port(self._topology, port["port"]).name
-        chosen = [port["asked"]] if port["asked"] in addresses else addresses
-        return [RunningVm(port["port"], name, port["mac"], address) for address in chosen if port["mac"]]
+        key = port["port"], port["asked"]
+        if key not in self._senders:
+            addresses = list(filter(is_ipv4_address, port["addresses"]))
+            name = names.port(self._topology, port["port"]).name
+            chosen = [port["asked"]] if port["asked"] in addresses else addresses
+            self._senders[key] = [RunningVm(port["port"], name, port["mac"], address) for address in chosen if port["mac"]]
+        return self._senders[key]
 
     def _addressed_vms(self, members: Iterable[Member]) -> list[Member]:
         """Keep the ports of VMs that can be simulated."""
@@ -163,8 +167,13 @@ class ConnectionSets:
         """Return the source's port and the destination's address that `trace` would use. Raises NotSimulated."""
         pair = choose_pair(self._topology, source, destination)
         question = build_question(self._topology, pair.source, pair.destination, Traffic(PING))
-        receiver = str(question.destination.port) if question.destination.kind == "vm" else ANYBODY
-        return pair.source, Target(str(destination_address(self._topology, question)), receiver)
+        return pair.source, Target(str(destination_address(self._topology, question)), self._receiver_of(pair.destination))
+
+    def _receiver_of(self, port: ResolvedEndpoint) -> str:
+        """Return the UUID of the VM's port that must receive the connections to an endpoint, or ANYBODY if the address can move."""
+        is_router_port = port["kind"] != "vm" and port["network"]
+        is_shared = port["kind"] == "vm" and port["role"] and port["port"] in self._topology.neutron.ports
+        return port["port"] if port["port"] and not is_router_port and not is_shared else ANYBODY
 
     def to_target(self, target: Target) -> Connections:
         """Return the connections to an address that are received by the right receiver."""
@@ -178,12 +187,14 @@ class ConnectionSets:
 
     def _forbidden_to_vms(self, vms: Iterable[Member], destinations: End, forbidden: Connections, wanted: Connections) -> Iterator[Demand]:
         """Yield the connections that no port or address of these VMs may open."""
+        receivers = {port["port"] for port in destinations.vm_ports}
         for vm in vms:
+            is_destination = any(port["port"] in receivers for port in vm)
             for port in vm:
-                connections = forbidden
+                connections = forbidden - self._to_itself(vm) if is_destination else forbidden
                 if destinations.external:
                     connections |= self._to_external(destinations, port["port"], must_reach=False) & wanted
-                yield from (Demand(sender, connections - self._to_itself(vm)) for sender in self.senders_on(port))
+                yield from (Demand(sender, connections) for sender in self.senders_on(port))
 
     def _forbidden_to_outside(self, sources: End, destinations: End, forbidden: Connections) -> Iterator[Demand | Undecided]:
         """Yield the connections that external hosts may not open, through any edge router."""
@@ -192,7 +203,7 @@ class ConnectionSets:
         yield from self._gaps_of_outside(sources, destinations)
         space = self._space
         receivers_by_clients: dict[Connections, set[str]] = defaultdict(set)
-        for receiver in (_receiver_of(port) for member in destinations.members for port in member):
+        for receiver in (self._receiver_of(port) for member in destinations.members for port in member):
             receivers_by_clients[self.external_addresses(sources, receiver, space.client, must_reach=False)].add(receiver)
         pairs = space.union(clients & space.receiver.within(frozenset(receivers)) for clients, receivers in receivers_by_clients.items())
         yield from (Demand(edge, pairs & forbidden) for edge in self._topology.uplinks)
@@ -203,7 +214,7 @@ class ConnectionSets:
         whole_ports = [port for port in ports if not _named_address(port)]
         addresses = [address for port in whole_ports for address in self._addresses_of(port)]
         receivers = self._space.receiver.within(frozenset(port["port"] for port in whole_ports))
-        at_one_address = (self.to_target(Target(_named_address(port), _receiver_of(port))) for port in ports if _named_address(port))
+        at_one_address = (self.to_target(Target(_named_address(port), self._receiver_of(port))) for port in ports if _named_address(port))
         return (self._translations.leading_to(addresses, wanted) & receivers) | (self._space.union(at_one_address) & wanted)
 
     def _addresses_of(self, port: ResolvedEndpoint) -> list[str]:
@@ -288,18 +299,12 @@ class ConnectionSets:
         return resolve_endpoint(self._topology, EXTERNAL)
 
 
-def _receiver_of(port: ResolvedEndpoint) -> str:
-    """Return the UUID of the VM's port that must receive the connections to an endpoint, or ANYBODY."""
-    is_router_port = port["kind"] != "vm" and port["network"]
-    return port["port"] if port["port"] and not is_router_port else ANYBODY
-
-
 def _named_address(port: ResolvedEndpoint) -> str:
     """Return the one address that an endpoint stands for, or "" for a VM that was not named by an address."""
     addresses = ipv4_addresses(port)
     if port["asked"] in addresses:
         return port["asked"]
-    return "" if port["kind"] == "vm" else next(iter(addresses), "")
+    return "" if port["kind"] == "vm" and not port["role"] else next(iter(addresses), "")
 
 
 def _other_addresses(members: Iterable[Member]) -> list[str]:

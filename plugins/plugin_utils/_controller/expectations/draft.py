@@ -77,7 +77,7 @@ def draft(topology: Topology, project: str, date: str) -> str:
     if not holding:
         raise Undecided("not_simulated", reason=results[0].text) if results else Undecided("no_connection")
     omissions = [t("draft.left_out", name=result.name, reason=result.text) for result in results if result.state != "holds"]
-    comments = [t("draft.source", project=project, date=date), t("draft.advice"), *drafter.remarks, *omissions]
+    comments = [t("draft.source", project=project, date=date), t("draft.advice"), *dict.fromkeys(drafter.remarks), *omissions]
     return "".join(["---\n", *(f"# {plain(comment)}\n" for comment in comments), "expectations:\n", "\n".join(map(_as_yaml, holding))])
 
 
@@ -143,6 +143,7 @@ class _Drafter:
             if len(prefixes) > _MAX_LISTED:
                 self.remarks.append(t("draft.restricted", vms=", ".join(words), services=", ".join(self._service_words(exposure.restricted))))
             elif prefixes:
+                self.remarks += [t("draft.prefixes")] if any("@" in prefix for prefix in prefixes) else []
                 entry = _entry(t("draft.only_some", vms=self._title(words)), [INTERNET], words, "blocked")
                 yield entry | {"service": self._service_words(exposure.restricted), "except_from": prefixes}
 
@@ -200,7 +201,7 @@ class _Drafter:
         expectation = Expectation("draft", INTERNET, INTERNET, expect, _USUAL_SERVICES if expect == "reaches" else [])
         for demand in self._sets.demands(expectation, sources, destinations):
             if isinstance(demand, Demand):
-                yield demand, SenderOutcome(self._cloud, demand.sender, demand.connections, self._virtual_addresses)
+                yield demand, SenderOutcome(self._cloud.engine, demand.sender, demand.connections, self._virtual_addresses)
 
     def _without_details(self, connections: Connections) -> Connections:
         """Reduce a set to its clients, receivers and services."""

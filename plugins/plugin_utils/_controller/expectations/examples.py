@@ -4,15 +4,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from operator import attrgetter
 
 from msgspec import Struct
 
 from ..network.endpoint import Endpoint, address, outside
+from ..network.ip import PRIVATE_NETWORKS, is_within
 from ..texts import t
 from ..topology import traceroute
 from ..topology.diff.witness import Witness, pick_witness
-from ..topology.explain import changes, names
+from ..topology.explain import changes, names, security_groups
 from ..topology.explain.remedies import delete_rule, remedy
 from ..topology.matrix.symbolic_cloud import SymbolicCloud
 from ..topology.model import Rule
@@ -32,11 +34,15 @@ class Example(Struct, frozen=True):
     Attributes:
         text: What becomes of it and why, as a clause.
         deciding_ids: The UUIDs of the objects that decide. A fault in one of them explains the broken expectation.
+        changed: The change that most likely made it so, as a clause; empty if NSDB does not tell.
+        unsynced_ids: The UUIDs of the objects that Neutron has otherwise than MidoNet, in a way that may decide.
     """
 
     text: str
     fix: str
     deciding_ids: list[str]
+    changed: str
+    unsynced_ids: list[str]
 
 
 class _Opening(Struct, frozen=True):
@@ -60,12 +66,15 @@ class Examples:
         """Explain one of the connections that fail although they must work. Raises Undecided if the simulator does not confirm it."""
         question, witness = self._pick(breach)
         answer = traceroute.ask(self._topology, question, _assumptions(witness), self._explainer)
-        explanation = answer.round_trip.explanation
+        explanation = traceroute.worst(answer.round_trips).explanation  # without its last change
         if explanation is None or answer.verdict is Reachability.UNKNOWN:
             raise _unconfirmed(question, answer.round_trip)
         port = self._topology.ports.get(explanation.subject.id)
         deciding = [explanation.subject.id, port.peer_id if port else None]  # a disabled link is reported at only one of its ends
-        return Example(answer.summary, _with_trace(explanation.fix, question, witness), list(filter(None, deciding)))
+        changed = changes.last_change(self._topology, explanation.nodes, f"{explanation.text} {explanation.fix}")
+        text, fix = answer.summary.removesuffix(f"; {changed}"), _with_trace(explanation.fix, question, witness)
+        unsynced = [*self._ports_out_of_sync(question), *self._only_in_neutron(question, explanation.subject.id)]
+        return Example(text, fix, list(filter(None, deciding)), changed, [explanation.subject.id, *unsynced])
 
     def of_open(self, breach: Demand) -> Example:
         """Explain one of the connections that get through although they must not. Raises Undecided like of_blocked()."""
@@ -77,7 +86,8 @@ class Examples:
             raise _unconfirmed(question, traceroute.worst(trips))
         trip = min(arriving, key=lambda trip: trip.verdict is not Reachability.REACHES)
         steps = _steps_to_receiver(trip)
-        opening = self._deciding_rule(steps, question.destination) or self._missing_filter(steps, question.destination)
+        destination = question.destination
+        opening = self._empty_firewall(steps) or self._deciding_rule(steps, destination) or self._missing_filter(steps, destination)
         text = t(
             "expectation.open" if trip.verdict is Reachability.REACHES else "expectation.arrives",
             source=question.source.label,
@@ -87,7 +97,26 @@ class Examples:
             condition=" and ".join(trip.conditions) if len(arriving) < len(trips) else "",
         )
         changed = changes.last_change(topology, [*opening.nodes, *self._other_suspects(steps, question)])
-        return Example("; ".join(filter(None, (text, changed))), _with_trace(opening.fix, question, witness), opening.deciding_ids)
+        is_private = any(end.kind == "outside" and is_within(str(end.address), PRIVATE_NETWORKS) for end in (question.source, question.destination))
+        fix = _with_trace(opening.fix, question, witness) + (f" {t('expectation.private')}" if is_private else "")
+        return Example(text, fix, opening.deciding_ids, changed, [*opening.deciding_ids[:1], *self._ports_out_of_sync(question)])
+
+    def _ports_out_of_sync(self, question: Question) -> Iterator[str]:
+        """Yield the ports at the ends of a connection whose filters Neutron has otherwise than MidoNet's copy."""
+        filters_of = attrgetter("security_groups", "port_security", "address_pairs")
+        for port_id in filter(None, (question.source.port, question.destination.port)):
+            versions = [neutron.ports.get(port_id) for neutron in (self._topology.neutron, self._topology.neutron_api_objects)]
+            if all(versions) and filters_of(versions[0]) != filters_of(versions[1]):
+                yield port_id
+
+    def _only_in_neutron(self, question: Question, deciding_id: str) -> Iterator[str]:
+        """Yield what Neutron has, MidoNet lacks, and would help a connection: rules of the deciding group, and floating IPs of its port."""
+        copy, neutron = self._topology.neutron, self._topology.neutron_api_objects
+        groups = {group for end in (question.source, question.destination) for group in security_groups.groups_of(self._topology, end.port)}
+        for rule in neutron.security_group_rules.values() if deciding_id in groups else ():
+            if rule.id not in copy.security_group_rules and rule.group in groups and security_groups.covers(rule, question.service):
+                yield rule.id
+        yield from (floating.id for floating in neutron.floating_ips.values() if floating.port_id == deciding_id)
 
     def _pick(self, breach: Demand) -> tuple[Question, Witness]:
         """Pick a typical connection from a set, as a question for the simulator."""
@@ -108,6 +137,16 @@ class Examples:
             return traceroute.vm(self._topology, witness.receiver, server)
         return next((vm for vm in vms if vm.address == server), vms[0]).endpoint(server)
 
+    def _empty_firewall(self, steps: Sequence[Step]) -> _Opening | None:
+        """Return a firewall of Neutron on a path that has lost all its rules, or None. Even an empty policy gives it one that drops."""
+        topology = self._topology
+        for chain in self._own_chains(steps):
+            role, firewall = topology.chain_owner(chain)
+            if role and not topology.rules_of(chain).known:
+                fix = remedy("Send its rules again by updating it: see `neutron firewall-show {}`.", firewall)
+                return _Opening(t("expectation.no_rules", firewall=names.chain(topology, chain)), fix, [chain, firewall], [chain])
+        return None
+
     def _deciding_rule(self, steps: Sequence[Step], destination: Endpoint) -> _Opening | None:
         """Return the last rule that accepts a request, or None. The sender's own filter counts only on the way out of the cloud."""
         topology = self._topology
@@ -119,7 +158,10 @@ class Examples:
         rule = rules[-1]
         _role, owner = topology.chain_owner(rule.chain_id)
         related = [rule.id, owner, rule.condition.source_group, destination.port]
-        return _Opening(describe_accepting_rule(topology, rule), self._removal_of(rule), list(filter(None, related)), [rule.id])
+        deciding = topology.reachable_chains(topology.port(destination.port).filters) if destination.port else ()
+        others = self._listed(chain for chain in self._own_chains(steps) if chain != rule.chain_id and chain not in deciding)
+        text = t("expectation.accepted", reason=describe_accepting_rule(topology, rule), chains=others)
+        return _Opening(text, self._removal_of(rule), list(filter(None, related)), [rule.id])
 
     def _missing_filter(self, steps: Sequence[Step], destination: Endpoint) -> _Opening:
         """Explain a request that no rule had to accept: a port has no port security, or else a route leads there and nothing drops it."""
@@ -130,12 +172,15 @@ class Examples:
             fix = remedy("To filter it, run `openstack port set --enable-port-security --security-group GROUP {}`.", port.id)
             return _Opening(t("expectation.no_port_security", port=names.port(topology, port.id)), fix, [port.id], port.filters)
         chains = self._own_chains(steps)
-        text = t("expectation.unfiltered", chains=names.listing(dict.fromkeys(str(names.chain(topology, chain)) for chain in chains)))
+        text = t("expectation.unfiltered", chains=self._listed(chains))
         routes = [step.route for step in steps if step.route]
         if routes:
             text = t("expectation.routed", router=names.device(topology, routes[-1].router_id), route=names.route(routes[-1]), reason=text)
         devices = [route.router_id for route in routes]
         return _Opening(text, t("expectation.add_filter"), [*reversed(chains), *([port.id] if port else []), *devices, steps[0].device], [])
+
+    def _listed(self, chains: Iterable[str]) -> str:
+        return names.listing(dict.fromkeys(str(names.chain(self._topology, chain)) for chain in chains))
 
     def _removal_of(self, rule: Rule) -> str:
         """Write the fix that removes an accepting rule, in Neutron if it comes from there."""
@@ -161,12 +206,11 @@ class Examples:
         return [chain for chain in chains if (role := self._topology.chain_owner(chain)[0]) == "" or role.startswith("OS_FW_")]
 
     def _other_suspects(self, steps: Sequence[Step], question: Question) -> list[str | None]:
-        """Return the UUIDs of the other objects whose change may have opened a path: its DNAT, and the deleted rules that covered it."""
+        """Return the UUIDs of the other objects whose change may have opened a path: a floating IP, and deleted rules that covered it."""
         topology = self._topology
-        translating = [step.rule.id for step in steps if step.rule and step.rule.type == "dnat"]
         floating = [ip.id for ip in topology.neutron.floating_ips.values() if ip.address == question.destination.target_address]
         chains = self._own_chains(steps)
-        return [*translating, *floating, *changes.nodes_dating_missing_rule(topology, chains, steps[0].packet)]
+        return [*floating, *changes.nodes_dating_missing_rule(topology, chains, steps[0].packet)]
 
 
 def _assumptions(witness: Witness) -> Assumptions:

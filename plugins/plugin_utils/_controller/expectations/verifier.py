@@ -23,7 +23,7 @@ from ..topology.matrix.symbolic_cloud import SymbolicCloud
 from ..topology.model import NotSimulated, Topology
 from ..topology.progress import tracked
 from ..topology.running_vms import RunningVm
-from ..topology.symbolic import OUTSIDE, Connections, Disposition, NotComputed, SenderReachability, header_space
+from ..topology.symbolic import OUTSIDE, Connections, Disposition, Engine, NotComputed, header_space
 from ..topology.traceroute import Question
 from ..topology.traceroute.given_addresses import has_given_address, with_given_addresses
 from ..trace.endpoints.resolve import ResolvedEndpoint
@@ -108,22 +108,17 @@ def _undecided(expectation: Expectation, gap: Undecided) -> ExpectationResult:
 class SenderOutcome:
     """What becomes of some connections of one sender. The sets are labelled with their receivers, and still depend on MidoNet's picks."""
 
-    def __init__(self, cloud: SymbolicCloud, sender: Sender, connections: Connections, virtual_addresses: Connections) -> None:
+    def __init__(self, engine: Engine, sender: Sender, connections: Connections, virtual_addresses: Connections) -> None:
         """Simulate the connections.
 
         Args:
             virtual_addresses: The connections to the addresses of routers and VIPs. No external host may answer in their place.
         """
-        space = self._space = cloud.space
+        self._space = engine.space
         self._is_from_outside = not isinstance(sender, RunningVm)
         self._virtual_addresses = virtual_addresses
-        self._among = space.receiver.forget(connections)
-        may_ping_router = connections & virtual_addresses & space.pings
-        followed = None if may_ping_router else self._among  # the engine follows such pings only along with everything else
-        engine = cloud.engine
-        self._reach: SenderReachability = (
-            engine.reach(sender, followed) if isinstance(sender, RunningVm) else engine.reach_from_outside(sender, followed)
-        )
+        self._among = self._space.receiver.forget(connections)
+        self._reach = engine.reach(sender, self._among) if isinstance(sender, RunningVm) else engine.reach_from_outside(sender, self._among)
         self.unknown = self._reach.connections(Disposition.UNKNOWN, self._among)
 
     @cached_property
@@ -179,9 +174,11 @@ class _Verifier:
         for case in cases:
             self._add_demands(case)
         virtual_addresses = virtual_addresses_of(self._cloud)
+        space = self._cloud.space
+        by_sender = {sender: space.union(part for _case, part in demands) for sender, demands in self._demands_by_sender.items()}
+        engine = self._cloud.engine.narrowed_to(space.union(map(space.servers_of, set(by_sender.values()))))
         for sender, demands in tracked(self._demands_by_sender.items(), "verifying the expectations"):
-            connections = self._cloud.space.union(connections for _case, connections in demands)
-            outcome = SenderOutcome(self._cloud, sender, connections, virtual_addresses)
+            outcome = SenderOutcome(engine, sender, by_sender[sender], virtual_addresses)
             for case, connections in demands:
                 _judge(case, Demand(sender, connections), outcome)
         return list(map(self._result, cases))
@@ -222,6 +219,8 @@ class _Verifier:
             state="broken",
             text=example.text,
             scope=scope,
+            changed=example.changed,
+            objects=example.unsynced_ids,
             extent=self._extent(breaches),
             fix=example.fix,
             decided_by=next(iter(example.deciding_ids), ""),

@@ -10,7 +10,7 @@ from itertools import chain, zip_longest
 
 from msgspec import Struct
 
-from ..record.diagnosis import ConnectionChange
+from ..record.diagnosis import ConnectionChange, ConnectionChanges
 from ..texts import t
 
 # Worst first. A connection that is waived or accepted has the status "suppressed", and any other has its kind.
@@ -125,3 +125,10 @@ def _suppression(change: ConnectionChange) -> str:
     if change["waiver"]:
         return t("connections.waived", **change["waiver"])
     return t("connections.accepted") if change["accepted"] else ""
+
+
+def unsimulated_lines(connections: ConnectionChanges) -> list[str]:
+    """Return a line for the senders and one for the VMs that a comparison could not simulate, if there are any."""
+    not_simulated = "not_simulated_in_bound" if connections.get("is_bounded") else "not_simulated"
+    counts = {not_simulated: connections["not_simulated"], "unaddressed": connections["unaddressed"]}
+    return [t(f"connections.{key}", n=count) for key, count in counts.items() if count]

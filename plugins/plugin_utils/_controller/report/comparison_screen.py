@@ -12,7 +12,7 @@ from ..diagnosis.check_descriptions import label
 from ..diagnosis.check_details import CheckDetails
 from ..texts import count, t
 from ..texts.plain import hosts, listed, moment, plain, shorten, value_text
-from .change_tables import ChangeTable, Row, change_tables, count_by_status, shown_and_omitted
+from .change_tables import ChangeTable, Row, change_tables, count_by_status, shown_and_omitted, unsimulated_lines
 from .terminal_page import TerminalPage
 
 _MAX_TABLES = 3
@@ -129,9 +129,9 @@ class _Comparison(TerminalPage):
         for side in ("added_vms", "removed_vms"):
             if connections[side]:
                 self.put(" ~  ", t(f"connections.{side}", vms=hosts(connections[side])), "dim", max_lines=1)
-        gaps = [gap for gap in ("not_simulated", "unaddressed") if connections[gap]]
+        gaps = unsimulated_lines(connections)
         for gap in gaps:
-            self.put(" ?  ", t(f"connections.{gap}", n=connections[gap]), "yellow")
+            self.put(" ?  ", gap, "yellow")
         if connections["changes"]:
             return
         if is_otherwise_healthy and not gaps:

@@ -33,7 +33,7 @@ from ..texts.plain import hosts, moment, plain, value_text, with_commands, with_
 from . import incident_history, pictures, timeline
 from .affected_projects import AffectedProjects
 from .cause_diagram import DiagramBuilder
-from .change_tables import change_tables, count_by_status, shown_and_omitted
+from .change_tables import change_tables, count_by_status, shown_and_omitted, unsimulated_lines
 from .evidence_quotes import Quote, key_lines, quotes_of
 from .path_screen import Notes, describe_endpoint, endpoint_heading, packets_pass_step
 
@@ -180,6 +180,7 @@ def _environment(own_checks: str) -> jinja2.Environment:
     environment.filters.update(perhaps_from=partial(perhaps_from, details=details), label=partial(label, details=details))
     environment.filters.update(anchor=_anchor, files=_host_files_url, with_commands=with_commands, at_fault=hosts_at_fault)
     environment.filters.update(age_of=age_of, context_lines=context_lines, impact_of=impact_of, with_short_ids=with_short_ids)
+    environment.filters.update(unsimulated_lines=unsimulated_lines)
     environment.filters.update(number=lambda value: f"{value:,}", hosts=lambda names, most=12: hosts(names, most))
     environment.tests.update(excluded=is_excluded)
     environment.globals.update(t=lambda key, **values: plain(t(key, **values)), count=count, most=_MAX_LIST_LENGTH, statuses=STATUSES)

@@ -1309,6 +1309,9 @@ expectation:
   extent: ["it is broken from {sources} to {destinations}", "it is broken from {sources}"]
   open: ["{source} reaches {destination} {service} if {condition}: {reason}", "{source} reaches {destination} {service}: {reason}"]
   arrives: "requests from {source} arrive at {destination} {service}, although the replies are lost: {reason}"
+  accepted: ["{reason}, and no rule of {chains} drops it", "{reason}"]
+  no_rules: "{firewall} has no rules, so it drops nothing"
+  private: If private addresses cannot occur beyond your uplinks, leave them out with an exception such as 10.0.0.0/8@external.
   unfiltered: ["no rule of {chains} drops it", "nothing on the way filters it"]
   routed: "{router} takes the route to {route}, and {reason}"
   no_port_security: "{port} has no port security, so no security group filters it"
@@ -1325,7 +1328,10 @@ expectation:
   impact: "{n:expectation} broken"
 
 draft:
-  source: What project {project} allowed at {date}. It shows what is, which need not be what should be.
+  source:
+    - What project {project} allowed at {date}. That need not be what it should allow.
+    - What project {project} allowed. That need not be what it should allow.
+  prefixes: PREFIX@external is a private network beyond the uplinks, from which a security group lets more in.
   advice: Delete what does not matter, rename the rest for your alerts, and pass the file as midonet_expectations.
   left_out: 'Left out: "{name}", because {reason}.'
   all_open: The internet gets through to {vms} on every service.
@@ -1837,6 +1843,7 @@ connections:
   added_vms: "VMs whose port has become active: {vms}"
   removed_vms: "VMs whose port is gone or no longer active: {vms}"
   not_simulated: "not simulated: some connections of {n:sender}; reachability_info lists them"
+  not_simulated_in_bound: "not simulated: some connections of {n:sender} that the changes can affect; reachability_info lists all"
   unaddressed: "not simulated: {n:VM} without a known IPv4 address"
   no_topology_at_all: "connections were not compared: neither run read the rules of the virtual topology"
   no_topology_before: "connections were not compared: the earlier run did not read the rules of the virtual topology"

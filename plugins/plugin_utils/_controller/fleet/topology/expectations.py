@@ -22,10 +22,12 @@ class ExpectationResult(Struct, kw_only=True):
     state: Annotated[Literal["holds", "broken", "unknown"], "unknown: none was found broken, but not all could be simulated."]
     text: Annotated[str, "What was simulated, or a connection that breaks it and why, or why it is unknown."]
     scope: Annotated[str, "A remark that only IPv4 was simulated; empty unless an end has IPv6."] = ""
+    changed: Annotated[str, "The change that most likely broke it, as a clause; empty if NSDB does not tell."] = ""
     extent: Annotated[str, "The sources and destinations that break it; empty if the text names them all."] = ""
     fix: Annotated[str, "What to do about it."] = ""
     decided_by: Annotated[str, "UUID of the rule, route or other object that decides the connection in the text."] = ""
     is_decided_at_edge: Annotated[bool, "That object is an edge router or an uplink."] = False
+    objects: Annotated[list[str], "UUIDs of the objects whose difference from Neutron would explain the result."] = []
     key: Annotated[list[str], "That UUID, and those of related objects. A fault in any of them explains the result."] = []
 
 

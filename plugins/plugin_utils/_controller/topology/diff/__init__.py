@@ -5,6 +5,7 @@
 Start with changes(earlier, later), which may raise NotComputed. docs/internals/topology-code.md describes its coverage and terms. A
 "labelled" set of connections also records who receives each connection: a port, a router or the outside.
 
+- changed_objects, bound: find the objects that differ, and the connections that can meet them.
 - comparison: computes the connections that each sender has lost or gained. ipv6 does so for the IPv6 filters of ports.
 - witness: simulates one example connection in both snapshots.
 - edits: finds the changed object on that connection's path.

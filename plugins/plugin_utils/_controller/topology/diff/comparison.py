@@ -23,6 +23,7 @@ from ..symbolic import OUTSIDE, Connections, Disposition, SenderReachability, he
 from ..symbolic.neighbours import UNKNOWN_ARP_ANSWER
 from ..symbolic.sets import AddressVariable
 from .attribution import CONTRADICTED, Attribution
+from .bound import Bound, find_bound
 from .change import Change, Describer, Kind, NamedEndpoint
 from .ipv6 import ipv6_filter_changes
 from .witness import Sender, WitnessSimulator, explain_unknown
@@ -37,7 +38,8 @@ class Changes(Struct, frozen=True):
         added_vms: The names of the VMs that run only in the later topology.
         removed_vms: The names of the VMs that run only in the earlier topology, except stranded VMs.
         stranded: The VMs that are no longer active and whose host's agent has died, by host name.
-        not_simulated: The number of senders with connections that could not be computed in one topology or both.
+        is_bounded: Whether only the connections that a changed object can affect were followed. The others are the same in both.
+        not_simulated: The number of senders with followed connections that could not be computed in one topology or both.
         unaddressed: The number of running VMs without a known IPv4 address.
     """
 
@@ -46,6 +48,7 @@ class Changes(Struct, frozen=True):
     added_vms: list[str]
     removed_vms: list[str]
     stranded: dict[str, list[NamedEndpoint]]
+    is_bounded: bool
     not_simulated: int
     unaddressed: int
 
@@ -59,9 +62,11 @@ def changes(earlier: Topology, later: Topology) -> Changes:
         NotComputed: The sets of connections could not be computed.
     """
     with header_space(earlier, later) as space:
-        before, after = SymbolicCloud(earlier, space), SymbolicCloud(later, space)
-        comparison = _Comparison(before, after)
-        all_changes = sorted([*comparison.changes(), *ipv6_filter_changes(before, after)], key=_display_order)
+        after = SymbolicCloud(later, space)
+        before = after if earlier is later else SymbolicCloud(earlier, space)
+        bound = find_bound(before, after)
+        comparison = _Comparison(before, after, bound)
+        all_changes = sorted([*comparison.changes(), *ipv6_filter_changes(before, after, bound)], key=_display_order)
     stranded, removed = _split_by_dead_agent(later, _vms_only_in(before, after))
     return Changes(
         changes=[change for change in all_changes if change.cause.edit is not CONTRADICTED],
@@ -69,6 +74,7 @@ def changes(earlier: Topology, later: Topology) -> Changes:
         added_vms=sorted({vm.name for vm in _vms_only_in(after, before)}),
         removed_vms=sorted({vm.name for vm in removed}),
         stranded=stranded,
+        is_bounded=bound is not None,
         not_simulated=comparison.not_simulated,
         unaddressed=len({*before.vms.unaddressed, *after.vms.unaddressed}),
     )
@@ -143,7 +149,9 @@ class _Differences:
 class _Comparison:
     """A comparison of the IPv4 connections of two snapshots, sender by sender."""
 
-    def __init__(self, before: SymbolicCloud, after: SymbolicCloud) -> None:
+    def __init__(self, before: SymbolicCloud, after: SymbolicCloud, bound: Bound | None) -> None:
+        """Prepare to compare the connections within a bound, or all if it is None."""
+        self._bound = bound
         self._before = before
         self._after = after
         self._space = before.space
@@ -158,18 +166,31 @@ class _Comparison:
         """Return the lost, gained and newly unknown connections of the outside and of each VM that runs in both snapshots."""
         outside_sender = (None, None)
         for old, new in tracked([outside_sender, *_common_vms(self._before, self._after)], "comparing the connections of VMs"):
-            self._compare(old, new)
+            if scope := self._scope_of(old, new):
+                self._compare(old, new, scope)
         return [*self._lost.changes(), *self._gained.changes(), *self._unknown_changes()]
 
-    def _compare(self, old: RunningVm | None, new: RunningVm | None) -> None:
+    def _scope_of(self, old: RunningVm | None, new: RunningVm | None) -> Connections:
+        """Return the connections of a VM, or of the outside for None, that may differ."""
+        space, bound = self._space, self._bound
+        if bound is None:
+            return space.everything
+        if old and new:
+            may_all_differ = bound.has_all_of(old) or bound.has_all_of(new)
+        else:
+            may_all_differ = bool(space.client.within(bound.addresses.all) & self._after.engine.outside_addresses)
+        return space.everything if may_all_differ else space.server.within(bound.addresses.all)
+
+    def _compare(self, old: RunningVm | None, new: RunningVm | None, scope: Connections) -> None:
         """Record the connections that one sender has lost and gained, ignoring any that either snapshot cannot compute.
 
         Args:
             old: The sending VM in the earlier snapshot, or None for the outside.
             new: The same sender in the later snapshot.
+            scope: The connections to follow.
         """
         space = self._space
-        old_reach, new_reach = self._before.reach(old), self._after.reach(new)
+        old_reach, new_reach = self._before.reach(old, scope), self._after.reach(new, scope)
         unknown = self._record_unknown(new, old_reach, new_reach)
         before, after = self._working_connections(old_reach), self._working_connections(new_reach)
         if before == after:

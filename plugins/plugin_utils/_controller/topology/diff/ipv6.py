@@ -23,6 +23,7 @@ from ..simulation.value_sets import Prefix
 from ..symbolic import Connections
 from ..symbolic.set_formatter import Addresses, SetFormatter
 from .attribution import CONTRADICTED, headers_in_scope
+from .bound import Bound
 from .change import Change, Kind, NamedEndpoint
 from .edits import Edit, LocatedEdit, TopologyVersions, find_edit
 from .witness import Cause
@@ -53,9 +54,9 @@ class _Difference(Struct, frozen=True):
     connections: Connections
 
 
-def ipv6_filter_changes(before: SymbolicCloud, after: SymbolicCloud) -> list[Change]:
+def ipv6_filter_changes(before: SymbolicCloud, after: SymbolicCloud, bound: Bound | None) -> list[Change]:
     """Return the changes in the IPv6 traffic that port filters allow, for the addresses that running VMs have in both snapshots."""
-    return _FilterComparison(before, after).changes()
+    return _FilterComparison(before, after).changes(bound)
 
 
 class _FilterComparison:
@@ -76,10 +77,11 @@ class _FilterComparison:
         inside = frozenset(filter(ip.is_ipv6, subnets)) | _ipv6_addresses(after)
         self._with_external_remote = space.remote_ipv6.within(_GLOBAL_UNICAST) - space.remote_ipv6.within(inside)
 
-    def changes(self) -> list[Change]:
-        """Compare all filters, and return one Change for each group of filters with the same direction, difference and cause."""
+    def changes(self, bound: Bound | None) -> list[Change]:
+        """Compare the filters within a bound, and return one Change for each group of filters with the same direction, difference and cause."""
         groups: dict[tuple[object, ...], list[tuple[_Filter, _Difference]]] = defaultdict(list)
-        for vm_filter in tracked(self._filters, "comparing the filters for IPv6"):
+        filters = [vm_filter for vm_filter in self._filters if bound is None or vm_filter.port_id in bound.ports]
+        for vm_filter in tracked(filters, "comparing the filters for IPv6"):
             for difference in self._differences(vm_filter):
                 key = (vm_filter.is_inbound, difference.kind, difference.cause.edit.text, difference.connections)
                 groups[key].append((vm_filter, difference))

@@ -76,6 +76,13 @@ def nodes_dating_missing_rule(topology: Topology, chains: Sequence[str | None], 
     return [rule.id for rule in deleted if rule and _is_for_service(topology, rule, packet)] + unlogged
 
 
+def nodes_dating_lost_floating_ip(topology: Topology, port_id: str) -> list[str]:
+    """Return the UUIDs of the floating IPs that ZooKeeper's log shows to have led to a port before."""
+    transactions = topology.history.by_object.get(port_id, ()) if topology.history else ()
+    writes = (write for transaction in transactions for write in transaction.writes if write.kind == "FloatingIp")
+    return [write.node["at"][0] for write in writes if port_id in str(write.old)]
+
+
 def _is_for_service(topology: Topology, rule: Rule, packet: Packet) -> bool:
     """Return whether a rule matches a packet's fragment type, EtherType, protocol and destination port, regardless of addresses."""
     match = compile_rule(rule, rule.condition)

@@ -230,7 +230,7 @@ class _MatrixBuilder:
             for destination, traffic in self._traffic_by_client(receiver, result, connections, sender_addresses):
                 destination["from_transits"].append({"transit": fan_out_id, **traffic})
         destination_addresses = self._space.union(
-            self._destination_addresses_of(connections) for _receiver, _result, connections in accepted
+            self._space.servers_of(connections) for _receiver, _result, connections in accepted
         )
         return LargeFanOut(id=fan_out_id, senders=list(self._sender_entries(disposition, incoming, destination_addresses)))
 
@@ -260,18 +260,8 @@ class _MatrixBuilder:
         The set is returned unchanged unless it has the same services for all of its destinations.
         """
         services = self._space.server.forget(connections)
-        is_same_for_each = connections == services & self._destination_addresses_of(connections)
+        is_same_for_each = connections == services & self._space.servers_of(connections)
         return connections | (services - destination_addresses) if is_same_for_each else connections
-
-    def _destination_addresses_of(self, connections: Connections) -> Connections:
-        """Reduce a set of connections to its destination addresses, by dropping the constraints on all other header fields.
-
-        The set must not depend on MidoNet's random choices.
-        """
-        space = self._space
-        for variable in (space.client_port, space.server_port, space.protocol, space.fragment, space.client):
-            connections = variable.forget(connections)
-        return connections
 
     # Converting connection sets to matrix entries
 

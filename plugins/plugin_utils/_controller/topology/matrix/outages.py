@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 
@@ -12,7 +13,8 @@ from msgspec.structs import replace
 from ...texts import t
 from ..announcements import is_established, is_peer_of
 from ..explain import names
-from ..model import BgpPeer, Container, Port, Route, Topology
+from ..model import BgpPeer, Bridge, Container, Port, Route, Topology
+from ..relations import sharing_ports
 
 _DEFAULT_PREFIX = "0.0.0.0/0"
 _ANY_HOST = "any host"
@@ -62,14 +64,18 @@ def as_if_up(topology: Topology) -> Iterator[Topology]:
 
 @contextmanager
 def as_if_running(topology: Topology, port_ids: Iterable[str]) -> Iterator[None]:
-    """Assume that VMs run: bind those of these ports that Nova has unbound, and let all pool members answer their monitors.
+    """Assume that VMs run: bind those of these ports that Nova has unbound, and let pool members and failover addresses be answered.
 
-    The ports and members are restored on exit.
+    The ports, members and ARP tables are restored on exit.
     """
     ports = [port for port in map(topology.ports.__getitem__, port_ids) if not port.is_bound and not port.peer_id]
     real_bindings = [(port, port.host_id, port.interface, port.active) for port in ports]
     real_statuses = [(member, member.status, member.status_by_host) for member in topology.pool_members.values()]
+    unclaimed = _unclaimed_failover_addresses(topology)
+    real_entries = {bridge: bridge.arp_table.known for bridge in unclaimed}
     try:
+        for bridge, addresses in unclaimed.items():  # without an entry, a VM that may use the address answers ARP itself
+            bridge.replace_arp_entries(entry for entry in bridge.arp_table.known if entry.address not in addresses)
         for port in ports:
             port.host_id, port.interface, port.active = port.host_id or _ANY_HOST, port.interface or port.id, True
         for member in topology.pool_members.values():
@@ -80,6 +86,20 @@ def as_if_running(topology: Topology, port_ids: Iterable[str]) -> Iterator[None]
             port.host_id, port.interface, port.active = host_id, interface, active
         for member, status, status_by_host in real_statuses:
             member.status, member.status_by_host = status, status_by_host
+        for bridge, entries in real_entries.items():
+            bridge.replace_arp_entries(entries)
+
+
+def _unclaimed_failover_addresses(topology: Topology) -> dict[Bridge, set[str]]:
+    """Return the addresses on each bridge that VMs share, and that its ARP table still has at the unbound port which reserves them."""
+    unclaimed = defaultdict(set)
+    for port in topology.ports.values():
+        reserving = topology.neutron.ports.get(port.id)
+        if reserving and isinstance(port.device, Bridge) and not (port.is_bound or port.peer_id or port.server):
+            entries = (entry for entry in port.device.arp_table.known if entry.mac == reserving.mac)
+            for entry in (entry for entry in entries if sharing_ports(topology, port.id, entry.address)):
+                unclaimed[port.device].add(entry.address)
+    return unclaimed
 
 
 def _inactive_ports(topology: Topology) -> list[Port]:

@@ -36,13 +36,16 @@ class SymbolicCloud:
         self.linked_to = cache(self._linked_to)
         self.outside_addresses = cache(self.engine.outside)
 
-    def reach(self, sender: RunningVm | None) -> SenderReachability:
-        """Compute the reachability of a VM or, for None, of the outside, whose traffic may enter at any edge router."""
+    def reach(self, sender: RunningVm | None, scope: Connections | None = None) -> SenderReachability:
+        """Compute the reachability of a VM or, for None, of the outside, whose traffic may enter at any edge router.
+
+        Args:
+            scope: Follow only these connections (see Engine.narrowed_to). Senders share their work only if they have the same scope.
+        """
+        engine = self.engine if scope is None else self.engine.narrowed_to(scope)
         if sender:
-            return self.engine.reach(sender)
-        return SenderReachability(
-            self.space, (branch for edge in self.topology.uplinks for branch in self.engine.reach_from_outside(edge).branches)
-        )
+            return engine.reach(sender)
+        return SenderReachability(self.space, (branch for edge in self.topology.uplinks for branch in engine.reach_from_outside(edge).branches))
 
     def unsimulated_by_reason(self, reach: SenderReachability) -> dict[str, Connections]:
         """Return the sender's connections that could not be simulated on at least one path, keyed by the reason."""

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Iterable
 from functools import cached_property
 from typing import Annotated, Literal
 
@@ -374,6 +375,12 @@ class Bridge(Device, eq=False, dict=True):
             NotRead: The ARP table was not read in full.
         """
         return self._macs_by_address.get(address)
+
+    def replace_arp_entries(self, entries: Iterable[ArpEntry]) -> None:
+        """Replace the entries of the ARP table, and forget what was looked up in it."""
+        self.arp_table.fill(entries, self.arp_table.is_whole)
+        for name in ("conflicting_addresses", "_macs_by_address"):
+            vars(self).pop(name, None)
 
     @cached_property
     def conflicting_addresses(self) -> set[str]:

@@ -166,9 +166,14 @@ def _look_up_route(context: PacketContext, router: Router) -> Route:
         context.drop(DropReason.NO_ROUTE)
     best_rank = min(map(_rank, usable))
     best = [route for route in usable if _rank(route) == best_rank]
-    route = context.choose(best, lambda route: f"the flow's hash picks the route via {route.gateway or route.port_id}")
+    route = context.choose(best, lambda route: f"the flow's hash picks {_describe_choice(route)}")
     context.add_step(StepKind.ROUTE, route=route)
     return route
+
+
+def _describe_choice(route: Route) -> str:
+    next_hop = route.gateway or route.port_id
+    return f"the route via {next_hop}" if next_hop else f"the {route.type} route"
 
 
 def _rank(route: Route) -> tuple[int, int]:

@@ -18,6 +18,7 @@ Modules:
     chains, matcher, nat: Filters.
     leg, bridge, router, hosts: One direction of traffic, from the sender through ports and devices to the receiver.
     round_trip: A request followed by its reply.
+    translations: The addresses that DNAT and load balancers lead to others.
     summaries: Results beyond the devices where paths fan out, shared by many senders.
 """
 

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from copy import copy
 from functools import cache, cached_property, partial
 
 from msgspec.structs import replace
@@ -45,6 +46,17 @@ class Engine:
         self.space = space
         self._context = Context(topology, space, routed_upstream)
         self._summary = cache(partial(summarise, self._context))
+        self._scope = space.everything
+
+    def narrowed_to(self, scope: Connections) -> Engine:
+        """Return an engine that follows only some connections, and so summarises only those. It shares this one's compiled tables.
+
+        Args:
+            scope: A set that constrains only the address and the service that the client sends to.
+        """
+        narrowed = copy(self)
+        narrowed._scope = scope
+        return narrowed
 
     def reach(self, vm: RunningVm, among: Connections | None = None) -> SenderReachability:
         """Compute how and where every connection that a VM can open from `vm.address` ends.
@@ -59,8 +71,8 @@ class Engine:
         request = self._context.request_headers(
             vm.address, self.space.server, source_mac=vm.mac, first_port=vm.port_id, gateways_with_state=gateways_with_state
         )
-        requests = _Requests(self._context, request, vm.port_id, partial(self._summary, include_router_pings=among is None))
-        flow = Flow(self.space.everything if among is None else among, request)
+        requests = _Requests(self._context, request, vm.port_id, self._summary_for(among))
+        flow = Flow(self._scope if among is None else self._scope & among, request)
         requests.attempt(partial(hosts.send_from_vm, requests), vm, flow)
         return requests.reach()
 
@@ -74,11 +86,14 @@ class Engine:
             among: Follow only these connections. None means all; only then do the cached device summaries include pings to routers.
         """
         request = self._context.request_headers(self.space.client, self.space.server)
-        requests = _Requests(self._context, request, OUTSIDE, partial(self._summary, include_router_pings=among is None))
+        requests = _Requests(self._context, request, OUTSIDE, self._summary_for(among))
         uplinks = sorted(filter(is_plugged, self.topology.uplinks.get(edge, [])), key=lambda port: port.id)
-        flow = Flow(self.outside_addresses, request)
+        flow = Flow(self.outside_addresses & self._scope, request)
         requests.attempt(requests.enter_by_each_uplink, uplinks, flow if among is None else flow.only(among))
         return requests.reach()
+
+    def _summary_for(self, among: Connections | None) -> Callable[[Bridge | Router, State], Summary]:
+        return partial(self._summary, scope=self._scope, include_router_pings=among is None)
 
     def port_filter(self, port: Port, is_inbound: bool, local: str | AddressVariable, mac: str) -> Filter:
         """Run the first packets of all possible connections through one filter of a VM's port, and return which pass and which do not.

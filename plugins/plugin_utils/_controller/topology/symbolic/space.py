@@ -121,6 +121,7 @@ class Space:
         self._pick_variables = Variable(manager, range(self.snat_port.levels.start, manager.num_vars()))
         self.client_block = Variable(manager, self.client.levels[:8])
         self._fields_other_than_client = Variable(manager, range(self.client.levels.stop, manager.num_vars()))
+        self._fields_after_server = Variable(manager, range(self.server.levels.stop, manager.num_vars()))
 
         self.unfragmented = self.fragment.equal_to(0)
         self.first_fragments = self.fragment.equal_to(1)
@@ -170,6 +171,10 @@ class Space:
     def clients_of(self, connections: Connections) -> Connections:
         """Return the client addresses that occur in a set, as a set that constrains no other field."""
         return self._fields_other_than_client.forget(connections)
+
+    def servers_of(self, connections: Connections) -> Connections:
+        """Return the destination addresses that occur in a set, as a set that constrains no other field."""
+        return self.client.forget(self._fields_after_server.forget(connections))
 
     def of_service(self, service: Service) -> Connections:
         """Return all connections of a service. A port of None means any port, and ICMP without a type means pings."""

@@ -43,16 +43,17 @@ class Summary(Struct, frozen=True):
     depth: int
 
 
-def summarise(context: Context, device: Bridge | Router, entry: State, include_router_pings: bool) -> Summary:
-    """Follow all connections from a device to their receivers and back, for reuse by every sender. Never raises.
+def summarise(context: Context, device: Bridge | Router, entry: State, scope: Connections, include_router_pings: bool) -> Summary:
+    """Follow the connections from a device to their receivers and back, for reuse by every sender. Never raises.
 
     Args:
         entry: The state in which the requests enter the device. Its source must be Space.client.
+        scope: The connections to follow. It may constrain only the address and the service that the client sends to.
         include_router_pings: Whether to follow pings to routers. If false, they are put into Summary.per_sender.
     """
     space = context.space
     requests = _Requests(context, device, entry, include_router_pings)
-    for flow in split_by_neighbour(Flow(space.everything, entry)):
+    for flow in split_by_neighbour(Flow(scope, entry)):
         requests.follow(flow)
     return Summary(
         by_disposition={disposition: FanOut(space, by_location) for disposition, by_location in requests.by_disposition.items()},

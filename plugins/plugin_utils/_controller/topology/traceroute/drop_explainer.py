@@ -17,7 +17,7 @@ from .. import audit
 from ..announcements import Announcements
 from ..audit import Kind, Problem
 from ..audit.groups import correct_rule, lost_chain, lost_group, lost_reply_rule
-from ..explain import drops, names, port_groups, security_groups, wrong_nat, wrong_routes
+from ..explain import changes, drops, names, port_groups, security_groups, wrong_nat, wrong_routes
 from ..explain.drops import DropExplanation
 from ..explain.remedies import Command, midonet_cli, remedy
 from ..flow_state import FlowState
@@ -282,7 +282,8 @@ class DropExplainer:
             return DropExplanation(port, f"{goal.address} is private: from outside, {port} is {floating[0].address}")
         text = f"{port} has no floating IP, and its private address {goal.address} is not routed to it from outside"
         options = Command.of("--port", port.id, "--fixed-ip-address", goal.address, external_network(topology))
-        return DropExplanation(port, text, remedy("To give it one, run `openstack floating ip create {}`.", options))
+        fix = remedy("To give it one, run `openstack floating ip create {}`.", options)
+        return DropExplanation(port, text, fix, nodes=changes.nodes_dating_lost_floating_ip(topology, port.id))
 
     def _explain_unrouted_public_subnet(self, outcome: Outcome) -> DropExplanation | None:
         """Blame the edge router if it has no interface on the external subnet that contains the destination, or return None."""

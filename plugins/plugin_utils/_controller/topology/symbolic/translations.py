@@ -9,12 +9,13 @@ from collections.abc import Iterable, Iterator
 
 from msgspec import Struct
 
-from ..network.ip import is_ipv4, networks_between, overlap
-from ..topology.model import Rule, Topology, group_by
-from ..topology.relations import translated_prefixes
-from ..topology.simulation.conditions import port_range
-from ..topology.simulation.value_sets import Prefix
-from ..topology.symbolic import Connections, Space
+from ...network.ip import is_ipv4, networks_between, overlap
+from ..model import Rule, Topology, group_by
+from ..relations import translated_prefixes
+from ..simulation.conditions import port_range
+from ..simulation.value_sets import Prefix
+from .sets import Connections
+from .space import Space
 
 _ALL_PORTS = range(65536)
 _SINGLE_ADDRESS = "/32"
@@ -41,7 +42,12 @@ class Translations:
         self._with_several_targets = [translation for translation in self._all if "/" in translation.target]
 
     def leading_to(self, prefixes: Iterable[str], services: Connections) -> Connections:
-        """Return the connections, as clients send them, that may arrive at one of these addresses with one of these services."""
+        """Return the connections, as clients send them, that may arrive at one of these addresses. Their service counts at any hop."""
+        by_prefix = self.services_by_prefix(prefixes, services)
+        return self._space.union(self._space.server.within(Prefix(prefix)) & wanted for prefix, wanted in sorted(by_prefix.items()))
+
+    def services_by_prefix(self, prefixes: Iterable[str], services: Connections) -> dict[str, Connections]:
+        """Return the result of leading_to() by destination prefix. Single addresses have no prefix length."""
         space = self._space
         services_by_prefix: dict[str, Connections] = defaultdict(lambda: space.nothing)
         pending = [(prefix.removesuffix(_SINGLE_ADDRESS), services) for prefix in prefixes]
@@ -50,7 +56,7 @@ class Translations:
             if wanted - services_by_prefix[prefix]:
                 services_by_prefix[prefix] |= wanted
                 pending += [(translation.prefix, self._before(translation, wanted)) for translation in self._with_target(prefix)]
-        return space.union(space.server.within(Prefix(prefix)) & wanted for prefix, wanted in sorted(services_by_prefix.items()))
+        return {prefix: wanted for prefix, wanted in services_by_prefix.items() if wanted}
 
     def _with_target(self, prefix: str) -> list[_Translation]:
         """Return the translations whose target may lie in a prefix."""
@@ -60,19 +66,20 @@ class Translations:
         return self._by_target.get(prefix, []) + covering
 
     def _before(self, translation: _Translation, services: Connections) -> Connections:
-        """Return the services that a client must ask for, so that a translation makes them one of `services`."""
+        """Return the services that a translation takes, and that are among `services` before it or after it."""
         if translation.target_ports is None:
             return services
         port = self._space.server_port
         arriving = services & self._space.with_ports & port.within(translation.target_ports)
-        return (port.forget(arriving) & port.within(translation.ports)) | (services - self._space.with_ports)
+        return ((port.forget(arriving) | services) & port.within(translation.ports)) | (services - self._space.with_ports)
 
 
 def _of_rule(topology: Topology, rule: Rule) -> Iterator[_Translation]:
     """Yield the translations of a DNAT rule. An inverted condition is taken to match everything."""
-    bounds = rule.condition.destination_ports
-    ports = port_range(bounds) if bounds and not rule.condition.inverted else _ALL_PORTS
-    prefixes = [prefix.removesuffix(_SINGLE_ADDRESS) for prefix in translated_prefixes(topology, rule) if is_ipv4(prefix)]
+    bounds, inverted = rule.condition.destination_ports, set(rule.condition.inverted)
+    ports = port_range(bounds) if bounds and inverted.isdisjoint(("all", "destination_ports")) else _ALL_PORTS
+    matched = ["0.0.0.0/0"] if "all" in inverted else translated_prefixes(topology, rule)
+    prefixes = [prefix.removesuffix(_SINGLE_ADDRESS) for prefix in matched if is_ipv4(prefix)]
     for target in rule.nat_targets:
         last_address = target.last_address or target.first_address
         if not is_ipv4(target.first_address) or not is_ipv4(last_address):
