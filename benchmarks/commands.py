@@ -11,6 +11,7 @@ large   300 generated hosts with 10,000 ports
 
 In a generated cloud, locate and trace ask about a VM that is out of its datapath. locate-nat asks about one that has lost a NAT rule, and
 locate-working and trace-working about a healthy one. During troubleshoot-in-use, a tenant adds rules and boots VMs.
+compare finds no change, compare-one a new rule, and compare-twenty ten more rules, five new VMs and five floating IPs as well.
 In troubleshoot-expecting, only this tree gets fifty expectations, so BASE=HEAD shows what they cost.
 
 The floor is a playbook with one task that does nothing, on the same inventory. The ratio is this tree's median divided by BASE's.
@@ -23,6 +24,7 @@ from __future__ import annotations
 
 import argparse
 import contextlib
+import hashlib
 import json
 import os
 import shutil
@@ -43,7 +45,7 @@ sys.path += [str(ROOT / name) for name in (".build", "testbed", "tools")]
 
 from changing_cloud import calls, hosts, injected_faults
 from changing_cloud.cloud import Cloud
-from changing_cloud.in_use import Tenant
+from changing_cloud.in_use import Changes, Deployment, Tenant
 from changing_cloud.expectations import write_expectations
 from real_records import unpack_demo
 from simulator import generate
@@ -54,8 +56,9 @@ FAULTS = ("C14", "C14", "C14", "S29")  # three hosts are off, and a VM is missin
 ROUTES_TO_NOWHERE = 3
 LOG_AGE_S = 600  # the faults are older
 PLAYBOOKS = ("troubleshoot", "smoke", "locate", "trace", "compare")
-# The cloud in use comes last, because it is no longer quiet afterwards.
-COMMANDS = (*PLAYBOOKS, "locate-nat", "locate-working", "trace-working", "troubleshoot-expecting", "troubleshoot-in-use")
+QUIET_COMMANDS = (*PLAYBOOKS, "locate-nat", "locate-working", "trace-working", "troubleshoot-expecting")
+COMMANDS = (*QUIET_COMMANDS, "compare-one", "compare-twenty", "troubleshoot-in-use")  # the last three change the cloud
+CHANGES = {"one": Changes(rules=1), "twenty": Changes(rules=11, vms=5, floating_ips=5)}  # since the cloud was generated
 FLOOR_PLAYBOOK = "- {hosts: all, gather_facts: false, tasks: [ansible.builtin.debug: {msg: ''}]}\n"
 DIAGNOSIS_EXIT_CODES = (0, 2)
 WALL_TIME, CPU_TIME = "wall time, s", "CPU time, s"
@@ -67,7 +70,7 @@ class Run:
 
     figures: dict[str, float]  # by the label of their row
     exit_code: int
-    causes: frozenset[tuple[str, str]]  # check ID and host
+    causes: frozenset[tuple[str, str]]  # check ID and host, or for compare the kind of each change and a hash of its connections
 
 
 class DemoCloud:
@@ -100,6 +103,8 @@ class GeneratedCloud:
         self.inventory = hosts.write_inventory(cloud.fleet, directory / "inventory.json")
         self._hosts = hosts.ReplayedHosts(cloud)
         self._tenant = Tenant(cloud, self._hosts)
+        self._deployment = Deployment(cloud, self._hosts)
+        self._since_s = time.time() - LOG_AGE_S / 2
         zookeeper_config = directory / "zookeeper/zoo.cfg"
         self._zookeeper_pid = int(subprocess.check_output(["pgrep", "-f", f"ServerMain {zookeeper_config}"]))
         self._zookeeper_variables = {"MIDO_ZOOKEEPER_HOSTS": f"127.0.0.1:{zookeeper_port}", "ZOO_CFG": str(zookeeper_config)}
@@ -111,7 +116,9 @@ class GeneratedCloud:
         """Run one of COMMANDS."""
         playbook, _dash, variant = command.partition("-")
         port = self._port_by_variant.get(variant, "")
-        options = {"locate": f"midonet_vm={port}", "trace": f"midonet_from={port} midonet_to=external", "compare": "midonet_since=10s"}
+        self._deployment.advance_to(CHANGES.get(variant, Changes()))
+        since = f"midonet_since={time.time() - self._since_s:.0f}s"
+        options = {"locate": f"midonet_vm={port}", "trace": f"midonet_from={port} midonet_to=external", "compare": since}
         if variant == "expecting" and build.name == WORKING_TREE:
             options[playbook] = f"midonet_expectations={self._expectations}"
         with self._tenant.at_work() if variant == "in-use" else contextlib.nullcontext(self._hosts.respond) as listener:
@@ -166,7 +173,7 @@ def run_playbook(cloud: AnyCloud, playbook: str, options: str, environment: dict
     """Run a playbook in a new directory, so that it finds no earlier records. Exit if it ends with an error.
 
     Returns:
-        The measurement, and the causes from diagnosis.json if the playbook wrote one.
+        The measurement, and the causes from diagnosis.json if the playbook wrote one. Changed connections follow in the form of causes.
     """
     home = Path(tempfile.mkdtemp(prefix=f"{playbook}-", dir=cloud.directory))
     command = [ANSIBLE_PLAYBOOK, f"midonet.diagnostics.{playbook}", "-i", str(cloud.inventory), "-e", options]
@@ -177,7 +184,18 @@ def run_playbook(cloud: AnyCloud, playbook: str, options: str, environment: dict
     if has_error or measurement.exit_code not in DIAGNOSIS_EXIT_CODES:
         raise SystemExit(f"{playbook} failed with exit code {measurement.exit_code}:\n{screen[-2000:]}")
     causes = [cause for file in home.glob("records/2*/diagnosis.json") for cause in json.loads(file.read_text("utf-8"))["causes"]]
-    return measurement, causes
+    return measurement, causes + [_as_cause(change) for file in home.glob("records/**/comparison.json") for change in _changes_in(file)]
+
+
+def _changes_in(file: Path) -> list[dict[str, Any]]:
+    changes: list[dict[str, Any]] = json.loads(file.read_text("utf-8"))["connections"]["changes"]
+    return changes
+
+
+def _as_cause(change: dict[str, Any]) -> dict[str, Any]:
+    """Describe a changed connection like a cause, so that two runs agree only if its sources, destinations and services do."""
+    connections = json.dumps([change[key] for key in ("reason", "sources", "destinations", "services")], sort_keys=True)
+    return {"findings": [{"check": change["kind"], "subject": {"host": hashlib.sha256(connections.encode()).hexdigest()[:12]}}]}
 
 
 def summarize(measurement: Measurement, causes: Sequence[dict[str, Any]]) -> Run:

@@ -153,7 +153,7 @@ class ReplayedHosts(Hosts):
         """Print Neutron's lists, and the output of these hosts, anew after a change."""
         self._neutron_lists.cache_clear()
         for host in hosts:
-            del self._printed[host]
+            self._printed.pop(host, None)
 
 
 def _output(command: str, round_number: int, said: CommandResult, now_s: int) -> Output:

@@ -8,6 +8,9 @@ import contextlib
 import itertools
 import threading
 from collections.abc import Iterator
+from typing import NamedTuple
+
+from simulator.tenants import Row
 
 from changing_cloud import changes
 from changing_cloud.calls import Call, Listener, Reply
@@ -16,7 +19,49 @@ from changing_cloud.hosts import ReplayedHosts
 
 _RULE_INTERVAL_S = 10
 _BOOTS = 2
+_FIRST_DEPLOYED_PORT = 30_000
 _CALLS_BEFORE_BOOTS = 20  # so they fall into round 1
+
+
+class Changes(NamedTuple):
+    """The numbers of objects that have been added to a cloud."""
+
+    rules: int = 0
+    vms: int = 0
+    floating_ips: int = 0
+
+
+class Deployment:
+    """Changes to a quiet cloud, each at another VM."""
+
+    def __init__(self, cloud: Cloud, hosts: ReplayedHosts) -> None:
+        self._cloud = cloud
+        self._hosts = hosts
+        self._made = Changes()
+
+    def advance_to(self, wanted: Changes) -> None:
+        """Make those of the wanted changes that have not been made yet."""
+        cloud, made = self._cloud, self._made
+        with cloud.lock:
+            for number in range(made.rules, wanted.rules):
+                changes.add_rule(cloud, cloud.take(self._has_floating_ip), _FIRST_DEPLOYED_PORT + number)
+                self._hosts.forget()
+            for _vm in range(made.vms, wanted.vms):
+                port = cloud.port_like(example := cloud.take())
+                changes.advance(changes.boot(cloud, example, port))
+                self._hosts.forget(port["binding:host_id"])
+            for _address in range(made.floating_ips, wanted.floating_ips):
+                changes.add_floating_ip(cloud, cloud.take(lambda port: not self._has_floating_ip(port) and self._has_gateway(port)))
+                self._hosts.forget()
+        self._made = Changes(*map(max, made, wanted, strict=True))
+
+    def _has_floating_ip(self, port: Row) -> bool:
+        return any(floating["port_id"] == port["id"] for floating in self._cloud.fleet.neutron["floating_ips"])
+
+    def _has_gateway(self, port: Row) -> bool:
+        with contextlib.suppress(StopIteration):  # its network has no router
+            return bool(self._cloud.router_of(port)["gw_port_id"])
+        return False
 
 
 class Tenant:
