@@ -45,8 +45,8 @@ sys.path += [str(ROOT / name) for name in (".build", "testbed", "tools")]
 
 from changing_cloud import calls, hosts, injected_faults
 from changing_cloud.cloud import Cloud
-from changing_cloud.in_use import Changes, Deployment, Tenant
 from changing_cloud.expectations import write_expectations
+from changing_cloud.in_use import Changes, Deployment, Tenant
 from real_records import unpack_demo
 from simulator import generate
 

@@ -53,7 +53,12 @@ def states(cloud, source, destination, service) -> tuple[str, str]:
         ("cloud-healthy", "cloud-changed-2", ("network:app", "internet", "reaches", "tcp/443"), "SNAT is disabled on router r-beta"),
         ("cloud-healthy", "cloud-changed-2", ("web?", "db2", "reaches", "tcp/5432"), "security groups of port db2 (locked) lets tcp/5432"),
         ("cloud-healthy", "cloud-changed-2", ("internet", "pub1", "blocked", "tcp"), "port pub1 has no port security"),
-        ("cloud-healthy", "cloud-changed-2", ("internet", "network:db", "blocked"), "db1 at 203.0.113.22 on tcp/80: security group db lets"),
+        (
+            "cloud-healthy",
+            "cloud-changed-2",
+            ("internet", "network:db", "blocked"),
+            "db1 at 203.0.113.22 on tcp/80: security group db lets",
+        ),
         ("ha-healthy", "ha-healthy-2", ("internet", "shop1", "reaches", "tcp/80"), "security group servers was changed at 16:13:18 UTC"),
     ],
 )
@@ -267,7 +272,9 @@ def test_an_unknown_project_gets_no_file():
 def test_the_simulator_confirms_each_example_in_randomly_changed_clouds(name):
     original, tally = CLOUDS[name](), Counter()
     ends = [("all", "all"), ("internet", "all"), ("all", "internet")]
-    expectations = [expectation(*pair, expect, service) for pair in ends for expect in ("reaches", "blocked") for service in ("icmp", "tcp")]
+    expectations = [
+        expectation(*pair, expect, service) for pair in ends for expect in ("reaches", "blocked") for service in ("icmp", "tcp")
+    ]
     for seed in range(1, 6):
         mutator = TopologyMutator(CLOUDS[name](), original, Random(seed))
         for _change in range(seed):

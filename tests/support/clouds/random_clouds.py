@@ -76,7 +76,10 @@ class TopologyMutator:
         topology, choice = self.topology, self.random.choice
         bridges = topology.bridges.values()
         kinds = [
-            *(list(catalog.values()) for catalog in (topology.ports, topology.bridges, topology.routers, *topology.neutron.catalogs.values())),
+            *(
+                list(catalog.values())
+                for catalog in (topology.ports, topology.bridges, topology.routers, *topology.neutron.catalogs.values())
+            ),
             *(list(catalog.values()) for catalog in (topology.balancers, topology.pools, topology.vips, topology.pool_members)),
             [route for router in self.routers for route in router.routes.known],
             [rule for chain in topology.chains.values() for rule in chain.rules.known],

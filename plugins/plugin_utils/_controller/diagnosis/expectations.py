@@ -29,7 +29,9 @@ def _entry(name: str, finding: Finding | None, is_selected: bool) -> Expectation
     """Build the entry of one expectation from its finding."""
     if finding is None:
         state: ExpectationState = "unknown" if is_selected else "left_out"
-        return ExpectationEntry(name=name, state=state, message=t(f"expectation.without_result_{state}", name=name), remedy="", ipv4_only=False)
+        return ExpectationEntry(
+            name=name, state=state, message=t(f"expectation.without_result_{state}", name=name), remedy="", ipv4_only=False
+        )
     has_ipv6 = bool(finding.values.get("scope"))
     return ExpectationEntry(name=name, state=_state_of(finding), message=finding.message, remedy=finding.remedy, ipv4_only=has_ipv6)
 

@@ -220,7 +220,7 @@ def times(started: str | None, finished: str | None) -> Times:
     """Return a run's ISO 8601 start and end with the seconds between them, which are None if either is missing or invalid."""
     try:
         seconds = (datetime.fromisoformat(finished or "") - datetime.fromisoformat(started or "")).total_seconds()
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         seconds = None
     return {"started": started or None, "finished": finished or None, "seconds": seconds}
 

@@ -277,7 +277,7 @@ class ConnectionSets:
                 yield Undecided("physical", port=names.port(topology, port.id), device=names.device(topology, port.device_id))
 
     def _gaps_of_way_out(self) -> Iterator[Undecided]:
-        """Yield a reason if an outage closes the way out, and so hides whether it is allowed: an edge router has learned no route at all."""
+        """Yield a reason if an outage closes the way out, and so hides whether it is allowed: an edge router has learned no route."""
         topology = self._topology
         for router in map(topology.routers.resolve, {port.device_id for port in topology.router_ports if port.role == "uplink"}):
             uplinks = topology.uplinks.get(router.id, [])

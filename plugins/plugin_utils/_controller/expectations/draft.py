@@ -141,7 +141,9 @@ class _Drafter:
                 yield entry | ({"except_service": open_services} if open_services else {})
             prefixes = self._prefixes(exposure.clients)
             if len(prefixes) > _MAX_LISTED:
-                self.remarks.append(t("draft.restricted", vms=", ".join(words), services=", ".join(self._service_words(exposure.restricted))))
+                self.remarks.append(
+                    t("draft.restricted", vms=", ".join(words), services=", ".join(self._service_words(exposure.restricted)))
+                )
             elif prefixes:
                 self.remarks += [t("draft.prefixes")] if any("@" in prefix for prefix in prefixes) else []
                 entry = _entry(t("draft.only_some", vms=self._title(words)), [INTERNET], words, "blocked")
@@ -198,7 +200,7 @@ class _Drafter:
 
     def _simulate(self, expect: Any, sources: End, destinations: End) -> Iterator[tuple[Demand, SenderOutcome]]:
         """Simulate all services between two ends, as an expectation of this kind would."""
-        expectation = Expectation("draft", INTERNET, INTERNET, expect, _USUAL_SERVICES if expect == "reaches" else [])
+        expectation = Expectation("draft", INTERNET, INTERNET, expect, [*_USUAL_SERVICES] if expect == "reaches" else [])
         for demand in self._sets.demands(expectation, sources, destinations):
             if isinstance(demand, Demand):
                 yield demand, SenderOutcome(self._cloud.engine, demand.sender, demand.connections, self._virtual_addresses)
@@ -251,7 +253,7 @@ class _Drafter:
         try:
             [term] = terms(word)
             return {port["port"] for port in self._ends.of_term(term).vm_ports} if term.kind == "name" else set()
-        except (ValueError, Undecided):
+        except ValueError, Undecided:
             return set()
 
 

@@ -97,7 +97,9 @@ class Examples:
             condition=" and ".join(trip.conditions) if len(arriving) < len(trips) else "",
         )
         changed = changes.last_change(topology, [*opening.nodes, *self._other_suspects(steps, question)])
-        is_private = any(end.kind == "outside" and is_within(str(end.address), PRIVATE_NETWORKS) for end in (question.source, question.destination))
+        is_private = any(
+            end.kind == "outside" and is_within(str(end.address), PRIVATE_NETWORKS) for end in (question.source, question.destination)
+        )
         fix = _with_trace(opening.fix, question, witness) + (f" {t('expectation.private')}" if is_private else "")
         return Example(text, fix, opening.deciding_ids, changed, [*opening.deciding_ids[:1], *self._ports_out_of_sync(question)])
 
@@ -224,7 +226,7 @@ def _outside_endpoint(ip: str) -> Endpoint:
 
 def _label_at_address(destination: Endpoint) -> str:
     """Name a destination, with the address that was used if that is not its own."""
-    is_translated = destination.target_address not in (None, destination.address) and destination.address not in destination.label
+    is_translated = destination.target_address not in (None, destination.address) and str(destination.address) not in destination.label
     return names.at_address(destination.label, str(destination.target_address) if is_translated else "")
 
 

@@ -56,18 +56,16 @@ class ServiceRange(Struct, frozen=True):
 class Expectation(Strict, frozen=True):
     """Connections that must work, or must not."""
 
-    name: Annotated[
-        str, Meta(pattern=r"^\S([^\r\n`]{0,78}\S)?$", description="a name: one line of up to 80 characters, without backticks")
-    ]
+    name: Annotated[str, Meta(pattern=r"^\S([^\r\n`]{0,78}\S)?$", description="a name: one line of up to 80 characters, without backticks")]
     from_: Annotated[_Ends, Meta(description=f"The sources, each {_ENDS}.")] = field(name="from")
     to: Annotated[_Ends, Meta(description=f"The destinations, each {_ENDS}.")]
     expect: Annotated[Literal["reaches", "blocked"], Meta(description="reaches: every connection must work. blocked: none may.")]
     service: Annotated[
         _Services, Meta(description="icmp, tcp/22, udp/5000-5010, tcp or a protocol number. With blocked, the default is all services.")
-    ] = []
-    except_from: Annotated[_Ends, Meta(description="The sources to leave out.")] = []
-    except_to: Annotated[_Ends, Meta(description="The destinations to leave out.")] = []
-    except_service: Annotated[_Services, Meta(description="The services to leave out.")] = []
+    ] = field(default_factory=list)
+    except_from: Annotated[_Ends, Meta(description="The sources to leave out.")] = field(default_factory=list)
+    except_to: Annotated[_Ends, Meta(description="The destinations to leave out.")] = field(default_factory=list)
+    except_service: Annotated[_Services, Meta(description="The services to leave out.")] = field(default_factory=list)
 
     def __post_init__(self) -> None:
         """Raise ValueError for a word or a combination that no cloud could give a meaning. The message begins with its key."""

@@ -157,7 +157,7 @@ def virtual_addresses_of(cloud: SymbolicCloud) -> Connections:
     """Return the connections to the addresses of routers and VIPs."""
     topology = cloud.topology
     addresses = (*(port.address for port in topology.router_ports), *(vip.address for vip in topology.vips.values()))
-    return cloud.space.server.within(frozenset(filter(is_ipv4, addresses)))
+    return cloud.space.server.within(frozenset(address for address in addresses if address and is_ipv4(address)))
 
 
 class _Verifier:

@@ -549,7 +549,7 @@ class ConnectionChanges(TypedDict):
     added_vms: Annotated[list[str], "VMs that run only in the later record. Only external access to them counts as a change."]
     removed_vms: Annotated[list[str], "VMs that run only in the earlier record. Those of a failed host are among the changes."]
     is_bounded: Annotated[bool, "Only the connections that a changed object can affect were followed; the others are the same in both."]
-    not_simulated: Annotated[int, "Senders (VMs, external hosts) with followed connections that could not be simulated in one record or both."]
+    not_simulated: Annotated[int, "Senders (VMs, external hosts) with followed connections that one record or both cannot simulate."]
     unaddressed: Annotated[int, "Running VMs that are left out as senders, because the topology has no IPv4 address for them."]
     has_regression: Annotated[bool, "A change other than gained is neither waived nor accepted."]
     from_log: Annotated[str, "With midonet_since: that hosts were not compared, and how far back ZooKeeper's files reach."]

@@ -274,7 +274,7 @@ def saved_baseline(record: Directory) -> Baseline | None:
     """Return the baseline in a record, or None if it has none that can be read."""
     try:
         return read(record, BASELINE_FILE, Baseline)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
 
 

@@ -5,12 +5,13 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import chain, zip_longest
+from typing import Any
 
 from msgspec import Struct
 
-from ..record.diagnosis import ConnectionChange, ConnectionChanges
+from ..record.diagnosis import ConnectionChange
 from ..texts import t
 
 # Worst first. A connection that is waived or accepted has the status "suppressed", and any other has its kind.
@@ -127,7 +128,7 @@ def _suppression(change: ConnectionChange) -> str:
     return t("connections.accepted") if change["accepted"] else ""
 
 
-def unsimulated_lines(connections: ConnectionChanges) -> list[str]:
+def unsimulated_lines(connections: Mapping[str, Any]) -> list[str]:
     """Return a line for the senders and one for the VMs that a comparison could not simulate, if there are any."""
     not_simulated = "not_simulated_in_bound" if connections.get("is_bounded") else "not_simulated"
     counts = {not_simulated: connections["not_simulated"], "unaddressed": connections["unaddressed"]}

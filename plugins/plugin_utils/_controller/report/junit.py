@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import io
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 
 from junitparser import Error, Failure, JUnitXml, Skipped, SystemOut, TestCase, TestSuite
 from msgspec import Struct, field
@@ -146,13 +146,19 @@ def _suites(
             case.counts[outcome] += 1
         else:
             case.add(*_outcome_and_description(finding, symptom_titles, caveats))
-    for expectation in diagnosis.get("expectations", ()):
-        suites["expectations"][expectation["name"], "fleet"].add(*_expectation_outcome(expectation, symptom_titles))
-    for function in diagnosis["functions"]:
-        suites["functions"][function["name"], "fleet"].add(_function_outcome(function), describe_function(function))
-    for error in diagnosis["tool_errors"]:
-        suites["tool"]["internal_errors", "tool"].add("broke", error)
+    for suite, key, outcome, description in _results_of_the_run(diagnosis, symptom_titles):
+        suites[suite][key].add(outcome, description)
     return suites
+
+
+def _results_of_the_run(diagnosis: Diagnosis, symptom_titles: Mapping[FindingKey, str]) -> Iterator[tuple[str, tuple[str, str], str, str]]:
+    """Yield (suite, case, outcome, description) for each expectation, cloud function and internal error."""
+    for expectation in diagnosis.get("expectations", ()):
+        yield "expectations", (expectation["name"], "fleet"), *_expectation_outcome(expectation, symptom_titles)
+    for function in diagnosis["functions"]:
+        yield "functions", (function["name"], "fleet"), _function_outcome(function), describe_function(function)
+    for error in diagnosis["tool_errors"]:
+        yield "tool", ("internal_errors", "tool"), "broke", error
 
 
 def _unexplained_findings(diagnosis: Diagnosis) -> set[FindingKey]:

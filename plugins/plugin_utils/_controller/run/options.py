@@ -352,7 +352,7 @@ def _convert(name: str, value: Any, option_type: Any) -> Any:
     parse = next(filter(isfunction, _type_arguments(option_type)))
     try:
         return msgspec.convert(parse(value), option_type, strict=False)  # not strict, so that 600.0 is a whole number
-    except (ValueError, OverflowError, msgspec.ValidationError):
+    except ValueError, OverflowError, msgspec.ValidationError:
         shown = "…" if name == SECRET else value
         raise UserError(f"{name}={shown} is not {_describe_valid_values(option_type, value)}") from None
 

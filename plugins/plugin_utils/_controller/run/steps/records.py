@@ -451,7 +451,7 @@ def _describe(record: Record) -> str:
     collected = collection_time(record.run, map(record.host, record.hosts()))
     try:
         age = datetime.now(UTC) - datetime.fromisoformat(collected or "")
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         return t("records.undated", path=path)
     minutes = max(0, int(age.total_seconds() // 60))
     hours = minutes // 60

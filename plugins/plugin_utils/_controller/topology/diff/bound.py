@@ -18,7 +18,7 @@ from msgspec import Struct
 from ...network.endpoint import Endpoint
 from ...network.ip import MalformedAddress, is_ipv4, networks_between, overlap, parse_network
 from ..matrix.symbolic_cloud import SymbolicCloud
-from ..model import Bridge, NotSimulated, Port, Route
+from ..model import Bridge, NotSimulated, Route
 from ..running_vms import RunningVm
 from ..simulation.bridge import claimed_addresses
 from ..symbolic.translations import Translations
@@ -139,19 +139,17 @@ class _Islands:
         for topology in self._topologies if islands else ():
             if any(self._is_on(container.port_id, islands) for container in topology.containers.values() if container.tunnels):
                 raise Unbounded("a VPN")
-            foreign_entries = (entry for entry in topology.mac_entries.known if entry.bridge_id not in islands)
-            if any((port := topology.ports.get(entry.port_id)) and port.device_id in islands for entry in foreign_entries):
-                raise Unbounded("a MAC entry for a port of another network")
-        for link in self._links_from_transit_bridges(islands):
-            if link.peer and link.peer.kind != "router":
-                raise Unbounded("a link between bridges")
+            entries = (
+                entry for entry in topology.mac_entries.known if entry.bridge_id not in islands and self._is_on(entry.port_id, islands)
+            )
+            if any((port := topology.ports.get(entry.port_id)) and port.device_id != entry.bridge_id for entry in entries):
+                raise Unbounded("a MAC entry for a port of another device")
+        peers = (port.peer for _cloud, bridge in self._transit_bridges for port in bridge.ports.all() if port.peer)
+        if any(peer.kind != "router" and peer.device_id in islands for peer in peers):
+            raise Unbounded("a link between bridges")
 
     def _is_on(self, port_id: str | None, islands: set[str]) -> bool:
         return not islands.isdisjoint(self._devices_by_port.get(port_id or "", ()))
-
-    def _links_from_transit_bridges(self, islands: set[str]) -> Iterator[Port]:
-        for bridge in self._transit_bridges:
-            yield from (port for port in bridge.ports.all() if port.peer and port.peer.device_id in islands)
 
     def _addresses_on_transit(self, islands: set[str]) -> Iterator[str | None]:
         """Yield the addresses that ARP on an external network resolves to a router of these islands.
@@ -159,14 +157,11 @@ class _Islands:
         Raises:
             Unbounded: Somebody else there has the MAC address of such a router, so that replies to it may go to the router.
         """
-        for topology, bridge in ((topology, topology.bridges.get(uuid)) for topology in self._topologies for uuid in self.transit):
-            if bridge is None:
-                continue
+        for cloud, bridge in self._transit_bridges:
             own = [port for port in bridge.router_ports.all() if port.device_id in islands]
             macs = {port.mac for port in own}
-            others = [port.mac for port in bridge.router_ports.all() if port.device_id not in islands]
-            others += [mac for port in bridge.ports.all() if port.is_bound for _prefix, mac in claimed_addresses(topology, port)]
-            if not macs.isdisjoint(others):
+            others = (port.mac for port in bridge.router_ports.all() if port.device_id not in islands)
+            if not macs.isdisjoint((*others, *_macs_of_machines(cloud, bridge))):
                 raise Unbounded("a MAC address that is used twice")
             yield from (port.address for port in own)
             yield from (entry.address for entry in bridge.arp_table.all() if entry.mac in macs)
@@ -179,25 +174,31 @@ class _Islands:
         return self._is_on(route.port_id, islands) or (is_ipv4(route.gateway) and next_hops.overlaps(str(route.gateway)))
 
     @cached_property
-    def _transit_bridges(self) -> list[Bridge]:
-        return [topology.bridges[uuid] for topology in self._topologies for uuid in self.transit if uuid in topology.bridges]
+    def _transit_bridges(self) -> list[tuple[SymbolicCloud, Bridge]]:
+        """The external networks of each snapshot."""
+        return [(cloud, bridge) for cloud in self._clouds for bridge in filter(None, map(cloud.topology.bridges.get, self.transit))]
 
     @cached_property
     def _routes_of_transit_vms(self) -> set[tuple[str, str]]:
         """The (prefix, gateway) of each route that a machine on an external network may have, for its requests or its replies."""
-        routes: set[tuple[str, str]] = set()
-        for cloud in self._clouds:
-            topology = cloud.topology
-            for bridge in filter(None, map(topology.bridges.get, self.transit)):
-                bound = [port for port in bridge.ports.all() if port.is_bound]
-                subnets = [subnet.prefix for subnet in topology.neutron.subnets_by_network.get(bridge.id, ())]
-                networks = {*subnets, *(owner.network for owner in (*bridge.router_ports.all(), *bridge.subnets.known))}
-                first_addresses = [str(parse_network(str(network)).network) for network in networks if is_ipv4(network)]
-                machines = [vm.endpoint() for port in bound for vm in cloud.vms.by_port.get(port.id, ())]
-                machines += [Endpoint("vm", "", address, port.id) for port in bound[:1] for address in first_addresses]
-                routes.update(route for machine in machines for route in routes_of(topology, machine))
+        machines = ((cloud, machine) for cloud, bridge in self._transit_bridges for machine in _machines_on(cloud, bridge))
+        routes = {route for cloud, machine in machines for route in routes_of(cloud.topology, machine)}
         return {(prefix, gateway) for prefix, gateway in routes if gateway != ON_LINK and is_ipv4(gateway)}
 
     @cached_property
     def _translations(self) -> list[Translations]:
         return [Translations(cloud.topology, cloud.space) for cloud in self._clouds]
+
+
+def _macs_of_machines(cloud: SymbolicCloud, bridge: Bridge) -> Iterator[str]:
+    return (mac for port in bridge.ports.all() if port.is_bound for _prefix, mac in claimed_addresses(cloud.topology, port))
+
+
+def _machines_on(cloud: SymbolicCloud, bridge: Bridge) -> Iterator[Endpoint]:
+    """Yield the VMs on a bridge and, if it has any bound port, a machine without a DHCP entry for each of its subnets."""
+    bound = [port for port in bridge.ports.all() if port.is_bound]
+    yield from (vm.endpoint() for port in bound for vm in cloud.vms.by_port.get(port.id, ()))
+    networks = {port.network for port in bridge.router_ports.all()} | {subnet.network for subnet in bridge.subnets.known}
+    networks |= {subnet.prefix for subnet in cloud.topology.neutron.subnets_by_network.get(bridge.id, ())}
+    for network in filter(is_ipv4, networks) if bound else ():
+        yield Endpoint("vm", "", str(parse_network(str(network)).network), bound[0].id)

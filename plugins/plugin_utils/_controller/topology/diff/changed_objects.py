@@ -8,10 +8,10 @@ Only what is listed here has a place. A difference in any other kind or field ra
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
 from functools import cache, cached_property
 from operator import attrgetter
-from typing import Any
+from typing import Any, cast
 
 from msgspec import Struct, field
 from msgspec.structs import astuple
@@ -54,7 +54,8 @@ FIELDS: dict[type, _Fields] = {
     Chain: _Fields("id name rules", skipped="project"),
     Group: _Fields("id members", skipped="addresses_with_port"),
     NeutronPort: _Fields(
-        "id mac addresses network_id kind device_id port_security address_pairs security_groups", skipped="name status host admin_up project"
+        "id mac addresses network_id kind device_id port_security address_pairs security_groups",
+        skipped="name status host admin_up project",
     ),
     NeutronSubnet: _Fields("id network_id prefix gateway routes", skipped="name dhcp dns_servers pools project"),
     LoadBalancer: _Fields("id admin_up"),
@@ -170,7 +171,7 @@ class ChangedObjects:
 
     def _has_same_fields(self, old: Any, new: Any) -> bool:
         """Return whether two versions of an object agree in all fields that are not skipped."""
-        read = _reader_of(type(old))
+        read = _reader_of(cast(Hashable, type(old)))
         return self._is_same(read(old), read(new))
 
     def _is_same(self, old: Any, new: Any) -> bool:
@@ -246,7 +247,8 @@ class ChangedObjects:
         macs = set(self._earlier.neutron.port_macs) ^ set(self._later.neutron.port_macs)
         for topology in self._topologies if macs else ():
             for bridge in topology.bridges.values():
-                if any(entry.mac in macs for entry in (*bridge.arp_table.known, *bridge.mac_table.known, *bridge.router_ports.known)):
+                lists: tuple[PartialListing[Any], ...] = bridge.arp_table, bridge.mac_table, bridge.router_ports
+                if any(entry.mac in macs for listing in lists for entry in listing.known):
                     yield bridge.id
 
     def _changed_arp_entries(self) -> Iterator[tuple[str, set[str]]]:
@@ -290,7 +292,9 @@ def _cloud_wide(cloud: SymbolicCloud) -> Mapping[str, object]:
         "the external networks": set(topology.neutron.external_networks),
         "the cloud's own addresses": set(cloud.engine.never_outside),
         "the BGP sessions": {
-            port.id: [(session.address, session.state) for session in port.bgp_sessions] for port in topology.router_ports if port.bgp_sessions
+            port.id: [(session.address, session.state) for session in port.bgp_sessions]
+            for port in topology.router_ports
+            if port.bgp_sessions
         },
     }
 

@@ -78,7 +78,7 @@ class _FilterComparison:
         self._with_external_remote = space.remote_ipv6.within(_GLOBAL_UNICAST) - space.remote_ipv6.within(inside)
 
     def changes(self, bound: Bound | None) -> list[Change]:
-        """Compare the filters within a bound, and return one Change for each group of filters with the same direction, difference and cause."""
+        """Compare the filters within a bound, and return one Change for each group with the same direction, difference and cause."""
         groups: dict[tuple[object, ...], list[tuple[_Filter, _Difference]]] = defaultdict(list)
         filters = [vm_filter for vm_filter in self._filters if bound is None or vm_filter.port_id in bound.ports]
         for vm_filter in tracked(filters, "comparing the filters for IPv6"):

@@ -229,9 +229,7 @@ class _MatrixBuilder:
         for receiver, result, connections in tracked(accepted, "listing what shared networks reach"):
             for destination, traffic in self._traffic_by_client(receiver, result, connections, sender_addresses):
                 destination["from_transits"].append({"transit": fan_out_id, **traffic})
-        destination_addresses = self._space.union(
-            self._space.servers_of(connections) for _receiver, _result, connections in accepted
-        )
+        destination_addresses = self._space.union(self._space.servers_of(connections) for _receiver, _result, connections in accepted)
         return LargeFanOut(id=fan_out_id, senders=list(self._sender_entries(disposition, incoming, destination_addresses)))
 
     def _sender_entries(

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 
 from msgspec.structs import replace
 
@@ -68,26 +68,30 @@ def as_if_running(topology: Topology, port_ids: Iterable[str]) -> Iterator[None]
 
     The ports, members and ARP tables are restored on exit.
     """
-    ports = [port for port in map(topology.ports.__getitem__, port_ids) if not port.is_bound and not port.peer_id]
-    real_bindings = [(port, port.host_id, port.interface, port.active) for port in ports]
-    real_statuses = [(member, member.status, member.status_by_host) for member in topology.pool_members.values()]
-    unclaimed = _unclaimed_failover_addresses(topology)
-    real_entries = {bridge: bridge.arp_table.known for bridge in unclaimed}
-    try:
-        for bridge, addresses in unclaimed.items():  # without an entry, a VM that may use the address answers ARP itself
-            bridge.replace_arp_entries(entry for entry in bridge.arp_table.known if entry.address not in addresses)
-        for port in ports:
-            port.host_id, port.interface, port.active = port.host_id or _ANY_HOST, port.interface or port.id, True
+    with ExitStack() as stack:
+        for port in map(topology.ports.__getitem__, port_ids):
+            if not port.is_bound and not port.peer_id:
+                stack.enter_context(_with_fields(port, host_id=port.host_id or _ANY_HOST, interface=port.interface or port.id, active=True))
         for member in topology.pool_members.values():
-            member.status, member.status_by_host = "active", None
+            stack.enter_context(_with_fields(member, status="active", status_by_host=None))
+        for bridge, addresses in _unclaimed_failover_addresses(topology).items():
+            stack.callback(bridge.replace_arp_entries, bridge.arp_table.known)
+            # Without an entry, a VM that may use the address answers ARP itself.
+            bridge.replace_arp_entries(entry for entry in bridge.arp_table.known if entry.address not in addresses)
+        yield
+
+
+@contextmanager
+def _with_fields(target: object, **values: object) -> Iterator[None]:
+    """Set some fields of an object, and restore them on exit."""
+    real_values = {name: getattr(target, name) for name in values}
+    try:
+        for name, value in values.items():
+            setattr(target, name, value)
         yield
     finally:
-        for port, host_id, interface, active in real_bindings:
-            port.host_id, port.interface, port.active = host_id, interface, active
-        for member, status, status_by_host in real_statuses:
-            member.status, member.status_by_host = status, status_by_host
-        for bridge, entries in real_entries.items():
-            bridge.replace_arp_entries(entries)
+        for name, value in real_values.items():
+            setattr(target, name, value)
 
 
 def _unclaimed_failover_addresses(topology: Topology) -> dict[Bridge, set[str]]:

@@ -45,7 +45,9 @@ class SymbolicCloud:
         engine = self.engine if scope is None else self.engine.narrowed_to(scope)
         if sender:
             return engine.reach(sender)
-        return SenderReachability(self.space, (branch for edge in self.topology.uplinks for branch in engine.reach_from_outside(edge).branches))
+        return SenderReachability(
+            self.space, (branch for edge in self.topology.uplinks for branch in engine.reach_from_outside(edge).branches)
+        )
 
     def unsimulated_by_reason(self, reach: SenderReachability) -> dict[str, Connections]:
         """Return the sender's connections that could not be simulated on at least one path, keyed by the reason."""

@@ -93,5 +93,5 @@ def _of_load_balancers(topology: Topology) -> Iterator[_Translation]:
     """Yield a translation from each VIP to each member of its pool."""
     members = group_by((member for member in topology.pool_members.values() if is_ipv4(member.address)), lambda member: member.pool_id)
     for vip in topology.vips.values():
-        for member in members.get(vip.pool_id, ()) if is_ipv4(vip.address) else ():
+        for member in members.get(vip.pool_id or "", ()) if is_ipv4(vip.address) else ():
             yield _Translation(str(vip.address), range(vip.port, vip.port + 1), str(member.address), range(member.port, member.port + 1))
