@@ -13,6 +13,7 @@ In a generated cloud, locate and trace ask about a VM that is out of its datapat
 locate-working and trace-working about a healthy one. During troubleshoot-in-use, a tenant adds rules and boots VMs.
 compare finds no change, compare-one a new rule, and compare-twenty ten more rules, five new VMs and five floating IPs as well.
 In troubleshoot-expecting, only this tree gets fifty expectations, so BASE=HEAD shows what they cost.
+In troubleshoot-slow, Cassandra's tools and Neutron's listing take as long as real ones.
 
 The floor is a playbook with one task that does nothing, on the same inventory. The ratio is this tree's median divided by BASE's.
 The exit code is 1 if two runs of a command differ in their exit code or causes.
@@ -56,9 +57,10 @@ FAULTS = ("C14", "C14", "C14", "S29")  # three hosts are off, and a VM is missin
 ROUTES_TO_NOWHERE = 3
 LOG_AGE_S = 600  # the faults are older
 PLAYBOOKS = ("troubleshoot", "smoke", "locate", "trace", "compare")
-QUIET_COMMANDS = (*PLAYBOOKS, "locate-nat", "locate-working", "trace-working", "troubleshoot-expecting")
+QUIET_COMMANDS = (*PLAYBOOKS, "locate-nat", "locate-working", "trace-working", "troubleshoot-expecting", "troubleshoot-slow")
 COMMANDS = (*QUIET_COMMANDS, "compare-one", "compare-twenty", "troubleshoot-in-use")  # the last three change the cloud
 CHANGES = {"one": Changes(rules=1), "twenty": Changes(rules=11, vms=5, floating_ips=5)}  # since the cloud was generated
+DELAYS_S = {"cassandra.nodetool_status": 5, "topology.neutron": 10}  # by command; a real Neutron needs that for 10,000 ports
 FLOOR_PLAYBOOK = "- {hosts: all, gather_facts: false, tasks: [ansible.builtin.debug: {msg: ''}]}\n"
 DIAGNOSIS_EXIT_CODES = (0, 2)
 WALL_TIME, CPU_TIME = "wall time, s", "CPU time, s"
@@ -121,7 +123,8 @@ class GeneratedCloud:
         options = {"locate": f"midonet_vm={port}", "trace": f"midonet_from={port} midonet_to=external", "compare": since}
         if variant == "expecting" and build.name == WORKING_TREE:
             options[playbook] = f"midonet_expectations={self._expectations}"
-        with self._tenant.at_work() if variant == "in-use" else contextlib.nullcontext(self._hosts.respond) as listener:
+        respond = self._respond_slowly if variant == "slow" else self._hosts.respond
+        with self._tenant.at_work() if variant == "in-use" else contextlib.nullcontext(respond) as listener:
             measurement, causes = self._run_with_replayed_hosts(build, playbook, options.get(playbook, ""), listener)
         if playbook in ("locate", "trace"):  # their answer is about one VM, whatever else they have seen
             causes = [cause for cause in causes if any(vm["port"] == port for vm in cause["impact"]["vms"])]
@@ -132,6 +135,10 @@ class GeneratedCloud:
                 raise SystemExit(f"{build.name} did not find the broken VM; --keep saves its screen")
             run.figures["VM shown after, s"] = next(seconds for seconds, line in measurement.lines if vm_cause["title"][:40] in line)
         return run
+
+    def _respond_slowly(self, call: calls.Call) -> calls.Reply:
+        time.sleep(sum(DELAYS_S.get(command, 0) for command in call.commands))
+        return self._hosts.respond(call)
 
     def _run_with_replayed_hosts(
         self, build: Build, playbook: str, options: str, listener: calls.Listener

@@ -15,6 +15,8 @@ from uuid import uuid4
 import pytest
 import zookeeper_server
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.transport import Transport
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import collect
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.topology_readers import FILES_COMMAND, NEUTRON_COMMAND
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from changing_cloud import calls, changes, hosts, injected_faults
@@ -43,6 +45,7 @@ class Scene:
         self._triggers = Triggers()
         self._faults: dict[str, injected_faults.InjectedFault] = {}
         self._screen = ""
+        self.commands: list[str] = []  # the IDs of all that were run, in order
 
     def inject(self, *names: str) -> None:
         """Break the cloud with these faults of testbed/changing_cloud/injected_faults.py."""
@@ -89,6 +92,7 @@ class Scene:
 
     def _respond(self, call: calls.Call) -> calls.Reply:
         with self.cloud.lock:
+            self.commands += call.commands
             self._triggers.before_call(call)
             if hosts.NSDB_COMMAND in call.commands:
                 for fault in self._faults.values():
@@ -123,6 +127,17 @@ def test_transactions_while_the_topology_is_being_read_are_no_cause(scene: Scene
         scene.at(moment, changes.boot(cloud, cloud.take()), to="scheduled")
     scene.at(DURING_SNAPSHOT, changes.open_and_close(cloud, cloud.take()), to="open")
     scene.assert_only_the_faults_are_causes()
+
+
+def test_a_large_fleet_lists_neutron_once_during_the_servers_round(scene: Scene, in_process: InProcess, monkeypatch) -> None:
+    monkeypatch.setattr(collect, "LARGE_FLEET_HOSTS", 1)
+    cloud = scene.cloud
+    scene.inject("new-floating-ip-without-nat")
+    scene.at(BEFORE_SNAPSHOT, changes.toggle_floating_ip(cloud, cloud.take()))
+    scene.assert_only_the_faults_are_causes()
+    before_snapshot = scene.commands[: scene.commands.index(FILES_COMMAND)]
+    assert before_snapshot.count(NEUTRON_COMMAND) == 1
+    assert any(result.has_listed_neutron for result in in_process.steps[0].results.values())
 
 
 def test_vms_that_stay_halfway_through_a_change_for_the_whole_run_are_no_cause(scene: Scene) -> None:

@@ -173,10 +173,16 @@ def test_a_new_rule_that_cannot_be_simulated_makes_its_connections_unknown(healt
 
 
 def test_connections_that_were_unknown_before_are_no_change():
-    earlier, later = (with_db_rules(tcp_rule("a", 81, type="l2transform")) for _snapshot in range(2))
-    comparison = diff.changes(earlier, later)
+    unknown = tcp_rule("a", 81, type="l2transform")
+    comparison = diff.changes(with_db_rules(unknown), with_db_rules(unknown, tcp_rule("b", 82, type="drop")))
     assert comparison.changes == []
     assert comparison.not_simulated
+
+
+def test_the_count_of_unknown_connections_covers_only_those_that_a_change_can_affect():
+    earlier, later = (with_db_rules(tcp_rule("a", 81, type="l2transform")) for _snapshot in range(2))
+    comparison = diff.changes(earlier, later)
+    assert (comparison.changes, comparison.is_bounded, comparison.not_simulated) == ([], True, 0)
 
 
 def test_a_filter_on_one_of_two_uplinks_loses_some_paths(healthy):

@@ -46,7 +46,7 @@ class Agent(AgentProcess, History):
     hosts: Annotated[list[tools.Host] | None, "All hosts in NSDB, from mm-ctl 2015.03 or earlier; null when it is not available."]
 
 
-_HOST_ID = "agent.host_id"
+HOST_ID = "agent.host_id"
 _LOG = "agent.log"
 
 
@@ -69,7 +69,7 @@ _MINIONS_DIED_EXIT_CODE = 115
 # API hosts have no agent, but use the same configuration file to find NSDB.
 @subsystem(
     "agent",
-    [daemons.PROCESSES, PACKAGES, CONFIG, SETTINGS, _HOST_ID, WATCHDOG_LOG, _LOG, METRICS, tools.TRACERS, tools.METERS, tools.HOSTS],
+    [daemons.PROCESSES, PACKAGES, CONFIG, SETTINGS, HOST_ID, WATCHDOG_LOG, _LOG, METRICS, tools.TRACERS, tools.METERS, tools.HOSTS],
     groups=["compute", "gateway", "api"],
 )
 def build(evidence: Evidence) -> Agent:
@@ -83,7 +83,7 @@ def build(evidence: Evidence) -> Agent:
     """
     has_agent = not evidence.groups or any(group in evidence.groups for group in AGENT_GROUPS)
     processes = read_agent_process(evidence) if has_agent else blank(AgentProcess)
-    host_id = evidence.read_optional(_HOST_ID, parse_host_id) if has_agent else None
+    host_id = evidence.read_optional(HOST_ID, parse_host_id) if has_agent else None
     packages = read_packages(evidence)
     config = read_config(evidence)
     settings = read_settings(evidence)

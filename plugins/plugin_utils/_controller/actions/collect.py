@@ -103,8 +103,10 @@ class ActionModule(FleetAction):
         elif isinstance(job, jobs.ListVms):
             assignment.result = _list_vms(self._prepare_job(assignment, task_vars), job)
         else:
-            task_result = self._collect(self._prepare_job(assignment, task_vars), job)
-            assignment.result = jobs.Result()
+            host = self._prepare_job(assignment, task_vars)
+            task_result = self._collect(host, job)
+            lists_neutron = isinstance(job, jobs.Round) and job.lists_neutron
+            assignment.result = jobs.Result(has_listed_neutron=lists_neutron and self._topology_reader().list_neutron_ahead(host))
         assignment.save()
         return task_result
 
@@ -135,8 +137,11 @@ class ActionModule(FleetAction):
             case jobs.RunTestCommand():
                 return self._run_test_command(host, job)
             case jobs.ReadTopology():
-                TopologyReader(self._record, playbook_named(self._run_info.playbook)).read(host, job.source)
+                self._topology_reader().read(host, job.source)
         return {}
+
+    def _topology_reader(self) -> TopologyReader:
+        return TopologyReader(self._record, playbook_named(self._run_info.playbook))
 
     def _transfer_files(self, job: jobs.Fetch | jobs.Store) -> jobs.Result:
         """Copy files between the controller and the shared directory midonet_handover, and return any error in the result."""

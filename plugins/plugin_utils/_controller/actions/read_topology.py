@@ -73,6 +73,13 @@ class TopologyReader:
             progress.reading_s += neutron_output.duration_ms / 1000
         progress.save(record)
 
+    def list_neutron_ahead(self, host: TaskHost) -> bool:
+        """List Neutron's objects before the first attempt, and return whether that was done. A silent host leaves it to that attempt."""
+        if host.options.replay or self._record.failed_to_respond(host.name):
+            return False
+        self._list_neutron(host.with_double_deadline(), user_queries=[])
+        return True
+
     def _replay_related_outputs(self, host: TaskHost, progress: topology_readers.Progress) -> None:
         """Copy the host's Neutron listing, and any snapshot read without a quorum, from the replayed record into the new one.
 

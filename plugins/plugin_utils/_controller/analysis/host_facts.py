@@ -16,6 +16,8 @@ from typing import Any, cast
 from msgspec.structs import asdict, replace
 
 from ....module_utils._host import facts
+from ....module_utils._host.agent.config import parse_host_id
+from ....module_utils._host.agent.facts import HOST_ID
 from ....module_utils._host.evidence import NOT_COLLECTED, Evidence
 from ....module_utils._host.overlay import flow_sample
 from ....module_utils._host.services.daemons import no_response_reason
@@ -73,7 +75,7 @@ def _with_sampled_sources(record: Record, topology: Topology) -> Topology:
         host_ids = {host_id for host_id, _interface in port_ids}
         sources = defaultdict(set)
         for host in samples:
-            host_id = (subsystem_of(record, host, "agent") or {}).get("host_id")
+            host_id = _host_id_of(record, host)
             for interface, source in _sampled_sources(record, host) if host_id in host_ids else ():
                 if port_id := port_ids.get((host_id, interface)):
                     sources[port_id].add(source)
@@ -82,6 +84,11 @@ def _with_sampled_sources(record: Record, topology: Topology) -> Topology:
     with record.files.keep_open("hosts"):
         samples = {host: key for host in record.hosts() if (key := record.evidence_cache_key(host, flow_sample.COMMAND))}
     return record.memo("topology with sampled sources", (_topology_key(record), samples), build)
+
+
+def _host_id_of(record: Record, host: str) -> str | None:
+    """Return a host's UUID in NSDB, without parsing its other output."""
+    return Evidence(record.outputs_in_file_of(host, HOST_ID), {}).read_optional(HOST_ID, parse_host_id)
 
 
 def _sampled_sources(record: Record, host: str) -> Iterator[tuple[str | None, VmAddress]]:

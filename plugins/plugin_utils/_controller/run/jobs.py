@@ -23,6 +23,7 @@ class Round(_Job):
     params: dict[str, Any] = {}
     tools: list[str] = []  # IDs of opt-in commands to run instead of the round's usual ones
     replaces_earlier: bool = False
+    lists_neutron: bool = False  # afterwards, for the snapshot of the topology that is taken next
 
 
 class AddToRound1(_Job):
@@ -96,6 +97,7 @@ class Result(Struct):
     vms: list[NovaVm] = []
     running: list[str] = []  # the UUIDs of those VMs that run
     has_all_vms: bool = False
+    has_listed_neutron: bool = False  # also if the listing failed, because another attempt would fail too
 
 
 class Counter(Struct, frozen=True):

@@ -131,25 +131,36 @@ class Progress(Struct):
             self.reading_s = seconds
 
 
-def plan(record: Record, available: Collection[str], collected_again: Collection[str] | None = None) -> list[Attempt]:
+def plan(
+    record: Record, available: Collection[str], collected_again: Collection[str] | None = None, has_listed_neutron: bool = False
+) -> list[Attempt]:
     """Return the attempts to read the topology, in order, and reset the progress in the record.
 
     Args:
         available: The hosts that this run may contact.
         collected_again: When the run repeats its collection (midonet_wait), the hosts that get new output. The previous snapshot is then
             deleted. None for the first collection.
+        has_listed_neutron: Whether Neutron's objects have been listed already, by the host that neutron_lister() returned.
 
     Raises:
         RecordError: The record cannot be written.
     """
     attempts = _attempts(record, available)
     api_readers = [attempt["host"] for attempt in attempts if attempt["source"] == "api"]
-    progress = Progress(wants_neutron=wants_neutron(record.run), ensemble=Ensemble(len(record.hosts_in("zookeeper"))))
+    progress = Progress(
+        wants_neutron=wants_neutron(record.run) and not has_listed_neutron, ensemble=Ensemble(len(record.hosts_in("zookeeper")))
+    )
     if collected_again is not None and attempts:
         _forget_snapshot(record, (*SNAPSHOT_COMMANDS, *API_DETAILS) if api_readers else SNAPSHOT_COMMANDS)
         progress.outdated = [host for host in api_readers if host not in collected_again]  # these must query the API afresh
     progress.save(record)
     return attempts
+
+
+def neutron_lister(record: Record, available: Collection[str]) -> str | None:
+    """Return the host of the first attempt, which lists Neutron's objects; None if the run does not need them."""
+    attempts = _attempts(record, available) if wants_neutron(record.run) else []
+    return attempts[0]["host"] if attempts else None
 
 
 def confirmation_attempts(record: Record, available: Collection[str], reads_part: bool = False) -> list[Attempt]:

@@ -9,6 +9,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import takewhile
 from typing import Any
 
+from msgspec.structs import replace
+
 from ...analysis.check_config import roles_of
 from ...analysis.host_facts import facts_of
 from ...fleet.agent.flows import MAX_FLOWS, sample_size
@@ -58,13 +60,19 @@ def _round_1_beside_topology(run: RunState) -> Iterator[Step]:
     """Read the topology while the compute and gateway hosts run round 1.
 
     The ZooKeeper, Cassandra and API hosts run round 1 beforehand, so that their statistics do not include our own requests.
+    Neutron is listed meanwhile: it has a database of its own, and Cassandra's tools keep that step waiting anyway.
     """
     jobs = round_1_jobs(run, run.hosts, addresses={})
-    servers_step = Step(_ROUND_1, {host: jobs.pop(host) for host in run.record.hosts_in(*SERVERS)}, counter=_progress_counter(1, run.hosts))
+    server_jobs = {host: jobs.pop(host) for host in run.record.hosts_in(*SERVERS)}
+    lister = topology_readers.neutron_lister(run.record, run.invocation.available)
+    if lister in server_jobs:
+        server_jobs[lister] = replace(server_jobs[lister], lists_neutron=True)
+    servers_step = Step(_ROUND_1, server_jobs, counter=_progress_counter(1, run.hosts))
     yield servers_step
     _record_errors(run, servers_step)
 
-    attempts = topology_readers.plan(run.record, run.invocation.available)
+    has_listed_neutron = any(result.has_listed_neutron for result in servers_step.results.values())
+    attempts = topology_readers.plan(run.record, run.invocation.available, has_listed_neutron=has_listed_neutron)
     # NSDB's root path must be known before a ZooKeeper server can read its files.
     root_attempts = list(takewhile(lambda attempt: attempt["source"] == "root", attempts))
     yield Step(_READ_TOPOLOGY, then=snapshot_jobs(root_attempts))
