@@ -12,6 +12,8 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from functools import partial
 from typing import Any
 
+from msgspec import Struct
+
 from .....module_utils._host.topology.nsdb_nodes import Node, Tree
 from ..model import ArpEntry, BrokenObject, Chain, MacEntry, PartialCatalog, PartialListing, RouterArpEntry, Rule, Topology, group_by
 from ..model.fields import Dialect
@@ -40,14 +42,30 @@ def path_part(node: Node, index: int) -> str:
     return require_type(str, node["at"][index] if index < len(node["at"]) else None)
 
 
+class LaterTopology(Struct, frozen=True):
+    """The topology from which an earlier one is rebuilt, and the UUIDs of the objects that were written in between."""
+
+    topology: Topology
+    written_ids: frozenset[str]
+
+    def unchanged_rules(self, chain_id: str, rule_ids: list[str]) -> list[Rule] | None:
+        """Return a chain's decoded rules, or None if the chain or one of these rules was written, or cannot be decoded."""
+        chain = self.topology.chains.get(chain_id)
+        if chain is None or not self.written_ids.isdisjoint((chain_id, *rule_ids)):
+            return None
+        return chain.rules.known if chain.rules.is_whole else None
+
+
 class NodeSource:
     """A loader that fills a topology from a ZooKeeper snapshot. Malformed nodes are skipped and recorded in `topology.broken`."""
 
     dialect: Dialect
 
-    def __init__(self, tree: Tree, topology: Topology) -> None:
+    def __init__(self, tree: Tree, topology: Topology, later: LaterTopology | None = None) -> None:
+        """Prepare to fill a topology. If the snapshot was rewound from a `later` one, they share the rules of unchanged chains."""
         self.tree = tree
         self.topology = topology
+        self._later = later
         self.rule_decoder = RuleDecoder(self.dialect)
         self._by_uuid: dict[str, dict[str, Node]] = {}
 
@@ -206,6 +224,9 @@ class NodeSource:
 
     def fill_rules(self, chain: Chain, rule_ids: list[str]) -> None:
         """Decode the rules with these UUIDs into a chain, in order. The chain's rules stay unread if any is missing from the snapshot."""
+        if self._later and (unchanged := self._later.unchanged_rules(chain.id, rule_ids)):
+            chain.rules.fill(unchanged)
+            return
         nodes = self.referenced_nodes("Chain", chain.id, "Rule", rule_ids)
         if nodes is None:
             return

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import weakref
 import zlib
 from collections.abc import Iterator
 from functools import cache
@@ -18,7 +19,7 @@ from ..model.port_roles import assign_roles
 from ..model.releases import SINCE_5, UP_TO_2015
 from . import undo_log
 from .decoding import Malformed
-from .nodes import uuid_of
+from .nodes import LaterTopology, NodeSource, uuid_of
 from .nsdb_legacy import LegacySource
 from .nsdb_v5 import V5Source
 
@@ -73,11 +74,12 @@ def last_known(text: str) -> Topology | None:
     return topology
 
 
-def _build_topology(tree: nsdb_nodes.Tree, text: str = "") -> Topology:
+def _build_topology(tree: nsdb_nodes.Tree, text: str = "", later: LaterTopology | None = None) -> Topology:
     """Build a topology from a parsed ZooKeeper snapshot, including its recent changes and, if no node is missing, its history.
 
     Args:
         text: The output from which `tree` was parsed. It is needed only if the tree has a history.
+        later: The topology from whose snapshot `tree` was rewound.
     """
     snapshot_info = _snapshot_info(tree)
     topology = Topology(Origin("nsdb", snapshot_info), changing=frozenset(tree.changing_ids), is_partial_read=bool(tree.partial_scope))
@@ -92,32 +94,41 @@ def _build_topology(tree: nsdb_nodes.Tree, text: str = "") -> Topology:
     topology.broken += _undecodable(tree)
     topology.origin.is_legacy_nsdb = tree.generation == "legacy"
     topology.agents = UP_TO_2015 if topology.origin.is_legacy_nsdb else SINCE_5
-    source_class = _LOADERS_BY_LAYOUT[str(tree.generation)]
-    source_class(tree, topology).read_all()
-    topology.history = None if snapshot_info.unread else _build_history(tree, text, topology)
+    source = _LOADERS_BY_LAYOUT[str(tree.generation)](tree, topology, later)
+    source.read_all()
+    topology.history = None if snapshot_info.unread else _build_history(source, text)
     return topology
 
 
-def _build_history(tree: nsdb_nodes.Tree, text: str, topology: Topology) -> History[Topology] | None:
+def _build_history(loader: NodeSource, text: str) -> History[Topology] | None:
     """Build a topology's history from the snapshot's undo log, or return None if there is no usable log.
 
     Args:
-        text: The output from which `tree` was parsed. It is parsed again when an earlier topology is first requested.
+        loader: The source that has filled the topology. It lives, with its nodes, until all rules have been decoded.
+        text: The output from which its nodes were parsed. It is parsed again if an earlier topology is requested after that.
     """
+    tree, topology, weak_loader = loader.tree, loader.topology, weakref.ref(loader)
     parsed_history = undo_log.transactions(tree)
     if parsed_history is None:
         return None
     span, transactions = parsed_history
     # The parsed nodes take hundreds of megabytes, and few runs need an earlier topology. Keep only the compressed text.
     compressed_text = zlib.compress(text.encode("utf-8", "surrogatepass"), zlib.Z_BEST_SPEED)
-    current_tree = cache(lambda: nsdb_nodes.parse(zlib.decompress(compressed_text).decode("utf-8", "surrogatepass")).data)
     source_class = _LOADERS_BY_LAYOUT[str(tree.generation)]
     empty_tree = tree._replace(nodes={}, node_counts=dict.fromkeys(tree.node_counts, 0))
     source = source_class(empty_tree, topology)  # only decodes single rules, so it needs no nodes
 
+    @cache
+    def current_tree() -> nsdb_nodes.Tree:
+        if alive := weak_loader():
+            return alive.tree
+        return nsdb_nodes.parse(zlib.decompress(compressed_text).decode("utf-8", "surrogatepass")).data
+
     def topology_before(zxid: int) -> Topology:
         """Build the topology as it was just before the transaction with this zxid."""
-        earlier = _build_topology(undo_log.rewound(current_tree(), transactions, zxid))
+        writes = (write for transaction in transactions if transaction.zxid >= zxid for write in transaction.writes)
+        later = LaterTopology(topology, frozenset(uuid_of(write.node) for write in writes))
+        earlier = _build_topology(undo_log.rewound(current_tree(), transactions, zxid), later=later)
         earlier.assign_owners()
         assign_roles(earlier)
         earlier.directory = topology.directory

@@ -50,7 +50,7 @@ from ..model.fields import ip_address, mac_address
 from ..model.kinds import KindCatalog
 from . import neutron
 from .decoding import Malformed, decode, list_in, require_type
-from .nodes import NodeSource, fill_well_formed, path_part, uuid_of
+from .nodes import LaterTopology, NodeSource, fill_well_formed, path_part, uuid_of
 from .rules import raw_condition_fields
 
 _STATE_KINDS = ("HostAlive", "HostState", "PortActive", "BgpStatus", "MemberStatus", "ContainerStatus")
@@ -77,9 +77,9 @@ class V5Source(NodeSource):
 
     dialect = "v5"
 
-    def __init__(self, tree: Tree, topology: Topology) -> None:
+    def __init__(self, tree: Tree, topology: Topology, later: LaterTopology | None = None) -> None:
         """Index the runtime state nodes by (kind, UUID of the reporting host, UUID of the object)."""
-        super().__init__(tree, topology)
+        super().__init__(tree, topology, later)
         self._states = {(kind, uuid_of(node), _described_object_id(node)): node for kind in _STATE_KINDS for node in self.nodes(kind)}
         self._route_ids: dict[str, list[str]] = {}  # by the router or port that lists them
 
