@@ -92,6 +92,14 @@ def test_an_exception_leaves_out_only_what_it_names():
     assert result(*only_web, except_from="web1").text.startswith("web2 reaches db1 on tcp/5432")
 
 
+def test_a_floating_ip_that_leads_to_the_wrong_vm_is_not_blocked():
+    topology = editable_topology("cloud-healthy")
+    assert states(topology, "internet", "203.0.113.22", "tcp/80") == ("holds", "broken")
+    for dnat in (entry for entry in topology.rules.known if entry.type == "dnat" and entry.targets == ["10.0.1.12"]):
+        dnat.nat_targets = [msgspec.structs.replace(dnat.nat_targets[0], first_address="10.0.1.11", last_address="10.0.1.11")]
+    assert states(topology, "internet", "203.0.113.22", "tcp/80") == ("broken", "broken")
+
+
 def test_a_stopped_or_shelved_vm_neither_fails_reaches_nor_satisfies_blocked():
     topology = editable_topology("nova-ordinary-states")
     for vm in ("globex/b1", "d48dc9b8-4453-40e7-a0c1-f63ff1b5d943"):

@@ -6,9 +6,11 @@ from __future__ import annotations
 
 import json
 import re
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import reachability_info
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import host_facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import Matrix, build_matrix
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
@@ -17,7 +19,7 @@ from tests.support import strict
 from tests.support.clouds import hand_built_cases
 from tests.support.clouds.compare_cases import has_address
 from tests.support.clouds.hand_built_cases import ExpectedFindings, HandBuiltCase, Question
-from tests.support.clouds.known_clouds import real_topology
+from tests.support.clouds.known_clouds import editable_topology, real_topology
 from tests.support.clouds.real_neutron import ask_reachability
 
 EXTERNAL_ADDRESS = "192.0.2.200"  # stands for "external" in the matrix
@@ -115,3 +117,11 @@ def test_a_trace_from_an_idle_vm_needs_its_address_from_the_user(source, verdict
 def test_the_bare_address_of_an_idle_vm_is_refused_with_the_taps_that_may_have_it():
     with pytest.raises(reachability_info.UserError, match="it may be the one on tap-web1 and tap-web2"):
         ask_reachability(real_topology("static-healthy-idle"), "10.40.1.11", "10.40.2.11@tap-db1", "tcp/22")
+
+
+def test_learning_an_address_parses_no_other_evidence_than_the_flows(monkeypatch):
+    subsystem_of = Mock(wraps=host_facts.subsystem_of)
+    monkeypatch.setattr(host_facts, "subsystem_of", subsystem_of)
+    topology = editable_topology("static-healthy-pings")
+    assert topology.reported_addresses
+    assert {call.args[2] for call in subsystem_of.call_args_list} == {"datapath", "flow_sample"}

@@ -18,6 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import events
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.history import Since, Transaction, Write
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources.nodes import LaterTopology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import topology_history
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic
@@ -205,3 +206,15 @@ def test_a_change_is_not_blamed_because_the_problem_mentions_the_address_in_its_
     topology.history = replace(topology.history, transactions=[disabling("Port", port, second=1), disabling("Network", bridge, second=2)])
     assert events.likeliest_change(topology, [port]).former.startswith("port 10.0.1.11")
     assert events.likeliest_change(topology, [port, bridge], problem="10.0.1.11 is cut off").owner.id == bridge
+
+
+def test_an_earlier_topology_shares_only_the_rules_that_have_not_changed(monkeypatch):
+    def rules_of(topology) -> dict:
+        return {rule.id: repr(rule) for rule in topology.rules.known}
+
+    shared = HistoryWindow(ten_cuts.load(), at(START))
+    earlier, later = set(shared.at_start.rules.known), set(shared.now.rules.known)
+    assert len(earlier & later) > len(earlier - later) > 0
+
+    monkeypatch.setattr(LaterTopology, "unchanged_rules", lambda *_arguments: None)
+    assert rules_of(shared.at_start) == rules_of(HistoryWindow(ten_cuts.load(), at(START)).at_start)

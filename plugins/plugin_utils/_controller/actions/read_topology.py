@@ -161,8 +161,7 @@ class TopologyReader:
         if source == "part" and not user_queries:
             return
         commands = [
-            nsdb_partial_read.restrict_to_queries(command, user_queries, listed)
-            for command in host.commands(topology_readers.NSDB_COMMAND)
+            nsdb_partial_read.restrict_to_queries(command, user_queries, listed) for command in host.commands(topology_readers.NSDB_COMMAND)
         ]
         outputs = host.add_to_round_1(self._record, host.run(commands)) if commands else ()
         # A confirmation round, which sets progress.part, decides for itself whether its part was enough.

@@ -203,7 +203,7 @@ class ConnectionSets:
         yield from self._gaps_of_outside(sources, destinations)
         space = self._space
         receivers_by_clients: dict[Connections, set[str]] = defaultdict(set)
-        for receiver in (self._receiver_of(port) for member in destinations.members for port in member):
+        for receiver in (self._forbidden_receiver_of(port) for member in destinations.members for port in member):
             receivers_by_clients[self.external_addresses(sources, receiver, space.client, must_reach=False)].add(receiver)
         pairs = space.union(clients & space.receiver.within(frozenset(receivers)) for clients, receivers in receivers_by_clients.items())
         yield from (Demand(edge, pairs & forbidden) for edge in self._topology.uplinks)
@@ -214,8 +214,13 @@ class ConnectionSets:
         whole_ports = [port for port in ports if not _named_address(port)]
         addresses = [address for port in whole_ports for address in self._addresses_of(port)]
         receivers = self._space.receiver.within(frozenset(port["port"] for port in whole_ports))
-        at_one_address = (self.to_target(Target(_named_address(port), self._receiver_of(port))) for port in ports if _named_address(port))
+        targets = (Target(_named_address(port), self._forbidden_receiver_of(port)) for port in ports if _named_address(port))
+        at_one_address = map(self.to_target, targets)
         return (self._translations.leading_to(addresses, wanted) & receivers) | (self._space.union(at_one_address) & wanted)
+
+    def _forbidden_receiver_of(self, port: ResolvedEndpoint) -> str:
+        """Return who must not get the connections to an endpoint. A floating IP is open even if it leads to the wrong VM."""
+        return ANYBODY if _named_address(port) in port["floating"] else self._receiver_of(port)
 
     def _addresses_of(self, port: ResolvedEndpoint) -> list[str]:
         """Return a VM's own addresses and those that it may take over. One that may use every address is a router, and not their owner."""
@@ -228,7 +233,8 @@ class ConnectionSets:
         return Translations(self._topology, self._space)
 
     def _to_itself(self, vm: Member) -> Connections:
-        return self._space.union(self._space.receiver.equal_to(port["port"]) for port in vm)
+        own_floating = (self.to_target(Target(address, ANYBODY)) for port in vm for address in filter(is_ipv4, port["floating"]))
+        return self._space.union([*own_floating, *(self._space.receiver.equal_to(port["port"]) for port in vm)])
 
     # External hosts
 

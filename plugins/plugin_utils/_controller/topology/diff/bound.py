@@ -18,7 +18,7 @@ from msgspec import Struct
 from ...network.endpoint import Endpoint
 from ...network.ip import MalformedAddress, is_ipv4, networks_between, overlap, parse_network
 from ..matrix.symbolic_cloud import SymbolicCloud
-from ..model import Bridge, NotSimulated, Route
+from ..model import Bridge, MacEntry, NotSimulated, Route, Topology
 from ..running_vms import RunningVm
 from ..simulation.bridge import claimed_addresses
 from ..symbolic.translations import Translations
@@ -139,10 +139,7 @@ class _Islands:
         for topology in self._topologies if islands else ():
             if any(self._is_on(container.port_id, islands) for container in topology.containers.values() if container.tunnels):
                 raise Unbounded("a VPN")
-            entries = (
-                entry for entry in topology.mac_entries.known if entry.bridge_id not in islands and self._is_on(entry.port_id, islands)
-            )
-            if any((port := topology.ports.get(entry.port_id)) and port.device_id != entry.bridge_id for entry in entries):
+            if any(self._is_on(entry.port_id, islands) for entry in _foreign_mac_entries(topology) if entry.bridge_id not in islands):
                 raise Unbounded("a MAC entry for a port of another device")
         peers = (port.peer for _cloud, bridge in self._transit_bridges for port in bridge.ports.all() if port.peer)
         if any(peer.kind != "router" and peer.device_id in islands for peer in peers):
@@ -188,6 +185,14 @@ class _Islands:
     @cached_property
     def _translations(self) -> list[Translations]:
         return [Translations(cloud.topology, cloud.space) for cloud in self._clouds]
+
+
+def _foreign_mac_entries(topology: Topology) -> Iterator[MacEntry]:
+    """Yield the entries of bridges' MAC tables whose port belongs to another device."""
+    for entry in topology.mac_entries.known:
+        port = topology.ports.get(entry.port_id)
+        if port and port.device_id != entry.bridge_id:
+            yield entry
 
 
 def _macs_of_machines(cloud: SymbolicCloud, bridge: Bridge) -> Iterator[str]:
