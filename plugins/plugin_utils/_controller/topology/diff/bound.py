@@ -18,7 +18,7 @@ from msgspec import Struct
 from ...network.endpoint import Endpoint
 from ...network.ip import MalformedAddress, is_ipv4, networks_between, overlap, parse_network
 from ..matrix.symbolic_cloud import SymbolicCloud
-from ..model import Bridge, MacEntry, NotSimulated, Route, Topology
+from ..model import Bridge, NotSimulated, Route, Topology
 from ..running_vms import RunningVm
 from ..simulation.bridge import claimed_addresses
 from ..symbolic.translations import Translations
@@ -139,11 +139,11 @@ class _Islands:
         for topology in self._topologies if islands else ():
             if any(self._is_on(container.port_id, islands) for container in topology.containers.values() if container.tunnels):
                 raise Unbounded("a VPN")
-            if any(self._is_on(entry.port_id, islands) for entry in _foreign_mac_entries(topology) if entry.bridge_id not in islands):
+            if _has_foreign_mac_entry(topology):
                 raise Unbounded("a MAC entry for a port of another device")
         peers = (port.peer for _cloud, bridge in self._transit_bridges for port in bridge.ports.all() if port.peer)
-        if any(peer.kind != "router" and peer.device_id in islands for peer in peers):
-            raise Unbounded("a link between bridges")
+        if islands and any(peer.kind != "router" for peer in peers):
+            raise Unbounded("a bridge that is linked to an external network")
 
     def _is_on(self, port_id: str | None, islands: set[str]) -> bool:
         return not islands.isdisjoint(self._devices_by_port.get(port_id or "", ()))
@@ -187,12 +187,10 @@ class _Islands:
         return [Translations(cloud.topology, cloud.space) for cloud in self._clouds]
 
 
-def _foreign_mac_entries(topology: Topology) -> Iterator[MacEntry]:
-    """Yield the entries of bridges' MAC tables whose port belongs to another device."""
-    for entry in topology.mac_entries.known:
-        port = topology.ports.get(entry.port_id)
-        if port and port.device_id != entry.bridge_id:
-            yield entry
+def _has_foreign_mac_entry(topology: Topology) -> bool:
+    """Return whether a bridge's MAC table names a port of another device, so that frames bypass the links."""
+    entries = ((entry, topology.ports.get(entry.port_id)) for entry in topology.mac_entries.known)
+    return any(port and port.device_id != entry.bridge_id for entry, port in entries)
 
 
 def _macs_of_machines(cloud: SymbolicCloud, bridge: Bridge) -> Iterator[str]:

@@ -108,10 +108,13 @@ class Topology(Services, eq=False, dict=True):
             port.peer = self.ports.get(port.peer_id or "")
         if not self.ports.was_read:
             return
-        ports_by_device = group_by(self.ports.values(), lambda port: port.device_id)
+        # Of two ports that may answer for an address, the first is simulated. That must not depend on the order of a listing.
+        in_order = sorted(self.ports.values(), key=lambda port: port.id)
+        ports_by_device = group_by(in_order, lambda port: port.device_id)
         for device in (*self.bridges.with_stubs(), *self.routers.with_stubs()):
             device.ports.fill(ports_by_device.get(device.id, ()), self.ports.is_whole)
-        router_ports_by_bridge = group_by(self.router_ports, lambda port: port.peer.device_id if port.peer else None)
+        router_ports = (port for port in in_order if port.kind == "router")
+        router_ports_by_bridge = group_by(router_ports, lambda port: port.peer.device_id if port.peer else None)
         for bridge in self.bridges.with_stubs():
             bridge.router_ports.fill(router_ports_by_bridge.get(bridge.id, ()), self.ports.is_whole)
 

@@ -202,7 +202,7 @@ class ResolvedMac(Piecewise):
         self.answered = table.space.union(by_mac.values())
 
     def forwarded_to(self, port: Port) -> Connections:
-        """Return the connections that the bridge sends out of this port. Raises NotSimulated."""
+        """Return the connections that the bridge sends out of this port."""
         return self._by_port.get(port, self.table.space.nothing)
 
     @cached_property
@@ -213,6 +213,11 @@ class ResolvedMac(Piecewise):
         """
         by_port = defaultdict(list)
         for connections, _address, neighbour in self.table.neighbours(self.address):
-            out_port = neighbour.answering_port or self.table.port_of(neighbour.mac) or self.table.bound_ports_by_mac.get(neighbour.mac)
-            by_port[out_port].append(connections)
+            by_port[self._port_of(neighbour)].append(connections)
         return {port: self.table.space.union(sets) for port, sets in by_port.items()}
+
+    def _port_of(self, neighbour: Neighbour) -> Port | None:
+        try:
+            return neighbour.answering_port or self.table.port_of(neighbour.mac) or self.table.bound_ports_by_mac.get(neighbour.mac)
+        except NotSimulated:  # the bridge meets this error again, and then only for this neighbour's connections
+            return None

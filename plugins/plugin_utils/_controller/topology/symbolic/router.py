@@ -64,16 +64,18 @@ def _balance(leg: Leg, balancer_id: str, flow: Flow) -> tuple[list[Flow], Flow]:
     context = leg.context
     space = leg.space
     state = flow.state
-    balanced = []
+    balanced: list[Flow] = []
+
+    def send_to_members(pool_id: str, to_vip: Flow) -> None:
+        members = sorted(context.members(pool_id), key=lambda member: member.id)
+        for member, to_member in context.explore_options(to_vip, members):
+            balanced.append(nat.apply_dynamic_dnat(context, balancer_id, to_member, Socket(str(member.address), member.port)))
+
     for vip in context.vips(balancer_id):
         to_address = having(space, state.destination, Prefix(str(vip.address)))
         to_vip = flow.only(to_address & space.protocol.equal_to(TCP) & state.destination_port.equal_to(vip.port))
         flow = flow.without(to_vip.connections)
-        if not to_vip:
-            continue
-        members = sorted(context.members(str(vip.pool_id)), key=lambda member: member.id)
-        for member, to_member in context.explore_options(to_vip, members):
-            balanced.append(nat.apply_dynamic_dnat(context, balancer_id, to_member, Socket(str(member.address), member.port)))
+        leg.attempt(send_to_members, str(vip.pool_id), to_vip)
     return balanced, flow
 
 
