@@ -74,6 +74,7 @@ checks:
       - checks: [connectivity.gateway.outside]
         join: all
         because: The test packets for external hosts, and their replies, pass through the gateways.
+      - {through: [no_way_out], from_warning: false, because: The edge router has no route to external hosts.}
 
   - id: bgp.uplink.forwarding
     asserts: A host that is the next hop of a virtual router has a route to it, and forwards its packets.
@@ -750,6 +751,7 @@ checks:
       - checks: [bgp.routes.default]
         join: peer
         because: The default route is among the prefixes that the peer does not announce.
+      - {through: [no_way_out], from_warning: false, because: The edge router has no route to external hosts.}
 
   - id: bgp.routes.advertised
     asserts: The daemon announces the networks listed in NSDB, including floating IP ranges.

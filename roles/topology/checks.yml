@@ -35,6 +35,7 @@ checks:
       - checks: [bgp.session, bgp.routes.advertised]
         join: port
         because: A disabled router does not run BGP.
+      - {through: [stopped_connection], because: The same object stops the expected connection.}
 
   - id: topology.router.bgp
     asserts: An edge router that needs BGP for its default route has both an AS number and a peer.
@@ -71,6 +72,7 @@ checks:
         join: all
         because: The edge router has no route to external hosts.
         when: [{match: key}, {effect: function, in: [outside]}]
+      - {through: [stopped_connection], because: The same object stops the expected connection.}
 
   - id: topology.router.routes
     asserts: The default route that a router's gateways have learned is in NSDB.
@@ -94,6 +96,8 @@ checks:
       impact: gateway
     causes:
       other_hosts: learnt_by
+    explains:
+      - {through: [stopped_connection], because: The same object stops the expected connection.}
 
   - id: topology.port.admin
     asserts: A router port that is bound to a host is up.
@@ -123,6 +127,7 @@ checks:
       - checks: [bgp.uplink.plugged, agent.bindings.port_active]
         join: port
         because: A disabled port is inactive.
+      - {through: [stopped_connection], because: The same object stops the expected connection.}
 
   - id: topology.port.vm_admin
     asserts: The port of a running VM is administratively up.
@@ -144,6 +149,8 @@ checks:
       breaks: [tunnels, connections, outside, dhcp, metadata]
       proof: {module: 'topology_info -a port={key}', look_for: admin_up is false, output: topology.rest, line: '{key}'}
       volatile: [changed]
+    explains:
+      - {through: [stopped_connection], because: The same object stops the expected connection.}
 
   - id: topology.port.bound
     asserts: Each VM's port is bound to the host that the VM runs on.
@@ -213,6 +220,8 @@ checks:
       breaks: [connections]
       volatile: [changed, kind]
       proof: {output: topology.rules, line: jumpChainId}
+    explains:
+      - {through: [stopped_connection], because: The same object stops the expected connection.}
 
   - id: topology.translation
     asserts: MidoNet has the rules, address groups, NAT rules, routes, router interfaces and DHCP entries that Neutron asked for, and no others.
@@ -243,6 +252,14 @@ checks:
         join: all
         because: The route that MidoNet lacks is the one to the tunnel address.
         when: [{match: fix}]
+      - through: [stopped_connection]
+        from_warning: false
+        because: MidoNet lacks what would let the expected connection pass.
+        when: [{cause: kind, in: [not_made]}]
+      - checks: [topology.expectations]
+        join: all
+        because: MidoNet lets more pass than Neutron allows.
+        when: [{match: key}, {effect: expect, in: [blocked]}, {cause: kind, in: [too_open]}]
 
   - id: topology.sg.leftovers
     asserts: The address lists of security groups have no addresses of deleted ports.
@@ -294,6 +311,7 @@ checks:
         join: all
         because: The virtual topology provides no external connectivity.
         when: [{cause: function, in: [outside]}]
+      - {through: [stopped_connection], because: The same object stops the expected connection.}
 
   - id: topology.expectations
     asserts: The virtual topology allows the connections that midonet_expectations requires, and none that it forbids.
@@ -319,29 +337,6 @@ checks:
       volatile: [key, objects, decided_by, changed]
     causes:
       split_by: name
-    explained_by:
-      - checks: [topology.sg.chains, topology.promises, topology.router.state, topology.router.bgp, topology.router.routes, topology.port.admin,
-                 topology.port.vm_admin, topology.disabled, topology.dead_ends]
-        join: all
-        from_warning: true
-        because: The same object stops the expected connection.
-        when: [{match: key}, {effect: expect, in: [reaches]}]
-      - checks: [topology.sync]
-        join: all
-        because: MidoNet does not have the deciding object as Neutron has it.
-        when: [{match: objects}]
-      - checks: [bgp.prefixes, bgp.uplink.plugged]
-        join: all
-        because: The edge router has no route to external hosts.
-        when: [{effect: is_decided_at_edge, in: [true]}, {effect: expect, in: [reaches]}]
-      - checks: [topology.translation]
-        join: all
-        because: MidoNet lacks what would let the expected connection pass.
-        when: [{match: key}, {effect: expect, in: [reaches]}, {cause: kind, in: [not_made]}]
-      - checks: [topology.translation]
-        join: all
-        because: MidoNet lets more pass than Neutron allows.
-        when: [{match: key}, {effect: expect, in: [blocked]}, {cause: kind, in: [too_open]}]
 
   - id: topology.disabled
     asserts: The routers, networks, firewalls and DHCP that running VMs use are enabled.
@@ -359,6 +354,8 @@ checks:
       label: disabled routers and networks
       volatile: [changed, kind]
       proof: {output: topology.rest, line: '{key}'}
+    explains:
+      - {through: [stopped_connection], because: The same object stops the expected connection.}
 
   - id: topology.dead_ends
     asserts: The next hops of routers and of DHCP's routes exist, and so do the members of load balancers and the bindings of trunks.
@@ -376,6 +373,8 @@ checks:
       label: routes that lead nowhere
       volatile: [changed, kind]
       proof: {output: topology.rules, line: '{key}'}
+    explains:
+      - {through: [stopped_connection], because: The same object stops the expected connection.}
 
   - id: topology.containers
     asserts: The containers of load balancers and VPNs have a host.
@@ -586,6 +585,10 @@ checks:
       - checks: [topology.port.vm_admin]
         join: port
         because: MidoNet missed the update that enabled the port.
+      - checks: [topology.expectations]
+        join: all
+        because: MidoNet does not have the deciding object as Neutron has it.
+        when: [{match: objects}]
 
   - id: topology.test.left
     asserts: No connectivity test has left its objects in MidoNet.

@@ -86,9 +86,12 @@ def lose_chain_on_public_network(mutator):
 
 
 def list_missing_port(mutator):
-    hub = gateways(mutator)[0].peer.device
+    """Send the frames for the victim's floating IPs to a port that does not exist."""
+    victim, _culprit = gateways(mutator)
+    hub = victim.peer.device
     hub.mac_table.known.append(MacEntry(hub.id, "02:00:00:00:00:01", NO_OBJECT))
-    hub.arp_table.known.append(ArpEntry(hub.id, "198.18.200.1", "02:00:00:00:00:01"))
+    entries = hub.arp_table.known
+    entries += [ArpEntry(hub.id, entry.address, "02:00:00:00:00:01") for entry in entries if entry.mac == victim.mac]
 
 
 @pytest.mark.parametrize(

@@ -7,6 +7,7 @@ from __future__ import annotations
 import dataclasses
 from typing import Any, Literal
 
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.expectations import file
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding, Status
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import Strict
 from msgspec import UNSET, UnsetType
@@ -64,6 +65,7 @@ class Case(Strict, frozen=True, kw_only=True):
     host_states: dict[str, str | None] = {}  # hosts that returned no output, and the state of the collection from each
     clocks: dict[str, dict[str, float]] = {}  # by host: the skew that the controller measured; {} if it measured none
     status_in_nova: str = ""  # of every VM; by default, Nova was not queried
+    expectations: list[file.Expectation] = []  # the entries of midonet_expectations
     edits: list[CaseEdit | list[CaseEdit]] = []  # an inner list lets several edits share one YAML anchor
     expect: Expectation
 

@@ -4,11 +4,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.expectations.file import Expectation
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.expectations.verifier import verify
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.nova_vms import NovaState
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import loading
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
@@ -33,10 +35,12 @@ def fleet_facts(hosts: Iterable[Any]) -> dict[str, Any]:
     return fleet.build(hosts, topology_of(hosts))
 
 
-def fleet_views(hosts: Iterable[Any], status_in_nova: str = "") -> fleet.FleetFacts:
-    """Return the fleet facts in the form that checks read, optionally with one status in Nova for all VMs."""
+def fleet_views(hosts: Iterable[Any], status_in_nova: str = "", expectations: Sequence[Expectation] = ()) -> fleet.FleetFacts:
+    """Return the fleet facts in the form that checks read, optionally with one status in Nova for all VMs, and with expectations."""
     hosts = list(hosts)
     topology = topology_of(hosts)
     if status_in_nova:
         topology.directory.states = {port.server: NovaState(status_in_nova) for port in topology.ports.values() if port.server}
-    return fleet.FleetFacts(map(fleet.Host, hosts), topology)
+    return fleet.FleetFacts(
+        map(fleet.Host, hosts), topology, expectation_verifier=lambda: verify(topology, expectations) if expectations else []
+    )

@@ -5,12 +5,13 @@
 from __future__ import annotations
 
 import copy
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from functools import cache
 from typing import Any
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import collection_checks
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.expectations.file import Expectation
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding
 from simulator import healthy
 
@@ -43,7 +44,9 @@ def hosts_with(changed: Mapping[str, tuple[healthy.Evidence, dict[str, Any]]]) -
     return healthy_hosts() | {name: CollectedHost(*evidence) for name, evidence in changed.items()}
 
 
-def evaluate(check_ids: Iterable[str], hosts: Hosts, status_in_nova: str = "") -> list[Finding]:
+def evaluate(check_ids: Iterable[str], hosts: Hosts, status_in_nova: str = "", expectations: Sequence[Expectation] = ()) -> list[Finding]:
     """Return the findings of these checks, with the default thresholds."""
     facts = list(hosts.values())
-    return checks.evaluate([CHECKS[check_id] for check_id in check_ids], facts, fleet_views(facts, status_in_nova), THRESHOLDS)
+    return checks.evaluate(
+        [CHECKS[check_id] for check_id in check_ids], facts, fleet_views(facts, status_in_nova, expectations), THRESHOLDS
+    )

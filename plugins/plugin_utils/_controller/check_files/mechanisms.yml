@@ -101,3 +101,13 @@ no_descriptors:
   - checks: *service_logs
     join: same
     when: [{effect: signature, in: [out_of_files]}]
+# A virtual object drops connections that the operator expects to work.
+stopped_connection:
+  - checks: [topology.expectations]
+    join: all
+    when: [{match: key}, &must_reach {effect: expect, in: [reaches]}]
+# An edge router cannot send to external hosts.
+no_way_out:
+  - checks: [topology.expectations]
+    join: all
+    when: [{effect: is_decided_at_edge, in: [true]}, *must_reach]

@@ -3372,6 +3372,16 @@
     - {hosts: [a1], command: topology.rest, failure: timeout}
   expect: {status: unknown, host: fleet}
 
+- check: topology.expectations
+  expectations: [{name: ssh, from: 10.9.0.13, to: 10.9.0.12, service: tcp/22, expect: reaches}]
+  expect: {status: info, host: fleet, name: ssh}
+- check: topology.expectations
+  expectations: [{name: no ssh, from: 10.9.0.13, to: 10.9.0.12, service: tcp/22, expect: blocked}]
+  expect: {status: fail, host: fleet, says: is broken in the simulation}
+- check: topology.expectations
+  expectations: [{name: typo, from: 10.9.0.13, to: nobody, expect: blocked}]
+  expect: {status: unknown, host: fleet, says: was not verified}
+
 - check: topology.sg.leftovers
   topology_from: api
   edits:

@@ -42,7 +42,7 @@ def healthy_findings() -> list[Finding]:
 @pytest.mark.parametrize("case", CASES, ids=str)
 def test_a_check_finds_what_its_case_expects(case: Case) -> None:
     expect = case.expect
-    findings = evaluate([case.check], hosts_with(case.changed_hosts()), case.status_in_nova)
+    findings = evaluate([case.check], hosts_with(case.changed_hosts()), case.status_in_nova, case.expectations)
 
     of_subject = list(filter(expect.is_about, findings))
     matching = [finding for finding in of_subject if finding.status == expect.status]

@@ -43,7 +43,10 @@ def test_python_code_names_no_check_outside_the_report_role() -> None:
         file = str(path.relative_to(CONTROLLER))
         if not file.startswith(OF_TRACES):
             named.update((file, text) for text in re.findall(r'"([a-z]+\.[a-z_.]+)"', path.read_text()) if names_checks(text))
-    assert named == {("report/tables.py", "cassandra.ring")}  # the fact of that name
+    assert named == {
+        ("report/tables.py", "cassandra.ring"),  # the fact of that name
+        ("model.py", "topology.expectations"),  # like the checks of the report role, it belongs to an option of the run
+    }
 
 
 def test_the_guides_explain_every_key_of_a_check() -> None:

@@ -47,7 +47,7 @@ def test_a_flood_reaches_all_other_bound_ports_and_no_router(cloud, mac):
     cloud.add_port("third", "front", host_id="compute2", interface="tap3")
     cloud.add_port("unbound", "front")
     outcome = cloud.send("web", switched(destination_mac=mac))
-    assert [termination.port for termination in outcome.terminations] == receivers(outcome) == ["web2", "third"]
+    assert [termination.port for termination in outcome.terminations] == receivers(outcome) == ["third", "web2"]
     assert StepKind.FLOOD in [step.kind for step in outcome.steps]
 
 
@@ -57,12 +57,12 @@ def test_multicast_is_flooded_without_the_mac_table(cloud):
 
 
 def test_each_copy_of_a_flood_passes_its_own_ports_chain(cloud):
-    """The chain of web2 rewrites its copy and drops it. The copy for third keeps its destination."""
-    cloud.add_port("third", "front", host_id="compute2", interface="tap3")
+    """The chain of web2 rewrites its copy and drops it. The copy for web3 keeps its destination."""
+    cloud.add_port("web3", "front", host_id="compute2", interface="tap3")
     cloud.filter_out("web2", rule("dnat", targets=[DB], target_ports=[[0, 0]], action="continue"), rule("drop"))
     outcome = cloud.send("web", switched(destination_mac=BROADCAST_MAC))
     assert [termination.disposition for termination in outcome.terminations] == [Disposition.DROPPED, Disposition.DELIVERED]
-    assert (outcome.disposition, delivered(outcome, "third").destination) == (Disposition.DELIVERED, WEB2)
+    assert (outcome.disposition, delivered(outcome, "web3").destination) == (Disposition.DELIVERED, WEB2)
 
 
 def test_a_flood_without_another_port_is_dropped(cloud):
