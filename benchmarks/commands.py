@@ -234,7 +234,7 @@ def benchmark_playbook(cloud: AnyCloud, playbook: str, builds: Sequence[Build], 
         cells = [f"{floor[label]:.1f}" if label in floor else "", *(f"{median:.1f}" for median in medians)]
         if len(builds) == 2:
             cells.append(f"{medians[0] / medians[1]:.2f}")
-        print_row(f"  {playbook:<21}{label}", cells)
+        print_row(f"  {playbook:<24}{label}", cells)
 
     results = {(run.exit_code, run.causes): build.name for build in builds for run in runs[build]}
     if len(results) > 1:
@@ -245,7 +245,7 @@ def benchmark_playbook(cloud: AnyCloud, playbook: str, builds: Sequence[Build], 
 
 def print_row(title: str, cells: Sequence[str]) -> None:
     """Print one row of the table without buffering."""
-    print(f"{title:<41}" + "".join(f"{cell:>12.11}" for cell in cells), flush=True)
+    print(f"{title:<44}" + "".join(f"{cell:>12.11}" for cell in cells), flush=True)
 
 
 def commands_of(cloud: str) -> Sequence[str]:
