@@ -364,3 +364,19 @@ upgrade-half-way:
     - {hosts: [compute1, compute2, compute3], command: underlay.system, regex: [['^(Linux \S+) \S+', '\1 6.18.52-1']]}
     - {hosts: [compute3], command: agent.processes, regex: [[' 11:\d\d ', ' 01:40 ']]}
   truth: {outcome: healthy, causes: []}
+
+server-with-two-addresses-not-in-inventory:
+  about: the inventory lacks a dead ZooKeeper server, which the agents know by another address than the other servers do
+  guards_against: an address of a member that the run lacks is taken for a server outside the ensemble
+  base: ha-leader-killed
+  edits:
+    - {not_in_inventory: [192.0.2.33]}
+  truth: {outcome: incomplete, causes: []}
+
+foreign-server-beside-one-not-in-inventory:
+  about: the inventory lacks one ZooKeeper server, and all agents list two addresses that no host has
+  base: ha-healthy
+  edits:
+    - {not_in_inventory: [192.0.2.33]}
+    - {hosts: [compute1, gw1, gw2], command: agent.config, replace: [["192.0.2.31:2181", "192.0.2.99:2181"]]}
+  truth: {outcome: faults, causes: [agent.config.zk_hosts@*], says: ["192.0.2.99:2181"]}

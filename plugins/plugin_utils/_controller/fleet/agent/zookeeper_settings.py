@@ -14,6 +14,7 @@ from ...network.ip import host_of, is_local
 from ..hosts import Host
 from ..index import Fleet
 from ..majority import most_common
+from ..zookeeper.config import count_voters
 
 
 class ZookeeperSettings(Struct, kw_only=True):
@@ -37,6 +38,8 @@ class FleetSettings:
     def __init__(self, fleet: Fleet) -> None:
         self._fleet = fleet
         self._ensemble = _ensemble_addresses(fleet)  # empty if it is unknown
+        servers = fleet.in_group("zookeeper")
+        self._members_outside_run = count_voters(fleet, servers) - len(servers)
         self._common_servers = self._most_common_servers()  # empty if no agent has any
         root_keys = (host.agent_config["root_key"] for host in fleet.agents)
         self._common_root_key = most_common(filter(None, root_keys))
@@ -131,7 +134,10 @@ class FleetSettings:
             is_load_balancer = server in self._common_servers and owner not in self._fleet.by_name and _can_connect(host, server)
             if not is_load_balancer:
                 foreign.append(server)
-        return foreign
+        # The members that the run lacks may have other addresses for their clients than those in zoo.cfg.
+        outside_run = [server for server, owner in owners.items() if owner not in self._fleet.by_name]
+        may_be_members = outside_run if len(outside_run) <= self._members_outside_run else []
+        return [server for server in foreign if server not in may_be_members]
 
 
 def _is_on_own_host(server: str) -> bool:
