@@ -12,6 +12,7 @@ large   300 generated hosts with 10,000 ports
 In a generated cloud, locate and trace ask about a VM that is out of its datapath. locate-nat asks about one that has lost a NAT rule, and
 locate-working and trace-working about a healthy one. During troubleshoot-in-use, a tenant adds rules and boots VMs.
 compare finds no change, compare-one a new rule, and compare-twenty ten more rules, five new VMs and five floating IPs as well.
+compare-unbounded also finds a new route of the edge router, so that it has to compare all connections.
 In troubleshoot-expecting, only this tree gets fifty expectations, so BASE=HEAD shows what they cost.
 In troubleshoot-slow, Cassandra's tools and Neutron's listing take as long as real ones.
 
@@ -58,8 +59,12 @@ ROUTES_TO_NOWHERE = 3
 LOG_AGE_S = 600  # the faults are older
 PLAYBOOKS = ("troubleshoot", "smoke", "locate", "trace", "compare")
 QUIET_COMMANDS = (*PLAYBOOKS, "locate-nat", "locate-working", "trace-working", "troubleshoot-expecting", "troubleshoot-slow")
-COMMANDS = (*QUIET_COMMANDS, "compare-one", "compare-twenty", "troubleshoot-in-use")  # the last three change the cloud
-CHANGES = {"one": Changes(rules=1), "twenty": Changes(rules=11, vms=5, floating_ips=5)}  # since the cloud was generated
+COMMANDS = (*QUIET_COMMANDS, "compare-one", "compare-twenty", "compare-unbounded", "troubleshoot-in-use")  # these four change the cloud
+CHANGES = {  # since the cloud was generated
+    "one": Changes(rules=1),
+    "twenty": Changes(rules=11, vms=5, floating_ips=5),
+    "unbounded": Changes(rules=11, vms=5, floating_ips=5, edge_routes=1),
+}
 DELAYS_S = {"cassandra.nodetool_status": 5, "topology.neutron": 10}  # by command; a real Neutron needs that for 10,000 ports
 FLOOR_PLAYBOOK = "- {hosts: all, gather_facts: false, tasks: [ansible.builtin.debug: {msg: ''}]}\n"
 DIAGNOSIS_EXIT_CODES = (0, 2)

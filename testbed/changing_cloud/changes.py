@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import NamedTuple
 
+from formats import nsdb
 from simulator import layout, tenants
 from simulator.model import Counters, Host, Vm
 from simulator.tenants import Row
@@ -185,6 +186,15 @@ def add_rule(cloud: Cloud, port: Row, udp_port: int) -> Row:
     with cloud.in_neutron(port):
         rules.append(rule)
     return rule
+
+
+def add_black_hole_at_edge(cloud: Cloud, address: str) -> None:
+    """Have the edge router discard the traffic to one external address."""
+    objects = cloud.objects_of(cloud.fleet)
+    example = next(route for route in objects["routes"] if route["routerId"] == cloud.fleet.router_id and not route["learned"])
+    discarding = {"type": "BlackHole", "nextHopPort": None, "nextHopGateway": None}
+    route = example | discarding | {"id": layout.identity(cloud.rng), "dstNetworkAddr": address, "dstNetworkLength": 32}
+    cloud.tree.merge(cloud.nodes_of(objects), cloud.nodes_of(objects | {"routes": [*objects["routes"], route]}), nsdb.BY_API)
 
 
 def open_and_close(cloud: Cloud, port: Row, open_s: tuple[float, float] = (5, 60)) -> Change:

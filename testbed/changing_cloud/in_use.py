@@ -20,6 +20,7 @@ from changing_cloud.hosts import ReplayedHosts
 _RULE_INTERVAL_S = 10
 _BOOTS = 2
 _FIRST_DEPLOYED_PORT = 30_000
+_FIRST_BLACK_HOLE = 200
 _CALLS_BEFORE_BOOTS = 20  # so they fall into round 1
 
 
@@ -29,10 +30,11 @@ class Changes(NamedTuple):
     rules: int = 0
     vms: int = 0
     floating_ips: int = 0
+    edge_routes: int = 0
 
 
 class Deployment:
-    """Changes to a quiet cloud, each at another VM."""
+    """Changes to a quiet cloud, each at another VM or at the edge router."""
 
     def __init__(self, cloud: Cloud, hosts: ReplayedHosts) -> None:
         self._cloud = cloud
@@ -53,6 +55,8 @@ class Deployment:
             for _address in range(made.floating_ips, wanted.floating_ips):
                 changes.add_floating_ip(cloud, cloud.take(lambda port: not self._has_floating_ip(port) and self._has_gateway(port)))
                 self._hosts.forget()
+            for number in range(made.edge_routes, wanted.edge_routes):
+                changes.add_black_hole_at_edge(cloud, f"198.51.100.{_FIRST_BLACK_HOLE + number}")
         self._made = Changes(*map(max, made, wanted, strict=True))
 
     def _has_floating_ip(self, port: Row) -> bool:
