@@ -7,7 +7,7 @@ For the time before ZooKeeper's transaction log begins, only the last write to e
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from ...model import duration
 from ...network.packet import Packet
@@ -70,10 +70,24 @@ def nodes_dating_missing_rule(topology: Topology, chains: Sequence[str | None], 
     history = topology.history
     if history is None:
         return chains
-    writes = (write for chain in chains for transaction in history.by_object.get(chain, ()) for write in transaction.writes)
-    deleted = (history.decode_rule(write.node) for write in writes if write.kind == "Rule" and write.new is None)
     unlogged = [chain for chain in chains if chain not in history.by_object]
-    return [rule.id for rule in deleted if rule and _is_for_service(topology, rule, packet)] + unlogged
+    return [rule.id for rule in _deleted_rules(topology, chains) if _is_for_service(topology, rule, packet)] + unlogged
+
+
+def nodes_dating_lost_jump(topology: Topology, chain: str, packet: Packet) -> list[str]:
+    """Return the UUIDs of a chain's deleted jumps to rules that cover a packet's service, as after a port has left a security group."""
+    still_reached = topology.reachable_chains([chain])
+    lost_jumps = (rule for rule in _deleted_rules(topology, [chain]) if rule.jump_chain and rule.jump_chain not in still_reached)
+    return [
+        jump.id for jump in lost_jumps if any(_is_for_service(topology, rule, packet) for rule in topology.rules_reached([jump.jump_chain]))
+    ]
+
+
+def _deleted_rules(topology: Topology, chains: Sequence[str | None]) -> Iterator[Rule]:
+    """Yield the rules that the logged changes to some chains have deleted."""
+    if history := topology.history:
+        writes = (write for chain in chains for transaction in history.by_object.get(chain, ()) for write in transaction.writes)
+        yield from filter(None, (history.decode_rule(write.node) for write in writes if write.kind == "Rule" and write.new is None))
 
 
 def nodes_dating_lost_floating_ip(topology: Topology, port_id: str) -> list[str]:

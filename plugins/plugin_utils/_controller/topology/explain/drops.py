@@ -16,7 +16,7 @@ from ..simulation import DropReason, Step, StepKind, Termination, dhcp
 from ..simulation.conditions import set_fields
 from . import admin_state, names, security_groups
 from .api_repairs import resend
-from .changes import nodes_dating_loss, nodes_dating_missing_rule
+from .changes import nodes_dating_loss, nodes_dating_lost_jump, nodes_dating_missing_rule
 from .names import NamedObject
 from .remedies import Command, delete_route, delete_rule, midonet_cli, remedy, route_addition
 
@@ -314,7 +314,7 @@ def _explain_rule_drop(topology: Topology, termination: Termination, rule: Rule)
     if role == "OS_PORT_ANTI_SPOOF":
         return _explain_anti_spoofing_drop(topology, termination, owner)
     if is_default_deny(topology, rule):
-        return _explain_security_group_drop(topology, termination, owner, "ingress" if role == "OS_PORT_OUTBOUND" else "egress")
+        return _explain_security_group_drop(topology, termination, rule)
     if role.startswith("OS_FW_"):
         return _explain_firewall_drop(topology, termination, rule)
     if guards_snat(topology, rule):
@@ -445,12 +445,10 @@ def fix_for_existing_pair(topology: Topology, port_id: str, address: str) -> str
     return remedy(text, address, port_id)
 
 
-def _explain_security_group_drop(topology: Topology, termination: Termination, port_id: str, direction: str) -> DropExplanation:
-    """Explain that no security group rule of a port allows a packet, and suggest a rule or group to add.
-
-    Args:
-        direction: "ingress" or "egress", from the VM's point of view.
-    """
+def _explain_security_group_drop(topology: Topology, termination: Termination, rule: Rule) -> DropExplanation:
+    """Explain that no security group rule of a port allows a packet, and suggest a rule or group to add. `rule` is the default deny."""
+    role, port_id = topology.chain_owner(rule.chain_id)
+    direction = "ingress" if role == "OS_PORT_OUTBOUND" else "egress"  # from the VM's point of view
     port = names.port(topology, port_id)
     packet = termination.packet
     groups = [names.group(topology, group) for group in security_groups.groups_of(topology, port_id)]
@@ -467,9 +465,8 @@ def _explain_security_group_drop(topology: Topology, termination: Termination, p
     listed = names.listing(group.name for group in groups)
     text = f"no rule in the security groups of {port} ({listed}) lets {traffic}"
     chains = [topology.chain_for(f"OS_SG_{direction.upper()}", group.id) for group in groups]
-    return DropExplanation(
-        group, text, remedy("To allow it, run `{}`.", command), nodes=nodes_dating_missing_rule(topology, chains, packet)
-    )
+    nodes = [*nodes_dating_missing_rule(topology, chains, packet), *nodes_dating_lost_jump(topology, rule.chain_id, packet)]
+    return DropExplanation(group, text, remedy("To allow it, run `{}`.", command), nodes=nodes)
 
 
 def _explain_firewall_drop(topology: Topology, termination: Termination, rule: Rule) -> DropExplanation:

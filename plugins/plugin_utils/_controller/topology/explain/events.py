@@ -107,7 +107,10 @@ def likeliest_change(topology: Topology, uuids: Sequence[str | None], problem: s
         shared = problem_tokens.intersection(_UUID_OR_NUMBER.findall(f"{former} {deleted_uuids}"))
         return len(shared), transaction.zxid
 
-    touching = (transaction for uuid in uuids for transaction in history.by_object.get(uuid, ()))
+    touching = [transaction for uuid in uuids for transaction in history.by_object.get(uuid, ())]
+    for chain, transaction in history.attachments:  # a rule also takes effect when its chain is attached
+        if any(rule.id in uuids for rule in topology.rules_reached([chain])):
+            touching.append(transaction)
     edits = [transaction for transaction in touching if may_matter(transaction) and not _is_agent_state_change(transaction)]
     return describer.event(max(edits, key=rank)) if edits else None
 

@@ -78,6 +78,11 @@ class History[T](Struct, eq=False, dict=True):
                 index.setdefault(part, []).append(transaction)
         return index
 
+    @cached_property
+    def attachments(self) -> list[tuple[str, Transaction]]:
+        """Each chain that was made a filter of an existing port or device, as (its UUID, the transaction)."""
+        return [(chain, transaction) for transaction in self.transactions for write in transaction.writes for chain in _new_filters(write)]
+
     def binding_times_ms(self, port_id: str) -> list[int]:
         """Return the times at which a port was bound, unbound or moved, oldest first."""
         times_ms = []
@@ -103,6 +108,13 @@ class History[T](Struct, eq=False, dict=True):
         """Format a time as "03:12:40 UTC", preceded by the date if that differs from the snapshot's date."""
         moment = as_datetime(time_ms)
         return f"{moment:%T} UTC" if moment.date() == as_datetime(self.until_ms).date() else f"{moment:%F %T} UTC"
+
+
+def _new_filters(write: Write) -> Iterator[str]:
+    """Yield the UUIDs that an update has put into a node's filter fields, such as inbound_filter_id in 5.x or inboundFilter in 2015.06."""
+    if write.old and write.new:
+        changed = (value for field, value in write.new.items() if "filter" in field.lower() and value != write.old.get(field))
+        yield from (value for value in changed if isinstance(value, str))
 
 
 def _binding_fields(port: Node | None) -> list[object]:
