@@ -115,7 +115,7 @@ def _vpns_down(topology: Topology) -> list[Container]:
 
 
 def _sessions_down(topology: Topology) -> Iterator[tuple[Port, BgpPeer]]:
-    """Yield (uplink, peer) for each BGP session that is not known to be established.
+    """Yield (uplink, peer) for each BGP session that could be established, but is not known to be.
 
     Learned routes are evidence of a session, so routers whose routes were not read in full are skipped.
     """
@@ -125,7 +125,8 @@ def _sessions_down(topology: Topology) -> Iterator[tuple[Port, BgpPeer]]:
             continue
         for uplink in uplinks:
             for peer in topology.bgp_peers.known:
-                if is_peer_of(uplink, peer) and not is_established(uplink, peer, routes.known):
+                has_local_as = bool(peer.port_id or topology.routers[router].asn)  # up to 2015.06, a port's peer has its own
+                if is_peer_of(uplink, peer) and has_local_as and not is_established(uplink, peer, routes.known):
                     yield uplink, peer
 
 
