@@ -221,7 +221,7 @@ checks:
       volatile: [changed, kind]
       proof: {output: topology.rules, line: jumpChainId}
     explains:
-      - {through: [stopped_connection], because: The same object stops the expected connection.}
+      - {through: [stopped_connection], because: The same object stops the expected connection., when: [{effect: is_fault, in: [true]}]}
 
   - id: topology.translation
     asserts: MidoNet has the rules, address groups, NAT rules, routes, router interfaces and DHCP entries that Neutron asked for, and no others.
@@ -255,7 +255,7 @@ checks:
       - through: [stopped_connection]
         from_warning: false
         because: MidoNet lacks what would let the expected connection pass.
-        when: [{cause: kind, in: [not_made]}]
+        when: [{cause: kind, in: [not_made]}, {effect: is_fault, in: [true]}]
       - checks: [topology.expectations]
         join: all
         because: MidoNet lets more pass than Neutron allows.
@@ -317,9 +317,10 @@ checks:
     asserts: The virtual topology allows the connections that midonet_expectations requires, and none that it forbids.
     not_in_trace: true
     subjects: fleet.expectations
-    subject: {kind: expectation, name: name}
+    # Without the default key, an expectation stays the same subject whichever object breaks it.
+    subject: {kind: expectation, name: name, key: "''"}
     rests_on: [name]
-    keeps: [scope]
+    keeps: [scope, definition]
     unknown_when: state == 'unknown'
     fails_when: state == 'broken'
     info_when: state == 'holds'
@@ -588,7 +589,7 @@ checks:
       - checks: [topology.expectations]
         join: all
         because: MidoNet does not have the deciding object as Neutron has it.
-        when: [{match: objects}]
+        when: [{effect: has_drifted, in: [true]}, {match: objects}]
 
   - id: topology.test.left
     asserts: No connectivity test has left its objects in MidoNet.

@@ -7,5 +7,6 @@ ends           finds the VMs and addresses that the words under `from` and `to` 
 connections    turns an expectation into sets of connections, one for each sender
 verifier       simulates these sets; start at verify()
 examples       explains one connection that breaks an expectation
+drift          finds the differences from Neutron that decide such a connection
 draft          writes a first file from what a project allows now
 """

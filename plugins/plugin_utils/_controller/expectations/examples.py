@@ -5,44 +5,59 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from operator import attrgetter
+from functools import cached_property
 
 from msgspec import Struct
 
 from ..network.endpoint import Endpoint, address, outside
 from ..network.ip import PRIVATE_NETWORKS, is_within
+from ..network.packet import Packet
 from ..texts import t
 from ..topology import traceroute
+from ..topology.audit import Kind
 from ..topology.diff.witness import Witness, pick_witness
 from ..topology.explain import changes, names, security_groups
+from ..topology.explain.drops import DropExplanation
 from ..topology.explain.remedies import delete_rule, remedy
+from ..topology.intent.deleted_ports import DeletedPorts
 from ..topology.matrix.symbolic_cloud import SymbolicCloud
 from ..topology.model import Rule
 from ..topology.running_vms import RunningVm
 from ..topology.simulation import Assumptions, Step, StepKind
-from ..topology.symbolic import OUTSIDE
+from ..topology.symbolic import OUTSIDE, Connections
 from ..topology.traceroute import DropExplainer, Question, Reachability, RoundTrip, trace_command
 from ..topology.traceroute.narration import describe_accepting_rule
 from ..topology.traceroute.round_trip import describe_service
 from .connections import ANYBODY, Demand
+from .drift import Crossing, Drift, admitting_rules
 from .ends import Undecided
 
 
-class Example(Struct, frozen=True):
+class Example(Struct, frozen=True, kw_only=True):
     """One connection that breaks an expectation.
 
     Attributes:
+        connection: That connection, as a set that is labelled with its receiver.
         text: What becomes of it and why, as a clause.
-        deciding_ids: The UUIDs of the objects that decide. A fault in one of them explains the broken expectation.
+        decided_by: The UUID of the rule, route or other object that decides.
+        related_ids: The UUIDs of the objects whose fault would explain it.
+        drifted_ids: The UUIDs of the objects that Neutron has otherwise than MidoNet, in a way that decides.
+        is_fault: Whether MidoNet deviates from its own copy of Neutron's configuration here.
+        is_at_edge: Whether an edge router or an uplink decides.
+        may_be_symptom: Whether another check may well report the reason. If not, the operator or a tenant has probably chosen it.
         changed: The change that most likely made it so, as a clause; empty if NSDB does not tell.
-        unsynced_ids: The UUIDs of the objects that Neutron has otherwise than MidoNet, in a way that may decide.
     """
 
+    connection: Connections
     text: str
     fix: str
-    deciding_ids: list[str]
+    decided_by: str
+    related_ids: list[str]
+    drifted_ids: list[str]
+    is_fault: bool
+    is_at_edge: bool = False
+    may_be_symptom: bool
     changed: str
-    unsynced_ids: list[str]
 
 
 class _Opening(Struct, frozen=True):
@@ -50,8 +65,9 @@ class _Opening(Struct, frozen=True):
 
     text: str
     fix: str
-    deciding_ids: list[str]
+    related_ids: list[str]
     nodes: Sequence[str]
+    is_fault: bool = False
 
 
 class Examples:
@@ -61,20 +77,32 @@ class Examples:
         self._cloud = cloud
         self._topology = cloud.topology
         self._explainer = DropExplainer(cloud.topology)
+        self._drift = Drift(cloud.topology)
 
     def of_blocked(self, breach: Demand) -> Example:
         """Explain one of the connections that fail although they must work. Raises Undecided if the simulator does not confirm it."""
         question, witness = self._pick(breach)
         answer = traceroute.ask(self._topology, question, _assumptions(witness), self._explainer)
-        explanation = traceroute.worst(answer.round_trips).explanation  # without its last change
+        trip = traceroute.worst(answer.round_trips)
+        explanation = trip.explanation  # without its last change
         if explanation is None or answer.verdict is Reachability.UNKNOWN:
             raise _unconfirmed(question, answer.round_trip)
-        port = self._topology.ports.get(explanation.subject.id)
-        deciding = [explanation.subject.id, port.peer_id if port else None]  # a disabled link is reported at only one of its ends
         changed = changes.last_change(self._topology, explanation.nodes, f"{explanation.text} {explanation.fix}")
-        text, fix = answer.summary.removesuffix(f"; {changed}"), _with_trace(explanation.fix, question, witness)
-        unsynced = [*self._ports_out_of_sync(question), *self._only_in_neutron(question, explanation.subject.id)]
-        return Example(text, fix, list(filter(None, deciding)), changed, [explanation.subject.id, *unsynced])
+        related = self._obstacles(trip, explanation)
+        drifted = list(self._drift_behind_drop(question, trip, explanation, related))
+        is_at_edge = not self._edge_ids.isdisjoint(related)
+        return Example(
+            connection=witness.connection,
+            text=answer.summary.removesuffix(f"; {changed}"),
+            fix=_with_trace(explanation.fix, question, witness),
+            decided_by=explanation.subject.id,
+            related_ids=related,
+            drifted_ids=drifted,
+            is_fault=explanation.is_fault,
+            is_at_edge=is_at_edge,
+            may_be_symptom=explanation.is_fault or is_at_edge or bool(drifted) or any(map(self._is_out_of_order, related)),
+            changed=changed,
+        )
 
     def of_open(self, breach: Demand) -> Example:
         """Explain one of the connections that get through although they must not. Raises Undecided like of_blocked()."""
@@ -87,7 +115,7 @@ class Examples:
         trip = min(arriving, key=lambda trip: trip.verdict is not Reachability.REACHES)
         steps = _steps_to_receiver(trip)
         destination = question.destination
-        opening = self._empty_firewall(steps) or self._deciding_rule(steps, destination) or self._missing_filter(steps, destination)
+        opening = self._empty_firewall(steps) or self._deciding_rule(steps, question) or self._missing_filter(steps, destination)
         text = t(
             "expectation.open" if trip.verdict is Reachability.REACHES else "expectation.arrives",
             source=question.source.label,
@@ -101,24 +129,64 @@ class Examples:
             end.kind == "outside" and is_within(str(end.address), PRIVATE_NETWORKS) for end in (question.source, question.destination)
         )
         fix = _with_trace(opening.fix, question, witness) + (f" {t('expectation.private')}" if is_private else "")
-        return Example(text, fix, opening.deciding_ids, changed, [*opening.deciding_ids[:1], *self._ports_out_of_sync(question)])
+        drifted = list(self._drift_behind_arrival(question, steps))
+        return Example(
+            connection=witness.connection,
+            text=text,
+            fix=fix,
+            decided_by=next(iter(opening.related_ids), ""),
+            related_ids=opening.related_ids,
+            drifted_ids=drifted,
+            is_fault=opening.is_fault,
+            may_be_symptom=opening.is_fault or bool(drifted),
+            changed=changed,
+        )
 
-    def _ports_out_of_sync(self, question: Question) -> Iterator[str]:
-        """Yield the ports at the ends of a connection whose filters Neutron has otherwise than MidoNet's copy."""
-        filters_of = attrgetter("security_groups", "port_security", "address_pairs")
-        for port_id in filter(None, (question.source.port, question.destination.port)):
-            versions = [neutron.ports.get(port_id) for neutron in (self._topology.neutron, self._topology.neutron_api_objects)]
-            if all(versions) and filters_of(versions[0]) != filters_of(versions[1]):
-                yield port_id
+    def _obstacles(self, trip: RoundTrip, explanation: DropExplanation) -> list[str]:
+        """Return the UUIDs of the objects that stop a round trip."""
+        port = self._topology.ports.get(explanation.subject.id)
+        if port is None:
+            return [explanation.subject.id]
+        # A port that the packets never meet is named for something that it lacks, such as a floating IP. Its own state is irrelevant.
+        met = {step.port for step in _steps_of(trip)} | {end.port for outcome in trip.outcomes for end in outcome.terminations}
+        ends_of_link = list(filter(None, (port.id, port.peer_id)))  # a disabled link is reported at only one of its ends
+        return ends_of_link if explanation.is_fault or port.id in met else []
 
-    def _only_in_neutron(self, question: Question, deciding_id: str) -> Iterator[str]:
-        """Yield what Neutron has, MidoNet lacks, and would help a connection: rules of the deciding group, and floating IPs of its port."""
-        copy, neutron = self._topology.neutron, self._topology.neutron_api_objects
-        groups = {group for end in (question.source, question.destination) for group in security_groups.groups_of(self._topology, end.port)}
-        for rule in neutron.security_group_rules.values() if deciding_id in groups else ():
-            if rule.id not in copy.security_group_rules and rule.group in groups and security_groups.covers(rule, question.service):
-                yield rule.id
-        yield from (floating.id for floating in neutron.floating_ips.values() if floating.port_id == deciding_id)
+    def _drift_behind_drop(self, question: Question, trip: RoundTrip, explanation: DropExplanation, obstacles: list[str]) -> Iterator[str]:
+        """Yield the objects that Neutron has otherwise than MidoNet, so that it would not stop a round trip."""
+        ends = _vm_ports(question)
+        for outcome in trip.outcomes[-1:]:
+            if drop := next((end for end in outcome.terminations if end.rule and end.port in ends), None):
+                yield from self._drift.at_filter(_crossing(question, outcome.steps[0], str(drop.port), drop.packet))
+                return
+        for uuid in obstacles:
+            yield from self._drift.in_switches(uuid)
+        if explanation.subject.kind not in ("rule", "firewall"):
+            steps = _steps_of(trip)
+            yield from self._drift.on_path(steps)
+            yield from self._drift.missing_from(steps, ends)
+
+    def _drift_behind_arrival(self, question: Question, steps: Sequence[Step]) -> Iterator[str]:
+        """Yield the objects that Neutron has otherwise than MidoNet, so that it would not deliver a request."""
+        for step in (steps[0], steps[-1]):
+            if step.port and step.port in _vm_ports(question):
+                yield from self._drift.at_filter(_crossing(question, steps[0], step.port, step.packet))
+        yield from self._drift.on_path(steps)
+
+    def _is_out_of_order(self, uuid: str) -> bool:
+        """Return whether an object is a disabled port, or has a problem other than a tenant's choice."""
+        port = self._topology.ports.get(uuid)
+        return (port is not None and port.admin_up is False) or uuid in self._ids_with_problems
+
+    @cached_property
+    def _ids_with_problems(self) -> set[str]:
+        return {problem.subject.id for problem in self._explainer.problems if problem.kind in (Kind.DISABLED, Kind.DEAD_END)}
+
+    @cached_property
+    def _edge_ids(self) -> set[str]:
+        """The UUIDs of the edge routers and their uplinks."""
+        uplinks = (port for port in self._topology.router_ports if port.role == "uplink")
+        return {uuid for port in uplinks for uuid in (port.id, port.device_id)}
 
     def _pick(self, breach: Demand) -> tuple[Question, Witness]:
         """Pick a typical connection from a set, as a question for the simulator."""
@@ -146,24 +214,38 @@ class Examples:
             role, firewall = topology.chain_owner(chain)
             if role and not topology.rules_of(chain).known:
                 fix = remedy("Send its rules again by updating it: see `neutron firewall-show {}`.", firewall)
-                return _Opening(t("expectation.no_rules", firewall=names.chain(topology, chain)), fix, [chain, firewall], [chain])
+                text = t("expectation.no_rules", firewall=names.chain(topology, chain))
+                return _Opening(text, fix, [chain, firewall], [chain], is_fault=True)
         return None
 
-    def _deciding_rule(self, steps: Sequence[Step], destination: Endpoint) -> _Opening | None:
+    def _deciding_rule(self, steps: Sequence[Step], question: Question) -> _Opening | None:
         """Return the last rule that accepts a request, or None. The sender's own filter counts only on the way out of the cloud."""
-        topology = self._topology
+        topology, destination = self._topology, question.destination
         is_between_vms = destination.kind != "outside" and topology.port(steps[0].port).kind == "bridge"
         relevant = (step for step in steps if not (is_between_vms and step.port == steps[0].port))
-        rules = [step.rule for step in relevant if step.rule and describe_accepting_rule(topology, step.rule)]
-        if not rules:
+        accepting = [(step, step.rule) for step in relevant if step.rule and describe_accepting_rule(topology, step.rule)]
+        if not accepting:
             return None
-        rule = rules[-1]
-        _role, owner = topology.chain_owner(rule.chain_id)
-        related = [rule.id, owner, rule.condition.source_group, destination.port]
+        step, rule = accepting[-1]
         deciding = topology.reachable_chains(topology.port(destination.port).filters) if destination.port else ()
         others = self._listed(chain for chain in self._own_chains(steps) if chain != rule.chain_id and chain not in deciding)
         text = t("expectation.accepted", reason=describe_accepting_rule(topology, rule), chains=others)
-        return _Opening(text, self._removal_of(rule), list(filter(None, related)), [rule.id])
+        return self._grade_rule(rule, _crossing(question, steps[0], step.port or "", step.packet), text)
+
+    def _grade_rule(self, rule: Rule, crossing: Crossing, text: str) -> _Opening:
+        """Decide whether a rule accepts a packet as Neutron intends, by a deleted port's address, or against the port's groups."""
+        topology = self._topology
+        if admitting_rules(topology, crossing):  # whatever else is wrong with the port or its groups, they are meant to admit this
+            return _Opening(text, self._removal_of(rule), [rule.id], [rule.id])
+        role, owner = topology.chain_owner(rule.chain_id)
+        group, address = rule.condition.source_group, crossing.packet.source
+        if crossing.direction == "egress":
+            group, address = rule.condition.destination_group, crossing.packet.destination
+        related = list(filter(None, (rule.id, owner, group, crossing.port)))
+        if group and address in topology.leftover_addresses.get(group, ()):
+            text = t("expectation.leftover", reason=text, address=address, group=names.group(topology, group))
+            return _Opening(text, DeletedPorts(topology).clean_up_advice, related, [group], is_fault=True)
+        return _Opening(text, self._removal_of(rule), related, [rule.id], is_fault=role.startswith("OS_SG_"))
 
     def _missing_filter(self, steps: Sequence[Step], destination: Endpoint) -> _Opening:
         """Explain a request that no rule had to accept: a port has no port security, or else a route leads there and nothing drops it."""
@@ -178,8 +260,9 @@ class Examples:
         routes = [step.route for step in steps if step.route]
         if routes:
             text = t("expectation.routed", router=names.device(topology, routes[-1].router_id), route=names.route(routes[-1]), reason=text)
-        devices = [route.router_id for route in routes]
-        return _Opening(text, t("expectation.add_filter"), [*reversed(chains), *([port.id] if port else []), *devices, steps[0].device], [])
+        related = [*reversed(chains), *([port.id] if port else []), *(route.router_id for route in routes), steps[0].device]
+        has_groups = bool(port and security_groups.groups_of(topology, port.id))
+        return _Opening(text, t("expectation.add_filter"), related, [], is_fault=has_groups)
 
     def _listed(self, chains: Iterable[str]) -> str:
         return names.listing(dict.fromkeys(str(names.chain(self._topology, chain)) for chain in chains))
@@ -215,6 +298,16 @@ class Examples:
         return [*floating, *changes.nodes_dating_missing_rule(topology, chains, steps[0].packet)]
 
 
+def _vm_ports(question: Question) -> list[str]:
+    return list(filter(None, (question.source.port, question.destination.port)))
+
+
+def _crossing(question: Question, first_step: Step, port: str, packet: Packet) -> Crossing:
+    """Describe a packet at a port's filter. `first_step` is where that packet has entered the virtual topology."""
+    far_port = next((end for end in _vm_ports(question) if end != port), None)
+    return Crossing(port, "egress" if port == first_step.port else "ingress", packet, far_port)
+
+
 def _assumptions(witness: Witness) -> Assumptions:
     """Return the settings under which the simulator agrees with the sets."""
     return Assumptions(agent_metadata=False, snat_port=witness.example.snat_port)
@@ -228,6 +321,10 @@ def _label_at_address(destination: Endpoint) -> str:
     """Name a destination, with the address that was used if that is not its own."""
     is_translated = destination.target_address not in (None, destination.address) and str(destination.address) not in destination.label
     return names.at_address(destination.label, str(destination.target_address) if is_translated else "")
+
+
+def _steps_of(trip: RoundTrip) -> list[Step]:
+    return [step for outcome in trip.outcomes for step in outcome.steps]
 
 
 def _steps_to_receiver(trip: RoundTrip) -> list[Step]:

@@ -4,12 +4,13 @@
 
 from __future__ import annotations
 
+import hashlib
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Annotated, Any, Literal, get_args
 
-from msgspec import Meta, Struct, field
+from msgspec import Meta, Struct, field, json
 from msgspec.structs import replace
 
 from ..check_files import LocatedMapping, read_yaml
@@ -81,6 +82,11 @@ class Expectation(Strict, frozen=True):
     @property
     def must_reach(self) -> bool:
         return self.expect == "reaches"
+
+    @property
+    def definition(self) -> str:
+        """A hash of everything but its name, by which an incident tells a cure from an edit, and follows a renamed entry."""
+        return hashlib.sha256(json.encode(replace(self, name=""))).hexdigest()[:12]
 
     @property
     def all_terms(self) -> list[Term]:

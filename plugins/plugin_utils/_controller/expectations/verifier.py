@@ -4,10 +4,12 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import defaultdict, deque
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from functools import cached_property
+from itertools import islice
+from typing import Any
 
 from msgspec import Struct, field
 
@@ -29,8 +31,10 @@ from ..topology.traceroute.given_addresses import has_given_address, with_given_
 from ..trace.endpoints.resolve import ResolvedEndpoint
 from .connections import ANYBODY, ConnectionSets, Demand, Sender
 from .ends import End, Ends, Undecided
-from .examples import Examples
+from .examples import Example, Examples
 from .file import Expectation, terms
+
+_MAX_EXAMPLES = 100  # of one expectation, in the search for a reason that no fault explains
 
 
 class _Case(Struct):
@@ -102,7 +106,11 @@ def _with_given_addresses(topology: Topology, cases: Iterable[_Case]) -> Topolog
 
 
 def _undecided(expectation: Expectation, gap: Undecided) -> ExpectationResult:
-    return ExpectationResult(name=expectation.name, expect=expectation.expect, state="unknown", text=str(gap), fix=gap.fix)
+    return _result_of(expectation, state="unknown", text=str(gap), fix=gap.fix)
+
+
+def _result_of(expectation: Expectation, **fields: Any) -> ExpectationResult:
+    return ExpectationResult(name=expectation.name, expect=expectation.expect, definition=expectation.definition, **fields)
 
 
 class SenderOutcome:
@@ -207,32 +215,51 @@ class _Verifier:
             if case.gaps:
                 return _undecided(expectation, case.gaps[0])
             text = t(f"expectation.holds_{expectation.expect}", sources=_count(case.sources), destinations=_count(case.destinations))
-            return ExpectationResult(name=expectation.name, expect=expectation.expect, state="holds", text=text, scope=scope)
+            return _result_of(expectation, state="holds", text=text, scope=scope)
         breaches = sorted(case.breaches, key=lambda breach: (isinstance(breach.sender, RunningVm), _name_of(breach.sender)))
         try:
-            example = self._examples.of_blocked(breaches[0]) if expectation.must_reach else self._examples.of_open(breaches[0])
+            example = self._choose_example(expectation, breaches)
         except Undecided as gap:
             return _undecided(expectation, gap)
-        return ExpectationResult(
-            name=expectation.name,
-            expect=expectation.expect,
+        return _result_of(
+            expectation,
             state="broken",
             text=example.text,
             scope=scope,
             changed=example.changed,
-            objects=example.unsynced_ids,
+            objects=example.drifted_ids,
+            has_drifted=bool(example.drifted_ids),
             extent=self._extent(breaches),
             fix=example.fix,
-            decided_by=next(iter(example.deciding_ids), ""),
-            is_decided_at_edge=self._is_at_edge(example.deciding_ids),
-            key=example.deciding_ids,
+            decided_by=example.decided_by,
+            is_decided_at_edge=example.is_at_edge,
+            is_fault=example.is_fault,
+            key=example.related_ids,
         )
 
-    def _is_at_edge(self, ids: Iterable[str]) -> bool:
-        """Return whether one of these objects is an edge router or an uplink."""
-        topology = self._cloud.topology
-        uplinks = [port for port in topology.router_ports if port.role == "uplink"]
-        return not {uuid for port in uplinks for uuid in (port.id, port.device_id)}.isdisjoint(ids)
+    def _choose_example(self, expectation: Expectation, breaches: Sequence[Demand]) -> Example:
+        """Return the first example that would remain after all faults were repaired, or else the very first. Raises Undecided."""
+        examples = islice(self._examples_of(expectation, breaches), _MAX_EXAMPLES)
+        first = next(examples)
+        if first.may_be_symptom:
+            with suppress(Undecided):
+                return next((example for example in examples if not example.may_be_symptom), first)
+        return first
+
+    def _examples_of(self, expectation: Expectation, breaches: Sequence[Demand]) -> Iterator[Example]:
+        """Yield an example for each sender, receiver and listed service, taking turns among the senders. Raises Undecided."""
+        space = self._cloud.space
+        explain = self._examples.of_blocked if expectation.must_reach else self._examples.of_open
+        listed_services = self._sets.listed_services(expectation)
+        pending = deque(breaches)
+        while pending:
+            breach = pending.popleft()
+            example = explain(breach)
+            yield example
+            service = next((service for service in listed_services if service & example.connection), space.everything)
+            receiver = space.receiver.equal_to(space.receiver.names[space.receiver.lowest(example.connection)])
+            if remaining := breach.connections - (receiver & service):
+                pending.append(Demand(breach.sender, remaining))
 
     def _extent(self, breaches: Sequence[Demand]) -> str:
         """Name the sources and the VMs among the destinations that break an expectation; empty if the example has them all."""

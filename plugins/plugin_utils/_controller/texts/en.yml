@@ -734,6 +734,8 @@ unchecked:
   subject_gone: "{subject} no longer exists or is no longer in use"
   host_gone: "no longer part of the cloud: {hosts}"
   check_gone: the check {check} no longer exists
+  expectation_gone: this run's file of expectations does not have it
+  expectation_edited: this run's file of expectations defines it differently
   left_out: this run leaves out {hosts}
   silent: "{hosts} did not respond"
   out_of_service: "out of service: {hosts}"
@@ -1310,6 +1312,7 @@ expectation:
   open: ["{source} reaches {destination} {service} if {condition}: {reason}", "{source} reaches {destination} {service}: {reason}"]
   arrives: "requests from {source} arrive at {destination} {service}, although the replies are lost: {reason}"
   accepted: ["{reason}, and no rule of {chains} drops it", "{reason}"]
+  leftover: "{reason}, and a deleted port has left {address} in MidoNet's address list of {group}"
   no_rules: "{firewall} has no rules, so it drops nothing"
   private: If private addresses cannot occur beyond your uplinks, leave them out with an exception such as 10.0.0.0/8@external.
   unfiltered: ["no rule of {chains} drops it", "nothing on the way filters it"]

@@ -21,14 +21,17 @@ class ExpectationResult(Struct, kw_only=True):
     expect: Annotated[Literal["reaches", "blocked"], "Whether its connections must work, or must not."]
     state: Annotated[Literal["holds", "broken", "unknown"], "unknown: none was found broken, but not all could be simulated."]
     text: Annotated[str, "What was simulated, or a connection that breaks it and why, or why it is unknown."]
+    definition: Annotated[str, "A hash of the entry without its name."]
     scope: Annotated[str, "A remark that only IPv4 was simulated; empty unless an end has IPv6."] = ""
     changed: Annotated[str, "The change that most likely broke it, as a clause; empty if NSDB does not tell."] = ""
     extent: Annotated[str, "The sources and destinations that break it; empty if the text names them all."] = ""
     fix: Annotated[str, "What to do about it."] = ""
     decided_by: Annotated[str, "UUID of the rule, route or other object that decides the connection in the text."] = ""
     is_decided_at_edge: Annotated[bool, "That object is an edge router or an uplink."] = False
-    objects: Annotated[list[str], "UUIDs of the objects whose difference from Neutron would explain the result."] = []
-    key: Annotated[list[str], "That UUID, and those of related objects. A fault in any of them explains the result."] = []
+    is_fault: Annotated[bool, "MidoNet deviates there from its own copy of Neutron's configuration."] = False
+    key: Annotated[list[str], "UUIDs of the objects whose fault would explain the result."] = []
+    has_drifted: Annotated[bool, "By Neutron's own lists, that connection would end otherwise."] = False
+    objects: Annotated[list[str], "UUIDs of the objects that Neutron has otherwise for that."] = []
 
 
 ExpectationVerifier = Callable[[], list[ExpectationResult]]

@@ -369,7 +369,10 @@ def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
     elif not _has_subnet_or_route_for(topology, router, str(floating.fixed_address)) and not _has_lost_interface(cloud, floating):
         text = f"{label} leads nowhere: {names.device(topology, router)} has no interface on the network of {floating.fixed_address}"
         fix = remedy("See whether Neutron has that interface, which MidoNet has then lost: `openstack port list --router {}`.", router)
-        yield Problem(Kind.NOT_MADE, subject, text, fix, vms, place=router, prefixes=[address])
+        port = topology.ports.get(floating.port_id or "")
+        subnet = subnet_of(topology, port.device_id, floating.fixed_address) if port else None
+        network, prefixes = (subnet.network_id, [address, subnet.prefix]) if subnet else ("", [address])
+        yield Problem(Kind.NOT_MADE, subject, text, fix, vms, place=router, prefixes=prefixes, far_side=network)
 
 
 def _has_lost_interface(cloud: Cloud, floating: FloatingAddress) -> bool:

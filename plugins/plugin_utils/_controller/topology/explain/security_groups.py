@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ...network.ip import contains
+from ...network.ip import MalformedAddress, contains
 from ...network.packet import ICMP, SCTP, TCP, UDP, Packet, first_packet
 from ...network.service import Service
 from ..model import GroupRule, Topology
@@ -30,13 +30,12 @@ def groups_of(topology: Topology, port_id: str | None) -> list[str]:
 
 
 def admits(topology: Topology, rule: GroupRule, packet: Packet) -> bool:
-    """Return whether a Neutron rule allows an IPv4 packet.
-
-    Raises:
-        MalformedAddress: The rule's remote prefix or the packet's address is invalid.
-    """
+    """Return whether a Neutron rule allows an IPv4 packet. A malformed address allows nothing."""
     remote = packet.source if rule.direction == "ingress" else packet.destination
-    return rule.ether_type != "ipv6" and _matches_protocol_and_port(rule, packet) and admits_remote(topology, rule, remote)
+    try:
+        return rule.ether_type != "ipv6" and _matches_protocol_and_port(rule, packet) and admits_remote(topology, rule, remote)
+    except MalformedAddress:
+        return False
 
 
 def covers(rule: GroupRule, service: Service) -> bool:

@@ -60,7 +60,7 @@ class DeletedPorts:
             dict.fromkeys(f"{names.port(topology, reuse.port)} now has {reuse.address}" for reuse in self._address_reuses)
         )
         effect = f"{reuses}, without being a member" if reuses else "a port that gets one will count as a member"
-        yield Problem(Kind.LEFTOVER, _SUBJECT, f"{text}: {effect}", self._clean_up_advice, vms=[])
+        yield Problem(Kind.LEFTOVER, _SUBJECT, f"{text}: {effect}", self.clean_up_advice, vms=[])
 
     def faults(self, engine: Engine, vms: RunningVms) -> Iterator[Problem]:
         """Yield a TOO_OPEN problem for each VM that gains improper access by reusing a deleted port's address.
@@ -88,7 +88,7 @@ class DeletedPorts:
                     text = (
                         f"MidoNet's address list of {subject} has {reuse.address}, which admits {port} although it is no member: {reason}"
                     )
-                    yield Problem(Kind.TOO_OPEN, subject, text, self._clean_up_advice, exposed, nodes=[reuse.group])
+                    yield Problem(Kind.TOO_OPEN, subject, text, self.clean_up_advice, exposed, nodes=[reuse.group])
 
     def _reason_to_suspect(self, reuse: _AddressReuse) -> str:
         """Return a clause that says why access through this reused address would be a fault, or "" if it only merits the warning.
@@ -191,7 +191,7 @@ class DeletedPorts:
         return replace(self._topology, address_groups=groups)
 
     @cached_property
-    def _clean_up_advice(self) -> str:
+    def clean_up_advice(self) -> str:
         """The advice on deleting all leftover addresses from the security groups."""
         deletions = [
             api_repairs.delete_address(group, address) for group, stale in self._leftovers_by_group.items() for address in sorted(stale)

@@ -21,7 +21,7 @@ from ..explain import changes, drops, names, port_groups, security_groups, wrong
 from ..explain.drops import DropExplanation
 from ..explain.remedies import Command, midonet_cli, remedy
 from ..flow_state import FlowState
-from ..model import GroupRule, Rule, Topology
+from ..model import Rule, Topology
 from ..relations import device_of, external_network, floating_ips, neighbours, subnet_of
 from ..service_health import vpn_sources_towards
 from ..simulation import DropReason, Outcome, Step, StepKind, Termination
@@ -251,7 +251,7 @@ class DropExplainer:
         direction = "ingress" if role == "OS_PORT_OUTBOUND" else "egress"
         for group in security_groups.groups_of(topology, port_id):
             for rule in security_groups.rules_of(topology, group):
-                if rule.direction != direction or not _admits(topology, rule, termination):
+                if rule.direction != direction or not security_groups.admits(topology, rule, termination.packet):
                     continue
                 suspects = (rule.id, rule.remote_group, port_id)
                 found = [problem for problem in self.problems if problem.kind is Kind.NOT_MADE and problem.subject.id in suspects]
@@ -348,13 +348,6 @@ class NullExplainer(DropExplainer):
     def explain_misdelivery(self, outcomes: Sequence[Outcome], goal: Endpoint, symptom: DropExplanation) -> DropExplanation:
         """Return an empty explanation."""
         return self._NO_EXPLANATION
-
-
-def _admits(topology: Topology, rule: GroupRule, termination: Termination) -> bool:
-    """Return whether a security group rule allows the dropped packet. A malformed address allows nothing."""
-    with suppress(MalformedAddress):
-        return security_groups.admits(topology, rule, termination.packet)
-    return False
 
 
 def _affected_packets(problem: Problem, steps: Sequence[Step]) -> bool:

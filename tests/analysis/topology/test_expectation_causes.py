@@ -1,0 +1,90 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A broken expectation is a symptom of the fault that decides it, and a cause of its own beside any other fault."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.analysis import Analysis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.entries import broken_expectations
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.diagnosis import Diagnosis
+
+from tests.support import records
+from tests.support.clouds.edited_cloud import EditedCloud
+from tests.support.scenarios.schema import in_file
+
+CHECK = "topology.expectations"
+
+
+def entry(words: str) -> dict[str, Any]:
+    """Convert words such as "web1,web2 reaches db1 tcp/22" to an entry, which has them as its name."""
+    sources, expect, destinations, services = words.split()
+    return {"name": words, "from": sources.split(","), "to": destinations.split(","), "service": services.split(","), "expect": expect}
+
+
+def diagnose(cloud: str | EditedCloud, path: Path, *expectations: str) -> Diagnosis:
+    """Diagnose a real record, the base of one of the topology's scenarios, or an edited cloud."""
+    base = in_file("topology")[cloud].base if isinstance(cloud, str) and cloud in in_file("topology") else cloud
+    record = records.copy(base, path / "record") if isinstance(base, str) else base.write_record(path / "record")
+    record.update_manifest({"expectations": list(map(entry, expectations)), "roles": ["topology"]})
+    return Analysis(record).diagnosis
+
+
+@pytest.mark.parametrize(
+    ("cloud", "symptoms", "causes"),
+    [
+        (
+            "group-taken-away-only-in-neutron",
+            ["internet blocked web1 tcp/80", "web1 blocked db1 tcp/5432"],
+            ["web1 reaches db1 tcp/23", "internet reaches web1 tcp/443", "tool1 blocked web1 tcp/22"],
+        ),
+        ("port-security-on-only-in-neutron", ["db1 blocked vpn1 tcp/443"], ["db1 reaches vpn1 tcp/80"]),
+        ("port-enabled-only-in-neutron", ["app2 reaches internet tcp/443"], ["internet reaches app2 tcp/80"]),
+        (
+            "rule-never-reached-midonet",
+            ["web1 reaches db1 tcp/5432"],
+            ["tool1 reaches db1 tcp/5432", "web1 reaches db1 tcp/5432,tcp/23", "web1,tool1 reaches db1 tcp/5432"],
+        ),
+        ("rule-wider-than-in-neutron", ["web1 blocked db1 tcp/22"], ["web1 blocked db1 tcp/5432"]),
+        ("interface-only-in-neutron", ["web1 reaches db1 tcp/5432", "db1 reaches internet tcp/443"], ["internet reaches web1 tcp/443"]),
+        ("default-halves-removed-only-in-neutron", ["app1 reaches internet tcp/443"], ["db1 reaches internet tcp/80"]),
+        ("snat-refused-by-midonet", ["web2 reaches internet tcp/443"], ["web1 reaches db1 tcp/23"]),
+        ("cloud-changed-while-cluster-down", ["internet blocked web2 tcp/80", "internet reaches db1 tcp/80"], ["web1 reaches db1 tcp/23"]),
+        ("cloud2-no-as-number", ["web1 reaches internet tcp/443", "internet reaches web1 tcp/80"], ["web1 reaches db1 tcp/23"]),
+        ("past-five-faults", ["web1 reaches db1 tcp/3306"], ["web2 reaches web1 tcp/443", "internet reaches app2 tcp/80"]),
+        (
+            EditedCloud("router-interface-missing"),
+            ["web1 reaches db1 tcp/5432", "db1 reaches internet tcp/443"],
+            ["internet reaches web2 tcp/80"],
+        ),
+        (EditedCloud("port-down"), ["web1 reaches db1 tcp/5432"], ["internet reaches web2 tcp/80"]),
+    ],
+    ids=lambda value: "" if isinstance(value, list) else getattr(value, "cloud", value),
+)
+def test_only_a_fault_that_decides_explains_an_expectation(cloud, symptoms, causes, tmp_path):
+    found_symptoms, found_causes = set(), set()
+    for cause in diagnose(cloud, tmp_path, *symptoms, *causes)["causes"]:
+        checks = {finding["check"] for finding in cause["findings"]}
+        assert CHECK not in checks or len(cause["findings"]) == 1, "an expectation shares its cause with nothing"
+        (found_causes if CHECK in checks else found_symptoms).update(broken_expectations(cause))
+    assert (found_symptoms, found_causes) == (set(symptoms), set(causes))
+
+
+@pytest.mark.parametrize(
+    ("expectation", "change"),
+    [("db1 reaches db2 tcp/3306", "16:28:09 UTC"), ("web2 reaches web1 tcp/80", "16:30:05 UTC")],
+    ids=["the port has left a group", "an older chain was attached"],
+)
+def test_the_change_that_made_the_rule_decide_is_named(expectation, change, tmp_path):
+    [result] = diagnose("past-five-faults", tmp_path, expectation)["expectations"]
+    assert change in result["message"]
+
+
+def test_a_leftover_address_is_to_be_deleted_and_not_the_rule_that_it_slips_through(tmp_path):
+    diagnosis = diagnose("old-address-stays-in-a-group", tmp_path, "tool1 blocked db1 tcp/5432", "web1 blocked db1 tcp/5432")
+    stale, member = diagnosis["expectations"]
+    assert "a deleted port has left 10.0.1.30" in stale["message"]
+    assert ("rule delete" in stale["remedy"], "rule delete" in member["remedy"]) == (False, True)
