@@ -141,6 +141,55 @@ def test_the_alert_is_critical_and_ends_only_when_the_expectation_is_met(in_proc
     assert alerts_after("ha-healthy-2", PRIVATE) == set(), "the operator has deleted it from the file"
 
 
+class Timer:
+    """Runs on real records that count as live, and publish their alerts unless they are started by hand."""
+
+    def __init__(self, runner: InProcess) -> None:
+        self._runner = runner
+        self._metrics = runner.path / "textfiles/midonet.prom"
+        self._metrics.parent.mkdir()
+        self.screen = ""
+
+    def run(self, record: str, *entries: dict[str, Any], by_hand: bool = False) -> set[str]:
+        """Return the IDs of the published incidents of expectations afterwards."""
+        replay(self._runner, record)
+        self._runner.write("expectations.yml", {"expectations": list(entries)})
+        self.screen = self._runner.play("troubleshoot", *OPTION, *(() if by_hand else ("-e", "midonet_textfile_dir=textfiles"))).text
+        return {incident for incident, check, _severity in alerts_in(self._metrics.read_text()) if check == "topology.expectations"}
+
+
+@pytest.fixture
+def timer(in_process: InProcess, monkeypatch: pytest.MonkeyPatch) -> Timer:
+    count_replays_as_live(monkeypatch)
+    return Timer(in_process)
+
+
+def test_an_incident_lasts_while_its_expectation_is_broken_whatever_the_reason(timer: Timer) -> None:
+    telnet = {"name": "telnet", "from": "internet", "to": "web1", "service": "tcp/23", "expect": "reaches"}
+    first = timer.run("cloud-healthy", telnet)
+    assert len(first) == 1
+    assert timer.run("cloud-edge-disabled-in-neutron", telnet) == first
+    assert timer.run("cloud-healthy", {**telnet, "name": "renamed"}) == first
+
+
+def test_two_expectations_that_one_group_breaks_have_an_incident_each(timer: Timer) -> None:
+    telnet = {**SHOP, "name": "telnet", "service": "tcp/23"}
+    of_shop = timer.run("ha-healthy-2", SHOP)
+    of_both = timer.run("ha-healthy-2", SHOP, telnet)
+    assert of_shop < of_both
+    assert timer.run("ha-healthy", SHOP, telnet) == of_both - of_shop
+    assert 'fixed: expectation "the shop is public"' in timer.screen
+
+
+@pytest.mark.parametrize("other", [PRIVATE, {**SHOP, "expect": "blocked"}], ids=["deleted", "edited"])
+def test_only_the_timers_own_file_can_give_up_an_expectation(timer: Timer, other: dict[str, Any]) -> None:
+    first = timer.run("ha-healthy-2", SHOP)
+    timer.run("ha-healthy-2", other, by_hand=True)
+    assert timer.run("ha-healthy-2", SHOP) == first
+    assert timer.run("ha-healthy-2", other) == set()
+    assert "fixed: " not in timer.screen
+
+
 def test_smoke_fails_for_a_broken_expectation(in_process: InProcess) -> None:
     replay(in_process, "ha-healthy-2")
     in_process.write("expectations.yml", {"expectations": [SHOP]})

@@ -22,7 +22,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import records as record_steps
 
 from tests.support import records
-from tests.support.edits import Edit, unresponsive
+from tests.support.edits import Edit, NotInInventory, unresponsive
 from tests.support.nova_edits import metadata_down_on
 from tests.support.reports.metric_values import alerts_in, values_of
 from tests.support.runs.in_process import InProcess
@@ -195,6 +195,15 @@ def test_only_the_timers_own_waiver_ends_its_incident(timer: Timer) -> None:
     assert len(open_incidents(timer.records)) == 1
     timer.run(FAULT, options="-e midonet_waivers=waivers.yml")
     assert timer.alerts == set()
+
+
+def test_a_dead_server_has_not_left_the_cloud_while_the_ensemble_counts_it(in_process: InProcess, monkeypatch: pytest.MonkeyPatch) -> None:
+    count_replays_as_live(monkeypatch)
+    timer = Timer(in_process)
+    timer.run(cloud="ha-leader-killed")
+    alerts = timer.alerts
+    assert "this run leaves out 192.0.2.33" in timer.run(NotInInventory(["192.0.2.33"]), cloud="ha-leader-killed").text
+    assert timer.alerts == alerts
 
 
 def test_check_mode_a_replay_and_locate_change_no_incident(timer: Timer, monkeypatch: pytest.MonkeyPatch) -> None:

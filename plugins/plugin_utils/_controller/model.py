@@ -281,6 +281,7 @@ class RedundancyGroup(Struct, frozen=True, array_like=True):
     serving: Sequence[str]
     down: Sequence[str]
     needed: int = 1  # the minimum number of serving members
+    uncollected: int = 0  # the number of further servers that the members count, and that the run does not have
 
     @property
     def is_down(self) -> bool:

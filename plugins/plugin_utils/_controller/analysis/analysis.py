@@ -145,7 +145,7 @@ class Analysis:
         diagnosis, _inputs = self._undated_diagnosis
 
         def follow_up() -> dict[str, FollowUp]:
-            recheck = Recheck(self.record, self.config, self.findings.by_role.values(), diagnosis, self.baseline)
+            recheck = Recheck(self.record, self.config, self.findings, diagnosis, self.baseline)
             return {incident.id: recheck.follow_up(incident) for incident in self.baseline.incidents}
 
         return self._unless_history_crashes(follow_up, {})

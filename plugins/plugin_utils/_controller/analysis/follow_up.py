@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime
 from functools import cache, cached_property, partial
 from typing import get_args
@@ -20,7 +20,7 @@ from ..diagnosis.incidents import KINDS_IDENTIFIED_BY_NAME, FollowUp, Outcome, h
 from ..diagnosis.intermittent import is_intermittent, minutes_to_watch
 from ..diagnosis.verdict import is_narrowed
 from ..fleet.topology.problems import coverage_of
-from ..model import EVALUATED, PROVISIONAL, UUID, Finding, Subject
+from ..model import EVALUATED, EXPECTATIONS_CHECK, PROVISIONAL, UUID, Finding, Subject
 from ..record.commands import with_labels
 from ..record.diagnosis import CauseEntry, Diagnosis, FixOutcome
 from ..record.findings import CheckResults
@@ -29,6 +29,7 @@ from ..record.record import Record
 from ..texts import plain, t
 from ..topology.model import group_by
 from .check_config import CheckConfig
+from .findings import Findings
 from .host_facts import subsystem_of, topology_of
 
 # The share of the required watch time that must have samples. A watch takes none between two calls of its command.
@@ -55,16 +56,15 @@ class _Result(Struct, frozen=True):
 class Recheck:
     """An index of this run's results, for deciding whether the open incidents are over."""
 
-    def __init__(
-        self, record: Record, check_config: CheckConfig, results: Collection[CheckResults], diagnosis: Diagnosis, baseline: Baseline
-    ) -> None:
+    def __init__(self, record: Record, check_config: CheckConfig, results: Findings, diagnosis: Diagnosis, baseline: Baseline) -> None:
         """Index this run's findings, including passes, for the checks that found the open incidents."""
         self._record = record
         self._check_config = check_config
         self._diagnosis = diagnosis
         self._baseline = baseline
         self._keys_in_current_causes = set(cause_titles(diagnosis))
-        findings = _followed_findings(results, check_config)
+        self._lacks_servers = any(group.uncollected for group in results.overview.groups)
+        findings = _followed_findings(results.by_role.values(), check_config)
         self._findings_by_key = group_by(findings, finding_key)
         self._findings_by_check_and_host = group_by(findings, lambda finding: (finding.check, finding.subject.host))
         self._seconds_sampled = cache(partial(_seconds_sampled, record))
@@ -148,15 +148,29 @@ class Recheck:
             return _Result("suppressed", t("unchecked.waived"))
         if removed := [host for host in own_hosts if self._has_left_cloud(host)]:
             return _Result("gone", t("unchecked.host_gone", hosts=plain.hosts(removed)))
+        if root.check == EXPECTATIONS_CHECK:
+            return self._edit_of_expectation(root)
         is_removed_check = not self._is_narrowed and not assertion_of(root.check) and root.check not in self._diagnosis["assertions"]
         return _Result("suppressed", t("unchecked.check_gone", check=root.check)) if is_removed_check else None
 
+    def _edit_of_expectation(self, root: Root) -> _Result | None:
+        """Return the result for an expectation that this run's file lacks or defines otherwise. A run without a file says nothing."""
+        entries = self._check_config.expectations
+        is_listed = any(entry.name == root.subject.name or entry.definition == root.definition for entry in entries)
+        if entries and not is_listed:
+            return _Result("gone", t("unchecked.expectation_gone"))
+        verified = (finding for finding in self._current_findings_for(root) if finding.status in EVALUATED)
+        is_edited = any(finding.values.get("definition") != root.definition for finding in verified)
+        return _Result("suppressed", t("unchecked.expectation_edited")) if is_edited else None
+
     def _has_left_cloud(self, host: str) -> bool:
-        """Return whether the inventory no longer has a host, and NSDB no longer has its agent."""
+        """Return whether the inventory no longer has a host, and neither NSDB nor the other servers still count it."""
         if host in self._hosts or self._is_narrowed:
             return False
         agent_id = self._baseline.agent_ids.get(host)
-        return not agent_id or (self._has_whole_snapshot and not topology_of(self._record).hosts.get(agent_id))
+        if not agent_id:
+            return not self._lacks_servers
+        return self._has_whole_snapshot and not topology_of(self._record).hosts.get(agent_id)
 
     def _changed_threshold(self, root: Root) -> str:
         """Return the name of a threshold that had another value when the root was found, or ""."""
@@ -289,6 +303,8 @@ class Recheck:
         if (check, subject) in self._findings_by_key:
             return self._findings_by_key[check, subject]
         host_findings = self._findings_by_check_and_host.get((check, subject.host), [])
+        if check == EXPECTATIONS_CHECK:  # its entry may have been renamed
+            return [finding for finding in host_findings if finding.values.get("definition") == root.definition]
         renamed = _match_changed_subject(subject, host_findings)
         if renamed:
             return renamed

@@ -301,7 +301,8 @@ def _root(finding: FindingEntry, run: RunResults) -> Root:
     subject = subject_of(finding)
     hosts = hosts_of(subject).union(source["host"] for source in finding["evidence"])
     thresholds = {path.removeprefix("limit."): value for path, value in finding["values"].items() if path.startswith("limit.")}
-    return Root(finding["check"], subject, tuple(sorted(host for host in hosts if host in run.hosts)), thresholds, run.has_watched)
+    known_hosts = tuple(sorted(host for host in hosts if host in run.hosts))
+    return Root(finding["check"], subject, known_hosts, thresholds, run.has_watched, definition=finding["values"].get("definition", ""))
 
 
 def _without_old_entries(log: IncidentLog, now: datetime) -> IncidentLog:

@@ -55,9 +55,10 @@ def redundancy_groups(fleet: Fleet) -> Iterator[RedundancyGroup]:
     ensemble, _about = build_ensemble(fleet, states)
     if ensemble:
         voters = {state.host: state.serving for state in states if not state.observer}
-        yield _group("zookeeper", voters, ensemble.quorum_needed)
+        yield _group("zookeeper", voters, ensemble.quorum_needed, uncollected=max(0, ensemble.voters - len(voters)))
     nodes = {host.name: host.cassandra["native_answers"] for host in fleet.in_group("cassandra")}
-    yield _group("cassandra", nodes, _needed_cassandra_nodes(fleet, len(nodes)))
+    ring, _about = build_ring(fleet)
+    yield _group("cassandra", nodes, _needed_cassandra_nodes(fleet, len(nodes)), uncollected=sum(not node.host for node in ring))
     yield _group("api", {host.name: _is_api_serving(host) for host in fleet.in_group("api")})
 
     exit_ports = _exit_ports(fleet)
@@ -85,11 +86,11 @@ def _needed_cassandra_nodes(fleet: Fleet, node_count: int) -> int:
     return node_count - 1 if node_count > 2 else node_count
 
 
-def _group(kind: str, is_serving: Mapping[str, bool | None], needed: int = 1) -> RedundancyGroup:
+def _group(kind: str, is_serving: Mapping[str, bool | None], needed: int = 1, uncollected: int = 0) -> RedundancyGroup:
     """Build a redundancy group from each host's state: True if it serves, False if it is down, None if unknown."""
     serving = [host for host in is_serving if is_serving[host]]
     down = [host for host in is_serving if is_serving[host] is False]
-    return RedundancyGroup(kind, list(is_serving), serving, down, needed)
+    return RedundancyGroup(kind, list(is_serving), serving, down, needed, uncollected)
 
 
 def _gateway_states(fleet: Fleet, exit_ports: Sequence[Port]) -> dict[str, bool | None]:

@@ -94,6 +94,7 @@ class Root(Struct, frozen=True, array_like=True):
         thresholds: The thresholds that it was measured against, by name.
         was_watched: The last run that found it watched the hosts, so a run without a watch may be unable to see it.
         has_passed: It is intermittent, and its check has passed once since.
+        definition: For an expectation, the hash of its entry in the operator's file.
     """
 
     check: str
@@ -102,6 +103,7 @@ class Root(Struct, frozen=True, array_like=True):
     thresholds: dict[str, Any] = {}
     was_watched: bool = False
     has_passed: bool = False
+    definition: str = ""
 
     @property
     def key(self) -> tuple[str, Subject]:
@@ -236,8 +238,8 @@ class Baseline(Struct, frozen=True):
     Attributes:
         incidents: The open incidents.
         has_earlier_run: A run of the whole cloud came before, so a cause without an incident is new.
-        may_suppress: The run's waivers, maintenance, thresholds and inventory can end an incident. Where a timer publishes alerts, those
-            of a run by hand cannot, because the timer would find the fault again.
+        may_suppress: The run's waivers, maintenance, thresholds, expectations and inventory can end an incident. Where a timer publishes
+            alerts, those of a run by hand cannot, because the timer would find the fault again.
         agent_ids: The UUID of each host's agent, by inventory name.
     """
 
