@@ -25,6 +25,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     Vip,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.devices import HostRoute
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.neutron import NeutronRoute
 from msgspec.structs import replace
 
 from tests.analysis.topology.test_bound import compared_both_ways
@@ -139,6 +140,17 @@ def guest_routes_through_globex(cloud: GrowingCloud) -> None:
     guest_on_public(cloud)
     [subnet] = cloud.devices["public"].subnets.known
     subnet.enabled, subnet.routes = True, [HostRoute(FAR_NETWORK, GLOBEX_GATEWAY)]
+    cloud.skip_snat("r-globex", destination=FAR_NETWORK)
+
+
+def guest_replies_from_beyond_a_nested_subnet(cloud: GrowingCloud) -> None:
+    """Let DHCP know only the lower half of the external subnet. From the upper half, Neutron's host route leads through Globex."""
+    guest_on_public(cloud)
+    cloud.neutron_port("guest").address_pairs = ["203.0.113.200"]
+    [subnet] = cloud.devices["public"].subnets.known
+    subnet.enabled, subnet.network = True, "203.0.113.0/25"
+    [whole] = cloud.topology.neutron.subnets_by_network[cloud.devices["public"].id]
+    whole.routes = [NeutronRoute(FAR_NETWORK, GLOBEX_GATEWAY)]
     cloud.skip_snat("r-globex", destination=FAR_NETWORK)
 
 
@@ -404,6 +416,7 @@ CASES: list[tuple[Edit, Edit]] = [
     # A VM on the external network
     (guest_on_public, shop_gets_another_gateway),
     (guest_routes_through_globex, globex_drops_transit_traffic),
+    (guest_replies_from_beyond_a_nested_subnet, globex_drops_transit_traffic),
     (guest_holds_spare_address, globex_takes_spare_address),
     # Load balancers
     (balancer_on_the_edge, disable_shop_network),
@@ -440,6 +453,16 @@ def test_the_bound_misses_no_indirect_effect(wire, change):
     change(later)
     result = compared_both_ways(earlier.finished(), later.finished())
     assert result.changes
+
+
+def test_what_a_vm_sends_to_an_address_of_its_own_is_not_compared():
+    earlier, later = GrowingCloud(), GrowingCloud()
+    for cloud in (earlier, later):
+        cloud.open_vms()
+        cloud.neutron_port("shop1").address_pairs = [SPARE_ON_SHOP]
+        cloud.arp("shop", SPARE_ON_SHOP, UNUSED_MAC)
+    acme_takes_the_virtual_mac(later)
+    assert compared_both_ways(earlier.finished(), later.finished()).contradicted == []
 
 
 def test_the_order_in_which_a_failover_pair_is_listed_is_no_change():

@@ -198,10 +198,16 @@ def _macs_of_machines(cloud: SymbolicCloud, bridge: Bridge) -> Iterator[str]:
 
 
 def _machines_on(cloud: SymbolicCloud, bridge: Bridge) -> Iterator[Endpoint]:
-    """Yield the VMs on a bridge and, if it has any bound port, a machine without a DHCP entry for each of its subnets."""
+    """Yield the VMs on a bridge and, if it has any bound port, a machine without a DHCP entry at each boundary of its subnets.
+
+    Subnets may be nested, so that other routes apply from the end of the smaller one.
+    """
     bound = [port for port in bridge.ports.all() if port.is_bound]
     yield from (vm.endpoint() for port in bound for vm in cloud.vms.by_port.get(port.id, ()))
     networks = {port.network for port in bridge.router_ports.all()} | {subnet.network for subnet in bridge.subnets.known}
     networks |= {subnet.prefix for subnet in cloud.topology.neutron.subnets_by_network.get(bridge.id, ())}
-    for network in filter(is_ipv4, networks) if bound else ():
-        yield Endpoint("vm", "", str(parse_network(str(network)).network), bound[0].id)
+    subnets = [parse_network(str(network)) for network in filter(is_ipv4, networks)] if bound else []
+    boundaries = {number for subnet in subnets for number in (subnet.first, subnet.last + 1)}
+    for number in boundaries:
+        if any(subnet.first <= number <= subnet.last for subnet in subnets):
+            yield Endpoint("vm", "", cloud.space.server.text(number), bound[0].id)

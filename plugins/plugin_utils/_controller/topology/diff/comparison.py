@@ -14,6 +14,7 @@ from typing import get_args
 from msgspec import Struct
 from msgspec.structs import replace
 
+from ...network.ip import is_ipv4_address
 from ..explain import names
 from ..matrix.symbolic_cloud import SymbolicCloud
 from ..model import Topology
@@ -196,11 +197,21 @@ class _Comparison:
         if before == after:
             return
         # The sets are large and their difference is small, so narrow them to the difference first.
-        differing = (space.possibly(space.receiver.forget(before ^ after)) - unknown) & space.valid
+        differing = (space.possibly(space.receiver.forget((before ^ after) - self._to_itself(old))) - unknown) & space.valid
         before = self._without_own_networks(old, before & differing)
         after = self._without_own_networks(old, after & differing)
         self._lost.add(Sender(passing=old, failing=new), before, after)
         self._gained.add(Sender(passing=new, failing=old), after, before)
+
+    def _to_itself(self, sender: RunningVm | None) -> Connections:
+        """Return the connections that never leave a VM: to the address that it sends from, or to a shared one that it holds itself."""
+        space = self._space
+        if sender is None:
+            return space.nothing
+        port = self._before.topology.neutron.ports.get(sender.port_id)
+        pairs = (pair.removesuffix("/32") for pair in (port.address_pairs if port else None) or ())
+        held = space.server.within(frozenset(pair for pair in pairs if is_ipv4_address(pair))) & space.receiver.equal_to(sender.port_id)
+        return space.server.equal_to(sender.address) | held
 
     def _without_own_networks(self, sender: RunningVm | None, labelled: Connections) -> Connections:
         """Remove connections to or from outside addresses that overlap the tenant's own subnets in either snapshot.
