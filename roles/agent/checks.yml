@@ -522,7 +522,7 @@ checks:
           text: >-
             the agent has other ZooKeeper settings than the rest: it uses ZooKeeper at {nsdb.zookeeper_servers}, but most agents use
             {nsdb.common_zookeeper_servers}
-        - the agent uses ZooKeeper at {nsdb.zookeeper_servers}, but the ensemble does not include {nsdb.foreign_servers}
+        - the agent uses ZooKeeper at {nsdb.foreign_servers}, which the ensemble does not include; its servers are {nsdb.zookeeper_servers}
       warn: the agent uses only one of the {nsdb.ensemble_size} ZooKeeper servers ({nsdb.zookeeper_servers}), and will stop if it fails
     remedy:
       - when: nsdb.semicolons
