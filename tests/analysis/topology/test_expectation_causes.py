@@ -13,10 +13,16 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.di
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.diagnosis import Diagnosis
 
 from tests.support import records
-from tests.support.clouds.edited_cloud import EditedCloud
+from tests.support.clouds.edited_cloud import Change, EditedCloud
 from tests.support.scenarios.schema import in_file
 
 CHECK = "topology.expectations"
+R_ALPHA = "81f62772-fe44-4537-a45a-f50689f13904"
+OF_DB1 = "7feb084c-8814-44ba-8d00-8b98409ad948"  # its floating IP
+
+
+def only_in_neutron(kind: str, uuid: str, **fields: Any) -> EditedCloud:
+    return EditedCloud(neutron=[Change(kind, where={"id": uuid}, set=fields)])
 
 
 def entry(words: str) -> dict[str, Any]:
@@ -46,7 +52,7 @@ def diagnose(cloud: str | EditedCloud, path: Path, *expectations: str) -> Diagno
         (
             "rule-never-reached-midonet",
             ["web1 reaches db1 tcp/5432"],
-            ["tool1 reaches db1 tcp/5432", "web1 reaches db1 tcp/5432,tcp/23", "web1,tool1 reaches db1 tcp/5432"],
+            ["tool1 reaches db1 tcp/5432", "web1 reaches db1 tcp/5432-5433", "web1,tool1 reaches db1 tcp/5432"],
         ),
         ("rule-wider-than-in-neutron", ["web1 blocked db1 tcp/22"], ["web1 blocked db1 tcp/5432"]),
         ("interface-only-in-neutron", ["web1 reaches db1 tcp/5432", "db1 reaches internet tcp/443"], ["internet reaches web1 tcp/443"]),
@@ -60,6 +66,9 @@ def diagnose(cloud: str | EditedCloud, path: Path, *expectations: str) -> Diagno
             ["web1 reaches db1 tcp/5432", "db1 reaches internet tcp/443"],
             ["internet reaches web2 tcp/80"],
         ),
+        (only_in_neutron("routers", R_ALPHA, admin_state_up=False), ["web1 blocked db1 tcp/5432"], ["web1 blocked web2 tcp/80"]),
+        (only_in_neutron("floating_ips", OF_DB1, port_id=None), [], ["db1 blocked internet tcp/443"]),
+        ("balancer-lost-its-reverse-nat", ["tool1 reaches 10.0.1.50 tcp/80"], ["tool1 reaches 10.0.1.50 tcp/81"]),
         (EditedCloud("port-down"), ["web1 reaches db1 tcp/5432"], ["internet reaches web2 tcp/80"]),
     ],
     ids=lambda value: "" if isinstance(value, list) else getattr(value, "cloud", value),
@@ -81,6 +90,11 @@ def test_only_a_fault_that_decides_explains_an_expectation(cloud, symptoms, caus
 def test_the_change_that_made_the_rule_decide_is_named(expectation, change, tmp_path):
     [result] = diagnose("past-five-faults", tmp_path, expectation)["expectations"]
     assert change in result["message"]
+
+
+def test_a_rule_for_one_external_address_is_not_offered_as_the_whole_fix(tmp_path):
+    outward, inward = diagnose(EditedCloud(), tmp_path, "db1 reaches internet tcp/80", "web1 reaches db1 tcp/23")["expectations"]
+    assert ("only an example" in outward["remedy"], "only an example" in inward["remedy"]) == (True, False)
 
 
 def test_a_leftover_address_is_to_be_deleted_and_not_the_rule_that_it_slips_through(tmp_path):

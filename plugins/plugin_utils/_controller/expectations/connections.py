@@ -102,10 +102,6 @@ class ConnectionSets:
 
     # Services
 
-    def listed_services(self, expectation: Expectation) -> list[Connections]:
-        """Return the connections of each service that an expectation lists."""
-        return [self._union_of([entry]) for entry in services(expectation.service)]
-
     def _services_of(self, expectation: Expectation) -> Connections:
         """Return an expectation's services after its exceptions. Fragments, and ICMP other than pings, count only if they are named."""
         space = self._space

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 
 from msgspec import Struct
@@ -59,16 +59,19 @@ class Drift:
         for port in (crossing.port, crossing.far_port if depends_on_far_port else None):
             yield from self._differing(kinds.PORTS, port, "security_groups", "port_security", "address_pairs", "addresses")
 
-    def in_switches(self, uuid: str) -> Iterator[str]:
-        """Yield a port, network or router if it is enabled on only one side, or if its SNAT is."""
+    def in_switches(self, uuid: str | None, with_snat: bool) -> Iterator[str]:
+        """Yield a port, network or router if it is enabled on only one side or, `with_snat`, if its SNAT is."""
+        fields = ("admin_up", "snat") if with_snat else ("admin_up",)
         for kind in (kinds.PORTS, kinds.NETWORKS, kinds.ROUTERS):
-            yield from self._differing(kind, uuid, "admin_up", "snat")
+            yield from self._differing(kind, uuid, *fields)
+
+    def in_floating_ips(self, addresses: Iterable[str]) -> Iterator[str]:
+        """Yield the floating IPs among some addresses that Neutron has released, or has at another port."""
+        for floating in filter(None, map(self._copy.associated_floating_ips.get, dict.fromkeys(addresses))):
+            yield from self._differing(kinds.FLOATING_IPS, floating.id, "port_id", "fixed_address")
 
     def on_path(self, steps: Sequence[Step]) -> Iterator[str]:
-        """Yield what has led packets this way, but would not by Neutron: its floating IPs, extra routes, routers and their ports."""
-        addresses = {address for step in steps for address in (step.packet.source, step.packet.destination)}
-        for floating in filter(None, map(self._copy.associated_floating_ips.get, sorted(addresses))):
-            yield from self._differing(kinds.FLOATING_IPS, floating.id, "port_id", "fixed_address")
+        """Yield the routers and ports on a path that Neutron lacks, and the routers to which it gives another extra route for it."""
         for step in steps:
             yield from self._differing(kinds.ROUTERS, step.device)
             yield from self._differing(kinds.PORTS, step.port)

@@ -23,8 +23,9 @@ from ..topology.intent.deleted_ports import DeletedPorts
 from ..topology.matrix.symbolic_cloud import SymbolicCloud
 from ..topology.model import Rule
 from ..topology.running_vms import RunningVm
-from ..topology.simulation import Assumptions, Step, StepKind
-from ..topology.symbolic import OUTSIDE, Connections
+from ..topology.simulation import Assumptions, DropReason, Step, StepKind
+from ..topology.simulation.nat import is_static
+from ..topology.symbolic import OUTSIDE
 from ..topology.traceroute import DropExplainer, Question, Reachability, RoundTrip, trace_command
 from ..topology.traceroute.narration import describe_accepting_rule
 from ..topology.traceroute.round_trip import describe_service
@@ -37,7 +38,7 @@ class Example(Struct, frozen=True, kw_only=True):
     """One connection that breaks an expectation.
 
     Attributes:
-        connection: That connection, as a set that is labelled with its receiver.
+        witness: That connection, with its receiver.
         text: What becomes of it and why, as a clause.
         decided_by: The UUID of the rule, route or other object that decides.
         related_ids: The UUIDs of the objects whose fault would explain it.
@@ -48,7 +49,7 @@ class Example(Struct, frozen=True, kw_only=True):
         changed: The change that most likely made it so, as a clause; empty if NSDB does not tell.
     """
 
-    connection: Connections
+    witness: Witness
     text: str
     fix: str
     decided_by: str
@@ -90,17 +91,19 @@ class Examples:
         changed = changes.last_change(self._topology, explanation.nodes, f"{explanation.text} {explanation.fix}")
         related = self._obstacles(trip, explanation)
         drifted = list(self._drift_behind_drop(question, trip, explanation, related))
+        lost_links = self._lost_links(question) if explanation.subject.kind in ("router", "network") else []
+        is_fault = explanation.is_fault or bool(lost_links)
         is_at_edge = not self._edge_ids.isdisjoint(related)
         return Example(
-            connection=witness.connection,
+            witness=witness,
             text=answer.summary.removesuffix(f"; {changed}"),
-            fix=_with_trace(explanation.fix, question, witness),
+            fix=_with_trace(_fix_for_all(explanation, question), question, witness),
             decided_by=explanation.subject.id,
-            related_ids=related,
+            related_ids=[*related, *lost_links],
             drifted_ids=drifted,
-            is_fault=explanation.is_fault,
+            is_fault=is_fault,
             is_at_edge=is_at_edge,
-            may_be_symptom=explanation.is_fault or is_at_edge or bool(drifted) or any(map(self._is_out_of_order, related)),
+            may_be_symptom=is_fault or is_at_edge or bool(drifted) or any(map(self._is_out_of_order, related)),
             changed=changed,
         )
 
@@ -131,7 +134,7 @@ class Examples:
         fix = _with_trace(opening.fix, question, witness) + (f" {t('expectation.private')}" if is_private else "")
         drifted = list(self._drift_behind_arrival(question, steps))
         return Example(
-            connection=witness.connection,
+            witness=witness,
             text=text,
             fix=fix,
             decided_by=next(iter(opening.related_ids), ""),
@@ -144,13 +147,21 @@ class Examples:
 
     def _obstacles(self, trip: RoundTrip, explanation: DropExplanation) -> list[str]:
         """Return the UUIDs of the objects that stop a round trip."""
+        ends = [end for outcome in trip.outcomes for end in outcome.terminations]
+        if not explanation.fix and any(end.reason is DropReason.FOR_ROUTER for end in ends):
+            return []  # a router or load balancer is asked for what it does not serve, so nothing is to be repaired
         port = self._topology.ports.get(explanation.subject.id)
         if port is None:
             return [explanation.subject.id]
         # A port that the packets never meet is named for something that it lacks, such as a floating IP. Its own state is irrelevant.
-        met = {step.port for step in _steps_of(trip)} | {end.port for outcome in trip.outcomes for end in outcome.terminations}
+        met = {step.port for step in _steps_of(trip)} | {end.port for end in ends}
         ends_of_link = list(filter(None, (port.id, port.peer_id)))  # a disabled link is reported at only one of its ends
         return ends_of_link if explanation.is_fault or port.id in met else []
+
+    def _lost_links(self, question: Question) -> list[str]:
+        """Return the UUIDs under which the audit reports that the network of either end has lost the link to its router."""
+        networks = {self._topology.port(port).device_id for port in _vm_ports(question)}
+        return [problem.subject.id for problem in self._explainer.problems if problem.far_side in networks]
 
     def _drift_behind_drop(self, question: Question, trip: RoundTrip, explanation: DropExplanation, obstacles: list[str]) -> Iterator[str]:
         """Yield the objects that Neutron has otherwise than MidoNet, so that it would not stop a round trip."""
@@ -160,10 +171,11 @@ class Examples:
                 yield from self._drift.at_filter(_crossing(question, outcome.steps[0], str(drop.port), drop.packet))
                 return
         for uuid in obstacles:
-            yield from self._drift.in_switches(uuid)
+            yield from self._drift.in_switches(uuid, with_snat=True)
         if explanation.subject.kind not in ("rule", "firewall"):
             steps = _steps_of(trip)
             yield from self._drift.on_path(steps)
+            yield from self._drift.in_floating_ips(address for step in steps for address in (step.packet.source, step.packet.destination))
             yield from self._drift.missing_from(steps, ends)
 
     def _drift_behind_arrival(self, question: Question, steps: Sequence[Step]) -> Iterator[str]:
@@ -172,6 +184,14 @@ class Examples:
             if step.port and step.port in _vm_ports(question):
                 yield from self._drift.at_filter(_crossing(question, steps[0], step.port, step.packet))
         yield from self._drift.on_path(steps)
+        for step in steps:
+            uses_snat = step.rule is not None and step.rule.type == "snat" and not is_static(step.rule)
+            yield from self._drift.in_switches(step.device, with_snat=uses_snat)
+            yield from self._drift.in_switches(step.port, with_snat=False)
+        # An address that Neutron has only moved to another VM stays open.
+        target = steps[0].packet.destination
+        if question.destination.port or target not in self._topology.neutron_api_objects.associated_floating_ips:
+            yield from self._drift.in_floating_ips([target])
 
     def _is_out_of_order(self, uuid: str) -> bool:
         """Return whether an object is a disabled port, or has a problem other than a tenant's choice."""
@@ -333,6 +353,13 @@ def _steps_to_receiver(trip: RoundTrip) -> list[Step]:
     flood = next((index for index, step in enumerate(steps) if step.kind is StepKind.FLOOD), len(steps))
     receiver = trip.arrival.port if trip.arrival else None
     return [*steps[:flood], *(step for step in steps[flood:] if step.port == receiver)]
+
+
+def _fix_for_all(explanation: DropExplanation, question: Question) -> str:
+    """Return the fix for a lost example, with a caution if it proposes a rule for the one address that stands for external hosts."""
+    is_external = "outside" in (question.source.kind, question.destination.kind)
+    proposes_rule = explanation.subject.kind == "security group" and not explanation.is_fault
+    return f"{explanation.fix} {t('expectation.widen')}" if is_external and proposes_rule else explanation.fix
 
 
 def _with_trace(fix: str, question: Question, witness: Witness) -> str:

@@ -34,7 +34,7 @@ from .ends import End, Ends, Undecided
 from .examples import Example, Examples
 from .file import Expectation, terms
 
-_MAX_EXAMPLES = 100  # of one expectation, in the search for a reason that no fault explains
+_MAX_EXAMPLES = 50  # of one expectation, in the search for a reason that no fault explains
 
 
 class _Case(Struct):
@@ -247,18 +247,16 @@ class _Verifier:
         return first
 
     def _examples_of(self, expectation: Expectation, breaches: Sequence[Demand]) -> Iterator[Example]:
-        """Yield an example for each sender, receiver and listed service, taking turns among the senders. Raises Undecided."""
+        """Yield an example for each sender, receiver and service, taking turns among the senders. Raises Undecided."""
         space = self._cloud.space
         explain = self._examples.of_blocked if expectation.must_reach else self._examples.of_open
-        listed_services = self._sets.listed_services(expectation)
         pending = deque(breaches)
         while pending:
             breach = pending.popleft()
             example = explain(breach)
             yield example
-            service = next((service for service in listed_services if service & example.connection), space.everything)
-            receiver = space.receiver.equal_to(space.receiver.names[space.receiver.lowest(example.connection)])
-            if remaining := breach.connections - (receiver & service):
+            service = space.client_port.forget(space.of_service(example.witness.example.service))
+            if remaining := breach.connections - (space.receiver.equal_to(example.witness.receiver) & service):
                 pending.append(Demand(breach.sender, remaining))
 
     def _extent(self, breaches: Sequence[Demand]) -> str:

@@ -1313,6 +1313,7 @@ expectation:
   arrives: "requests from {source} arrive at {destination} {service}, although the replies are lost: {reason}"
   accepted: ["{reason}, and no rule of {chains} drops it", "{reason}"]
   leftover: "{reason}, and a deleted port has left {address} in MidoNet's address list of {group}"
+  widen: That address is only an example, so give --remote-ip the whole prefix that you mean.
   no_rules: "{firewall} has no rules, so it drops nothing"
   private: If private addresses cannot occur beyond your uplinks, leave them out with an exception such as 10.0.0.0/8@external.
   unfiltered: ["no rule of {chains} drops it", "nothing on the way filters it"]

@@ -370,9 +370,7 @@ def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
         text = f"{label} leads nowhere: {names.device(topology, router)} has no interface on the network of {floating.fixed_address}"
         fix = remedy("See whether Neutron has that interface, which MidoNet has then lost: `openstack port list --router {}`.", router)
         port = topology.ports.get(floating.port_id or "")
-        subnet = subnet_of(topology, port.device_id, floating.fixed_address) if port else None
-        network, prefixes = (subnet.network_id, [address, subnet.prefix]) if subnet else ("", [address])
-        yield Problem(Kind.NOT_MADE, subject, text, fix, vms, place=router, prefixes=prefixes, far_side=network)
+        yield Problem(Kind.NOT_MADE, subject, text, fix, vms, place=router, prefixes=[address], far_side=port.device_id if port else "")
 
 
 def _has_lost_interface(cloud: Cloud, floating: FloatingAddress) -> bool:

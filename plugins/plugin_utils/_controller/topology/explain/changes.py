@@ -13,7 +13,7 @@ from ...model import duration
 from ...network.packet import Packet
 from ..model import Change, Rule, Topology
 from ..simulation.conditions import FRAGMENT_POLICIES, compile_rule
-from . import events, names
+from . import events, names, security_groups
 from .events import Event
 from .names import NamedObject
 
@@ -74,13 +74,14 @@ def nodes_dating_missing_rule(topology: Topology, chains: Sequence[str | None], 
     return [rule.id for rule in _deleted_rules(topology, chains) if _is_for_service(topology, rule, packet)] + unlogged
 
 
-def nodes_dating_lost_jump(topology: Topology, chain: str, packet: Packet) -> list[str]:
-    """Return the UUIDs of a chain's deleted jumps to rules that cover a packet's service, as after a port has left a security group."""
-    still_reached = topology.reachable_chains([chain])
-    lost_jumps = (rule for rule in _deleted_rules(topology, [chain]) if rule.jump_chain and rule.jump_chain not in still_reached)
-    return [
-        jump.id for jump in lost_jumps if any(_is_for_service(topology, rule, packet) for rule in topology.rules_reached([jump.jump_chain]))
-    ]
+def nodes_dating_lost_group(topology: Topology, port_filter: str, direction: str, packet: Packet) -> Iterator[str]:
+    """Yield the UUIDs of a port filter's deleted jumps to security groups that the port has left, and that would admit a packet."""
+    still_reached = topology.reachable_chains([port_filter])
+    for jump in _deleted_rules(topology, [port_filter]):
+        _role, group = topology.chain_owner(jump.jump_chain)
+        rules = (rule for rule in security_groups.rules_of(topology, group) if rule.direction == direction)
+        if jump.jump_chain not in still_reached and any(security_groups.admits(topology, rule, packet) for rule in rules):
+            yield jump.id
 
 
 def _deleted_rules(topology: Topology, chains: Sequence[str | None]) -> Iterator[Rule]:

@@ -16,7 +16,7 @@ from ..simulation import DropReason, Step, StepKind, Termination, dhcp
 from ..simulation.conditions import set_fields
 from . import admin_state, names, security_groups
 from .api_repairs import resend
-from .changes import nodes_dating_loss, nodes_dating_lost_jump, nodes_dating_missing_rule
+from .changes import nodes_dating_loss, nodes_dating_lost_group, nodes_dating_missing_rule
 from .names import NamedObject
 from .remedies import Command, delete_route, delete_rule, midonet_cli, remedy, route_addition
 
@@ -465,7 +465,7 @@ def _explain_security_group_drop(topology: Topology, termination: Termination, r
     listed = names.listing(group.name for group in groups)
     text = f"no rule in the security groups of {port} ({listed}) lets {traffic}"
     chains = [topology.chain_for(f"OS_SG_{direction.upper()}", group.id) for group in groups]
-    nodes = [*nodes_dating_missing_rule(topology, chains, packet), *nodes_dating_lost_jump(topology, rule.chain_id, packet)]
+    nodes = [*nodes_dating_missing_rule(topology, chains, packet), *nodes_dating_lost_group(topology, rule.chain_id, direction, packet)]
     return DropExplanation(group, text, remedy("To allow it, run `{}`.", command), nodes=nodes)
 
 
