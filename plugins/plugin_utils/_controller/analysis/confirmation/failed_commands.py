@@ -5,17 +5,16 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
 
 from msgspec.structs import replace
 
 from .....module_utils._host.collector.command import DEADLINE_PASSED, NO_MEMORY_FOR_JVM, Output
 from .....module_utils._host.evidence import COMMAND_NOT_FOUND, FINISHED, NOT_EXECUTABLE
 from .....module_utils._host.redaction.outputs import REDACTION_TIMED_OUT
-from ...fleet.hosts import Host
 from ...model import Evidence, Finding
 from ...record.record import Record
 from ...texts import t
+from ..facts import Facts
 from .first_collection import FirstCollection
 from .mechanism import Mechanism, RoundPlan, SoFar
 from .rounds import ConfirmationRound
@@ -35,7 +34,7 @@ class FailedCommands(Mechanism):
         unchecked = [finding for finding in first.findings if finding.state == "no_evidence"]
         sources = {source for finding in unchecked for source in finding.evidence}
         blamed = {source for finding in unchecked if self._could_show_outage(finding) for source in _named_in_reason(finding)}
-        outputs = _outputs_of((sources - _complete_sources(first.facts.hosts)) | blamed, first.record)
+        outputs = _outputs_of((sources - _complete_sources(first.facts)) | blamed, first.record)
         # Healthy hosts print good output and exit with an error. So that only counts if a check's reason for being unknown is that command.
         self._with_useless_output = {source for source in blamed if any(map(_printed_and_failed, outputs.get(source, ())))}
         self._failures = {source: attempts[0] for source, attempts in outputs.items() if attempts and self._all_failed(source, attempts)}
@@ -83,11 +82,12 @@ def _fix_key(outputs: list[Output]) -> str:
     return "gap.no_memory_fix" if any(map(_lacked_memory, outputs)) else "gap.failed_fix"
 
 
-def _complete_sources(hosts: Iterable[Host]) -> set[Evidence]:
-    """Return the commands whose output has given complete facts, so that it need not be read again."""
+def _complete_sources(facts: Facts) -> set[Evidence]:
+    """Return the commands whose output has given complete facts, so that it need not be read again. A snapshot is very large."""
     sources: set[Evidence] = set()
-    for host in hosts:
-        commands = {command for status in host.about.values() if status["state"] == "known" for command in status["evidence"]}
+    for host in facts.hosts:
+        statuses = filter(None, (*host.about.values(), facts.topology.origin.readers.get(host.name)))
+        commands = {command for status in statuses if status["state"] == "known" for command in status["evidence"]}
         sources.update(Evidence(host.name, command) for command in commands.difference(host.info["missing"]))
     return sources
 
