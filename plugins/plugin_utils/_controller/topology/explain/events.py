@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 import textwrap
-from collections.abc import Container, Iterable, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
 
 from msgspec import Struct
 
@@ -107,12 +107,18 @@ def likeliest_change(topology: Topology, uuids: Sequence[str | None], problem: s
         shared = problem_tokens.intersection(_UUID_OR_NUMBER.findall(f"{former} {deleted_uuids}"))
         return len(shared), transaction.zxid
 
-    touching = [transaction for uuid in uuids for transaction in history.by_object.get(uuid, ())]
-    for chain, transaction in history.attachments:  # a rule also takes effect when its chain is attached
-        if any(rule.id in uuids for rule in topology.rules_reached([chain])):
-            touching.append(transaction)
+    touching = _transactions_affecting(topology, history, uuids)
     edits = [transaction for transaction in touching if may_matter(transaction) and not _is_agent_state_change(transaction)]
     return describer.event(max(edits, key=rank)) if edits else None
+
+
+def _transactions_affecting(topology: Topology, history: History[Topology], uuids: Sequence[str | None]) -> Iterator[Transaction]:
+    """Yield the transactions that wrote some objects, or that put a rule among them into effect by attaching its chain."""
+    for uuid in uuids:
+        yield from history.by_object.get(uuid, ())
+    for chain, transaction in history.attachments:
+        if any(rule.id in uuids for rule in topology.rules_reached([chain])):
+            yield transaction
 
 
 def may_matter(transaction: Transaction) -> bool:
