@@ -134,3 +134,16 @@ def test_repair_refuses_to_work_from_a_replay(ansible: AnsibleRunner) -> None:
     ended = ansible.play("repair", "-e", "midonet_repair=addresses", "-e", "midonet_object=all")
     assert ended.code == EXIT_ERROR
     assert "needs the real hosts" in ended.output
+
+
+@pytest.mark.parametrize("name", ["cloud-path-mtu-1400", "cloud-agent-handles-no-packets", "confirmed-numbered-spine-dead"])
+def test_smoke_finds_what_only_pings_a_second_sample_or_path_probes_show(in_process: InProcess, name: str) -> None:
+    """tests/accuracy/test_smoke.py tries every real record."""
+    replay(in_process, name)
+    ended = in_process.play("smoke")
+    assert ended.code == EXIT_FAILED and ended.lines[-1].startswith("faults: "), ended.output
+
+
+def test_a_replay_of_a_record_without_round_2_is_not_healthy(in_process: InProcess) -> None:
+    replay(in_process, "cloud-healthy-smoke")
+    assert not in_process.play("smoke").lines[-1].startswith("healthy")

@@ -18,8 +18,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import waiting
 
 from tests.support.edits import Unreachable
+from tests.support.records import unpack
 from tests.support.runs.in_process import InProcess
-from tests.support.runs.replays import BROKEN_FLEET, BROKEN_RECORD, HEALTHY_RECORD, fleet_replaying
+from tests.support.runs.replays import BROKEN_FLEET, BROKEN_RECORD, HEALTHY_RECORD, fleet_replaying, replay
 from tests.support.runs.runner import EXIT_FAILED, EXIT_OK, PATIENCE_S, AnsibleRunner, read_json
 
 # A callback that makes watch save its samples every 2 s instead of every 20 s. Ansible loads it before it forks.
@@ -52,6 +53,24 @@ def test_smoke_waits_until_the_cloud_is_healthy(in_process: InProcess, monkeypat
     assert re.match(r"wait +healthy after \d+ s: ", last_wait), last_wait
     up_after_s = dict(re.findall(r"(\w+) up after (\d+) s", last_wait))
     assert int(up_after_s["cassandra"]) < int(up_after_s["compute"])
+
+
+def test_smoke_starts_over_after_a_fault_that_only_round_2_shows(in_process: InProcess, monkeypatch: pytest.MonkeyPatch) -> None:
+    cloud = in_process.path / "cloud"
+    cloud.symlink_to(unpack("cloud-path-mtu-1400", in_process.path))
+    replay(in_process, cloud)
+    fleet = (in_process.path / "fleet.yml").read_text()
+    (in_process.path / "fleet.yml").write_text(fleet.replace(str(cloud.resolve()), str(cloud)))
+
+    def repair(_seconds: float) -> None:
+        cloud.unlink()
+        cloud.symlink_to(unpack("cloud-healthy", in_process.path))
+
+    monkeypatch.setattr(waiting, "time", SimpleNamespace(time=time.time, sleep=repair))
+    ended = in_process.play("smoke", "-e", "midonet_wait=7200")
+
+    first_wait, last_wait = (line for line in ended.lines if line.startswith("wait"))
+    assert ended.code == EXIT_OK and "full-size packets" in first_wait and "healthy after" in last_wait, ended.output
 
 
 def test_smoke_ends_with_the_fault_when_the_time_is_up(in_process: InProcess) -> None:

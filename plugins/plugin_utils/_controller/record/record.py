@@ -19,6 +19,7 @@ from __future__ import annotations
 
 import gzip
 import json
+import shutil
 from collections.abc import Callable, Collection, Iterable, Mapping
 from functools import cached_property
 from itertools import takewhile
@@ -280,6 +281,11 @@ class Record:
         """
         numbers = takewhile(lambda number: self.files.names(CONFIRMATION_DIR, number), CONFIRMATION_ROUNDS)
         return [Record(self.path / CONFIRMATION_DIR / number) for number in numbers]
+
+    def forget_confirmation_rounds(self) -> None:
+        """Delete the confirmation rounds, before the collection that they confirm is replaced."""
+        for round_record in reversed(self.confirmation_rounds()):
+            shutil.rmtree(round_record.path)
 
     # ---- hosts
 

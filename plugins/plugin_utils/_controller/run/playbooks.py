@@ -38,11 +38,13 @@ from .steps import (
 
 Stage = Callable[[RunState], Iterable[Step] | None]
 
-_TROUBLESHOOT: Sequence[Stage] = (
+_ROUND_1: Sequence[Stage] = (
     records.create,
     collect.round_1_and_topology,  # a large fleet collects from its servers first, and from the rest while reading the topology
     speakers.collect_bgp,  # if a compute host runs a BGP speaker
     collect.nova_states,
+)
+_MEASURE_AND_CHECK: Sequence[Stage] = (
     confirm.start_verifying_intents,  # a large cloud is simulated in the background, until check_and_confirm needs the result
     planning.plan_round_2,  # also shows the causes that are certain already
     connectivity.begin_test,  # with midonet_connectivity
@@ -51,10 +53,15 @@ _TROUBLESHOOT: Sequence[Stage] = (
     collect.round_2,  # its counters cover the test and the watch, and neither round sees the objects of the test
     path_probes.probe_paths,  # in a routed underlay
     confirm.check_and_confirm,  # evaluates all checks, and collects again where a finding is unconfirmed
+)
+_REPORT: Sequence[Stage] = (
     check.show_layers,  # the plays of the layers in troubleshoot.yml run here
     records.close,  # before the diagnosis, which would otherwise treat the run as interrupted
     report.diagnose,  # prints the causes, updates the incidents, and writes the reports
 )
+_TROUBLESHOOT: Sequence[Stage] = (*_ROUND_1, *_MEASURE_AND_CHECK, *_REPORT)
+# With midonet_wait, these are repeated until the cloud is healthy.
+_ATTEMPT: Sequence[Stage] = (waiting.wait_for_round_1, *_MEASURE_AND_CHECK, waiting.end_or_start_over)
 _INSPECT_VMS: Sequence[Stage] = (
     records.create,
     vms.resolve_names,  # with Nova, or else with libvirt on all compute hosts
@@ -72,26 +79,9 @@ _INSPECT_VMS: Sequence[Stage] = (
 STAGES: dict[str, Sequence[Stage]] = {
     "troubleshoot": _TROUBLESHOOT,  # the playbook connectivity only sets its option
     "watch": _TROUBLESHOOT,
-    "smoke": (
-        records.create,
-        collect.round_1_and_topology,
-        speakers.collect_bgp,
-        collect.nova_states,
-        waiting.wait_until_healthy,  # with midonet_wait
-        confirm.start_verifying_intents,
-        connectivity.begin_test,
-        connectivity.end_test,
-        path_probes.probe_paths,  # with midonet_connectivity
-        confirm.check_and_confirm,
-        check.show_layers,
-        records.close,
-        report.diagnose,
-    ),
+    "smoke": (*_ROUND_1, *_ATTEMPT, *_REPORT),
     "role": (  # one layer's role in the user's own playbook
-        records.create,
-        collect.round_1_and_topology,
-        speakers.collect_bgp,
-        collect.nova_states,
+        *_ROUND_1,
         planning.plan_round_2,
         connectivity.begin_test,
         connectivity.end_test,
@@ -114,10 +104,7 @@ STAGES: dict[str, Sequence[Stage]] = {
     ),
     "gather": (
         slices.fetch,  # with midonet_handover
-        records.create,
-        collect.round_1_and_topology,
-        speakers.collect_bgp,
-        collect.nova_states,
+        *_ROUND_1,
         confirm.start_verifying_intents,
         planning.plan_round_2,
         collect.round_2,
@@ -153,6 +140,15 @@ def stages_of(invocation: Invocation) -> Sequence[Stage]:
     return (*table[invocation.playbook.name], records.update_latest, records.release)
 
 
+def _with_further_attempts(stages: Iterable[Stage], run: RunState) -> Iterator[Stage]:
+    """Yield the stages, and those of an attempt again whenever midonet_wait has started over."""
+    for stage in stages:
+        yield stage
+        while run.wait.starts_over:
+            run.wait.starts_over = False
+            yield from _ATTEMPT
+
+
 def steps_of(run: RunState, on_stage: Callable[[], None] = lambda: None) -> Iterator[Step]:
     """Run the stages in order, and yield the steps that have work for Ansible. Errors are stored in run.outcome instead of raised.
 
@@ -163,7 +159,7 @@ def steps_of(run: RunState, on_stage: Callable[[], None] = lambda: None) -> Iter
         on_stage: Called before each stage, once the outcome names it.
     """
     outcome = run.outcome
-    for stage in stages_of(run.invocation):
+    for stage in _with_further_attempts(stages_of(run.invocation), run):
         if outcome.error and stage not in _CLEANUP:
             continue
         outcome.stage = stage.__name__
@@ -172,6 +168,7 @@ def steps_of(run: RunState, on_stage: Callable[[], None] = lambda: None) -> Iter
             for step in stage(run) or ():
                 if step.jobs or step.then or step is LAYER_PLAYS:
                     yield step
+                    run.step_count += 1
         except (errors.UserError, FileError) as error:
             outcome.error = outcome.error or errors.refused(error)
         except (Exception, SystemExit) as error:

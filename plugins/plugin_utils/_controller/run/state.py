@@ -77,6 +77,14 @@ class ConnectivityTest(Struct):
     is_created_by_controller: bool = False
 
 
+class Wait(Struct):
+    """The progress of midonet_wait."""
+
+    up_after_s: dict[str, int | None] = field(default_factory=dict)  # by group; None while it has a failure or a gap
+    steps_before_round_2: int = 0
+    starts_over: bool = False  # round 1 has been collected anew, so the later stages must run again
+
+
 class RunState(Struct):
     """The mutable state of one run, which stays in one process's memory from the first stage to the last."""
 
@@ -91,6 +99,8 @@ class RunState(Struct):
     tools: dict[str, Round] = field(default_factory=dict)  # by host, the job that starts its opt-in tools
     round_2: ParamsByHost = field(default_factory=dict)
     watch: ParamsByHost = field(default_factory=dict)
+    step_count: int = 0  # the steps that Ansible has run
+    wait: Wait = field(default_factory=Wait)
     test: ConnectivityTest | None = None
     verification: Verification | None = None
     incidents: IncidentStore | None = None  # set if the run opens and ends incidents

@@ -198,23 +198,23 @@ def test_a_run_that_waits_spends_at_most_a_tenth_of_its_time_on_reading(run):
     """Reading took 2 s, so the pause is nine times as long."""
     run.round_1()
     run.read_topology()
-    assert waiting.pause_s(100, 0, topology_readers.Progress.of(run.record).reading_s) == 18
+    assert waiting.pause_s(100, waiting.MAX_STEPS, topology_readers.Progress.of(run.record).reading_s) == 18
 
 
-def test_a_run_that_waits_reads_again_before_it_ends_as_healthy(run, monkeypatch):
+def test_a_run_that_has_waited_reads_everything_again_before_round_2(run, monkeypatch):
     run.round_1()
     run.read_topology()
     run.record.update_manifest({"started": waiting.now()})
     cause = {"title": "the API is down", "findings": [{"evidence": [{"host": "a1", "command_id": "api.http"}]}], "symptoms": []}
     failing = {"unconfirmed": [], "causes": [cause], "verdict": {"outcome": "faults", "not_checked": []}}
     diagnoses = iter([failing, *[{"verdict": {"outcome": "healthy"}}] * 2])
-    monkeypatch.setattr(waiting, "_diagnosis_so_far", lambda _run: next(diagnoses))
+    monkeypatch.setattr(waiting, "_diagnosis_so_far", lambda _run, connectivity: next(diagnoses))
     monkeypatch.setattr(waiting, "hosts_to_collect", lambda _record, diagnosis: ["a1"] if diagnosis is failing else [])
     monkeypatch.setattr(waiting, "seconds_until_healthy", lambda *_arguments: {})
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
-    steps = waiting.wait_until_healthy(state_of(run.record, "smoke", midonet_wait=7200))
-    while_failing, once_healthy = steps
-    assert list(while_failing.jobs) == list(once_healthy.jobs) == ["a1"]
+    state = state_of(run.record, "smoke", midonet_wait=7200)
+    while_failing, once_healthy = waiting.wait_for_round_1(state)
+    assert (list(while_failing.jobs), list(once_healthy.jobs)) == (["a1"], state.hosts)
     assert once_healthy.then and not while_failing.then  # `then` has the attempts to read the topology
 
 

@@ -65,8 +65,6 @@ def _words_to_send(prober: Prober) -> list[object]:
 def _is_wanted(run: RunState) -> bool:
     """Return whether the run has a check that reads the probes, and may send them."""
     record = run.record
-    if record.run.playbook.skips_second_round and not run.invocation.tests_connectivity:
-        return False
     if any(fnmatchcase(command_id, pattern) for command_id in (LISTEN, SEND) for pattern in run.options.skip_evidence):
         return False
     if run.invocation.is_replay:  # round 1 has copied them from the record

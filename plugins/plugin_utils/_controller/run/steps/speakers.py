@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 from ...analysis.check_config import roles_of
 from ...record.commands import select
@@ -14,13 +14,17 @@ from ..state import RunState
 from .collect import responsive_hosts
 
 
-def collect_bgp(run: RunState) -> Iterator[Step]:
-    """Run the BGP commands of round 1 on each host that has a speaker's container and is no gateway."""
+def collect_bgp(run: RunState, among: Collection[str] = ()) -> Iterator[Step]:
+    """Run the BGP commands of round 1 on each host that has a speaker's container and is no gateway.
+
+    Args:
+        among: The hosts that have repeated round 1, if only some have.
+    """
     if "bgp" not in roles_of(run.record) or not run.analysis.facts.topology.speaker_ports:
         return
     fleet = run.analysis.facts.build_fleet_index()
     with_speaker = {fleet.name_by_host_id(port.host_id or "") for port in fleet.topology.speaker_ports.values()}
-    hosts = with_speaker.intersection(responsive_hosts(run)).difference(run.record.hosts_in("gateway"))
+    hosts = with_speaker.intersection(responsive_hosts(run), among or run.hosts).difference(run.record.hosts_in("gateway"))
     commands = [command.id for command in select(loaders.commands(), ["gateway"]) if command.id.startswith("bgp.")]
     if hosts:
         yield Step("Look at the BGP speakers", {host: AddToRound1(commands) for host in sorted(hosts)})

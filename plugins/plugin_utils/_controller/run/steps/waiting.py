@@ -5,9 +5,8 @@
 from __future__ import annotations
 
 import gc
-import itertools
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from datetime import datetime
 
 from ...analysis.layers import GROUPS
@@ -25,85 +24,100 @@ from ..state import RunState
 from ..topology_readers import SNAPSHOT_COMMANDS
 from .collect import nova_states, round_1_jobs, snapshot_jobs
 from .records import now
+from .speakers import collect_bgp
 
-# Attempts are limited, because each nests Ansible's includes one level deeper.
-ATTEMPTS = 60
+# Steps are limited, because each nests Ansible's includes one level deeper.
+MAX_STEPS = 60
 _MIN_PAUSE_S = 2
 # ZooKeeper or the API should spend at most a tenth of the time on our snapshots.
 _PAUSE_TO_SNAPSHOT_RATIO = 9
 
 
-def wait_until_healthy(run: RunState) -> Iterator[Step]:
-    """Collect again from the hosts on which something fails, until the cloud is healthy or midonet_wait seconds have passed.
+def wait_for_round_1(run: RunState) -> Iterator[Step]:
+    """Repeat round 1 on the hosts on which something fails, until nothing does or the wait is over.
 
-    The wait ends early if all remaining hosts refuse access, because waiting will not change that. Before it ends successfully, the
-    topology is read again if the last attempt skipped it.
+    If any host was collected again, all are at the end: their counters must cover the same time, and not the outage.
     """
-    record = run.record
-    limit_s = run.options.wait
-    if not limit_s:
+    if not run.options.wait:
         return
-    started_s = datetime.fromisoformat(str(record.run.started)).timestamp()
-    up_after_s: dict[str, int | None] = {}
-    hosts_collected_after_snapshot: list[str] = []
-    for attempt in itertools.count():
-        elapsed_s = round(time.time() - started_s)
-        remaining_s = limit_s - elapsed_s
-        diagnosis = _diagnosis_so_far(run)
-        hosts = hosts_to_collect(record, diagnosis)
-        up_after_s = seconds_until_healthy(record, diagnosis, up_after_s, elapsed_s)
-        if hosts and all(_has_refused_access(record, host) for host in hosts):
-            run.note(t("wait.refused", hosts=plain.hosts(hosts)), "wait")
-            return
-        if not hosts and hosts_collected_after_snapshot:  # the topology may have broken during the wait
-            hosts = hosts_collected_after_snapshot
-            reads_topology = True
-        elif not hosts or remaining_s <= 0:
-            outcome = "time_up" if hosts else diagnosis["verdict"]["outcome"]
-            run.note(t(f"wait.{outcome}", elapsed=elapsed_s, parts=summary(up_after_s)), "wait")
-            return
-        else:
-            run.note(t("wait.line", elapsed=elapsed_s, limit=limit_s, hosts=plain.hosts(hosts), reason=reason(diagnosis)), "wait")
-            reads_topology = _pause(record, diagnosis, remaining_s, attempt)
-        hosts_collected_after_snapshot = [] if reads_topology else hosts
-        yield _collect_again(run, hosts, reads_topology)
-        nova_states(run)
+    has_repeated = False
+    # The connectivity test comes later, so do not wait for results that only the test can provide.
+    while hosts := _hosts_to_wait_for(run, diagnosis := _diagnosis_so_far(run, connectivity=False)):
+        last_read = topology_readers.Progress.of(run.record)
+        reads_topology = last_read.source != "nsdb" or waits_for_topology(run.record, diagnosis)
+        _pause(run, next_steps=1, snapshot_s=last_read.reading_s if reads_topology else 0)
+        yield from _collect_again(run, hosts, reads_topology)
+        has_repeated = True
+    if has_repeated:
+        yield from _collect_again(run, run.hosts, reads_topology=True)
+    run.wait.steps_before_round_2 = run.step_count
 
 
-def _has_refused_access(record: Record, host: str) -> bool:
-    """Return whether collection from the host failed because access was refused, rather than because the host is not up yet."""
-    entry = record.host(host)
-    return access_problem(entry.state, entry.reason) in REFUSALS
+def end_or_start_over(run: RunState) -> Iterator[Step]:
+    """End the wait, or begin the collection anew if a fault or a gap has shown after round 1 and there is time left."""
+    if not run.options.wait:
+        return
+    diagnosis = _diagnosis_so_far(run, connectivity=run.record.run.connectivity)
+    if not _hosts_to_wait_for(run, diagnosis):
+        run.note(_closing_line(run, diagnosis), "wait")
+        return
+    _pause(run, 1 + run.step_count - run.wait.steps_before_round_2, topology_readers.Progress.of(run.record).reading_s)
+    run.record.forget_confirmation_rounds()
+    run.test = run.verification = None
+    yield from _collect_again(run, run.hosts, reads_topology=True)
+    run.wait.starts_over = True
 
 
-def _pause(record: Record, diagnosis: Diagnosis, remaining_s: int, attempt: int) -> bool:
-    """Sleep until the next attempt, and return whether that attempt must read the topology again.
+def _hosts_to_wait_for(run: RunState, diagnosis: Diagnosis) -> list[str]:
+    """Return the hosts on which something fails, and say so. There are none once the time is up, or if all of them refuse access."""
+    hosts = hosts_to_collect(run.record, diagnosis)
+    elapsed_s = _elapsed_s(run)
+    run.wait.up_after_s = seconds_until_healthy(run.record, diagnosis, run.wait.up_after_s, elapsed_s)
+    if elapsed_s >= run.options.wait or _all_refuse_access(run.record, hosts):
+        return []
+    run.note(t("wait.line", elapsed=elapsed_s, limit=run.options.wait, hosts=plain.hosts(hosts), reason=reason(diagnosis)), "wait")
+    return hosts
 
-    It must if the last snapshot did not come from NSDB, if a remaining problem depends on the snapshot, or if it is the last attempt.
-    """
-    last_read = topology_readers.Progress.of(record)
-    needs_snapshot = last_read.source != "nsdb" or waits_for_topology(record, diagnosis)
-    seconds = pause_s(remaining_s, attempt, last_read.reading_s if needs_snapshot else 0)
+
+def _closing_line(run: RunState, diagnosis: Diagnosis) -> str:
+    hosts = hosts_to_collect(run.record, diagnosis)
+    if hosts and _all_refuse_access(run.record, hosts):
+        return t("wait.refused", hosts=plain.hosts(hosts))
+    outcome = "time_up" if hosts else diagnosis["verdict"]["outcome"]
+    return t(f"wait.{outcome}", elapsed=_elapsed_s(run), parts=summary(run.wait.up_after_s))
+
+
+def _elapsed_s(run: RunState) -> int:
+    return round(time.time() - datetime.fromisoformat(str(run.record.run.started)).timestamp())
+
+
+def _all_refuse_access(record: Record, hosts: Iterable[str]) -> bool:
+    """Return whether none of these hosts may merely not be up yet. Waiting does not change a refusal."""
+    return all(access_problem(entry.state, entry.reason) in REFUSALS for entry in map(record.host, hosts))
+
+
+def _pause(run: RunState, next_steps: int, snapshot_s: float) -> None:
+    attempts_left = (MAX_STEPS - run.step_count) // next_steps
+    seconds = pause_s(max(0, run.options.wait - _elapsed_s(run)), attempts_left, snapshot_s)
     progress.expect_wait(seconds)
     time.sleep(seconds)
-    # The last attempt decides the verdict, so it must not compare new output with an old topology.
-    return needs_snapshot or seconds >= remaining_s
 
 
-def _collect_again(run: RunState, hosts: list[str], reads_topology: bool) -> Step:
-    """Return the step that repeats round 1 on these hosts, replacing their output, and then optionally reads the topology again."""
+def _collect_again(run: RunState, hosts: list[str], reads_topology: bool) -> Iterator[Step]:
+    """Repeat round 1 on these hosts, replacing their output, and then optionally read the topology again."""
     gc.collect()  # free the facts and the topology of earlier attempts
     jobs = round_1_jobs(run, run.hosts, addresses={}, replaces_earlier=True)
     attempts = topology_readers.plan(run.record, set(run.hosts), hosts) if reads_topology else []
-    return Step("Wait for the cloud", {host: jobs[host] for host in hosts}, then=snapshot_jobs(attempts))
+    yield Step("Wait for the cloud", {host: jobs[host] for host in hosts}, then=snapshot_jobs(attempts))
+    yield from collect_bgp(run, among=hosts)
+    nova_states(run)
 
 
-def _diagnosis_so_far(run: RunState) -> Diagnosis:
-    """Return the diagnosis that the run would have if it finished now."""
+def _diagnosis_so_far(run: RunState, connectivity: bool) -> Diagnosis:
+    """Return the diagnosis that the run would have if it finished now. Waiting brings no traffic, so midonet_require is left out."""
     record = run.record
     manifest = record.manifest
-    # The connectivity test comes after the wait, so do not wait for results that only the test can provide.
-    record.override_manifest({"finished": now(), "connectivity": False, "require": []})
+    record.override_manifest({"finished": now(), "connectivity": connectivity, "require": []})
     try:
         return run.analysis.save_diagnosis()
     finally:
@@ -179,15 +193,14 @@ def seconds_until_healthy(record: Record, diagnosis: Diagnosis, earlier: Mapping
     return times
 
 
-def pause_s(remaining_s: float, attempt: int, snapshot_s: float) -> float:
+def pause_s(remaining_s: float, attempts_left: int, snapshot_s: float) -> float:
     """Return how many seconds to sleep before the next attempt, so that the remaining attempts last until the time is up.
 
     Args:
         snapshot_s: How long the next attempt will take to read the topology, or 0 if it does not. A slow read lengthens the pause, to limit
             the load on the servers.
     """
-    attempts_left = max(1, ATTEMPTS - attempt)
-    return min(remaining_s, max(_MIN_PAUSE_S, remaining_s / attempts_left, snapshot_s * _PAUSE_TO_SNAPSHOT_RATIO))
+    return min(remaining_s, max(_MIN_PAUSE_S, remaining_s / max(1, attempts_left), snapshot_s * _PAUSE_TO_SNAPSHOT_RATIO))
 
 
 def reason(diagnosis: Diagnosis) -> str:
