@@ -186,7 +186,7 @@ cassandra:
       messages:
         - {name: cassandra_overloaded, signature: cassandra_overloaded, level: warn, thread: 'GossipTasks:1', of_minions: false,
           message: Not marking nodes down due to local pause of 30870094313ns > 5000000000ns, exception: null, count: 1,
-          span_s: 0.0, ongoing: false, age_s: 699.0}
+          span_s: 0.0, ongoing: false, period_s: null, age_s: 699.0}
     compactions: null
 about:
   description:

@@ -52,6 +52,7 @@ summary:
 verdict:
   description: "C(healthy): every host responded, no function of the cloud is unknown, no fault was found. C(faults): faults were found.
     C(incomplete): none was found, but a host is missing, or a function is unknown or required and not seen working.
+    C(degraded): none was found, but a load balancer or VPN loses connections. C(partial): none was found in the part that was checked.
     C(unexplained): nothing measured has failed, but log messages of unknown effect keep coming."
   returned: for a record that was diagnosed
   type: str

@@ -201,7 +201,7 @@ zookeeper:
           elements: dict
           contains: *id001
         messages:
-          description: Warnings, errors and known messages of the last hour, grouped by message.
+          description: Known messages, and the last hour's warnings and errors, grouped by message.
           type: list
           elements: dict
           contains:
@@ -216,6 +216,8 @@ zookeeper:
             count: {description: Number of occurrences in the eleven minutes up to the last one., type: int}
             span_s: {description: 'Time between the first and the last of those, in seconds.', type: float}
             ongoing: {description: 'Whether it was logged on several occasions, and has not stopped.', type: bool}
+            period_s: {description: 'If it returns after pauses and is not overdue, the mean length of those, in seconds;
+                else null.', type: float}
             age_s: {description: 'Age of the last occurrence, in seconds; null if the log has no usable timestamps.',
               type: float}
   sample:

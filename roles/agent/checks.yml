@@ -861,6 +861,22 @@ checks:
         because: The agent logs each metadata request that it cannot forward.
         when: [{effect: signature, in: [metadata_unreachable]}]
 
+  - id: agent.metadata.requests
+    asserts: No metadata request of the last hour has failed without a success after it.
+    subjects: fleet.log_messages
+    subject: {kind: program, name: name}
+    none_reason: the run has no agent host
+    where: service == 'agent'
+    warns_when: awaits_success
+    message: "metadata requests failed {age_s:duration} ago, and none has been seen to succeed since: {message}"
+    remedy: >-
+      {remedy} Agents log no successes, so request http://169.254.169.254/latest/meta-data/ in a VM on {host} to see whether it works now.
+    report:
+      label: failed metadata requests
+      volatile: [age_s]
+      merges_healthy: true
+      proof: {run: grep -hi meta.data /var/log/midolman/midolman.log | tail, look_for: the failed requests, output: agent.log}
+
   - id: agent.log.level
     asserts: MidoNet logs at INFO or above.
     guide: [G28, G30]
@@ -962,8 +978,9 @@ checks:
     fails_when: weight == 'lost'
     sample: {lost: failed_requests, minimum: "limit('agent_metadata_failures_least')"}
     warns_when: weight == 'unexplained'
+    unknown_when: weight == 'lasting'
     info_when: weight == 'context' and age_s < limit('agent_log_recent_s')
-    keeps: [signature, other_host, exception, remedy]
+    keeps: [signature, other_host, exception, remedy, may_be_outage]
     message: ["{account}: {message}; {exception}", "{account}: {message}"]
     remedy:
       - "{remedy}"

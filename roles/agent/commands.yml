@@ -111,12 +111,7 @@ commands:
     label: the agent log
     describes: Recent errors and warnings of the agent and its minions with short stack traces, plus start and NSDB events; newest last.
     groups: [compute, gateway]
-    command: |
-      date '+%s %Y-%m-%d %H:%M:%S %z'
-      find_service agent
-      logs=$service_root/var/log/midolman
-      words='event[.]agent[.]|Unable to update Health Monitor|Client session timed out|Unable to reconnect to ZooKeeper'
-      log_records 60000 "$words" "$logs/midolman.log" "$logs/minions.log" "$logs/midolman.event.log"
+    script: log.sh
     lane: slow
     timeout: 8
     cap: 196608

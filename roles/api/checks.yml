@@ -129,7 +129,11 @@ checks:
     skip_when: agents < 2
     skip_reason: fewer than two agents are running
     fails_when: known_agents == 0
+    # A login is optional. Without one, the API's session shows whose database it reads, though not under which root.
+    unknown_when: not known(known_agents) and uses_our_zookeeper
     message:
+      - when: not known(known_agents)
+        text: "{reason}"
       - when: listed_hosts == 0
         text: "the API on {host} lists no hosts, although {agents} agents are running: it reads another or an empty NSDB"
       - "the API on {host} knows none of the {agents} running agents, but lists {listed_hosts} other hosts: it belongs to another cloud"
@@ -251,12 +255,11 @@ checks:
     subject: {kind: server, name: name}
     none_reason: the run has no API host
     where: service == 'api'
-    skip_when: not kept
-    skip_reason: there is no log in the default location
     fails_when: weight == 'lost'
     warns_when: weight == 'unexplained'
+    unknown_when: weight == 'lasting'
     info_when: weight == 'context' and age_s < limit('api_log_recent_s')
-    keeps: [signature, other_host, exception, remedy]
+    keeps: [signature, other_host, exception, remedy, may_be_outage]
     message: ["{account}: {message}; {exception}", "{account}: {message}"]
     remedy:
       - "{remedy}"
@@ -266,6 +269,7 @@ checks:
     report:
       stops_service: true
       label: API log errors
+      covered_by: [api.http, api.writable, api.auth]
       breaks: {changes: {signature: [zookeeper_refuses, topology_lock_timeout, neutron_sync_failed]}}
       merges_healthy: true
       proof:

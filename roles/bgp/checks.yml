@@ -573,13 +573,13 @@ checks:
     guide: [G38, G42]
     subjects: fleet.bgp_peers
     subject: {kind: peer, name: address, key: key}
-    keeps: [namespace, down_reason]
+    keeps: [namespace, down_reason, may_be_outage]
     none_reason: no gateway has a BGP session
-    # After a start of the agent a session may need one connect-retry interval.
+    # After a start of the agent a session may need one connect-retry interval. Until then, nobody knows whether it will come up.
     fails_when: >-
       session.state not in ['established', 'idle_admin', 'restarting']
       and (not known(agent_uptime_s) or agent_uptime_s > limit('bgp_session_settle_s'))
-    warns_when: session.state not in ['established', 'idle_admin']
+    unknown_when: may_be_outage
     info_when: session.state == 'idle_admin'
     message:
       fail:
@@ -597,10 +597,10 @@ checks:
         - the session with {address} (AS {session.remote_as}) is down (state {session.state:words}), because {down_reason}
         - the session with {address} (AS {session.remote_as}) has been down for {down_for} (state {session.state:words})
         - the session with {address} (AS {session.remote_as}) is down (state {session.state:words})
-      warn:
+      unknown:
         - when: session.state == 'restarting'
           text: peer {address} (AS {session.remote_as}) is restarting; its routes stay in use until the peer is back or the restart timer expires
-        - the session with {address} (AS {session.remote_as}) is in state {session.state:words}; the agent or BGP daemon has only just started
+        - the session with {address} (AS {session.remote_as}) is not up yet (state {session.state:words}); the agent or BGP daemon has only just started
       info: the session with {address} is administratively shut down
     remedy:
       fail:
@@ -612,7 +612,7 @@ checks:
             Router {address} answers ARP, so the uplink of {host} works. Check that BGP is running on that router, and that no filter blocks TCP
             port 179.
         - Check the uplink of {host} and the peer {address}, which does not answer on TCP port 179.
-      warn: Check again in two minutes.
+      unknown: Check again in two minutes, or let smoke wait with midonet_wait.
     report:
       label: BGP sessions down
       caption: BGP session down

@@ -199,8 +199,9 @@ checks:
     skip_reason: there is no log in the default location
     fails_when: weight == 'lost'
     warns_when: weight == 'unexplained'
+    unknown_when: weight == 'lasting'
     info_when: weight == 'context' and age_s < limit('cassandra_log_recent_s')
-    keeps: [signature, other_host, exception, remedy]
+    keeps: [signature, other_host, exception, remedy, may_be_outage]
     message: ["{account}: {message}; {exception}", "{account}: {message}"]
     remedy:
       - "{remedy}"

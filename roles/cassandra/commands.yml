@@ -63,7 +63,7 @@ commands:
     describes: Heap, uptime, thread pools and schema versions. Each query starts a JVM, so they only run together if there is memory.
     groups: [cassandra]
     command: |
-      service_has cassandra nodetool || { echo 'command not found: nodetool' >&2; exit 127; }
+      service_has cassandra nodetool || not_installed nodetool || exit
       query() { section "$1"; in_service cassandra nodetool "$1"; }
       if c_has_room 3
       then together 'query info' 'query tpstats' 'query describecluster'

@@ -311,6 +311,8 @@ checks:
     subjects: fleet.announced_mtus
     subject: {kind: link, name: link}
     none_reason: the run has no compute host
+    skip_when: known(told) and known(link) and not known(mtu)
+    skip_reason: the MTU of the tunnel interface is unknown, which underlay.mtu.headroom reports
     fails_when: told > room and not ignores_uplinks
     # Only a warning, because this is known from the agent's source alone.
     warns_when: told > room
@@ -530,6 +532,7 @@ checks:
     report:
       label: full flow tables
       caption: flow table full
+      covered_by: [agent.packets.processed, overlay.datapath.lost]
       breaks: [connections]
       proof:
         run: mm-dpctl datapath --show midonet
@@ -558,6 +561,7 @@ checks:
     unknown_reason: the log was not read
     report:
       label: datapath errors
+      covered_by: [overlay.datapath.lost, overlay.datapath.upcalls]
       breaks: [connections]
       merges_healthy: true
       proof: {run: dmesg -T | tail -n 50, output: underlay.kernel_log, line: '{message}'}
@@ -1015,7 +1019,8 @@ checks:
     remedy: Run `service midolman restart` on {host} to clear its flows. This briefly interrupts VM traffic.
     report:
       label: flows to missing ports
-      covered_by: [agent.flows.topology]    # a very large flow table is only sampled
+      # A very large flow table is only sampled. A sample that is missing is a gap of its own.
+      covered_by: [agent.flows.topology, overlay.datapath.bound_ports]
       breaks: [connections]
 
   - id: overlay.flow.drops

@@ -520,7 +520,7 @@ checks:
     subjects: fleet.hops
     subject: {kind: link, name: name}
     skip_when: known(name) and not has_tc and not is_blocked_by_filter
-    skip_reason: needs tc on an agent's host
+    skip_reason: tc filters are read only on agents' hosts
     fails_when: is_blocked_by_filter
     warns_when: uncounted_filter != ''
     keeps: [used_for, vm_ports]
@@ -611,6 +611,7 @@ checks:
       make it permanent. Some cards interrupt the link for a moment. Or lower the MTU of the VMs.
     report:
       label: MTU too small
+      covered_by: [underlay.mtu.path]
       breaks: [tunnels]
       proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
     causes:
@@ -670,6 +671,7 @@ checks:
       label: MTU mismatches
       compares_hosts: true
       caption: MTU mismatch
+      covered_by: [underlay.mtu.path]
       breaks: [tunnels]
       proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
     causes:
@@ -2048,6 +2050,7 @@ checks:
       info: Read `dmesg -T` on {host}.
     report:
       label: kernel errors
+      covered_by: [underlay.packets.discarded, underlay.link.errors]    # the kernel also counts the packets that it loses
       breaks: {tunnels: {signatures: [netdev_watchdog, card_failed, soft_lockup, neighbour_table_full]}}
       proof: {run: dmesg -T | tail -n 50, output: underlay.kernel_log, line: Killed process|table full|I/O error|Unit Hang|WATCHDOG|lockup|overflow}
     causes:

@@ -61,7 +61,7 @@ commands:
       section modinfo
       modinfo openvswitch
       section builtin
-      grep -E '/(openvswitch|vxlan)\.ko' "/lib/modules/$(uname -r)/modules.builtin"
+      grep -E '/(openvswitch|vxlan|cls_[a-z0-9]*)\.ko' "/lib/modules/$(uname -r)/modules.builtin"
     cap: 131072
     only_for: [underlay]
     redact: table
@@ -133,7 +133,7 @@ commands:
     label: the ethtool query
     describes: Speed, driver and offloads of the physical interfaces.
     command: |
-      command -v ethtool >/dev/null 2>&1 || { echo 'command not found: ethtool' >&2; exit 127; }
+      command -v ethtool >/dev/null 2>&1 || not_installed ethtool || exit
       for link in /sys/class/net/*/device; do
         [ -e "$link" ] || continue
         link=${link%/device}
@@ -318,10 +318,10 @@ commands:
 
   - id: underlay.queues
     label: the sample of queue counters
-    describes: Packets that the queueing disciplines and the classes of htb have sent and dropped, sampled twice, if tc is installed.
+    describes: Packets that the queueing disciplines and the classes of htb have sent and dropped, sampled twice.
     groups: [compute, gateway]
     command: |
-      command -v tc >/dev/null || exit 0
+      command -v tc >/dev/null || not_installed tc || exit
       tc -s qdisc show | grep -E '^qdisc|^ Sent'
       for link in $(tc qdisc show | sed -n 's/^qdisc htb [^ ]* dev \([^ ]*\) root.*/\1/p'); do
         section "$link"
@@ -338,10 +338,10 @@ commands:
 
   - id: underlay.filters
     label: the list of tc filters
-    describes: The filters of the queueing disciplines that somebody has added, if tc is installed.
+    describes: The filters of the queueing disciplines that somebody has added.
     groups: [compute, gateway]
     command: |
-      command -v tc >/dev/null || { echo '# tc is not installed'; exit 0; }
+      command -v tc >/dev/null || not_installed tc || exit
       tc qdisc show | while read -r _ kind handle _ link parent _; do
         case $kind:$handle$parent in
           *:0:*) ;;

@@ -773,9 +773,10 @@ checks:
     skip_reason: there is no log in the default location
     fails_when: weight == 'lost'
     warns_when: weight == 'unexplained'
+    unknown_when: weight == 'lasting'
     # Agents that lost their session to a slow disk may still be down.
     info_when: weight == 'context' and (age_s < limit('zookeeper_log_recent_s') or signature == 'zookeeper_slow_disk')
-    keeps: [signature, other_host, exception, remedy]
+    keeps: [signature, other_host, exception, remedy, may_be_outage]
     message: ["{account}: {message}; {exception}", "{account}: {message}"]
     remedy:
       - "{remedy}"

@@ -933,6 +933,11 @@ unusual-network:
     - {hosts: gw2, command: underlay.activity, rounds: [2], regex: [['(TcpExt:(?: \d+){29}) 0', '\1 7000600']]}
     - {hosts: gw1, set: machine.reassembly_failures, to: 9}
     - {hosts: gw2, command: underlay.ip_link, regex: [['(eth1: .* qdisc )\S+', '\1tbf']]}
+    - hosts: gw2
+      command: underlay.queues
+      append: |
+        qdisc tbf 8001: dev eth1 root refcnt 2 rate 5Gbit burst 1Mb lat 50ms
+         Sent 91200 bytes 760 pkt (dropped 0, overlimits 0 requeues 0)
     - {hosts: gw2, command: underlay.ip_neigh, regex: [['(eth1 lladdr) .*', '\1 00:00:5e:00:01:07 PERMANENT']]}
     - {hosts: gw2, set: links.underlay.carrier_changes, to: 840}
 

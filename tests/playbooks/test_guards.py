@@ -10,9 +10,13 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import layers
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import HOST_RESPONDED
 
+from tests.support.edits import ChangeOutput
+from tests.support.records import record_with
 from tests.support.runs.in_process import InProcess
 from tests.support.runs.replays import HEALTHY_FLEET, replay
 from tests.support.runs.runner import DEFAULT_CALLBACK, EXIT_FAILED, EXIT_OK, AnsibleRunner, RunResult
+from tests.support.scenarios.runner import write_record
+from tests.support.scenarios.schema import load_all
 
 ACCEPT_INCOMPLETE = "midonet_accept_incomplete=true"
 
@@ -194,3 +198,26 @@ def test_another_roles_threshold_is_refused_only_in_the_guards_own_variables(ans
     for (_task, _given, expected), printed in zip(cases, re.findall(r'"result: (.*)', ended.output), strict=True):
         assert expected in printed, ended.output
     assert ended.code == EXIT_FAILED and refused in ended.output.rpartition("PLAY [")[2], ended.output
+
+
+def test_the_last_working_gateway_is_not_restarted_while_another_is_still_coming_up(in_process: InProcess) -> None:
+    replay(in_process, write_record(load_all()["timers/session-is-not-up-yet"], in_process.path / "cloud").path)
+    ended = guard(in_process, "bgp", "gw1")
+    assert ended.code == EXIT_FAILED and "is not up yet" in ended.output, ended.output
+
+
+@pytest.mark.parametrize(("host", "code"), [("gw1", EXIT_FAILED), ("gw2", EXIT_OK)])
+def test_only_a_gateway_whose_session_was_shut_down_may_be_restarted_then(in_process: InProcess, host: str, code: int) -> None:
+    shut_down = ChangeOutput(hosts=["gw2"], command="bgp.summary", regex=[(r" (Active|Connect|Idle)\b.*$", " Idle (Admin)")])
+    replay(in_process, record_with(in_process.path, [shut_down], name="ha-bgp-session-down").path)
+    ended = guard(in_process, "bgp", host)
+    assert ended.code == code and ("last working member" in ended.output) == (host == "gw1"), ended.output
+
+
+@pytest.mark.parametrize(
+    ("scenario", "code"), [("blind-checks/firewall-listing-is-refused", EXIT_FAILED), ("timeouts/kernel-log-is-closed", EXIT_OK)]
+)
+def test_a_check_that_cannot_look_fails_the_role_unless_another_covers_it(in_process: InProcess, scenario: str, code: int) -> None:
+    replay(in_process, write_record(load_all()[scenario], in_process.path / "cloud").path)
+    ended = guard(in_process, "underlay", "compute1")
+    assert ended.code == code, ended.output

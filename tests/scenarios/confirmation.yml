@@ -231,7 +231,7 @@ one-host-has-a-leftover-two-lost-pings-and-a-slow-command:
         31e60610-ec21-47c3-beee-4f9235a3e438: {status: ACTIVE, host: gw1, unchanged_s: 2000}
         319e855b-29ea-4668-b76d-4165bf58ff3b: {status: ACTIVE, host: gw1, unchanged_s: 2000}
         9ea5663c-c713-45a6-a161-b3df9c79b19b: {status: DELETED}
-  truth: {outcome: unexplained, causes: [], broken: [], affected_ports: 0}
+  truth: {outcome: healthy, causes: [], broken: [], affected_ports: 0}
 
 one-port-recovers-and-its-neighbour-is-unbound:
   about: the port of db1 is inactive at first and then works; in all three confirmations web2, on the same host, runs with an unbound port, and Nova is idle

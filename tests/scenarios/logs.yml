@@ -539,7 +539,7 @@ minion-failed-in-an-earlier-process:
 
 minion-failed-in-this-process:
   about: a minion failed to start in the process that still runs
-  guards_against: a threat or an oddity is graded as harm
+  guards_against: a part of a process that has given up is tolerated
   base: demo-healthy
   edits:
     - hosts: [compute1]
@@ -549,7 +549,7 @@ minion-failed-in-this-process:
           - |
             \g<1>2027.01.01 03:59:26.362 ERROR [main] services -  Minion failed to start
             java.net.BindException: Address already in use
-  truth: {outcome: unexplained}
+  truth: {outcome: incomplete, causes: []}
 
 minions-exited-earlier:
   about: the second process failed three times, but the agent went on and ended later
@@ -588,7 +588,7 @@ minions-log-has-the-reason:
 
 minions-never-started:
   about: the agent's second process failed to start, and is not running
-  guards_against: a threat or an oddity is graded as harm
+  guards_against: a part of a process that has given up is tolerated
   base: demo-healthy
   edits:
     - hosts: [compute1]
@@ -599,7 +599,7 @@ minions-never-started:
             \g<1>2027.01.01 03:58:26.362 ERROR [main] services -  Failure in Agent services startup
             java.net.BindException: Address already in use
     - {hosts: [compute1], command: agent.processes, remove_lines: '^ +2713 '}
-  truth: {outcome: unexplained}
+  truth: {outcome: incomplete, causes: []}
 
 minions-stopped-with-the-agent:
   about: the agent was restarted twice and then stopped, which ends its second process each time

@@ -189,7 +189,7 @@ bgp-peer-restarts:
         - ['BGP state = Established, up for .*', BGP state = Active (NSF passive)]
         - ['  Last reset .*', '  Last reset 00:00:41,  NSF peer closed the session']
     - {hosts: [gw1], command: bgp.routes, regex: [['^\*> (\S+ +203\.0\.113\.2)', 'S> \1']]}
-  truth: {outcome: healthy, causes: [], says: [its routes stay in use until the peer is back]}
+  truth: {outcome: incomplete, causes: [], screen_says: [its routes stay in use until the peer is back]}
 
 bgp-peer-takes-no-more-prefixes:
   about: 'the peer''s limit is reached: it is this side that announces too much'

@@ -471,7 +471,7 @@ host-crashed-without-an-answer-from-nova:
     - hosts: [compute1]
       command: vm.libvirt
       replace: [['"name":"web1"', '"status":null,"process":"none","ended":"unrecorded","name":"web1"']]
-  truth: {outcome: healthy, causes: [], says: [never shut down]}
+  truth: {outcome: faults, causes: [vm.guest.state@compute1], says: [went down with its host], never_says: [Nova shows]}
 
 host-was-rebooted:
   about: compute1 shut its VMs down for a reboot, and did not start them. Nova noticed after the boot
@@ -890,7 +890,7 @@ qemu-waits-in-a-run-without-counters:
       command: vm.libvirt
       replace: [['"name":"web1"', '"process":"D","name":"web1"']]
     - {hosts: [compute1], command: underlay.ip_link, rounds: [2], failure: timeout}
-  truth: {outcome: healthy, causes: [], affected_ports: 0, not_checked: [vm.guest.state]}
+  truth: {outcome: incomplete, causes: [], affected_ports: 0, not_checked: [vm.guest.state]}
 
 host-was-rebooted-and-nova-noticed-first:
   about: compute1 shut web1 down two minutes before it booted, and Nova still noticed that
@@ -1056,3 +1056,18 @@ locate-a-migrating-vm-that-is-unplugged:
         93a69c96-95e1-4694-b2df-8776033e6f4e: {status: MIGRATING, host: compute1, unchanged_s: 4, task: migrating}
       readings: [0, 1]
   truth: {outcome: faults, screen_says: [is not in the datapath]}
+
+host-crashed-long-ago-without-an-answer-from-nova:
+  about: web1 went down with compute1 three days ago, and the run has no credentials
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"unrecorded","name":"web1"']]
+    - {hosts: [compute1], command: underlay.system, regex: [['^\d+\.\d+ (\d+\.\d+)$', '259200.00 \1']]}
+  truth: {outcome: healthy, causes: [], says: [never shut down]}

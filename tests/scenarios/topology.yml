@@ -1022,6 +1022,10 @@ l2-gateway:
       append: |
         20: eth3: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc mq master midonet state UP mode DEFAULT group default qlen 1000
             link/ether 02:6d:03:00:00:01 brd ff:ff:ff:ff:ff:ff
+            RX:  bytes packets errors dropped  missed   mcast
+                  1200      20      0       0       0       0
+            TX:  bytes packets errors dropped carrier collsns
+                  1200      20      0       0       0       0
     - hosts: [gw1]
       command: underlay.ip_addr
       append: |
@@ -1032,6 +1036,10 @@ l2-gateway:
       append: |
         20: eth3: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc mq master midonet state UP mode DEFAULT group default qlen 1000
             link/ether 02:6d:03:00:00:02 brd ff:ff:ff:ff:ff:ff
+            RX:  bytes packets errors dropped  missed   mcast
+                  1200      20      0       0       0       0
+            TX:  bytes packets errors dropped carrier collsns
+                  1200      20      0       0       0       0
     - hosts: [gw2]
       command: underlay.ip_addr
       append: |

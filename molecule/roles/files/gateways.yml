@@ -8,7 +8,6 @@
       tags: [always]
       vars:
         bgp_fail_on: fail
-        bgp_session_settle_s: 0
   tasks:
     - name: Stand in for the restart
       ansible.builtin.debug:

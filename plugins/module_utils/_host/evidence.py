@@ -37,6 +37,8 @@ Generation = Literal["legacy", "v5"]
 # The shell's exit codes for a command that it could not start.
 NOT_EXECUTABLE = 126
 COMMAND_NOT_FOUND = 127
+# Precedes the name of a missing program, in the collector's not_installed and in first_line().
+NOT_FOUND = "command not found: "
 # The states of a command that ran to its end.
 FINISHED = ("ok", "failed")
 # The states of a host that returned nothing.
@@ -52,9 +54,11 @@ _UNFINISHED_STATES = {
 
 # Shells put their name and a line number of our script in front of this error.
 _NOT_FOUND = re.compile(r"(?:\S*sh|main|environment)(?:\[\d+\])?: (?:.*: )?(\S+): (?:command |inaccessible or )?not found.*")
+_OBSTACLE = re.compile(r"Permission denied|not permitted|: (?:command )?not found|command not found: ")
 _ISO_TIME = re.compile(r"(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(\.\d{1,6})?")
 _PACKAGE_VERSION = re.compile(r"^(?:midolman|midonet-cluster|midonet-api)\s+(?:\d+:)?(\d+)\.\d+", re.MULTILINE)
 _MAX_LINE_LENGTH = 160
+_MAX_SEARCHED = 1000  # characters
 
 
 class Missing(Exception):
@@ -244,6 +248,8 @@ class Evidence:
             reason = not_collected(command_id)
             raise Missing(reason if round_number == 1 else f"{reason} in round {round_number}")
         text = _stdout(output)
+        if was_stopped_silently(output):
+            raise Missing(_describe_failure(command_id, output, accept) or f"{command_id}: {first_line(output.stderr)}")
         if output.state == "ok" and output.exit_code == 0 and not output.truncated:
             return text
         failure = _describe_failure(command_id, output, accept)
@@ -336,7 +342,7 @@ class Evidence:
     def read_second_sample(self, command_id: str, parse: Parser[T], accept: ExitCodes = (0,)) -> T | None:
         """Parse a command's round 2 output, the second sample of its counters, or return None if it is unavailable.
 
-        The facts still count as complete if the sample was not collected, because smoke runs have only one round.
+        The facts still count as complete if the sample was not collected, because modules and some records have only one round.
         """
         if (command_id, 2) not in self._outputs:
             return None
@@ -629,8 +635,24 @@ def first_line(text: str | None, longest: int = _MAX_LINE_LENGTH) -> str:
         line = _replace_unprintable(strip_ansi(raw_line)).strip()[:longest]
         if line:
             not_found = _NOT_FOUND.fullmatch(line)
-            return f"command not found: {not_found[1]}" if not_found else line
+            return NOT_FOUND + not_found[1] if not_found else line
     return ""
+
+
+def was_stopped_silently(output: Output) -> bool:
+    """Return whether a refusal or a missing program kept a command from printing anything but headings.
+
+    The exit code of a script is only that of its last part, and its silence would pass for an empty list.
+    """
+    if not output.stderr or not _OBSTACLE.search(output.stderr):
+        return False
+    return all(line.startswith("### ") for line in _stdout(output).splitlines() if line)
+
+
+def missing_program(output: Output) -> str:
+    """Return the program that a command needed and did not find, or "". Probes print their errors to standard output."""
+    lines = map(first_line, f"{output.stderr}\n{_stdout(output)[:_MAX_SEARCHED]}".splitlines())
+    return next((line[len(NOT_FOUND) :] for line in lines if line.startswith(NOT_FOUND)), "")
 
 
 def _replace_unprintable(line: str) -> str:

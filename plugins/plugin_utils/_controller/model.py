@@ -36,7 +36,7 @@ FindingState = Literal[
     "thin",  # the share of lost packets is that of a fault, but they are so few that chance may explain them
     # The status is "unknown":
     "no_evidence",  # data is missing, and nothing suggests a fault
-    "no_output",  # a command timed out or failed every time, and the check could show a broken function
+    "no_output",  # evidence is missing in every collection, and the check could show a broken function
     "doubtful",  # the check's `unknown_when` holds, or a warning could not be confirmed. The message doubles as the reason
     "inconclusive",  # likewise, but the traffic or the state of a VM suggests a fault
     "unsettled",  # confirmation could neither prove a suspected fault nor rule it out

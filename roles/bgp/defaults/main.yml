@@ -1,7 +1,8 @@
 ---
 # Thresholds of the BGP checks. Set them in the inventory or with -e.
 
-# For this many seconds after the agent starts, a session that is down is only a warning. Matches the BGP connect-retry interval.
+# For this many seconds after the agent starts, a session that is down makes the run incomplete, and is no fault yet.
+# Matches the BGP connect-retry interval.
 bgp_session_settle_s: 120
 
 # Warn if a peer sends fewer prefixes than this. Use 0 if a peer intentionally sends none.

@@ -19,8 +19,8 @@ argument_specs:
       bgp_session_settle_s:
         type: raw
         default: 120
-        description: For this many seconds after the agent starts, a session that is down is only a warning. Matches the BGP
-          connect-retry interval. Must be a number.
+        description: For this many seconds after the agent starts, a session that is down makes the run incomplete, and is
+          no fault yet. Matches the BGP connect-retry interval. Must be a number.
       bgp_prefixes_least:
         type: raw
         default: 1

@@ -7,7 +7,7 @@
 # shellcheck disable=SC2034,SC2154  # variables are shared with the collector
 
 c_network
-[ "$net" != none ] || exit 69
+[ "$net" != none ] || not_installed nc || exit
 patience_s=4
 for target in $remote_probes; do
   case $target in

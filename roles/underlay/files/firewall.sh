@@ -13,7 +13,7 @@ elif grep -q . /proc/net/ip_tables_names 2>/dev/null; then
   if command -v iptables-legacy-save >/dev/null 2>&1
   then iptables-legacy-save -c
   elif ! is_loaded nf_tables && readlink -f "$(command -v iptables)" | grep -q nft
-  then echo 'legacy iptables tables are loaded, but iptables-legacy-save is not installed' >&2
+  then not_installed iptables-legacy-save
   elif command -v iptables-save >/dev/null 2>&1
   then iptables-save -c
   elif grep -qx filter /proc/net/ip_tables_names

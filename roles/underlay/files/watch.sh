@@ -68,7 +68,7 @@ sample_zookeeper() {
   case $?:$value in
     *'Mode: '*) value=up ;;
     *'not currently serving'*) value=not_serving ;;
-    69:* | *whitelist*) value=unknown ;;
+    127:* | *whitelist*) value=unknown ;;
     *) value=silent ;;
   esac
 }

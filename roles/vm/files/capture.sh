@@ -10,7 +10,7 @@
 # shellcheck disable=SC2086  # lists of words are split on purpose
 # shellcheck disable=SC2154  # variables come from other parts of the script
 
-command -v tcpdump >/dev/null || { echo 'tcpdump is not installed' >&2; exit 1; }
+command -v tcpdump >/dev/null || not_installed tcpdump || exit
 # among OFFSET ADDRESS…: a filter for one of the addresses at this offset of the outer IP packet.
 among() {
   offset=$1

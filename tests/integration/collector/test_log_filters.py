@@ -126,3 +126,21 @@ def test_every_known_message_of_a_service_is_collected(command_id: str, tmp_path
 def test_every_role_with_known_messages_has_its_log() -> None:
     in_every_log = {"underlay"}  # exceptions, which are kept with the error that they follow
     assert {role for _path, roles in LOGS.values() for role in roles} | in_every_log == signatures.SIGNATURES.keys()
+
+
+ERROR = "2026.11.25 09:15:00.100 ERROR [main] logger -  it broke"
+
+
+def test_the_agents_log_is_found_where_logback_xml_puts_it(tmp_path: Path) -> None:
+    (tmp_path / "etc/midolman").mkdir(parents=True)
+    (tmp_path / "etc/midolman/logback.xml").write_text("<file>/agent.log</file>\n<File>/mm-trace.log</File>\n")
+    (tmp_path / "agent.log").write_text(f"{ERROR}\n")
+    (tmp_path / "mm-trace.log").write_text(f"{ERROR} in a trace\n")
+    assert [line for line in collected("agent.log", tmp_path).splitlines() if "ERROR" in line] == [ERROR]
+
+
+@pytest.mark.parametrize(("journal", "is_log"), [(ERROR, True), ("Started MidoNet Agent.", False)])
+def test_the_journal_stands_in_only_if_the_agent_logs_there(journal: str, is_log: bool, tmp_path: Path) -> None:
+    text = collected("agent.log", tmp_path, prelude=f"journalctl() {{ echo '{journal}'; }}\n")
+    assert (f"### /var/log/journal\n{journal}\n" in text) is is_log
+    assert ("###" in text) is is_log

@@ -33,7 +33,7 @@ def about_upcalls(outputs: list[Output], state: str = "complete") -> tuple[str, 
 def test_without_python_the_reason_is_given(shell: str, tmp_path: Path) -> None:
     if Path("/usr/libexec/platform-python").exists():
         pytest.skip("this machine's Python cannot be hidden")
-    assert about_upcalls([collect(tmp_path, shell)]) == ("unknown", "overlay.upcalls failed with exit code 69: Python is not installed")
+    assert about_upcalls([collect(tmp_path, shell)]) == ("unknown", "overlay.upcalls: command not found: python3")
 
 
 def test_python_2_7_runs_the_program(tmp_path: Path) -> None:

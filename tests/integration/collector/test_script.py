@@ -291,7 +291,7 @@ def test_network_helpers_report_a_missing_tool(tmp_path):
     # /usr/sbin is always searched; no tool for TCP lives there.
     path = path_with_only(tmp_path, *BASIC_PROGRAMS)
     run = Run([make_command("say", "printf ruok | say 127.0.0.1 1"), make_command("connect", "connect 127.0.0.1 1")], "dash", path=path)
-    assert run.outputs["say"].exit_code == 69 and "no tool" in run.outputs["say"].reason
+    assert run.outputs["say"].exit_code == 127 and "command not found: nc" in run.outputs["say"].stderr
     assert run.outputs["connect"].stdout.startswith("connect 127.0.0.1 1 no_tool")
 
 

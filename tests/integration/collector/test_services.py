@@ -90,7 +90,7 @@ def test_a_timeout_ends_what_was_started_inside(collect):
 
 def test_without_nsenter_the_reason_is_given(collect, tmp_path):
     (tmp_path / "grep").symlink_to(shutil.which("grep"))
-    assert "without nsenter" in collect(f"PATH={tmp_path}; in_service agent tool").stderr
+    assert "command not found: nsenter" in collect(f"PATH={tmp_path}; in_service agent tool").stderr
 
 
 @pytest.mark.parametrize(("engine", "group"), [("podman", "/libpod_parent/libpod-"), ("docker", "/docker/")])

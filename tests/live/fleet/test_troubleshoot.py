@@ -133,8 +133,8 @@ def test_a_healthy_host_is_fully_checked(first_run: TroubleshootRun, host: str) 
     if host in ("bare", "zookeeper1", "cassandra1"):  # these run no agent
         unknown = {name: reason for name, reason in unknown.items() if name not in ("datapath", "tunnels", "agent")}
     if host == "bare":
-        assert "Python is not installed" in unknown.pop("upcalls")
-        assert "Python is not installed" in unknown.pop("flow_sample")
+        assert "command not found: python3" in unknown.pop("upcalls")
+        assert "command not found: python3" in unknown.pop("flow_sample")
     if host == "cassandra1":  # its nodetool only supports status
         unknown.pop("cassandra", None)
     if host == "api1":  # nobody can log in to its API

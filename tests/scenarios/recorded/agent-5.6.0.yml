@@ -17,7 +17,7 @@ healthy-smoke:
   about: healthy (smoke)
   base: healthy-smoke
   playbook: analyse
-  truth: {outcome: healthy, causes: [], screen_says: [Healthy]}
+  truth: {outcome: partial, causes: [], screen_says: [Partial, without]}
 
 host-not-in-zone:
   about: compute2 was removed from the tunnel zone

@@ -23,7 +23,7 @@ ha-healthy-smoke:
   about: 'healthy (smoke). New connections that worked: all'
   base: ha-healthy-smoke
   playbook: analyse
-  truth: {outcome: healthy, causes: []}
+  truth: {outcome: partial, causes: []}
 
 ha-healthy-trace-in:
   about: 'healthy (trace from the outside to 203.0.113.21, tcp/80). New connections that worked: all'
@@ -42,14 +42,14 @@ ha-agent-stopped:
   about: 'the agent of gw2 was stopped (troubleshoot). New connections that worked: all'
   base: ha-agent-stopped
   playbook: analyse
-  truth: {outcome: faults, causes: [agent.process.midolman@gw2], affected_vms: []}
+  truth: {screen_never_says: [impact on VMs unknown], outcome: faults, causes: [agent.process.midolman@gw2], affected_vms: []}
 
 ha-gateway-in-maintenance:
   about: 'healthy (smoke with midonet_maintenance=gw2, whose agent was stopped). New connections that worked: all'
   base: ha-gateway-in-maintenance
   playbook: analyse
   vars: {midonet_maintenance: gw2}
-  truth: {outcome: healthy, causes: []}
+  truth: {outcome: partial, causes: []}
 
 ha-tunnel-between-gateways:
   about: 'the switch drops udp/6677 between gw1 and gw2 (troubleshoot). New connections that worked: db1 to the outside 9 of 48; all others'

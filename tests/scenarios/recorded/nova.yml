@@ -29,13 +29,13 @@ nova-server-migrating:
   about: MidoNet's address list of group web still has 10.0.1.110 of a deleted VM; no connection is lost (smoke, while acme/a1 live-migrates from compute1 to gw1 (it answered there from 03:01:28), one VM is deleted and one boots; networks, routers, rules and floating IPs come and go)
   base: nova-server-migrating
   playbook: analyse
-  truth: {outcome: healthy, causes: [], screen_says: [10.0.1.110], screen_never_says: [--bind-port]}
+  truth: {outcome: partial, causes: [], screen_says: [10.0.1.110], screen_never_says: [--bind-port]}
 
 nova-server-deleted:
   about: MidoNet's address list of group web still has 10.0.1.110 of a deleted VM; no connection is lost (smoke, while a VM boots; networks, routers, rules and floating IPs come and go)
   base: nova-server-deleted
   playbook: analyse
-  truth: {outcome: healthy, causes: [], screen_says: [10.0.1.110]}
+  truth: {outcome: partial, causes: [], screen_says: [10.0.1.110]}
 
 nova-ordinary-states:
   about: healthy (troubleshoot; acme/shop shelved, globex/b1 suspended, globex/shop paused, globex/app1 rescued, 10.0.1.116 resized to compute1 and not confirmed, globex/err1 in ERROR, the compute service of gw1 disabled)
@@ -154,7 +154,7 @@ nova-second-look-booting:
   about: healthy (smoke, while a VM boots on compute1)
   base: nova-second-look-booting
   playbook: analyse
-  truth: {outcome: healthy, causes: [], screen_says: [is starting]}
+  truth: {outcome: partial, causes: [], screen_says: [is starting]}
 
 nova-second-look-migrating:
   about: healthy (troubleshoot, while acme/a1 begins to live-migrate from gw1 to compute1)

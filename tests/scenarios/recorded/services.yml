@@ -36,7 +36,7 @@ services-all-members-down:
   base: services-all-members-down
   playbook: analyse
   truth:
-    outcome: healthy
+    outcome: degraded
     causes: []
     functions: {balancers: degraded}
     screen_says: ['load balancers: 1 of 2 partly down', loses the connections to port 80]
@@ -45,7 +45,7 @@ services-one-member-down:
   about: web2 does not listen, which only the agent of the monitor's host knows
   base: services-one-member-down
   playbook: analyse
-  truth: {outcome: healthy, causes: [], functions: {balancers: degraded}, screen_says: [loses some connections that enter on gw1]}
+  truth: {outcome: degraded, causes: [], functions: {balancers: degraded}, screen_says: [loses some connections that enter on gw1]}
 
 services-containers-no-host:
   about: every host has had container weight 0 for a minute
@@ -69,10 +69,10 @@ services-vpn-wrong-key:
   base: services-vpn-wrong-key
   playbook: analyse
   truth:
-    outcome: healthy
+    outcome: degraded
     causes: []
     functions: {vpns: degraded}
-    screen_says: ['VPNs: 2 of 2 down', to 10.0.2.0/24 on router r-beta of project 6b59ede6 is down]
+    screen_says: ['Degraded: VPNs: 2 of 2 down', to 10.0.2.0/24 on router r-beta of project 6b59ede6 is down]
 
 services-vpn-healthy-trace:
   about: a trace through the working VPN

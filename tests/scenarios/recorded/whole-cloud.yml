@@ -20,7 +20,7 @@ cloud-healthy-smoke:
   about: healthy (smoke)
   base: cloud-healthy-smoke
   playbook: analyse
-  truth: {outcome: healthy, causes: []}
+  truth: {outcome: partial, causes: []}
 
 cloud-healthy-connectivity:
   about: healthy (connectivity, with 203.0.113.250 as the external address and 100.64.9.9:80 as the target (it answered))
@@ -41,7 +41,7 @@ cloud-changed-1:
   about: 'healthy (smoke, after these changes to "healthy": db2 migrated to gw1; 203.0.113.22 moved from web2 to db1; group db lets tcp/80 in)'
   base: cloud-changed-1
   playbook: analyse
-  truth: {outcome: healthy, causes: []}
+  truth: {outcome: partial, causes: []}
 
 cloud-changed-2:
   about: 'healthy (troubleshoot, after these changes to "changed-1": SNAT off on r-beta; the rule for tcp/5432 of group locked deleted; port security off on pub1; web2 moved from group web to group db)'

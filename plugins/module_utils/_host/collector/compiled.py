@@ -385,8 +385,13 @@ SCRIPT: str = (
     '"$file" ] || { echo "cannot open $file: no such file, or it is not regular" >&2; exit 1; }\nlast_write "$file"\ntail -n 200 "$file"\''
     '\n'
     "c_7='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfind_service agent\nlogs=$service_root/var/log/midolman\nwords='\\''event[.]agent[.]|Una"
-    'ble to update Health Monitor|Client session timed out|Unable to reconnect to ZooKeeper\'\\\'\'\nlog_records 60000 "$words" "$logs/mido'
-    'lman.log" "$logs/minions.log" "$logs/midolman.event.log"\'\n'
+    'ble to update Health Monitor|Client session timed out|Unable to reconnect to ZooKeeper\'\\\'\'\nset -- "$logs/midolman.log" "$logs/min'
+    'ions.log" "$logs/midolman.event.log"\nif [ ! -f "$1" ]; then\nnamed=$(sed -nE \'\\\'\'/trace|metrics/!s:.*<[Ff]ile> *(/[^<$ ]*) *<.*:'
+    '\\1:p\'\\\'\' "$service_root/etc/midolman/logback.xml" 2>/dev/null)\nfor file in $named; do\ncase $service_root$file in "$1" | "$2" | '
+    '"$3") ;; *) set -- "$@" "$service_root$file" ;; esac\ndone\njournal=$([ $# -gt 3 ] || journalctl -qb -o cat -n 10000 -u midolman 2>/de'
+    'v/null | tail -c "${log_bytes:-1000000}")\nif printf %s "$journal" | grep -qE \'\\\'\'^[0-9.-]{10} [0-9:.,]+ +(INFO|WARN|ERROR) \'\\\''
+    '\'; then\nprintf \'\\\'\'%s\\n\'\\\'\' "$journal" | filter_log /var/log/journal 60000 "$words"\nexit\nfi\nfi\nlog_records 60000 "$word'
+    's" "$@"\'\n'
     "c_8='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfind_service agent\nfile=$service_root/var/log/midolman/midolman.metrics.log\n[ -f "
     '"$file" ] || exit 0\nlast_write "$file"\ntail -c 400000 "$file" |\n  grep -E \'\\\'\'NetlinkMeter|packetsOnHold|packetQueue|acketsProc'
     "essed|packetsDropped'\\'' | cut -d, -f1-5 | tail -n 250'\n"
@@ -430,7 +435,7 @@ SCRIPT: str = (
     "c_24='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfind_service cassandra\nlogs=$service_root/var/log/cassandra\nlog_records 40000 '\\''is"
     ' now DOWN|messages were dropped\'\\\'\' "$(first_file "$logs/system.log" "$logs/cassandra.log")"\'\n'
     "c_25='in_service cassandra nodetool status'\n"
-    "c_26='service_has cassandra nodetool || { echo '\\''command not found: nodetool'\\'' >&2; exit 127; }\n"
+    "c_26='service_has cassandra nodetool || not_installed nodetool || exit\n"
     'query() { section "$1"; in_service cassandra nodetool "$1"; }\nif c_has_room 3\nthen together \'\\\'\'query info\'\\\'\' \'\\\'\'query'
     " tpstats'\\'' '\\''query describecluster'\\''\nelse query info; query tpstats; query describecluster\nfi'\n"
     "c_27='keep_ss_passive\nif command -v ss >/dev/null 2>&1\nthen ss -tnp state established\nelse netstat -tnp 2>/dev/null || netstat -tn"
@@ -500,8 +505,8 @@ SCRIPT: str = (
     '| cifs | smb* | fuse* | ceph | gluster* | 9p | afs | autofs | gfs* | ocfs*) continue ;; esac\ncase $device:$type:$mount in\n*[][*?\\\\'
     ']*) ;;\n/*:*:* | *:tmpfs:* | *:overlay:*) printf \'\\\'\'%s\\n\'\\\'\' "$mount" ;;\nesac\ndone </proc/mounts)\ntext=$(df -P -k $places'
     ')\nfi\nprintf \'\\\'\'%s\\n\'\\\'\' "$text"\nsection inodes\ndf -P -i $places\'\n'
-    'c_41=\'cat /proc/modules\nsection modinfo\nmodinfo openvswitch\nsection builtin\ngrep -E \'\\\'\'/(openvswitch|vxlan)\\.ko\'\\\'\' "/l'
-    'ib/modules/$(uname -r)/modules.builtin"\'\n'
+    "c_41='cat /proc/modules\nsection modinfo\nmodinfo openvswitch\nsection builtin\ngrep -E '\\''/(openvswitch|vxlan|cls_[a-z0-9]*)\\.ko'"
+    '\\\'\' "/lib/modules/$(uname -r)/modules.builtin"\'\n'
     "c_42='date '\\''+%s %z %Z'\\'''\n"
     "c_43='responded=\nsection chronyc\ncommand -v chronyc >/dev/null 2>&1 && chronyc -n tracking && responded=yes\nsection chronyc_sources"
     "\ncommand -v chronyc >/dev/null 2>&1 && chronyc -n sources\nsection ntpq\ncommand -v ntpq >/dev/null 2>&1 && ntpq -pn | grep '\\'''\\'"
@@ -512,14 +517,13 @@ SCRIPT: str = (
     "c_44='listed=\nif [ -e /proc/net/ip_tables_names ] && [ ! -r /proc/net/ip_tables_names ]; then\nlisted=yes\necho '\\''only root can li"
     "st the loaded iptables tables'\\'' >&2\nelif grep -q . /proc/net/ip_tables_names 2>/dev/null; then\nlisted=yes\nif command -v iptables"
     '-legacy-save >/dev/null 2>&1\nthen iptables-legacy-save -c\nelif ! is_loaded nf_tables && readlink -f "$(command -v iptables)" | grep '
-    "-q nft\nthen echo '\\''legacy iptables tables are loaded, but iptables-legacy-save is not installed'\\'' >&2\nelif command -v iptables"
-    '-save >/dev/null 2>&1\nthen iptables-save -c\nelif grep -qx filter /proc/net/ip_tables_names\nthen iptables -t filter -L -n -v -x\nels'
-    'e listed=\nfi\nfi\ncase $(is_loaded nf_tables && iptables -V 2>/dev/null) in\n*nf_tables*)\nlisted=yes\ntables=$(iptables-save -c) && '
-    'printf \'\\\'\'%s\\n\'\\\'\' "${tables:-# table filter is not loaded}"\n;;\nesac\n[ "$listed" ] || echo \'\\\'\'# table filter is not '
-    'loaded\'\\\'\'\nsection queues\nqueues=/proc/net/netfilter/nfnetlink_queue\nif [ -r $queues ]\nthen echo "# netfilter queues in use: $'
-    '(grep -c . $queues)"\nelif [ ! -e $queues ] && [ -r /proc/net/ip_tables_names ]\nthen echo \'\\\'\'# netfilter queues in use: 0\'\\\''
-    "'\nfi\nsection nft\nif ! is_loaded nf_tables\nthen echo '\\''# nf_tables is not loaded'\\''\nelif command -v nft >/dev/null 2>&1\nthen"
-    " nft list ruleset && echo '\\''# these are all rules'\\''\nfi'\n"
+    '-q nft\nthen not_installed iptables-legacy-save\nelif command -v iptables-save >/dev/null 2>&1\nthen iptables-save -c\nelif grep -qx f'
+    'ilter /proc/net/ip_tables_names\nthen iptables -t filter -L -n -v -x\nelse listed=\nfi\nfi\ncase $(is_loaded nf_tables && iptables -V '
+    '2>/dev/null) in\n*nf_tables*)\nlisted=yes\ntables=$(iptables-save -c) && printf \'\\\'\'%s\\n\'\\\'\' "${tables:-# table filter is not'
+    ' loaded}"\n;;\nesac\n[ "$listed" ] || echo \'\\\'\'# table filter is not loaded\'\\\'\'\nsection queues\nqueues=/proc/net/netfilter/nf'
+    'netlink_queue\nif [ -r $queues ]\nthen echo "# netfilter queues in use: $(grep -c . $queues)"\nelif [ ! -e $queues ] && [ -r /proc/net'
+    "/ip_tables_names ]\nthen echo '\\''# netfilter queues in use: 0'\\''\nfi\nsection nft\nif ! is_loaded nf_tables\nthen echo '\\''# nf_t"
+    "ables is not loaded'\\''\nelif command -v nft >/dev/null 2>&1\nthen nft list ruleset && echo '\\''# these are all rules'\\''\nfi'\n"
     "c_45='! is_loaded xfrm_user || ip xfrm policy list 2>/dev/null\ntrue'\n"
     'c_46=\'keep_ss_passive\nif command -v ss >/dev/null 2>&1\nthen ss -tulpn\nelse netstat -tulpen\nfi\n[ "$(id -u)" = 0 ] || echo \'\\\''
     '\'only root can see which processes own sockets\'\\\'\' >&2\nfor namespace in $(bgp_namespaces); do\nsection "$namespace"\nif command '
@@ -536,9 +540,8 @@ SCRIPT: str = (
     '\'\\\'\'^State:.[TD] \'\\\'\' /proc/[0-9]*/status\ncontainers=$(list_containers)\nif [ -n "$containers" ]; then\nsection containers\np'
     'rintf \'\\\'\'%s\\n\'\\\'\' "$containers"\nfi\nfor bond in /proc/net/bonding/*; do\n[ -r "$bond" ] || continue\nsection "bond ${bond##'
     '*/}"\ncat "$bond"\ndone\'\n'
-    "c_48='command -v ethtool >/dev/null 2>&1 || { echo '\\''command not found: ethtool'\\'' >&2; exit 127; }\nfor link in /sys/class/net/*"
-    '/device; do\n  [ -e "$link" ] || continue\n  link=${link%/device}\n  ethtool "${link##*/}"\n  ethtool -i "${link##*/}"\n  ethtool -k "'
-    '${link##*/}"\ndone\'\n'
+    'c_48=\'command -v ethtool >/dev/null 2>&1 || not_installed ethtool || exit\nfor link in /sys/class/net/*/device; do\n  [ -e "$link" ] '
+    '|| continue\n  link=${link%/device}\n  ethtool "${link##*/}"\n  ethtool -i "${link##*/}"\n  ethtool -k "${link##*/}"\ndone\'\n'
     "c_49='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nsection selinux\nif [ -r /sys/fs/selinux/enforce ] || [ -r /selinux/enforce ]; then\nca"
     't "$(first_file /sys/fs/selinux/enforce /selinux/enforce)"\necho\nelse echo Disabled\nfi\nsection apparmor\nif [ -r /sys/module/apparm'
     'or/parameters/enabled ]\nthen cat /sys/module/apparmor/parameters/enabled /sys/kernel/security/apparmor/profiles\nelse echo N\nfi\nsec'
@@ -560,13 +563,13 @@ SCRIPT: str = (
     '\n'
     "c_52='grep -s -H -E '\\''^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|Xfrm|[0-9])'\\'' /proc/stat /proc/net/snmp /proc/net/netstat /proc/net/xf"
     "rm_stat \\\n  /sys/class/net/*/carrier_changes /sys/class/net/*/bonding_slave/link_failure_count'\n"
-    "c_53='command -v tc >/dev/null || exit 0\ntc -s qdisc show | grep -E '\\''^qdisc|^ Sent'\\''\nfor link in $(tc qdisc show | sed -n '\\"
-    '\'\'s/^qdisc htb [^ ]* dev \\([^ ]*\\) root.*/\\1/p\'\\\'\'); do\n  section "$link"\n  tc -s class show dev "$link" | grep -A 1 \'\\\''
-    "'^class htb'\\'' | grep -v '\\''^--'\\''\ndone\ntrue'\n"
-    "c_54='command -v tc >/dev/null || { echo '\\''# tc is not installed'\\''; exit 0; }\ntc qdisc show | while read -r _ kind handle _ lin"
-    'k parent _; do\n  case $kind:$handle$parent in\n    *:0:*) ;;\n    ingress:*) section "$link ingress"; tc -s filter show dev "$link" p'
-    'arent ffff: ;;\n    clsact:*) for hook in ingress egress; do section "$link $hook"; tc -s filter show dev "$link" "$hook"; done ;;\n  '
-    '  *:root) section "$link root"; tc -s filter show dev "$link" ;;\n  esac\ndone\ntrue\'\n'
+    "c_53='command -v tc >/dev/null || not_installed tc || exit\ntc -s qdisc show | grep -E '\\''^qdisc|^ Sent'\\''\nfor link in $(tc qdisc"
+    ' show | sed -n \'\\\'\'s/^qdisc htb [^ ]* dev \\([^ ]*\\) root.*/\\1/p\'\\\'\'); do\n  section "$link"\n  tc -s class show dev "$link"'
+    " | grep -A 1 '\\''^class htb'\\'' | grep -v '\\''^--'\\''\ndone\ntrue'\n"
+    "c_54='command -v tc >/dev/null || not_installed tc || exit\ntc qdisc show | while read -r _ kind handle _ link parent _; do\n  case $k"
+    'ind:$handle$parent in\n    *:0:*) ;;\n    ingress:*) section "$link ingress"; tc -s filter show dev "$link" parent ffff: ;;\n    clsac'
+    't:*) for hook in ingress egress; do section "$link $hook"; tc -s filter show dev "$link" "$hook"; done ;;\n    *:root) section "$link '
+    'root"; tc -s filter show dev "$link" ;;\n  esac\ndone\ntrue\'\n'
     "c_55='find_service libvirt\ndefinitions=$service_root/etc/libvirt/qemu\nlogs=$service_root/var/log/libvirt/qemu\nstatuses=$service_roo"
     't/run/libvirt/qemu\n[ -d "$service_root/run/libvirt" ] || statuses=$service_root/var/run/libvirt/qemu\n'
     'require_readable() {\n[ -e "$1" ] && [ ! -r "$1" ] || return 0\necho "$1: Permission denied" >&2\nexit 1\n}\nfor place in "${definitio'
@@ -719,8 +722,8 @@ SCRIPT: str = (
     '|| printf \'\\n%s\' "${line#*+}" ;;\n"$nonce "*) rc=${line#* }; text=${text%"$nl"}; line=\'\' ;;\n*) text=$text$line$nl ;;\nesac\nif ['
     ' ${#text} -gt 4096 ]; then\nmore=$(tail -c 4096)\nline=\ncase $more in\n*"$nonce "*) rc=${more##*"$nonce "}; more=${more%"$nl$nonce "*'
     '} ;;\nesac\ntext="${text}[...]$nl$more"\nbreak\nfi\ndone\ntext=$text${line%%"$nonce"+*}\nc_now\nprintf \'\\n==%s err %s %s %s\\n%s\\n='
-    '=%s end %s\\n\' "$nonce" "$1" "$rc" "$(((t - $2) * 10))" "$text" "$nonce" "$1" >&3\ncase $rc in 0 | 69) return "$rc" ;; esac\nreturn 1'
-    '\n}\n'
+    '=%s end %s\\n\' "$nonce" "$1" "$rc" "$(((t - $2) * 10))" "$text" "$nonce" "$1" >&3\ncase $rc in 0 | 127) return "$rc" ;; esac\nreturn '
+    '1\n}\n'
     'c_run() {\nc_now\nif [ "$t" -ge "$soft" ]; then\nc_mark skip "$1" >&3\nreturn\nfi\n'
     'c_limit=$((t + $2)) c_timeout=$2\n[ "$c_limit" -le "$soft" ] || c_limit=$soft\nc_mark out "$1" $(((t - zero) * 10)) $(((c_limit - t) *'
     ' 10)) >&3\necho "s $lane $1 $c_limit" >&7\nif [ "$lane" = b ]\nthen c_notes=$c_notes$(c_pipe "$@")\nelse c_pipe "$@"\nfi\n'
@@ -827,8 +830,9 @@ SCRIPT: str = (
     'section() {\nprintf \'### %s\\n\' "$*"\n}\n'
     'first_file() {\nfor c_file in "$@"; do\nif [ -r "$c_file" ]; then\nprintf \'%s\\n\' "$c_file"\nreturn 0\nfi\ndone\nprintf \'%s\\n\' "$'
     '1"\nreturn 1\n}\n'
+    'not_installed() {\necho "command not found: $1" >&2\nreturn 127\n}\n'
     'find_python() {\nfor python in python3 python2 python python2.7 /usr/libexec/platform-python; do\n! command -v "$python" >/dev/null ||'
-    " return 0\ndone\necho 'Python is not installed' >&2\nreturn 69\n}\n"
+    ' return 0\ndone\nnot_installed python3\n}\n'
     'run_python() {\nfind_python || return\nprintf %s "$1" | (cd / && exec "$python" -E -S - ${2:+"$2"})\n}\n'
     'together() {\n'
     'c_one=$1\nshift\ncase $# in\n0) eval "$c_one" </dev/null ;;\n*) together "$@" | { eval "$c_one" </dev/null; cat; } ;;\nesac\n}\n'
@@ -839,23 +843,23 @@ SCRIPT: str = (
     'c_modified=$(date -r "$1" +%s 2>/dev/null) || return 0\ntail -c 65536 "$1" | awk -v modified="$c_modified" \'match(substr($0, 1, 200),'
     ' /[0-9]?[0-9]:[0-9][0-9]:[0-9][0-9]( [AP]M)?/) { last = substr($0, RSTART, RLENGTH) }\nEND { if (last != "") print "### modified " mod'
     'ified ", last entry " last }\n\'\n}\n'
+    'filter_log() {\nawk -v file="$1" -v limit="${log_bytes:-1000000}" -v budget="$2" -v words="$3" \'function time(text) {\nif (!match(sub'
+    'str(text, 1, 200), /[0-9][0-9][0-9][0-9][-.\\/][0-9][0-9][-.\\/][0-9][0-9][ T][0-9][0-9]:[0-9][0-9]:[0-9][0-9]/)) return ""\nreturn su'
+    'bstr(text, RSTART, RLENGTH)\n}\nfunction keep(text, first) {\nn++\nline[n] = text\nstart[n] = first\n}\n{\nsize += length($0) + 1\ntex'
+    't = substr($0, 1, 1000)\nhead = substr(text, 1, 90)\nif (head ~ /^(SEVERE|WARNING): /) {\nif (before != "") keep(before, 1)\nkeep(text'
+    ', before == "")\nmore = 1\nwanted = 1\n} else if (head ~ /^ ?\\[?([0-9][0-9]|INFO |WARN |ERROR|FATAL|DEBUG|TRACE|log4j:|[A-Z][a-z][a-z'
+    '] [0-9 ][0-9]?(, | [0-9][0-9]:))/) {\nif (NR > 1 && !whole) {\nwhole = NR\ntorn = n\nfrom = time(text)\n}\nwanted = head ~ /(^|[ :\\[]'
+    ')(ERROR|WARN|WARNING|FATAL|SEVERE)[] :]/ || (words != "" && text ~ words)\nmore = 0\nif (wanted) keep(text, 1)\n} else if (wanted && m'
+    'ore < 5) {\nmore++\nkeep(text, 0)\n} else if (wanted && head ~ /^Caused by: /) {\nif (more++ > 5) n--\nkeep(text, 0)\n}\nbefore = head'
+    ' ~ /^[A-Z][a-z][a-z] [0-9][0-9]?, / ? text : ""\n}\nEND {\ncut = size >= limit + 0\nfirst = 0\nif (cut) first = whole ? torn : n\ni = '
+    'n\nwhile (i > first && (kept += length(line[i]) + 1) <= budget) i--\nleft = i > first\nfor (i++; i <= n && !start[i]; i++) ;\nif (left'
+    ') from = i <= n ? time(line[i]) : "?"\nelse if (!cut) from = ""\nelse if (from == "") from = "?"\nprintf "### %s%s\\n", file, from == '
+    '"" ? "" : " from " from\nfor (; i <= n; i++) print line[i]\n}\n\'\n}\n'
     'log_records() {\n'
     'c_bytes=$1 c_words=$2 c_text=\'\'\nshift 2\n[ -z "$log_age_s" ] || echo "### last $log_age_s seconds"\nfor c_file in "$@"; do\n[ -f "$'
     'c_file" ] || continue\n'
     'c_text=1\nif [ ! -r "$c_file" ]; then\necho "$c_file: Permission denied" >&2\ncontinue\nfi\nlast_write "$c_file"\ntail -c "${log_bytes'
-    ':-1000000}" "$c_file" |\nawk -v file="$c_file" -v limit="${log_bytes:-1000000}" -v budget="$c_bytes" -v words="$c_words" \\\n\'functio'
-    'n time(text) {\nif (!match(substr(text, 1, 200), /[0-9][0-9][0-9][0-9][-.\\/][0-9][0-9][-.\\/][0-9][0-9][ T][0-9][0-9]:[0-9][0-9]:[0-9'
-    '][0-9]/)) return ""\nreturn substr(text, RSTART, RLENGTH)\n}\nfunction keep(text, first) {\nn++\nline[n] = text\nstart[n] = first\n}\n'
-    '{\nsize += length($0) + 1\ntext = substr($0, 1, 1000)\nhead = substr(text, 1, 90)\nif (head ~ /^(SEVERE|WARNING): /) {\nif (before != '
-    '"") keep(before, 1)\nkeep(text, before == "")\nmore = 1\nwanted = 1\n} else if (head ~ /^ ?\\[?([0-9][0-9]|INFO |WARN |ERROR|FATAL|DEB'
-    'UG|TRACE|log4j:|[A-Z][a-z][a-z] [0-9 ][0-9]?(, | [0-9][0-9]:))/) {\nif (NR > 1 && !whole) {\nwhole = NR\ntorn = n\nfrom = time(text)\n'
-    '}\nwanted = head ~ /(^|[ :\\[])(ERROR|WARN|WARNING|FATAL|SEVERE)[] :]/ || (words != "" && text ~ words)\nmore = 0\nif (wanted) keep(te'
-    'xt, 1)\n} else if (wanted && more < 5) {\nmore++\nkeep(text, 0)\n} else if (wanted && head ~ /^Caused by: /) {\nif (more++ > 5) n--\nk'
-    'eep(text, 0)\n}\nbefore = head ~ /^[A-Z][a-z][a-z] [0-9][0-9]?, / ? text : ""\n}\nEND {\ncut = size >= limit + 0\nfirst = 0\nif (cut) '
-    'first = whole ? torn : n\ni = n\nwhile (i > first && (kept += length(line[i]) + 1) <= budget) i--\nleft = i > first\nfor (i++; i <= n '
-    '&& !start[i]; i++) ;\nif (left) from = i <= n ? time(line[i]) : "?"\nelse if (!cut) from = ""\nelse if (from == "") from = "?"\nprintf'
-    ' "### %s%s\\n", file, from == "" ? "" : " from " from\nfor (; i <= n; i++) print line[i]\n}\n\'\ndone\n[ -n "$c_text" ] || echo "no lo'
-    'g: $*" >&2\n}\n'
+    ':-1000000}" "$c_file" | filter_log "$c_file" "$c_bytes" "$c_words"\ndone\n[ -n "$c_text" ] || echo "no log: $*" >&2\n}\n'
     'c_memory() {\n'
     'c_free=0\nwhile read -r c_name c_size c_rest; do\ncase $c_name in\nMemFree: | Buffers: | Cached:) c_free=$((c_free + c_size)) ;;\nMemA'
     'vailable:)\n'
@@ -876,13 +880,12 @@ SCRIPT: str = (
     'l; then\n{\nprintf \'silent\\nshow-error\\ninclude\\nmax-time = %s\\nrequest = %s\\nwrite-out = "\\\\n=== end\\\\n"\\n\' "$c_patience"'
     ' "$c_method"\nfor c_path in $c_paths; do printf \'url = "%s%s"\\n\' "$rest_url" "$c_path"; done\nfor c_header in "$@"; do printf \'hea'
     'der = "%s"\\n\' "$c_header"; done\n[ "$c_method" = GET ] || printf \'header = "Content-Length: 0"\\n\'\n} | curl -K -\nreturn\nfi\ncas'
-    'e $rest_url in\nhttp://*) c_host=${rest_url#http://} ;;\n*)\necho "curl is not installed, and $rest_url is not plain HTTP" >&2\nreturn'
-    ' 69\n;;\nesac\n'
+    'e $rest_url in\nhttp://*) c_host=${rest_url#http://} ;;\n*)\nnot_installed curl\nreturn\n;;\nesac\n'
     'c_base=/${c_host#*/}\n[ "/$c_host" != "$c_base" ] || c_base=\n'
     "c_host=${c_host%%/*}\ncase $c_host in *:*[0-9]) ;; *) c_host=$c_host:80 ;; esac\nfor c_path in $c_paths; do\n{\nprintf '%s %s%s HTTP/1"
     '.0\\r\\nHost: %s\\r\\n\' "$c_method" "$c_base" "$c_path" "$c_host"\nfor c_header in "$@"; do printf \'%s\\r\\n\' "$c_header"; done\n[ '
     '"$c_method" = GET ] || printf \'Content-Length: 0\\r\\n\'\nprintf \'\\r\\n\'\n} | patience_s=$c_patience say "${c_host%:*}" "${c_host#'
-    '#*:}" || [ $? -ne 69 ] || return 69\nprintf \'\\n=== end\\n\'\ndone\n}\n'
+    '#*:}" || [ $? -ne 127 ] || return 127\nprintf \'\\n=== end\\n\'\ndone\n}\n'
     'c_responses() {\nc_memory\n{\n(c_cap $((c_free > 0 && c_free < 8000000 ? c_free * 32 : 256000000)))\n[ -z "$(c_cap 1)" ] || echo \'a r'
     'esponse is too large for the free memory of this host\' >&2\n} | tr -d \'\\r\' | awk -v RS=\'}\' -v paths="$1" \'function show(text, e'
     'nd) {\nif (!begun) {\nbegun = head = 1\nprint "### " path[++shown]\n}\nif (!within) {\nif (text end == "=== end\\n") {\nbegun = 0\nret'
@@ -899,8 +902,8 @@ SCRIPT: str = (
     '*)\necho "login failed and was not retried" >&2\nreturn 1\n;;\nesac\necho "$nonce+login" >&2\n'
     'c_text=$(printf \'%s:%s\' "$(c_setting username)" "$(c_setting password)" | base64 | tr -d \'\\n\')\n'
     'c_text=$(rest_seconds=5 c_rest POST /login "Authorization: Basic $c_text" \\\n"X-Auth-Project: $(c_setting project_id | tr -d \'\\\\"'
-    '\')" \'Accept: */*\') || [ $? -ne 69 ] || return 69\nrest_token=$(printf \'%s\\n\' "$c_text" | sed -n \'s/.*"key"[[:blank:]]*:[[:blank'
-    ':]]*"\\([^"\\\\]*\\)".*/\\1/p\')\nif [ -n "$rest_token" ]; then\n'
+    '\')" \'Accept: */*\') || [ $? -ne 127 ] || return 127\nrest_token=$(printf \'%s\\n\' "$c_text" | sed -n \'s/.*"key"[[:blank:]]*:[[:bla'
+    'nk:]]*"\\([^"\\\\]*\\)".*/\\1/p\')\nif [ -n "$rest_token" ]; then\n'
     'c_text=$(printf \'%s\\n\' "${c_text%%"$nl"*}" | tr -d \'\\r\')\nprintf \'%s+token %s %s\\n\' "$nonce" "${rest_token%%"$nl"*}" "$c_text'
     '" >&2\nsection login\nprintf \'%s\\n\' "$c_text"\nreturn\nfi\nprintf \'%s\\n\' "$c_text" | c_responses login\nreturn 1\n}\n'
     'c_setting() {\ntr -d \'\\r\' <"$c_file" | sed -n "/^[[:blank:]]*$1[[:blank:]]*[=:]/{s///; s/^[[:blank:]]*//; s/[[:blank:]]*\\$//; p; }'
@@ -979,8 +982,8 @@ SCRIPT: str = (
     '\'\\\'\'\'\\\'\' service_entry=\'\\\'\'\'\\\'\'\nreturn 0\nfi\n[ -n "$service_entry" ] || c_choose_container\ndone\n[ -z "$service_pid'
     '" ] || return 0\ndone\n}\n'
     'in_service() {\nfind_service "$1"\nshift\nif [ -n "$service_entry" ]\nthen (c_enter "$@")\nelse "$@"\nfi\n}\n'
-    'c_enter() {\nfor c_program in nsenter "${service_entry%% *}"; do\ncommand -v "$c_program" >/dev/null && continue\necho "cannot enter t'
-    'he container without $c_program" >&2\nexit 69\ndone\n'
+    'c_enter() {\nfor c_program in nsenter "${service_entry%% *}"; do\ncommand -v "$c_program" >/dev/null && continue\necho "command not fo'
+    'und: $c_program" >&2\nexit 127\ndone\n'
     "c_wanted='\\''PATH|JAVA_HOME|CASSANDRA_(HOME|CONF)|MIDO_ZOOKEEPER_(HOSTS|ROOT_KEY)'\\''\n"
     'c_variables=$(tr \'\\\'\'\\n\\000\'\\\'\' \'\\\'\' \\n\'\\\'\' <"/proc/$service_pid/environ" | grep -E "^($c_wanted)=[[:graph:]]*\\$")'
     '\nset -f\nexec env -i PATH="$PATH" LC_ALL=C TERM=dumb HOME=/nonexistent VTYSH_HISTFILE=/dev/null PYTHONDONTWRITEBYTECODE=1 \\\nJAVA_AG'
@@ -1004,11 +1007,11 @@ SCRIPT: str = (
     ' net=bash\nelif command -v nc >/dev/null\nthen net=nc\nelif command -v ncat >/dev/null\nthen net=ncat\nelif busybox nc --help 2>&1 | g'
     "rep -q 'PORT'\nthen net='busybox nc'\nfi\n}\n"
     'say() {\nc_network\n'
-    'c_wait=${patience_s:-2}\ncase $net in\nnone)\necho "no tool for TCP here: neither bash with /dev/tcp, nc, ncat nor busybox nc" >&2\nre'
-    'turn 69\n;;\nbash)\nc_guarded $((c_wait + 4)) bash -c \'trap "" PIPE\nexec 3<>"/dev/tcp/$1/$2" || exit 1\ncat >&3\nwait=$3 code=1 dd=$'
-    '(command -v dd)\nwhile IFS= read -r -d "" -n 1 -t "$wait" byte <&3; do\nif [ -n "$byte" ]; then printf %s "$byte"; else printf "\\\\00'
-    '0"; fi\n[ -z "$dd" ] || ! read -t 0 <&3 || dd bs=65536 count=1 2>/dev/null <&3\nwait=1 code=0\ndone\nexit "$code"\n\' bash "$1" "$2" "'
-    '$c_wait"\n;;\nbusybox*) c_guarded $((c_wait + 2)) $net -w "$c_wait" "$1" "$2" ;;\n*)\nexec 5>&1\n'
+    'c_wait=${patience_s:-2}\ncase $net in\nnone)\nnot_installed nc\nreturn\n;;\nbash)\nc_guarded $((c_wait + 4)) bash -c \'trap "" PIPE\ne'
+    'xec 3<>"/dev/tcp/$1/$2" || exit 1\ncat >&3\nwait=$3 code=1 dd=$(command -v dd)\nwhile IFS= read -r -d "" -n 1 -t "$wait" byte <&3; do'
+    '\nif [ -n "$byte" ]; then printf %s "$byte"; else printf "\\\\000"; fi\n[ -z "$dd" ] || ! read -t 0 <&3 || dd bs=65536 count=1 2>/dev/'
+    'null <&3\nwait=1 code=0\ndone\nexit "$code"\n\' bash "$1" "$2" "$c_wait"\n;;\nbusybox*) c_guarded $((c_wait + 2)) $net -w "$c_wait" "$'
+    '1" "$2" ;;\n*)\nexec 5>&1\n'
     'c_text=$(c_guarded $((c_wait + 2)) $net -v -w "$c_wait" "$1" "$2" 2>&1 >&5 5>&-)\n'
     'c_code=$?\nexec 5>&-\ncase $c_text in *\') open\'* | *succeeded* | *[Cc]onnected*) return 0 ;; esac\n[ -z "$c_text" ] || printf \'%s\\'
     'n\' "$c_text" >&2\nreturn "$c_code"\n;;\nesac\n'
@@ -1016,10 +1019,10 @@ SCRIPT: str = (
     '\n'
     'connect() {\nc_network\n'
     'c_host=${1#[}\n'
-    'c_host=${c_host%]}\ncase $net in\nnone)\necho "connect $1 $2 no_tool neither bash with /dev/tcp, nc, ncat nor busybox nc"\nreturn 69\n'
-    ';;\nbash) c_text=$(c_guarded 2 bash -c \': 3<>"/dev/tcp/$1/$2"\' bash "$c_host" "$2" 2>&1 </dev/null) ;;\nbusybox*) c_text=$(c_guarded'
-    ' 3 $net -w 2 "$c_host" "$2" -e true 2>&1 </dev/null) ;;\n*) c_text=$(c_guarded 3 $net -v -w 2 "$c_host" "$2" 2>&1 </dev/null) ;;\nesac'
-    '\n'
+    'c_host=${c_host%]}\ncase $net in\nnone)\necho "connect $1 $2 no_tool neither bash with /dev/tcp, nc, ncat nor busybox nc"\nnot_install'
+    'ed nc\nreturn\n;;\nbash) c_text=$(c_guarded 2 bash -c \': 3<>"/dev/tcp/$1/$2"\' bash "$c_host" "$2" 2>&1 </dev/null) ;;\nbusybox*) c_t'
+    'ext=$(c_guarded 3 $net -w 2 "$c_host" "$2" -e true 2>&1 </dev/null) ;;\n*) c_text=$(c_guarded 3 $net -v -w 2 "$c_host" "$2" 2>&1 </dev'
+    '/null) ;;\nesac\n'
     "c_code=$?\ncase $net:$c_code:$c_text in\nbash:0:* | *:*[Cc]onnected* | *:*succeeded* | *:*') open'*) c_text=open ;;\n*refused*) c_text"
     '=refused ;;\n*unreachable* | *\'o route to\'*) c_text="unreachable ${c_text##*: }" ;;\n*\'not known\'* | *\'not resolve\'* | *\'lookup'
     " fail'* | *'bad address'* | *'forward host'* | *'name resolution'* | *'ervname'*)\n"

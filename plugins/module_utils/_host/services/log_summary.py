@@ -63,7 +63,7 @@ class Log(TypedDict):
     loggers: Annotated[list[Logger], "Up to 20 loggers with errors or warnings, most errors first."]
     newest: Annotated[list[Message], "The last five errors, warnings and known messages, newest last."]
     last_burst: Annotated[list[Message], "The first five different errors in the minute up to the last error, oldest first."]
-    messages: Annotated[list[messages.MessageGroup], "Warnings, errors and known messages of the last hour, grouped by message."]
+    messages: Annotated[list[messages.MessageGroup], "Known messages, and the last hour's warnings and errors, grouped by message."]
 
 
 HOUR_S = 3600
@@ -262,7 +262,7 @@ def _without_duplicates(records: list[logs.Record]) -> list[logs.Record]:
 
 
 def _group_messages(records: list[logs.Record], now_s: int | None) -> list[messages.MessageGroup]:
-    """Group the last hour's warnings, errors, known messages and routing daemon records by message."""
+    """Group the warnings, errors, known messages and routing daemon records by message."""
     selected = [record for record in records if _is_notable(record) or _is_routing_record(record)]
     return messages.group(_to_occurrence(record, now_s) for record in selected)
 

@@ -26,6 +26,7 @@ class MessageGroup(TypedDict):
     count: Annotated[int, "Occurrences in the eleven minutes up to the last one (count)."]
     span_s: Annotated[float, "Time between the first and the last of those, in seconds."]
     ongoing: Annotated[bool, "It was logged on several occasions, and has not stopped."]
+    period_s: Annotated[float | None, "If it returns after pauses and is not overdue, the mean length of those, in seconds; else null."]
     age_s: Annotated[float | None, "Age of the last occurrence, in seconds; null if the log has no usable timestamps."]
 
 
@@ -61,30 +62,35 @@ _MIN_FLOOD_ENTRIES = 30
 MIN_SILENCE_S = 45
 _DEVIATIONS = 4  # as in TCP's retransmission timer (RFC 6298)
 _MAX_SILENCE_S = 300
+_MAX_PAUSES = 5  # only the latest pauses give a message's period
 # The packet, port or session that the agent puts before a message.
 _CONTEXT = re.compile(r"^(?:\[[^\]]*\] *)+")
 _VARIABLE = re.compile(r"[0-9/*]")
 
 
 def group(occurrences: Iterable[Occurrence]) -> list[MessageGroup]:
-    """Group the log entries of the last hour by message, and return up to 20 groups, ongoing and recent ones first.
+    """Group log entries by message. Return up to 20 groups of the last hour, ongoing and recent ones first, and then older known ones.
 
     Known messages are grouped by their ID (signature), others by their first words and exception class. An entry without a time is only
     included if it is a known message.
     """
     by_name: dict[str, list[Occurrence]] = {}
-    for occurrence in filter(_is_recent, occurrences):
+    for occurrence in filter(_matters, occurrences):
         name = occurrence.signature or _group_name(occurrence)
         by_name.setdefault(name, []).append(occurrence)
     groups = [_summarise(name, members) for name, members in by_name.items()]
-    return sorted(groups, key=lambda entry: (not entry["ongoing"], entry["age_s"] or 0, entry["name"]))[:_MAX_GROUPS]
+    groups.sort(key=lambda entry: (not entry["ongoing"], entry["age_s"] or 0, entry["name"]))
+    return [*list(filter(is_recent, groups))[:_MAX_GROUPS], *(entry for entry in groups if not is_recent(entry))]
 
 
-def _is_recent(occurrence: Occurrence) -> bool:
-    """Return whether a log entry is from the last hour. An entry without a time counts only if it is a known message."""
-    if occurrence.age_s is None:
-        return occurrence.signature is not None
-    return occurrence.age_s <= _MAX_AGE_S
+def is_recent(message: MessageGroup) -> bool:
+    """Return whether a message was logged in the last hour, or at an unknown time."""
+    return (message["age_s"] or 0) <= _MAX_AGE_S
+
+
+def _matters(occurrence: Occurrence) -> bool:
+    """Return whether a log entry is from the last hour, or a known message, which may have a long period or a lasting effect."""
+    return occurrence.signature is not None or (occurrence.age_s is not None and occurrence.age_s <= _MAX_AGE_S)
 
 
 def _group_name(occurrence: Occurrence) -> str:
@@ -128,6 +134,7 @@ def _summarise(name: str, occurrences: list[Occurrence]) -> MessageGroup:
         count=len(window_ages_s) or len(occurrences),
         span_s=round(max(window_ages_s, default=newest_s) - newest_s, 3),
         ongoing=_is_ongoing(window_ages_s),
+        period_s=_period_s(all_ages_s),
         age_s=last.age_s,
     )
 
@@ -139,6 +146,16 @@ def _is_ongoing(ages_s: Sequence[float]) -> bool:
     """
     has_repeated = _count_bursts(ages_s) >= _MIN_BURSTS or len(ages_s) >= _MIN_FLOOD_ENTRIES
     return has_repeated and min(ages_s) <= _MAX_SILENCE_S and not is_overdue(ages_s)
+
+
+def _period_s(ages_s: Iterable[float]) -> float | None:
+    """Return the mean pause after which a message has returned, or None unless it has done so twice and is not overdue."""
+    newest_first = sorted(ages_s)
+    gaps_s = (earlier - later for later, earlier in zip(newest_first, newest_first[1:]))
+    pauses_s = [gap_s for gap_s in gaps_s if gap_s > MIN_SILENCE_S][:_MAX_PAUSES]
+    if len(pauses_s) < _MIN_BURSTS - 1 or newest_first[0] > _longest_silence_s(pauses_s):
+        return None
+    return round(sum(pauses_s) / len(pauses_s), 3)
 
 
 def _count_bursts(ages_s: Iterable[float]) -> int:
@@ -163,11 +180,13 @@ def is_overdue(ages_s: Iterable[float]) -> bool:
     if not distinct_ages_s:
         return False
     intervals = [earlier - later for later, earlier in zip(distinct_ages_s, distinct_ages_s[1:])] or [0]
-    mean_s = sum(intervals) / len(intervals)
-    deviation_s = sqrt(sum((interval - mean_s) ** 2 for interval in intervals) / len(intervals))
-    margin_s = max(_DEVIATIONS * deviation_s, mean_s / 2)
-    silence_s = distinct_ages_s[0]
-    return silence_s > max(mean_s + margin_s, MIN_SILENCE_S)
+    return distinct_ages_s[0] > _longest_silence_s(intervals)
+
+
+def _longest_silence_s(intervals_s: Sequence[float]) -> float:
+    mean_s = sum(intervals_s) / len(intervals_s)
+    deviation_s = sqrt(sum((interval_s - mean_s) ** 2 for interval_s in intervals_s) / len(intervals_s))
+    return max(mean_s + max(_DEVIATIONS * deviation_s, mean_s / 2), MIN_SILENCE_S)
 
 
 # --- Java exceptions

@@ -127,6 +127,8 @@ _COMMAND = "underlay.kernel_modules"
 
 _OVS_MODULES = ("openvswitch", "openvswitch_mod")  # early out-of-tree packages used the second name
 _MODULE_NOT_FOUND = re.compile(r"(?i)openvswitch'? not found|could not find module|could not get modinfo")
+# cls_cgroup, which Red Hat builds in, sees only the packets of local programs.
+_BUILT_IN_CLASSIFIER = re.compile(r"/cls_(?!cgroup)")
 _GREP_FOUND_NOTHING = 1
 
 
@@ -157,6 +159,16 @@ def build(evidence: Evidence) -> Kernel:
         modules=None if modules is None else sorted(module["name"] for module in modules),
         nftables_in_use=None if modules is None else any(map(_holds_nftables_rules, modules)),
     )
+
+
+def has_tc_filters(evidence: Evidence) -> bool | None:
+    """Return whether any tc filter exists, or None if the modules do not show that. Each filter holds a reference to its classifier."""
+    listings = sections_by_name(evidence.stdout(_COMMAND))
+    modules = evidence.parse_section(_COMMAND, listings.get(""), parse_proc_modules, allow_empty=False)
+    built_in = listings.get("builtin")
+    if modules is None or built_in is None or _BUILT_IN_CLASSIFIER.search(built_in.text):
+        return None
+    return any(module["name"].startswith("cls_") and module["references"] != 0 for module in modules)
 
 
 def _holds_nftables_rules(module: Module) -> bool:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from typing import NamedTuple, TypedDict
+from typing import Iterable, NamedTuple, TypedDict
 
 from ..annotated import Annotated
 from ..evidence import Evidence, Missing, age_s, subsystem
@@ -343,8 +343,8 @@ def build(evidence: Evidence) -> KernelLog:
     host_events = [event for event in log["events"] if event["signature"] not in _DATAPATH_SIGNATURES and event["epoch_s"] is not None]
     return KernelLog(
         events=[_summarise_group(messages, log["now_s"]) for messages in _group_messages(log["events"])],
-        datapath=log_messages.group(_to_occurrence(event, log["now_s"]) for event in _mark_other_datapaths(evidence, datapath_events)),
-        messages=log_messages.group(_to_occurrence(event, log["now_s"]) for event in (*host_events, *log["unlisted"])),
+        datapath=_recent_groups(_mark_other_datapaths(evidence, datapath_events), log["now_s"]),
+        messages=_recent_groups([*host_events, *log["unlisted"]], log["now_s"]),
     )
 
 
@@ -377,6 +377,10 @@ def _concerns_other_datapath(event: Message, ovs_system_ports: set[str]) -> bool
         return event["subject"] not in (None, _MIDONET_DATAPATH)
     is_about_a_nic = event["signature"] == "checksum_failure"
     return event["subject"] in ovs_system_ports and not is_about_a_nic
+
+
+def _recent_groups(events: Iterable[Message], now: float | None) -> list[log_messages.MessageGroup]:
+    return list(filter(log_messages.is_recent, log_messages.group(_to_occurrence(event, now) for event in events)))
 
 
 def _to_occurrence(event: Message, now: float | None) -> log_messages.Occurrence:

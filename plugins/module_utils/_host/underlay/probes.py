@@ -8,7 +8,7 @@ import re
 from typing import TypedDict, TypeVar
 
 from ..annotated import Annotated
-from ..evidence import Evidence, Missing, NotApplicable, Parser, convert_each, subsystem, sum_of_known
+from ..evidence import NOT_FOUND, Evidence, Missing, NotApplicable, Parser, convert_each, missing_program, subsystem, sum_of_known
 from ..parsing.errors import error_message
 from ..parsing.lines import Scan, outcome
 from ..parsing.parsed import Parsed
@@ -95,6 +95,9 @@ def build_probes(evidence: Evidence) -> Probes:
     Raises:
         Missing: Neither ping command gave usable output.
     """
+    output = evidence.output(_SMALL_PING, round_number=2)
+    if output is not None and missing_program(output) == "ping":
+        raise Missing(f"{_SMALL_PING}: {NOT_FOUND}ping")
     small = evidence.read_optional(_SMALL_PING, ping.parse, round_number=2, accept=None)
     full_size = evidence.read_optional(_FULL_SIZE_PING, ping.parse, round_number=2, accept=None)
     if small is None and full_size is None:

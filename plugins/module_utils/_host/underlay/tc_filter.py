@@ -22,9 +22,10 @@ import re
 from typing import Iterator, Literal, TypedDict
 
 from ..annotated import Annotated
-from ..evidence import Evidence, NotApplicable, subsystem
+from ..evidence import COMMAND_NOT_FOUND, Evidence, subsystem
 from ..parsing.lines import Scan
 from ..parsing.parsed import Parsed
+from .kernel import has_tc_filters
 from .packet_filter import Match, new_condition, undecidable_condition
 
 Effect = Literal["pass", "continue", "drop", "divert", "unknown"]
@@ -46,7 +47,6 @@ class Filter(TypedDict):
 
 
 _COMMAND = "underlay.filters"
-_NO_TC = "# tc is not installed"
 _SECTION = re.compile(r"### (\S{1,64}) (ingress|egress|root)")
 _FILTER = re.compile(r"filter (?:parent \S+ )?protocol (\S+) pref ([0-9]{1,10}) (\w+)(?: chain ([0-9]+))?(.*)")
 # Before its filters, each classifier prints a line about itself, and u32 one about each hash table.
@@ -258,15 +258,15 @@ def _u32_conditions(value: int, mask: int, offset: str) -> Iterator[Match]:
         yield undecidable_condition("u32")
 
 
-@subsystem("filters", [_COMMAND], groups=["compute", "gateway"])
+@subsystem("filters", [_COMMAND, "underlay.kernel_modules"], groups=["compute", "gateway"])
 def build(evidence: Evidence) -> list[Filter]:
-    """List the tc filters of all interfaces.
+    """List the tc filters of all interfaces. Without tc, the kernel's modules may show that there are none.
 
     Raises:
-        NotApplicable: The command was not run on this host, or the host has no tc.
+        NotApplicable: The command was not run on this host.
         Missing: The output is unusable.
     """
     evidence.require_command(_COMMAND)
-    if evidence.stdout(_COMMAND).startswith(_NO_TC):
-        raise NotApplicable("tc is not installed")
+    if evidence.exit_code(_COMMAND) == COMMAND_NOT_FOUND and has_tc_filters(evidence.untracked_copy()) is False:
+        return []
     return evidence.read(_COMMAND, parse_tc_filter)

@@ -8,7 +8,7 @@ import re
 from typing import TypedDict
 
 from ..annotated import Annotated
-from ..evidence import Evidence, counter_deltas, subsystem
+from ..evidence import COMMAND_NOT_FOUND, Evidence, counter_deltas, subsystem
 from ..parsing.lines import Scan
 from ..parsing.parsed import Parsed
 
@@ -91,13 +91,15 @@ def _new_qdisc(kind: str, handle: str, link: str, parent: str, options: str) -> 
 def build(evidence: Evidence) -> list[Queue]:
     """List the queueing disciplines that somebody has added, and any others that dropped packets between the two samples.
 
-    The list is empty without tc.
+    The list is empty without tc. The list of interfaces then still shows which of them have such a discipline.
 
     Raises:
         NotApplicable: The command was not run on this host.
         Missing: The first sample is unusable.
     """
     evidence.require_command(_COMMAND)
+    if evidence.exit_code(_COMMAND) == COMMAND_NOT_FOUND:
+        return []
     first_sample = evidence.read(_COMMAND, parse_tc_qdisc)
     second_sample = {_identity(qdisc): qdisc for qdisc in evidence.read_second_sample(_COMMAND, parse_tc_qdisc) or ()}
     queues = (_with_deltas(qdisc, second_sample.get(_identity(qdisc))) for qdisc in first_sample)

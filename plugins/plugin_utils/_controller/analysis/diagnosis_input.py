@@ -5,12 +5,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from itertools import chain
 
 from ..diagnosis.commands import format_run_options
 from ..diagnosis.entries import finding_key
 from ..diagnosis.impact import Impact
 from ..diagnosis.inputs import DiagnosisInput
 from ..diagnosis.verdict import times
+from ..model import WITHOUT_EVIDENCE, Finding
 from ..record.record import ERROR_LOG, Record
 from .check_config import CheckConfig, collection_checks, role_of, unneeded_commands
 from .command_line import command_line
@@ -37,6 +39,7 @@ def gather_input(findings: Findings, causes: Causes, record: Record, check_confi
 
     entries = list(map(record.host, record.hosts()))
     covered = () if run.options.checks else results.covered_unknowns(check_config)  # a selected check needs a result of its own
+    covered = chain(covered, _behind_spared_failures(results.findings, suppression.impact))
     unneeded = unneeded_commands(record)
     login, options = format_run_options(command_line(record), collection_checks()[-1].thresholds)
     return DiagnosisInput(
@@ -76,6 +79,19 @@ def gather_input(findings: Findings, causes: Causes, record: Record, check_confi
         selection_option=_selection_option(record),
         times={**times(run.started, run.finished), "collected": collection_time(run, entries)},
     )
+
+
+def _behind_spared_failures(findings: Sequence[Finding], impact: Impact) -> list[Finding]:
+    """Select the findings that lack evidence about a server or gateway which is down, and whose work the others have taken over."""
+
+    def is_spared(finding: Finding) -> bool:
+        host = finding.subject.host
+        is_down = any(host in group.down for group in impact.service_groups(finding) or impact.redundancy_groups_of(host))
+        return is_down and impact.can_do_without(finding)
+
+    failing_hosts = {finding.subject.host for finding in findings if finding.status == "fail"}
+    unchecked = (finding for finding in findings if finding.state in WITHOUT_EVIDENCE and finding.subject.host in failing_hosts)
+    return list(filter(is_spared, unchecked))
 
 
 def _selection_option(record: Record) -> str:

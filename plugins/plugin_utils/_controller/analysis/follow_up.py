@@ -265,7 +265,7 @@ class Recheck:
         is_vm_port = subject.kind == "port" and subject.host and UUID.fullmatch(subject.key)
         if is_vm_port and not topology_of(self._record).ports.get(subject.key):
             return True
-        has_all_evidence = not self._diagnosis["verdict"]["not_checked"] and not self._record.run.playbook.skips_second_round
+        has_all_evidence = not self._diagnosis["verdict"]["not_checked"]
         return has_all_evidence and self._hosts_with_causes.isdisjoint(hosts_of(subject))
 
     def _says_host_has_no_subjects(self, finding: Finding, host: str) -> bool:

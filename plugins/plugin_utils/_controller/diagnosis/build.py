@@ -741,7 +741,7 @@ def _verdict(
     has_output = any(host.name not in unresponsive for host in inputs.hosts)
     checked_anything = has_output and bool(_evaluated_checks(index))
     accept_incomplete = inputs.run.accept_incomplete and checked_anything and not unmet
-    outcome = verdict.outcome(worst, inputs.run.threshold, gaps, inputs.scope, has_unexplained=bool(inputs.unexplained_messages))
+    outcome = verdict.outcome(worst, inputs.run.threshold, gaps, functions, inputs.scope, has_unexplained=bool(inputs.unexplained_messages))
     if inputs.unexplained_messages and worst != "fail":
         worst = "warn"
     return {

@@ -60,7 +60,8 @@ class DiagnosisInput(Struct, frozen=True):
         topology_gap: The gap that arises if the checks need the virtual topology, and it was not read.
         passing_hosts_by_check: For each check that can show a function working, the hosts on which it passed; "" is the fleet.
         evidence_ages_s: For such a check, how long before the run its newest evidence was, if that is known.
-        covered_unknowns: The unknown findings that leave nothing in doubt, because a check in their `covered_by` has passed.
+        covered_unknowns: The unknown findings that leave nothing in doubt, because a check in their `covered_by` has passed,
+            or because they are about a failed server or gateway that the cloud can spare.
         connection_options: Ansible's connection options: inventory, user and privileges.
         playbook_options: The playbook options to repeat after a fix.
         selection_option: The option that repeats midonet_checks. Without it, `playbook_options` run all checks.

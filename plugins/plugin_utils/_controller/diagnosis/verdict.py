@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The verdict of a run: faults, incomplete, partial, unexplained or healthy.
+"""The verdict of a run: faults, incomplete, degraded, partial, unexplained or healthy.
 
 A run is incomplete if a host did not respond or a function of the cloud is unknown (cloud_functions.py).
-Other gaps are reported but do not change the verdict. A run is partial if it was asked to check less than the whole cloud.
+It is degraded if a tenant's service is, without a fault of the cloud, and partial if it was asked to check less than the whole cloud.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from datetime import datetime
 from typing import Final
 
 from ..host_access import REFUSALS, access_problem
-from ..model import SUSPECTED, Finding, duration
+from ..model import MAY_BE_OUTAGE, SUSPECTED, Finding, duration
 from ..record.diagnosis import Diagnosis, FunctionStatus, IncompleteHost, NotChecked, Outcome, Scope, Times
 from ..record.manifest import Run
 from ..texts import count, t
@@ -24,6 +24,7 @@ from .inputs import HostSummary
 
 FAULTS: Final = "faults"
 INCOMPLETE: Final = "incomplete"
+DEGRADED: Final = "degraded"
 PARTIAL: Final = "partial"
 UNEXPLAINED: Final = "unexplained"
 HEALTHY: Final = "healthy"
@@ -33,8 +34,10 @@ _MAX_SKIPPED_COMMANDS = 2  # named in the scope
 _MAX_REASON_WIDTH = 72  # a longer reason is only counted in the last line, and left to the screen
 
 
-def outcome(worst: str, threshold: str, gaps: Sequence[NotChecked], scope: Scope, has_unexplained: bool) -> Outcome:
-    """Decide whether a run found faults, is incomplete, is partial, has unexplained log messages, or is healthy, in this order.
+def outcome(
+    worst: str, threshold: str, gaps: Sequence[NotChecked], functions: Sequence[FunctionStatus], scope: Scope, has_unexplained: bool
+) -> Outcome:
+    """Decide whether a run found faults, is incomplete, degraded or partial, has unexplained log messages, or is healthy, in this order.
 
     Args:
         worst: The most severe status among the findings.
@@ -46,9 +49,17 @@ def outcome(worst: str, threshold: str, gaps: Sequence[NotChecked], scope: Scope
         return FAULTS
     if gaps:
         return INCOMPLETE
+    if _degraded_services(functions):
+        return DEGRADED
     if is_partial(scope):
         return PARTIAL
     return UNEXPLAINED if has_unexplained else HEALTHY
+
+
+def _degraded_services(functions: Iterable[FunctionStatus]) -> list[str]:
+    """Describe each function that is degraded without a cause, such as "VPNs: 2 of 2 down"."""
+    degraded = (function for function in functions if function["state"] == "degraded" and not function["causes"])
+    return [f"{t('function.' + function['name'])}: {function['detail']}" for function in degraded]
 
 
 def is_partial(scope: Scope) -> bool:
@@ -148,6 +159,8 @@ def _gap_of_findings(findings: Sequence[Finding], unchecked: Iterable[Finding]) 
     if not check_supplied_sentence:
         checks = {finding.check for finding in unchecked if finding.reason == first.reason}
         text = not_checked(checks, hosts(host_names), first.reason)
+    elif first.values.get(MAY_BE_OUTAGE) and not any(name in text for name in host_names):
+        text = f"{hosts(host_names)}: {text}"
     return {"text": text, "hosts": sorted(host_names, key=natural), "fix": first.remedy}
 
 
@@ -195,8 +208,6 @@ def describe_scope(run: Run, scope: Scope) -> str:
     parts = []
     if scope["checks"]:
         parts.append(t("selection.scope", patterns=", ".join(scope["checks"])))
-    if run.playbook.skips_second_round:
-        parts.append(t("gap.smoke"))
     if run.slices:  # the fleet was collected in batches, not all at once
         seconds = times(run.slices.started, run.slices.finished)["seconds"]
         parts.append(t("gap.sliced", age=duration(seconds) if seconds else ""))
@@ -242,8 +253,7 @@ def summarise_functions(diagnosis: Diagnosis) -> str:
             parts.append(
                 t("verdict.further_functions" if parts else "verdict.first_functions", n=number, state=t(f"function_state.{state}"))
             )
-    degraded = (function for function in diagnosis["functions"] if function["state"] == "degraded" and not function["causes"])
-    services = [f"{t('function.' + function['name'])}: {function['detail']}" for function in degraded]
+    services = _degraded_services(diagnosis["functions"])
     untested_vms = t("verdict.untested_vms", n=diagnosis["vms"].get("not_tested", 0))
     return "; ".join(filter(None, (*services, ", ".join(parts), untested_vms, diagnosis["verdict"]["scope"])))
 
@@ -266,7 +276,8 @@ def summary(diagnosis: Diagnosis) -> str:
         line = _incomplete_line(verdict["not_checked"])
     else:
         line = t(f"verdict.line_{verdict['outcome']}", n=len(diagnosis["unexplained"]))
-    return f"{line}; {extent}" if extent else line
+    separator = ": " if verdict["outcome"] == DEGRADED else "; "  # the degraded services come first in `extent`
+    return f"{line}{separator}{extent}" if extent else line
 
 
 def _faults_line(diagnosis: Diagnosis) -> str:
@@ -275,7 +286,8 @@ def _faults_line(diagnosis: Diagnosis) -> str:
     if not causes:
         return t("verdict.line_warnings", n=len(diagnosis["warnings"]))
     has_unknown_impact = any(cause["impact"]["functions"] and not cause["impact"]["vm_count"] for cause in causes)
-    if not diagnosis["affected_vm_count"]:  # "no VM" would reassure, although an unknown function may be broken for all
+    costs_only_capacity = all(cause["impact"]["only_capacity"] for cause in causes)
+    if not diagnosis["affected_vm_count"] and not costs_only_capacity:  # a cause may have broken an unknown function for all
         has_unknown_impact |= any(function["state"] == "unknown" for function in diagnosis["functions"])
     vms = t("verdict.some_vms" if has_unknown_impact else "verdict.vms", n=diagnosis["affected_vm_count"])
     if broken := sum(entry["state"] == "broken" for entry in diagnosis.get("expectations", ())):
@@ -337,6 +349,8 @@ def headline(diagnosis: Diagnosis) -> tuple[str, str]:
         return "unknown", t("verdict.nothing")
     if result == INCOMPLETE:
         return "unknown", t("verdict.incomplete")
+    if result == DEGRADED:
+        return "warn", t("verdict.degraded", services="; ".join(_degraded_services(diagnosis["functions"])))
     if result == UNEXPLAINED:
         return "warn", t("verdict.unexplained", n=len(diagnosis["unexplained"]))
     if result == PARTIAL:

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any, Literal, get_args
 
 from ..check_files import read_yaml
-from ..model import Finding, Waiver
+from ..model import MAY_BE_OUTAGE, Finding, Waiver
 from ..schema import FileError, Strict, Text, convert
 
 _Waivable = Literal["fail", "warn", "info"]
@@ -56,7 +56,9 @@ class WaiverRule(Strict, frozen=True):
     def covers(self, finding: Finding) -> bool:
         """Return whether the rule's status and patterns match a finding, regardless of expiry and impact."""
         subject = finding.subject
-        if finding.status not in get_args(_Waivable) or self.status not in (None, finding.status):
+        # A possible outage is no missing evidence: the operator can know that it is none, as with a warning.
+        status = "warn" if finding.state == "inconclusive" and finding.values.get(MAY_BE_OUTAGE) else finding.status
+        if status not in get_args(_Waivable) or self.status not in (None, status):
             return False
         if not fnmatchcase(finding.check, self.check) or not fnmatchcase(subject.host, self.host):
             return False

@@ -73,7 +73,7 @@ def about(state: str = "known", reason: str = "", evidence: Iterable[str] = (), 
     return {"state": state, "reason": reason or None, "evidence": list(evidence), "shared": list(shared)}
 
 
-# A smoke run has only one round, so it has no results for individual pairs and servers.
+# A record with only one round has no results for individual pairs and servers.
 NO_SECOND_ROUND = "needs the second round, which did not run"
 
 

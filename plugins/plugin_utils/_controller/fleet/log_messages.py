@@ -15,7 +15,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from ....module_utils._host.services.log_summary import Log
-from ....module_utils._host.services.messages import MIN_SILENCE_S, MessageGroup
+from ....module_utils._host.services.messages import MIN_SILENCE_S, MessageGroup, is_recent
 from ..model import duration
 from ..texts import t
 from .agent import metadata
@@ -28,7 +28,7 @@ from .known_messages import KnownMessage, is_refuted, lookup_signature, remedy_f
 from .service_blockers import PROGRAMS, other_host
 from .underlay.kernel_messages import concerns_network, without_own_check
 
-Weight = Literal["lost", "unexplained", "context", "none"]
+Weight = Literal["lost", "lasting", "unexplained", "context", "none"]
 
 
 class LogMessage(HostEntry, kw_only=True):
@@ -48,8 +48,11 @@ class LogMessage(HostEntry, kw_only=True):
     weight: Annotated[
         Weight | None,
         "The severity of the message. While it recurs: lost (a function does not work) or unexplained. "
+        "It is lasting if a part of the running process has given up. "
         "Otherwise context, which only matters beside a failure of the host, or none.",
     ] = None
+    may_be_outage: Annotated[bool, "Its effect may last, and no measurement has ruled that out."] = False
+    awaits_success: Annotated[bool | None, "It reports earlier metadata requests that failed, and none has been seen to succeed."] = None
     account: Annotated[str, "Its consequence, if known, followed by which service logs it and how often."] = ""
     remedy: Annotated[str | None, "The remedy, if one is known."] = None
 
@@ -81,6 +84,7 @@ def build_log_messages(fleet: Fleet) -> Built[Iterable[LogMessage]]:
     """List the past hour's warnings and errors by message. An extra entry may say that a log has nothing else, or is incomplete."""
     entries = list(_all_entries(fleet))
     _escalate_metadata_service_failures(fleet, entries)
+    _mark_unrefuted_metadata_failures(fleet, entries)
     return entries, about(evidence=_EVIDENCE)
 
 
@@ -101,6 +105,15 @@ def _escalate_metadata_service_failures(fleet: Fleet, entries: list[LogMessage])
             failure.remedy = t("message.until_stale", fix=failure.remedy, seconds=_fresh_for_s(failure))
 
 
+def _mark_unrefuted_metadata_failures(fleet: Fleet, entries: list[LogMessage]) -> None:
+    """Mark the earlier metadata failures, unless a proxy has since handled requests without one. Silence may only mean that no VM asked."""
+    failing_hosts = {entry.host for entry in entries if _is_fresh_metadata_failure(fleet, entry)}
+    has_succeeded = any(metadata.new_packets(host) for host in fleet.agents if host.name not in failing_hosts)
+    for entry in entries:
+        if entry.weight is not None:
+            entry.awaits_success = not has_succeeded and entry.weight == "context" and _is_metadata_failure(fleet, entry)
+
+
 def _fresh_for_s(failure: LogMessage) -> int:
     """Return for how long a failed request counts: a minute, or until the next is due. A shorter silence shows nothing."""
     return max(_FRESH_S, round(failure.interval_s))
@@ -108,8 +121,10 @@ def _fresh_for_s(failure: LogMessage) -> int:
 
 def _is_fresh_metadata_failure(fleet: Fleet, entry: LogMessage) -> bool:
     """Return whether the entry reports a metadata request that has just failed, and no measurement refutes it."""
-    if not entry.signature or entry.age_s is None or entry.age_s > _fresh_for_s(entry):
-        return False
+    return entry.age_s is not None and entry.age_s <= _fresh_for_s(entry) and _is_metadata_failure(fleet, entry)
+
+
+def _is_metadata_failure(fleet: Fleet, entry: LogMessage) -> bool:
     known_message = lookup_signature(entry.signature)
     return known_message.metadata_request and not is_refuted(fleet, fleet.by_name[entry.host], known_message)
 
@@ -137,9 +152,10 @@ def _log_entries(fleet: Fleet, host: Host, service: str) -> list[LogMessage]:
     For a complete log it is a harmless placeholder.
     """
     groups, why_incomplete = _read_log(host, service)
-    entries = [_message_entry(fleet, host, service, group) for group in groups if _may_be_from_running_process(host, service, group)]
+    current = (group for group in groups if _may_be_from_running_process(host, service, group))
+    entries = [_message_entry(fleet, host, service, group) for group in current if _still_matters(fleet, host, service, group)]
     weights = {entry.weight for entry in entries}
-    has_serious_message = not weights.isdisjoint(("lost", "unexplained"))
+    has_serious_message = not weights.isdisjoint(("lost", "lasting", "unexplained"))
     if why_incomplete and not has_serious_message:
         has_log_file = _NO_LOG_FILE not in why_incomplete
         entries.append(LogMessage(host=host.name, service=service, kept=has_log_file, reason=why_incomplete))
@@ -148,6 +164,17 @@ def _log_entries(fleet: Fleet, host: Host, service: str) -> list[LogMessage]:
     if not why_incomplete and not has_harmless_or_unrated_entry:
         entries.append(LogMessage(host=host.name, service=service, signature="", age_s=0.0, weight="none"))
     return entries
+
+
+def _still_matters(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> bool:
+    """Return whether a message is from the last hour, or has a lasting effect on a process that is known to have logged it."""
+    if is_recent(group):
+        return True
+    return _lookup_for_host(fleet, host, service, group).lasting and _uptime_s(host, service) is not None
+
+
+def _uptime_s(host: Host, service: str) -> float | None:
+    return host.process_age_s(*PROGRAMS[service]) if service in PROGRAMS else None
 
 
 def _read_log(host: Host, service: str) -> tuple[list[MessageGroup], str]:
@@ -177,10 +204,12 @@ def _message_entry(fleet: Fleet, host: Host, service: str, group: MessageGroup) 
     if group["age_s"] is None:
         return LogMessage(host=host.name, service=service, name=group["name"], reason="the log has no usable timestamps")
     known_message = _lookup_for_host(fleet, host, service, group)
+    is_periodic = _is_periodic_loss(group, known_message, _uptime_s(host, service))
+    weight = "lost" if is_periodic else _weight(group, known_message)
     return LogMessage(
         host=host.name,
         service=service,
-        other_host=other_host(fleet, host, group) if group["ongoing"] else "",
+        other_host=other_host(fleet, host, group) if group["ongoing"] or is_periodic else "",
         name=group["name"],
         signature=group["signature"] or "other",
         message=group["message"].rstrip(".:"),
@@ -188,8 +217,9 @@ def _message_entry(fleet: Fleet, host: Host, service: str, group: MessageGroup) 
         age_s=group["age_s"],
         count=group["count"],
         interval_s=group["span_s"] / max(1, group["count"] - 1),
-        weight=_weight(group, known_message),
-        account=_summarise(host, service, group, known_message),
+        weight=weight,
+        may_be_outage=weight == "lasting",
+        account=_summarise(host, service, group, known_message, is_periodic),
         remedy=None if is_refuted(fleet, host, known_message) else _remedy(group, known_message),
     )
 
@@ -203,7 +233,7 @@ def _may_be_from_running_process(host: Host, service: str, group: MessageGroup) 
         return True
     if cast(Facts, host.facts)[service].get("running") is False:
         return False
-    uptime_s = host.process_age_s(*PROGRAMS[service])
+    uptime_s = _uptime_s(host, service)
     return uptime_s is None or uptime_s >= (group["age_s"] or 0)
 
 
@@ -231,33 +261,45 @@ def _have_minions_restarted(host: Host, group: MessageGroup) -> bool:
     return _FRESH_S < (host.process_age_s("agent_minions") or 0) < (group["age_s"] or 0)
 
 
+def _is_periodic_loss(group: MessageGroup, known_message: KnownMessage, uptime_s: float | None) -> bool:
+    """Return whether a known loss is only pausing. The running process must have repeated it, because a start may log it once."""
+    period_s = group["period_s"]
+    if not known_message.lost or group["ongoing"] or period_s is None:
+        return False
+    return uptime_s is None or uptime_s >= (group["age_s"] or 0) + 2 * period_s
+
+
 def _weight(group: MessageGroup, known_message: KnownMessage) -> Weight:
     """Rate how serious a log message is, from whether it still recurs and what log_messages.yml records about it.
 
     Returns:
-        "lost" if it recurs and means that a function is broken. "unexplained" if it recurs and is not routine, has a lasting effect, or is
-        harmful and too recent to be considered over. "none" for a harmless remark that has stopped. Otherwise "context", which matters only
-        alongside a failure on the host.
+        "lost" if it recurs and means that a function is broken. "lasting" if its effect may last as long as the process. "unexplained"
+        if it recurs and is not routine, or is harmful and too recent to be considered over. "none" for a harmless remark that has stopped.
+        Otherwise "context", which matters only alongside a failure on the host.
     """
     if group["ongoing"] and known_message.routine:
         return "context"
-    if group["ongoing"]:
-        return "lost" if known_message.lost else "unexplained"
+    if group["ongoing"] and known_message.lost:
+        return "lost"
+    if known_message.lasting:
+        return "lasting"
     is_harmful = bool(known_message.lost or known_message.risk)
     may_have_just_begun = is_harmful and (group["age_s"] or 0) <= MIN_SILENCE_S
-    if known_message.lasting or may_have_just_begun:
+    if group["ongoing"] or may_have_just_begun:
         return "unexplained"
     is_remark = group["level"] in ("info", "warn") and not (group["exception"] or is_harmful)
     return "none" if is_remark else "context"
 
 
-def _summarise(host: Host, service: str, group: MessageGroup, known_message: KnownMessage) -> str:
+def _summarise(host: Host, service: str, group: MessageGroup, known_message: KnownMessage, is_periodic: bool) -> str:
     """Describe a log message's known consequence and MidoNet bug, if any, and which service logged it how often."""
     values = {"writer": _SOURCES[service].writer, "n": group["count"], "age": duration(group["age_s"] or 0)}
     consequence = known_message.lost or known_message.risk
     if defect := known_message.defect:
         release = installed_release(host, service)
         consequence = t("message.defect", consequence=consequence, defect=defect.name, release=release, fixed_in=defect.fixed_in)
+    if is_periodic:
+        return t("message.periodic", consequence=consequence, period=duration(group["period_s"] or 0), **values)
     if not group["ongoing"]:
         return t("message.stopped", consequence=consequence, **values)
     return t("message.ongoing", consequence=consequence, span=duration(max(1, group["span_s"])), **values)

@@ -116,6 +116,11 @@ def only_for_other_layers(layers: Collection[str]) -> set[str]:
     return {entry.id for entry in _builtin_entries() if entry.only_for and set(entry.only_for).isdisjoint(layers)}
 
 
+def only_in_round_2() -> set[str]:
+    """Return the IDs of the commands that probe peers and servers, which round 1 does not run."""
+    return {entry.id for entry in _builtin_entries() if entry.rounds == (2,)}
+
+
 @lru_cache(maxsize=1)
 def _builtin_entries() -> list[_Entry]:
     """Return the entries in the commands.yml files of all the collection's roles."""

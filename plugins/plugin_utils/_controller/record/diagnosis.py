@@ -11,7 +11,7 @@ from ..model import FindingState, Function, Layer, Status, Threshold
 # Raise this when a field is renamed or removed or changes its meaning.
 FORMAT = 5
 
-Outcome = Literal["faults", "incomplete", "partial", "unexplained", "healthy"]
+Outcome = Literal["faults", "incomplete", "degraded", "partial", "unexplained", "healthy"]
 EvidenceSource = Literal["live", "replay"]
 FixOutcome = Literal["unchecked", "replaced", "improved", "passed_once", "suppressed", "unseen", "fixed", "gone"]
 VmState = Literal["fine", "not_tested", "transitional", "not_running", "affected", "waived", "unknown"]
@@ -162,7 +162,7 @@ class FindingEntry(TypedDict):
     state: Annotated[
         FindingState,
         "definite: the status needs no qualification; transitional: its VM is changing; thin: too few lost packets to rule out chance. "
-        "If unknown: no_evidence; no_output: a command that could show a broken function never worked; doubtful: the evidence does not "
+        "If unknown: no_evidence; no_output: the same, for a check that could show a broken function; doubtful: the evidence does not "
         "decide it; inconclusive: traffic suggests a fault; unsettled: a suspected fault was not confirmed. "
         "If info: gone in a confirmation round, or overtaken by a change.",
     ]
@@ -362,6 +362,7 @@ class Verdict(TypedDict):
         Outcome,
         "faults: some were found; incomplete: none was found, but a host did not respond, or a function is unknown or "
         "required and not seen working, or an internal error occurred; "
+        "degraded: none was found, but a load balancer or VPN loses connections; "
         "partial: none was found, but the run covered less than the whole cloud (coverage.scope); "
         "unexplained: nothing measured has failed, but messages of unknown effect keep coming; healthy: none of these.",
     ]

@@ -101,11 +101,20 @@ class CheckResults(Struct):
         ]
 
     def fully_passed_pairs(self, check: str) -> set[tuple[str, str]]:
-        """Return the result of passed_pairs(), without the hosts and pairs that also have a reported finding of the check."""
-        return set(self.passed_pairs(check)) - {(finding.subject.host, finding.subject.peer) for finding in self.reported(check)}
+        """Return the result of passed_pairs(), without the hosts and pairs that also have a reported finding of the check.
+
+        A host also counts by itself, with the peer "", if all of its pairs have passed.
+        """
+        passed = set(self.passed_pairs(check))
+        reported = {(finding.subject.host, finding.subject.peer) for finding in self.reported(check)}
+        return _with_their_hosts(passed) - _with_their_hosts(reported)
 
     def __iter__(self) -> Iterator[Finding]:
         """Yield the reported findings, followed by those for the passed and skipped subjects that were kept."""
         yield from self.reported()
         for check in self.quiet_subjects:
             yield from self.unreported_of(check)
+
+
+def _with_their_hosts(pairs: set[tuple[str, str]]) -> set[tuple[str, str]]:
+    return pairs | {(host, "") for host, _peer in pairs}

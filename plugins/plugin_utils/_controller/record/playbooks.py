@@ -27,7 +27,6 @@ class Playbook(Struct, frozen=True):
         simulates_cloud: The run includes the checks that simulate the whole cloud.
         splits: The run collects from the servers, and leaves the other hosts to separate runs (slices).
         watches: The fleet is watched over time, even without midonet_minutes.
-        skips_second_round: Round 2 is left out.
         becomes_latest: The link "latest" moves to the run's record. It must be one that analyse can use.
         is_offline: No host is contacted.
         merges: The run combines existing records into one.
@@ -48,7 +47,6 @@ class Playbook(Struct, frozen=True):
     simulates_cloud: bool = True
     splits: bool = False
     watches: bool = False
-    skips_second_round: bool = False
     becomes_latest: bool = True
     is_offline: bool = False
     merges: bool = False
@@ -91,13 +89,7 @@ PLAYBOOKS = (
         shows_progress=True,
         shows_early_causes=True,
     ),
-    Playbook(
-        "smoke",
-        options=("connectivity", "wait", "dry_run", "checks", "textfile_dir"),
-        collects=True,
-        shows_progress=True,
-        skips_second_round=True,
-    ),
+    Playbook("smoke", options=("connectivity", "wait", "dry_run", "checks", "textfile_dir"), collects=True, shows_progress=True),
     Playbook("watch", options=("connectivity", "minutes", "dry_run", "textfile_dir"), collects=True, shows_progress=True, watches=True),
     Playbook("analyse", options=("record", "checks"), is_offline=True),
     Playbook("list_checks", options=("checks",), is_offline=True),

@@ -9,11 +9,13 @@ caller. Current content is returned unchanged.
 from __future__ import annotations
 
 import dataclasses
+import os
 import re
 from collections.abc import Mapping
 from typing import Any
 
 from ....module_utils._host.collector.command import Output
+from ....module_utils._host.evidence import COMMAND_NOT_FOUND, NOT_FOUND
 from ..check_files.definition import Reporting, Traits
 from ..host_access import NO_OUTPUT
 from .untrusted import as_dict
@@ -100,11 +102,31 @@ _NEUTRON_ERRORS = {
     "Neutron answered HTTP": "Neutron returned HTTP",
     "Neutron's objects got no answer": "Neutron's objects got no response",
 }
+_PROGRAM_BY_OLD_ERROR = {
+    "Python is not installed": "python3",
+    "no tool for TCP here": "nc",
+    "curl is not installed": "curl",
+    "cannot enter the container without nsenter": "nsenter",
+    "cannot enter the container without setpriv": "setpriv",
+    "legacy iptables tables are loaded, but": "iptables-legacy-save",
+}
 
 
 def upgrade_outputs(outputs: Outputs) -> Outputs:
     """Return a host's outputs as the current commands would have given them."""
-    return _with_end_of_cleanup(_with_current_neutron_listing(outputs))
+    outputs = _with_end_of_cleanup(_with_current_neutron_listing(outputs))
+    return {key: _with_current_missing_program(output) for key, output in outputs.items()}
+
+
+def _with_current_missing_program(output: Output) -> Output:
+    """Report a missing program in the one way that the collector has now."""
+    if output.stdout == "# tc is not installed\n":
+        return dataclasses.replace(output, state="failed", exit_code=COMMAND_NOT_FOUND, stdout="", stderr=f"{NOT_FOUND}tc\n")
+    for old_error, program in _PROGRAM_BY_OLD_ERROR.items():
+        if output.stderr.startswith(old_error):
+            exit_code = COMMAND_NOT_FOUND if output.exit_code == os.EX_UNAVAILABLE else output.exit_code
+            return dataclasses.replace(output, exit_code=exit_code, stderr=f"{NOT_FOUND}{program}\n" + output.stderr.partition("\n")[2])
+    return output
 
 
 def _with_current_neutron_listing(outputs: Outputs) -> Outputs:

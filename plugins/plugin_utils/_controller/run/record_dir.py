@@ -106,7 +106,7 @@ def lock(directory: Path, operation: int = fcntl.LOCK_EX) -> Iterator[None]:
 def last_healthy(directory: Path) -> str:
     """Return the path of the newest record in `directory` that covers the whole cloud without a fault or a gap, or "" if none does.
 
-    Unexplained log messages do not count as a fault. An empty "scope" means that the run was not limited to some hosts or layers.
+    Degraded services and unexplained log messages are no fault. An empty "scope" means that the run covered all hosts and layers.
     """
     diagnoses = (file for file in directory.glob("*/diagnosis.json") if not file.parent.is_symlink())
     newest = sorted(diagnoses, reverse=True)[:_RECORDS_SEARCHED]
@@ -115,7 +115,7 @@ def last_healthy(directory: Path) -> str:
             # These two keys are the same in every format, so the record of an older or newer version is kept too.
             content, _truncated = Directory(file.parent).read(file.name, cap=JSON_CAP)
             verdict = json.loads(content)["verdict"]
-            if verdict["outcome"] in ("healthy", "unexplained") and verdict["scope"] == "":
+            if verdict["outcome"] in ("healthy", "degraded", "unexplained") and verdict["scope"] == "":
                 return str(file.parent)
     # After a long outage, none of these is healthy, but the newest manifest still names the last record that was.
     with contextlib.suppress(RecordError, OSError, IndexError):

@@ -119,7 +119,7 @@ source:
   bgp.routes: BGP table
 status: {error: error, fail: failed, warn: warning, unknown: not checked, info: note, skipped: not applicable, pass: passed}
 collection_state: {complete: complete output, partial: partial output, not_reached: not reached, failed: no usable output, excluded: skipped}
-outcome: {faults: faults, incomplete: incomplete, partial: partial, unexplained: unexplained, healthy: healthy}
+outcome: {faults: faults, incomplete: incomplete, degraded: degraded, partial: partial, unexplained: unexplained, healthy: healthy}
 role: {compute: MidoNet agent and VMs, gateway: gateway, zookeeper: ZooKeeper, cassandra: Cassandra, api: MidoNet API}
 
 coverage:
@@ -286,6 +286,7 @@ message:
   defect:
     - "{consequence} (a known defect of MidoNet {release}, fixed in {fixed_in}: {defect})"
     - "{consequence} (a known defect of MidoNet {release} that no release fixes: {defect})"
+  periodic: "{consequence}; {writer} logs this about every {period}, last {age} ago"
   until_stale: "{fix} Agents log no successes, so wait {seconds} s before you check again."
   refuted: something failed that works in this run
   upgrade: Upgrade MidoNet to {release} or later. Restarting an agent interrupts VM traffic.
@@ -355,6 +356,8 @@ verdict:
   line_unexplained: "nothing measured has failed; {n:message is} unexplained"
   partial: "Partial: no fault found in what this run covered."
   line_partial: ["partial: no fault found; {n:message is} unexplained", "partial: no fault found"]
+  degraded: "Degraded: {services}. No fault of the cloud was found."
+  line_degraded: degraded
   healthy: "Healthy: no fault found."
   warnings: Nothing is broken, but midonet_fail_on counts {n:warning} as a failure.
   line_faults: "faults: {vms}; {causes:cause}"
@@ -523,7 +526,11 @@ gap:
     look for what hangs on the host, or give each command more time with a larger midonet_host_deadline (30 s by default); as a last
     resort, leave it unchecked with -e midonet_skip_evidence={commands}
   failed_fix: >-
-    find out on the host why the command does not work; as a last resort, leave it unchecked with -e midonet_skip_evidence={commands}
+    run the command on the host to see why it fails; as a last resort, leave it unchecked with -e midonet_skip_evidence={commands}
+  install_fix: install {program} (package {package}) on the host, or leave this unchecked with -e midonet_skip_evidence={commands}
+  unusable_fix:
+    - correct that on the host, or leave it unchecked with -e midonet_skip_evidence={commands}
+    - correct that on the host
   no_memory_fix: >-
     free some memory on the host and run again; as a last resort, leave it unchecked with -e midonet_skip_evidence={commands}
   no_shell: "the login shell ran no commands on {n:host}: {hosts}"
@@ -562,7 +569,6 @@ gap:
   sliced:
     - "in slices, begun {age} before the merge: tunnel counters from different moments were not compared"
     - "in slices: tunnel counters from different moments were not compared"
-  smoke: one round of checks
   layers: only {layers}
   skipped: ["without {commands} and {more} more", "without {commands}"]
   limit: "{n:host} left out by --limit"
@@ -810,6 +816,7 @@ wait:
   healthy: "healthy after {elapsed} s: {parts}"
   unexplained: &up "up after {elapsed} s: {parts}"
   partial: *up
+  degraded: *up
   incomplete: &stopped "stopped waiting after {elapsed} s because of an internal error"
   faults: *stopped
   time_up: "time is up after {elapsed} s: {parts}"
@@ -1710,6 +1717,7 @@ guard:
   no_topology: "The role cannot check this host: {gap}. To go ahead without it, set midonet_accept_incomplete=true."
   skipped_evidence: Run without midonet_skip_evidence, or set midonet_accept_incomplete=true to go ahead without this check.
   out_of_service: "{other} (in the same group as {host}) is out of service, and does not count as a working member."
+  last_member: "{host} is the last working member of the group {group}: nothing shows that {others} would take over."
   other_group: >-
     The role {role} does not check {host}, because it is not in the group {groups}. Take it out of the play's `hosts`, or use the role of
     one of its own layers.

@@ -38,6 +38,7 @@ _MAY_BE_WANTED = ("stopped", "suspended", "paused", "busy", "interrupted")
 # The condition of a running VM whose QEMU is blocked in the kernel, if its tap proves neither that it hangs nor that it works.
 _BLOCKED_BY_TRAFFIC: Mapping[TapTraffic | None, str] = {"idle": "maybe_hung", "unmeasured": "waiting"}
 _ENDED_FROM_OUTSIDE = ("destroyed", "saved")  # libvirt's reasons
+_MISSED_WITHIN_S = 86400
 _HOST_SHUTDOWN_S = 600  # libvirt-guests shuts a host's VMs down within about this time
 _NOVA_NOTICES_S = 40  # a running nova-compute notices a shutdown within about 20 s, and a quick reboot took a minute
 _FIRST_REFUSING_RELEASE = 9  # from this major release on, libvirt refuses a managed tap that already exists
@@ -203,10 +204,12 @@ def _is_unexplained_by(nova: NovaState, domain: Domain) -> bool:
 
 
 def went_down_with_host(domain: Domain, port: PortOnHost) -> bool:
-    """Return whether a VM that Nova took for running has ended with its host, by a crash or by an orderly shutdown."""
+    """Return whether a VM that was meant to run has ended with its host, by a crash or by an orderly shutdown."""
     nova, ended_before_boot_s = port.nova, _ended_before_boot_s(domain, port)
     if domain["reason"] == "unrecorded":
-        return bool(nova.status) and not nova.is_stopped_on_purpose
+        # Its owner would have shut it down, so without Nova only time shows that nobody misses it.
+        is_recent = port.host_ages.uptime_s is None or port.host_ages.uptime_s < _MISSED_WITHIN_S
+        return not nova.is_stopped_on_purpose if nova.status else is_recent
     if not ended_before_boot_s:
         return False
     # An orderly shutdown of the host looks like the guest's own, except that the boot soon follows, or nova-compute is down and misses it.

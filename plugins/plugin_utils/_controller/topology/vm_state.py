@@ -250,7 +250,7 @@ def _state_in_nova(domain: Domain, port: PortOnHost) -> str:
 
 def _how_it_went_down(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> str:
     """Describe a VM that should run and does not, as a clause that follows its name."""
-    is_contradicted = port.nova.status not in ("SHUTOFF", "ERROR")
+    is_contradicted = port.nova.status not in ("", "SHUTOFF", "ERROR")
     contradiction = f", although Nova shows it as {port.nova.status}" if is_contradicted else ""
     if went_down_with_host(domain, port):
         return f"went down with its host {port.host} and was not started again{contradiction}"
@@ -270,6 +270,8 @@ def _how_to_restore(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> str:
         return f"Run `virsh resume {name}` on {port.host}, unless a backup or another job is still working on it."
     if cannot_start_through_nova(libvirt, domain):
         return f"Run `virsh start {name}` on {port.host}: this libvirt refuses a start through Nova. Nova stops it again if it is SHUTOFF."
+    if not port.nova.status:
+        return f"Start it, unless its owner has stopped it since: {_how_to_start(libvirt, domain, port)}".strip()
     # Nova refuses a reboot in the other states, and would discard the memory of a saved VM.
     can_reboot = (port.nova.is_active_and_idle or port.nova.status == "ERROR") and domain["reason"] != "saved"
     if port.nova.status != "SHUTOFF" and not can_reboot:

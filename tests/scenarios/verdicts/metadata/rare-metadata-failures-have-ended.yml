@@ -11,3 +11,5 @@ notes: agent.flows.replayed
 outcome: healthy
 vms:
   fine: 6
+warnings:
+- agent.metadata.requests@compute1#metadata_rejected

@@ -1348,6 +1348,14 @@
   edits:
     - {hosts: [c1], command: agent.log, replace: [["+0900\n", "+0900\n2026.11.22 12:12:25.123 ERROR [main] o.m.Something - something went wrong\n"]]}
   expect: {status: info, host: c1}
+- check: agent.metadata.requests
+  edits:
+    - {hosts: [c1], command: agent.log, replace: [["+0900\n", "+0900\n2026.11.22 11:52:25.123 ERROR [qtp1-78] metadata -  Unexpected HTTP response: com.sun.jersey.api.client.UniformInterfaceException: GET http://192.0.2.10:8775/latest/meta-data/ returned a response status of 403 Forbidden\n"]]}
+  expect: {status: warn, host: c1, says: none has been seen to succeed}
+- check: agent.metadata.requests
+  edits:
+    - {hosts: [c1], command: agent.log, failure: timeout}
+  expect: {status: unknown, host: c1}
 - check: agent.log.errors
   about: survived
   edits:
@@ -2316,7 +2324,7 @@
   edits:
     - {hosts: [g1], command: agent.processes, replace: [["02:00:00 /usr/bin/java", "00:40 /usr/bin/java"]]}
     - {hosts: [g1], command: bgp.summary, replace: [["01:55:33        2", never    Active]]}
-  expect: {status: warn, host: g1}
+  expect: {status: unknown, host: g1, says: is not up yet}
 - check: bgp.session
   about: lost between two commands
   edits:
@@ -2602,8 +2610,13 @@
     - {hosts: [c1], command: agent.settings, replace: [['vtep_udp_port"=4789', 'vtep_udp_port"=6677']]}
   expect: {status: fail, host: c1, says: hardware}
 - check: overlay.tunnel.udp_port
+  about: the kernel's socket stands in for the settings
   edits:
     - {hosts: [c1], command: agent.settings, failure: timeout}
+  expect: {status: pass, host: c1}
+- check: overlay.tunnel.udp_port
+  edits:
+    - {hosts: [c1], command: [agent.settings, underlay.sockets], failure: timeout}
   expect: {status: unknown, host: c1}
 
 - check: api.auth
@@ -6070,8 +6083,9 @@
 - check: underlay.link.filter
   about: a host without tc
   edits:
-    - {hosts: [c1], command: underlay.filters, stdout: "# tc is not installed\n"}
-  expect: {status: skipped, host: c1, name: eth1}
+    - {hosts: [c1], command: underlay.filters, stdout: "", stderr: "command not found: tc\n", exit_code: 127, state: failed}
+    - {hosts: [c1], command: underlay.kernel_modules, regex: [['\A', "cls_u32 24576 1 - Live 0x0000000000000000\n"]]}
+  expect: {status: unknown, host: c1, name: eth1}
 - check: underlay.firewall.ports
   about: NAT gives tunnel packets another port
   edits:

@@ -96,7 +96,7 @@ def test_if_no_host_responds_that_is_the_only_failure_and_no_check_passes() -> N
 
 
 def test_without_a_second_round_every_check_passes_or_is_skipped() -> None:
-    """A smoke run collects only once."""
+    """A stored record may have only one round."""
     first_round = {}
     for name, evidence in healthy.fleet().items():
         first_round[name] = {key: output for key, output in evidence.items() if output.round == 1}, healthy.host(name)

@@ -55,10 +55,10 @@ def test_a_dependent_command_is_in_the_same_call_as_its_condition(calls):
             assert call_of[command.id] is call_of[command.after], command.id
 
 
-def test_a_collection_needs_at_most_twelve_calls():
+def test_a_collection_needs_at_most_thirteen_calls():
     # The commands of the connectivity test and the path probes are sent one at a time anyway.
     sent_together = [command for command in ALL_COMMANDS if command.role != "connectivity" and "test_lifetime" not in command.needs]
-    assert len(script.split(sent_together, LONG_PARAMS)) <= 12
+    assert len(script.split(sent_together, LONG_PARAMS)) <= 13
 
 
 @pytest.mark.parametrize(

@@ -118,8 +118,8 @@ def test_every_known_message_survives_in_a_sensitive_line() -> None:
     [
         "Unrecognized VM option 'UseGCLogFileRotation'",
         'exec of "vtysh" failed: No such file or directory',
-        "cannot enter the container without nsenter",
-        "cannot enter the container without setpriv",
+        "command not found: nsenter",
+        "command not found: iptables-legacy-save",
         "Unrecognized option: -Xloggc:/var/log/midolman/gc.log",
         "KeeperException$NoAuthException: KeeperErrorCode = NoAuth for /midonet/zoom",
         "Unable to find property 'rpc_min_thredas' on class: org.apache.cassandra.config.Config",

@@ -69,7 +69,7 @@ c_work() {
 }
 
 # c_report NUMBER START: read the command's standard error until it closes, which is after all standard output, and frame it. Only long text
-# costs a fork (tail). Returns the command's exit code if it is 0 or 69 (missing tool), otherwise 1. A line "NONCE+TEXT" passes TEXT to
+# costs a fork (tail). Returns the command's exit code if it is 0 or 127 (missing tool), otherwise 1. A line "NONCE+TEXT" passes TEXT to
 # later slow-lane commands in $c_notes, and never leaves the host.
 c_report() {
   exec 7>&-
@@ -93,7 +93,7 @@ c_report() {
   text=$text${line%%"$nonce"+*}
   c_now
   printf '\n==%s err %s %s %s\n%s\n==%s end %s\n' "$nonce" "$1" "$rc" "$(((t - $2) * 10))" "$text" "$nonce" "$1" >&3
-  case $rc in 0 | 69) return "$rc" ;; esac
+  case $rc in 0 | 127) return "$rc" ;; esac
   return 1
 }
 

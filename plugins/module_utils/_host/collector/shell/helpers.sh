@@ -23,18 +23,24 @@ first_file() {
   return 1
 }
 
+#:: not_installed
+# not_installed PROGRAM: report a missing program as a shell does. The controller recognises this, and names the program's package.
+not_installed() {
+  echo "command not found: $1" >&2
+  return 127
+}
+
 #:: find_python
-# find_python: set python to the host's Python, 2.7 or 3. Returns 69 if there is none.
+# find_python: set python to the host's Python, 2.7 or 3. Returns 127 if there is none.
 find_python() {
   for python in python3 python2 python python2.7 /usr/libexec/platform-python; do
     ! command -v "$python" >/dev/null || return 0
   done
-  echo 'Python is not installed' >&2
-  return 69
+  not_installed python3
 }
 
 #:: run_python
-# run_python PROGRAM [ARGUMENT]: run the text of a program with the host's Python. Returns 69 if there is none.
+# run_python PROGRAM [ARGUMENT]: run the text of a program with the host's Python. Returns 127 if there is none.
 run_python() {
   find_python || return
   # Python imports from its working directory, which another user may own.

@@ -11,6 +11,12 @@ last_write() {
   tail -c 65536 "$1" | awk -v modified="$c_modified" "$(include programs/last_write.awk)"
 }
 
+#:: filter_log
+# filter_log NAME BYTES WORDS: do the work of log_records for the one log on standard input, which is cut to $log_bytes already.
+filter_log() {
+  awk -v file="$1" -v limit="${log_bytes:-1000000}" -v budget="$2" -v words="$3" "$(include programs/log_records.awk)"
+}
+
 #:: log_records
 # log_records BYTES WORDS FILE…: under "### FILE", print up to BYTES of each log's newest errors, warnings and matches of WORDS (an optional
 # extended regex), with short stack traces. Reads the last $log_bytes. If that omits entries, "### FILE from TIME" (or "from ?") marks where
@@ -28,9 +34,7 @@ log_records() {
       continue
     fi
     last_write "$c_file"
-    tail -c "${log_bytes:-1000000}" "$c_file" |
-      awk -v file="$c_file" -v limit="${log_bytes:-1000000}" -v budget="$c_bytes" -v words="$c_words" \
-        "$(include programs/log_records.awk)"
+    tail -c "${log_bytes:-1000000}" "$c_file" | filter_log "$c_file" "$c_bytes" "$c_words"
   done
   [ -n "$c_text" ] || echo "no log: $*" >&2
 }

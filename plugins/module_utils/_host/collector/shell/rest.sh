@@ -49,8 +49,8 @@ c_rest() {
   case $rest_url in
     http://*) c_host=${rest_url#http://} ;;
     *)
-      echo "curl is not installed, and $rest_url is not plain HTTP" >&2
-      return 69
+      not_installed curl
+      return
       ;;
   esac
   c_base=/${c_host#*/}
@@ -63,7 +63,7 @@ c_rest() {
       for c_header in "$@"; do printf '%s\r\n' "$c_header"; done
       [ "$c_method" = GET ] || printf 'Content-Length: 0\r\n'
       printf '\r\n'
-    } | patience_s=$c_patience say "${c_host%:*}" "${c_host##*:}" || [ $? -ne 69 ] || return 69
+    } | patience_s=$c_patience say "${c_host%:*}" "${c_host##*:}" || [ $? -ne 127 ] || return 127
     printf '\n=== end\n'
   done
 }
@@ -87,7 +87,7 @@ c_responses() {
 
 #:: rest_login
 # rest_login: log in with .midonetrc, which is never printed. Prints "### login", the status line and any reason for refusal. Returns 1 if
-# refused, 69 without an HTTP client. The slow lane logs in once; later commands reuse the token or give up.
+# refused, 127 without an HTTP client. The slow lane logs in once; later commands reuse the token or give up.
 rest_login() {
   c_file=$HOME/.midonetrc
   if [ ! -r "$c_file" ]; then
@@ -118,7 +118,7 @@ rest_login() {
   echo "$nonce+login" >&2
   c_text=$(printf '%s:%s' "$(c_setting username)" "$(c_setting password)" | base64 | tr -d '\n')
   c_text=$(rest_seconds=5 c_rest POST /login "Authorization: Basic $c_text" \
-    "X-Auth-Project: $(c_setting project_id | tr -d '\\"')" 'Accept: */*') || [ $? -ne 69 ] || return 69
+    "X-Auth-Project: $(c_setting project_id | tr -d '\\"')" 'Accept: */*') || [ $? -ne 127 ] || return 127
   rest_token=$(printf '%s\n' "$c_text" | sed -n 's/.*"key"[[:blank:]]*:[[:blank:]]*"\([^"\\]*\)".*/\1/p')
   if [ -n "$rest_token" ]; then
     c_text=$(printf '%s\n' "${c_text%%"$nl"*}" | tr -d '\r')

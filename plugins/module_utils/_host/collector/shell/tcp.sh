@@ -66,8 +66,8 @@ say() {
   c_wait=${patience_s:-2}
   case $net in
     none)
-      echo "no tool for TCP here: neither bash with /dev/tcp, nc, ncat nor busybox nc" >&2
-      return 69
+      not_installed nc
+      return
       ;;
     bash)
       c_guarded $((c_wait + 4)) bash -c "$(include programs/tcp_exchange.sh)" bash "$1" "$2" "$c_wait"
@@ -104,7 +104,8 @@ connect() {
   case $net in
     none)
       echo "connect $1 $2 no_tool neither bash with /dev/tcp, nc, ncat nor busybox nc"
-      return 69
+      not_installed nc
+      return
       ;;
     bash) c_text=$(c_guarded 2 bash -c ': 3<>"/dev/tcp/$1/$2"' bash "$c_host" "$2" 2>&1 </dev/null) ;;
     busybox*) c_text=$(c_guarded 3 $net -w 2 "$c_host" "$2" -e true 2>&1 </dev/null) ;;

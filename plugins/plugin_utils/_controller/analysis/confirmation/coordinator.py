@@ -13,7 +13,7 @@ from msgspec.structs import replace
 from ...model import Finding
 from ...record.findings import CheckResults, LatestState
 from ...record.record import CONFIRMATION_ROUNDS
-from .failed_commands import FailedCommands
+from .blind_checks import BlindChecks
 from .first_collection import FirstCollection
 from .lost_output import LostSamples
 from .mechanism import Mechanism, RoundPlan
@@ -53,7 +53,7 @@ class Confirmation:
             self._new_failures,
             resampling,
             self._path_probes,
-            FailedCommands(first),
+            BlindChecks(first),
             Recovery(),
         ]
         resampling.select(self.findings())

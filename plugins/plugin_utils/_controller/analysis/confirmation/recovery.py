@@ -9,7 +9,7 @@ from msgspec.structs import replace
 from ...checks import Check
 from ...diagnosis.entries import FindingKey, finding_key
 from ...fleet.hosts import Host
-from ...model import SAMPLE_HOSTS, Finding
+from ...model import MAY_BE_OUTAGE, SAMPLE_HOSTS, Finding
 from ...texts import t
 from .mechanism import Mechanism, RoundPlan, SoFar
 from .rounds import ConfirmationRound
@@ -32,6 +32,7 @@ class Recovery(Mechanism):
         self.over: dict[FindingKey, Finding] = {}
         self.unproven: set[FindingKey] = set()
         self.restarted: set[str] = set()
+        self._ended_doubts: set[FindingKey] = set()
 
     def needs(self, available: set[str], so_far: SoFar) -> RoundPlan:
         """Ask for nothing. A definite failure gets no round of its own."""
@@ -51,10 +52,13 @@ class Recovery(Mechanism):
                 self.unproven.add(key)
             elif key not in self.unproven:
                 self.over[key] = failure
+        self._ended_doubts = _ended_doubts(this_round, so_far, self._ended_doubts)
         self.restarted |= {host.name for host in this_round.fleet.agents if host.name in refreshed and _has_just_started(host)}
 
     def revise(self, findings: list[Finding], is_final: bool) -> list[Finding]:
-        """Turn the failures that are over into warnings."""
+        """Turn the failures that are over into warnings, and the possible outages that are over into notes."""
+        if self._ended_doubts:
+            findings = [_as_gone(finding) if finding_key(finding) in self._ended_doubts else finding for finding in findings]
         return list(map(self._as_past, findings)) if self.over else findings
 
     def _host_failures(self, so_far: SoFar) -> list[Finding]:
@@ -96,6 +100,25 @@ class Recovery(Mechanism):
             return None
         nodes = finding.values.get("nodes", "").split()
         return next((failure for failure in self.over.values() if failure.subject.key in nodes), None)
+
+
+def _ended_doubts(this_round: ConfirmationRound, so_far: SoFar, earlier: set[FindingKey]) -> set[FindingKey]:
+    """Return the possible outages, such as a session that was not up yet, that the latest evidence of their hosts no longer shows."""
+    open_checks = {(finding.check, finding.subject.host) for finding in this_round.findings if finding.status in ("fail", "unknown")}
+    doubts = (finding for finding in so_far.findings() if finding.values.get(MAY_BE_OUTAGE) and not so_far.is_unconfirmed(finding))
+    ended = set(earlier)
+    for doubt in doubts:
+        if doubt.check in this_round.checks and doubt.subject.host in this_round.facts.refreshed_hosts:
+            ended.discard(finding_key(doubt))
+            if (doubt.check, doubt.subject.host) not in open_checks:
+                ended.add(finding_key(doubt))
+    return ended
+
+
+def _as_gone(doubt: Finding) -> Finding:
+    if doubt.state != "inconclusive":
+        return doubt
+    return replace(doubt, status="info", state="gone", message=t("confirmation.over", message=doubt.message), reason="")
 
 
 def _is_shown_to_be_over(failure: Finding, this_round: ConfirmationRound) -> bool:

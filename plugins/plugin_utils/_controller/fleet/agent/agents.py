@@ -57,13 +57,13 @@ def build_agents(fleet: Fleet) -> Built[Iterable[FleetAgent]]:
 @fleet_fact("agent_settings")
 def build_agent_settings(fleet: Fleet) -> Built[Iterable[AgentSettings]]:
     """List each agent's tunnel and flow settings."""
-    ports = (setting(host, "vxlan_overlay_udp_port") for host in fleet.agents)
+    ports = map(_known_tunnel_udp_port, fleet.agents)
     common_port = most_common((port for port in ports if port is not None), preferred=_DEFAULT_OVERLAY_UDP_PORT)
     entries = []
     for host in fleet.agents:
         entry = AgentSettings(
             host=host.name,
-            overlay_udp_port=setting(host, "vxlan_overlay_udp_port"),
+            overlay_udp_port=_known_tunnel_udp_port(host),
             common_overlay_udp_port=common_port,
             vtep_udp_port=setting(host, "vxlan_vtep_udp_port"),
             max_flow_count=setting(host, "max_flow_count"),
@@ -170,6 +170,10 @@ def vtep_udp_port(host: Host) -> int:
 
 def tunnel_udp_port(host: Host) -> int:
     """Return a host's UDP port for overlay VXLAN: as configured, or else the port open in the kernel, or else 6677."""
+    return _known_tunnel_udp_port(host) or _DEFAULT_OVERLAY_UDP_PORT
+
+
+def _known_tunnel_udp_port(host: Host) -> int | None:
     configured = setting(host, "vxlan_overlay_udp_port")
     if configured:
         return configured
@@ -177,9 +181,9 @@ def tunnel_udp_port(host: Host) -> int:
     # A kernel socket has no owning process. Without root no socket shows an owner, so the kernel's cannot be recognised.
     shows_owners = any(socket["owners"] for socket in sockets)
     kernel_ports = {socket["port"] for socket in sockets if not socket["owners"]} - {_DEFAULT_VTEP_UDP_PORT}
-    if shows_owners and len(kernel_ports) == 1:
-        return next(iter(kernel_ports))
-    return _DEFAULT_OVERLAY_UDP_PORT
+    if shows_owners and _DEFAULT_OVERLAY_UDP_PORT in kernel_ports:
+        return _DEFAULT_OVERLAY_UDP_PORT
+    return next(iter(kernel_ports)) if shows_owners and len(kernel_ports) == 1 else None
 
 
 # --- starts

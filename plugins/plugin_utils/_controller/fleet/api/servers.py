@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from typing import Annotated
 
+from ...network.ip import host_of
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -18,6 +19,7 @@ class ApiServer(HostEntry, kw_only=True):
     agents: Annotated[int | None, "Running agents of the inventory that reported their ID (count); null if none did."] = None
     known_agents: Annotated[int | None, "Those of them that this API lists (count)."] = None
     listed_hosts: Annotated[int | None, "All hosts that it lists (count)."] = None
+    uses_our_zookeeper: Annotated[bool, "The host has a session with a ZooKeeper server of the inventory."] = False
 
 
 @fleet_fact("api_servers")
@@ -33,8 +35,14 @@ def build_api_servers(fleet: Fleet) -> Built[list[ApiServer]]:
             server.listed_hosts = len(listed_ids)
         else:
             server.reason = _why_no_hosts(fleet, host)
+            server.uses_our_zookeeper = _uses_our_zookeeper(fleet, host)
         servers.append(server)
     return servers, about(evidence=["topology.rest"])
+
+
+def _uses_our_zookeeper(fleet: Fleet, host: Host) -> bool:
+    servers = {fleet.name_by_address(host_of(session["server"])) for session in host.nsdb["sessions"] or ()}
+    return any(server.name in servers for server in fleet.in_group("zookeeper"))
 
 
 def _why_no_hosts(fleet: Fleet, host: Host) -> str:

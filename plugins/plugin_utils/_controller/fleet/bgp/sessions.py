@@ -36,6 +36,7 @@ class BgpPeer(PairEntry, kw_only=True):
     inbound_filter: Annotated[str | None, "The filter that denies a default route from the peer; null if none is known to."] = None
     own_networks: Annotated[list[str] | None, "The addresses of the daemon's namespace, with their prefix lengths."] = None
     is_on_link: Annotated[bool | None, "The peer's address lies in one of these networks."] = None
+    may_be_outage: Annotated[bool | None, "The session is neither established nor shut down on purpose."] = None
     agent_uptime_s: Annotated[float | None, "Seconds since the host's agent started, or without one, its BGP daemon."] = None
     drops: Annotated[int | None, "Sessions with the peer that were lost since the daemon started (count)."] = None
     last_reset_reason: Annotated[str | None, "Why the last one was lost, in the daemon's words."] = None
@@ -95,6 +96,7 @@ def _session_entry(fleet: Fleet, host: Host, daemon: Daemon, peer: Peer) -> BgpP
         inbound_filter=find_denying_filter(daemon, peer, "in"),
         own_networks=uplink_networks,
         is_on_link=any(ip.is_in_range(peer["address"], network) for network in uplink_networks) if uplink_networks else None,
+        may_be_outage=peer["state"] not in ("established", "idle_admin") if peer["state"] else None,
         agent_uptime_s=_service_uptime_s(host),
         drops=details["connections_dropped"] if details else None,
         last_reset_reason=details["last_reset_reason"] if details else None,

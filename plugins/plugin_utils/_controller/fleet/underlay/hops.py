@@ -53,7 +53,7 @@ class Hop(HostEntry, kw_only=True):
     is_blocked_by_filter: Annotated[bool | None, "A tc filter, or an nftables rule of the interface itself, is known to drop them."] = None
     filter: Annotated[Obstacle | None, "That filter or rule."] = None
     uncounted_filter: Annotated[str, "A rule that drops some of the cloud's packets, if there are any such; empty if there is none."] = ""
-    has_tc: Annotated[bool | None, "The host has tc, and was asked for its filters."] = None
+    has_tc: Annotated[bool | None, "The host was asked for its tc filters."] = None
     filters_our_packets: Annotated[bool | None, "A filter drops the cloud's packets or may do so; null if no filter is known."] = None
     suspects: Annotated[list[str], "Settings that may drop them, such as an XDP program."] = field(default_factory=list)
 

@@ -103,10 +103,14 @@ def _kernel_problems(host: Host) -> KernelProblems:
         troubles=list(map(_describe_event, problems)),
         signatures=sorted(signatures | _crash_signatures(host, problems)),
         serious=any(map(_is_serious, problems)),
-        losses=[_quote_with_rate(group) for group in log["messages"] if group["ongoing"] and group["signature"] in _LOSS_SIGNATURES],
+        losses=[_quote_with_rate(group) for group in log["messages"] if _goes_on(group) and group["signature"] in _LOSS_SIGNATURES],
         still_down=any(host.process_age_s(*_process_names(program)) is None for program in programs),
         log_read=True,
     )
+
+
+def _goes_on(group: MessageGroup) -> bool:
+    return group["ongoing"] or group["period_s"] is not None
 
 
 def _relevant_events(host: Host, events: list[Event]) -> list[Event]:
@@ -196,6 +200,8 @@ def _describe_event(event: Event) -> str:
 
 def _quote_with_rate(group: MessageGroup) -> str:
     """Quote a repeated kernel message, followed by how often it occurred and over what time."""
+    if not group["ongoing"]:
+        return f'"{group["message"]}" (about every {duration(group["period_s"] or 0)})'
     return f'"{group["message"]}" ({group["count"]} times in {duration(max(1, group["span_s"]))})'
 
 

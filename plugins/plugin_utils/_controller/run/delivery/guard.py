@@ -58,6 +58,7 @@ class Gap(Struct, frozen=True):
 
     text: str
     hosts: list[str]  # empty if it concerns all
+    concerns_group: bool = True  # the other members of these hosts' redundancy groups fail too
 
 
 class GuardInput(Struct, frozen=True):
@@ -180,11 +181,14 @@ def _refusal_of(host: str, results: GuardInput, policy: Policy) -> str:
 
     reasons = [t("guard.out_of_service", other=other, host=host) for other in results.out_of_service if other in other_members]
     if not policy.accept_incomplete:
-        relevant_hosts = {host, *other_members}
-        reasons += [gap.text for gap in results.gaps if not gap.hosts or relevant_hosts.intersection(gap.hosts)]
+        reasons += [gap.text for gap in results.gaps if _concerns(gap, host, other_members)]
     if host in results.unchecked:
         reasons.append(results.unchecked[host])
     return " ".join(reasons)
+
+
+def _concerns(gap: Gap, host: str, other_members: set[str]) -> bool:
+    return not gap.hosts or host in gap.hosts or (gap.concerns_group and not other_members.isdisjoint(gap.hosts))
 
 
 def _failures_of(host: str, other_members: set[str], results: GuardInput, policy: Policy) -> list[RoleFinding]:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 
 import msgspec
 
@@ -13,9 +13,11 @@ from ...analysis import layers
 from ...analysis.analysis import Analysis
 from ...analysis.check_config import collection_checks
 from ...analysis.check_results import statuses_by_host
+from ...analysis.findings import FindingIndex
 from ...checks import Check
+from ...diagnosis.entries import FindingKey, finding_key
 from ...fleet import redundancy_groups
-from ...model import EVALUATED, SUSPECTED, Finding, Status
+from ...model import EVALUATED, SUSPECTED, Finding, RedundancyGroup, Status
 from ...record.commands import with_labels
 from ...record.diagnosis import Diagnosis
 from ...record.findings import CheckResults
@@ -89,14 +91,15 @@ def _guard_input(run: RunState, role: str, diagnosis: Diagnosis) -> GuardInput:
     findings = _causes_first(relevant, diagnosis)
     redundant_groups = sorted(layers.REDUNDANT_GROUPS.intersection(layers.ROLES[role]))
     members = {group: record.hosts_in(group) for group in redundant_groups}
-    gaps = list(_gaps_of_groups(analysis, members))
+    gaps = [*_gaps_of_groups(analysis, members), *_last_gateways(analysis.findings.overview.groups, members)]
+    covered = set(map(finding_key, FindingIndex(analysis.findings, check_config).covered_unknowns(check_config)))
     topology_gap = analysis.findings.overview.topology_gap
     if topology_gap:
         gaps.append(Gap(text=t("guard.no_topology", gap=topology_gap["text"]), hosts=topology_gap["hosts"]))
     if "selection" in diagnosis:
         gaps += [Gap(text=f"{gap['text']}.", hosts=gap["hosts"]) for gap in diagnosis["verdict"]["not_checked"] if gap != topology_gap]
     return GuardInput(
-        findings=[_as_dict(finding, needed_for.get(finding.check, ())) for finding in findings if finding.status != "skipped"],
+        findings=[_as_dict(finding, needed_for.get(finding.check, ()), covered) for finding in findings if finding.status != "skipped"],
         members=members,
         other_hosts=sorted(other_hosts),
         out_of_service=list(filter(check_config.is_out_of_service, record.hosts())),
@@ -114,6 +117,15 @@ def _gaps_of_groups(analysis: Analysis, members: Mapping[str, list[str]]) -> Ite
         unconfirmed = redundancy_groups.unconfirmed_members(collected, group)
         if hosts and unconfirmed:
             yield Gap(text=t("guard.uncollected", group=group, hosts=plain.hosts(unconfirmed)), hosts=hosts)
+
+
+def _last_gateways(groups: Iterable[RedundancyGroup], members: Mapping[str, list[str]]) -> Iterator[Gap]:
+    """Yield a gap for each gateway that has partners, none of which is known to serve. A partner may be shut down without any failure."""
+    lone = {group.serving[0]: group for group in groups if group.kind == "gateway" and len(group.serving) == 1 < len(group.members)}
+    for host, group in lone.items():
+        if host in members.get("gateway", ()):
+            others = plain.hosts(set(group.members) - {host})
+            yield Gap(text=t("guard.last_member", host=host, group="gateway", others=others), hosts=[host], concerns_group=False)
 
 
 def _unchecked_hosts(run: RunState, role: str) -> dict[str, str]:
@@ -171,15 +183,16 @@ def _progress_line(results: CheckResults) -> str:
     return f"{results.role} {host_count:>{20 - len(results.role)}}  {phrases or t('progress.nothing')}"
 
 
-def _as_dict(finding: Finding, needed_for: Sequence[str]) -> RoleFinding:
+def _as_dict(finding: Finding, needed_for: Sequence[str], covered: Container[FindingKey]) -> RoleFinding:
     """Convert a finding to a dictionary for playbooks.
 
     Args:
         needed_for: The functions of the cloud that cannot be verified without this check. For a possible fault that was neither confirmed
             nor ruled out, it defaults to "connections".
+        covered: The findings without evidence for which another check stands in.
     """
     subject = finding.subject
-    if finding.state in SUSPECTED and not needed_for:
+    if finding.state in SUSPECTED and not needed_for and finding_key(finding) not in covered:
         needed_for = ["connections"]
     message = finding.message
     if finding.status in ("unknown", "error"):

@@ -20,6 +20,7 @@ from msgspec.structs import asdict
 
 from .....module_utils._host.collector.command import Output
 from .....module_utils._host.connectivity.results import PROBE, START, STOP, is_answered
+from .....module_utils._host.evidence import COMMAND_NOT_FOUND
 from ...analysis import layers
 from ...analysis.analysis import Analysis
 from ...analysis.gc_tuning import without_garbage_collection
@@ -37,8 +38,8 @@ from .slices import NO_CONNECTIVITY
 
 _CREATE = "connectivity.create"
 _REMOVE = "connectivity.remove"
-# Exit codes of objects.py which mean that its host cannot reach the API or log in.
-_NO_ACCESS_EXIT_CODES = (os.EX_UNAVAILABLE, os.EX_NOPERM)
+# Exit codes of objects.py which mean that its host cannot reach the API, cannot log in, or has no Python.
+_NO_ACCESS_EXIT_CODES = (os.EX_UNAVAILABLE, os.EX_NOPERM, COMMAND_NOT_FOUND)
 # Endpoints expire before their ports, or the end of a late test would look like lost packets.
 _EXPIRY_MARGIN_S = 15
 # A command on an agent's host takes at most this many times _wait_timeout_s().

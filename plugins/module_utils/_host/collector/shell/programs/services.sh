@@ -109,8 +109,9 @@ in_service() {
 c_enter() {
   for c_program in nsenter "${service_entry%% *}"; do
     command -v "$c_program" >/dev/null && continue
-    echo "cannot enter the container without $c_program" >&2
-    exit 69
+    # As not_installed does, which an undo script lacks.
+    echo "command not found: $c_program" >&2
+    exit 127
   done
   c_wanted='PATH|JAVA_HOME|CASSANDRA_(HOME|CONF)|MIDO_ZOOKEEPER_(HOSTS|ROOT_KEY)'
   c_variables=$(tr '\n\000' ' \n' <"/proc/$service_pid/environ" | grep -E "^($c_wanted)=[[:graph:]]*\$")

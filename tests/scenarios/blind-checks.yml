@@ -1,0 +1,64 @@
+---
+# A check that could show a broken function and cannot look makes the run incomplete, unless other evidence covers it.
+
+tc-is-missing-and-filters-exist:
+  about: a filter on compute1 drops the cloud's packets, and only the kernel's modules show that there is one
+  base: drawn-filter-with-a-mac
+  edits:
+    - &no_tc {hosts: [compute1], command: [underlay.queues, underlay.filters], stdout: '', stderr: "command not found: tc\n", exit_code: 127, state: failed}
+  truth: {outcome: incomplete, screen_says: [install tc (package iproute2, midonet_skip_evidence=underlay.filters]}
+
+tc-is-missing-and-no-classifier-is-in-use:
+  about: compute1 has no tc, and a classifier that is loaded but has no filter
+  base: healthy-storage-vlan-and-bond
+  edits:
+    - *no_tc
+    - {hosts: [compute1], command: underlay.kernel_modules, regex: [['^cls_.*\n', ''], ['\A', "cls_u32 24576 0 - Live 0x0000000000000000\n"]]}
+  truth: {outcome: healthy, causes: []}
+
+firewall-listing-is-refused:
+  about: root may not list the firewall, as in a confined container
+  base: demo-healthy
+  edits:
+    - {hosts: [compute1], command: underlay.firewall, stdout: '', stderr: "iptables-save: Permission denied\n", exit_code: 4, state: failed}
+  truth: {outcome: incomplete, causes: [], screen_says: [midonet_skip_evidence=underlay.firewall]}
+
+routes-are-refused-and-the-script-ends-with-0:
+  about: the empty output is no empty routing table
+  base: demo-healthy
+  edits:
+    - {hosts: [compute1], command: underlay.ip_route, stdout: '', stderr: "RTNETLINK answers: Operation not permitted\n"}
+  truth: {outcome: incomplete, causes: []}
+
+ping-is-missing:
+  about: compute1 has no ping
+  base: demo-healthy
+  edits:
+    - {hosts: [compute1], command: [underlay.ping, underlay.ping_full_size], stdout: "### 198.18.0.21\nsh: 1: ping: not found\nrc=127\n"}
+  truth: {outcome: incomplete, causes: [], screen_says: [install ping (package iputils-ping]}
+
+agent-has-no-log:
+  about: the agent logs to a place that the run does not find
+  base: demo-healthy
+  edits:
+    - {hosts: [compute1], command: agent.log, regex: [['(?s)\n.+', "\n"]], stderr: "no log: /var/log/midolman/midolman.log\n"}
+  truth: {outcome: incomplete, causes: [], screen_says: [midonet_skip_evidence=agent.log]}
+
+kernel-log-and-counters-are-refused:
+  about: nothing stands in for the kernel's log
+  base: demo-healthy
+  edits:
+    - hosts: [compute1]
+      command: [underlay.kernel_log, underlay.ip_link, underlay.activity]
+      stdout: ''
+      stderr: "Operation not permitted\n"
+      exit_code: 1
+      state: failed
+  truth: {outcome: incomplete, causes: [], not_checked: [underlay.kernel.messages]}
+
+api-without-login-uses-another-zookeeper:
+  about: the API host has no credentials, and its session is with a server outside the inventory
+  base: nova-healthy
+  edits:
+    - {hosts: [192.0.2.10], command: nsdb.sessions, regex: [['\S+:2181 +users', '198.51.100.7:2181 users']]}
+  truth: {outcome: incomplete, not_checked: [api.same_cloud]}
