@@ -120,8 +120,9 @@ firewall:
       type: list
       elements: dict
       contains:
-        rule: {description: The rule as it was printed in the first sample., type: str}
+        rule: {description: 'The rule as it was printed in the first sample, or the policy of a chain.', type: str}
         packets: {description: Number of packets that it dropped or rejected between the samples., type: int}
+    counted_at_s: {description: 'When the counters were last read, in seconds since 1970 by the host''s clock.', type: float}
   sample:
     loaded: false
     chains: []
@@ -132,6 +133,7 @@ firewall:
     has_queue_listener: null
     firewalld: null
     new_drops: null
+    counted_at_s: 1798315974.0
 about:
   description:
     - How complete the data is, and where it came from.

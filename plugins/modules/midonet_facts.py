@@ -703,6 +703,8 @@ ansible_facts:
             watchdog: {description: Whether the watchdog is running., type: bool}
             restarts_last_hour: {description: Number of restarts by the watchdog in the last hour; null if the end of
                 the log is missing., type: int}
+            requested_stops_last_hour: {description: Number of exits with a status in the last hour that somebody asked
+                for., type: int}
             restarts_stopped: {description: Whether the agent has now been running for much longer than between its last
                 restarts., type: bool}
             last_exit_code: {description: The agent's last exit code; null if the log shows no exit. 29 means that ZooKeeper
@@ -1082,6 +1084,7 @@ ansible_facts:
             sent: {description: 'Number of pings sent: full-size ones, or small ones if those all failed.', type: int}
             received: {description: Number of replies received., type: int}
             rtt_avg_ms: {description: 'Mean round trip, in milliseconds.', type: float}
+            started_s: {description: 'When the pings began, in seconds since 1970 by the host''s clock.', type: float}
         path_probes:
           description: The path probes that it sent in each tunnel zone; empty without Python or root.
           type: list

@@ -120,6 +120,7 @@ probes:
         error: {description: 'The last error reported by a hop: host_unreachable, network_unreachable, prohibited, …',
           type: str}
         peer: {description: The peer's address., type: str}
+    started_s: {description: 'When the small pings began, in seconds since 1970 by the host''s clock.', type: float}
   sample:
     ping:
       - {peer: 172.16.2.46, payload_bytes: 56, sent: 20, received: 20, duplicates: 0, loss_ratio: 0.0, rtt_avg_ms: 0.033,
@@ -139,6 +140,7 @@ probes:
         reached: false
         hops: [null, 172.16.1.41]
         error: host_unreachable
+    started_s: 1798315994.0
 about:
   description:
     - How complete the data is, and where it came from.

@@ -179,15 +179,18 @@ checks:
     groups: [compute, gateway]
     subjects: facts.agent
     subject: {kind: host}
-    # A loop that began minutes ago has not reached the hourly limit yet. Exit code 143 is a stop on request.
+    # A loop that began minutes ago has not reached the hourly limit yet. Stops on request are counted apart.
     fails_when: >-
       not restarts_stopped and (restarts_last_hour >= limit('agent_restarts_fail')
-      or (restarts_last_hour > limit('agent_restarts_fail') / 2 and known(uptime_s) and uptime_s * limit('agent_restarts_fail') < 3600
-      and not (known(last_exit_code) and last_exit_code == 143)))
+      or (restarts_last_hour > limit('agent_restarts_fail') / 2 and known(uptime_s) and uptime_s * limit('agent_restarts_fail') < 3600))
     log: agent
-    warns_when: restarts_last_hour >= limit('agent_restarts_warn')
+    warns_when: restarts_last_hour + requested_stops_last_hour >= limit('agent_restarts_warn')
     keeps: [last_exit_code]
     message:
+      - when: &mostly_on_request restarts_last_hour < limit('agent_restarts_warn') and requested_stops_last_hour > 0
+        text: >-
+          the agent restarted {restarts_last_hour + requested_stops_last_hour} times in the last hour, {requested_stops_last_hour} of them
+          on request
       - when: known(minions_errors)
         text: the agent restarted {restarts_last_hour} times in the last hour, most recently because its second process kept exiting (see minions.log)
       - when: 128 < last_exit_code < 160
@@ -195,6 +198,8 @@ checks:
       - the agent restarted {restarts_last_hour} times in the last hour, most recently with exit code {last_exit_code}
       - the agent restarted {restarts_last_hour} times in the last hour
     remedy:
+      - when: *mostly_on_request
+        text: Each restart interrupts VM traffic. Unless you know who asked for them, look for a job on {host} that restarts midolman.
       - when: known(minions_errors)
         text: Read the end of minions.log and minions-stderr.log in /var/log/midolman on {host}.
       - >-

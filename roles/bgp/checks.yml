@@ -246,6 +246,41 @@ checks:
       ruled_out_by: [connectivity.gateway.uplink]
       explained_like: [overlay.tunnel.delivery]
 
+  - id: bgp.uplink.admission
+    asserts: No rule of the operator stops all the connections through an uplink.
+    subjects: fleet.uplink_filters
+    subject: {kind: port, name: interface, key: key}
+    none_reason: needs an active uplink and a sample of flows
+    skip_when: not has_traffic
+    skip_reason: no sampled connection leaves through it
+    fails_when: drop != '' and is_widespread
+    # One VM that tries one blocked address, in a cloud that is otherwise idle.
+    warns_when: drop != ''
+    message:
+      fail: no connection through {interface} on {host} gets a reply, because {drop}
+      warn: the only sampled connection through {interface} on {host} gets no reply, because {drop}
+    remedy:
+      - when: fix != ''
+        text: "{fix:remedy}"
+      - Change it so that it admits the addresses that the VMs talk to.
+    report:
+      label: uplinks closed by a rule
+      caption: closed by a rule
+      breaks: [outside]
+      proof:
+        module: topology_info -a id={culprit}
+        look_for: the addresses that it drops
+        group: api
+        output: topology.rules
+        line: '{culprit}'
+    explains:
+      - checks: [bgp.uplink.delivery, connectivity.gateway.uplink]
+        join: same
+        because: The virtual topology drops the packets of those connections.
+      - checks: [bgp.uplink.replies, connectivity.gateway.outside, connectivity.gateway.replies]
+        join: all
+        because: The virtual topology drops the packets between the VMs and the outside.
+
   - id: bgp.namespace
     asserts: The gateway has a namespace for each of its BGP uplinks.
     guide: [G31, G53]

@@ -565,6 +565,43 @@ checks:
       effect: true
       from_log: true
 
+  - id: overlay.datapath.plugging
+    asserts: The agent plugs the bound interfaces of its host into the datapath.
+    subjects: fleet.plugging
+    subject: {kind: host}
+    rests_on: [waiting]
+    keeps: [vm_ports]
+    none_reason: no bound interface is up
+    fails_when: plugged == 0 and (len(waiting) > 1 or lacks_own_port)
+    message:
+      - when: lacks_own_port
+        text: the agent on {host} has plugged no tap into its datapath, and has not made its own port tnvxlan-vtep; waiting are {waiting}
+      - the agent on {host} has plugged no tap into its datapath; waiting are {waiting}
+    remedy:
+      - when: lacks_own_port
+        text: >-
+          Search /var/log/midolman/midolman.log on {host} for tnvxlan-vtep, and look for another device on its UDP port with
+          `ip -d link show type vxlan`. The agent plugs the taps by itself once it has that port.
+      - >-
+        Read the end of /var/log/midolman/midolman.log on {host}. If it shows no reason, restart the agent, which interrupts the traffic
+        that is left on that host.
+    report:
+      label: agents that plug no tap
+      caption: agent plugs no tap
+      breaks: [tunnels, connections, outside, dhcp, metadata]
+      proof:
+        run: mm-dpctl datapath --show midonet
+        run_legacy: mm-dpctl --show-dp midonet
+        look_for: no tap among the ports
+        output: overlay.datapath
+    causes:
+      effect: true
+      explained_like: [overlay.datapath.bound_ports]
+    explains:
+      - checks: [overlay.datapath.bound_ports, vm.tap.datapath, agent.bindings.port_active, bgp.uplink.plugged]
+        join: same
+        because: The agent plugs none of the host's taps.
+
   - id: overlay.datapath.bound_ports
     asserts: Interfaces bound to virtual ports are in the datapath.
     guide: [G17, G19]

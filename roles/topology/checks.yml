@@ -71,7 +71,7 @@ checks:
       - checks: [topology.promises]
         join: all
         because: The edge router has no route to external hosts.
-        when: [{match: key}, {effect: function, in: [outside]}]
+        when: [{match: key}, {effect: functions, contains_any: [outside]}]
       - {through: [stopped_connection], because: The same object stops the expected connection.}
 
   - id: topology.router.routes
@@ -240,7 +240,7 @@ checks:
     report:
       label: objects that MidoNet lacks
       caption: missing or incomplete in MidoNet
-      breaks: &its_function {connections: {function: [connections]}, outside: {function: [outside]}, dhcp: {function: [dhcp]}}
+      breaks: &its_function {connections: {functions: [connections]}, outside: {functions: [outside]}, dhcp: {functions: [dhcp]}}
       volatile: [changed, kind]
       proof: {output: topology.neutron_copy, line: '{key}'}
     explains:
@@ -310,7 +310,11 @@ checks:
       - checks: [bgp.uplink.replies, connectivity.gateway.outside, connectivity.gateway.replies]
         join: all
         because: The virtual topology provides no external connectivity.
-        when: [{cause: function, in: [outside]}]
+        when: [{cause: functions, contains_any: [outside]}]
+      - checks: [bgp.uplink.admission]
+        join: all
+        because: The sampled connections meet the same rule.
+        when: [{match: nodes}]
       - {through: [stopped_connection], because: The same object stops the expected connection.}
 
   - id: topology.expectations

@@ -484,8 +484,8 @@ checks:
     keeps: [used_for, vm_ports]
     message:
       - when: known(vm)
-        text: "{queue.name} on {name}, the tap of {vm}, {queue.effect}"
-      - "{queue.name} on {name} {queue.effect}; it is used for {used_for:words}"
+        text: "{queue.name} on {name}, the tap of {vm}, {queue.effect}{queue.counted:aside}"
+      - "{queue.name} on {name} {queue.effect}{queue.counted:aside}; it is used for {used_for:words}"
     remedy: Unless it is there on purpose, run `{queue.removal:remedy}` on {host}, which removes it, and correct whatever set it.
     report:
       label: blocking queues
@@ -522,15 +522,21 @@ checks:
     skip_when: known(name) and not has_tc and not is_blocked_by_filter
     skip_reason: needs tc on an agent's host
     fails_when: is_blocked_by_filter
-    warns_when: uncounted_filter != ''
+    warns_when: uncounted_filter != '' or unread_filter != ''
     keeps: [used_for, vm_ports]
     message:
+      - when: not known(filter) and unread_filter != ''
+        text: "{unread_filter} on {name} may give ARP packets a wrong address; its listing does not show whether it does"
       - when: not known(filter)
         text: "{uncounted_filter} on {name} drops some kinds of packets of VMs, and has no counter to show whether it does harm"
       - when: known(vm)
-        text: "{filter.name} on {name}, the tap of {vm}, {filter.effect}"
-      - "{filter.name} on {name} {filter.effect}; it is used for {used_for:words}"
+        text: "{filter.name} on {name}, the tap of {vm}, {filter.effect}{filter.counted:aside}"
+      - "{filter.name} on {name} {filter.effect}{filter.counted:aside}; it is used for {used_for:words}"
     remedy:
+      - when: not known(filter) and unread_filter != ''
+        text: >-
+          Read the rule in `arptables-save; nft -a list ruleset` on {host}. Unless it writes the host's own address, delete it, and remove it
+          from whatever set it.
       - Unless it is there on purpose, run `{filter.removal:remedy}` on {host}, which deletes it, and remove it from whatever set it.
       - Unless it is there on purpose, delete that rule on {host} (`nft -a list ruleset` shows its handle), and remove it from whatever set it.
     report:
@@ -539,7 +545,8 @@ checks:
       breaks: *carried_functions
       proof:
         run: for at in ingress egress root; do tc -s filter show dev {name} $at; done
-        look_for: the filter that is named above; a firewall rule is in nft list ruleset
+        run_for: {filter_tool: {nft: nft -a list ruleset}}
+        look_for: the filter or rule that is named above
         output: underlay.filters
         section: '{name} '
     explains: *lost_on_hop
@@ -1097,9 +1104,11 @@ checks:
     skip_when: known(counters) and not known(delta)
     skip_reason: needs a second sample of the counters
     fails_when: >-
-      delta.reverse_path_drops > limit('underlay_stack_drops_per_s') * max(delta.seconds, 5)
+      (delta.reverse_path_drops > limit('underlay_stack_drops_per_s') * max(delta.seconds, 5)
+      or (delta.reverse_path_drops > 1 and 2 * delta.reverse_path_drops >= delta.received_packets))
       and delta.reverse_path_drops >= limit('underlay_link_drop_fail_ratio') * delta.received_packets
       and counters.reverse_path_drops * max(delta.seconds, 5) < 3600 * delta.reverse_path_drops
+    sample: {lost: delta.reverse_path_drops, total: delta.received_packets, minimum: "limit('underlay_loss_least')"}
     # A small share of the traffic, or drops that have gone on for over an hour, may be stray broadcasts: a cause only if something else fails.
     info_when: delta.reverse_path_drops > 2
     message: >-
@@ -1645,7 +1654,7 @@ checks:
         - when: verdict == 'drop'
           text: "the firewall drops {key} ({service:words}): {rule}"
         - when: verdict == 'undecidable'
-          text: "the firewall stopped {new_packets} packets of {key} ({service:words}) during this run: {rule}"
+          text: "the firewall stops some packets of {key} ({service:words}): {rule}; it stopped {new_packets} packets during this run"
         - "the firewall rejects {key} ({service:words}): {rule}"
       warn: "the firewall has stopped {packets} packets of {key} ({service:words}) since its counters were reset, and may or may not still do so: {rule}"
       info: "the firewall may block {key} ({service:words}), but the rules alone are not conclusive: {rule}"
@@ -1676,7 +1685,7 @@ checks:
         run: iptables-save -c; nft list ruleset 2>/dev/null || true
         look_for: the rule that is quoted above; its counter grows, if it has one
         output: underlay.firewall
-        line: '{rule}'
+        line: '{listed_rule}'
     causes:
       predicted: true
     explains:
@@ -2204,9 +2213,14 @@ checks:
     skip_when: known(counters) and not known(delta)
     skip_reason: needs a second sample of the counters
     fails_when: >-
-      delta.reassembly_failures > limit('underlay_stack_drops_per_s') * max(delta.seconds, 5)
+      (delta.reassembly_failures > limit('underlay_stack_drops_per_s') * max(delta.seconds, 5)
+      or (delta.reassembly_failures > 1 and 2 * delta.reassembly_failures >= delta.received_packets))
       and delta.reassembly_failures >= limit('underlay_link_drop_fail_ratio') * delta.received_packets
-    warns_when: delta.reassembly_failures > limit('underlay_stack_drops_per_s') * max(delta.seconds, 5)
+    sample: {lost: delta.reassembly_failures, total: delta.received_packets, minimum: "limit('underlay_loss_least')"}
+    warns_when: >-
+      delta.reassembly_failures > limit('underlay_stack_drops_per_s') * max(delta.seconds, 5)
+      or (delta.reassembly_failures >= limit('underlay_loss_least')
+      and delta.reassembly_failures >= limit('underlay_link_drop_fail_ratio') * delta.received_packets)
     info_when: delta.reassembly_failures > 2
     message: "reassembly of fragmented packets failed {delta.reassembly_failures} times in {delta.seconds:.0f} s"
     remedy: >-
@@ -2232,10 +2246,16 @@ checks:
     subject: {kind: counter, name: counter, key: counter}
     skip_when: not sampled_twice
     skip_reason: needs a second sample of the counters
+    # An agent reports once a minute, so a round would only find the same few packets again.
     fails_when: >-
-      victims == 'vms' and ratio >= limit('underlay_link_drop_fail_ratio') and (dropped >= limit('underlay_link_drop_least') or not is_ordinary)
-    sample: {lost: dropped, total: dropped + passed, minimum: "limit('underlay_loss_least')"}
-    warns_when: dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_discard_warn_ratio') and victims in ['vms', 'maybe_vms']
+      victims == 'vms' and ((dropped >= limit('underlay_link_drop_least') and (place == 'agent' or ratio >= limit('underlay_link_drop_fail_ratio')))
+      or (known(passed) and ratio >= limit('underlay_link_drop_fail_ratio') and not may_be_policy
+      and (place != 'agent' or dropped >= limit('underlay_loss_least') or (dropped > 1 and dropped >= passed))))
+    sample: {lost: dropped, total: dropped + passed, minimum: "limit('underlay_loss_least') + burst"}
+    warns_when: >-
+      victims in ['vms', 'maybe_vms'] and ((dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_discard_warn_ratio'))
+      or (known(passed) and dropped >= limit('underlay_loss_least') and 2 * dropped >= passed)
+      or (known(passed) and place == 'agent' and victims == 'vms' and dropped > 1 and ratio >= limit('underlay_link_drop_fail_ratio')))
     info_when: dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_discard_warn_ratio')
     keeps: [policy_id, link, vm_ports]
     message:

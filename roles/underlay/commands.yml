@@ -84,14 +84,6 @@ commands:
     only_for: [underlay]
     redact: table
 
-  - id: underlay.firewall
-    label: the firewall listing
-    describes: Firewall rules and counters. Tables are only listed if their modules are loaded, because listing would load them.
-    script: firewall.sh
-    rounds: [1, 2]
-    cap: 1048576
-    redact: firewall
-
   - id: underlay.firewalld
     label: firewalld's configuration
     describes: The firewalld configuration, if installed. The resulting rules are in underlay.firewall.
@@ -247,6 +239,15 @@ commands:
     cap: 65536
     only_for: [underlay]
     redact: table
+
+  # After the pings to servers, which take as long as those of the peers, so that the second sample has counted the run's own pings.
+  - id: underlay.firewall
+    label: the firewall listing
+    describes: Firewall rules and counters. Tables are only listed if their modules are loaded, because listing would load them.
+    script: firewall.sh
+    rounds: [1, 2]
+    cap: 1048576
+    redact: firewall
 
   - id: underlay.path_listener
     label: the preparation of the path probes

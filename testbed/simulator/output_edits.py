@@ -80,6 +80,7 @@ class OutputEdit(Strict, frozen=True, kw_only=True):
     stderr: str | UnsetType = UNSET
     exit_code: int | UnsetType | None = UNSET
     state: State | UnsetType = UNSET
+    started: str | UnsetType = UNSET  # when the command began, by the host's clock
 
     @property
     def commands(self) -> list[str]:
@@ -104,7 +105,7 @@ class OutputEdit(Strict, frozen=True, kw_only=True):
             return output
         if self.failure:
             output = dataclasses.replace(output, **_FAILURES[self.failure])
-        ending = {"stderr": self.stderr, "exit_code": self.exit_code, "state": self.state}
+        ending = {"stderr": self.stderr, "exit_code": self.exit_code, "state": self.state, "started": self.started}
         given = {name: value for name, value in ending.items() if value is not UNSET}
         text = self._after_patterns(output.stdout if self.stdout is UNSET else self.stdout, set() if matched is None else matched)
         return dataclasses.replace(output, stdout=self._after_named_edits(text) + self.append, **given)

@@ -204,17 +204,18 @@ class Evidence:
         self.command_ids.add(command_id)
         return sorted(round_number for output_id, round_number in self._outputs if output_id == command_id)
 
+    def started_s(self, command_id: str, round_number: int) -> float | None:
+        """Return when the command began, in seconds since 1970 by the host's clock, or None if that is unknown."""
+        output = self._outputs.get((command_id, round_number))
+        return epoch_seconds(output.started) if output else None
+
     def seconds_between(self, command_id: str) -> float | None:
         """Return the seconds between the command's starts in rounds 1 and 2, by the host's clock.
 
         The result is None if either time is unknown or the interval is not positive.
         """
-        first = self._outputs.get((command_id, 1))
-        second = self._outputs.get((command_id, 2))
-        if first is None or second is None:
-            return None
-        start = epoch_seconds(first.started)
-        end = epoch_seconds(second.started)
+        start = self.started_s(command_id, 1)
+        end = self.started_s(command_id, 2)
         if start is None or end is None or end <= start:
             return None
         return round(end - start, 6)

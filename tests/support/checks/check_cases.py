@@ -26,7 +26,6 @@ class CaseEdit(OutputEdit, frozen=True, kw_only=True):
     """
 
     hosts: list[str]
-    started: str = ""  # when the command began, by the host's clock
 
     def apply(self, host: str, evidence: healthy.Evidence) -> None:
         """Edit a host's outputs in place, or raise LookupError if that changes nothing."""
@@ -36,7 +35,7 @@ class CaseEdit(OutputEdit, frozen=True, kw_only=True):
                 evidence.setdefault((command, number), dataclasses.replace(evidence["underlay.ip_link", number], command_id=command))
         for key, output in evidence.items():
             if self.applies_to(*key):
-                evidence[key] = dataclasses.replace(self.edited(output), started=self.started or output.started)
+                evidence[key] = self.edited(output)
         if evidence == before:
             raise LookupError(f"{host}: the edit changes nothing in {self.command}")
 

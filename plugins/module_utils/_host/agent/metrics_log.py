@@ -101,7 +101,7 @@ def _parse_values(text: str) -> dict[str, float | None]:
 def read_pipeline(evidence: Evidence) -> Pipeline | None:
     """Return the latest metrics of the agent's packet queues, or None if it logs none.
 
-    Logging metrics is optional, so the facts count as complete without them. The field "m1" is a rate per second over the last minute.
+    Logging metrics is optional, so the facts count as complete without them.
     """
     metrics = evidence.read_if_present(METRICS, parse)
     if not metrics or not metrics["measures"]:
@@ -112,13 +112,40 @@ def read_pipeline(evidence: Evidence) -> Pipeline | None:
         """Sum a field's latest value over all metrics whose name has the suffix, or return None if none has the field."""
         return sum_of_known(values.get(field) for name, values in latest_values.items() if name.endswith(name_suffix))
 
+    def loss_rate(name_suffix: str) -> float | None:
+        series_by_name = _series_by_name(metrics["measures"])
+        return sum_of_known(_current_rate(series) for name, series in series_by_name.items() if name.endswith(name_suffix))
+
     return Pipeline(
         age_s=age_s(metrics["measures"][-1]["time_s"], metrics["now_s"]),
         packets_on_hold=total(".packetsOnHold", "count"),
-        queue_overflows_per_s=total(".packetQueue.overflow", "m1"),
-        htb_drops_per_s=total(".htbDrops", "m1"),
+        queue_overflows_per_s=loss_rate(".packetQueue.overflow"),
+        htb_drops_per_s=loss_rate(".htbDrops"),
         throughput=_throughput(metrics["measures"]),
     )
+
+
+def _series_by_name(measures: list[Measure]) -> dict[str, list[Measure]]:
+    series_by_name: dict[str, list[Measure]] = {}
+    for measure in measures:
+        series_by_name.setdefault(measure["name"], []).append(measure)
+    return series_by_name
+
+
+def _current_rate(series: list[Measure]) -> float | None:
+    """Return a meter's events per second in the last minute.
+
+    Its field "m1" is a moving average, which lags behind a new loss and takes minutes to forget a burst. The counts correct both.
+    """
+    rate = series[-1]["values"].get("m1")
+    increase = _last_delta(series)
+    if rate is None or increase is None:
+        return rate
+    seconds = (series[-1]["time_s"] or 0) - (series[-2]["time_s"] or 0)
+    if increase and seconds > 0:
+        return increase / seconds
+    is_fading = not increase and rate < (series[-2]["values"].get("m1") or 0)
+    return 0.0 if is_fading else rate
 
 
 def _throughput(measures: list[Measure]) -> Throughput | None:
@@ -126,9 +153,7 @@ def _throughput(measures: list[Measure]) -> Throughput | None:
 
     The result is None if there are fewer than two reports, their times are unknown, or a restart has reset the counters.
     """
-    series_by_name: dict[str, list[Measure]] = {}
-    for measure in measures:
-        series_by_name.setdefault(measure["name"], []).append(measure)
+    series_by_name = _series_by_name(measures)
 
     def delta(*name_suffixes: str) -> int | None:
         """Sum the named counters' increase between the last two reports over all workers, or return None if any is unknown."""

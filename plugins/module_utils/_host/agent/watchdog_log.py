@@ -31,6 +31,7 @@ class History(TypedDict):
     """The agent's recent restarts and its last exit."""
 
     restarts_last_hour: Annotated[int | None, "Restarts by the watchdog in the last hour (count); null if the end of the log is missing."]
+    requested_stops_last_hour: Annotated[int | None, "Exits with a status in the last hour that somebody asked for (count)."]
     restarts_stopped: Annotated[bool | None, "The agent has now been running for much longer than between its last restarts."]
     last_exit_code: Annotated[int | None, "The agent's last exit code; null if the log shows no exit. 29 means that ZooKeeper was lost."]
     ended_by: Annotated[
@@ -48,6 +49,7 @@ class Event(TypedDict):
     event: str  # died or unresponsive
     time_s: float | None  # seconds since the epoch; None when the time could not be read
     status: int | None  # for died: the exit code, or 128 plus the signal number
+    is_requested: bool  # for died: the service or the agent was told to stop
 
 
 class ChildExit(TypedDict):
@@ -78,6 +80,7 @@ _UNRESPONSIVE = re.compile(r"[Cc]hild .{0,40}?(?:is unresponsive|not responding)
 _STARTED = re.compile(r"(?:[Ss]pawned|Started) child")
 _STOP_REQUEST_MESSAGE = "Signal received"
 _SIGTERM_MESSAGE = "received SIGTERM"
+_SIGTERM_STATUS = 143
 _JVM_ERROR = re.compile(
     r"Unrecognized (?:VM )?option|Invalid (?:maximum|initial) heap size|Could not reserve enough space|Could not find or load main class"
     r"|There is insufficient memory|java\.lang\.\w{1,60}Error\b|Exception in thread .main.|Exception thrown by the agent"
@@ -108,8 +111,10 @@ def read_history(evidence: Evidence, is_running: bool) -> History:
         return blank(History)
     exit_codes = [event["status"] for event in log["events"] if event["event"] == "died"]
     last_output = "" if is_running else "; ".join(map(first_line, log["last_output"]))
+    restarts = _restarts_last_hour(evidence, log)
     history = History(
-        restarts_last_hour=_restarts_last_hour(evidence, log),
+        restarts_last_hour=None if restarts is None else restarts.count(False),
+        requested_stops_last_hour=None if restarts is None else restarts.count(True),
         restarts_stopped=is_running and is_overdue(_recent_death_ages_s(log)),
         last_exit_code=exit_codes[-1] if exit_codes else None,
         jvm_error=first_line(log["jvm_error"]) or None,
@@ -124,8 +129,8 @@ def read_history(evidence: Evidence, is_running: bool) -> History:
     return history
 
 
-def _restarts_last_hour(evidence: Evidence, log: WatchdogLog) -> int | None:
-    """Count the agent's restarts in the last hour, or return None if times or the end of the watchdog's log are missing.
+def _restarts_last_hour(evidence: Evidence, log: WatchdogLog) -> list[bool] | None:
+    """Return whether each restart of the last hour was requested, or None if times or the end of the watchdog's log are missing.
 
     A hang and the exit that follows it count as one restart.
     """
@@ -136,15 +141,15 @@ def _restarts_last_hour(evidence: Evidence, log: WatchdogLog) -> int | None:
     if log_summary.lacks_end(evidence, WATCHDOG_LOG):
         return None
     restarts = [event for event, next_event in zip_longest(events, events[1:]) if not _is_same_restart(event, next_event)]
-    return sum(log_summary.is_in_last_hour(restart["time_s"], log["now_s"]) for restart in restarts)
+    return [restart["is_requested"] for restart in restarts if log_summary.is_in_last_hour(restart["time_s"], log["now_s"])]
 
 
 def _recent_death_ages_s(log: WatchdogLog) -> list[float]:
-    """Return the seconds since each of the agent's exits in the last hour, or an empty list if the host's time is unknown."""
+    """Return the seconds since each unrequested exit of the last hour, or an empty list if the host's time is unknown."""
     now_s = log["now_s"]
     if now_s is None:
         return []
-    times_s = [event["time_s"] for event in log["events"] if event["event"] == "died"]
+    times_s = [event["time_s"] for event in log["events"] if event["event"] == "died" and not event["is_requested"]]
     return [now_s - time_s for time_s in times_s if time_s is not None and log_summary.is_in_last_hour(time_s, now_s)]
 
 
@@ -195,6 +200,7 @@ class _Reader:
         self._started_s: float | None = None
         self._clock = clock
         self._exits_since_jvm_error = 0
+        self._was_told_to_stop = False
 
     def add_child_output(self, line: str) -> None:
         """Read a line from the agent's start script or JVM, keeping the last fatal JVM error and the last few distinct unusual lines."""
@@ -219,13 +225,24 @@ class _Reader:
         self.messages_since_start.append(message)
         event = _parse_event(_strip_timestamp(message))
         if event is not None:
-            self.log["events"].append({**event, "time_s": _parse_timestamp(message, self._clock)})
-            if event["event"] == "died":
-                self._exits_since_jvm_error += 1
-                self._forget_old_output(self.log["events"][-1]["time_s"])
+            self._add_event({**event, "time_s": _parse_timestamp(message, self._clock)})
+        if _STOP_REQUEST_MESSAGE in message:
+            self._was_told_to_stop = True
+        elif _STARTED.search(message) or _reports_exit(message):
+            self._was_told_to_stop = False
         # A JVM error only explains the first exit after it, and never an exit that SIGTERM caused.
         if self._exits_since_jvm_error > 1 or "SIGTERM" in message:
             self.log["jvm_error"] = None
+
+    def _add_event(self, event: Event) -> None:
+        """Record a hang or an exit. SIGTERM is a request, unless the watchdog has sent it to an agent that hung."""
+        events = self.log["events"]
+        if event["event"] == "died":
+            has_hung = bool(events) and _is_same_restart(events[-1], event)
+            event["is_requested"] = not has_hung and (self._was_told_to_stop or event["status"] == _SIGTERM_STATUS)
+            self._exits_since_jvm_error += 1
+            self._forget_old_output(event["time_s"])
+        events.append(event)
 
     def _forget_old_output(self, died_s: float | None) -> None:
         """Discard the saved output if the agent, which exited at `died_s`, ran for too long for this to be a failed start."""
@@ -293,9 +310,9 @@ def _parse_event(message: str) -> Event | None:
     The event's time is left unset. Death by a signal gets the status 128 plus the signal number, as in a shell.
     """
     if died := _DIED.search(message):
-        return Event(event="died", time_s=None, status=int(died[1]))
+        return Event(event="died", time_s=None, status=int(died[1]), is_requested=False)
     if killed := _KILLED_BY_SIGNAL.search(message):
-        return Event(event="died", time_s=None, status=128 + int(killed[1]))
+        return Event(event="died", time_s=None, status=128 + int(killed[1]), is_requested=False)
     if _UNRESPONSIVE.search(message):
-        return Event(event="unresponsive", time_s=None, status=None)
+        return Event(event="unresponsive", time_s=None, status=None, is_requested=False)
     return None

@@ -81,7 +81,6 @@ COMMANDS: list[dict[str, Any]] = [
     {'id': 'underlay.kernel_modules', 'timeout_s': 5, 'cap_bytes': 131072, 'redact': 'table', 'scrub': ()},
     {'id': 'underlay.clock', 'timeout_s': 5, 'cap_bytes': 1024, 'redact': 'table', 'scrub': ()},
     {'id': 'underlay.time_daemon', 'timeout_s': 5, 'cap_bytes': 16384, 'redact': 'table', 'scrub': ()},
-    {'id': 'underlay.firewall', 'timeout_s': 5, 'cap_bytes': 1048576, 'redact': 'firewall', 'scrub': ()},
     {'id': 'underlay.ipsec', 'timeout_s': 5, 'cap_bytes': 262144, 'redact': 'table', 'scrub': ()},
     {'id': 'underlay.sockets', 'timeout_s': 5, 'cap_bytes': 524288, 'redact': 'table', 'scrub': ()},
     {'id': 'underlay.resources', 'timeout_s': 5, 'cap_bytes': 524288, 'redact': 'table', 'scrub': ()},
@@ -89,6 +88,7 @@ COMMANDS: list[dict[str, Any]] = [
     {'id': 'underlay.security', 'timeout_s': 5, 'cap_bytes': 262144, 'redact': 'denials', 'scrub': ()},
     {'id': 'underlay.kernel_log', 'timeout_s': 5, 'cap_bytes': 131072, 'redact': 'kernel_log', 'scrub': ()},
     {'id': 'underlay.names', 'timeout_s': 5, 'cap_bytes': 16384, 'redact': 'table', 'scrub': ()},
+    {'id': 'underlay.firewall', 'timeout_s': 5, 'cap_bytes': 1048576, 'redact': 'firewall', 'scrub': ()},
     {'id': 'underlay.activity', 'timeout_s': 5, 'cap_bytes': 524288, 'redact': 'table', 'scrub': ()},
     {'id': 'underlay.queues', 'timeout_s': 5, 'cap_bytes': 524288, 'redact': 'table', 'scrub': ()},
     {'id': 'underlay.filters', 'timeout_s': 10, 'cap_bytes': 524288, 'redact': 'table', 'scrub': ()},
@@ -509,23 +509,12 @@ SCRIPT: str = (
     "ull 2>&1 && ntp-ctl status && responded=yes\nsection running\n[ -r /proc/1/stat ] || echo '\\''processes of other users are hidden (hi"
     "depid)'\\'' >&2\ncat /proc/[0-9]*/comm 2>/dev/null | grep -x -E '\\''chronyd|ntpd|ntp-daemon|openntpd|phc2sys|systemd-timesyn'\\'' | s"
     'ort -u\nsection timedatectl\n[ "$responded" ] || { command -v timedatectl >/dev/null 2>&1 && timedatectl status; }\'\n'
-    "c_44='listed=\nif [ -e /proc/net/ip_tables_names ] && [ ! -r /proc/net/ip_tables_names ]; then\nlisted=yes\necho '\\''only root can li"
-    "st the loaded iptables tables'\\'' >&2\nelif grep -q . /proc/net/ip_tables_names 2>/dev/null; then\nlisted=yes\nif command -v iptables"
-    '-legacy-save >/dev/null 2>&1\nthen iptables-legacy-save -c\nelif ! is_loaded nf_tables && readlink -f "$(command -v iptables)" | grep '
-    "-q nft\nthen echo '\\''legacy iptables tables are loaded, but iptables-legacy-save is not installed'\\'' >&2\nelif command -v iptables"
-    '-save >/dev/null 2>&1\nthen iptables-save -c\nelif grep -qx filter /proc/net/ip_tables_names\nthen iptables -t filter -L -n -v -x\nels'
-    'e listed=\nfi\nfi\ncase $(is_loaded nf_tables && iptables -V 2>/dev/null) in\n*nf_tables*)\nlisted=yes\ntables=$(iptables-save -c) && '
-    'printf \'\\\'\'%s\\n\'\\\'\' "${tables:-# table filter is not loaded}"\n;;\nesac\n[ "$listed" ] || echo \'\\\'\'# table filter is not '
-    'loaded\'\\\'\'\nsection queues\nqueues=/proc/net/netfilter/nfnetlink_queue\nif [ -r $queues ]\nthen echo "# netfilter queues in use: $'
-    '(grep -c . $queues)"\nelif [ ! -e $queues ] && [ -r /proc/net/ip_tables_names ]\nthen echo \'\\\'\'# netfilter queues in use: 0\'\\\''
-    "'\nfi\nsection nft\nif ! is_loaded nf_tables\nthen echo '\\''# nf_tables is not loaded'\\''\nelif command -v nft >/dev/null 2>&1\nthen"
-    " nft list ruleset && echo '\\''# these are all rules'\\''\nfi'\n"
-    "c_45='! is_loaded xfrm_user || ip xfrm policy list 2>/dev/null\ntrue'\n"
-    'c_46=\'keep_ss_passive\nif command -v ss >/dev/null 2>&1\nthen ss -tulpn\nelse netstat -tulpen\nfi\n[ "$(id -u)" = 0 ] || echo \'\\\''
+    "c_44='! is_loaded xfrm_user || ip xfrm policy list 2>/dev/null\ntrue'\n"
+    'c_45=\'keep_ss_passive\nif command -v ss >/dev/null 2>&1\nthen ss -tulpn\nelse netstat -tulpen\nfi\n[ "$(id -u)" = 0 ] || echo \'\\\''
     '\'only root can see which processes own sockets\'\\\'\' >&2\nfor namespace in $(bgp_namespaces); do\nsection "$namespace"\nif command '
     '-v ss >/dev/null 2>&1\nthen in_service agent ip netns exec "$namespace" ss -tulpn\nelse in_service agent ip netns exec "$namespace" ne'
     "tstat -tulpen\nfi\ndone'\n"
-    "c_47='grep -s -H . /proc/meminfo /proc/sys/net/netfilter/nf_conntrack_count /proc/sys/net/netfilter/nf_conntrack_max \\\n/proc/sys/net"
+    "c_46='grep -s -H . /proc/meminfo /proc/sys/net/netfilter/nf_conntrack_count /proc/sys/net/netfilter/nf_conntrack_max \\\n/proc/sys/net"
     '/ipv4/ip_forward /proc/sys/net/ipv4/conf/*/rp_filter /proc/sys/net/ipv4/conf/*/proxy_arp \\\n/proc/sys/net/ipv4/conf/all/arp_ignore /p'
     'roc/sys/net/ipv4/conf/all/arp_filter /proc/sys/net/ipv4/neigh/default/gc_thresh3 \\\n/proc/sys/net/ipv4/icmp_echo_ignore_all /proc/sys'
     '/net/ipv4/ip_default_ttl /proc/sys/net/ipv4/ip_no_pmtu_disc \\\n/proc/sys/net/ipv4/ip_local_port_range /proc/sys/net/ipv4/ipfrag_high_'
@@ -536,28 +525,39 @@ SCRIPT: str = (
     '\'\\\'\'^State:.[TD] \'\\\'\' /proc/[0-9]*/status\ncontainers=$(list_containers)\nif [ -n "$containers" ]; then\nsection containers\np'
     'rintf \'\\\'\'%s\\n\'\\\'\' "$containers"\nfi\nfor bond in /proc/net/bonding/*; do\n[ -r "$bond" ] || continue\nsection "bond ${bond##'
     '*/}"\ncat "$bond"\ndone\'\n'
-    "c_48='command -v ethtool >/dev/null 2>&1 || { echo '\\''command not found: ethtool'\\'' >&2; exit 127; }\nfor link in /sys/class/net/*"
+    "c_47='command -v ethtool >/dev/null 2>&1 || { echo '\\''command not found: ethtool'\\'' >&2; exit 127; }\nfor link in /sys/class/net/*"
     '/device; do\n  [ -e "$link" ] || continue\n  link=${link%/device}\n  ethtool "${link##*/}"\n  ethtool -i "${link##*/}"\n  ethtool -k "'
     '${link##*/}"\ndone\'\n'
-    "c_49='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nsection selinux\nif [ -r /sys/fs/selinux/enforce ] || [ -r /selinux/enforce ]; then\nca"
+    "c_48='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nsection selinux\nif [ -r /sys/fs/selinux/enforce ] || [ -r /selinux/enforce ]; then\nca"
     't "$(first_file /sys/fs/selinux/enforce /selinux/enforce)"\necho\nelse echo Disabled\nfi\nsection apparmor\nif [ -r /sys/module/apparm'
     'or/parameters/enabled ]\nthen cat /sys/module/apparmor/parameters/enabled /sys/kernel/security/apparmor/profiles\nelse echo N\nfi\nsec'
     "tion audit\nif [ -d /var/log/audit ] && [ ! -x /var/log/audit ]; then echo '\\''/var/log/audit: Permission denied'\\'' >&2; fi\n[ ! -r"
     ' /var/log/audit/audit.log ] ||\ntail -c 2000000 /var/log/audit/audit.log | grep -E \'\\\'\'type=AVC|apparmor="(DENIED|ALLOWED)"\'\\\''
     "' | tail -n 200'\n"
-    "c_50='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\ncat /proc/uptime\n# Whatever is logged as an error or worse (levels 0 to 3), and lesser"
+    "c_49='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\ncat /proc/uptime\n# Whatever is logged as an error or worse (levels 0 to 3), and lesser"
     " messages by their words.\ndmesg -r | grep -i -E \\\n  -e '\\''^<[0-3]>'\\'' \\\n  -e '\\''out of memory|watchdog|blocked for|lockup|s"
     "tall|BUG:|kernel BUG|Oops|fault|panic|Hardware Error|Machine check|EDAC'\\'' \\\n  -e '\\''CONSTRAINT_MEMCG.*task_memcg=/system[.]slic"
     "e/[^,/]*[.]service|traps: '\\'' \\\n  -e '\\''Unit Hang|tx.timeout|unsupported .*module|allocation failure|file-max|error|failed|heat|"
     "throttl|reset adapter|duplicate|own address|csum'\\'' \\\n  -e '\\''table full|overflow|flooding|[ :]link |read-only|XFS.*(corruption|"
     "shutdown)|unstable|openvswitch|apparmor=|avc:|MD5 Hash'\\'' |\n  tail -n 400 | sed '\\''s/^<[0-9]*>//'\\'''\n"
-    'c_51=\'section "$(uname -n)"\ngetent hosts "$(uname -n)"\npattern=\'\\\'\'s/^[[:space:]]*(zookeeper_hosts|servers)[[:space:]]*[=:][[:s'
+    'c_50=\'section "$(uname -n)"\ngetent hosts "$(uname -n)"\npattern=\'\\\'\'s/^[[:space:]]*(zookeeper_hosts|servers)[[:space:]]*[=:][[:s'
     'pace:]]*"?([^"]*)"?.*/\\2/p\'\\\'\'\nfor name in $(sed -n -E "$pattern" /etc/midolman/midolman.conf /etc/midonet/midonet.conf 2>/dev/n'
     "ull | tr '\\'','\\'' '\\''\\n'\\'' |\nsed '\\''s/:[0-9]*$//; s/[[:space:]]//g'\\'' | grep -E '\\''^[A-Za-z][A-Za-z0-9._-]*$'\\'' | sor"
     't -u); do\nsection "$name"\ngetent hosts "$name"\ndone\npattern=\'\\\'\'s/^[[:space:]]*server[.][0-9]+[[:space:]]*=[[:space:]]*([A-Za-'
     'z][A-Za-z0-9._-]*):.*/\\1/p\'\\\'\'\nfor name in $(sed -n -E "$pattern" /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookee'
     'per/conf/zoo.cfg 2>/dev/null | sort -u); do\naddresses=$(getent hosts "$name") || continue\nsection "$name"\necho "$addresses"\ndone\''
     '\n'
+    "c_51='listed=\nif [ -e /proc/net/ip_tables_names ] && [ ! -r /proc/net/ip_tables_names ]; then\nlisted=yes\necho '\\''only root can li"
+    "st the loaded iptables tables'\\'' >&2\nelif grep -q . /proc/net/ip_tables_names 2>/dev/null; then\nlisted=yes\nif command -v iptables"
+    '-legacy-save >/dev/null 2>&1\nthen iptables-legacy-save -c\nelif ! is_loaded nf_tables && readlink -f "$(command -v iptables)" | grep '
+    "-q nft\nthen echo '\\''legacy iptables tables are loaded, but iptables-legacy-save is not installed'\\'' >&2\nelif command -v iptables"
+    '-save >/dev/null 2>&1\nthen iptables-save -c\nelif grep -qx filter /proc/net/ip_tables_names\nthen iptables -t filter -L -n -v -x\nels'
+    'e listed=\nfi\nfi\ncase $(is_loaded nf_tables && iptables -V 2>/dev/null) in\n*nf_tables*)\nlisted=yes\ntables=$(iptables-save -c) && '
+    'printf \'\\\'\'%s\\n\'\\\'\' "${tables:-# table filter is not loaded}"\n;;\nesac\n[ "$listed" ] || echo \'\\\'\'# table filter is not '
+    'loaded\'\\\'\'\nsection queues\nqueues=/proc/net/netfilter/nfnetlink_queue\nif [ -r $queues ]\nthen echo "# netfilter queues in use: $'
+    '(grep -c . $queues)"\nelif [ ! -e $queues ] && [ -r /proc/net/ip_tables_names ]\nthen echo \'\\\'\'# netfilter queues in use: 0\'\\\''
+    "'\nfi\nsection nft\nif ! is_loaded nf_tables\nthen echo '\\''# nf_tables is not loaded'\\''\nelif command -v nft >/dev/null 2>&1\nthen"
+    " nft list ruleset && echo '\\''# these are all rules'\\''\nfi'\n"
     "c_52='grep -s -H -E '\\''^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|Xfrm|[0-9])'\\'' /proc/stat /proc/net/snmp /proc/net/netstat /proc/net/xf"
     "rm_stat \\\n  /sys/class/net/*/carrier_changes /sys/class/net/*/bonding_slave/link_failure_count'\n"
     "c_53='command -v tc >/dev/null || exit 0\ntc -s qdisc show | grep -E '\\''^qdisc|^ Sent'\\''\nfor link in $(tc qdisc show | sed -n '\\"
@@ -1067,7 +1067,7 @@ SCRIPT: str = (
     '00 131073 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 13 500 65537\nc_run 14 500 262145\nc_run 15 500 262145\nc_run 16 500 65537\nc_run 22'
     ' 500 262145 \'c_scrub "$c_sed_config_secrets$nl$c_sed_process_arguments"\'\nc_run 23 800 65537\nc_run 27 500 131073\nc_run 29 1000 163'
     '85\nc_run 35 500 16385\nc_run 36 500 1048577\nc_run 37 500 524289\nc_run 38 500 262145\nc_run 39 500 262145\nc_run 41 500 131073\nc_ru'
-    'n 44 500 1048577\nc_run 45 500 262145\nc_run 46 500 524289\nc_run 47 500 524289\nc_run 52 500 524289\nc_run 53 500 524289\nc_run 56 50'
+    'n 44 500 262145\nc_run 45 500 524289\nc_run 46 500 524289\nc_run 51 500 1048577\nc_run 52 500 524289\nc_run 53 500 524289\nc_run 56 50'
     '0 65537 \'c_scrub "$c_sed_config_secrets"\'\nc_run 57 500 4097\nc_run 58 500 65537\nc_run 59 500 131073\nc_run 60 500 4097\nc_run 61 5'
     '00 1048577\nc_run 62 500 16385\n}\n'
     'c_slow() {\nc_low\nc_run 9 1400 65537\nc_ended 9 0 10 && c_run 10 1600 65537\nc_ended 9 0 30 && c_run 30 2000 67108865\nc_ended 30 0 3'
@@ -1075,7 +1075,7 @@ SCRIPT: str = (
     'run 34 2000 33554433\nc_run 3 1000 65537 \'c_scrub "$c_sed_config_secrets"\'\nc_run 7 800 196609 \'c_scrub "$c_sed_ini_secrets"\'\nc_r'
     'un 17 1000 262145\nc_run 18 1000 262145 \'c_scrub "$c_sed_quagga_secrets"\'\nc_run 19 1000 262145\nc_run 20 1500 262145\nc_run 21 800 '
     '98305 \'c_scrub "$c_sed_quagga_secrets"\'\nc_run 24 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_room 25 && c_run 25 1500 262145\nc_r'
-    'oom 26 && c_run 26 2000 131073\nc_run 28 2500 1048577\nc_run 40 500 65537\nc_run 43 500 16385\nc_run 48 500 262145\nc_run 49 500 26214'
-    '5\nc_run 50 500 131073\nc_run 51 500 16385\nc_run 54 1000 524289\nc_run 55 2500 2097153\nc_run 64 800 98305 \'c_scrub "$c_sed_ini_secr'
+    'oom 26 && c_run 26 2000 131073\nc_run 28 2500 1048577\nc_run 40 500 65537\nc_run 43 500 16385\nc_run 47 500 262145\nc_run 48 500 26214'
+    '5\nc_run 49 500 131073\nc_run 50 500 16385\nc_run 54 1000 524289\nc_run 55 2500 2097153\nc_run 64 800 98305 \'c_scrub "$c_sed_ini_secr'
     'ets"\'\n}\n{\nexec 3>&1 </dev/null 2>/dev/null\nc_main\nexit 0\n}\n'
 )

@@ -14,7 +14,7 @@ from ..parsing.parsed import Parsed
 from ..parsing.sections import Section, with_absolute_lines
 from . import nft
 from .iptables import PacketFilter, parse_iptables_list, parse_iptables_save
-from .packet_filter import Chain, Rule
+from .packet_filter import Chain, Rule, new_rule, policy_text
 
 
 class Zone(TypedDict):
@@ -143,7 +143,7 @@ class Nftables(TypedDict):
 class NewDrops(TypedDict):
     """A rule that dropped or rejected packets between the two samples."""
 
-    rule: Annotated[str, "The rule as it was printed in the first sample."]
+    rule: Annotated[str, "The rule as it was printed in the first sample, or the policy of a chain."]
     packets: Annotated[int, "Packets that it dropped or rejected between the samples (count)."]
 
 
@@ -157,6 +157,7 @@ class Firewall(TypedDict):
     nftables: Nftables | None
     has_queue_listener: Annotated[bool | None, "A program takes packets from a netfilter queue (NFQUEUE); null if unknown."]
     new_drops: Annotated[list[NewDrops] | None, "Rules that stopped packets between the two samples; null without a second sample."]
+    counted_at_s: Annotated[float | None, "When the counters were last read, in seconds since 1970 by the host's clock."]
 
 
 _RULES_COMMAND = "underlay.firewall"
@@ -184,11 +185,12 @@ def build(evidence: Evidence) -> Firewall:
     firewall = _read_rules(evidence, round_number=1)
     firewall["firewalld"] = _read_firewalld(evidence)
     firewall["new_drops"] = _new_drops(evidence, firewall)
+    firewall["counted_at_s"] = evidence.started_s(_RULES_COMMAND, round_number=1 if firewall["new_drops"] is None else 2)
     return firewall
 
 
 def _read_rules(evidence: Evidence, round_number: int) -> Firewall:
-    """Parse the iptables and nftables rules of one collection round, leaving `firewalld` and `new_drops` unset.
+    """Parse the iptables and nftables rules of one collection round, leaving `firewalld`, `new_drops` and `counted_at_s` unset.
 
     The output has the iptables rules first, then optional sections. With the section "### nft", the exit code says nothing about
     iptables and is ignored.
@@ -209,6 +211,7 @@ def _read_rules(evidence: Evidence, round_number: int) -> Firewall:
         has_queue_listener=_has_queue_listener(evidence.stdout(_RULES_COMMAND, round_number)),
         firewalld=None,
         new_drops=None,
+        counted_at_s=None,
     )
 
 
@@ -218,7 +221,7 @@ def _has_queue_listener(listing: str) -> bool | None:
 
 
 def _new_drops(evidence: Evidence, first_sample: Firewall) -> list[NewDrops] | None:
-    """Return the DROP and REJECT rules whose packet counters rose between the two collection rounds.
+    """Return the DROP and REJECT rules and policies whose packet counters rose between the two collection rounds.
 
     The result is None if there is no usable second sample, or if these rules changed in between.
     """
@@ -235,17 +238,22 @@ def _new_drops(evidence: Evidence, first_sample: Firewall) -> list[NewDrops] | N
     if [rule["matches"] for rule in before] != [rule["matches"] for rule in after]:
         return None
     drops = []
-    for old_rule, new_rule in zip(before, after):
-        packets = (new_rule["packets"] or 0) - (old_rule["packets"] or 0)
+    for old_rule, later_rule in zip(before, after):
+        packets = (later_rule["packets"] or 0) - (old_rule["packets"] or 0)
         if packets > 0:
             drops.append(NewDrops(rule=old_rule["text"], packets=packets))
     return drops
 
 
 def _drop_rules(firewall: Firewall) -> list[Rule]:
-    """Return the iptables and nftables rules that drop or reject packets."""
+    """Return the iptables and nftables rules that drop or reject packets, and a rule for each such policy that has a counter."""
     nftables_rules = firewall["nftables"]["rules"] if firewall["nftables"] else []
-    return [rule for rule in (*firewall["rules"], *nftables_rules) if rule["target"] in _DROP_TARGETS]
+    policies = map(_policy_as_rule, firewall["chains"])
+    return [rule for rule in (*firewall["rules"], *nftables_rules, *policies) if rule["target"] in _DROP_TARGETS]
+
+
+def _policy_as_rule(chain: Chain) -> Rule:
+    return {**new_rule(chain["name"], policy_text(chain)), "target": chain["policy"], "packets": chain["packets"]}
 
 
 def _read_iptables(evidence: Evidence, listing: Section) -> PacketFilter:

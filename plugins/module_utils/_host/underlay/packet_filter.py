@@ -4,12 +4,17 @@
 
 from __future__ import annotations
 
+import re
 from typing import TypedDict
 
 from ..annotated import Annotated
 
 PROTOCOLS = {"1": "icmp", "4": "ipencap", "6": "tcp", "17": "udp", "47": "gre", "50": "esp", "58": "ipv6-icmp", "132": "sctp"}
 _MAX_RULE_LENGTH = 500
+# Counters, used quotas and rule handles, as iptables-save, iptables -L -v, iptables -S -v and nft print them.
+_COUNTERS = re.compile(
+    r"^\[\d+:\d+\] |^ *(?:\d+[KMGT]? +){2,3}| -c \d+ \d+| packets \d+ bytes \d+| used \d+ [kmg]?bytes|(?<=last) used \S+| # handle \d+"
+)
 
 
 class Match(TypedDict):
@@ -74,6 +79,16 @@ def undecidable_condition(keyword: str) -> Match:
 def _interface_pattern(name: str) -> str:
     """Convert an nftables interface wildcard (eth*) to the iptables form (eth+)."""
     return name[:-1] + "+" if name.endswith("*") else name
+
+
+def policy_text(chain: Chain) -> str:
+    """Return the text that stands for a chain's policy wherever a rule is cited."""
+    return f"policy of {chain['name']}: {chain['policy'] or 'ACCEPT'}"
+
+
+def without_counters(rule_text: str) -> str:
+    """Return a rule as it was printed, but without the numbers that change while the rule stays the same."""
+    return " ".join(_COUNTERS.sub("", rule_text).split())
 
 
 def new_rule(chain: str, text: str) -> Rule:

@@ -60,6 +60,7 @@ class Probes(TypedDict):
     ping_full_size: Annotated[list[PingRun] | None, "Full-size packets with the don't-fragment bit, by peer."]
     arping: Annotated[list[Arping] | None, "ARP probes of on-link peers that did not answer pings; null without a second round."]
     paths: Annotated[list[Path] | None, "Traced paths to peers that did not answer full-size pings; null without a second round."]
+    started_s: Annotated[float | None, "When the small pings began, in seconds since 1970 by the host's clock."]
 
 
 class ServerPing(TypedDict):
@@ -71,6 +72,7 @@ class ServerPing(TypedDict):
     sent: Annotated[int | None, "Pings sent (count): full-size ones, or small ones if those all failed."]
     received: Annotated[int | None, "Replies received (count)."]
     rtt_avg_ms: Annotated[float | None, "Mean round trip, in milliseconds."]
+    started_s: Annotated[float | None, "When the pings began, in seconds since 1970 by the host's clock."]
 
 
 T = TypeVar("T")
@@ -106,6 +108,7 @@ def build_probes(evidence: Evidence) -> Probes:
         ping_full_size=full_size,
         arping=None if small is None else _arpings(evidence),
         paths=None if full_size is None else _traced_paths(evidence),
+        started_s=evidence.started_s(_SMALL_PING, round_number=2),
     )
 
 
@@ -171,10 +174,11 @@ def build_server_pings(evidence: Evidence) -> list[ServerPing]:
         if section.name.endswith(" small"):
             address = section.name.partition(" ")[0]
             small_pings[address] = ping.parse_one(section.text).data
-    return [_server_ping(full_size, small_pings.get(str(peer))) for peer, full_size in full_size_pings.items()]
+    started_s = evidence.started_s(_SERVER_PING, round_number=2)
+    return [_server_ping(full_size, small_pings.get(str(peer)), started_s) for peer, full_size in full_size_pings.items()]
 
 
-def _server_ping(full_size: PingRun, small: PingRun | None) -> ServerPing:
+def _server_ping(full_size: PingRun, small: PingRun | None, started_s: float | None) -> ServerPing:
     """Combine the full-size pings to a server with the small ones, which are only sent if no full-size ping is answered.
 
     The error "failed" means that ping could not run, so the number of full-size replies is then unknown.
@@ -188,6 +192,7 @@ def _server_ping(full_size: PingRun, small: PingRun | None) -> ServerPing:
         sent=last_attempt["sent"],
         received=last_attempt["received"],
         rtt_avg_ms=last_attempt["rtt_avg_ms"],
+        started_s=started_s,
     )
 
 

@@ -15,7 +15,7 @@ from functools import cache
 from itertools import islice
 
 from ....module_utils._host.facts import HostFacts
-from ....module_utils._host.underlay.packet_filter import Rule
+from ....module_utils._host.underlay.packet_filter import Rule, without_counters
 from ..model import Cause, Difference
 from ..texts import t
 
@@ -25,8 +25,6 @@ _MAX_REMARKS = 3
 _MAX_SUSPECTS = 2
 _MAX_PEERS = 50
 _MIN_PEERS = 2  # with only one peer, either host could be the odd one out
-# Packet counters and rule handles, as iptables-save, iptables -L -v and nft print them.
-_COUNTERS = re.compile(r"^\[\d+:\d+\] |^ *(?:\d+[KMGT]? +){2,3}| packets \d+ bytes \d+| # handle \d+")
 _IPV4_ADDRESS = re.compile(r"(?:\d{1,3}\.){3}\d{1,3}")
 _MAC_OR_PORT_ID = re.compile(r"(?:[0-9a-f]{2}:){5}[0-9a-f]{2}|[0-9a-f]{8}-[0-9a-f-]*", re.IGNORECASE)
 
@@ -119,7 +117,7 @@ def _harmful_rules(rules: Sequence[Rule], own_addresses: Collection[str | None])
     for rule in sorted(rules, key=lambda rule: rule["target"] not in ("DROP", "REJECT")):
         if rule["target"] == "ACCEPT":
             continue
-        text = " ".join(_COUNTERS.sub("", rule["text"]).split())
+        text = without_counters(rule["text"])
         normalised = _MAC_OR_PORT_ID.sub("ID", f"{rule['chain']} {text}")
         normalised = _IPV4_ADDRESS.sub(lambda address: "OWN" if address[0] in own_addresses else address[0], normalised)
         texts[normalised] = text

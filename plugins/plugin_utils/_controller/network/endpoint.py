@@ -14,6 +14,8 @@ from .packet import METADATA_ADDRESS
 
 # Represents any external address. It is reserved for documentation, so no cloud should have a route or rule for it.
 _ANY_OUTSIDE = "192.0.2.200"
+# A rule may single out any one address, so what holds for the outside as a whole is simulated with several. Nothing is sent to them.
+OUTSIDE_SAMPLES = (_ANY_OUTSIDE, "13.57.91.17", "45.83.27.19", "77.29.63.23", "109.71.37.29", "141.43.89.31", "165.97.53.37", "213.61.79.4")
 
 # Keywords that can replace a VM as the PLACE in ADDRESS@PLACE.
 EXTERNAL = "external"  # beyond the uplinks

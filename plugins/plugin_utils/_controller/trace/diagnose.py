@@ -7,6 +7,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from itertools import product
 
+from msgspec.structs import replace
+
 from ....module_utils._host.facts import HostFacts
 from ..network.service import ANY, Service
 from ..topology.model import Topology
@@ -54,12 +56,15 @@ def diagnose_trace(
     forward_paths = [Measurements(Direction.FORWARD, *pair, service, context) for pair in product(sources, destinations)]
     return_paths = [Measurements(Direction.RETURN, *pair, service, context) for pair in product(destinations, sources)]
     returns_to_sender = source_endpoint["port"] == destination_endpoint["port"]
-    if not has_attachment(destination_endpoint) or returns_to_sender or service.is_narrower_than_port:
+    if not has_attachment(destination_endpoint) or returns_to_sender:
         return diagnose_by_topology(forward_paths[0])
+    host_pairs = tuple((path.sender.host_label, path.receiver.host_label) for path in forward_paths)
+    if service.is_narrower_than_port:
+        return replace(diagnose_by_topology(forward_paths[0]), host_pairs=host_pairs)
 
     measured_result = conclude(localize_loss(forward_paths, return_paths))
     busiest_path = max(forward_paths, key=lambda path: len(path.active_sender_flows))
-    return compare_with_topology(measured_result, busiest_path)
+    return replace(compare_with_topology(measured_result, busiest_path), host_pairs=host_pairs)
 
 
 def _host_names_by_id(topology: Topology, facts: Mapping[str, HostFacts]) -> dict[str | None, str]:

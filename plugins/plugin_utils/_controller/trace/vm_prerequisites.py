@@ -4,17 +4,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 
 from msgspec import Struct
+from msgspec.structs import replace
 
+from ..network.endpoint import OUTSIDE_SAMPLES, outside
 from ..network.ip import MalformedAddress, is_ipv4
 from ..network.packet import ICMP, TCP, UDP
 from ..network.service import ANY, PING, Service
 from ..topology.explain import security_groups
 from ..topology.model import GroupRule, NotSimulated, Topology, is_neutron_service_port
-from ..topology.traceroute import Answer, DropExplainer, Question, ask
+from ..topology.traceroute import Answer, DropExplainer, Question, Reachability, ask
 from ..topology.traceroute.next_hop import next_hop
 from .endpoints.resolve import ResolvedEndpoint, resolve_endpoint
 from .expected import Traffic, build_question
@@ -31,6 +33,7 @@ class VmPrerequisites(Struct, frozen=True):
         egress: The results for sample packets of each egress rule that allows any remote address.
         ingress: The same for ingress rules, by the VM's public address.
         explicit_services: The services that the user or a rule names individually, rather than as part of a port range.
+        partly_open: The questions in `egress` and `ingress` that fail, although most addresses outside would get through.
     """
 
     dhcp: Answer | None
@@ -39,6 +42,7 @@ class VmPrerequisites(Struct, frozen=True):
     egress: dict[Service, Answer]
     ingress: dict[str, dict[Service, Answer]]
     explicit_services: set[Service]
+    partly_open: set[Question]
 
     @property
     def published(self) -> list[tuple[str, Service]]:
@@ -64,16 +68,23 @@ def simulate_prerequisites(topology: Topology, vm: ResolvedEndpoint, service: Se
     Args:
         service: The ingress traffic to test, or ANY for samples of what the port's security groups allow.
     """
-    outside = resolve_endpoint(topology, "external")
+    external = resolve_endpoint(topology, "external")
+    partly_open: set[Question] = set()
 
     def question_to(name: str, sample: Service = PING) -> Question:
         return build_question(topology, vm, resolve_endpoint(topology, name), Traffic(sample))
 
     def from_outside(address: str, sample: Service) -> Question:
-        return build_question(topology, outside, vm, Traffic(sample, target_address=address))
+        return build_question(topology, external, vm, Traffic(sample, target_address=address))
 
     def simulate(question: Question) -> Answer:
         return ask(topology, question, explainer=explainer)
+
+    def simulate_outside(question: Question) -> Answer:
+        answer, is_partly_open = _typical_answer([simulate(_with_outside(question, address)) for address in OUTSIDE_SAMPLES])
+        if is_partly_open:
+            partly_open.add(answer.question)
+        return answer
 
     is_shared_address = bool(vm["role"])
     has_no_lease = is_shared_address or is_neutron_service_port(topology.neutron.ports.get(vm["port"]))  # such as a DHCP agent's port
@@ -83,12 +94,38 @@ def simulate_prerequisites(topology: Topology, vm: ResolvedEndpoint, service: Se
         dhcp=None if has_no_lease else simulate(question_to("dhcp")),
         gateway=_gateway(topology, question_to("external")),
         metadata=None if has_no_lease else simulate(question_to("metadata")),
-        egress={sample: simulate(question_to("external", sample)) for sample in outbound},
+        egress={sample: simulate_outside(question_to("external", sample)) for sample in outbound},
         ingress={
-            address: {sample: simulate(from_outside(address, sample)) for sample in inbound} for address in _public_addresses(topology, vm)
+            address: {sample: simulate_outside(from_outside(address, sample)) for sample in inbound}
+            for address in _public_addresses(topology, vm)
         },
         explicit_services=_explicit_services(group_rules(topology, vm, "ingress") or ()) if service == ANY else {service},
+        partly_open=partly_open,
     )
+
+
+def _with_outside(question: Question, address: str) -> Question:
+    """Return the question with another address for its end outside the cloud. The first sample is the one that it has."""
+    if address == OUTSIDE_SAMPLES[0]:
+        return question
+    if question.source.kind == "outside":
+        return replace(question, source=outside(address))
+    return replace(question, destination=outside(address))
+
+
+def _typical_answer(answers: Sequence[Answer]) -> tuple[Answer, bool]:
+    """Choose the answer that stands for the outside, among those for several of its addresses.
+
+    One address that fails is taken to be on a blocklist.
+
+    Returns:
+        (the answer, whether it is a failure although most addresses get through).
+    """
+    passing = [answer for answer in answers if answer.verdict is Reachability.REACHES]
+    failing = [answer for answer in answers if answer.verdict is not Reachability.REACHES]
+    if len(failing) <= 1:
+        return passing[0], False
+    return failing[0], len(passing) > len(failing)
 
 
 def group_rules(topology: Topology, vm: ResolvedEndpoint, direction: str) -> list[GroupRule] | None:
@@ -147,8 +184,8 @@ def _public_addresses(topology: Topology, vm: ResolvedEndpoint) -> list[str]:
 
 def _gateway(topology: Topology, question: Question) -> str | None:
     """Return the source VM's next hop to an external destination; None if it has no gateway or that cannot be simulated."""
-    outside = str(question.destination.address)
+    address = str(question.destination.address)
     with suppress(NotSimulated, MalformedAddress):
-        neighbour = next_hop(topology, question.source, outside)
-        return None if neighbour == outside else neighbour
+        neighbour = next_hop(topology, question.source, address)
+        return None if neighbour == address else neighbour
     return None

@@ -833,6 +833,34 @@
     - {hosts: [g1], command: overlay.flow_sample, rounds: [1], stdout: "0 of 50 flows\n"}
   expect: {status: info, host: g1}
 
+- check: bgp.uplink.admission
+  about: the edge router lets out only what goes to one range
+  edits:
+    - &uplink_on_the_vms_router
+      hosts: [a1]
+      command: topology.nsdb
+      nodes:
+        - {kind: Port, id: 14f2c21f-6b3a, set: {router_id: 5a7d6f1e-33c2-4d0e-90a2-17d1e0000002}}
+        - {kind: Route, id: 14f2c21f-0020, set: {dst_subnet: 0.0.0.0/0, next_hop_gateway: 203.0.113.1}}
+    - hosts: [a1]
+      command: topology.nsdb
+      nodes:
+        - {kind: Rule, add: {type: LITERAL_RULE, action: DROP, condition: {nw_dst_ip: 192.0.2.128/25, nw_dst_inv: true}, at: [5a7d6f1e-0030-4d0e-90a2-17d1e0000001]}}
+        - {kind: Chain, add: {name: edge-out, rule_ids: [5a7d6f1e-0030-4d0e-90a2-17d1e0000001], at: [5a7d6f1e-0031-4d0e-90a2-17d1e0000001]}}
+        - {kind: Router, id: 5a7d6f1e-33c2-4d0e-90a2-17d1e0000002, set: {outbound_filter_id: 5a7d6f1e-0031-4d0e-90a2-17d1e0000001}}
+    - {hosts: [c1], command: overlay.flow_sample, rounds: [1], stdout: "1 of 50 flows\nin 6 new tcp tos 0 ttl 64 fa:16:3e:11:f2:c2 10.9.0.12 40000 > ac:ca:ba:ff:00:01 198.19.7.7 80 drop completed 0 failed 2\n"}
+  expect: {status: fail, host: g1, says: chain edge-out}
+- check: bgp.uplink.admission
+  about: the server is down
+  edits:
+    - *uplink_on_the_vms_router
+    - {hosts: [c1], command: overlay.flow_sample, rounds: [1], stdout: "1 of 50 flows\nin 6 new tcp tos 0 ttl 64 fa:16:3e:11:f2:c2 10.9.0.12 40000 > ac:ca:ba:ff:00:01 198.19.7.7 80 tunnel 172.16.0.14 ac:ca:ba:00:03:00 10.9.0.12 40000 > 02:cc:cc:00:00:01 198.19.7.7 80 completed 0 failed 2\n"}
+  expect: {status: pass, host: g1}
+- check: bgp.uplink.admission
+  edits:
+    - {hosts: [c1, c2, c3, g1, g2], command: overlay.flow_sample, rounds: [1], stdout: ""}
+  expect: {status: unknown, host: fleet}
+
 - check: agent.flows.replayed
   edits:
     - {hosts: [c1, c2, c3, g1, g2], command: overlay.flow_sample, rounds: [1], stdout: ""}
@@ -841,6 +869,21 @@
   edits:
     - {hosts: [c1], command: overlay.flow_sample, rounds: [1], stdout: "0 of 50 flows\n"}
   expect: {status: info, host: fleet, says: 0 of 50}
+
+- check: overlay.datapath.plugging
+  about: its only tap, and the agent's own port
+  edits:
+    - {hosts: [c1], command: overlay.datapath, remove_lines: "'(tap|tnvxlan-vtep)"}
+  expect: {status: fail, host: c1, says: has plugged no tap}
+- check: overlay.datapath.plugging
+  about: one tap alone does not show that the agent is at fault
+  edits:
+    - {hosts: [c1], command: overlay.datapath, remove_lines: "'tap"}
+  expect: {status: pass, host: c1}
+- check: overlay.datapath.plugging
+  edits:
+    - {hosts: [c1], command: overlay.datapath, failure: timeout}
+  expect: {status: unknown, host: c1}
 
 - check: overlay.datapath.bound_ports
   edits:
@@ -5872,11 +5915,11 @@
     - {hosts: [c1], command: underlay.ip_link, rounds: [2], link_counters: {eth1: {rx_packets: 0, tx_packets: 100, tx_dropped: 12}}}
   expect: {status: fail, host: c1, name: eth1}
 - check: underlay.packets.discarded
-  about: the ordinary drops of a full queue
+  about: the ordinary drops of a full queue are a thin sample
   edits:
     - {hosts: [c1], command: underlay.queues, rounds: [1], append: "qdisc fq_codel 8001: dev eth1 root refcnt 2\n Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)\n"}
     - {hosts: [c1], command: underlay.queues, rounds: [2], append: "qdisc fq_codel 8001: dev eth1 root refcnt 2\n Sent 9 bytes 200 pkt (dropped 50, overlimits 0 requeues 0)\n"}
-  expect: {status: pass, host: c1}
+  expect: {status: warn, host: c1, says: 50 of 250}
 - check: underlay.packets.discarded
   about: as many drops in a filter that may match tunnel packets
   edits:
@@ -6156,7 +6199,7 @@
   about: nft 1.0.6 does not show what arptables overwrites
   edits:
     - {hosts: [c1], command: underlay.firewall, regex: [['(?s)### nft\n.*', "### nft\ntable arp filter {\nchain OUTPUT {\ntype filter hook output priority filter; policy accept;\narp htype 1 arp hlen 6 arp plen 4 arp saddr ip 172.16.0.11 counter packets 135 bytes 5670 xt target mangle\n}\n}\n"]]}
-  expect: {status: fail, host: c1, name: eth1, says: xt target mangle}
+  expect: {status: warn, host: c1, name: eth1, says: xt target mangle}
 - check: underlay.link.filter
   about: arptables hides a balancer's address
   edits:

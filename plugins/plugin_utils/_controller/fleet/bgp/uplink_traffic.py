@@ -20,7 +20,7 @@ from ...topology.flow_state import FlowState
 from ...topology.model import Port, group_by
 from ..agent.conversations import Conversation, EvidenceAge, addresses_of, evidence_age_s, has_conclusive_sample, has_whole_sample
 from ..agent.flows import with_sample_provenance
-from ..builders import fleet_fact
+from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry
 from ..hosts import Host
 from ..index import Fleet
@@ -72,21 +72,36 @@ _MIN_OTHER_SUCCESSES = 10  # on a path that loses half of all connections, this 
 _PARTIAL_LOSS_SIGNIFICANCE = 0.001
 
 
-@fleet_fact("uplink_traffic")
-def build_uplink_traffic(fleet: Fleet, conversations: list[Conversation]) -> Built[Iterable[UplinkTraffic] | None]:
-    """Summarise the sampled connections that leave through each active uplink, and its counters."""
+# By the UUID of an edge router, and then by uplink.
+ConversationsByUplink = dict[str, dict[Port, list[Conversation]]]
+
+
+@intermediate("conversations_by_uplink")
+def group_by_uplink(fleet: Fleet, conversations: list[Conversation]) -> ConversationsByUplink:
+    """Find the sampled conversations that leave through each active uplink of an inventory host. Empty without a sample of flows."""
     if not any(host.facts["flow_sample"] for host in fleet.agents):
-        return with_sample_provenance(fleet, [])
+        return {}
     # A packet that leaves through an uplink has that router port's MAC address as its source.
     by_exit = group_by(conversations, lambda conversation: (conversation.egress_host, conversation.sent.source_mac))
+    by_router = {}
+    for router, uplinks in fleet.topology.uplinks.items():
+        gateways = {port: host for port in uplinks if port.is_active and (host := fleet.name_by_host_id(port.host_id or ""))}
+        by_router[router] = {port: by_exit.get((host, port.mac or ""), []) for port, host in gateways.items()}
+    return by_router
+
+
+@fleet_fact("uplink_traffic")
+def build_uplink_traffic(fleet: Fleet, conversations_by_uplink: ConversationsByUplink) -> Built[Iterable[UplinkTraffic] | None]:
+    """Summarise the sampled connections that leave through each active uplink, and its counters."""
+    if not conversations_by_uplink:
+        return with_sample_provenance(fleet, [])
     return_paths = FlowState(fleet.topology).return_paths
     entries = []
-    for uplinks in fleet.topology.uplinks.values():
-        gateways = {port: host for port in uplinks if port.is_active and (host := fleet.name_by_host_id(port.host_id or ""))}
-        traffic = {port: by_exit.get((host, port.mac or ""), []) for port, host in gateways.items()}
+    for traffic in conversations_by_uplink.values():
+        gateways = [fleet.name_by_host_id(port.host_id or "") for port in traffic]
         for uplink, via_uplink in traffic.items():
             via_others = [conversation for port in traffic if port is not uplink for conversation in traffic[port]]
-            entry = _traffic_entry(fleet, uplink, via_uplink, via_others, list(gateways.values()))
+            entry = _traffic_entry(fleet, uplink, via_uplink, via_others, gateways)
             entry.shares_state = all(path.shares_state for path in return_paths.get(uplink.id, ()))
             entry.has_dropped_replies = _has_dropped_replies(via_uplink)
             entry.has_bgp = _has_bgp(fleet, uplink)

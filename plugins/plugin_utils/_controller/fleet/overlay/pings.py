@@ -301,8 +301,9 @@ def _lost_packets(ping: Ping | PingRun | None) -> bool:
 
 def _filtered_pings(host: Host, peer: Host | None, pair: TunnelPair) -> Stopped:
     """Return whether firewalls drop "all", "some" or "none" of the pings, as requests on the peer or as replies on the host."""
-    requests = stopped_pings(peer, pair.from_address, pair.to_address)
-    replies = stopped_pings(host, pair.to_address, pair.from_address, state="ESTABLISHED")
+    sent_at_s = probes["started_s"] if (probes := host.facts["probes"]) else None
+    requests = stopped_pings(peer, pair.from_address, pair.to_address, sent_at_s)
+    replies = stopped_pings(host, pair.to_address, pair.from_address, sent_at_s, state="ESTABLISHED")
     if "all" in (requests, replies):
         return "all"
     if "some" in (requests, replies):

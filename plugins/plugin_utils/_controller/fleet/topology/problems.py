@@ -39,7 +39,8 @@ class TopologyProblem(Struct, kw_only=True):
     name: Annotated[str, "The kind of object and its name."] = ""
     key: Annotated[str, "UUID of the object; empty in the placeholder entry for a kind without problems."] = ""
     problem: Annotated[str | None, "What is wrong; empty if nothing of this kind is, null if that is unknown."] = None
-    function: Annotated[str, "The function that its VMs lose, such as outside; empty if they lose none."] = ""
+    functions: Annotated[list[str], "The functions that its VMs lose, such as outside."] = []
+    function: Annotated[str, "The first of them; empty if they lose none."] = ""
     fix: Annotated[str, "What to do about it."] = ""
     vm_ports: Annotated[list[str], "UUIDs of the ports of the running VMs that it affects."] = []
     vms: Annotated[str, "The first of them, as a phrase."] = ""
@@ -223,12 +224,14 @@ def _problem_entry(topology: Topology, problem: audit.Problem) -> TopologyProble
     A filter that is too open blocks nothing, so its entry names no cloud function as lost.
     """
     vms = list(dict.fromkeys(problem.vms))
+    functions: list[str] = [] if problem.kind is audit.Kind.TOO_OPEN else sorted(problem.functions)
     return TopologyProblem(
         kind=problem.kind.value,
         name=str(names.with_stable_name(topology, problem.subject)),
         key=problem.subject.id,
         problem=problem.text,
-        function="" if problem.kind is audit.Kind.TOO_OPEN else problem.function,
+        functions=functions,
+        function=next(iter(functions), ""),
         fix=f"{problem.fix} To trace an example, run `{problem.example}`.".lstrip() if problem.example else problem.fix,
         vm_ports=vms,
         vms=names.listing((names.port(topology, vm).name for vm in vms), _MAX_NAMED_VMS),

@@ -42,6 +42,8 @@ class DiscardCounter(HostEntry, kw_only=True):
         "Whose packets they are: vms; maybe_vms, or another program's, a busy VM's, or dropped on purpose; strays, which nobody wants.",
     ] = None
     is_ordinary: Annotated[bool, "A healthy host discards a few such packets whenever it is busy, as a full queue does."] = False
+    burst: Annotated[int, "If so, how many it may discard at once (count); otherwise 0."] = 0
+    may_be_policy: Annotated[bool, "A tc filter dropped some packets and passed others, as one against forged addresses does."] = False
     link: Annotated[str | None, "The interface, if the counter belongs to one."] = None
     vm: Annotated[str | None, "The name of the VM or port on that interface, for a queue on a tap."] = None
     vm_ports: Annotated[list[str], "The UUID of that port, if there is one."] = field(default_factory=list)
@@ -91,6 +93,7 @@ _SOCKET_COUNTER_PREFIXES = ("IpOutDiscards", "TcpExt", "UdpRcvbuf", "UdpSndbuf",
 _PLACES: dict[str, Place] = {"UdpInCsumErrors": "checksum", "IpFragFails": "too_large"}
 _LOSING_TAP_DROP_RATIO = 0.05
 _MIN_LOSING_TAPS = 3
+_ORDINARY_BURST = 90  # one connection in its slow start can overrun a queue by this many packets
 _METRICS_WINDOW_S = 60
 _FRESH_METRICS_S = 300
 
@@ -118,7 +121,9 @@ def _judged_by_filters(counter: DiscardCounter, hop: Hop | None) -> DiscardCount
         return counter
     if hop.filters_our_packets is False:
         return replace(counter, victims="strays")
-    return replace(counter, is_ordinary=hop.filters_our_packets is None or bool(hop.in_datapath))
+    may_be_policy = hop.filters_our_packets is None or bool(hop.in_datapath)
+    drops_all = counter.passed == 0 and (counter.dropped or 0) > 1
+    return replace(counter, is_ordinary=False, burst=0, may_be_policy=may_be_policy and not drops_all)
 
 
 def _with_vms(fleet: Fleet, counters: Collection[DiscardCounter]) -> Iterator[DiscardCounter]:
@@ -183,6 +188,7 @@ def _counter_entry(host: Host, delta: _CounterIncrease) -> DiscardCounter:
         place=delta.place,
         victims=delta.victims,
         is_ordinary=delta.is_ordinary,
+        burst=_ORDINARY_BURST if delta.is_ordinary else 0,
         link=delta.link,
         sampled_twice=True,
         dropped=delta.dropped,
@@ -297,14 +303,20 @@ def _vm_interface_discards(host: Host, link_uses: LinkUses, transitional_taps: C
 
 
 def _agent_discards(host: Host) -> Iterator[_CounterIncrease]:
-    """Yield the agent's own drops per minute, from queue overflows and rate limits, if its metrics are recent enough."""
+    """Yield the agent's own drops per minute, beside the packets that it finished, if its metrics are recent enough."""
     metrics = host.agent["pipeline"]
-    if metrics is None or metrics["age_s"] is None or metrics["age_s"] > _FRESH_METRICS_S:
+    # If the agent has stalled, its full queues are only a symptom.
+    if metrics is None or metrics["age_s"] is None or metrics["age_s"] > _FRESH_METRICS_S or has_stopped(host):
         return
-    rates = {"packetQueue.overflow": metrics["queue_overflows_per_s"], "htbDrops": metrics["htb_drops_per_s"]}
-    for name, rate in rates.items():
-        dropped = round((rate or 0) * _METRICS_WINDOW_S)
-        # If the agent has stalled, its full queues are only a symptom.
-        if dropped > 0 and not has_stopped(host):
-            victims: Victims = "maybe_vms" if name == "htbDrops" else "vms"  # a port's rate limit drops on purpose
-            yield _CounterIncrease(name, "agent", victims, dropped, passed=None, is_ordinary=True, seconds=_METRICS_WINDOW_S)
+    # A port's rate limit drops on purpose, and the agent also gives up a packet whose receiver does not answer ARP.
+    rates: list[tuple[str, Victims, float | None]] = [
+        ("packetQueue.overflow", "vms", metrics["queue_overflows_per_s"]),
+        ("htbDrops", "maybe_vms", metrics["htb_drops_per_s"]),
+    ]
+    passed = None
+    if (throughput := metrics["throughput"]) and throughput["seconds"]:
+        passed = round(throughput["processed"] / throughput["seconds"] * _METRICS_WINDOW_S)
+        rates.append(("packetsDropped", "maybe_vms", (throughput["abandoned"] or 0) / throughput["seconds"]))
+    for name, victims, rate in rates:
+        if dropped := round((rate or 0) * _METRICS_WINDOW_S):
+            yield _CounterIncrease(name, "agent", victims, dropped, passed, seconds=_METRICS_WINDOW_S)

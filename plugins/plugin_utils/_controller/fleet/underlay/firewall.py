@@ -42,7 +42,8 @@ class FirewallPort(HostEntry, kw_only=True):
     vm_ports: Annotated[list[str], "If it would cut off only some VMs, the UUIDs of their ports."] = field(default_factory=list)
     is_reply: Annotated[bool, "The verdict is on the server's answers; the requests pass."] = False
     length: Annotated[int | None, "If packets of other lengths pass, a length that does not, in bytes."] = None
-    rule: Annotated[str | None, "The rule or policy that decides."] = None
+    rule: Annotated[str | None, "The rule or policy that decides, without its counters."] = None
+    listed_rule: Annotated[str | None, "The same as the firewall's listing has it."] = None
     packets: Annotated[int | None, "The packet counter of that rule or policy."] = None
     is_aimed: Annotated[bool, "The verdict is undecidable, but the rule's counter is taken to include this service's packets."] = False
     new_packets: Annotated[
@@ -152,8 +153,9 @@ class _HostFirewall:
         number of packets that it stopped between the two samples.
         """
         verdict = test.verdict
+        port = replace(port, rule=verdict.quoted_rule, listed_rule=verdict.rule, packets=verdict.packets)
         if _is_proved_by_log(self._host, port.service, verdict):
-            return replace(port, verdict=cast(Outcome, verdict.blocking_action), rule=verdict.rule, packets=verdict.packets)
+            return replace(port, verdict=cast(Outcome, verdict.blocking_action))
         measured = UNMEASURED
         if verdict.outcome != "accept":
             measured = self._traffic.observed_outcome(port.host, port.key, test.clients, stopped_by=verdict.blocking_action)
@@ -175,8 +177,6 @@ class _HostFirewall:
             verdict=verdict.outcome,
             is_reply=test.packet.is_reply,
             length=test.packet.length if test.depends_on_length else None,
-            rule=verdict.rule,
-            packets=verdict.packets,
             measured=measured,
         )
 

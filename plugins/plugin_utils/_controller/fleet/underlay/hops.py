@@ -31,7 +31,7 @@ from .packet_filter import FilterResult, link_verdict
 from .packet_matches import FirstPacket
 from .required_traffic import RequiredTraffic
 from .routing import RouteTable
-from .traffic_control import Demand, Obstacle, dropped_packets, filter_obstacles, queue_obstacles, tap_queue_obstacles
+from .traffic_control import DROPS_SOME, Demand, Obstacle, dropped_packets, filter_obstacles, queue_obstacles, tap_queue_obstacles
 from .ways import Role, Way
 
 
@@ -53,6 +53,8 @@ class Hop(HostEntry, kw_only=True):
     is_blocked_by_filter: Annotated[bool | None, "A tc filter, or an nftables rule of the interface itself, is known to drop them."] = None
     filter: Annotated[Obstacle | None, "That filter or rule."] = None
     uncounted_filter: Annotated[str, "A rule that drops some of the cloud's packets, if there are any such; empty if there is none."] = ""
+    unread_filter: Annotated[str, "A rule that rewrites ARP with an effect that its listing does not show; empty if there is none."] = ""
+    filter_tool: Annotated[str, "The program that lists the filter or rule in question: tc or nft."] = "nft"
     has_tc: Annotated[bool | None, "The host has tc, and was asked for its filters."] = None
     filters_our_packets: Annotated[bool | None, "A filter drops the cloud's packets or may do so; null if no filter is known."] = None
     suspects: Annotated[list[str], "Settings that may drop them, such as an XDP program."] = field(default_factory=list)
@@ -137,6 +139,8 @@ class _HostPath:
             is_blocked_by_filter=certain(bool(tc_filter), not self._why_unknown("filters")),
             filter=tc_filter,
             uncounted_filter=_first_uncounted(filters),
+            unread_filter=_first_unread(filters),
+            filter_tool=_tool_to_prove(filters),
             has_tc=self._host.collection_state("filters") != "not_applicable",
             filters_our_packets=certain(bool(filters), self._host.lists_all("filters") and way.name in self._filters),
             suspects=list(dict.fromkeys(t("obstacle.on_link", name=obstacle.name, link=place["name"]) for obstacle, place in suspects)),
@@ -285,19 +289,32 @@ def _rule_obstacle(verdict: FilterResult, packet: FirstPacket, demand: Demand) -
     is_certain = verdict.outcome != "undecidable"
     has_real_address = bool(packet.source or packet.destination)  # a rule against forged addresses may match the other examples
     hits_ours = is_certain or (demand.sees_only_ours(packet) and has_real_address)
-    if hits_ours and verdict.blocking_action == "redirect":
+    is_rewrite = verdict.blocking_action == "redirect"
+    counted = ""
+    if hits_ours and is_rewrite:
         effect = t("obstacle.misdirects")
     elif is_certain:
         effect = dropped_packets(packet)
     elif hits_ours and verdict.packets:
-        effect = t("obstacle.has_counted", n=verdict.packets)
+        effect, counted = DROPS_SOME, "it " + t("obstacle.has_counted", n=verdict.packets)
     else:
-        return Obstacle(t("obstacle.rule", rule=verdict.rule), is_uncounted=hits_ours)
-    return Obstacle(t("obstacle.some_rule"), f"{effect}: {verdict.rule}")
+        is_unread = is_rewrite and packet.protocol == "arp" and has_real_address
+        return Obstacle(t("obstacle.rule", rule=verdict.quoted_rule), is_uncounted=hits_ours, is_unread=is_unread, tool="nft")
+    return Obstacle(t("obstacle.some_rule"), f"{effect}: {verdict.quoted_rule}", counted=counted, tool="nft")
 
 
 def _first_uncounted(obstacles: Iterable[Obstacle]) -> str:
     return next((obstacle.name for obstacle in obstacles if obstacle.is_uncounted), "")
+
+
+def _first_unread(obstacles: Iterable[Obstacle]) -> str:
+    return next((obstacle.name for obstacle in obstacles if obstacle.is_unread), "")
+
+
+def _tool_to_prove(filters: Sequence[Obstacle]) -> str:
+    """Return the program that lists the filter which a finding names. Only an nftables rule can be a warning."""
+    blocker = _first_blocker(filters)
+    return blocker.tool if blocker else "nft"
 
 
 def _first_blocker(obstacles: Iterable[Obstacle]) -> Obstacle | None:

@@ -17,7 +17,7 @@ from msgspec import Struct, field
 from msgspec.structs import replace
 
 from .....module_utils._host.underlay.firewall import Firewall, Nftables
-from .....module_utils._host.underlay.packet_filter import Chain, Match, Rule
+from .....module_utils._host.underlay.packet_filter import Chain, Match, Rule, policy_text, without_counters
 from ...network import ip
 from ...topology.model import group_by
 from ..entry import Facts
@@ -61,6 +61,11 @@ class FilterResult(Struct, frozen=True):
     chain: str = ""
     visited: frozenset[str] = frozenset()
 
+    @property
+    def quoted_rule(self) -> str:
+        """The rule as messages quote it, which is the same in every run."""
+        return without_counters(self.rule)
+
 
 class _ChainResult(Struct, frozen=True):
     """A chain's verdict on a packet."""
@@ -80,7 +85,9 @@ class _Branches(Struct):
     returned: set[FirstPacket] = field(default_factory=set)  # to the calling chain, or to the policy
 
 
-def verdict_of(firewall: Firewall, packet: FirstPacket, networks: Sequence[tuple[str, str]] = ()) -> FilterResult:
+def verdict_of(
+    firewall: Firewall, packet: FirstPacket, networks: Sequence[tuple[str, str]] = (), has_counted_packet: bool = True
+) -> FilterResult:
     """Run a packet through a host's iptables and nftables chains, and return the verdict.
 
     A packet must pass every base chain on its path. If a match cannot be evaluated, both branches are followed; the outcome is
@@ -88,6 +95,7 @@ def verdict_of(firewall: Firewall, packet: FirstPacket, networks: Sequence[tuple
 
     Args:
         networks: The host's ("address/length", interface) pairs, used to find the egress interface of a packet forwarded by DNAT.
+        has_counted_packet: The counters were read after such packets had been sent, so that a rule which counted none stops none.
     """
     chains = list(_chains(firewall))
     if not any(chain["hook"] in _FIREWALL_HOOKS for chain in chains):
@@ -104,7 +112,11 @@ def verdict_of(firewall: Firewall, packet: FirstPacket, networks: Sequence[tuple
         if not surviving:
             return _blocked_verdict(blocking_decisions, traversal.visited)
         accepted = FilterResult("accept", accepts[0].rule, accepts[0].packets)
-    return _undecidable_verdict(blocking_decisions, traversal.visited) or accepted
+    suspects = [decision for decision in blocking_decisions if not has_counted_packet or _may_have_matched(firewall, decision)]
+    if not suspects:
+        return accepted
+    first = suspects[0]
+    return FilterResult("undecidable", first.rule, first.packets, first.outcome, first.chain, traversal.visited)
 
 
 def _blocked_verdict(blocking_decisions: list[_ChainResult], visited: frozenset[str]) -> FilterResult:
@@ -121,17 +133,9 @@ def _blocked_verdict(blocking_decisions: list[_ChainResult], visited: frozenset[
     return FilterResult(last.outcome, last.rule, last.packets, blocking_action=last.outcome, chain=last.chain, visited=visited)
 
 
-def _undecidable_verdict(blocking_decisions: list[_ChainResult], visited: frozenset[str]) -> FilterResult | None:
-    """Return an "undecidable" verdict that cites the first rule that may block the packet, or None if there is no such rule.
-
-    A rule whose packet counter is 0 has never matched anything, and is ignored.
-    """
-    for decision in blocking_decisions:
-        if decision.packets != 0:
-            return FilterResult(
-                "undecidable", decision.rule, decision.packets, blocking_action=decision.outcome, chain=decision.chain, visited=visited
-            )
-    return None
+def _may_have_matched(firewall: Firewall, decision: _ChainResult) -> bool:
+    """Return False if the deciding rule or policy has counted no packet, in the first listing and in any second one."""
+    return decision.packets != 0 or any(drops["rule"] == decision.rule for drops in firewall.get("new_drops") or ())
 
 
 def host_rule(firewall: Facts, packet: Facts) -> tuple[str, bool]:
@@ -174,7 +178,7 @@ def link_verdict(firewall: Firewall, hook: str, packet: FirstPacket) -> FilterRe
 def _blocking_rule(verdict: FilterResult) -> tuple[str, bool]:
     if not verdict.blocking_action:
         return "", False
-    return verdict.rule, verdict.outcome != "undecidable"
+    return verdict.quoted_rule, verdict.outcome != "undecidable"
 
 
 def is_unfiltered(firewall: Firewall, outgoing: bool) -> bool:
@@ -186,12 +190,13 @@ def is_unfiltered(firewall: Firewall, outgoing: bool) -> bool:
     return not any(rule["chain"] in policies for rule in _rules(firewall))
 
 
-def stopped_pings(host: Host | None, source: str, address: str, state: str = "NEW") -> Stopped:
+def stopped_pings(host: Host | None, source: str, address: str, sent_at_s: float | None, state: str = "NEW") -> Stopped:
     """Return whether a host's firewall blocks "all", "some" or "none" of the pings from `source` to its `address`.
 
     The result is "none" if the host or its firewall is unknown.
 
     Args:
+        sent_at_s: When the pings began, in seconds since 1970 by the sender's clock; None if that is unknown.
         state: "NEW" to test echo requests, or "ESTABLISHED" to test the replies to the host's own pings.
     """
     if host is None:
@@ -201,7 +206,9 @@ def stopped_pings(host: Host | None, source: str, address: str, state: str = "NE
         return "none"
     link = next((assigned["link"] for assigned in host.addresses if assigned["address"] == address), "")
     ping = FirstPacket("icmp", source=source, destination=address, link=link or "", state=state, is_reply=state != "NEW")
-    outcome = verdict_of(firewall, ping).outcome
+    # Nobody may have pinged the host since its boot, so only a later listing shows what a rule does to our pings.
+    has_counted = sent_at_s is not None and (firewall["counted_at_s"] or 0) > sent_at_s
+    outcome = verdict_of(firewall, ping, has_counted_packet=has_counted).outcome
     if outcome in ("drop", "reject"):
         return "all"
     # Only a rate limit explains a partial loss: an address list treats all packets from one host the same way.
@@ -239,10 +246,6 @@ def is_aimed_at(firewall: Firewall, rule_text: str, packet: FirstPacket, is_tunn
 def chain_names(firewall: Firewall) -> set[str]:
     """Return the names of all chains of iptables and nftables."""
     return {chain["name"] for chain in _chains(firewall)}
-
-
-def _policy_text(chain: Chain) -> str:
-    return f"policy of {chain['name']}: {chain['policy'] or 'ACCEPT'}"
 
 
 def peer_networks(firewall: Firewall, outgoing: bool = False) -> Iterator[str]:
@@ -358,7 +361,6 @@ class _Traversal:
         """
         policy = chain["policy"] or "ACCEPT"
         policy_outcome = _BLOCKING_TARGETS.get(policy, "accept")
-        policy_text = _policy_text(chain)
         decisions = []
         for packet in packets:
             if not _applies_to(chain, packet):
@@ -367,7 +369,7 @@ class _Traversal:
             branches = self._run_chain(chain["name"], packet, _MAX_JUMPS)
             decisions += branches.decisions
             for undecided in branches.returned:
-                decisions.append(_ChainResult(policy_outcome, policy_text, chain["packets"], undecided, chain["name"]))
+                decisions.append(_ChainResult(policy_outcome, policy_text(chain), chain["packets"], undecided, chain["name"]))
         return decisions
 
     def _run_chain(self, name: str, packet: FirstPacket, jumps_left: int) -> _Branches:
@@ -510,11 +512,11 @@ def _is_harmful_rewrite(rule: Rule, packet: FirstPacket) -> bool:
 def _fates_after_arp_rewrite(new_address: str | None, packet: FirstPacket) -> list[Outcome]:
     """Return what may happen after a rule overwrites an address in ARP.
 
-    Writing one that the packet already has does no harm. An address that nft does not show is assumed to differ.
+    Writing one that the packet already has does no harm. Newer versions of nft do not show the address that arptables writes.
     """
-    if not packet.source:
+    if not packet.source or new_address is None:
         return ["accept", "redirect"]
-    is_unchanged = new_address is not None and new_address in (packet.source, packet.destination, packet.own_mac)
+    is_unchanged = new_address in (packet.source, packet.destination, packet.own_mac)
     return ["accept" if is_unchanged else "redirect"]
 
 

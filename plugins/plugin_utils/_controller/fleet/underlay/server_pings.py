@@ -160,7 +160,7 @@ def _server_path(fleet: Fleet, host: Host, ping: ServerPing) -> ServerPath:
         path.lost = max(0, sent - ping["received"])
         path.loss_ratio = path.lost / sent if sent else None
     if path.lost:
-        path.filtered = stopped_pings(fleet.by_name.get(path.peer), egress(host, address).source, address)
+        path.filtered = stopped_pings(fleet.by_name.get(path.peer), egress(host, address).source, address, ping["started_s"])
     if path.lost is None or ping["full_size_received"] is None:
         path.reason = f"{host.name}: ping could not run"
     return path

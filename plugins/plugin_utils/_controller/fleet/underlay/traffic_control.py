@@ -9,9 +9,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Annotated
+from typing import Annotated, Literal
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from .....module_utils._host.underlay.links import Link
 from .....module_utils._host.underlay.tc_filter import Filter
@@ -28,6 +29,9 @@ class Obstacle(Struct, frozen=True):
     effect: Annotated[str, "Which packets it is known to drop, in words; empty for a suspect."] = ""
     removal: Annotated[str | None, "The command that removes it; null if none is known."] = None
     is_uncounted: Annotated[bool, "It is a suspect only because it has no counter to show whether such packets occur."] = False
+    is_unread: Annotated[bool, "It is a suspect that rewrites ARP, and its listing does not show whether that does harm."] = False
+    counted: Annotated[str, "What its counters show, as a clause; empty if its settings alone show the effect."] = ""
+    tool: Annotated[Literal["tc", "nft"], "The program that lists it."] = "tc"
 
 
 class Demand(Struct, frozen=True):
@@ -57,6 +61,8 @@ _KINDS_WITH_ONE_CLASS = ("tbf", "netem")
 _RATE_LIMITERS = ("tbf", "htb", "hfsc", "cbq", "cake")
 _DEFAULT_CLASS = re.compile(r"\bdefault (?:0x)?([0-9a-f]{1,4})\b")
 _REDIRECT_TARGET = re.compile(r"Redirect to device ([^ )]+)")
+DROPS_SOME = "drops some of the cloud's packets"
+
 _RECENT_S = 3600
 _TELLING_DROP_COUNT = 10
 
@@ -76,11 +82,17 @@ def queue_obstacles(queues: Sequence[Queue], filters: Sequence[Filter] | None, d
     is_unclassified = filters is not None and _escapes_filters(filters, demand)
     is_limited = any(queue["kind"] in _RATE_LIMITERS for queue in added)
     for queue in added:
-        effect = ""
+        obstacle = _queue_obstacle(queue)
         if _gets_our_packets(queue, root, is_unclassified, demand):
-            effect = _effect_of_settings(queue, is_unclassified, demand) or _effect_in_counters(queue, is_limited)
-        if effect or queue["kind"] not in (*DEFAULT_KINDS, "class"):
-            yield _queue_obstacle(queue, effect)
+            obstacle = _with_effect(obstacle, _effect_of_settings(queue, is_unclassified, demand), _loss_in_counters(queue, is_limited))
+        if obstacle.effect or queue["kind"] not in (*DEFAULT_KINDS, "class"):
+            yield obstacle
+
+
+def _with_effect(obstacle: Obstacle, effect_of_settings: str, loss_in_counters: str) -> Obstacle:
+    if effect_of_settings or not loss_in_counters:
+        return replace(obstacle, effect=effect_of_settings)
+    return replace(obstacle, effect="passes few packets or none", counted=f"it {loss_in_counters}")
 
 
 def tap_queue_obstacles(link: Link) -> Iterator[Obstacle]:
@@ -119,7 +131,7 @@ def _effect_of_settings(queue: Queue, is_unclassified: bool, demand: Demand) -> 
     return harm_of_options(queue["kind"], queue["options"], demand.packet_bytes, demand.has_bandwidth_limit)
 
 
-def _effect_in_counters(queue: Queue, is_limited: bool) -> str:
+def _loss_in_counters(queue: Queue, is_limited: bool) -> str:
     """Describe a qdisc that has dropped all or most of its packets, or return "". Below a rate limit, dropping most is ordinary."""
     sent, dropped = queue["total_sent"], queue["total_dropped"] or 0
     if sent == 0 and (dropped or queue["kind"] == "plug"):
@@ -130,11 +142,11 @@ def _effect_in_counters(queue: Queue, is_limited: bool) -> str:
     return t("obstacle.dropped_most", dropped=str(dropped), n=dropped + sent)
 
 
-def _queue_obstacle(queue: Queue, effect: str) -> Obstacle:
+def _queue_obstacle(queue: Queue) -> Obstacle:
     is_class = queue["kind"] == "class"
     name = t("obstacle.class", id=queue["parent"]) if is_class else t("obstacle.queue", kind=queue["kind"])
     place = "root" if is_class or queue["parent"] == "root" else f"parent {queue['parent']}"
-    return Obstacle(name, effect, f"tc qdisc del dev {queue['link']} {place}")
+    return Obstacle(name, removal=f"tc qdisc del dev {queue['link']} {place}")
 
 
 # --- filters
@@ -164,7 +176,7 @@ def _obstacles_on_hook(filters: Sequence[Filter], links: Mapping[str, Link], pac
             counts_only_ours = demand.sees_only_ours(packet) or (is_sure_to_arrive and names_service(tc_filter["matches"], packet))
             is_known_to_apply = is_met or (counts_only_ours and _was_used_recently(tc_filter))
             harm = _effect_of_filter(tc_filter, links, packet if is_met else None, demand) or _effect_of_rewrites(tc_filter, packet)
-            yield _filter_obstacle(tc_filter, harm if is_known_to_apply else "")
+            yield _filter_obstacle(tc_filter, harm if is_known_to_apply else "", is_met)
         if effect == "continue":
             continue
         if matches:
@@ -183,7 +195,7 @@ def _effect_of_filter(tc_filter: Filter, links: Mapping[str, Link], packet: Firs
         packet: An example of them, or None if only the filter's counter shows that there are any.
     """
     if tc_filter["effect"] == "drop":
-        return dropped_packets(packet) if packet else t("obstacle.has_dropped", n=tc_filter["packets"], age=str(tc_filter["idle_s"]))
+        return dropped_packets(packet) if packet else DROPS_SOME
     if tc_filter["effect"] == "divert":
         return "" if _returns_packets(tc_filter, links) else t("obstacle.diverts", action=" ".join(tc_filter["action"].split()))
     if packet and packet.protocol == "arp":
@@ -205,11 +217,14 @@ def _returns_packets(tc_filter: Filter, links: Mapping[str, Link]) -> bool:
     return target is not None and target["kind"] == "ifb" and target["admin_up"]
 
 
-def _filter_obstacle(tc_filter: Filter, effect: str) -> Obstacle:
+def _filter_obstacle(tc_filter: Filter, effect: str, is_met: bool) -> Obstacle:
     hook, preference = tc_filter["hook"], str(tc_filter["preference"])
     name = t("obstacle.filter", classifier=tc_filter["classifier"], hook=hook, preference=preference)
     place = "" if hook == "root" else f" {hook}"
-    return Obstacle(name, effect, f"tc filter del dev {tc_filter['link']}{place} pref {preference}")
+    obstacle = Obstacle(name, effect, f"tc filter del dev {tc_filter['link']}{place} pref {preference}")
+    if is_met or not effect or tc_filter["effect"] != "drop":
+        return obstacle
+    return replace(obstacle, counted="it " + t("obstacle.has_dropped", n=tc_filter["packets"], age=str(tc_filter["idle_s"])))
 
 
 def dropped_packets(packet: FirstPacket) -> str:

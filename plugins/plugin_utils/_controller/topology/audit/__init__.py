@@ -76,9 +76,9 @@ def problems(topology: Topology) -> list[Problem]:
     ]
     found: list[Problem] = []
     for inspect, subjects in inspections:
-        function = _FUNCTIONS.get(inspect, "connections")
+        functions = frozenset([_FUNCTIONS.get(inspect, "connections")])
         for subject in subjects:
             with suppress(NotSimulated, MalformedAddress):
                 for problem in inspect(cloud, subject):
-                    found.append(replace(problem, function=function))  # noqa: PERF401  # keep the problems found before an exception
+                    found.append(replace(problem, functions=functions))  # noqa: PERF401  # keep the problems found before an exception
     return found

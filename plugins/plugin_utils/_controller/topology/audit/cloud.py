@@ -35,6 +35,9 @@ class Kind(Enum):
     NOT_COMPUTED = "not_computed"  # an entire intent, or every intent, could not be verified
 
 
+DEFAULT_FUNCTIONS: frozenset[Function] = frozenset(["connections"])
+
+
 class Problem(Struct, frozen=True):
     """A problem with one object of the topology.
 
@@ -46,7 +49,7 @@ class Problem(Struct, frozen=True):
         prefixes: The networks whose traffic is misdirected, in either direction. Empty if the simulation names the object directly.
         nodes: The UUIDs of the objects whose last change may have caused the problem.
         suspect: The UUID of the rule, group or port, if the problem only counts as a fault when it changes what a VM's filter passes.
-        function: The cloud function that the VMs lose, if they lose anything.
+        functions: The cloud functions that the VMs lose, if they lose anything.
         far_side: For a broken link, the UUID of the device at the other end, where packets hit the problem too.
         example: A command that traces one affected connection, or "".
         sender: The port UUID of the VM whose connection showed the problem, or "".
@@ -61,7 +64,7 @@ class Problem(Struct, frozen=True):
     prefixes: Sequence[str | None] = ()
     nodes: Sequence[str | None] = ()
     suspect: str | None = None
-    function: Function = "connections"
+    functions: frozenset[Function] = DEFAULT_FUNCTIONS
     far_side: str = ""
     example: str = ""
     sender: str = ""

@@ -214,7 +214,7 @@ def _unannounced_networks(cloud: Cloud, vms: RunningVms, explainer: DropExplaine
             vms_by_network[None] = cloud.vms_behind(edge)
         kind = Kind.DEAD_END if announcements.is_routed_upstream(edge) else Kind.BROKEN
         for network, affected in vms_by_network.items():
-            yield replace(Problem.of(explainer.explain_unannounced(edge, network), affected), kind=kind, function="outside")
+            yield replace(Problem.of(explainer.explain_unannounced(edge, network), affected), kind=kind, functions=frozenset(["outside"]))
 
 
 def _edge_of(topology: Topology, port_id: str) -> str:

@@ -225,7 +225,7 @@ class Paths:
                 self._violation_by_rule[rule.id, kind] = self._violation(intent, losses[0], assumptions, kind)
             violation = self._violation_by_rule[rule.id, kind]
             vms = self._victims(intent, question.destination, violation.problem.subject.id)
-            yield Violation(replace(violation.problem, vms=vms), violation.suspects)
+            yield Violation(replace(violation.problem, vms=vms, functions=_functions_of(intent)), violation.suspects)
 
     def _explain_lost(self, intent: Intent, lost: Connections) -> Iterator[Violation]:
         """Yield violations for connections that are lost other than by a filter, such as through wrong routes or NAT.
@@ -319,7 +319,6 @@ class Paths:
         text = f"{problem.text}, so {loss.symptom}"
         for port_id in self._ports_with_stand_ins(loss.question):
             text = without_stand_in(self._topology, port_id, text)
-        function: Function = "outside" if intent.involves_outside else "connections"
         # The audit reports only one end of a disabled link, so its problem with the peer port also explains this violation.
         port = self._topology.ports.get(problem.subject.id)
         example = "" if self._ports_with_stand_ins(loss.question) else trace_command(loss.question, assumptions.snat_port)
@@ -328,7 +327,7 @@ class Paths:
         if drop.packet.ether_type == ARP:  # the audit compares a port's anti-spoofing rules with its DHCP entry
             suspects.append(drop.port)
         sender = intent.source.port_id if intent.source else ""
-        return Violation(replace(problem, kind=kind, text=text, function=function, example=example, sender=sender), suspects)
+        return Violation(replace(problem, kind=kind, text=text, functions=_functions_of(intent), example=example, sender=sender), suspects)
 
     def _victims(self, intent: Intent, destination: Endpoint, culprit: str) -> list[str]:
         """Return the port UUIDs of the VMs that a lost connection counts against. A fault of the sender's own port spares the receiver."""
@@ -352,6 +351,10 @@ class Paths:
 def _outside_endpoint(address: str) -> Endpoint:
     """Return the endpoint for an external address, using the generic outside endpoint if the address is the default sample address."""
     return outside() if address == outside().address else outside(address)
+
+
+def _functions_of(intent: Intent) -> frozenset[Function]:
+    return frozenset(["outside" if intent.involves_outside else "connections"])
 
 
 def _kind_of(intent: Intent, loss: BlockedRoundTrip) -> Kind:

@@ -10,8 +10,10 @@ from collections.abc import Iterable, Sequence, Set
 from msgspec import Struct
 from msgspec.structs import replace
 
+from ...model import Function
 from ...network.ip import MalformedAddress
 from ..audit import Kind, Problem
+from ..audit.cloud import DEFAULT_FUNCTIONS
 from ..explain.names import NamedObject
 from ..model import NotSimulated, group_by
 from ..traceroute import Question, trace_command
@@ -64,7 +66,7 @@ def merge_with_differences(violations: Iterable[Violation], differences: Sequenc
     """Merge intent violations with the audit's differences from Neutron, into one problem for each object and fix.
 
     A violation is dropped if an equally or more severe difference in a related object explains it, and that difference inherits its
-    example. An unexplained violation is kept, and replaces related differences that have the same fix.
+    example and its lost function. An unexplained violation is kept, and replaces related differences that have the same fix.
 
     Args:
         verified_ports: The UUIDs of the ports whose filters were compared with their security groups. A difference that was only suspected
@@ -75,7 +77,7 @@ def merge_with_differences(violations: Iterable[Violation], differences: Sequenc
         indexes_by_object[difference.subject.id].append(index)
         if difference.suspect:
             indexes_by_object[difference.suspect].append(index)
-    examples: dict[int, str] = {}  # by index of a difference, the example of the first violation that it explains
+    explained: dict[int, list[Problem]] = defaultdict(list)  # by index of a difference
     superseded: set[int] = set()  # indexes of the differences that an unexplained violation with the same fix replaces
     unexplained = []
     for violation in violations:
@@ -83,12 +85,12 @@ def merge_with_differences(violations: Iterable[Violation], differences: Sequenc
         related = [index for uuid in object_ids for index in indexes_by_object.get(uuid, ())]
         explaining = [index for index in related if _explains(differences[index], violation.problem)]
         for index in explaining:
-            examples.setdefault(index, violation.problem.example)
+            explained[index].append(violation.problem)
         if not explaining:
             unexplained.append(violation.problem)
             superseded.update(index for index in related if differences[index].fix == violation.problem.fix)
     kept = (
-        _grade_difference(difference, examples.get(index), verified_ports)
+        _grade_difference(difference, explained[index], verified_ports)
         for index, difference in enumerate(differences)
         if index not in superseded
     )
@@ -123,16 +125,23 @@ def _explains(difference: Problem, violation: Problem) -> bool:
     return is_same_direction and affects_vms and _severity(difference) >= _severity(violation)
 
 
-def _grade_difference(difference: Problem, example: str | None, verified_ports: Set[str]) -> Problem:
+def _grade_difference(difference: Problem, violations: Sequence[Problem], verified_ports: Set[str]) -> Problem:
     """Update a difference from Neutron with the result of intent verification.
 
-    If it explains a violation, it gets that violation's trace command, `example`. If it explains none (`example` is None) and was only
-    suspected of affecting port filters that have all been verified, it is downgraded to harmless DRIFT.
+    If it explains `violations`, it gets the first one's trace command, and their functions replace the audit's default. If it explains none
+    and was only suspected of affecting port filters that have all been verified, it is downgraded to harmless DRIFT.
     """
-    if example is not None:
-        return replace(difference, example=example)
+    if violations:
+        functions = (difference.functions - DEFAULT_FUNCTIONS) | _functions_of_worst(violations)
+        return replace(difference, example=violations[0].example, functions=functions)
     is_harmless = difference.suspect and difference.vms and set(difference.vms) <= verified_ports
     return replace(difference, kind=Kind.DRIFT) if is_harmless else difference
+
+
+def _functions_of_worst(problems: Sequence[Problem]) -> frozenset[Function]:
+    """Return the functions that the most severe of these problems cost. The others may be deliberate."""
+    worst = max(map(_severity, problems))
+    return frozenset(function for problem in problems if _severity(problem) == worst for function in problem.functions)
 
 
 def _merge_duplicates(problems: Iterable[Problem]) -> list[Problem]:
@@ -147,5 +156,5 @@ def _merge_duplicates(problems: Iterable[Problem]) -> list[Problem]:
     merged = []
     for duplicates in by_repair.values():
         vms = list(dict.fromkeys(vm for problem in duplicates for vm in problem.vms))
-        merged.append(replace(duplicates[0], vms=vms))
+        merged.append(replace(duplicates[0], vms=vms, functions=_functions_of_worst(duplicates)))
     return merged

@@ -13,6 +13,7 @@ from ...record.diagnosis import FindingEntry, NumberedCause, SubjectEntry
 from ..endpoints.resolve import ResolvedEndpoint
 from ..localize.loss_reason import LossReason
 from ..phrases import phrase
+from .broken_tunnels import with_broken_tunnel
 from .result import TraceResult
 
 NEUTRON_SYNC_CHECK = "topology.sync"
@@ -25,7 +26,7 @@ def match_causes(
 
     A cause must be of the right kind, and concern the result's hosts, taps and direction. A finding about a datapath flow between the two
     endpoints overrides everything else, and blames that host's agent. If packets get through but a cause concerns both hosts, the result
-    becomes "broken", because some packets are probably lost.
+    becomes "broken", because some packets are probably lost. If no cause matches, one that breaks the tunnel on the path is named.
 
     Returns:
         (the adjusted result, the matching causes).
@@ -46,7 +47,9 @@ def match_causes(
         answer = phrase("trace_answer.impaired", x=result.hosts[0], y=result.hosts[1])
         return replace(result, outcome="broken", reason=LossReason.TUNNEL_IMPAIRED, answer=answer), about_all_hosts
     matching = [cause for cause in causes if hosts & _hosts_of_relevant_findings(cause, result, taps) or _locates_tap(cause, result)]
-    if matching and result.reason is None:  # no loss was seen, but the tunnel could not be checked
+    if not matching:
+        return with_broken_tunnel(result, causes)
+    if result.reason is None:  # no loss was seen, but the tunnel could not be checked
         result = replace(result, answer=phrase("trace_answer.likely_tunnel", x=result.hosts[0], y=result.hosts[1]))
     return result, matching
 

@@ -31,6 +31,7 @@ class TraceResult(Struct, frozen=True):
     checks: tuple[str, ...] = ()  # ID prefixes of the checks whose failures can explain the result
     expected: Expectation | None = None
     port_without_tap: str = ""  # the UUID of the port at fault, if it is unbound or its host lacks the tap
+    host_pairs: tuple[tuple[str, str], ...] = ()  # the hosts of sender and receiver, on each path that the packets may take
 
     def with_sentence(self, sentence: Text) -> TraceResult:
         """Return a copy with a sentence appended to its answer."""

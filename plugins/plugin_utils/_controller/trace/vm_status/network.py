@@ -135,8 +135,8 @@ class Network(Struct, frozen=True):
     def _outside_stage(self, name: str, answers: Mapping[Service, Answer], address: str = "") -> Stage:
         """Return the "egress" or "ingress" stage for the worst simulation result among the services.
 
-        A filter that lets at least one service through is assumed to be deliberate. If the security groups deny every service, the fix
-        suggests a rule to add.
+        A filter that lets at least one service, or most addresses, through is assumed to be deliberate. If the security groups deny every
+        service, the fix suggests a rule to add.
 
         Args:
             name: "egress" or "ingress".
@@ -144,7 +144,8 @@ class Network(Struct, frozen=True):
             address: For ingress, the public address that was simulated.
         """
         passing_services = [str(service) for service, answer in answers.items() if answer.verdict is Reachability.REACHES]
-        stages = [self._failure_stage(name, answer, is_partial=bool(passing_services)) for answer in answers.values()]
+        is_partial = bool(passing_services) or any(answer.question in self.prerequisites.partly_open for answer in answers.values())
+        stages = [self._failure_stage(name, answer, is_partial) for answer in answers.values()]
         failures = [stage for stage in stages if stage is not None]
         if not failures:
             return Stage(name, Status.WORKS, t(f"stage_text.{name}", address=address, services=", ".join(passing_services)))

@@ -1,0 +1,35 @@
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: seen_working on compute1 gw1
+  dhcp: not_tested
+  metadata: not_offered
+  outside: not_tested
+  tunnels: seen_working on compute1 gw1
+locate:
+  deciding:
+  - address
+  - tunnels
+  ports:
+    7c3c4f8a:
+      address: unconfirmed
+      agent: works
+      binding: works
+      dhcp: works
+      egress: works
+      gateway: works
+      groups: works
+      guest: skipped
+      ingress: works
+      metadata: skipped
+      tap: works
+      tunnels: works
+not_checked:
+  fleet:
+    topology: sync
+notes: agent.flows.replayed overlay.flow.drops
+outcome: incomplete
+vms:
+  fine: 4
+warnings:
+- api.auth@controller

@@ -1,0 +1,26 @@
+causes:
+- breaks: connections
+  certainty: inferred
+  findings:
+  - underlay.packets.discarded@compute1#packetQueue.overflow
+  lost_by_ports:
+    connections: 7c3c4f8a 9809f1ef
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: broken on compute1
+  dhcp: not_tested
+  metadata: not_offered
+  outside: seen_working on gw1
+  tunnels: seen_working on compute1 gw1
+not_checked:
+  fleet:
+    topology: sync
+notes: agent.flows.replayed
+outcome: faults
+vms:
+  affected: 2
+  fine: 2
+warnings:
+- api.auth@controller
+- underlay.ping.peer@compute1>gw1#198.18.0.21

@@ -1,0 +1,36 @@
+causes:
+- breaks: outside tunnels
+  certainty: inferred
+  findings:
+  - underlay.neigh.peers@compute1>gw1#198.18.0.21
+  lost_by_ports:
+    outside tunnels: 7c3c4f8a 9809f1ef
+    tunnels: 1f2cb945 34b26d47
+  symptoms:
+    underlay.ping.peer: compute1 gw1
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: broken on compute1
+  tunnels: broken on compute1 gw1
+not_checked:
+  fleet:
+    topology: sync
+notes: agent.flows.replayed overlay.tunnel.tested
+outcome: faults
+trace:
+  decided_by: d6c1d0b0-c03b-461c-be89-b5e0886cc419
+  hops:
+  - there compute1 seen
+  - there compute1 seen
+  hosts: compute1
+  kind: blocked
+  outcome: broken
+  simulated: blocked
+vms:
+  affected: 4
+warnings:
+- api.auth@controller
