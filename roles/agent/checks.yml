@@ -384,9 +384,11 @@ checks:
     groups: [compute, gateway]
     subjects: facts.agent
     subject: {kind: host}
-    # An error from before the agent's last start is over, unless it keeps restarting.
+    # An error from before the agent's last start is over, unless it keeps restarting. One that it has outlived for minutes is a cause
+    # only beside a failure.
     fails_when: >-
-      any(one.signature == 'out_of_memory' and one.age_s < (min(uptime_s, 3600) if running else 3600) for one in log.signatures)
+      any(one.signature == 'out_of_memory' and one.age_s < (min(uptime_s, 300) if running else 3600) for one in log.signatures)
+    warns_when: running and any(one.signature == 'out_of_memory' and one.age_s < min(uptime_s, 3600) for one in log.signatures)
     log: agent
     # Java may be killed before it logs the error. A heap dump may also have been taken by hand.
     info_when: >-
@@ -413,7 +415,7 @@ checks:
       circumstantial: [*error_is_logged]
     explains:
       - checks: [agent.process.uptime, agent.process.midolman, nsdb.zookeeper.session, nsdb.events.expired,
-                 overlay.datapath.lost]
+                 overlay.datapath.lost, agent.packets.processed, agent.flows.topology]
         join: same
         from_warning: true
         because: An agent that runs out of memory stalls and then exits.

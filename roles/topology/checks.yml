@@ -229,6 +229,7 @@ checks:
     not_in_trace: true
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
+    keeps: [function]
     rests_on: [key, kind, nodes, vm_ports]
     none_reason: MidoNet's copy of Neutron's objects was not read, or there is none
     where: kind in ['not_made', 'too_open', 'drift']
@@ -281,7 +282,7 @@ checks:
       Running VMs reach their neighbours, floating IPs and external hosts as their security groups allow, each public address is announced
       and reached from each uplink, gateways share their flow state, and the tables of a network agree.
     not_in_trace: true
-    keeps: [key, sender]
+    keeps: [key, sender, function]
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
     rests_on: [key, kind, nodes, vm_ports]

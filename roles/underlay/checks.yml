@@ -526,7 +526,7 @@ checks:
     keeps: [used_for, vm_ports]
     message:
       - when: not known(filter) and unread_filter != ''
-        text: "{unread_filter} on {name} may give ARP packets a wrong address; its listing does not show whether it does"
+        text: "a firewall rule on {name} may give ARP packets a wrong address; the listing of {unread_filter} does not show whether it does"
       - when: not known(filter)
         text: "{uncounted_filter} on {name} drops some kinds of packets of VMs, and has no counter to show whether it does harm"
       - when: known(vm)

@@ -112,6 +112,14 @@ icmp-limit-has-dropped-none-of-the-lost-pings:
     - {hosts: [gw1], command: underlay.firewall, rounds: [2], replace: [['[17:4260]', '[0:0]']]}
   truth: {outcome: faults, first_cause: underlay.ping.quality@*}
 
+blocking-rule-is-quoted-without-its-counters:
+  about: gw1 drops the tunnels' port, and the counters of that rule differ in every run
+  base: healthy-icmp-limited
+  edits:
+    - {hosts: [gw1], command: underlay.firewall, regex: [['^.* --limit-burst 4 -j ACCEPT$', "[59:7626] -A INPUT -p udp --dport 6677 -j DROP\n\\g<0>"]]}
+    - {hosts: [compute1, gw1], command: overlay.datapath, rounds: [2], failure: timeout}
+  truth: {outcome: faults, says: [-A INPUT -p udp --dport 6677 -j DROP], screen_never_says: ['59:7626']}
+
 no-tap-is-plugged:
   about: the agent of compute1 has its own ports, but none of its two taps in the datapath
   base: healthy-storage-vlan-and-bond

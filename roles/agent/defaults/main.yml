@@ -3,6 +3,7 @@
 
 # Number of agent restarts by the watchdog within one hour. Each restart pauses VM traffic on the host for a few seconds.
 # The check fails early once over half of the limit is reached and the last restart was recent (within 12 minutes by default).
+# Restarts on request count only towards the warning.
 agent_restarts_warn: 2
 agent_restarts_fail: 5
 

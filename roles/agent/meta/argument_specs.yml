@@ -21,13 +21,13 @@ argument_specs:
         default: 2
         description: Number of agent restarts by the watchdog within one hour. Each restart pauses VM traffic on the host
           for a few seconds. The check fails early once over half of the limit is reached and the last restart was recent
-          (within 12 minutes by default). Must be a number.
+          (within 12 minutes by default). Restarts on request count only towards the warning. Must be a number.
       agent_restarts_fail:
         type: raw
         default: 5
         description: Number of agent restarts by the watchdog within one hour. Each restart pauses VM traffic on the host
           for a few seconds. The check fails early once over half of the limit is reached and the last restart was recent
-          (within 12 minutes by default). Must be a number.
+          (within 12 minutes by default). Restarts on request count only towards the warning. Must be a number.
       agent_log_recent_s:
         type: raw
         default: 300

@@ -12,7 +12,7 @@ underlay_loss_least: 10
 underlay_link_drop_warn_ratio: 0.001
 underlay_link_drop_fail_ratio: 0.05
 
-# Fewer drops than this are ordinary in a full queue, in the agent's queue, and below the ratio at which a counter fails.
+# Fewer drops than this are ordinary in a tc filter that passes other packets, and below the ratio at which a counter fails.
 underlay_link_drop_least: 100
 
 # Fraction of packets (0 to 1) that the kernel, a queue or a tap may discard without a warning. It fails at underlay_link_drop_fail_ratio.

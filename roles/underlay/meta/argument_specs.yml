@@ -38,7 +38,7 @@ argument_specs:
       underlay_link_drop_least:
         type: raw
         default: 100
-        description: Fewer drops than this are ordinary in a full queue, in the agent's queue, and below the ratio at which
+        description: Fewer drops than this are ordinary in a tc filter that passes other packets, and below the ratio at which
           a counter fails. Must be a number.
       underlay_discard_warn_ratio:
         type: raw

@@ -1,18 +1,18 @@
 causes:
-- breaks: connections
+- breaks: outside
   certainty: direct evidence
   findings:
   - topology.translation@
   lost_by_ports:
-    connections: c60e63a6
+    outside: c60e63a6
 exit_code: 2
 functions:
   balancers: not_tested
   changes: left_out
-  connections: broken
+  connections: left_out
   dhcp: left_out
   metadata: not_offered
-  outside: left_out
+  outside: broken
   tunnels: left_out
 not_checked:
   fleet:

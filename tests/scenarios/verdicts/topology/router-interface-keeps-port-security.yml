@@ -1,15 +1,15 @@
 causes:
-- breaks: outside
+- breaks: connections outside
   certainty: possible
   findings:
   - topology.promises@
   lost_by_ports:
-    outside: 190fa8dc c60e63a6
+    connections outside: 190fa8dc c60e63a6
 exit_code: 2
 functions:
   balancers: not_tested
   changes: left_out
-  connections: left_out
+  connections: broken
   dhcp: left_out
   metadata: not_offered
   outside: broken

@@ -841,7 +841,9 @@
       command: topology.nsdb
       nodes:
         - {kind: Port, id: 14f2c21f-6b3a, set: {router_id: 5a7d6f1e-33c2-4d0e-90a2-17d1e0000002}}
-        - {kind: Route, id: 14f2c21f-0020, set: {dst_subnet: 0.0.0.0/0, next_hop_gateway: 203.0.113.1}}
+        - {kind: Router, id: 5a7d6f1e-33c2-4d0e-90a2-17d1e0000001, set: {port_ids: [15f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000]}}
+        - {kind: Router, id: 5a7d6f1e-33c2-4d0e-90a2-17d1e0000002, set: {port_ids: [5a7d6f1e-33c2-4d0e-90a2-17d1e0000003, 14f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000]}}
+        - {kind: Route, id: 14f2c21f-0020, set: {dst_subnet: 0.0.0.0/0, next_hop: PORT, next_hop_gateway: 203.0.113.1}}
     - hosts: [a1]
       command: topology.nsdb
       nodes:
@@ -4074,6 +4076,11 @@
   edits:
     - {hosts: [c1], command: agent.log, replace: [["+0900\n", "+0900\n2026.11.22 12:12:25.123 ERROR [main] Midolman - Unhandled exception\njava.lang.OutOfMemoryError: Java heap space\n"]]}
   expect: {status: fail, host: c1, says: Java heap space}
+- check: agent.jvm.memory
+  about: the agent has outlived it for half an hour
+  edits:
+    - {hosts: [c1], command: agent.log, replace: [["+0900\n", "+0900\n2026.11.22 11:44:25.123 ERROR [main] Midolman - Unhandled exception\njava.lang.OutOfMemoryError: Java heap space\n"]]}
+  expect: {status: warn, host: c1, says: ran out of memory}
 - check: agent.jvm.memory
   edits:
     - {hosts: [c1], command: agent.log, failure: timeout}

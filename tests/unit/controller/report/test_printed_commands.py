@@ -138,6 +138,11 @@ def test_discards_are_shown_where_they_are_counted(place, counter, source):
     assert source in proof_for("underlay.packets.discarded", counter, place=place)
 
 
+@pytest.mark.parametrize(("tool", "command"), [("tc", "tc -s filter show dev eth1"), ("nft", "nft -a list ruleset")])
+def test_a_filter_is_shown_by_the_program_that_lists_it(tool, command):
+    assert command in proof_for("underlay.link.filter", "eth1", filter_tool=tool)
+
+
 def test_the_proof_of_a_wrong_flow_finds_an_arp_flow_in_the_dump_of_a_real_legacy_agent():
     dump = RECORDED / "agent-2015.06/dpctl/dump.pings.txt"
     command = proof_for("agent.flows.topology", "tap1", "legacy", destination="10.0.0.12")

@@ -132,7 +132,8 @@ def _grade_difference(difference: Problem, violations: Sequence[Problem], verifi
     and was only suspected of affecting port filters that have all been verified, it is downgraded to harmless DRIFT.
     """
     if violations:
-        functions = (difference.functions - DEFAULT_FUNCTIONS) | _functions_of_worst(violations)
+        # The audit knows that a floating IP serves the outside, although other VMs lose their way to it too.
+        functions = _functions_of_worst(violations) if difference.functions == DEFAULT_FUNCTIONS else difference.functions
         return replace(difference, example=violations[0].example, functions=functions)
     is_harmless = difference.suspect and difference.vms and set(difference.vms) <= verified_ports
     return replace(difference, kind=Kind.DRIFT) if is_harmless else difference

@@ -34,13 +34,13 @@ not_checked:
     api: same_cloud
   fleet:
     agent: connections.replies flows.replayed
-    bgp: redundancy uplink.delivery
+    bgp: redundancy uplink.admission uplink.delivery
     overlay: flow_state.delivery
     topology: sync
   gw1:
     bgp: config listen log.errors namespace neigh ns.link peer.address prefixes process
       routes.advertised routes.default session session.stable
-    overlay: datapath.base_ports datapath.bound_ports datapath.exists
+    overlay: datapath.base_ports datapath.bound_ports datapath.exists datapath.plugging
     underlay: conflict.datapath conflict.ovs_vswitchd firewall.ports link.lro_off
       link.queue time.sources
     vm: tap.datapath

@@ -12,12 +12,12 @@ causes:
     underlay.neigh.peers: gw1
     underlay.ping.peer: compute1 gw1
     underlay.route.peers: compute1
-- breaks: connections
+- breaks: connections outside
   certainty: direct evidence
   findings:
   - topology.translation@
   lost_by_ports:
-    connections: 1f2cb945 7c3c4f8a
+    connections outside: 1f2cb945 7c3c4f8a
 exit_code: 2
 functions:
   changes: not_tested

@@ -1,29 +1,29 @@
 causes:
-- breaks: connections
+- breaks: outside
   certainty: direct evidence
   findings:
   - topology.translation@
   lost_by_ports:
-    connections: 2532f82f 624b860e 7e4c6bb0 b7c34030
-- breaks: connections
+    outside: 2532f82f 624b860e 7e4c6bb0 b7c34030
+- breaks: connections outside
   certainty: direct evidence
   findings:
   - topology.translation@
   lost_by_ports:
-    connections: 7e4c6bb0 b7c34030
-- breaks: connections
+    connections outside: 7e4c6bb0 b7c34030
+- breaks: connections outside
   certainty: direct evidence
   findings:
   - topology.translation@
   lost_by_ports:
-    connections: 2532f82f 624b860e
+    connections outside: 2532f82f 624b860e
 exit_code: 2
 functions:
   changes: not_tested
   connections: broken
   dhcp: not_tested
   metadata: not_offered
-  outside: not_tested
+  outside: broken
   tunnels: not_tested
 not_checked:
   controller:

@@ -24,12 +24,12 @@ causes:
   - topology.translation@
   lost_by_ports:
     connections: 1f2cb945 7c3c4f8a
-- breaks: connections
+- breaks: connections outside
   certainty: direct evidence
   findings:
   - topology.translation@
   lost_by_ports:
-    connections: 7c3c4f8a
+    connections outside: 7c3c4f8a
 - breaks: outside tunnels
   certainty: inferred
   findings:
