@@ -200,7 +200,7 @@ def test_an_untracked_ping_is_stopped_only_by_a_rule_for_its_icmp_type(icmp_type
     untracked = "*raw\n:PREROUTING ACCEPT [0:0]\n-A PREROUTING -j NOTRACK"
     firewall = iptables(f"-A INPUT -p icmp -m icmp --icmp-type {icmp_type} -j DROP\nCOMMIT\n{untracked}")
     host = SimpleNamespace(facts={"firewall": firewall}, addresses=[])
-    assert stopped_pings(host, "172.16.0.12", "172.16.0.11", state) == stopped
+    assert stopped_pings(host, "172.16.0.12", "172.16.0.11", None, state) == stopped
 
 
 @pytest.mark.parametrize(

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from ...diagnosis.entries import symptoms_of
 from ...model import AFFECTED_PORTS
 from ...record.diagnosis import FindingEntry, NumberedCause
-from ..localize.loss_reason import SENDER_SILENT, TUNNEL_CHECKS, LossReason
+from ..localize.loss_reason import MTU_CHECKS, SENDER_SILENT, TUNNEL_CHECKS, LossReason
 from .result import TraceResult
 
 
@@ -21,11 +21,14 @@ def with_broken_tunnel(result: TraceResult, causes: Sequence[NumberedCause]) -> 
     Returns:
         (the result, the causes that explain it). Beside another fault, the tunnel is only mentioned, and the list is empty.
     """
+    has_seen_the_loss = result.checks == TUNNEL_CHECKS
+    if has_seen_the_loss:  # the causes of these checks were already found not to fit it, as by their direction
+        causes = [cause for cause in causes if not cause["findings"][0]["check"].startswith(TUNNEL_CHECKS + MTU_CHECKS)]
     by_pair = [[cause for cause in causes if _breaks_tunnel(cause, set(pair))] for pair in result.host_pairs]
     if not by_pair or not all(by_pair):
         return result, []
     sender, receiver = hosts = result.host_pairs[0]
-    if result.checks == TUNNEL_CHECKS:  # the trace has seen that loss itself
+    if has_seen_the_loss:
         return result, by_pair[0]
     tunnel = f"The tunnel between {sender} and {receiver}, which this traffic needs,"
     # A sender backs off when nothing gets through.
