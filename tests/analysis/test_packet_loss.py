@@ -30,7 +30,7 @@ WITHOUT_SCALE = {
         bgp.watch.session nsdb.watch.session underlay.watch.link underlay.watch.process zookeeper.watch.answers zookeeper.watch.serving
     """,
     "they fail only if everything is lost": """
-        bgp.uplink.replies connectivity.gateway.replies
+        bgp.uplink.admission bgp.uplink.replies connectivity.gateway.replies
     """,
 }
 

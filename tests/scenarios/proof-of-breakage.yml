@@ -112,6 +112,18 @@ icmp-limit-has-dropped-none-of-the-lost-pings:
     - {hosts: [gw1], command: underlay.firewall, rounds: [2], replace: [['[17:4260]', '[0:0]']]}
   truth: {outcome: faults, first_cause: underlay.ping.quality@*}
 
+udp-limit-has-counted-none-of-the-lost-packets:
+  about: test packets to compute2 are lost, and its limit on UDP has counted nothing in either listing
+  base: connectivity-udp-rate-limit
+  playbook: analyse
+  vars: {midonet_rules: record}
+  edits:
+    - {hosts: [compute2], command: underlay.firewall, readings: [0], replace: [['[795:159222]', '[0:0]']]}
+  truth:
+    outcome: faults
+    causes: [connectivity.tunnel.delivery@compute1, connectivity.tunnel.delivery@gw1]
+    screen_says: [between compute2 and 2 other hosts, Check first whether the firewall rules that only compute2 has]
+
 blocking-rule-is-quoted-without-its-counters:
   about: gw1 drops the tunnels' port, and the counters of that rule differ in every run
   base: healthy-icmp-limited

@@ -33,7 +33,7 @@ from tests.support.runs.nova_stand_in import openstack
         ),
         ("connectivity-delayed", ["took 1350 ms", "took 1328 ms"]),  # compute1 delays its tunnel packets
         # The firewall of compute2 accepts one UDP packet a second.
-        ("connectivity-udp-rate-limit", ["fix Check first whether the firewall rules that only compute2 has"]),
+        ("connectivity-udp-rate-limit", ["compute2: the firewall stops some packets of udp/6677"]),
         ("connectivity-no-route-back", ["broken external connectivity"]),  # the upstream router has no route to the cloud
         ("2015.06-tomcat-stopped", ["which VMs it affects, if any, is not known"]),  # Tomcat runs the API
         ("cloud-edge-disabled-in-neutron", ["last changed 40 s ago"]),

@@ -78,8 +78,8 @@ connectivity-udp-rate-limit:
   vars: {midonet_rules: record}
   truth:
     outcome: faults
-    causes: [connectivity.tunnel.delivery@compute1, connectivity.tunnel.delivery@gw1]
-    screen_says: [between compute2 and 2 other hosts, --hashlimit-above, 1 cause]
+    causes: [underlay.firewall.ports@compute2]
+    screen_says: [--hashlimit-above, 1 cause]
 
 connectivity-delayed:
   about: compute1 delays its tunnel packets by 1.5 s

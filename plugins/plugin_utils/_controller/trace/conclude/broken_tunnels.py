@@ -21,7 +21,7 @@ def with_broken_tunnel(result: TraceResult, causes: Sequence[NumberedCause]) -> 
     Returns:
         (the result, the causes that explain it). Beside another fault, the tunnel is only mentioned, and the list is empty.
     """
-    has_seen_the_loss = result.checks == TUNNEL_CHECKS
+    has_seen_the_loss = result.reason is not None and set(TUNNEL_CHECKS) <= set(result.reason.checks)
     if has_seen_the_loss:  # the causes of these checks were already found not to fit it, as by their direction
         causes = [cause for cause in causes if not cause["findings"][0]["check"].startswith(TUNNEL_CHECKS + MTU_CHECKS)]
     by_pair = [[cause for cause in causes if _breaks_tunnel(cause, set(pair))] for pair in result.host_pairs]
