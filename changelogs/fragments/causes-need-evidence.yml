@@ -9,7 +9,8 @@ bugfixes:
   - Restarts of an agent on request are a warning, and no longer a restart loop that breaks its host's functions.
   - An OutOfMemoryError that a running agent logged over five minutes ago is a warning, and a cause only beside a failure that it explains.
   - An arptables rule whose address nft does not show is a warning, and a cause only if its host loses packets.
-  - A firewall's limit on pings is no longer a lossy tunnel in the first run after a reboot.
+  - A firewall's limit on pings is no longer a lossy tunnel in the first run after a reboot. A limit on the tunnels' packets is named in
+    that run too.
   - A difference from Neutron breaks the functions whose connections it stops. A lost default route breaks external connectivity.
   - Small losses in the agent's queue, in a queueing discipline, in a tap's filter, in the reverse path filter and in reassembly are reported
     or sampled again if they are a large share of the traffic. A burst in the agent's queue is over once its counter has stopped growing.

@@ -1208,7 +1208,8 @@ checks:
     none_reason: no host has a tunnel peer to probe
     skip_when: filtered == 'all'
     skip_reason: a firewall drops pings between the two hosts, which is not a fault
-    fails_when: ping.loss_ratio >= 1 and not may_have_bad_path and not is_overruled
+    # Other hosts' pings may have used up the peer's limit.
+    fails_when: ping.loss_ratio >= 1 and not may_have_bad_path and not is_overruled and not (filtered == 'some' and other_path_answered)
     warns_when: ping.loss_ratio >= limit('underlay_ping_loss_warn_ratio') and not may_have_bad_path
     unknown_when: may_have_bad_path
     unknown_reason: ping gave no result

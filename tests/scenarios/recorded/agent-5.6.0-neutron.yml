@@ -59,7 +59,7 @@ neutron-gre-dropped-trace:
   vars: {midonet_from: shop1, midonet_to: store1, midonet_service: tcp/5432}
   truth:
     outcome: faults
-    screen_says: [The firewall of hv2 stops, 'iptables -I INPUT -s 198.51.100.31,198.51.100.32 -p gre -j ACCEPT']
+    screen_says: ['hv2: the firewall drops gre', 'iptables -I INPUT -s 198.51.100.31,198.51.100.32 -p gre -j ACCEPT']
     screen_never_says: [second fault]
 
 neutron-group-lacks-ssh:
@@ -107,7 +107,7 @@ neutron-quorum-lost:
     screen_never_says: [Fix the error in the log, overloaded]
 
 neutron-upcalls-by-cpu:
-  about: the datapath of hv1 was switched to per-CPU upcalls; its agent had also restarted three times
+  about: the datapath of hv1 was switched to per-CPU upcalls; its agent had also restarted three times, once on request
   base: neutron-upcalls-by-cpu
   playbook: analyse
-  truth: {outcome: faults, causes: [agent.process.uptime@hv1, overlay.datapath.upcalls@hv1]}
+  truth: {outcome: faults, causes: [overlay.datapath.upcalls@hv1]}

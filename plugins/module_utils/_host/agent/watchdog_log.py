@@ -111,10 +111,10 @@ def read_history(evidence: Evidence, is_running: bool) -> History:
         return blank(History)
     exit_codes = [event["status"] for event in log["events"] if event["event"] == "died"]
     last_output = "" if is_running else "; ".join(map(first_line, log["last_output"]))
-    restarts = _restarts_last_hour(evidence, log)
+    unrequested, requested = _restarts_last_hour(evidence, log)
     history = History(
-        restarts_last_hour=None if restarts is None else restarts.count(False),
-        requested_stops_last_hour=None if restarts is None else restarts.count(True),
+        restarts_last_hour=unrequested,
+        requested_stops_last_hour=requested,
         restarts_stopped=is_running and is_overdue(_recent_death_ages_s(log)),
         last_exit_code=exit_codes[-1] if exit_codes else None,
         jvm_error=first_line(log["jvm_error"]) or None,
@@ -129,19 +129,20 @@ def read_history(evidence: Evidence, is_running: bool) -> History:
     return history
 
 
-def _restarts_last_hour(evidence: Evidence, log: WatchdogLog) -> list[bool] | None:
-    """Return whether each restart of the last hour was requested, or None if times or the end of the watchdog's log are missing.
+def _restarts_last_hour(evidence: Evidence, log: WatchdogLog) -> tuple[int | None, int | None]:
+    """Count the last hour's restarts as (unrequested, requested). Both are None if times or the end of the watchdog's log are missing.
 
     A hang and the exit that follows it count as one restart.
     """
     events = log["events"]
     if log["now_s"] is None or any(event["time_s"] is None for event in events):
         evidence.note_gap(f"{WATCHDOG_LOG}: restart times could not be read")
-        return None
+        return None, None
     if log_summary.lacks_end(evidence, WATCHDOG_LOG):
-        return None
+        return None, None
     restarts = [event for event, next_event in zip_longest(events, events[1:]) if not _is_same_restart(event, next_event)]
-    return [restart["is_requested"] for restart in restarts if log_summary.is_in_last_hour(restart["time_s"], log["now_s"])]
+    are_requested = [restart["is_requested"] for restart in restarts if log_summary.is_in_last_hour(restart["time_s"], log["now_s"])]
+    return are_requested.count(False), are_requested.count(True)
 
 
 def _recent_death_ages_s(log: WatchdogLog) -> list[float]:

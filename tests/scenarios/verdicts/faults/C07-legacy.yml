@@ -13,6 +13,7 @@ causes:
     overlay.datapath.base_ports: compute03
     overlay.datapath.bound_ports: compute03
     overlay.datapath.exists: compute03
+    overlay.datapath.plugging: compute03
     overlay.host.alive: compute03
     underlay.kernel.ovs_loaded: compute03
     vm.tap.datapath: compute03

@@ -13,6 +13,7 @@ causes:
     overlay.datapath.base_ports: compute06
     overlay.datapath.bound_ports: compute06
     overlay.datapath.exists: compute06
+    overlay.datapath.plugging: compute06
     overlay.host.alive: compute06
     underlay.kernel.ovs_loaded: compute06
     vm.tap.datapath: compute06

@@ -12,6 +12,7 @@ causes:
     overlay.datapath.base_ports: node3
     overlay.datapath.bound_ports: node3
     overlay.datapath.exists: node3
+    overlay.datapath.plugging: node3
     overlay.host.alive: node3
     underlay.kernel.ovs_loaded: node3
     vm.tap.datapath: node3

@@ -8,6 +8,7 @@ causes:
   symptoms:
     overlay.datapath.base_ports: node3
     overlay.datapath.bound_ports: node3
+    overlay.datapath.plugging: node3
     vm.tap.datapath: node3
 exit_code: 2
 functions:

@@ -23,6 +23,7 @@ vms:
   fine: 4
 warnings:
 - api.auth@controller
+- underlay.packets.discarded@compute1#htbDrops
 - underlay.time.synced@compute1
 - underlay.time.synced@controller
 - underlay.time.synced@gw1

@@ -48,7 +48,7 @@ not_checked:
   fleet:
     agent: bindings.agree bindings.flaps bindings.port_active bindings.unique trace.left_on
     bgp: redundancy uplink.forwarding uplink.proxy_arp uplink.replies
-    overlay: datapath.bound_ports tunnel.tested vtep.connected vtep.flooding_proxy
+    overlay: datapath.bound_ports datapath.plugging tunnel.tested vtep.connected vtep.flooding_proxy
       vtep.synced vtep.zone zone.exists
     topology: containers coverage dead_ends disabled load_balancers nodes peering.remote_macs
       peering.route pools port.admin port.bound port.vm_admin promises router.bgp

@@ -14,7 +14,8 @@ not_checked:
   compute1:
     agent: flows.topology packets.processed
     overlay: datapath.base_ports datapath.bound_ports datapath.exists datapath.flows
-      datapath.lost flow.drops flow.output_port tunnel.dropped tunnel.errors tunnel.traffic
+      datapath.lost datapath.plugging flow.drops flow.output_port tunnel.dropped tunnel.errors
+      tunnel.traffic
     underlay: conflict.datapath conflict.ovs_vswitchd
     vm: tap.datapath
   gw1:

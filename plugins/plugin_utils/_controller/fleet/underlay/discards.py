@@ -308,15 +308,13 @@ def _agent_discards(host: Host) -> Iterator[_CounterIncrease]:
     # If the agent has stalled, its full queues are only a symptom.
     if metrics is None or metrics["age_s"] is None or metrics["age_s"] > _FRESH_METRICS_S or has_stopped(host):
         return
-    # A port's rate limit drops on purpose, and the agent also gives up a packet whose receiver does not answer ARP.
+    # A port's rate limit drops on purpose. The packets that the agent gives up are left out, because they include denied pings.
     rates: list[tuple[str, Victims, float | None]] = [
         ("packetQueue.overflow", "vms", metrics["queue_overflows_per_s"]),
         ("htbDrops", "maybe_vms", metrics["htb_drops_per_s"]),
     ]
-    passed = None
-    if (throughput := metrics["throughput"]) and throughput["seconds"]:
-        passed = round(throughput["processed"] / throughput["seconds"] * _METRICS_WINDOW_S)
-        rates.append(("packetsDropped", "maybe_vms", (throughput["abandoned"] or 0) / throughput["seconds"]))
+    throughput = metrics["throughput"]
+    passed = round(throughput["processed"] / throughput["seconds"] * _METRICS_WINDOW_S) if throughput and throughput["seconds"] else None
     for name, victims, rate in rates:
         if dropped := round((rate or 0) * _METRICS_WINDOW_S):
             yield _CounterIncrease(name, "agent", victims, dropped, passed, seconds=_METRICS_WINDOW_S)

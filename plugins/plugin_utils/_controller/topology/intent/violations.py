@@ -128,12 +128,15 @@ def _explains(difference: Problem, violation: Problem) -> bool:
 def _grade_difference(difference: Problem, violations: Sequence[Problem], verified_ports: Set[str]) -> Problem:
     """Update a difference from Neutron with the result of intent verification.
 
-    If it explains `violations`, it gets the first one's trace command, and their functions replace the audit's default. If it explains none
-    and was only suspected of affecting port filters that have all been verified, it is downgraded to harmless DRIFT.
+    If it explains `violations`, it gets the first one's trace command, and the functions of equally severe ones replace the audit's
+    default. If it explains none and was only suspected of affecting port filters that have all been verified, it is downgraded to
+    harmless DRIFT.
     """
     if violations:
         # The audit knows that a floating IP serves the outside, although other VMs lose their way to it too.
-        functions = _functions_of_worst(violations) if difference.functions == DEFAULT_FUNCTIONS else difference.functions
+        is_known = difference.functions != DEFAULT_FUNCTIONS
+        is_as_severe = max(map(_severity, violations)) == _severity(difference)
+        functions = _functions_of_worst(violations) if is_as_severe and not is_known else difference.functions
         return replace(difference, example=violations[0].example, functions=functions)
     is_harmless = difference.suspect and difference.vms and set(difference.vms) <= verified_ports
     return replace(difference, kind=Kind.DRIFT) if is_harmless else difference

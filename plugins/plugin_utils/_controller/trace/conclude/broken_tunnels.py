@@ -8,7 +8,6 @@ from collections.abc import Sequence
 
 from msgspec.structs import replace
 
-from ...diagnosis.entries import symptoms_of
 from ...model import AFFECTED_PORTS
 from ...record.diagnosis import FindingEntry, NumberedCause
 from ..localize.loss_reason import MTU_CHECKS, SENDER_SILENT, TUNNEL_CHECKS, LossReason
@@ -42,7 +41,8 @@ def _breaks_tunnel(cause: NumberedCause, ends: set[str]) -> bool:
     """Return whether a cause breaks the tunnel between two hosts. In a large zone, not every pair is measured."""
     if len(ends) < 2 or "tunnels" not in cause["impact"]["functions"]:
         return False
-    failures = [finding["subject"] for finding in (*cause["findings"], *symptoms_of(cause)) if finding["status"] == "fail"]
+    symptoms = (symptom for group in cause["symptoms"] for symptom in group["findings"])
+    failures = [finding["subject"] for finding in (*cause["findings"], *symptoms) if finding["status"] == "fail"]
     pairs = {frozenset((subject["host"], subject["peer"])) for subject in failures if subject["peer"]}
     if ends in pairs:
         return True

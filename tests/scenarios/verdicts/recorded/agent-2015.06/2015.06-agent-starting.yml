@@ -1,17 +1,18 @@
 causes:
-- breaks: outside tunnels
+- breaks: connections dhcp outside tunnels
   certainty: inferred
   findings:
   - agent.process.started@compute1
   lost_by_ports:
-    outside tunnels: 9fbc344f cfe13a5b
+    connections dhcp outside tunnels: 9fbc344f cfe13a5b
   symptoms:
     overlay.datapath.base_ports: compute1
+    overlay.datapath.plugging: compute1
 exit_code: 2
 functions:
   changes: not_tested
-  connections: not_tested
-  dhcp: not_tested
+  connections: broken on compute1
+  dhcp: broken on compute1
   metadata: not_offered
   outside: broken on compute1
   tunnels: broken on compute1

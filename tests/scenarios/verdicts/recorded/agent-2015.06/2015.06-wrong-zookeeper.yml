@@ -15,6 +15,7 @@ causes:
     overlay.datapath.base_ports: gw1
     overlay.datapath.bound_ports: gw1
     overlay.datapath.exists: gw1
+    overlay.datapath.plugging: gw1
     overlay.host.alive: gw1
     underlay.neigh.peers: gw1
     vm.tap.datapath: gw1

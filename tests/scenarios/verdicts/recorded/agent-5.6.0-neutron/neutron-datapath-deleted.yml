@@ -9,6 +9,7 @@ causes:
     agent.metadata.proxy: hv1
     overlay.datapath.base_ports: hv1
     overlay.datapath.bound_ports: hv1
+    overlay.datapath.plugging: hv1
     vm.tap.datapath: hv1
 exit_code: 2
 functions:

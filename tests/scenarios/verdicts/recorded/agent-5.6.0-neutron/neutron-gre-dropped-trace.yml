@@ -51,8 +51,8 @@ trace:
   - there hv1 seen
   - there hv1 seen
   - there hv1 not seen
-  hosts: hv2
-  kind: never_left
+  hosts: hv1 hv2
+  kind: impaired
   outcome: broken
   simulated: unknown
 vms:

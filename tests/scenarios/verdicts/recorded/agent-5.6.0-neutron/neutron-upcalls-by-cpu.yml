@@ -8,14 +8,6 @@ causes:
   quotes: agent.log.errors
   symptoms:
     overlay.datapath.lost: hv1
-- breaks: connections dhcp metadata outside tunnels
-  certainty: inferred
-  findings:
-  - agent.process.uptime@hv1
-  lost_by_ports:
-    connections dhcp metadata outside tunnels: 12186fe8 9bd68af0
-  symptoms:
-    overlay.datapath.lost: hv1
 exit_code: 2
 functions:
   changes: not_tested
@@ -23,7 +15,7 @@ functions:
   dhcp: broken on hv1
   metadata: broken on hv1
   outside: broken on hv1
-  tunnels: broken on hv1
+  tunnels: not_tested
 not_checked:
   db1:
     api: log.errors
@@ -39,5 +31,6 @@ vms:
   affected: 2
   fine: 3
 warnings:
+- agent.process.uptime@hv1
 - agent.process.uptime@hv2
 - api.auth@db1

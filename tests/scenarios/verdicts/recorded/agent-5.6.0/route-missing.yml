@@ -45,7 +45,7 @@ not_checked:
     vm: tap.mtu
   fleet:
     agent: connections.replies flows.replayed
-    bgp: redundancy uplink.delivery uplink.replies
+    bgp: redundancy uplink.admission uplink.delivery uplink.replies
     overlay: flow_state.delivery
     zookeeper: quorum separate
   gw1:

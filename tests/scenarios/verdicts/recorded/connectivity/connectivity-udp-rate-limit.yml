@@ -1,10 +1,10 @@
 causes:
-- certainty: inferred
+- certainty: direct evidence
   findings:
-  - connectivity.tunnel.delivery@compute1>compute2
-  - connectivity.tunnel.delivery@gw1>compute2
-  grouped_by: host
+  - underlay.firewall.ports@compute2#tunnel
   only_capacity: true
+  symptoms:
+    connectivity.tunnel.delivery: compute1 gw1
 exit_code: 2
 functions:
   changes: seen_working on compute1 compute2 gw1

@@ -32,7 +32,8 @@ not_checked:
   compute1 compute2 gw1:
     agent: config.files jvm.memory log.files packets.processed tools.left version.fleet
     overlay: datapath.base_ports datapath.bound_ports datapath.exists datapath.flows
-      datapath.lost flow.drops flow.output_port tunnel.dropped tunnel.errors tunnel.udp_port
+      datapath.lost datapath.plugging flow.drops flow.output_port tunnel.dropped tunnel.errors
+      tunnel.udp_port
     underlay: conflict.datapath conflict.ovs_vswitchd kernel.ovs_loaded kernel.ovs_matches
       port.conflict
   fleet:

@@ -30,4 +30,5 @@ warnings:
 - agent.process.uptime@compute1
 - agent.process.uptime@gw1
 - api.auth@controller
+- underlay.packets.discarded@gw1#htbDrops
 - underlay.time.synced@controller

@@ -18,6 +18,7 @@ outcome: healthy
 provisional:
 - agent.flows.topology@compute1#tapf92ea183-9d
 - overlay.datapath.bound_ports@gw1#hpx-d6fa07f6
+- overlay.datapath.plugging@compute1
 - topology.dead_ends@ x2
 - topology.vpns@ x2
 - vm.tap.datapath@gw1#hpx-d6fa07f6
