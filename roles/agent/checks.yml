@@ -179,15 +179,18 @@ checks:
     groups: [compute, gateway]
     subjects: facts.agent
     subject: {kind: host}
-    # A loop that began minutes ago has not reached the hourly limit yet. Exit code 143 is a stop on request.
+    # A loop that began minutes ago has not reached the hourly limit yet. Stops on request are counted apart.
     fails_when: >-
       not restarts_stopped and (restarts_last_hour >= limit('agent_restarts_fail')
-      or (restarts_last_hour > limit('agent_restarts_fail') / 2 and known(uptime_s) and uptime_s * limit('agent_restarts_fail') < 3600
-      and not (known(last_exit_code) and last_exit_code == 143)))
+      or (restarts_last_hour > limit('agent_restarts_fail') / 2 and known(uptime_s) and uptime_s * limit('agent_restarts_fail') < 3600))
     log: agent
-    warns_when: restarts_last_hour >= limit('agent_restarts_warn')
+    warns_when: restarts_last_hour + requested_stops_last_hour >= limit('agent_restarts_warn')
     keeps: [last_exit_code]
     message:
+      - when: &mostly_on_request restarts_last_hour < limit('agent_restarts_warn') and requested_stops_last_hour > 0
+        text: >-
+          the agent restarted {restarts_last_hour + requested_stops_last_hour} times in the last hour, {requested_stops_last_hour} of them
+          on request
       - when: known(minions_errors)
         text: the agent restarted {restarts_last_hour} times in the last hour, most recently because its second process kept exiting (see minions.log)
       - when: 128 < last_exit_code < 160
@@ -195,6 +198,8 @@ checks:
       - the agent restarted {restarts_last_hour} times in the last hour, most recently with exit code {last_exit_code}
       - the agent restarted {restarts_last_hour} times in the last hour
     remedy:
+      - when: *mostly_on_request
+        text: Each restart interrupts VM traffic. Unless you know who asked for them, look for a job on {host} that restarts midolman.
       - when: known(minions_errors)
         text: Read the end of minions.log and minions-stderr.log in /var/log/midolman on {host}.
       - >-
@@ -379,9 +384,11 @@ checks:
     groups: [compute, gateway]
     subjects: facts.agent
     subject: {kind: host}
-    # An error from before the agent's last start is over, unless it keeps restarting.
+    # An error from before the agent's last start is over, unless it keeps restarting. One that it has outlived for minutes is a cause
+    # only beside a failure.
     fails_when: >-
-      any(one.signature == 'out_of_memory' and one.age_s < (min(uptime_s, 3600) if running else 3600) for one in log.signatures)
+      any(one.signature == 'out_of_memory' and one.age_s < (min(uptime_s, 300) if running else 3600) for one in log.signatures)
+    warns_when: running and any(one.signature == 'out_of_memory' and one.age_s < min(uptime_s, 3600) for one in log.signatures)
     log: agent
     # Java may be killed before it logs the error. A heap dump may also have been taken by hand.
     info_when: >-
@@ -408,7 +415,7 @@ checks:
       circumstantial: [*error_is_logged]
     explains:
       - checks: [agent.process.uptime, agent.process.midolman, nsdb.zookeeper.session, nsdb.events.expired,
-                 overlay.datapath.lost]
+                 overlay.datapath.lost, agent.packets.processed, agent.flows.topology]
         join: same
         from_warning: true
         because: An agent that runs out of memory stalls and then exits.

@@ -71,7 +71,7 @@ checks:
       - checks: [topology.promises]
         join: all
         because: The edge router has no route to external hosts.
-        when: [{match: key}, {effect: function, in: [outside]}]
+        when: [{match: key}, {effect: functions, contains_any: [outside]}]
       - {through: [stopped_connection], because: The same object stops the expected connection.}
 
   - id: topology.router.routes
@@ -229,6 +229,7 @@ checks:
     not_in_trace: true
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
+    keeps: [function]
     rests_on: [key, kind, nodes, vm_ports]
     none_reason: MidoNet's copy of Neutron's objects was not read, or there is none
     where: kind in ['not_made', 'too_open', 'drift']
@@ -240,7 +241,7 @@ checks:
     report:
       label: objects that MidoNet lacks
       caption: missing or incomplete in MidoNet
-      breaks: &its_function {connections: {function: [connections]}, outside: {function: [outside]}, dhcp: {function: [dhcp]}}
+      breaks: &its_function {connections: {functions: [connections]}, outside: {functions: [outside]}, dhcp: {functions: [dhcp]}}
       volatile: [changed, kind]
       proof: {output: topology.neutron_copy, line: '{key}'}
     explains:
@@ -281,7 +282,7 @@ checks:
       Running VMs reach their neighbours, floating IPs and external hosts as their security groups allow, each public address is announced
       and reached from each uplink, gateways share their flow state, and the tables of a network agree.
     not_in_trace: true
-    keeps: [key, sender]
+    keeps: [key, sender, function]
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
     rests_on: [key, kind, nodes, vm_ports]
@@ -310,7 +311,11 @@ checks:
       - checks: [bgp.uplink.replies, connectivity.gateway.outside, connectivity.gateway.replies]
         join: all
         because: The virtual topology provides no external connectivity.
-        when: [{cause: function, in: [outside]}]
+        when: [{cause: functions, contains_any: [outside]}]
+      - checks: [bgp.uplink.admission]
+        join: all
+        because: The sampled connections meet the same rule.
+        when: [{match: nodes}]
       - {through: [stopped_connection], because: The same object stops the expected connection.}
 
   - id: topology.expectations
