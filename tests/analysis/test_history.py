@@ -11,7 +11,10 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.follow_up import CHECKS_WHOSE_NOTES_CLEAR
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import assertion_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Subject
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.incidents import Root
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis, Diagnosis
@@ -20,8 +23,24 @@ from simulator import generate, simulate, write
 
 from tests.support import records
 from tests.support.analyses import function_named, path_of_day, record_of_day
-from tests.support.edits import ChangeOutput, Edit, NotInInventory, replaced, unresponsive
-from tests.support.nova_edits import NO_DOMAIN, OUT_OF_DATAPATH, PORT, READER, WRONG_NAT_RULE, metadata_down_on, no_tap, nodes
+from tests.support.edits import ChangeOutput, Edit, NotInInventory, NovaStates, VmInNova, replaced, unresponsive
+from tests.support.nova_edits import (
+    CRASHED,
+    NO_CARRIER,
+    NO_DOMAIN,
+    OUT_OF_DATAPATH,
+    PORT,
+    READER,
+    STOPPED,
+    TAP,
+    VM_ID,
+    WRONG_NAT_RULE,
+    in_libvirt,
+    in_nova,
+    metadata_down_on,
+    no_tap,
+    nodes,
+)
 from tests.support.runs.live_runs import begin, diagnose_live, edit_roots, finish, log_in, open_incidents
 
 METADATA_DOWN = metadata_down_on("gw1")  # affects two VMs
@@ -435,3 +454,105 @@ def test_a_host_that_has_left_the_inventory_keeps_its_incident_while_nsdb_has_it
     agent_id = log_in(cloud.directory).cloud.hosts["gw1"].agent_id
     cloud.run(12, [NotInInventory(["gw1"]), nodes({"kind": "Host", "id": agent_id, "remove": True})])
     assert endings(cloud)[0] == "gone"
+
+
+# ---- only the good state ends an incident
+
+PAUSED = in_libvirt('"status":"paused","reason":"user"')
+VM_CRASHED = [CRASHED, no_tap(), OUT_OF_DATAPATH]
+VM_STOPPED = [STOPPED, no_tap(), OUT_OF_DATAPATH]
+BY_ITS_OWNER = NovaStates({VM_ID: VmInNova("SHUTOFF", host="compute1", unchanged_s=60, stopped_by="user")})
+
+
+@pytest.mark.parametrize(
+    ("fault", "while_it_lasts", "cure", "ending"),
+    [
+        pytest.param([PAUSED], [[PAUSED]], [], "fixed", id="Nova falls silent, and then the VM runs"),
+        pytest.param([PAUSED], [], [PAUSED, in_nova("PAUSED")], "gone", id="its owner pauses it"),
+        pytest.param(
+            VM_CRASHED,
+            [[*VM_CRASHED, in_nova("SHUTOFF", unchanged_s=90_000)], [*VM_STOPPED, in_nova("ACTIVE", task="powering-off")]],
+            [*VM_STOPPED, BY_ITS_OWNER],
+            "gone",
+            id="a day passes, and then its owner stops it",
+        ),
+        pytest.param(VM_CRASHED, [], [NO_DOMAIN, no_tap(), OUT_OF_DATAPATH, in_nova("DELETED")], "gone", id="deleted, but not its port"),
+    ],
+)
+def test_the_incident_of_a_vm_lasts_until_it_runs_or_its_owner_stops_it(fault, while_it_lasts, cure, ending, cloud):
+    cloud.run(10, [*fault, in_nova("ACTIVE", unchanged_s=600)])
+    for day, edits in enumerate(while_it_lasts, 11):
+        assert cloud.run(day, edits)["causes"] == []
+        assert endings(cloud) == ["open"]
+    cloud.run(20, cure)
+    assert endings(cloud) == [ending]
+
+
+def test_a_finding_that_has_become_a_note_ends_nothing(cloud):
+    """The BGP session that is down is then shut down, which is no fault by itself."""
+    run_recorded("ha-bgp-session-down", 10, cloud.directory)
+    record = records.copy("ha-bgp-session-down", path_of_day(cloud.directory, 11))
+    replaced("gw2", "bgp.summary", "Active", "Idle (Admin)")(record)
+    [reason] = fate_of_earlier_causes(diagnose_live(Record.open(record.path)))
+    assert reason.startswith("its check has not passed")
+    run_recorded("ha-healthy", 12, cloud.directory)
+    assert endings(cloud) == ["fixed"]
+
+
+def test_a_loss_does_not_end_while_there_are_no_packets_to_lose(cloud):
+    cloud.run(10, [replaced("gw1", "overlay.datapath", "Lost   0", "Lost   50", rounds=[2])])
+    idle = replaced("gw1", "overlay.datapath", "Misses 194", "Misses 143", rounds=[2])
+    assert fate_of_earlier_causes(cloud.run(11, [idle])) == ["no packet was seen that could have been lost"]
+    for day in (12, 13):
+        cloud.run(day, [])
+    assert endings(cloud) == ["unseen"]
+
+
+@pytest.mark.parametrize(("edits", "ending"), [([], "gone"), ([NO_DOMAIN, NO_CARRIER], "open")], ids=["no problem", "a warning"])
+def test_a_subject_is_not_gone_beside_a_problem_that_may_hide_it(edits, ending, metadata_down_on_day_10):
+    cloud = metadata_down_on_day_10
+    edit_roots(cloud.directory, lambda _root: Root("vm.tap.mtu", Subject("link", "compute1", "tap9"), ("compute1",)))
+    assert cloud.run(11, edits)["causes"] == []
+    assert endings(cloud) == [ending]
+
+
+def test_a_note_about_something_else_does_not_keep_an_incident_open(cloud):
+    """The port is bound to a tap with an unusual name, which is missing at first."""
+    rebound = nodes({"kind": "Port", "id": PORT, "set": {"interface_name": "tap7"}})
+    cloud.run(10, [rebound])
+    assert "vm.tap.name" in [root.check for root in open_incidents(cloud.directory)[0].roots]
+    renamed = [replaced("compute1", command, TAP, "tap7") for command in ("underlay.ip_link", "overlay.datapath", "vm.libvirt")]
+    cloud.run(11, [rebound, *renamed])
+    assert endings(cloud)[0] == "fixed"
+
+
+def test_the_checks_whose_notes_clear_exist():
+    assert all(map(assertion_of, CHECKS_WHOSE_NOTES_CLEAR))
+
+
+def test_a_weaker_finding_neither_replaces_the_fix_of_an_incident_nor_is_new(cloud):
+    """The agent is stopped. Once its host is silent too, only NSDB shows that it is not alive."""
+    run_generated(("S25",), 10, cloud.directory)
+    [known] = open_incidents(cloud.directory)
+    for day in (11, 12):
+        diagnosis = run_generated(("S25",), day, cloud.directory, unresponsive("compute03"))
+        assert ages(diagnosis) == ["since day 10"]
+        assert diagnosis["history"][0].startswith(f"not checked again: {known.title}")
+        [incident] = open_incidents(cloud.directory)
+        assert (incident.title, incident.fix, incident.reason) == (known.title, known.fix, "compute03 did not respond")
+    run_generated((), 13, cloud.directory)
+    assert endings(cloud) == ["fixed"]
+
+
+@pytest.mark.parametrize(("manifest", "expected"), [({}, []), ({"watch_s": 120}, ["open"])], ids=["a plain run", "a watch"])
+def test_an_older_run_that_ends_last_opens_no_incident_unless_it_could_see_more(manifest, expected, cloud):
+    older = begin(record_of_day(cloud.directory, 10, [METADATA_DOWN], **manifest))
+    cloud.run(11, [])
+    finish(older)
+    assert endings(cloud) == expected
+
+
+def test_a_run_is_not_overtaken_by_one_from_before_the_clock_was_set_back(cloud):
+    finish(begin(record_of_day(cloud.directory, 10, [], started="2099-01-01T00:00:00+00:00", finished="2099-01-01T00:01:00+00:00")))
+    cloud.run(11, [METADATA_DOWN])
+    assert endings(cloud) == ["open"]

@@ -239,6 +239,15 @@ def test_nova_is_asked_who_stopped_each_vm_that_was_destroyed_today(cloud, tmp_p
     assert [state.stopped_by for state in analysis.record.run.lookup.states.values()] == ["nova"] * len(cloud.vms)
 
 
+def test_nova_is_asked_who_has_stopped_the_vm_of_an_open_incident(cloud, tmp_path):
+    analysis = stopped_fleet(cloud, tmp_path, "stopped", "SHUTOFF", updated=NOW)
+    vm_id = cloud.vms[0]["id"]
+    cloud.actions = {vm_id: [{"action": "stop", "user_id": "owner", "start_time": NOW}]}
+    ports = [port for port in analysis.topology.ports if analysis.topology.owner(port).server == vm_id]
+    nova_lookup.fetch_states_of_stopped_vms(analysis, DEFAULT_CLOUD, pytest.fail, ports)
+    assert [uuid for uuid, state in analysis.record.run.lookup.states.items() if state.stopped_by == "user"] == [vm_id]
+
+
 @pytest.mark.parametrize(("listing_status", "is_answered"), [(403, True), (500, False)])
 def test_a_refused_listing_is_made_up_for_and_a_failed_one_is_reported(cloud, tmp_path, listing_status, is_answered):
     analysis, notes = stopped_fleet(cloud, tmp_path, "stopped", "SHUTOFF"), []

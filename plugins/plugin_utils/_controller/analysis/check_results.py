@@ -14,7 +14,7 @@ from ..checks.evaluate import Evaluation, Verdict, crash_finding
 from ..checks.expression import field_of
 from ..diagnosis.entries import FindingKey, finding_key
 from ..model import EVIDENCE_AGE, Finding, Status, UnreportedCount
-from ..record.findings import CheckResults, UnreportedSubject
+from ..record.findings import IS_IDLE, CheckResults, UnreportedSubject
 from .check_config import HOST_RESPONDED, CheckConfig, roles_of
 from .facts import Facts
 from .findings import checks_needing_unreported_subjects
@@ -50,9 +50,7 @@ def evaluate_checks(facts: Facts, check_config: CheckConfig, kept: KeptSubjects)
                 facts.evaluations[check.id] = evaluation
                 hosts |= _add_passed_and_skipped(results, check, evaluation, host_roles, check_config)
                 if check.id in kept.followed_up:
-                    results.followed_up[check.id] = [
-                        UnreportedSubject(verdict.subject(), verdict.status, verdict.reason, {}) for verdict in evaluation.unreported
-                    ]
+                    results.followed_up[check.id] = list(map(_for_follow_up, evaluation.unreported))
             except Exception as error:  # one broken check must not stop the others
                 evaluation = Evaluation([crash_finding(check, "", error)], [])
             if evaluation.findings:
@@ -60,6 +58,13 @@ def evaluate_checks(facts: Facts, check_config: CheckConfig, kept: KeptSubjects)
             hosts |= {finding.subject.host for finding in evaluation.findings}
         results.hosts = len(hosts - {""})  # a fleet-wide subject has the host ""
     return by_role
+
+
+def _for_follow_up(verdict: Verdict) -> UnreportedSubject:
+    """Return a passed or skipped subject as evidence about an incident. A share of lost packets passes in vain if there were none."""
+    sample = verdict.check.sample
+    is_idle = verdict.check.definition.report.rate and sample is not None and verdict.count(sample.total) == 0
+    return UnreportedSubject(verdict.subject(), verdict.status, verdict.reason, {IS_IDLE: True} if is_idle else {})
 
 
 def _add_passed_and_skipped(

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from functools import cache, cached_property, partial
 from typing import get_args
@@ -20,10 +20,10 @@ from ..diagnosis.incidents import KINDS_IDENTIFIED_BY_NAME, FollowUp, Outcome, h
 from ..diagnosis.intermittent import is_intermittent, minutes_to_watch
 from ..diagnosis.verdict import is_narrowed
 from ..fleet.topology.problems import coverage_of
-from ..model import EVALUATED, EXPECTATIONS_CHECK, PROVISIONAL, UUID, Finding, Subject
+from ..model import EVALUATED, EXPECTATIONS_CHECK, IN_DOUBT, PROVISIONAL, UUID, Finding, Subject, Vm
 from ..record.commands import with_labels
 from ..record.diagnosis import CauseEntry, Diagnosis, FixOutcome
-from ..record.findings import CheckResults
+from ..record.findings import IS_IDLE, CheckResults
 from ..record.incidents import Baseline, Incident, Root
 from ..record.record import Record
 from ..texts import plain, t
@@ -41,6 +41,19 @@ _FLEET_WIDE = ""  # the host of a subject that belongs to no host
 _KINDS_ALWAYS_COVERED = ("object", "counter", "address")
 # Subjects of these kinds are only listed while traffic shows them, so their absence proves nothing.
 _KINDS_SHOWN_BY_TRAFFIC = ("pair", "neighbour", "flow", "outside", "setting")
+# A note of any other check can be the same fault with less evidence or fewer victims, so it ends nothing.
+CHECKS_WHOSE_NOTES_CLEAR = frozenset(
+    (
+        # The note is about the past.
+        *("agent.log.errors", "api.log.errors", "bgp.log.errors", "cassandra.log.errors", "zookeeper.log.errors"),
+        *("agent.jvm.memory", "overlay.datapath.messages", "underlay.kernel.messages"),
+        # It is about a counter below its limit.
+        *("underlay.kernel.reassembly", "underlay.route.rp_filter"),
+        # It is about something else than the failure, and may stay for ever.
+        *("agent.bindings.unique", "meta.inventory.agent", "underlay.ipsec.policy", "vm.tap.name", "zookeeper.ruok"),
+        *(EXPECTATIONS_CHECK, "topology.load_balancers", "topology.router.state"),
+    )
+)
 _CLEARED = ("suppressed", "gone", "unseen", "fixed")
 # An incident has the first of these outcomes that one of its roots has.
 _PRECEDENCE: tuple[Outcome, ...] = ("present", *get_args(FixOutcome))
@@ -60,6 +73,7 @@ class Recheck:
         """Index this run's findings, including passes, for the checks that found the open incidents."""
         self._record = record
         self._check_config = check_config
+        self._results = results
         self._diagnosis = diagnosis
         self._baseline = baseline
         self._keys_in_current_causes = set(cause_titles(diagnosis))
@@ -98,9 +112,32 @@ class Recheck:
             return _Result("replaced", t("unchecked.replaced"))
         if reason := next(self._coverage_gaps(root), ""):
             return _Result("unchecked", reason)
+        if result := self._result_of_vm(root):
+            return result
         if self._is_subject_gone(root):
             return _Result("gone", t("unchecked.subject_gone", subject=root.subject))
         return self._result_of_repeated_check(root, incident.watch_s)
+
+    def _result_of_vm(self, root: Root) -> _Result | None:
+        """Decide about the port of a VM that does not run, if the root's check has not passed on it; otherwise return None.
+
+        The checks take such a VM for stopped on purpose if Nova is silent, and for abandoned after a day. Here it is known to have failed.
+        """
+        vm = self._vms_by_port.get(root.subject.key) if root.subject.kind == "port" else None
+        statuses = {finding.status for finding in self._current_findings_for(root)}
+        if vm is None or "pass" in statuses:
+            return None
+        nova = topology_of(self._record).nova_state(vm.port)
+        if nova.is_stopped_on_purpose and not nova.task:  # a task may be stuck, or be Nova's own reaction to a crash
+            return _Result("gone", t("unchecked.vm_stopped"))
+        is_down = vm.attachment == "stopped" or (not statuses and vm.attachment != "plugged")
+        return _Result("unchecked", t("unchecked.vm_down")) if is_down else None
+
+    @cached_property
+    def _vms_by_port(self) -> dict[str, Vm]:
+        """The VMs' ports that NSDB still has."""
+        ports = topology_of(self._record).ports
+        return {vm.port: vm for vm in self._results.latest_vms(self._record) if ports.get(vm.port)}
 
     def _result_of_repeated_check(self, root: Root, watch_s: int) -> _Result:
         """Decide about a root whose hosts have responded, and whose check has run.
@@ -228,10 +265,7 @@ class Recheck:
             yield t("unchecked.broken_watch", seconds=sampled_s)
 
     def _result_gaps(self, root: Root) -> Iterator[str]:
-        """Yield the reasons why this run's results do not prove that a root is fixed.
-
-        A result proves nothing if it is missing, undecided, provisional, or a failure that did not become a cause.
-        """
+        """Yield the reasons why this run's results do not prove that a root is fixed."""
         results = self._current_findings_for(root)
         if root.subject.kind == "object":  # a healthy object has no result while other objects have problems
             if not self._has_covered_topology(root.check):
@@ -240,20 +274,15 @@ class Recheck:
             yield t("unchecked.idle_path", host=root.subject.host, peer=root.subject.peer or root.subject.name)
         elif not results:
             yield t("unchecked.no_subject", check=root.check, subject=root.subject)
-        for finding in results:
-            if finding.status not in EVALUATED:
-                yield finding.reason or finding.status
-            elif finding.status == "fail" or finding.state in PROVISIONAL:
-                yield t("unchecked.unconfirmed")
-            elif finding.status == "info" and self._check_config.details[finding.check].shows:
-                # This check shows that a network function works, but "info" means that it saw no traffic in either direction.
-                yield finding.message
+        yield from filter(None, map(_why_no_proof, results))
+        if not self._may_vanish_when_fixed(root) and any(finding.values.get(IS_IDLE) for finding in results):
+            yield t("unchecked.no_packets")
 
     def _is_subject_gone(self, root: Root) -> bool:
         """Return whether a root's subject has been removed, like the port of a deleted VM or a BGP peer that is no longer configured.
 
         A subject also vanishes behind a worse fault of its host, or if evidence is missing. So unless NSDB shows that a port was deleted,
-        only a complete run without a cause on that host can tell.
+        only a complete run without such a fault on that host can tell.
         """
         subject = root.subject
         is_named = bool(subject.name or subject.key)
@@ -265,8 +294,30 @@ class Recheck:
         is_vm_port = subject.kind == "port" and subject.host and UUID.fullmatch(subject.key)
         if is_vm_port and not topology_of(self._record).ports.get(subject.key):
             return True
+        if self._may_be_hidden(root):
+            return False
         has_all_evidence = not self._diagnosis["verdict"]["not_checked"] and not self._record.run.playbook.skips_second_round
         return has_all_evidence and self._hosts_with_causes.isdisjoint(hosts_of(subject))
+
+    def _may_be_hidden(self, root: Root) -> bool:
+        """Return whether another check has a problem with a root's subject, or with something in its layer that the subject may need.
+
+        For example, an agent that has only just started has no BGP sessions to list, and gets no more than a warning.
+        """
+        subject = root.subject
+        layer = next((check.layer for check in self._check_config.checks if check.id == root.check), None)
+
+        def may_hide(finding: Finding) -> bool:
+            if finding.subject.kind == subject.kind:
+                return is_same_subject(subject, finding.subject)
+            return finding.layer == layer and bool(self._check_config.details[finding.check].breaks)
+
+        return any(map(may_hide, self._problems_by_host.get(subject.host, ())))
+
+    @cached_property
+    def _problems_by_host(self) -> Mapping[str, list[Finding]]:
+        problems = (finding for finding in self._results.reported() if finding.status in ("warn", "fail") or finding.state in IN_DOUBT)
+        return group_by(problems, lambda finding: finding.subject.host)
 
     def _says_host_has_no_subjects(self, finding: Finding, host: str) -> bool:
         """Return whether a check was skipped on a host only because it found nothing to check there."""
@@ -320,6 +371,16 @@ class Recheck:
         return details.merges_healthy or root.subject.kind in _KINDS_ALWAYS_COVERED
 
 
+def _why_no_proof(finding: Finding) -> str:
+    """Return why a finding proves no fix: it is undecided, provisional, a mere note, or a failure that did not become a cause; or ""."""
+    if finding.status not in EVALUATED:
+        return finding.reason or finding.status
+    if finding.status == "fail" or finding.state in PROVISIONAL:
+        return t("unchecked.unconfirmed")
+    is_mere_note = finding.status == "info" and finding.check not in CHECKS_WHOSE_NOTES_CLEAR
+    return t("unchecked.only_note", note=finding.message) if is_mere_note else ""
+
+
 def _match_changed_subject(subject: Subject, host_findings: Sequence[Finding]) -> list[Finding]:
     """Return the host's findings about the same subject after a fix has changed it, as when a port is bound to another interface."""
     matches = [finding for finding in host_findings if is_same_subject(subject, finding.subject)]
@@ -336,8 +397,8 @@ def _followed_findings(results: Iterable[CheckResults], check_config: CheckConfi
         for check, subjects in role_results.followed_up.items():
             findings += role_results.reported(check)
             findings += [
-                Finding(check, unreported.subject, unreported.status, layers[check], "", reason=unreported.reason)
-                for unreported in subjects
+                Finding(check, quiet.subject, quiet.status, layers[check], "", reason=quiet.reason, values=quiet.values)
+                for quiet in subjects
             ]
     return findings
 

@@ -62,7 +62,8 @@ def with_history(diagnosis: Diagnosis, inputs: DiagnosisInput, baseline: Baselin
     if diagnosis["causes"] and (baseline.incidents or baseline.has_earlier_run):
         index = IncidentIndex(baseline.incidents, follow_ups)
         diagnosis = build_diagnosis(inputs, lambda cause: with_age(cause, index, baseline.has_earlier_run))
-        continued = {incident.id for cause in diagnosis["causes"] for incident in index.continued_by(cause)}
+        matches = ((cause, incident) for cause in diagnosis["causes"] for incident in index.continued_by(cause))
+        continued = {incident.id for cause, incident in matches if not index.is_stand_in(cause, incident)}
         follow_ups = {incident_id: follow_up for incident_id, follow_up in follow_ups.items() if incident_id not in continued}
     missing = list(_earlier_causes(baseline.incidents, follow_ups))
     if not missing:

@@ -91,6 +91,19 @@ class IncidentIndex:
         is_explanation = (incident.is_tentative or follow_up.outcome in _ENDINGS) and not of_symptoms.isdisjoint(of_incident)
         return is_remainder or is_explanation
 
+    def is_stand_in(self, cause: CauseEntry, incident: Incident) -> bool:
+        """Return whether a cause that continues an incident is only a symptom of roots that this run could not check."""
+        follow_up = self._follow_ups.get(incident.id)
+        if incident.is_tentative or follow_up is None or follow_up.outcome != "unchecked":
+            return False
+        return {root.check for root in incident.roots}.isdisjoint(finding["check"] for finding in cause["findings"])
+
+    def is_weaker(self, cause: CauseEntry, incident: Incident) -> bool:
+        """Return whether a cause says less about an incident than an earlier run has established."""
+        follow_up = self._follow_ups.get(incident.id)
+        is_established = not incident.is_tentative and follow_up is not None and follow_up.outcome not in _ENDINGS
+        return (is_established and cause["certainty"] == "possible") or self.is_stand_in(cause, incident)
+
     def is_new_root(self, finding: FindingEntry) -> bool:
         """Return whether no incident has this finding as a root."""
         return _identity(entry_key(finding)) not in self._positions
@@ -139,7 +152,8 @@ def with_age(cause: NumberedCause, index: IncidentIndex, has_earlier_run: bool) 
         return {**cause, "is_new": has_earlier_run}
     affected_before = {host for incident in incidents for host in incident.affected_hosts}
     has_spread = any(map(index.is_new_root, cause["findings"])) or not affected_before.issuperset(cause["impact"]["hosts"])
-    return {**cause, "is_new": True} if has_spread else {**cause, "since": incidents[0].first_seen.isoformat()}
+    is_new = has_spread and not any(index.is_stand_in(cause, incident) for incident in incidents)
+    return {**cause, "is_new": True} if is_new else {**cause, "since": incidents[0].first_seen.isoformat()}
 
 
 class RunResults(Struct, frozen=True):
@@ -186,6 +200,11 @@ def updated(log: IncidentLog, run: RunResults) -> IncidentLog:
     return _without_old_entries(replace(log, incidents=list(incidents.values()), runs=runs), run.finished)
 
 
+def is_overtaken(log: IncidentLog, started: datetime, now: datetime) -> bool:
+    """Return whether a run of the whole cloud has begun after `started`, and has ended. One after `now` only shows a clock set back."""
+    return any(started < other.started <= now for other in log.runs)
+
+
 def _was_seen_meanwhile(incident: Incident, run: RunResults) -> bool:
     """Return whether an overlapping run has found the incident, perhaps with newer evidence than this run has."""
     was_known = any(known.id == incident.id and known.last_seen == incident.last_seen for known in run.baseline)
@@ -215,11 +234,13 @@ def _seen_by(run: RunResults, log: IncidentLog, followed_up: Mapping[str, Incide
         if not continued and ended_meanwhile.continued_by(cause):  # this run's evidence is older than that end
             continue
         incidents = [followed_up[incident.id] for incident in continued] or [_opened(cause, run)]
-        incidents = _with_roots_of([seen.get(incident.id, incident) for incident in incidents], cause, run)
+        incidents = [seen.get(incident.id, incident) for incident in incidents]
+        if not any(index.is_stand_in(cause, incident) for incident in continued):
+            incidents = _with_roots_of(incidents, cause, run)
         # A narrowed run sees too little to change a title or a severity. Incidents that have grown together keep their titles too.
         may_describe = not (continued and run.is_narrowed)
         seen |= {incident.id: _escalated(incident, cause, run) if may_describe else incident for incident in incidents}
-        if may_describe and len(incidents) == 1:
+        if may_describe and len(incidents) == 1 and not (continued and index.is_weaker(cause, continued[0])):
             own_causes[incidents[0].id].append(cause)
     return seen | {incident_id: _described(seen[incident_id], causes, run) for incident_id, causes in own_causes.items()}
 

@@ -12,6 +12,8 @@ from msgspec import Struct, field
 
 from ..model import Finding, RedundancyGroup, Status, Subject, UnreportedCount, Vm
 
+IS_IDLE = "is_idle"  # the only value of a followed-up subject: its check measures a loss, and had no packets
+
 
 class UnreportedSubject(Struct, array_like=True):
     """A subject that passed a check or was skipped, with the `values` that root cause analysis and diagrams need."""
@@ -47,7 +49,7 @@ class CheckResults(Struct):
         findings: The findings for subjects that neither passed nor were skipped.
         quiet_counts: The numbers of unreported subjects.
         quiet_subjects: The unreported subjects that root cause analysis or diagrams need.
-        followed_up: The unreported subjects, without values, of the checks that found the previous run's causes.
+        followed_up: The unreported subjects, without their own values, of the checks that found the previous run's causes.
         evidence_ages_s: For a check that shows a function working, how long before the run its newest evidence was; 0 if during the run.
         latest: The changes to the cloud that confirmation found. They are the same for all roles.
     """

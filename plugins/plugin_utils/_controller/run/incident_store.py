@@ -77,6 +77,11 @@ class IncidentStore(Struct, frozen=True):
             agent_ids={name: agent_ids[name] for name in sorted(needed.intersection(agent_ids))},
         )
 
+    def open_ports(self) -> set[str]:
+        """Return the UUIDs of the virtual ports that the open incidents of any cloud are about."""
+        roots = (root for log in self.load().logs for incident in log.open_incidents for root in incident.roots)
+        return {root.subject.key for root in roots if root.subject.kind == "port"}
+
     def load(self) -> Contents:
         """Read the incidents of all clouds. A file that is missing or damaged is replaced by its newest copy."""
         files = {file: _read(file) for file in self._files()}

@@ -57,10 +57,13 @@ def fetch_vm_states(record: Record, vm_ids: Iterable[str | None], cloud: str, no
         _save_states(record, states)
 
 
-def fetch_states_of_stopped_vms(analysis: Analysis, cloud: str, note: Note) -> None:
+def fetch_states_of_stopped_vms(analysis: Analysis, cloud: str, note: Note, incident_ports: Collection[str] = ()) -> None:
     """Fetch the states of all VMs that have a bound port and do not run, and save them in place of any others in the record's manifest.
 
     Nothing happens without OpenStack credentials. A failed query is only reported through `note`, and leaves earlier answers in place.
+
+    Args:
+        incident_ports: The ports that open incidents are about. It always matters who has stopped their VMs.
 
     Raises:
         RecordError: The manifest cannot be written.
@@ -68,6 +71,7 @@ def fetch_states_of_stopped_vms(analysis: Analysis, cloud: str, note: Note) -> N
     if not has_openstack_settings(cloud):
         return
     vms = vms_not_running(analysis.facts.build_fleet_index())
+    vms |= {uuid: True for port in incident_ports if (uuid := analysis.topology.owner(port).server) and uuid in vms}
     earlier = analysis.record.run.lookup.states
     states = {uuid: state for uuid, state in (earlier | _states_of_many(vms, cloud, note)).items() if uuid in vms}
     if states or earlier:

@@ -650,7 +650,8 @@ incidents:
   incomplete: runs could not check everything
   count: ["{n:incident}, {open} still open", "{n:incident}, none still open", "no incident was recorded"]
   summary: ["{counts}; {gaps:period} with missing or incomplete runs", "{counts}"]
-  overflow: "{n:more incident}, which the playbook incidents lists. The worst: {title}"
+  overflow: "{n:more incident}, which the playbook incidents lists. The newest: {newest}. The worst: {worst}"
+  overtaken: a run that began later has already ended, so this one opens and ends no incident
   has_closed: closed {n:incident}. Alerts follow with the timer's next run, which opens a new incident if it finds the cause again
   would_close: without --check, this closes {n:incident}
   not_open: "midonet_close: there is no open incident {id}"
@@ -664,6 +665,7 @@ incidents:
   not_saved: "the incidents could not be saved in {directory}: {reason}"
 
 records:
+  kept: the record's first reports are kept as {files}
   no_expectations: the copy has no expectations, because they would reveal names
   used:
     - "{path}, collected {time}, {days:day} ago"
@@ -695,6 +697,7 @@ repair:
   done: "Sent {n:request}. Run the diagnosis again to confirm the fix."
   refused: "nothing was changed: {why}"
   stopped: "the repair stopped at the last request shown: {why}. Run troubleshoot for what is left to do"
+  name_each: "an address that you added looks like a deleted port's. Give midonet_object those of these that may go: {addresses}"
   replay: a repair needs the real hosts, and midonet_replay is set
   other_cloud: "{url} has other tunnel zones than the inventory's cloud: check MIDO_API_URL"
 
@@ -710,6 +713,7 @@ earlier:
   more: "{n:more cause} of earlier runs, {gone} of them gone: see earlier_causes in diagnosis.json"
 
 textfile:
+  overtaken: the metrics in {directory} are those of a later run, so they were left alone
   replay: "midonet_textfile_dir does not work with midonet_replay: a recording would replace the alerts of the live cloud"
   narrowed: >-
     midonet_textfile_dir needs a run of the whole cloud: with tags, midonet_layers, midonet_checks or --limit, its metrics would hide
@@ -731,6 +735,10 @@ unchecked:
   idle_path: no traffic or probe from {host} to {peer} was seen
   symptom: it is now a symptom of another cause
   still_warns: its check still warns
+  only_note: "its check has not passed, but notes: {note}"
+  no_packets: no packet was seen that could have been lost
+  vm_down: its VM is not seen to run, and Nova does not show that its owner has stopped it
+  vm_stopped: its owner has stopped or deleted the VM
   subject_gone: "{subject} no longer exists or is no longer in use"
   host_gone: "no longer part of the cloud: {hosts}"
   check_gone: the check {check} no longer exists

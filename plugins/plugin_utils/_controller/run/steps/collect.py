@@ -90,7 +90,8 @@ def nova_states(run: RunState) -> None:
     if topology_readers.Progress.of(run.record).is_replayed:
         run.open(Record.open(run.record.path))  # the worker that replayed the topology has added the recorded states to the manifest
     elif "vm" in roles_of(run.record) and not run.record.run.plan:
-        nova_lookup.fetch_states_of_stopped_vms(run.analysis, run.invocation.cloud, run.note)
+        incident_ports = run.incidents.open_ports() if run.incidents else ()
+        nova_lookup.fetch_states_of_stopped_vms(run.analysis, run.invocation.cloud, run.note, incident_ports)
 
 
 def round_2(run: RunState) -> Iterator[Step]:

@@ -13,7 +13,7 @@ from msgspec.structs import replace
 
 from ...analysis.history import cloud_of
 from ...diagnosis.commands import close_incident
-from ...diagnosis.incidents import RunResults, updated
+from ...diagnosis.incidents import RunResults, is_overtaken, updated
 from ...record import incidents
 from ...record.diagnosis import Diagnosis
 from ...record.incidents import Damage, Incident, IncidentLog
@@ -65,9 +65,14 @@ def _update(run: RunState, store: IncidentStore, diagnosis: Diagnosis) -> Incide
         baseline=analysis.baseline.incidents,
         follow_ups=analysis.follow_ups,
     )
+    # A watch and a connectivity test see faults that a later run without them cannot.
+    if is_overtaken(log, started, _now()) and not (record.run.watch_s or record.run.connectivity):
+        run.note(t("incidents.overtaken"))
+    else:
+        log = _with_kept_records(updated(log, results), results)
     publishes = store.textfile_dir is not None and not contents.publishes_other_cloud(log)
     log = replace(
-        _with_kept_records(updated(log, results), results),
+        log,
         published=_now() if publishes else log.published,
         fallback_dir="" if record.path.parent == store.record_dir else str(record.path.parent),
     )
