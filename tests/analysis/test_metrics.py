@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from datetime import datetime
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import get_args
 from unittest.mock import Mock
@@ -14,13 +14,15 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import reports
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.diagnosis import Outcome
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.metrics import MAX_INCIDENT_SERIES, metrics
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.delivery import textfile
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.state import RunState
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from msgspec.structs import replace
 
 from tests.support import ROOT, records
 from tests.support.analyses import path_of_day
 from tests.support.reports.metric_values import alerts_in, outcome_in, values_of
-from tests.support.runs.live_runs import begin, diagnose_live, finish, log_in
+from tests.support.runs.live_runs import begin, dated, diagnose_live, finish, log_in
 
 
 @pytest.fixture(scope="module")
@@ -68,8 +70,33 @@ def test_hundreds_of_incidents_share_one_alert_and_displace_no_older_one(demo: A
     text = metrics(demo.diagnosis, replace(log, incidents=[*warnings, log.incidents[0]]))
 
     own_alerts = {(incident.id, incident.check, "warning") for incident in warnings[:MAX_INCIDENT_SERIES]}
-    assert alerts_in(text) == own_alerts | {("more", "", "warning"), ("more", "", "critical")}
+    shared_alerts = {("more", "", severity, *newest) for severity in ("warning", "critical") for newest in ((), (log.incidents[0].id,))}
+    assert alerts_in(text) == own_alerts | shared_alerts
     assert "251 more incidents" in text
+
+
+def test_beyond_the_cap_a_new_outage_and_one_that_becomes_critical_each_raise_a_new_alert(demo: Analysis) -> None:
+    log = log_in(demo.record.path.parent)
+    old = [replace(log.incidents[0], id=f"{number:08}") for number in range(MAX_INCIDENT_SERIES + 2)]
+    later = old[0].first_seen + timedelta(hours=1)
+    warning = replace(old[0], id="0000beef", title="a new fault", first_seen=later, critical_since=None, vm_count=0)
+    stages = (old, [*old, warning], [*old, replace(warning, critical_since=later)])
+    texts = [metrics(demo.diagnosis, replace(log, incidents=incidents)) for incidents in stages]
+    before, opened, escalated = map(alerts_in, texts)
+    assert opened - before == {("more", "", "warning", warning.id)}
+    assert escalated - opened == {("more", "", "critical", warning.id)}
+    assert "The newest: a new fault" in texts[1]
+
+
+@pytest.mark.parametrize(("other_year", "outcome"), [(2021, "healthy"), (2099, "faults")], ids=["a later run", "a clock set back"])
+def test_an_older_run_that_ends_last_does_not_publish(other_year: int, outcome: str, tmp_path: Path) -> None:
+    def begun(name: str, year: int) -> RunState:
+        return begin(dated(records.copy(name, tmp_path / f"{year}-01-01T00-00-00"), datetime(year, 1, 1, tzinfo=UTC)), tmp_path)
+
+    older, other = begun("demo-broken", 2020), begun("demo-healthy", other_year)
+    for run in (other, older):
+        textfile.publish(run, finish(run), log_in(tmp_path))
+    assert outcome_in((tmp_path / textfile.FILE).read_text()) == outcome
 
 
 @pytest.mark.parametrize(("collected", "seconds"), [("1970-01-02T00:00:00+00:00", 86400), (None, 0), ("yesterday", 0)])

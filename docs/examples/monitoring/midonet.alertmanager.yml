@@ -13,7 +13,7 @@ inhibit_rules:
   # A critical incident keeps its warning, so that a change of severity resolves nothing. This mutes the warning.
   - source_matchers: ['alertname="MidoNetIncident"', 'severity="critical"']
     target_matchers: ['alertname="MidoNetIncident"', 'severity="warning"']
-    equal: [instance, incident]
+    equal: [instance, incident, newest]
 
 receivers:
   - name: operator

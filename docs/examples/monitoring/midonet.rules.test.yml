@@ -156,3 +156,19 @@ tests:
             exp_annotations:
               summary: Prometheus has no diagnosis of the MidoNet cloud.
               description: No run has written midonet.prom, or node_exporter on the controller is down or cannot read it.
+
+  - name: an incident beyond the first 50 raises a new alert, and the one that they share stays
+    interval: 1m
+    input_series:
+      - {series: 'midonet_diagnosis_incident_start_timestamp_seconds{instance="ctl", incident="more", severity="critical"}', values: 0x9}
+      - series: midonet_diagnosis_incident_start_timestamp_seconds{instance="ctl", incident="more", severity="critical", newest="1a2b3c4d"}
+        values: 0x4 stale
+      - series: midonet_diagnosis_incident_start_timestamp_seconds{instance="ctl", incident="more", severity="critical", newest="5e6f7a8b"}
+        values: _x5 300x4
+      - {series: 'midonet_diagnosis_evidence_timestamp_seconds{instance="ctl"}', values: 0x9}
+    promql_expr_test:
+      - expr: count by (incident, newest) (ALERTS{alertname="MidoNetIncident", alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{incident="more"}', value: 1}
+          - {labels: '{incident="more", newest="5e6f7a8b"}', value: 1}

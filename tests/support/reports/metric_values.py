@@ -14,8 +14,9 @@ def values_of(name: str, text: str) -> dict[tuple[str, ...], float]:
 
 
 def alerts_in(text: str) -> set[tuple[str, ...]]:
-    """Return the (incident, check, severity) of each series that becomes an alert."""
-    return {(incident, check, severity) for check, incident, severity in values_of("incident_start_timestamp_seconds", text)}
+    """Return the (incident, check, severity) of each series that becomes an alert, followed by its label `newest` if it has one."""
+    series = values_of("incident_start_timestamp_seconds", text)
+    return {(incident, check, severity, *newest) for check, incident, *newest, severity in series}
 
 
 def outcome_in(text: str) -> str:

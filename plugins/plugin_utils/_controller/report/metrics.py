@@ -17,6 +17,7 @@ from prometheus_client import CollectorRegistry, generate_latest
 from prometheus_client.core import GaugeMetricFamily
 from prometheus_client.parser import text_string_to_metric_families
 from prometheus_client.registry import Collector
+from prometheus_client.samples import Sample
 
 from ..record.diagnosis import Diagnosis, FunctionState, Outcome
 from ..record.incidents import Incident, IncidentLog
@@ -29,9 +30,11 @@ MAX_INCIDENT_SERIES = 50
 _PREFIX = "midonet_diagnosis_"
 _START_METRIC = "incident_start_timestamp_seconds"
 _ERROR = "error"  # the outcome of a run with an internal error, whatever it found
+_EVIDENCE_METRIC = "evidence_timestamp_seconds"
 _OVERFLOW = "more"  # takes the place of an ID for the incidents that have no series of their own
 _MAX_GAPS = 5
 _MAX_TEXT_LENGTH = 300
+_MAX_OVERFLOW_TITLE_LENGTH = 110  # two of them have to fit into one text
 _MAX_FIX_LENGTH = 1000
 
 
@@ -46,8 +49,16 @@ def metrics(diagnosis: Diagnosis, log: IncidentLog | None) -> str:
 
 def incidents_in(text: str) -> set[str]:
     """Return the IDs of the incidents that have series in a run's metrics. Raises ValueError or LookupError if the text is damaged."""
-    samples = (sample for family in text_string_to_metric_families(text) for sample in family.samples)
-    return {sample.labels["incident"] for sample in samples if sample.name == _PREFIX + _START_METRIC} - {_OVERFLOW}
+    return {sample.labels["incident"] for sample in _samples_of(_START_METRIC, text)} - {_OVERFLOW}
+
+
+def evidence_time_in(text: str) -> float:
+    """Return the Unix time of the evidence in a run's metrics, or 0. Raises ValueError or LookupError if the text is damaged."""
+    return max((sample.value for sample in _samples_of(_EVIDENCE_METRIC, text)), default=0)
+
+
+def _samples_of(name: str, text: str) -> Iterator[Sample]:
+    return (sample for family in text_string_to_metric_families(text) for sample in family.samples if sample.name == _PREFIX + name)
 
 
 class _DiagnosisCollector(Collector):
@@ -79,8 +90,8 @@ class _DiagnosisCollector(Collector):
             gaps.add_metric(labels, 1)
         yield gaps
 
-        evidence = _gauge("evidence_timestamp_seconds", "Unix time at which the evidence was collected; 0 if it is unknown.", "source")
-        evidence.add_metric([verdict["source"]], _evidence_time(diagnosis))
+        evidence = _gauge(_EVIDENCE_METRIC, "Unix time at which the evidence was collected; 0 if it is unknown.", "source")
+        evidence.add_metric([verdict["source"]], evidence_time(diagnosis))
         yield evidence
 
 
@@ -96,13 +107,16 @@ class _IncidentCollector(Collector):
         last_seen = _gauge("incident_last_seen_timestamp_seconds", "Unix time at which a run last found an open incident.", "incident")
         vms = _gauge("incident_affected_vms", "The most VMs that an open incident has affected; 0 if they are unknown.", "incident")
         for incident in _bounded(log.open_incidents):
-            for severity, start in (("warning", incident.first_seen), ("critical", incident.critical_since)):
-                if start:
-                    starts.add_metric([incident.id, _text(incident.check), severity], start.timestamp())
+            for severity, start in _starts(incident).items():
+                starts.add_metric([incident.id, _text(incident.check), severity], start.timestamp())
             described = [_text(incident.title), _text(incident.impact), _fix(incident.fix), _text(incident.reason)]
             texts.add_metric([incident.id, *described, _fix(incident.first_record)], 1)
             last_seen.add_metric([incident.id], incident.last_seen.timestamp())
             vms.add_metric([incident.id], incident.vm_count)
+        # The shared alert is firing already. Only an alert with new labels makes Alertmanager notify again.
+        for severity, newest in _newest_by_severity(log.open_incidents[MAX_INCIDENT_SERIES:]).items():
+            labels = {"incident": _OVERFLOW, "check": "", "severity": severity, "newest": newest.id}
+            starts.add_sample(starts.name, labels, _starts(newest)[severity].timestamp())
         yield from (starts, texts, last_seen, vms)
 
         yield _value("open_incidents", "Open incidents, including those without series of their own.", len(log.open_incidents))
@@ -111,13 +125,26 @@ class _IncidentCollector(Collector):
         yield _value("incident_file_damaged_timestamp_seconds", "Unix time at which the file was last missing or damaged, or 0.", damaged)
 
 
+def _starts(incident: Incident) -> dict[str, datetime]:
+    """Return since when an incident has had each of its severities."""
+    return {"warning": incident.first_seen} | ({"critical": incident.critical_since} if incident.critical_since else {})
+
+
+def _newest_by_severity(incidents: Sequence[Incident]) -> dict[str, Incident]:
+    """Return the incident that was the last to get each severity."""
+    events = ((start, severity, incident) for incident in incidents for severity, start in _starts(incident).items())
+    return {severity: incident for _start, severity, incident in sorted(events, key=lambda event: event[0])}
+
+
 def _bounded(incidents: Sequence[Incident]) -> list[Incident]:
     """Return the oldest incidents, and one that stands for all others. A new one must not displace an old one, whose alert would end."""
     shown, others = incidents[:MAX_INCIDENT_SERIES], incidents[MAX_INCIDENT_SERIES:]
     if not others:
         return list(shown)
     worst = max(others, key=lambda incident: (incident.critical_since is not None, incident.vm_count))
-    title = t("incidents.overflow", n=len(others), title=worst.title)
+    newest = max(reversed(others), key=lambda incident: max(_starts(incident).values()))
+    newest_title, worst_title = (shorten(_text(incident.title), _MAX_OVERFLOW_TITLE_LENGTH) for incident in (newest, worst))
+    title = t("incidents.overflow", n=len(others), newest=newest_title, worst=worst_title)
     return [*shown, replace(worst, id=_OVERFLOW, check="", title=title)]
 
 
@@ -138,7 +165,7 @@ def _value(name: str, description: str, value: float) -> GaugeMetricFamily:
     return GaugeMetricFamily(_PREFIX + name, description, value=value)
 
 
-def _evidence_time(diagnosis: Diagnosis) -> float:
+def evidence_time(diagnosis: Diagnosis) -> float:
     """Return the Unix time of the evidence. An unknown time is 0, so that the run counts as overdue."""
     try:
         return datetime.fromisoformat(diagnosis["times"].get("collected") or "").timestamp()

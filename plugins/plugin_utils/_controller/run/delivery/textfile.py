@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import errno
 import os
+import time
 from pathlib import Path
 
 from msgspec import structs
@@ -19,7 +20,7 @@ from ...record.files import Directory
 from ...record.incidents import IncidentLog
 from ...record.manifest import Run
 from ...record.record import JSON_CAP
-from ...report.metrics import incidents_in, metrics
+from ...report.metrics import evidence_time, evidence_time_in, incidents_in, metrics
 from ...texts import t
 from ..errors import UserError
 from ..incident_store import PUBLISHED_COPY
@@ -46,7 +47,7 @@ def validate(invocation: Invocation) -> None:
 
 
 def publish(run: RunState, diagnosis: Diagnosis, log: IncidentLog) -> None:
-    """Replace the published metrics with this run's, if it is asked to. A failure leaves the old ones, which then become overdue.
+    """Replace the published metrics with this run's, unless they are a later run's. A failure leaves the old ones, which become overdue.
 
     Args:
         log: The incidents after this run. What an overlapping run has changed since is added.
@@ -62,6 +63,9 @@ def publish(run: RunState, diagnosis: Diagnosis, log: IncidentLog) -> None:
         contents = store.load()
         if contents.publishes_other_cloud(log):
             raise UserError(t("textfile.other_cloud", directory=directory, file=FILE, copy=PUBLISHED_COPY))
+        if _has_later_evidence(directory, diagnosis):
+            run.note(t("textfile.overtaken", directory=directory))
+            return
         for saved in filter(log.is_same_cloud, contents.logs):
             log = log.merged(saved)
         try:
@@ -70,6 +74,19 @@ def publish(run: RunState, diagnosis: Diagnosis, log: IncidentLog) -> None:
             run.note(t("textfile.not_written", directory=directory, reason=error.strerror))
         with contextlib.suppress(OSError):
             _replace(directory / PUBLISHED_COPY, incidents.encode(log))
+
+
+def _has_later_evidence(directory: Path, diagnosis: Diagnosis) -> bool:
+    """Return whether the published metrics rest on later evidence than a diagnosis. A time in the future only shows a clock set back."""
+    try:
+        return 0 < evidence_time(diagnosis) < evidence_time_in(_published(directory)) <= time.time()
+    except (OSError, ValueError, LookupError):
+        return False
+
+
+def _published(directory: Path) -> str:
+    data, _truncated = Directory(directory).read(FILE, cap=JSON_CAP)
+    return data.decode()
 
 
 def write(directory: Path, text: str) -> None:
@@ -93,8 +110,7 @@ def _replace(file: Path, content: bytes, mode: int | None = None) -> None:
 def published_incidents(directory: Path) -> set[str]:
     """Return the IDs of the incidents in the published metrics; none if those cannot be read."""
     try:
-        data, _truncated = Directory(directory).read(FILE, cap=JSON_CAP)
-        return incidents_in(data.decode())
+        return incidents_in(_published(directory))
     except (OSError, ValueError, LookupError):
         return set()
 
