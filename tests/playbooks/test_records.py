@@ -10,6 +10,7 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.archive import pack
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.compression import compress_output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.playbooks import playbook_named
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import nova_lookup, options
@@ -53,6 +54,40 @@ def test_analyse_moves_the_link_only_to_a_newer_record(in_process, records):
     assert (records / "latest").readlink() == Path(latest.name)
     in_process.read_record("analyse", {"midonet_record": newer.name})
     assert (records / "latest").readlink() == Path(newer.name)
+
+
+def test_an_older_run_that_ends_last_leaves_the_link_alone_unless_the_clock_was_set_back(records):
+    older, later = empty_record(records, day=1), empty_record(records, day=2)
+    link_latest(records, later)
+    link_latest(records, older)
+    assert latest_record(records) == later
+    link_latest(records, later.rename(records / "2099-01-01T00-00-00"))
+    link_latest(records, older)
+    assert latest_record(records) == older
+
+
+def test_analyse_keeps_the_reports_of_the_live_run_once_and_out_of_an_anonymised_copy(in_process, records):
+    record = Record.open(empty_record(records, day=1))
+    live = {"screen.txt": "a fault", "junit.xml": "failed", "diagnosis.json": '{"verdict": {"outcome": "healthy", "scope": ""}}'}
+    for name, text in live.items():
+        record.write_text(name, text)
+    for _time in range(2):
+        in_process.read_record("analyse", {})
+        assert {name: record.read_text(f"original-{name}") for name in live} == live
+        assert all(record.read_text(name) != text for name, text in live.items())
+    assert last_healthy(records) == str(record.path)  # so retention goes by the live run's verdict
+
+    in_process.read_record("analyse", {"midonet_anonymise": True})
+    [copy] = records.glob("*-anonymised")
+    assert not list(copy.glob("original-*"))
+
+
+def test_compression_updates_the_links_of_a_kept_report(records):
+    record = Record.open(empty_record(records, day=1))
+    record.files.write("hosts", "gw1", "bgp.evidence", data=b"output")
+    record.write_text("original-report.html", '<a href="./hosts/gw1/bgp.evidence">')
+    compress_output(record)
+    assert record.read_text("original-report.html") == '<a href="./hosts/gw1/bgp.evidence.gz">'
 
 
 def test_if_the_link_cannot_be_written_the_newest_record_with_a_diagnosis_is_the_latest(records, monkeypatch):

@@ -11,6 +11,7 @@ import re
 from contextlib import suppress
 from urllib.parse import unquote
 
+from .original_reports import original_name
 from .record import EVIDENCE_CAP, EVIDENCE_SUFFIX, GZIP_SUFFIX, JSON_CAP, Record, RecordError, compress
 
 # The files in findings/ whose cache keys depend on the evidence files. The names that came from Nova cannot be computed again.
@@ -31,8 +32,9 @@ def compress_output(record: Record) -> None:
     for part, path in plain_files:
         with suppress(OSError):
             _compress_file(part, path)
-    with suppress(OSError, RecordError):
-        _update_links(record)
+    for report in (_REPORT, original_name(_REPORT)):
+        with suppress(OSError, RecordError):
+            _update_links(record, report)
 
 
 def _plain_evidence(record: Record) -> list[tuple[str, ...]]:
@@ -61,16 +63,16 @@ def _compress_file(record: Record, path: tuple[str, ...]) -> None:
         record.files.remove(*path)
 
 
-def _update_links(record: Record) -> None:
-    """Point the report's links to evidence at the files that are compressed by now. Raises OSError or RecordError."""
+def _update_links(record: Record, report: str) -> None:
+    """Point a report's links to evidence at the files that are compressed by now. Raises OSError or RecordError."""
 
     def current_link(match: re.Match[str]) -> str:
         is_compressed = record.stored_name(unquote(match[0])).endswith(GZIP_SUFFIX)
         return match[0] + GZIP_SUFFIX if is_compressed else match[0]
 
-    version = record.files.cache_key(_REPORT)
-    data, is_truncated = record.files.read(_REPORT, cap=JSON_CAP)
+    version = record.files.cache_key(report)
+    data, is_truncated = record.files.read(report, cap=JSON_CAP)
     page = data.decode("utf-8", "surrogateescape")
     updated = _EVIDENCE_LINK.sub(current_link, page)
-    if updated != page and not is_truncated and record.files.cache_key(_REPORT) == version:
-        record.write_text(_REPORT, updated)
+    if updated != page and not is_truncated and record.files.cache_key(report) == version:
+        record.write_text(report, updated)

@@ -49,6 +49,12 @@ def name_of(directory: str) -> str:
     return raw.decode("utf-8", "replace")
 
 
+def time_in_name(record: Path) -> str:
+    """Return the local time at which a run created a record, such as "2026-11-22T03-14-07", or "" if it has been renamed."""
+    match = _RECORD_NAME.fullmatch(record.name)
+    return match[1] if match else ""
+
+
 def records_in(directory: Path) -> list[Path]:
     """Return the paths of the records that runs have created in a directory, oldest first.
 

@@ -9,6 +9,7 @@
     looks/<number>/                  a confirmation round, which collects again to confirm findings: a nested record
     open-incidents.json incidents-<ID>.json    the cloud's incidents before and after a live run: see incidents.py
     findings/ diagnosis.json report.html report.md affected.csv junit.xml metrics.prom screen.txt    computed from the above
+    original-<report>                the first version of a report, if the record was analysed again: see original_reports.py
 
 Reading is tolerant, because a record may be truncated, edited by hand or malicious. Unreadable parts are listed in `problems`, and
 nothing outside the directory is touched (files.py). Evidence is sensitive, so directories get mode 0700 and files 0600.

@@ -18,7 +18,8 @@ from datetime import datetime
 from pathlib import Path
 
 from ..record.files import Directory
-from ..record.names import records_in
+from ..record.names import records_in, time_in_name
+from ..record.original_reports import original_name
 from ..record.record import JSON_CAP, Record, RecordError
 from ..texts import t
 from .errors import UserError
@@ -113,7 +114,8 @@ def last_healthy(directory: Path) -> str:
     for file in newest:
         with contextlib.suppress(OSError, ValueError, KeyError, TypeError):
             # These two keys are the same in every format, so the record of an older or newer version is kept too.
-            content, _truncated = Directory(file.parent).read(file.name, cap=JSON_CAP)
+            original = file.with_name(original_name(file.name))  # a later analysis may have had other rules
+            content, _truncated = Directory(file.parent).read(original.name if original.exists() else file.name, cap=JSON_CAP)
             verdict = json.loads(content)["verdict"]
             if verdict["outcome"] in ("healthy", "unexplained") and verdict["scope"] == "":
                 return str(file.parent)
@@ -126,12 +128,12 @@ def last_healthy(directory: Path) -> str:
 
 
 def link_latest(directory: Path, record: Path) -> None:
-    """Atomically point the link "latest" in `directory` at a record, unless a file or directory has that name.
+    """Atomically point the link "latest" in `directory` at a record, unless it leads to a later one, or a file or directory has that name.
 
     If no link can be made, the old one is removed, so that its reports are not taken for this run's.
     """
     link = directory / LATEST
-    if os.path.lexists(link) and not link.is_symlink():
+    if (os.path.lexists(link) and not link.is_symlink()) or _leads_to_later_record(link, record):
         return
     draft = directory / f".{LATEST}.{secrets.token_hex(6)}"
     try:
@@ -141,6 +143,15 @@ def link_latest(directory: Path, record: Path) -> None:
         for leftover in (draft, link):
             with contextlib.suppress(OSError):
                 leftover.unlink()
+
+
+def _leads_to_later_record(link: Path, record: Path) -> bool:
+    """Return whether a link leads to a record that was begun after this one. A time in the future only shows a clock set back."""
+    return link.exists() and "" < time_in_name(record) < time_in_name(link.resolve()) <= _local_time()
+
+
+def _local_time() -> str:
+    return datetime.now().astimezone().strftime("%Y-%m-%dT%H-%M-%S")
 
 
 def unlink_latest(directory: Path) -> None:
@@ -178,7 +189,7 @@ def newest_record(directory: Path) -> Record | None:
 
 def reserve_record_path(directory: Path) -> Path:
     """Reserve a directory for a new record, named after the local time, and return its path."""
-    return reserve_subdirectory(directory, datetime.now().astimezone().strftime("%Y-%m-%dT%H-%M-%S"))
+    return reserve_subdirectory(directory, _local_time())
 
 
 def reserve_subdirectory(directory: Path, name: str) -> Path:

@@ -38,6 +38,7 @@ from ...record.files import Directory
 from ...record.leaks import find_leak
 from ...record.manifest import Criteria, PlannedHost, Tool
 from ...record.names import records_in
+from ...record.original_reports import keep_original_reports, original_name
 from ...record.playbooks import DRY_RUN, playbook_named
 from ...record.record import Record, RecordError
 from ...schema import did_you_mean
@@ -185,7 +186,15 @@ def open_unchanged(run: RunState) -> None:
     """Open an existing record, and keep the thresholds, waivers and other criteria of its last analysis."""
     if not run.options.record:
         raise UserError(t("records.required"))
-    run.open(open_requested(run, run.options.record))
+    record = open_requested(run, run.options.record)
+    with contextlib.suppress(RecordError):  # a read-only record keeps its reports anyway
+        _keep_reports(run, record)
+    run.open(record)
+
+
+def _keep_reports(run: RunState, record: Record) -> None:
+    if keep_original_reports(record):
+        run.note(t("records.kept", files=original_name("*")))
 
 
 def reopen(run: RunState) -> None:
@@ -207,6 +216,7 @@ def reopen(run: RunState) -> None:
         record = merging.copied(record, reserve_record_path(writable_directory))
     elif record.run.is_interrupted and record.path in records_in(record.path.parent)[-1:]:
         run.latest_in = record.path.parent  # after Ctrl-C, this analysis is the end of the run
+    _keep_reports(run, record)
     _save_analysis_settings(record, settings)
     run.open(Record.open(record.path))  # a fresh Record forgets any errors in the settings that were just replaced
 
@@ -256,7 +266,7 @@ def close(run: RunState) -> None:
 
 
 def update_latest(run: RunState) -> None:
-    """Point the link "latest" at the run's own record, even after an error, so that older reports are not taken for this run's."""
+    """Point the link "latest" at the run's own record, even after an error, unless a later run has taken it."""
     if not run.latest_in or not run.outcome.record or not run.record.run.becomes_latest:
         return
     link_latest(run.latest_in, run.record.path)
