@@ -8,6 +8,8 @@ import json
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.comparison import compare_records
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.client import ApiError
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.repair import consented
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff, intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind, Problem
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import api_repairs
@@ -120,9 +122,22 @@ def test_access_by_a_list_that_was_edited_by_hand_is_a_fault(writer, is_fault):
 
 def test_an_address_from_outside_is_a_fault_with_another_repair_than_a_leftover():
     bodies = with_listed_addresses(FREED, FROM_OUTSIDE)
-    assert f"midonet_repair=delete -e midonet_object={WEB}" in problems_by_kind(parse(bodies))[Kind.TOO_OPEN].fix
+    assert f"midonet_repair=delete -e midonet_object={FROM_OUTSIDE}" in problems_by_kind(parse(bodies))[Kind.TOO_OPEN].fix
     assert deleted_by_repair(bodies, "delete") == [FROM_OUTSIDE]
     assert deleted_by_repair(bodies, "addresses") == [FREED]
+
+
+@pytest.mark.parametrize(
+    ("name", "addresses", "whole"), [("addresses", (FREED, "10.0.1.78"), "all"), ("delete", (FROM_OUTSIDE, "198.18.7.8"), WEB)]
+)
+def test_a_repair_deletes_only_the_addresses_that_the_operator_names(name, addresses, whole):
+    with api_repairs.collecting_offers() as offers:
+        problems_by_kind(parse(with_listed_addresses(*addresses)))
+    offer = next(offer for offer in offers if offer.name == name)
+    assert {whole, *addresses} <= set(offer.ids)
+    assert [request.path.rpartition("/")[2] for request in consented(offer.requests, addresses[:1])] == [addresses[0]]
+    with pytest.raises(ApiError, match=",".join(addresses)):
+        consented(offer.requests, [whole])
 
 
 def test_a_missing_member_is_a_fault_beside_a_leftover():

@@ -264,7 +264,7 @@ class Examples:
         related = list(filter(None, (rule.id, owner, group, crossing.port)))
         if group and address in topology.leftover_addresses.get(group, ()):
             text = t("expectation.leftover", reason=text, address=address, group=names.group(topology, group))
-            return _Opening(text, DeletedPorts(topology).clean_up_advice, related, [group], is_fault=True)
+            return _Opening(text, DeletedPorts(topology).clean_up_advice(address), related, [group], is_fault=True)
         return _Opening(text, self._removal_of(rule), related, [rule.id], is_fault=role.startswith("OS_SG_"))
 
     def _missing_filter(self, steps: Sequence[Step], destination: Endpoint) -> _Opening:

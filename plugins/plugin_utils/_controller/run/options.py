@@ -249,7 +249,10 @@ class Options(CommandOptions, frozen=True):
     debug_minutes: Annotated[int, _parse_number, _between(1, 60, "minutes")] | None = None  # of DEBUG logging on the VM's agent
 
     repair: Annotated[api_repairs.Name, _parse_keyword, Meta(description="one of")] | None = None  # the name given in a cause's fix
-    object: Annotated[str, _parse_keyword, Meta(pattern=rf"^({UUID.pattern}|[\d.]+|all)$", description="a whole UUID")] | None = None
+    object: (
+        Annotated[str, _parse_keyword, Meta(pattern=rf"^({UUID.pattern}|[\d.,]+|all)$", description="a whole UUID, or addresses")]
+        | None
+    ) = None
 
     fail_on: Annotated[Threshold, _parse_keyword, Meta(description="one of")] = "fail"
     accept_incomplete: _Switch = False  # exit with 0 if no fault was found, even if the run is incomplete

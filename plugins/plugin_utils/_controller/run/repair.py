@@ -5,13 +5,14 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from typing import Any
 
 from ..analysis.facts import Facts
 from ..fleet import FleetFacts
 from ..inventory.client import ApiError, Client
 from ..record.record import Record
+from ..texts import t
 from ..topology.explain.api_repairs import Request, collecting_offers
 
 # Sends a request (method, path, body) to Neutron, and returns the decoded response; None if there is no such object.
@@ -22,7 +23,7 @@ _PATH = re.compile(r"[a-z_-]+(/\w[\w.:-]*)*", re.ASCII)
 
 
 def find(facts: Facts, name: str, uuid: str) -> tuple[str, list[Request]]:
-    """Find the fault whose fix offers the repair `name` for the object `uuid`.
+    """Find the fault whose fix offers the repair `name` for the object `uuid`, or for one of several addresses with commas between.
 
     Repairs are offered as a side effect of building the fleet facts, so those facts are built here while the offers are collected.
 
@@ -30,7 +31,8 @@ def find(facts: Facts, name: str, uuid: str) -> tuple[str, list[Request]]:
         A description of the fault and the requests that repair it. Both are empty if there is no such fault.
 
     Raises:
-        ApiError: Neutron could not be compared with MidoNet, or the fault was not found and the data is incomplete.
+        ApiError: Neutron could not be compared with MidoNet, the fault was not found and the data is incomplete, or the repair would
+            only delete addresses that were not named.
     """
     fleet = FleetFacts(facts.hosts, facts.topology)
     with collecting_offers() as offers:
@@ -39,13 +41,22 @@ def find(facts: Facts, name: str, uuid: str) -> tuple[str, list[Request]]:
             raise ApiError(f"Neutron could not be compared with MidoNet: {fleet['about']['neutron_differences']['reason']}")
         faults = [(f"{entry.name} {entry.difference}", entry.fix) for entry in differences]
         faults += [(entry.problem, entry.fix) for entry in fleet["topology_problems"] or ()]
-    matching_offers = [offer for offer in offers if offer.name == name and uuid in offer.ids]
+    named = set(uuid.split(","))
+    matching_offers = [offer for offer in offers if offer.name == name and not named.isdisjoint(offer.ids)]
     for offer in matching_offers:
         for fault, fix in faults:
             if offer.command in fix:
-                return fault, offer.requests
+                return fault, consented(offer.requests, named)
     _require_complete_snapshot(facts.record, fleet)
     return "", []
+
+
+def consented(requests: Sequence[Request], named: Collection[str]) -> list[Request]:
+    """Leave out the requests that need the operator's consent and lack it. Raises ApiError if that leaves none."""
+    allowed = [request for request in requests if not request.consent or request.consent in named]
+    if requests and not allowed:
+        raise ApiError(t("repair.name_each", addresses=",".join(dict.fromkeys(request.consent for request in requests))))
+    return allowed
 
 
 def _require_complete_snapshot(record: Record, fleet: FleetFacts) -> None:

@@ -54,6 +54,7 @@ class Request(Struct, frozen=True):
         unless: A guard, as (path in Neutron's API, UUID). The request is only sent if Neutron's response does not contain the UUID.
         undo: The request to send if that response contains the UUID afterwards.
         is_for_neutron: Whether the request goes to Neutron instead of MidoNet's API.
+        consent: What midonet_object must name for the request to be sent, because the operator may have created what it deletes.
     """
 
     method: str
@@ -64,6 +65,7 @@ class Request(Struct, frozen=True):
     unless: tuple[str, str] | None = None
     undo: Request | None = None
     is_for_neutron: bool = False
+    consent: str = ""
 
 
 class RepairOffer(Struct, frozen=True):
@@ -94,12 +96,12 @@ def repair(name: Name, ids: Sequence[str], purpose: str, requests: Iterable[Requ
     Inside a collecting_offers() block, the requests are also registered, so that the playbook can send them.
 
     Args:
-        ids: The IDs of the objects to repair. Any one of them selects the whole repair.
+        ids: The IDs of the objects to repair. Any one of them selects the repair, and the command has the first.
         purpose: What the repair does, in whole sentences.
     """
     requests = list(requests)
     command = Command.of(_PLAYBOOK, "-e", f"midonet_repair={name}", "-e", f"midonet_object={_safe_extra_var(ids[0])}")
-    _OFFERS.get([]).append(RepairOffer(name, ids, command, requests))
+    _OFFERS.get([]).append(RepairOffer(name, [*ids, *filter(None, (request.consent for request in requests))], command, requests))
     binds_port = any(request.path.startswith("hosts/") for request in requests)
     if binds_port:
         purpose += " This binds the port, so its VM must not be starting, stopping or migrating."
@@ -111,7 +113,7 @@ def _safe_extra_var(uuid: str) -> str:
 
     Shell quoting is not enough: Ansible splits the value into further variables, and evaluates templates in it.
     """
-    return uuid if re.fullmatch(r"[\w.-]+", uuid) else "ID"
+    return uuid if re.fullmatch(r"[\w.,-]+", uuid) else "ID"
 
 
 def rebuild(topology: Topology, uuid: str, purpose: str, requests: Iterable[Request]) -> str:
@@ -241,11 +243,11 @@ def delete_address(group: str, address: str) -> Request:
     """Build the request that deletes an IPv4 address from a security group's address list, unless a member has the address.
 
     A new member may get the address at any moment, and MidoNet has no conditional deletion. Neutron is therefore checked again afterwards,
-    and the address is added back if necessary.
+    and the address is added back if necessary. MidoNet does not record who added an address, so the operator has to name each.
     """
     holders_query = f"ports?fields=security_groups&fixed_ips=ip_address%3D{address}"
     path = f"ip_addr_groups/{group}/versions/4/ip_addrs/{address}"
-    return Request("DELETE", path, unless=(holders_query, group), undo=add_address(group, address))
+    return Request("DELETE", path, unless=(holders_query, group), undo=add_address(group, address), consent=address)
 
 
 def create_chain(chain: str, name: str) -> Request:

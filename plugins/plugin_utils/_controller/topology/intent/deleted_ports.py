@@ -60,7 +60,7 @@ class DeletedPorts:
             dict.fromkeys(f"{names.port(topology, reuse.port)} now has {reuse.address}" for reuse in self._address_reuses)
         )
         effect = f"{reuses}, without being a member" if reuses else "a port that gets one will count as a member"
-        yield Problem(Kind.LEFTOVER, _SUBJECT, f"{text}: {effect}", self.clean_up_advice, vms=[])
+        yield Problem(Kind.LEFTOVER, _SUBJECT, f"{text}: {effect}", self.clean_up_advice("ADDRESSES"), vms=[])
 
     def faults(self, engine: Engine, vms: RunningVms) -> Iterator[Problem]:
         """Yield a TOO_OPEN problem for each VM that gains improper access by reusing a deleted port's address.
@@ -88,7 +88,7 @@ class DeletedPorts:
                     text = (
                         f"MidoNet's address list of {subject} has {reuse.address}, which admits {port} although it is no member: {reason}"
                     )
-                    yield Problem(Kind.TOO_OPEN, subject, text, self.clean_up_advice, exposed, nodes=[reuse.group])
+                    yield Problem(Kind.TOO_OPEN, subject, text, self.clean_up_advice(reuse.address), exposed, nodes=[reuse.group])
 
     def _reason_to_suspect(self, reuse: _AddressReuse) -> str:
         """Return a clause that says why access through this reused address would be a fault, or "" if it only merits the warning.
@@ -190,11 +190,12 @@ class DeletedPorts:
             groups[group].members.fill(remaining)
         return replace(self._topology, address_groups=groups)
 
+    def clean_up_advice(self, addresses: str) -> str:
+        """Write the advice on deleting leftover addresses from the security groups. `addresses` is one of them, or a placeholder."""
+        purpose = "Delete the addresses of deleted ports. One that was added by hand looks the same, so name each, with commas between."
+        return api_repairs.repair("addresses", [addresses, "all"], purpose, self._deletions)
+
     @cached_property
-    def clean_up_advice(self) -> str:
-        """The advice on deleting all leftover addresses from the security groups."""
-        deletions = [
-            api_repairs.delete_address(group, address) for group, stale in self._leftovers_by_group.items() for address in sorted(stale)
-        ]
-        purpose = "Delete the addresses that no member has from the lists of all security groups, including any that were added by hand."
-        return api_repairs.repair("addresses", ["all"], purpose, deletions)
+    def _deletions(self) -> list[api_repairs.Request]:
+        leftovers = self._leftovers_by_group.items()
+        return [api_repairs.delete_address(group, address) for group, stale in leftovers for address in sorted(stale)]

@@ -271,7 +271,8 @@ class Filters:
         subject = names.group(topology, group)
         text = f"MidoNet's list of {subject} has addresses that none of its ports has ({names.listing(extra)})"
         deletions = [delete_address(group, address) for address in extra]
-        return DropExplanation(subject, text, repair("delete", [group], "Delete what is left over in the list.", deletions), nodes=[group])
+        fix = repair("delete", [",".join(extra), group], "Delete them, but leave out any that you added on purpose.", deletions)
+        return DropExplanation(subject, text, fix, nodes=[group])
 
     def _is_site_wide_rule(self, rule: Rule) -> bool:
         """Return whether the operator's build of MidoNet appears to add this accept rule to ports, whatever their security groups.
