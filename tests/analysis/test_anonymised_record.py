@@ -72,3 +72,17 @@ def test_anonymising_a_real_record_keeps_the_result_of_every_check(name: str, tm
     original = records.copy(name, tmp_path / "cloud")
     copy, _aliases = anonymised(original, tmp_path / "copy")
     assert Analysis(copy).diagnosis["counts"] == Analysis(original).diagnosis["counts"]
+
+
+@pytest.mark.parametrize("name", ["2015.06-bgp-wrong-as", "demo-healthy"])
+def test_public_as_numbers_are_replaced_without_changing_a_result(name: str, tmp_path: Path) -> None:
+    """The real record's AS numbers, 645xx, become the public 545xx."""
+    original = records.copy(name, tmp_path / "cloud")
+    for file in (*original.path.rglob("bgp.evidence"), *original.path.rglob("topology.evidence"), *original.path.rglob("api.evidence")):
+        file.write_text(re.sub(r"(?<![\w.-])645([0-9]{2})(?![\w.-])", r"545\1", file.read_text()))
+    public = re.compile(r"(?<![\w.:-])545[01][0-9](?![\w.-])")
+    assert public.search(all_text(original.path))
+
+    copy, _aliases = anonymised(original, tmp_path / "copy")
+    assert public.findall(all_text(copy.path)) == []
+    assert Analysis(copy).diagnosis["counts"] == Analysis(original).diagnosis["counts"]

@@ -11,6 +11,8 @@ no alias begins like an address in the record.
 IPv6 addresses, UUIDs and MAC addresses keep common prefixes in the same way, by hexadecimal digit. A MAC address keeps its vendor, and an
 IPv6 address its first group.
 
+Public AS numbers become private ones (as_numbers.py).
+
 Special addresses (loopback, link-local, multicast, netmasks) are kept.
 """
 
@@ -27,6 +29,7 @@ from itertools import count, groupby, takewhile
 
 from ....module_utils._host.connectivity.probe_resources import ID_PREFIX
 from .. import COLLECTION
+from .as_numbers import AsAliases
 
 _HEX = "[0-9a-fA-F]"
 # The start of a word, including after an escape in JSON, such as that of a newline.
@@ -122,6 +125,7 @@ class Aliases:
         self._kinds_by_original: dict[str, str] = {}
         self._written: set[str] = set()
         self._address_aliases = _AddressAliases()
+        self._as_aliases = AsAliases()
         self._alias_of_address = cache(self._address_aliases.alias_of)
         self._host_names: set[str] = set()
         self._other_names: set[str] = set()
@@ -140,6 +144,7 @@ class Aliases:
     def scan(self, text: str) -> None:
         """Collect the names, short IDs and IPv4 networks to replace in a text, and the interface names, which must be kept."""
         text = _unescaped(text)
+        self._as_aliases.scan(text)
         for alternatives in _LINK.findall(text):
             self._interface_names.update(filter(None, alternatives))
         for match in _NAME_IN_CONTEXT.finditer(text):
@@ -157,9 +162,12 @@ class Aliases:
         if not self._are_aliases_assigned:
             self._assign_names()
             self._address_aliases.assign_first_octets()
+            self._as_aliases.assign()
+            self.originals_by_alias |= {f"AS{alias}": f"AS{number}" for number, alias in self._as_aliases.aliases.items()}
             self._are_aliases_assigned = True
         text = _unescaped(text)
         text = re.sub(self._pattern_for(text), partial(self._replace, _Columns()), text)
+        text = self._as_aliases.rewrite(text)  # after the names, which may contain one
         # chrony repeats its source's address in hexadecimal, so derive that again from the alias.
         return _CHRONY_REFERENCE_ID.sub(_address_in_hex, text)
 

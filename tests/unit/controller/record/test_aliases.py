@@ -180,3 +180,33 @@ def test_the_longest_of_many_names_with_a_common_start_is_replaced() -> None:
     names = ["zq" + "-x" * length for length in range(400)]
     aliases = hidden(" ".join(names), *names).split()
     assert aliases == [f"host{number:03}" for number in range(1, 401)]
+
+
+# Each {} is an AS number. The other numbers only look like them.
+WITH_AS_NUMBERS = """\
+==== bgp.summary round=1
+BGP router identifier 0.0.0.0, local AS number {own} vrf-id 0
+0.0.0.0     4      {peer}        3320        174        0    0    0 00:00:33            2        2 N/A
+==== bgp.config round=1
+router bgp {own}
+ neighbor uplinks remote-as {peer}
+ neighbor uplinks route-map AS{peer}-IN in
+ set as-path prepend {own} {own}
+ set community {peer}:174 65001:3320
+bgp as-path access-list 174 seq 5 permit ^{peer}_{far}$
+==== bgp.sessions round=1
+BGP neighbor is 0.0.0.0, remote AS {peer}, local AS {dotted}, external link
+  {dump}
+==== bgp.routes round=1
+*> 0.0.0.0/0        0.0.0.0              174           3320 {peer} 64512 {far} {{{own},65001}} i
+*> 0.0.0.0/1        0.0.0.0                0          32768 i
+==== topology.nsdb round=1
+{{"as_number":{own},"localAS": {own},"peerAS":{peer},"asNumber":-1,"mtu":3320}}
+==== underlay.resources round=1
+cpu 4 3320 174 0 0 0 0 0
+"""
+
+
+def test_public_as_numbers_get_private_aliases_and_other_numbers_stay() -> None:
+    text = WITH_AS_NUMBERS.format(own=3320, peer=174, far=196618, dotted="3.10", dump="00390104 0CF800B4")
+    assert hidden(text) == WITH_AS_NUMBERS.format(own=64514, peer=64513, far=64515, dotted=64515, dump="00000000 00000000")
