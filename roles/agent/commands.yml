@@ -103,7 +103,7 @@ commands:
       file=$service_root/var/log/midolman/upstart-stderr.log
       [ -f "$file" ] || { echo "cannot open $file: no such file, or it is not regular" >&2; exit 1; }
       last_write "$file"
-      tail -n 200 "$file"
+      tail -c 60000 "$file" | tail -n 200
     cap: 65536
     redact: log
 

@@ -382,8 +382,8 @@ SCRIPT: str = (
     'c_5=\'find_service agent\ncat "$(first_file "$service_root/etc/midonet_host_id.properties" "$service_root/etc/midolman/host_uuid.prope'
     'rties")"\'\n'
     "c_6='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfind_service agent\nfile=$service_root/var/log/midolman/upstart-stderr.log\n[ -f "
-    '"$file" ] || { echo "cannot open $file: no such file, or it is not regular" >&2; exit 1; }\nlast_write "$file"\ntail -n 200 "$file"\''
-    '\n'
+    '"$file" ] || { echo "cannot open $file: no such file, or it is not regular" >&2; exit 1; }\nlast_write "$file"\ntail -c 60000 "$file" '
+    "| tail -n 200'\n"
     "c_7='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfind_service agent\nlogs=$service_root/var/log/midolman\nwords='\\''event[.]agent[.]|Una"
     'ble to update Health Monitor|Client session timed out|Unable to reconnect to ZooKeeper\'\\\'\'\nlog_records 60000 "$words" "$logs/mido'
     'lman.log" "$logs/minions.log" "$logs/midolman.event.log"\'\n'
