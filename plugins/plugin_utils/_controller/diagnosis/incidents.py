@@ -98,6 +98,10 @@ class IncidentIndex:
             return False
         return {root.check for root in incident.roots}.isdisjoint(finding["check"] for finding in cause["findings"])
 
+    def stands_in_for_any(self, cause: CauseEntry, incidents: Iterable[Incident]) -> bool:
+        """Return whether a cause is a stand-in for one of the incidents that it continues."""
+        return any(self.is_stand_in(cause, incident) for incident in incidents)
+
     def is_weaker(self, cause: CauseEntry, incident: Incident) -> bool:
         """Return whether a cause says less about an incident than an earlier run has established."""
         follow_up = self._follow_ups.get(incident.id)
@@ -152,7 +156,7 @@ def with_age(cause: NumberedCause, index: IncidentIndex, has_earlier_run: bool) 
         return {**cause, "is_new": has_earlier_run}
     affected_before = {host for incident in incidents for host in incident.affected_hosts}
     has_spread = any(map(index.is_new_root, cause["findings"])) or not affected_before.issuperset(cause["impact"]["hosts"])
-    is_new = has_spread and not any(index.is_stand_in(cause, incident) for incident in incidents)
+    is_new = has_spread and not index.stands_in_for_any(cause, incidents)
     return {**cause, "is_new": True} if is_new else {**cause, "since": incidents[0].first_seen.isoformat()}
 
 
@@ -235,12 +239,12 @@ def _seen_by(run: RunResults, log: IncidentLog, followed_up: Mapping[str, Incide
             continue
         incidents = [followed_up[incident.id] for incident in continued] or [_opened(cause, run)]
         incidents = [seen.get(incident.id, incident) for incident in incidents]
-        if not any(index.is_stand_in(cause, incident) for incident in continued):
+        if not index.stands_in_for_any(cause, continued):
             incidents = _with_roots_of(incidents, cause, run)
         # A narrowed run sees too little to change a title or a severity. Incidents that have grown together keep their titles too.
         may_describe = not (continued and run.is_narrowed)
         seen |= {incident.id: _escalated(incident, cause, run) if may_describe else incident for incident in incidents}
-        if may_describe and len(incidents) == 1 and not (continued and index.is_weaker(cause, continued[0])):
+        if may_describe and len(incidents) == 1 and not index.is_weaker(cause, incidents[0]):
             own_causes[incidents[0].id].append(cause)
     return seen | {incident_id: _described(seen[incident_id], causes, run) for incident_id, causes in own_causes.items()}
 
