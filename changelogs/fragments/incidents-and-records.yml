@@ -19,5 +19,5 @@ breaking_changes:
   - repair - an address is only deleted from a security group's list if ``midonet_object`` names it, because one that you added looks like a
     deleted port's. ``addresses`` with ``all``, and ``delete`` with the ID of such a group, now list the addresses and exit with 4. Pass those
     that may go as ``midonet_object=ADDRESS,ADDRESS``.
-  - incidents - a note of one of your own checks no longer ends that check's incident. Make the check pass in the good state, or close the
-    incident with ``midonet_close``.
+  - incidents - a note of one of your own checks no longer ends that check's incident. If the note does show that the fault is over, add
+    ``note_clears`` to the check's ``report`` section.

@@ -11,8 +11,6 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.follow_up import CHECKS_WHOSE_NOTES_CLEAR
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import assertion_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Subject
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.incidents import Root
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
@@ -524,10 +522,6 @@ def test_a_note_about_something_else_does_not_keep_an_incident_open(cloud):
     renamed = [replaced("compute1", command, TAP, "tap7") for command in ("underlay.ip_link", "overlay.datapath", "vm.libvirt")]
     cloud.run(11, [rebound, *renamed])
     assert endings(cloud)[0] == "fixed"
-
-
-def test_the_checks_whose_notes_clear_exist():
-    assert all(map(assertion_of, CHECKS_WHOSE_NOTES_CLEAR))
 
 
 def test_a_weaker_finding_neither_replaces_the_fix_of_an_incident_nor_is_new(cloud):

@@ -70,6 +70,7 @@ OTHER_HOST = "other_host"
 
 # Keys in Finding.values for the last error in a failed service's log, and the stage at which it fails (fleet/service_blockers.py).
 LAST_ERROR = "log"
+IS_IDLE = "is_idle"  # the only value of a followed-up subject: its check measures a loss, and had no packets
 BLOCKER = "obstacle"
 
 # Key in Finding.values for a VM's transitional state, such as "migrating" (fleet/agent/transitional_states.py).

@@ -13,8 +13,8 @@ from ..checks import Check, Evaluator, evaluate
 from ..checks.evaluate import Evaluation, Verdict, crash_finding
 from ..checks.expression import field_of
 from ..diagnosis.entries import FindingKey, finding_key
-from ..model import EVIDENCE_AGE, Finding, Status, UnreportedCount
-from ..record.findings import IS_IDLE, CheckResults, UnreportedSubject
+from ..model import EVIDENCE_AGE, IS_IDLE, Finding, Status, UnreportedCount
+from ..record.findings import CheckResults, UnreportedSubject
 from .check_config import HOST_RESPONDED, CheckConfig, roles_of
 from .facts import Facts
 from .findings import checks_needing_unreported_subjects

@@ -13,17 +13,17 @@ from typing import get_args
 from msgspec import Struct
 
 from ..checks.evaluate import NOTHING_TO_CHECK
-from ..diagnosis.check_details import assertion_of
+from ..diagnosis.check_details import CheckDetails, assertion_of
 from ..diagnosis.comparison import is_same_subject
 from ..diagnosis.entries import absent_hosts, cause_titles, entry_key, finding_key, subject_of, unresponsive_hosts
 from ..diagnosis.incidents import KINDS_IDENTIFIED_BY_NAME, FollowUp, Outcome, hosts_of
 from ..diagnosis.intermittent import is_intermittent, minutes_to_watch
 from ..diagnosis.verdict import is_narrowed
 from ..fleet.topology.problems import coverage_of
-from ..model import EVALUATED, EXPECTATIONS_CHECK, IN_DOUBT, PROVISIONAL, UUID, Finding, Subject, Vm
+from ..model import EVALUATED, EXPECTATIONS_CHECK, IN_DOUBT, IS_IDLE, PROVISIONAL, UUID, Finding, Subject, Vm
 from ..record.commands import with_labels
 from ..record.diagnosis import CauseEntry, Diagnosis, FixOutcome
-from ..record.findings import IS_IDLE, CheckResults
+from ..record.findings import CheckResults
 from ..record.incidents import Baseline, Incident, Root
 from ..record.record import Record
 from ..texts import plain, t
@@ -41,19 +41,6 @@ _FLEET_WIDE = ""  # the host of a subject that belongs to no host
 _KINDS_ALWAYS_COVERED = ("object", "counter", "address")
 # Subjects of these kinds are only listed while traffic shows them, so their absence proves nothing.
 _KINDS_SHOWN_BY_TRAFFIC = ("pair", "neighbour", "flow", "outside", "setting")
-# A note of any other check can be the same fault with less evidence or fewer victims, so it ends nothing.
-CHECKS_WHOSE_NOTES_CLEAR = frozenset(
-    (
-        # The note is about the past.
-        *("agent.log.errors", "api.log.errors", "bgp.log.errors", "cassandra.log.errors", "zookeeper.log.errors"),
-        *("agent.jvm.memory", "overlay.datapath.messages", "underlay.kernel.messages"),
-        # It is about a counter below its limit.
-        *("underlay.kernel.reassembly", "underlay.route.rp_filter"),
-        # It is about something else than the failure, and may stay for ever.
-        *("agent.bindings.unique", "meta.inventory.agent", "underlay.ipsec.policy", "vm.tap.name", "zookeeper.ruok"),
-        *(EXPECTATIONS_CHECK, "topology.load_balancers", "topology.router.state"),
-    )
-)
 _CLEARED = ("suppressed", "gone", "unseen", "fixed")
 # An incident has the first of these outcomes that one of its roots has.
 _PRECEDENCE: tuple[Outcome, ...] = ("present", *get_args(FixOutcome))
@@ -274,7 +261,7 @@ class Recheck:
             yield t("unchecked.idle_path", host=root.subject.host, peer=root.subject.peer or root.subject.name)
         elif not results:
             yield t("unchecked.no_subject", check=root.check, subject=root.subject)
-        yield from filter(None, map(_why_no_proof, results))
+        yield from filter(None, (_why_no_proof(finding, self._check_config.details) for finding in results))
         if not self._may_vanish_when_fixed(root) and any(finding.values.get(IS_IDLE) for finding in results):
             yield t("unchecked.no_packets")
 
@@ -371,13 +358,13 @@ class Recheck:
         return details.merges_healthy or root.subject.kind in _KINDS_ALWAYS_COVERED
 
 
-def _why_no_proof(finding: Finding) -> str:
+def _why_no_proof(finding: Finding, details: CheckDetails) -> str:
     """Return why a finding proves no fix: it is undecided, provisional, a mere note, or a failure that did not become a cause; or ""."""
     if finding.status not in EVALUATED:
         return finding.reason or finding.status
     if finding.status == "fail" or finding.state in PROVISIONAL:
         return t("unchecked.unconfirmed")
-    is_mere_note = finding.status == "info" and finding.check not in CHECKS_WHOSE_NOTES_CLEAR
+    is_mere_note = finding.status == "info" and not details[finding.check].note_clears
     return t("unchecked.only_note", note=finding.message) if is_mere_note else ""
 
 

@@ -196,6 +196,7 @@ class Reporting(Strict, frozen=True):
     merges_healthy: bool = False  # one finding covers all healthy subjects of a host
     volatile: OneOrMore[FieldName] = []  # values that change in normal operation, and are not compared
     note: bool = False  # its first info findings are shown as notes
+    note_clears: bool = False  # an info finding shows that an earlier failure is over, as a pass does
     statistics: bool = False  # its notes are only figures, which the screen shows with -v
     probes_peer: bool = False  # a finding shows whether its peer is reachable
     tunnel_map: TunnelStates | None = None

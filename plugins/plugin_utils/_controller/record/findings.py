@@ -12,8 +12,6 @@ from msgspec import Struct, field
 
 from ..model import Finding, RedundancyGroup, Status, Subject, UnreportedCount, Vm
 
-IS_IDLE = "is_idle"  # the only value of a followed-up subject: its check measures a loss, and had no packets
-
 
 class UnreportedSubject(Struct, array_like=True):
     """A subject that passed a check or was skipped, with the `values` that root cause analysis and diagrams need."""
