@@ -70,8 +70,10 @@ OTHER_HOST = "other_host"
 
 # Keys in Finding.values for the last error in a failed service's log, and the stage at which it fails (fleet/service_blockers.py).
 LAST_ERROR = "log"
-IS_IDLE = "is_idle"  # the only value of a followed-up subject: its check measures a loss, and had no packets
 BLOCKER = "obstacle"
+
+# Key in the values of a pass that follows up an incident: its check measures a loss, and had no packets.
+IS_IDLE = "is_idle"
 
 # Key in Finding.values for a VM's transitional state, such as "migrating" (fleet/agent/transitional_states.py).
 TRANSITIONAL_STATE = "transit"
