@@ -402,6 +402,7 @@ checks:
       Raise MAX_HEAP_SIZE in /etc/midolman/midolman-env.sh on {host}, then restart the agent, which interrupts VM traffic. A heap dump in
       /var/log/midolman shows what filled the heap.
     report:
+      note_clears: true
       label: agents out of memory
       caption: agent out of memory
       breaks: [connections]
@@ -668,6 +669,7 @@ checks:
         Then remove the other binding with mm-ctl --unbind-port ID on the wrong host, or with
         midonet-cli if that host is gone.
     report:
+      note_clears: true
       label: ports bound twice
       volatile: [in_nova]
       caption: bound twice
@@ -995,6 +997,7 @@ checks:
         Read midolman.log and minions.log in /var/log/midolman on {host} from where the message first appears.
     unknown_reason: the log was not read
     report:
+      note_clears: true
       stops_service: true
       label: agent log errors
       breaks:

@@ -267,6 +267,7 @@ checks:
         Read /var/log/midonet-cluster or /var/log/tomcat7 on {host} from where the message first appears.
     unknown_reason: the log was not read
     report:
+      note_clears: true
       stops_service: true
       label: API log errors
       covered_by: [api.http, api.writable, api.auth]

@@ -210,6 +210,7 @@ checks:
         other nodes.
     unknown_reason: the log was not read
     report:
+      note_clears: true
       label: Cassandra log errors
       merges_healthy: true
       proof:

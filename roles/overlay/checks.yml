@@ -560,6 +560,7 @@ checks:
         Read `dmesg -T` on {host} from where the message first appears.
     unknown_reason: the log was not read
     report:
+      note_clears: true
       label: datapath errors
       covered_by: [overlay.datapath.lost, overlay.datapath.upcalls]
       breaks: [connections]

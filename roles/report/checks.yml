@@ -109,6 +109,7 @@ checks:
       fail: Install midolman on {host}, in the version that the other hosts have, then start it.
       unknown: Install the agent on {host}, or remove the host from the {group} group.
     report:
+      note_clears: true
       label: hosts without an agent
       caption: no agent
       needed_for: [tunnels, connections]

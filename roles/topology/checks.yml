@@ -19,6 +19,7 @@ checks:
     remedy:
       fail: "{fix:remedy}"
     report:
+      note_clears: true
       label: disabled routers
       caption: router disabled
       needed_for: [outside]
@@ -337,6 +338,7 @@ checks:
       fail: "{fix:remedy}"
       unknown: "{fix:remedy}"
     report:
+      note_clears: true
       label: broken expectations
       caption: expectation broken
       proof: {module: 'topology_info -a id={decided_by}', output: topology.rules, line: '{decided_by}'}
@@ -420,6 +422,7 @@ checks:
     message: "{description} {problem}"
     remedy: "{fix:remedy}"
     report:
+      note_clears: true
       label: load balancers that lose connections
       caption: service does not run
       breaks: [balancers]

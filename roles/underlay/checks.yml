@@ -1120,6 +1120,7 @@ checks:
       Correct the routes, so that packets reach {host} on the interface that its replies leave by. If the asymmetric routing is intended, run
       `sysctl -w net.ipv4.conf.all.rp_filter=2` on {host} and make it permanent; this weakens the protection against forged addresses.
     report:
+      note_clears: true
       label: reverse path drops
       breaks: [tunnels]
       rate: true
@@ -1760,6 +1761,7 @@ checks:
       Find the policy with `ip xfrm policy` on {host}, and the IPsec service that installs it. Exclude the tunnel addresses from it, or set up
       IPsec at both ends.
     report:
+      note_clears: true
       label: IPsec policies on tunnels
       breaks: [tunnels]
       proof: {run: ip xfrm policy, output: underlay.ipsec}
@@ -2059,6 +2061,7 @@ checks:
       warn: Read `dmesg -T` on {host}.
       info: Read `dmesg -T` on {host}.
     report:
+      note_clears: true
       label: kernel errors
       covered_by: [underlay.packets.discarded, underlay.link.errors]    # the kernel also counts the packets that it loses
       breaks: {tunnels: {signatures: [netdev_watchdog, card_failed, soft_lockup, neighbour_table_full]}}
@@ -2231,6 +2234,7 @@ checks:
       Find the source of fragments on {host} (`timeout 30 tcpdump -n -c 20 -i any 'ip[6:2] & 0x3fff != 0'`) and correct that MTU. If fragments are
       expected, raise net.ipv4.ipfrag_high_thresh.
     report:
+      note_clears: true
       label: reassembly failures
       breaks: [tunnels]
       rate: true

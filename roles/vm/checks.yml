@@ -161,6 +161,7 @@ checks:
           Check with `virsh list` whether the VM is running on {host}. If it has moved, and is no longer starting or migrating, bind its
           port on the new host.
     report:
+      note_clears: true
       label: missing taps
       caption: tap missing
       breaks: [tunnels, connections, outside, dhcp, metadata]

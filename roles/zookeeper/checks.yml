@@ -96,6 +96,7 @@ checks:
         Read the ZooKeeper log on {host}, and check that the other servers have a quorum. Then run `service zookeeper restart`, which interrupts the
         connections of this server's clients.
     report:
+      note_clears: true
       label: ZooKeeper unresponsive
       stops_service: true
       rate: true
@@ -785,6 +786,7 @@ checks:
         dataDir or dataLogDir, and load errors to this server's copy of the data.
     unknown_reason: the log was not read
     report:
+      note_clears: true
       label: ZooKeeper log errors
       merges_healthy: true
       proof:

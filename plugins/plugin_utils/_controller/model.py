@@ -72,6 +72,9 @@ OTHER_HOST = "other_host"
 LAST_ERROR = "log"
 BLOCKER = "obstacle"
 
+# Key in the values of a pass that follows up an incident: its check measures a loss, and had no packets.
+IS_IDLE = "is_idle"
+
 # Key in Finding.values for a VM's transitional state, such as "migrating" (fleet/agent/transitional_states.py).
 TRANSITIONAL_STATE = "transit"
 

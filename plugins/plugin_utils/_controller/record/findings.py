@@ -47,7 +47,7 @@ class CheckResults(Struct):
         findings: The findings for subjects that neither passed nor were skipped.
         quiet_counts: The numbers of unreported subjects.
         quiet_subjects: The unreported subjects that root cause analysis or diagrams need.
-        followed_up: The unreported subjects, without values, of the checks that found the previous run's causes.
+        followed_up: The unreported subjects, without their own values, of the checks that found the previous run's causes.
         evidence_ages_s: For a check that shows a function working, how long before the run its newest evidence was; 0 if during the run.
         latest: The changes to the cloud that confirmation found. They are the same for all roles.
     """
