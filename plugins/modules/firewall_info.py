@@ -44,6 +44,7 @@ firewall:
   type: dict
   contains:
     loaded: {description: Whether legacy iptables tables are loaded. There may be nftables rules either way., type: bool}
+    uses_nftables: {description: Whether iptables keeps its rules in nftables., type: bool}
     chains:
       description: iptables chains.
       type: list
@@ -125,6 +126,7 @@ firewall:
     counted_at_s: {description: 'When the counters were last read, in seconds since 1970 by the host''s clock.', type: float}
   sample:
     loaded: false
+    uses_nftables: false
     chains: []
     rules: []
     nftables:

@@ -179,6 +179,8 @@ checks:
     groups: [compute, gateway]
     subjects: facts.agent
     subject: {kind: host}
+    skip_when: not known(restarts_last_hour) and known(uptime_s) and uptime_s > 3600
+    skip_reason: the agent has been running for over an hour
     # A loop that began minutes ago has not reached the hourly limit yet. Stops on request are counted apart.
     fails_when: >-
       not restarts_stopped and (restarts_last_hour >= limit('agent_restarts_fail')

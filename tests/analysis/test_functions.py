@@ -52,8 +52,8 @@ def test_a_required_function_must_be_seen_working_even_if_gaps_are_accepted(name
 
 
 def test_waiting_for_a_healthy_cloud_does_not_require_a_function_that_only_the_later_connectivity_test_shows(tmp_path):
-    record = real_record("cloud-healthy-smoke", tmp_path, connectivity=True, require=["changes"])
-    assert outcome_of(_diagnosis_so_far(state_of(record))) == "healthy"
+    record = real_record("cloud-healthy", tmp_path, connectivity=True, require=["changes"])
+    assert outcome_of(_diagnosis_so_far(state_of(record), connectivity=False)) == "healthy"
 
 
 def test_a_function_whose_check_could_not_run_is_unknown_and_says_how_to_find_out(tmp_path):

@@ -295,6 +295,22 @@ def test_another_fault_of_the_same_vm_is_an_incident_of_its_own(cloud):
     assert endings(cloud)[:2] == ["fixed", "open"]
 
 
+def test_an_incident_keeps_its_title_while_only_the_measured_figures_change(cloud):
+    def lose(count: int) -> list[Edit]:
+        return [ChangeOutput(hosts=["compute1"], command="underlay.ping", lost_pings={"198.18.0.21": count})]
+
+    [first] = cloud.run(10, lose(12))["causes"]
+    [second] = cloud.run(11, lose(15))["causes"]
+    [incident] = open_incidents(cloud.directory)
+    assert incident.title == first["title"] != second["title"]
+
+
+def test_the_title_of_an_incident_has_no_age(tmp_path):
+    [cause] = diagnose_live(records.copy("ha-agent-stopped", path_of_day(tmp_path, 10)))["causes"]
+    [incident] = open_incidents(tmp_path)
+    assert cause["title"] == f"{incident.title} 3 min ago"
+
+
 def test_a_lossy_host_keeps_its_incident_although_other_paths_show_the_loss(cloud):
     """The roots of the first run are moved to paths that the second does not probe."""
     lossy, _expected = generate.fleet(14, "v5", 2, ("S11",), laid=())

@@ -38,13 +38,11 @@ def diagnose(directory: Path, *errors: Logged, **options: str) -> dict[str, Any]
         pytest.param(Logged(HEALTHY_HOST, NO_NAT_BINDING, (800, 281, 280)), "healthy", id="a known loss on two occasions"),
         pytest.param(Logged("gw1", "BGP daemon died, restarting"), "unexplained", id="a measurement refutes it"),
         pytest.param(Logged("gw1", "Failed\njava.io.IOException: No space left on device"), "unexplained", id="the disk has room again"),
-        pytest.param(Logged("gw1", "the agentwill stop processing host updates", (900,)), "unexplained", id="with MidoNet's own typo"),
+        pytest.param(Logged("gw1", "the agentwill stop processing host updates", (900,)), "incomplete", id="with MidoNet's own typo"),
         pytest.param(Logged(HEALTHY_HOST, UNKNOWN_ERROR), "unexplained", id="unknown"),
         pytest.param(Logged(HEALTHY_HOST, UNKNOWN_ERROR, (662, 361, 60)), "unexplained", id="unknown, every five minutes"),
         pytest.param(Logged(HEALTHY_HOST, UNKNOWN_ERROR, (5,)), "healthy", id="unknown, once"),
-        pytest.param(
-            Logged(HEALTHY_HOST, "Minion failed to start", (900,), "minions.log"), "unexplained", id="once, with a lasting effect"
-        ),
+        pytest.param(Logged(HEALTHY_HOST, "Minion failed to start", (900,), "minions.log"), "incomplete", id="once, with a lasting effect"),
         pytest.param(Logged(HEALTHY_HOST, "Port 7 is unplugged"), "healthy", id="routine"),
         pytest.param(Logged(HEALTHY_HOST, "Port 7 is unplugged\njava.lang.NullPointerException"), "unexplained", id="routine, but a crash"),
     ],

@@ -43,5 +43,5 @@ def test_a_stale_agent_is_not_seen_working_once_the_bridges_have_forgotten_its_v
 
     functions = {function["name"]: function for function in Analysis(record).diagnosis["functions"]}
 
-    assert functions["connections"]["state"] == "not_tested"
+    assert functions["connections"]["state"] == "unknown"
     assert "no MAC table says which port" in functions["connections"]["detail"]

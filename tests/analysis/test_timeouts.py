@@ -54,13 +54,9 @@ def test_every_check_that_covers_another_exists():
 
 
 def test_traffic_does_not_show_a_function_working_while_one_of_its_checks_lacks_evidence(tmp_path):
-    refusal = "dmesg: read kernel buffer failed: Operation not permitted\n"
-    closed_log = ChangeOutput(hosts=["compute1"], command="underlay.kernel_log", stdout="", stderr=refusal)
-    diagnosis = diagnose(healthy_except(tmp_path, [closed_log]))
-    tunnels = function_named("tunnels", diagnosis)
-    assert tunnels["state"] == "not_tested"
-    assert tunnels["hosts"] == ["compute1"]
-    assert "traffic showed it on 2 of 2 hosts, but not checked: whether the kernel log" in tunnels["detail"]
+    refused = ChangeOutput(hosts=["compute1"], command="underlay.firewall", stdout="", stderr="Permission denied\n")
+    tunnels = function_named("tunnels", diagnose(healthy_except(tmp_path, [refused])))
+    assert (tunnels["state"], tunnels["hosts"]) == ("unknown", ["compute1"])
 
 
 @pytest.mark.parametrize(
@@ -73,19 +69,20 @@ def test_a_function_is_not_seen_working_without_evidence_that_concerns_several_h
     assert function_named(function, diagnosis)["state"] != "seen_working"
 
 
-@pytest.mark.parametrize(("excluded", "state"), [([], "not_tested"), (["underlay.kernel_log"], "seen_working")])
-def test_a_function_is_seen_working_without_the_kernel_log_only_if_the_operator_excluded_that(excluded, state, tmp_path):
+@pytest.mark.parametrize(("excluded", "state"), [([], "not_tested"), (["underlay.firewall"], "seen_working")])
+def test_a_function_is_seen_working_without_the_firewall_only_if_the_operator_excluded_that(excluded, state, tmp_path):
     record = healthy_except(tmp_path, [])
     for host in record.hosts():
-        record.forget_outputs(host, ["underlay.kernel_log"])
+        record.forget_outputs(host, ["underlay.firewall"])
         file = f"hosts/{record.directory(host)}/host.json"
         record.write_json(file, record.read_json(file) | {"excluded": excluded})
     assert function_named("tunnels", diagnose(record))["state"] == state
 
 
-@pytest.mark.parametrize(("reason", "outcome"), [(NO_MEMORY_FOR_JVM, "incomplete"), ("no response", "healthy")])
-def test_a_command_that_was_not_run_counts_like_a_timeout_if_it_lacked_memory(reason, outcome, tmp_path):
+@pytest.mark.parametrize(("reason", "fix"), [(NO_MEMORY_FOR_JVM, "free some memory"), ("no response", "run the command on the host")])
+def test_a_command_that_was_not_run_counts_like_a_timeout(reason, fix, tmp_path):
     def skip(reading: Record) -> None:
         change_outputs(reading, "compute1", "underlay.firewall", lambda old: Output(old.command_id, old.round, "not_run", reason=reason))
 
-    assert diagnose(healthy_except(tmp_path, [skip]))["verdict"]["outcome"] == outcome
+    verdict = diagnose(healthy_except(tmp_path, [skip]))["verdict"]
+    assert verdict["outcome"] == "incomplete" and verdict["not_checked"][0]["fix"].startswith(fix)

@@ -62,3 +62,49 @@ api-without-login-uses-another-zookeeper:
   edits:
     - {hosts: [192.0.2.10], command: nsdb.sessions, regex: [['\S+:2181 +users', '198.51.100.7:2181 users']]}
   truth: {outcome: incomplete, not_checked: [api.same_cloud]}
+
+nft-is-missing-beside-legacy-iptables:
+  about: compute1 has rules in nftables, which neither iptables-legacy nor any other of its programs can list
+  base: healthy-storage-vlan-and-bond
+  edits:
+    - &no_nft {hosts: [compute1], command: underlay.firewall, regex: [['(?s)^### nft.*', "### nft\n"]], stderr: "command not found: nft\n"}
+    - {hosts: [compute1], command: underlay.kernel_modules, regex: [['^nf_tables .*\n', ''], ['\A', "nf_tables 303104 7 - Live 0x0\n"]]}
+  truth: {outcome: incomplete, causes: [], screen_says: [install nft (package nftables)]}
+
+nft-is-missing-and-nftables-is-empty:
+  about: the module is loaded, and no rule holds a reference to it
+  base: healthy-storage-vlan-and-bond
+  edits:
+    - *no_nft
+    - {hosts: [compute1], command: underlay.kernel_modules, regex: [['^nf_tables .*\n', ''], ['\A', "nf_tables 303104 0 - Live 0x0\n"]]}
+  truth: {outcome: healthy, causes: []}
+
+watchdog-log-is-missing-beside-a-young-agent:
+  about: nothing shows whether the agent, which is 35 minutes old, keeps restarting
+  base: demo-healthy
+  edits:
+    - &no_watchdog_log {hosts: [compute1], command: agent.watchdog_log, stdout: '', stderr: "cannot open\n", exit_code: 1, state: failed}
+  truth: {outcome: incomplete, causes: [], not_checked: [agent.process.uptime]}
+
+watchdog-log-is-missing-beside-an-old-agent:
+  about: the agent has been running for five hours
+  base: demo-healthy
+  edits:
+    - *no_watchdog_log
+    - {hosts: [compute1], command: agent.processes, regex: [['^( *\d+ +\d+ +)\d\d:\d\d ', '\g<1>05:00:00 ']]}
+  truth: {outcome: healthy, causes: []}
+
+agent-starts-and-its-datapath-is-not-listed:
+  about: the agent is 40 s old, and nothing shows whether it has its ports
+  base: demo-healthy
+  edits:
+    - {hosts: [compute1], command: agent.processes, regex: [['^( *\d+ +\d+ +)\d\d:\d\d ', '\g<1>00:40 ']]}
+    - {hosts: [compute1], command: overlay.datapath, failure: timeout}
+  truth: {outcome: incomplete, not_checked: [agent.process.started]}
+
+filter-drops-packets-to-servers-that-are-unknown:
+  about: a rule on the interface rewrites ARP for ZooKeeper, and the agent's list of servers was not read
+  base: drawn-arp-to-zookeeper-is-rewritten
+  edits:
+    - {hosts: [gw1], command: agent.config, failure: timeout}
+  truth: {outcome: faults, not_checked: [underlay.link.filter]}

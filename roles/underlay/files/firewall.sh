@@ -42,4 +42,5 @@ if ! is_loaded nf_tables
 then echo '# nf_tables is not loaded'
 elif command -v nft >/dev/null 2>&1
 then nft list ruleset && echo '# these are all rules'
+else not_installed nft || true
 fi

@@ -13,7 +13,7 @@ healthy-without-python:
   about: healthy, with traffic. compute1 has no Python on its path, and gw1 has an IPsec policy for libvirt's port
   base: healthy-without-python
   playbook: analyse
-  truth: {outcome: incomplete}
+  truth: {outcome: incomplete, screen_says: [install python3 (package python3)]}
 
 healthy-storage-vlan-and-bond:
   about: healthy, with traffic. compute1 has a storage VLAN with its own routing table, and gw1's tunnel address is on an active-backup bond

@@ -560,7 +560,8 @@ SCRIPT: str = (
     ' loaded}"\n;;\nesac\n[ "$listed" ] || echo \'\\\'\'# table filter is not loaded\'\\\'\'\nsection queues\nqueues=/proc/net/netfilter/nf'
     'netlink_queue\nif [ -r $queues ]\nthen echo "# netfilter queues in use: $(grep -c . $queues)"\nelif [ ! -e $queues ] && [ -r /proc/net'
     "/ip_tables_names ]\nthen echo '\\''# netfilter queues in use: 0'\\''\nfi\nsection nft\nif ! is_loaded nf_tables\nthen echo '\\''# nf_t"
-    "ables is not loaded'\\''\nelif command -v nft >/dev/null 2>&1\nthen nft list ruleset && echo '\\''# these are all rules'\\''\nfi'\n"
+    "ables is not loaded'\\''\nelif command -v nft >/dev/null 2>&1\nthen nft list ruleset && echo '\\''# these are all rules'\\''\nelse not"
+    "_installed nft || true\nfi'\n"
     "c_52='grep -s -H -E '\\''^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|Xfrm|[0-9])'\\'' /proc/stat /proc/net/snmp /proc/net/netstat /proc/net/xf"
     "rm_stat \\\n  /sys/class/net/*/carrier_changes /sys/class/net/*/bonding_slave/link_failure_count'\n"
     "c_53='command -v tc >/dev/null || not_installed tc || exit\ntc -s qdisc show | grep -E '\\''^qdisc|^ Sent'\\''\nfor link in $(tc qdisc"

@@ -151,6 +151,7 @@ class Firewall(TypedDict):
     """The firewall: iptables and nftables rules."""
 
     loaded: Annotated[bool, "Legacy iptables tables are loaded. There may be nftables rules either way."]
+    uses_nftables: Annotated[bool, "iptables keeps its rules in nftables."]
     chains: Annotated[list[Chain], "iptables chains."]
     rules: Annotated[list[Rule], "iptables rules."]
     firewalld: Annotated[Firewalld | None, "The firewalld configuration; null if it is not installed or was not queried."]
@@ -203,11 +204,13 @@ def _read_rules(evidence: Evidence, round_number: int) -> Firewall:
     listings = sections_by_name(evidence.text(_RULES_COMMAND, round_number, accepted_exit_codes))
     iptables_listing = listings.get("", Section(name="", first_line=1, text=""))
     iptables = _read_iptables(evidence, iptables_listing)
+    uses_nftables = _IPTABLES_USES_NFT in iptables_listing.text
     return Firewall(
         loaded=iptables["loaded"],
+        uses_nftables=uses_nftables,
         chains=iptables["chains"],
         rules=iptables["rules"],
-        nftables=_read_nftables(evidence, listings.get("nft"), iptables_uses_nft=_IPTABLES_USES_NFT in iptables_listing.text),
+        nftables=_read_nftables(evidence, listings.get("nft"), iptables_uses_nft=uses_nftables),
         has_queue_listener=_has_queue_listener(evidence.stdout(_RULES_COMMAND, round_number)),
         firewalld=None,
         new_drops=None,

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import hashlib
+import re
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import datetime, timedelta
@@ -28,6 +29,8 @@ KINDS_IDENTIFIED_BY_NAME = ("host", "service", "address")
 _KEPT = timedelta(days=30)  # how long ended incidents and past runs stay in the file
 _MAX_ENDED = 500
 _MAX_RUNS = 1000
+_AGE = re.compile(r"(?:, last)? [0-9]+ (?:s|min|h|days) ago| (?:for|after) [0-9]+ (?:s|min|h|days)\b")
+_FIGURE = re.compile(r"(?<!\S)[0-9][0-9,]*(?:\.[0-9]+)?%?(?!\S)")
 _MAX_VM_NAMES = 20
 _MAX_FINGERPRINTS = 1000
 _ENDINGS: dict[str, Ending] = {"fixed": "fixed", "unseen": "unseen", "suppressed": "suppressed", "gone": "gone"}
@@ -278,7 +281,7 @@ def _described(incident: Incident, causes: Sequence[NumberedCause], run: RunResu
     If another check names it now, the title still begins with the first one, because that is what the operator was told and has worked on.
     """
     cause = causes[0]
-    title = t("incidents.title", title=cause["title"], n=len(causes) - 1)
+    title = _lasting_title(causes, incident.first_title)
     has_changed = all(finding["check"] != incident.check for finding in cause["findings"])
     details = CheckDetails.of(run.diagnosis)
     return replace(
@@ -290,6 +293,13 @@ def _described(incident: Incident, causes: Sequence[NumberedCause], run: RunResu
         watch_s=max(seconds_to_watch(each, run.diagnosis["timeline"], details) for each in causes),
         is_tentative=cause["certainty"] == "possible",
     )
+
+
+def _lasting_title(causes: Sequence[NumberedCause], earlier: str) -> str:
+    """Return a title that stays the same while the fault does: without its age, and with the figures that were first measured."""
+    title = t("incidents.title", title=_AGE.sub("", causes[0]["title"]), n=len(causes) - 1)
+    has_one_finding = len(causes) == len(causes[0]["findings"]) == 1  # otherwise a figure may count hosts or causes
+    return earlier if has_one_finding and _FIGURE.sub("", title) == _FIGURE.sub("", earlier) else title
 
 
 def _escalated(incident: Incident, cause: NumberedCause, run: RunResults) -> Incident:

@@ -20,11 +20,13 @@ gaps: 1
 incomplete_hosts:
   compute5: not_reached
 not_checked:
+  api1:
+    api: log.errors
   compute5:
     agent: bindings.port_active config.files config.zk_hosts flows.topology host_id.unique
-      jvm.memory log.errors log.files log.level metadata.nova metadata.proxy packets.processed
-      process.midolman process.started process.stopping process.uptime process.wdog
-      tools.left version.fleet
+      jvm.memory log.errors log.files log.level metadata.nova metadata.proxy metadata.requests
+      packets.processed process.midolman process.started process.stopping process.uptime
+      process.wdog tools.left version.fleet
     meta: evidence.age inventory.agent
     nsdb: events.expired zookeeper.connect zookeeper.session
     overlay: datapath.base_ports datapath.bound_ports datapath.exists datapath.flows

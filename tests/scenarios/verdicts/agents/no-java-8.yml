@@ -24,6 +24,8 @@ functions:
   outside: not_tested
   tunnels: broken on compute1 compute2 compute3 compute4 compute5 compute6
 not_checked:
+  api1:
+    api: log.errors
   zk2:
     zookeeper: latency
 outcome: faults

@@ -12,6 +12,8 @@ functions:
   outside: broken on gw1
   tunnels: not_tested
 not_checked:
+  api1:
+    api: log.errors
   zk2:
     zookeeper: latency
 outcome: faults

@@ -10,7 +10,7 @@ functions:
 gaps: 1
 not_checked:
   compute1:
-    agent: jvm.memory log.errors
+    agent: jvm.memory log.errors metadata.requests
 notes: agent.flows.replayed
 outcome: incomplete
 vms:

@@ -7,9 +7,9 @@ functions:
   metadata: not_tested
   outside: not_tested
   tunnels: seen_working on compute1 gw1
-notes: agent.flows.replayed underlay.ping.quality
-outcome: unexplained
-unexplained:
+notes: agent.flows.replayed agent.log.errors underlay.ping.quality
+outcome: healthy
+provisional:
 - agent.log.errors@gw1#minions_exited
 vms:
   fine: 5

@@ -6,12 +6,14 @@ functions:
   metadata: not_offered
   outside: unknown on gw1 gw2
   tunnels: not_tested
-gaps: 2
+gaps: 4
 not_checked:
+  api1:
+    api: log.errors
   cas1 cas2:
     cassandra: ring
   compute1 compute2 compute3 compute4 compute5 compute6 gw1 gw2:
-    overlay: datapath.flows tunnel.udp_port
+    overlay: datapath.flows
   fleet:
     bgp: redundancy
   gw1 gw2:

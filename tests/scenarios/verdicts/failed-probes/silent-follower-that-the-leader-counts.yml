@@ -8,6 +8,8 @@ functions:
   tunnels: not_tested
 gaps: 1
 not_checked:
+  api1:
+    api: log.errors
   compute1 compute3 compute6 gw1:
     zookeeper: clients_present
   zk1:

@@ -13,7 +13,10 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: broken on compute1
+gaps: 1
 not_checked:
+  api1:
+    api: log.errors
   compute1:
     overlay: mtu.dhcp
     underlay: mtu.consistent mtu.headroom

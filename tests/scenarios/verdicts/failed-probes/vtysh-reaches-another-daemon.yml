@@ -8,6 +8,8 @@ functions:
   tunnels: not_tested
 gaps: 3
 not_checked:
+  api1:
+    api: log.errors
   fleet:
     bgp: redundancy
   gw1:

@@ -39,6 +39,7 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: broken on compute04
+gaps: 1
 not_checked:
   api1 cas2:
     underlay: time.offset
@@ -55,7 +56,7 @@ not_checked:
     underlay: link.speed
   compute04:
     agent: log.level
-    overlay: datapath.flows mtu.dhcp tunnel.udp_port
+    overlay: datapath.flows mtu.dhcp
 notes: overlay.tunnel.tested
 outcome: faults
 vms:

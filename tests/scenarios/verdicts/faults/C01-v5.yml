@@ -42,6 +42,7 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: broken on compute06
+gaps: 1
 not_checked:
   api1 cas2:
     underlay: time.offset
@@ -58,7 +59,7 @@ not_checked:
     underlay: link.speed
   compute06:
     agent: log.level
-    overlay: datapath.flows tunnel.udp_port
+    overlay: datapath.flows
 notes: overlay.tunnel.tested
 outcome: faults
 vms:

@@ -38,7 +38,7 @@ functions:
   outside: broken on gw1 gw2
   tunnels: broken on compute01 compute02 compute03 compute04 compute05 compute06 gw1
     gw2
-gaps: 4
+gaps: 13
 not_checked:
   api1:
     api: same_cloud
@@ -54,7 +54,7 @@ not_checked:
     overlay: mtu.dhcp
   compute01 compute02 compute03 compute04 compute05 compute06 gw1 gw2:
     agent: log.level
-    overlay: datapath.flows host.alive tunnel.udp_port zone.address zone.member zone.shared
+    overlay: datapath.flows host.alive zone.address zone.member zone.shared
     underlay: addr.tunnel_ip mtu.headroom route.uplinks
   compute01 compute02 compute04 compute05 compute06 gw1 gw2:
     underlay: mtu.consistent

@@ -37,7 +37,7 @@ functions:
   outside: broken on gw1 gw2
   tunnels: broken on compute01 compute02 compute03 compute04 compute05 compute06 gw1
     gw2
-gaps: 5
+gaps: 14
 not_checked:
   api1:
     api: auth http same_cloud writable
@@ -54,7 +54,7 @@ not_checked:
   compute01 compute02 compute03 compute04 compute05 compute06:
     overlay: mtu.dhcp
   compute01 compute02 compute03 compute04 compute05 compute06 gw1 gw2:
-    overlay: datapath.flows host.alive tunnel.udp_port zone.address zone.member zone.shared
+    overlay: datapath.flows host.alive zone.address zone.member zone.shared
     underlay: addr.tunnel_ip mtu.headroom route.uplinks
   compute01 compute03 compute04 compute05 compute06 gw1 gw2:
     underlay: mtu.consistent

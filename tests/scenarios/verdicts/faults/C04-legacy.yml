@@ -42,9 +42,9 @@ functions:
   connections: broken on compute03 compute06
   dhcp: broken on compute03 compute06
   metadata: not_offered
-  outside: unknown on gw2
+  outside: not_tested
   tunnels: broken on compute03 compute06
-gaps: 1
+gaps: 2
 not_checked:
   api1 cas2:
     underlay: time.offset
@@ -63,7 +63,7 @@ not_checked:
     overlay: mtu.dhcp
   compute03 compute06 gw2:
     agent: log.level
-    overlay: datapath.flows tunnel.udp_port
+    overlay: datapath.flows
   gw2:
     bgp: neigh peer.address prefixes session session.stable
 notes: overlay.tunnel.tested

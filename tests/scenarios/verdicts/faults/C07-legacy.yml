@@ -25,7 +25,7 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: broken on compute03
-gaps: 2
+gaps: 3
 not_checked:
   api1 cas2:
     underlay: time.offset

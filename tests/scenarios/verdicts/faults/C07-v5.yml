@@ -25,6 +25,7 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: broken on compute06
+gaps: 2
 not_checked:
   api1 cas2:
     underlay: time.offset

@@ -13,6 +13,7 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: broken on compute04
+gaps: 1
 not_checked:
   api1 cas2:
     underlay: time.offset

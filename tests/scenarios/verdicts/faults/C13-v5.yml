@@ -20,7 +20,7 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: broken on compute02
-gaps: 1
+gaps: 2
 not_checked:
   api1:
     api: same_cloud

@@ -18,7 +18,7 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: broken on compute03
-gaps: 1
+gaps: 2
 incomplete_hosts:
   compute03: not_reached
 not_checked:
@@ -32,9 +32,9 @@ not_checked:
     vm: guest.state
   compute03:
     agent: bindings.port_active config.files config.zk_hosts flows.topology host_id.unique
-      jvm.memory log.errors log.files log.level metadata.nova metadata.proxy packets.processed
-      process.midolman process.started process.stopping process.uptime process.wdog
-      tools.left version.fleet
+      jvm.memory log.errors log.files log.level metadata.nova metadata.proxy metadata.requests
+      packets.processed process.midolman process.started process.stopping process.uptime
+      process.wdog tools.left version.fleet
     meta: evidence.age inventory.agent
     nsdb: events.expired zookeeper.connect zookeeper.session
     overlay: datapath.base_ports datapath.bound_ports datapath.exists datapath.flows

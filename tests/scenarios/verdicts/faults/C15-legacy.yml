@@ -61,7 +61,7 @@ functions:
   connections: broken on compute02 compute05 gw1
   dhcp: broken on compute02 compute05 gw1
   metadata: not_offered
-  outside: unknown on gw1
+  outside: not_tested
   tunnels: broken on compute02 compute05 gw1
 gaps: 2
 not_checked:
@@ -77,7 +77,7 @@ not_checked:
     overlay: mtu.dhcp
   compute02 compute05 gw1:
     agent: log.level
-    overlay: datapath.flows tunnel.udp_port
+    overlay: datapath.flows
   compute03:
     overlay: datapath.messages
     underlay: access.apparmor

@@ -61,9 +61,9 @@ functions:
   connections: broken on compute02 compute05 gw1
   dhcp: broken on compute02 compute05 gw1
   metadata: not_offered
-  outside: unknown on gw1
+  outside: not_tested
   tunnels: broken on compute02 compute05 gw1
-gaps: 2
+gaps: 1
 not_checked:
   api1 cas2:
     underlay: time.offset
@@ -75,7 +75,7 @@ not_checked:
     overlay: flow.drops flow.output_port
   compute02 compute05 gw1:
     agent: log.level
-    overlay: datapath.flows tunnel.udp_port
+    overlay: datapath.flows
   compute03:
     overlay: datapath.messages
     underlay: access.apparmor

@@ -12,11 +12,11 @@ causes:
 exit_code: 2
 functions:
   changes: not_tested
-  connections: not_tested on node2
+  connections: seen_working on compute1 node3
   dhcp: not_tested
   metadata: not_offered
   outside: broken on node2
-  tunnels: not_tested on node2
+  tunnels: seen_working on compute1 gw1 node3
 gaps: 1
 not_checked:
   fleet:

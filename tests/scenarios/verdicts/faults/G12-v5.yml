@@ -20,7 +20,7 @@ functions:
   dhcp: not_tested
   metadata: not_offered
   outside: broken on compute1 node3
-  tunnels: not_tested on node2
+  tunnels: seen_working on compute1 gw1 node2 node3
 gaps: 2
 not_checked:
   fleet:

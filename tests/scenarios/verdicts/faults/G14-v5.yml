@@ -8,7 +8,7 @@ causes:
 exit_code: 2
 functions:
   changes: not_tested
-  connections: not_tested on node2
+  connections: seen_working on compute1 node3
   dhcp: not_tested
   metadata: not_offered
   outside: broken on node2

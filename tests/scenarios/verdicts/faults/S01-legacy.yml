@@ -32,13 +32,14 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: broken on node3
+gaps: 2
 not_checked:
   node2:
     overlay: datapath.messages flow.drops flow.output_port
     underlay: access.selinux kernel.log kernel.messages
   node3:
     agent: log.level
-    overlay: datapath.flows mtu.dhcp tunnel.udp_port
+    overlay: datapath.flows mtu.dhcp
     underlay: link.speed
 notes: overlay.tunnel.tested
 outcome: faults

@@ -14,11 +14,12 @@ causes:
 exit_code: 2
 functions:
   changes: not_tested
-  connections: not_tested
+  connections: unknown on node2
   dhcp: not_tested
   metadata: not_offered
   outside: broken on node2
   tunnels: not_tested
+gaps: 1
 not_checked:
   node2:
     overlay: datapath.messages flow.drops flow.output_port

@@ -26,14 +26,13 @@ functions:
   metadata: not_offered
   outside: broken on node2
   tunnels: broken on gw1 node2
-gaps: 1
 not_checked:
   compute1:
     overlay: flow.drops flow.output_port
   gw1:
     agent: log.level
     bgp: neigh peer.address prefixes session session.stable
-    overlay: datapath.flows tunnel.udp_port
+    overlay: datapath.flows
   node2:
     overlay: datapath.messages
     underlay: access.apparmor kernel.log kernel.messages

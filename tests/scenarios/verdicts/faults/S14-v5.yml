@@ -23,6 +23,7 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: broken on node3
+gaps: 2
 not_checked:
   node2:
     overlay: datapath.messages

@@ -13,6 +13,7 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: broken on node3
+gaps: 1
 not_checked:
   node2:
     overlay: datapath.messages flow.drops flow.output_port

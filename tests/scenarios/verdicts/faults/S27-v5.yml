@@ -22,6 +22,7 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: broken on compute1 node3
+gaps: 5
 not_checked:
   compute1:
     overlay: flow.drops flow.output_port

@@ -27,7 +27,7 @@ functions:
   metadata: not_offered
   outside: broken on node2
   tunnels: broken on node2 node3
-gaps: 3
+gaps: 10
 not_checked:
   fleet:
     agent: bindings.agree bindings.flaps bindings.port_active bindings.unique trace.left_on
@@ -46,7 +46,7 @@ not_checked:
     underlay: access.selinux kernel.log kernel.messages
   node2 node3:
     agent: log.level
-    overlay: datapath.flows host.alive tunnel.udp_port zone.address zone.member zone.shared
+    overlay: datapath.flows host.alive zone.address zone.member zone.shared
     underlay: addr.tunnel_ip mtu.consistent mtu.headroom route.uplinks
   node3:
     overlay: mtu.dhcp

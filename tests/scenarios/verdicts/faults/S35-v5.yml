@@ -26,7 +26,7 @@ functions:
   metadata: not_offered
   outside: broken on node2
   tunnels: broken on node2 node3
-gaps: 4
+gaps: 11
 not_checked:
   fleet:
     agent: bindings.agree bindings.flaps bindings.port_active bindings.unique trace.left_on
@@ -48,7 +48,7 @@ not_checked:
     overlay: datapath.messages flow.drops flow.output_port
     underlay: access.selinux kernel.log kernel.messages
   node2 node3:
-    overlay: datapath.flows host.alive tunnel.udp_port zone.address zone.member zone.shared
+    overlay: datapath.flows host.alive zone.address zone.member zone.shared
     underlay: addr.tunnel_ip mtu.consistent mtu.headroom route.uplinks
   node3:
     overlay: mtu.dhcp

@@ -14,7 +14,7 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: unknown on node2 node3
-gaps: 1
+gaps: 2
 not_checked:
   node1:
     api: same_cloud

@@ -25,7 +25,7 @@ not_checked:
       name.resolves packets.discarded resource.cpu resource.disk resource.iowait resource.load
       resource.memory route.rp_filter time.offset time.sources time.synced
   compute1 gw1:
-    agent: config.files jvm.memory log.files process.uptime tools.left version.fleet
+    agent: config.files jvm.memory log.files tools.left version.fleet
     overlay: datapath.messages
     underlay: kernel.ovs_loaded kernel.ovs_matches
   controller:

@@ -15,6 +15,8 @@ functions:
   tunnels: broken on compute5
 gaps: 4
 not_checked:
+  api1:
+    api: log.errors
   fleet:
     meta: inventory.matches
   zk2:

@@ -10,8 +10,10 @@ functions:
   metadata: not_offered
   outside: unknown on gw1
   tunnels: not_tested
-gaps: 4
+gaps: 5
 not_checked:
+  api1:
+    api: log.errors
   fleet:
     bgp: redundancy
   gw1:

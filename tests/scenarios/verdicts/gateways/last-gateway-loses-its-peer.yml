@@ -31,8 +31,9 @@ not_checked:
     bgp: uplink.replies
   gw2:
     agent: bindings.port_active config.files config.zk_hosts flows.topology host_id.unique
-      jvm.memory log.errors log.files log.level packets.processed process.midolman
-      process.started process.stopping process.uptime process.wdog tools.left version.fleet
+      jvm.memory log.errors log.files log.level metadata.requests packets.processed
+      process.midolman process.started process.stopping process.uptime process.wdog
+      tools.left version.fleet
     bgp: config listen log.errors namespace neigh ns.link peer.address prefixes process
       routes.advertised routes.default session session.stable
     meta: evidence.age inventory.agent

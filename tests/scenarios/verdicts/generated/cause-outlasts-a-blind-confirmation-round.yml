@@ -10,13 +10,13 @@ causes:
     vm.tap.datapath: compute19
 exit_code: 2
 functions:
-  changes: unknown on compute15 gw2
+  changes: unknown on compute11 compute13 compute14 compute16
   connections: broken on compute19
   dhcp: broken on compute19
   metadata: not_offered
   outside: unknown on gw2
   tunnels: broken on compute19
-gaps: 41
+gaps: 37
 not_checked:
   api1:
     underlay: resource.disk
@@ -54,8 +54,6 @@ not_checked:
     underlay: port.conflict
   compute02 compute11:
     agent: version.fleet
-  compute03:
-    agent: process.uptime
   compute03 compute04 compute05 compute15:
     nsdb: zookeeper.session
   compute04:
@@ -99,13 +97,13 @@ not_checked:
   compute11:
     underlay: mtu.route route.peers
   compute11 compute13 compute14 compute16:
-    agent: log.errors
+    agent: log.errors metadata.requests
     nsdb: events.expired
   compute11 compute14 compute18 compute19:
     overlay: datapath.upcalls
   compute12 compute15:
     agent: log.level
-    overlay: datapath.flows tunnel.udp_port
+    overlay: datapath.flows
   compute14 compute16 compute17:
     overlay: datapath.messages
   compute15:
@@ -131,5 +129,6 @@ notes: overlay.tunnel.tested
 outcome: faults
 vms:
   affected: 1
+  fine: 7
   not_running: 5
-  unknown: 103
+  unknown: 96

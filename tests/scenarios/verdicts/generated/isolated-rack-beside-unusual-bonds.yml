@@ -56,15 +56,17 @@ functions:
   connections: broken on compute02 compute05 gw1
   dhcp: broken on compute02 compute05 gw1
   metadata: not_offered
-  outside: unknown on gw1
+  outside: not_tested
   tunnels: broken on compute02 compute05 gw1
 gaps: 2
 not_checked:
   api1 compute02:
     underlay: time.offset
+  compute02:
+    overlay: tunnel.udp_port
   compute02 compute05 gw1:
     agent: log.level
-    overlay: datapath.flows tunnel.udp_port
+    overlay: datapath.flows
   compute03:
     underlay: link.speed
   compute04:

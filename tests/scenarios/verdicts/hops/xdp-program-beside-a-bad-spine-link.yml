@@ -17,12 +17,15 @@ functions:
   metadata: not_offered
   outside: broken on compute6
   tunnels: broken on compute5 compute6
+gaps: 1
 not_checked:
+  api1:
+    api: log.errors
   compute2 compute3 compute4:
     overlay: mtu.dhcp
   compute2 compute3 compute4 gw2:
     agent: log.level
-    overlay: datapath.flows tunnel.udp_port
+    overlay: datapath.flows
   fleet:
     topology: sync
 notes: agent.flows.replayed overlay.tunnel.tested

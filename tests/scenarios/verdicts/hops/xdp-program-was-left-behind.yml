@@ -16,4 +16,6 @@ unexplained:
 vms:
   fine: 4
 warnings:
+- agent.metadata.requests@compute1#metadata_rejected
+- agent.metadata.requests@gw1#metadata_rejected
 - overlay.tunnel.suspect@compute1

@@ -1,7 +1,7 @@
 exit_code: 0
 functions:
   changes: not_tested
-  connections: not_tested on compute1
+  connections: seen_working on compute1
   dhcp: not_tested
   metadata: not_offered
   outside: seen_working on gw1
@@ -9,7 +9,7 @@ functions:
 not_checked:
   compute1:
     agent: log.level
-    overlay: datapath.flows tunnel.udp_port
+    overlay: datapath.flows
   controller:
     underlay: time.offset
   fleet:

@@ -7,6 +7,8 @@ functions:
   outside: not_tested
   tunnels: not_tested
 not_checked:
+  api1:
+    api: log.errors
   zk2:
     zookeeper: latency
 outcome: healthy

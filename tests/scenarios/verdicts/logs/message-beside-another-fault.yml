@@ -18,6 +18,8 @@ functions:
   outside: broken on gw1
   tunnels: broken on compute2
 not_checked:
+  api1:
+    api: log.errors
   zk2:
     zookeeper: latency
 outcome: faults

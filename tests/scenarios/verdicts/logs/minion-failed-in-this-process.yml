@@ -1,15 +1,17 @@
-exit_code: 0
+exit_code: 2
 functions:
   balancers: not_tested
-  changes: not_tested
-  connections: seen_working on compute1
-  dhcp: not_tested
-  metadata: not_tested
+  changes: unknown on compute1
+  connections: unknown on compute1
+  dhcp: unknown on compute1
+  metadata: unknown on compute1
   outside: not_tested
   tunnels: seen_working on compute1 gw1
+gaps: 1
+not_checked:
+  compute1:
+    agent: log.errors
 notes: agent.flows.replayed
-outcome: unexplained
-unexplained:
-- agent.log.errors@compute1#minion_not_started
+outcome: incomplete
 vms:
   fine: 6

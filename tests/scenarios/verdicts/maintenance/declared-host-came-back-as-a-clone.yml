@@ -21,6 +21,7 @@ functions:
   metadata: not_offered
   outside: broken on gw1
   tunnels: broken on compute02 compute04 gw1
+gaps: 4
 not_checked:
   compute02:
     topology: port.bound

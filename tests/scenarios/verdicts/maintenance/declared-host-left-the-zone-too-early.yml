@@ -13,6 +13,7 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: broken on compute03
+gaps: 1
 not_checked:
   compute03:
     overlay: mtu.dhcp

@@ -13,6 +13,7 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: broken on compute1
+gaps: 1
 not_checked:
   compute1:
     overlay: datapath.messages flow.drops flow.output_port

@@ -14,7 +14,7 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: unknown on compute01 compute02 compute03 compute04 compute05 gw1 gw2
-gaps: 1
+gaps: 2
 not_checked:
   api1:
     api: same_cloud

@@ -14,6 +14,8 @@ functions:
   outside: not_tested
   tunnels: broken on compute5
 not_checked:
+  api1:
+    api: log.errors
   zk2:
     zookeeper: latency
 out_of_service: compute6

@@ -9,6 +9,8 @@ functions:
 incomplete_hosts:
   compute6: not_reached
 not_checked:
+  api1:
+    api: log.errors
   zk2:
     zookeeper: latency
 notes: overlay.tunnel.tested

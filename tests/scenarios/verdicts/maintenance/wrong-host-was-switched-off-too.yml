@@ -22,8 +22,9 @@ incomplete_hosts:
 not_checked:
   compute02:
     agent: config.files config.zk_hosts flows.topology host_id.unique jvm.memory log.errors
-      log.files log.level metadata.nova metadata.proxy packets.processed process.midolman
-      process.started process.stopping process.uptime process.wdog tools.left version.fleet
+      log.files log.level metadata.nova metadata.proxy metadata.requests packets.processed
+      process.midolman process.started process.stopping process.uptime process.wdog
+      tools.left version.fleet
     meta: evidence.age inventory.agent
     nsdb: events.expired zookeeper.connect zookeeper.session
     overlay: datapath.base_ports datapath.exists datapath.flows datapath.lost datapath.messages

@@ -29,14 +29,13 @@ functions:
   connections: not_tested
   dhcp: not_tested
   metadata: not_offered
-  outside: unknown on gw1
+  outside: not_tested
   tunnels: not_tested
-gaps: 1
 not_checked:
   gw1:
     agent: log.level
     bgp: neigh peer.address prefixes session session.stable
-    overlay: datapath.flows tunnel.udp_port
+    overlay: datapath.flows
 outcome: faults
 vms:
   fine: 29

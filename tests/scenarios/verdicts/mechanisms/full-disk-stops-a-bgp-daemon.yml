@@ -12,9 +12,8 @@ functions:
   connections: not_tested
   dhcp: not_tested
   metadata: not_offered
-  outside: unknown on gw1
+  outside: not_tested
   tunnels: seen_working on compute01 compute02 compute03 compute04 compute05 gw1 gw2
-gaps: 1
 not_checked:
   gw1:
     bgp: neigh peer.address prefixes session session.stable

@@ -17,11 +17,12 @@ causes:
 exit_code: 2
 functions:
   changes: not_tested
-  connections: not_tested
+  connections: unknown on compute02
   dhcp: not_tested
   metadata: not_offered
   outside: not_tested
   tunnels: broken on compute02
+gaps: 1
 not_checked:
   compute02:
     underlay: link.queue

@@ -14,6 +14,8 @@ functions:
   outside: not_tested
   tunnels: broken on compute3
 not_checked:
+  api1:
+    api: log.errors
   zk2:
     zookeeper: latency
 outcome: faults

@@ -7,6 +7,8 @@ functions:
   outside: not_tested
   tunnels: not_tested
 not_checked:
+  api1:
+    api: log.errors
   api1 cas1 cas2 compute1 compute2 compute3 compute4 compute5 compute6 gw1 gw2 zk1 zk2 zk3:
     underlay: time.offset time.sources time.synced
   zk2:

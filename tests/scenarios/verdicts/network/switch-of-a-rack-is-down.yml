@@ -43,7 +43,7 @@ functions:
   connections: broken on compute03 compute06
   dhcp: broken on compute03 compute06
   metadata: not_offered
-  outside: unknown on gw2
+  outside: not_tested
   tunnels: broken on compute03 compute06
 gaps: 1
 not_checked:
@@ -62,7 +62,7 @@ not_checked:
     underlay: link.speed
   compute03 compute06 gw2:
     agent: log.level
-    overlay: datapath.flows tunnel.udp_port
+    overlay: datapath.flows
   gw2:
     bgp: neigh peer.address prefixes session session.stable
 notes: overlay.tunnel.tested

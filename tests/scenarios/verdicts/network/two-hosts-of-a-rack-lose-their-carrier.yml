@@ -24,6 +24,8 @@ functions:
   outside: not_tested
   tunnels: broken on compute3 compute4
 not_checked:
+  api1:
+    api: log.errors
   zk2:
     zookeeper: latency
 outcome: faults

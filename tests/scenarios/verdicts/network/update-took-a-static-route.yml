@@ -43,6 +43,8 @@ functions:
   tunnels: broken on compute1 compute3
 gaps: 1
 not_checked:
+  api1:
+    api: log.errors
   compute1 compute3:
     underlay: mtu.path ping.duplicates ping.peer
   zk2:

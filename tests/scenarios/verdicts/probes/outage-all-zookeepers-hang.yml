@@ -14,19 +14,18 @@ exit_code: 2
 functions:
   changes: broken on api1 zk1 zk2 zk3
   connections: broken
-  dhcp: unknown
+  dhcp: unknown on compute1 compute2 compute3 compute4 compute5 compute6
   metadata: not_offered
   outside: unknown
   tunnels: unknown on compute1 compute2 compute3 compute4 compute5 compute6
-gaps: 3
+gaps: 6
 not_checked:
   api1:
     api: same_cloud
   api1 compute1 compute2 compute3 compute4 compute5 compute6:
     agent: log.level
   compute1 compute2 compute3 compute4 compute5 compute6:
-    overlay: datapath.flows host.alive mtu.dhcp tunnel.udp_port zone.address zone.member
-      zone.shared
+    overlay: datapath.flows host.alive mtu.dhcp zone.address zone.member zone.shared
     underlay: addr.tunnel_ip mtu.consistent mtu.headroom route.uplinks
   fleet:
     agent: bindings.agree bindings.flaps bindings.port_active bindings.unique trace.left_on

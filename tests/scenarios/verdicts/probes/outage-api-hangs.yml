@@ -15,7 +15,7 @@ functions:
 gaps: 1
 not_checked:
   api1:
-    api: same_cloud
+    api: log.errors same_cloud
   zk2:
     zookeeper: latency
 outcome: faults

@@ -8,6 +8,8 @@ functions:
   tunnels: not_tested
 gaps: 2
 not_checked:
+  api1:
+    api: log.errors
   cas1 cas2:
     cassandra: native_port
   zk2:

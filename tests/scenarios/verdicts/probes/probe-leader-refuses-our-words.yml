@@ -8,6 +8,8 @@ functions:
   tunnels: not_tested
 gaps: 2
 not_checked:
+  api1:
+    api: log.errors
   compute2 compute5 gw2:
     zookeeper: clients_present
   fleet:

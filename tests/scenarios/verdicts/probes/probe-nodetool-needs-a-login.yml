@@ -8,6 +8,8 @@ functions:
   tunnels: not_tested
 gaps: 1
 not_checked:
+  api1:
+    api: log.errors
   cas1 cas2:
     cassandra: ring
   zk2:

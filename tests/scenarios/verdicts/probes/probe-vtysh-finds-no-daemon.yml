@@ -8,6 +8,8 @@ functions:
   tunnels: not_tested
 gaps: 5
 not_checked:
+  api1:
+    api: log.errors
   fleet:
     bgp: redundancy
   gw1 gw2:

@@ -13,6 +13,8 @@ functions:
   tunnels: not_tested
 gaps: 1
 not_checked:
+  api1:
+    api: log.errors
   cas1:
     cassandra: native_port
   zk2:

@@ -13,9 +13,8 @@ functions:
   connections: not_tested
   dhcp: not_tested
   metadata: not_offered
-  outside: unknown on gw2
+  outside: not_tested
   tunnels: not_tested
-gaps: 1
 not_checked:
   api1 compute02:
     underlay: time.offset

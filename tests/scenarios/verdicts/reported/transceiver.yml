@@ -35,7 +35,7 @@ not_checked:
     underlay: time.offset
   compute01:
     agent: log.level
-    overlay: datapath.flows tunnel.udp_port
+    overlay: datapath.flows
   compute03:
     underlay: link.speed
   compute04:

@@ -8,6 +8,8 @@ functions:
   tunnels: unknown
 gaps: 1
 not_checked:
+  api1:
+    api: log.errors
   compute1 compute5:
     overlay: flow.drops flow.output_port
   compute2 compute3 compute4 compute6 gw1 gw2:

@@ -14,6 +14,8 @@ functions:
   outside: broken on compute1
   tunnels: broken on compute1
 not_checked:
+  api1:
+    api: log.errors
   fleet:
     topology: sync
 notes: agent.flows.replayed

@@ -35,6 +35,8 @@ locate:
       tap: works
       tunnels: broken
 not_checked:
+  api1:
+    api: log.errors
   fleet:
     topology: sync
   zk1 zk3:

@@ -16,6 +16,8 @@ functions:
   outside: broken on compute3
   tunnels: broken on compute3
 not_checked:
+  api1:
+    api: log.errors
   fleet:
     topology: sync
   zk1 zk2 zk3:

@@ -19,6 +19,8 @@ functions:
   outside: broken on compute1 compute4 compute5 compute6 gw2
   tunnels: broken on compute1 compute2 compute3 compute4 compute5 compute6 gw2
 not_checked:
+  api1:
+    api: log.errors
   fleet:
     topology: sync
 notes: agent.flows.replayed overlay.tunnel.tested

@@ -8,6 +8,8 @@ functions:
   tunnels: unknown
 gaps: 1
 not_checked:
+  api1:
+    api: log.errors
   fleet:
     topology: sync
     underlay: paths.fabric

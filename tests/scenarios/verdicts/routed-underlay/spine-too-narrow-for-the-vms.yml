@@ -19,6 +19,8 @@ functions:
   outside: broken on compute1
   tunnels: broken on compute1
 not_checked:
+  api1:
+    api: log.errors
   fleet:
     topology: sync
 notes: agent.flows.replayed overlay.tunnel.tested

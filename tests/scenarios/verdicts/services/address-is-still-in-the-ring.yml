@@ -14,6 +14,8 @@ functions:
   tunnels: not_tested
 gaps: 1
 not_checked:
+  api1:
+    api: log.errors
   cas2:
     cassandra: native_port
   zk2:

@@ -8,7 +8,7 @@ functions:
   tunnels: not_tested
 not_checked:
   api1:
-    api: auth
+    api: auth log.errors
   zk2:
     zookeeper: latency
 outcome: healthy

@@ -9,10 +9,11 @@ functions:
   connections: not_tested
   dhcp: not_offered
   metadata: not_offered
-  outside: unknown on gw1
+  outside: not_tested
   tunnels: not_tested
-gaps: 1
 not_checked:
+  api1:
+    api: log.errors
   gw1:
     bgp: config routes.advertised
   zk2:

@@ -1,16 +1,19 @@
-exit_code: 0
+exit_code: 2
 functions:
   changes: not_tested
   connections: not_tested
   dhcp: not_offered
   metadata: not_offered
-  outside: not_tested
+  outside: unknown on gw1
   tunnels: not_tested
+gaps: 1
 not_checked:
+  api1:
+    api: log.errors
+  gw1:
+    bgp: session
   zk2:
     zookeeper: latency
-outcome: healthy
+outcome: incomplete
 vms:
   fine: 6
-warnings:
-- bgp.session@gw1#203.0.113.2

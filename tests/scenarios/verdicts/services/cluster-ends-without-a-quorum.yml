@@ -27,7 +27,7 @@ functions:
   metadata: not_offered
   outside: broken on compute1 gw1
   tunnels: broken on compute1 gw1
-gaps: 3
+gaps: 15
 incomplete_hosts:
   192.0.2.31: partial
   192.0.2.32: partial
@@ -40,8 +40,8 @@ not_checked:
   compute1 gw1:
     overlay: mtu.dhcp
   compute1 gw1 gw2:
-    agent: log.errors
-    overlay: datapath.flows host.alive tunnel.udp_port zone.address zone.member zone.shared
+    agent: log.errors metadata.requests
+    overlay: datapath.flows host.alive zone.address zone.member zone.shared
     underlay: addr.tunnel_ip mtu.consistent mtu.headroom route.uplinks
   controller:
     api: log.errors same_cloud
@@ -67,7 +67,7 @@ not_checked:
     meta: evidence.age inventory.agent
     nsdb: events.expired zookeeper.connect zookeeper.session
     overlay: datapath.base_ports datapath.exists datapath.lost datapath.messages datapath.upcalls
-      flow.drops flow.output_port tunnel.dropped tunnel.errors tunnel.suspect
+      flow.drops flow.output_port tunnel.dropped tunnel.errors tunnel.suspect tunnel.udp_port
     underlay: access.apparmor access.selinux addr.mask addr.unique conflict.datapath
       firewall.ports identity.unique ipsec.policy kernel.conntrack kernel.log kernel.messages
       kernel.ovs_loaded kernel.ovs_matches kernel.reassembly link.admin_up link.aggregation

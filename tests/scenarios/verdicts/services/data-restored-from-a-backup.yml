@@ -22,6 +22,8 @@ functions:
   outside: broken on gw1 gw2
   tunnels: broken on compute1 compute2 compute3 compute4 compute5 compute6 gw1 gw2
 not_checked:
+  api1:
+    api: log.errors
   zk1 zk2 zk3:
     zookeeper: latency
 outcome: faults

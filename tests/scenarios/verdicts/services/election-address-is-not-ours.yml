@@ -11,6 +11,9 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: not_tested
+not_checked:
+  api1:
+    api: log.errors
 outcome: faults
 vms:
   fine: 6

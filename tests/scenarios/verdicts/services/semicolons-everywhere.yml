@@ -19,6 +19,8 @@ functions:
   outside: not_tested
   tunnels: not_tested
 not_checked:
+  api1:
+    api: log.errors
   compute1 compute2 compute3 compute4 compute5 compute6 gw1 gw2:
     nsdb: zookeeper.connect
   zk2:

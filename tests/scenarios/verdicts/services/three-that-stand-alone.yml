@@ -14,6 +14,8 @@ functions:
   outside: not_tested
   tunnels: not_tested
 not_checked:
+  api1:
+    api: log.errors
   zk1 zk2 zk3:
     zookeeper: connections
   zk2:

@@ -7,6 +7,8 @@ functions:
   outside: not_tested
   tunnels: not_tested
 not_checked:
+  api1:
+    api: log.errors
   compute1 compute2 compute3 compute4 compute5 compute6 gw1 gw2:
     zookeeper: clients_present
   fleet:

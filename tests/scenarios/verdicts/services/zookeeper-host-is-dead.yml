@@ -19,6 +19,8 @@ gaps: 1
 incomplete_hosts:
   zk2: not_reached
 not_checked:
+  api1:
+    api: log.errors
   zk2:
     meta: evidence.age
     overlay: tunnel.suspect

@@ -8,6 +8,8 @@ functions:
   tunnels: not_tested
 gaps: 4
 not_checked:
+  api1:
+    api: log.errors
   compute1 compute2 compute3 compute4 compute5 compute6 gw1 gw2:
     zookeeper: clients_present
   fleet:

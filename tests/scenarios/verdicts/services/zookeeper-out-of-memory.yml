@@ -14,6 +14,12 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: not_tested
+gaps: 1
+not_checked:
+  api1:
+    api: log.errors
+  zk2:
+    zookeeper: log.errors
 outcome: faults
 vms:
   fine: 6

@@ -14,7 +14,10 @@ functions:
   metadata: not_offered
   outside: broken on gw1 gw2
   tunnels: not_tested
+gaps: 1
 not_checked:
+  api1:
+    api: log.errors
   gw1 gw2:
     bgp: prefixes
   zk2:

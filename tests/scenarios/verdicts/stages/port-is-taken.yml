@@ -14,7 +14,7 @@ functions:
 gaps: 1
 not_checked:
   api1:
-    api: auth http
+    api: auth http log.errors
   zk2:
     zookeeper: latency
 outcome: faults

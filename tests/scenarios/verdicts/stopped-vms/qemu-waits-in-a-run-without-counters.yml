@@ -1,11 +1,12 @@
-exit_code: 0
+exit_code: 2
 functions:
   changes: not_tested
-  connections: not_tested
-  dhcp: not_tested
-  metadata: not_tested
+  connections: unknown on compute1
+  dhcp: unknown on compute1
+  metadata: unknown on compute1
   outside: not_tested
-  tunnels: not_tested on compute1
+  tunnels: unknown on compute1
+gaps: 1
 incomplete_hosts:
   compute1: partial
 not_checked:
@@ -14,10 +15,11 @@ not_checked:
   compute1:
     underlay: link.drops link.errors
     vm: guest.state
-outcome: healthy
+outcome: incomplete
 unconfirmed:
 - meta.host.answered@compute1
 vms:
-  fine: 4
+  fine: 3
+  unknown: 1
 warnings:
 - meta.host.answered@compute1

@@ -8,6 +8,8 @@ functions:
   tunnels: not_tested
 gaps: 1
 not_checked:
+  api1:
+    api: log.errors
   zk2:
     zookeeper: connections latency mode outstanding replica.data replica.progress
       ruok

@@ -3,10 +3,10 @@ functions:
   balancers: not_tested
   changes: not_tested
   connections: unknown on compute1
-  dhcp: not_tested
-  metadata: not_tested
+  dhcp: unknown on compute1
+  metadata: unknown on compute1
   outside: not_tested
-  tunnels: not_tested on compute1
+  tunnels: unknown on compute1
 gaps: 1
 not_checked:
   compute1:
@@ -16,6 +16,6 @@ outcome: incomplete
 provisional:
 - vm.transit@
 vms:
-  fine: 4
+  fine: 3
   transitional: 1
-  unknown: 1
+  unknown: 2

@@ -35,8 +35,9 @@ not_checked:
     bgp: uplink.replies
   gw1:
     agent: bindings.port_active config.files config.zk_hosts flows.topology host_id.unique
-      jvm.memory log.errors log.files log.level packets.processed process.midolman
-      process.started process.stopping process.uptime process.wdog tools.left version.fleet
+      jvm.memory log.errors log.files log.level metadata.requests packets.processed
+      process.midolman process.started process.stopping process.uptime process.wdog
+      tools.left version.fleet
     bgp: config listen log.errors namespace ns.link process routes.advertised routes.default
     meta: evidence.age inventory.agent
     nsdb: events.expired zookeeper.connect zookeeper.session

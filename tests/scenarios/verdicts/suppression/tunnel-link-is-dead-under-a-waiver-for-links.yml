@@ -34,7 +34,7 @@ ignored_waivers: meta.waiver.exceeded
 not_checked:
   compute03:
     agent: log.level
-    overlay: datapath.flows tunnel.udp_port
+    overlay: datapath.flows
 outcome: faults
 vms:
   affected: 3

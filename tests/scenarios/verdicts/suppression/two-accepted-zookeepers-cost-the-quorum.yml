@@ -28,7 +28,7 @@ functions:
   metadata: not_offered
   outside: broken on gw1 gw2
   tunnels: broken on compute01 compute02 compute03 compute04 compute05 gw1 gw2
-gaps: 6
+gaps: 12
 ignored_waivers: meta.waiver.exceeded
 incomplete_hosts:
   zk1: not_reached
@@ -40,7 +40,7 @@ not_checked:
   compute01 compute02 compute03 compute04 compute05:
     overlay: mtu.dhcp
   compute01 compute02 compute03 compute04 compute05 gw1 gw2:
-    overlay: datapath.flows host.alive tunnel.udp_port zone.address zone.member zone.shared
+    overlay: datapath.flows host.alive zone.address zone.member zone.shared
     underlay: addr.tunnel_ip mtu.consistent mtu.headroom route.uplinks
   fleet:
     agent: bindings.agree bindings.flaps bindings.port_active bindings.unique trace.left_on

@@ -20,6 +20,9 @@ functions:
   outside: not_tested
   tunnels: not_tested
 ignored_waivers: meta.waiver.exceeded
+not_checked:
+  api1:
+    api: log.errors
 outcome: faults
 vms:
   fine: 6

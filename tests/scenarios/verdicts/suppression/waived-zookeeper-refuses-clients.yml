@@ -12,6 +12,8 @@ functions:
   tunnels: not_tested
 ignored_waivers: meta.waiver.exceeded
 not_checked:
+  api1:
+    api: log.errors
   zk2:
     zookeeper: latency
 outcome: faults

@@ -7,7 +7,7 @@ functions:
   metadata: unknown on compute1
   outside: not_tested
   tunnels: unknown on compute1
-gaps: 2
+gaps: 3
 incomplete_hosts:
   compute1: partial
 not_checked:

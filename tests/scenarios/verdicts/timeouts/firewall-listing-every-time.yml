@@ -18,4 +18,6 @@ unconfirmed:
 vms:
   fine: 7
 warnings:
+- agent.metadata.requests@compute1#metadata_rejected
+- agent.metadata.requests@gw1#metadata_rejected
 - meta.host.answered@compute1

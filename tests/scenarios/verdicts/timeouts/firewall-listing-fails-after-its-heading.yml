@@ -13,3 +13,6 @@ not_checked:
 outcome: incomplete
 vms:
   fine: 7
+warnings:
+- agent.metadata.requests@compute1#metadata_rejected
+- agent.metadata.requests@gw1#metadata_rejected

@@ -22,5 +22,7 @@ vms:
   fine: 4
   unknown: 3
 warnings:
+- agent.metadata.requests@compute1#metadata_rejected
+- agent.metadata.requests@gw1#metadata_rejected
 - meta.host.answered@compute1
 - underlay.packets.discarded@compute1#htbDrops

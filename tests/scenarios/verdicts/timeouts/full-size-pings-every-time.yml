@@ -20,5 +20,7 @@ unconfirmed:
 vms:
   unknown: 7
 warnings:
+- agent.metadata.requests@compute1#metadata_rejected
+- agent.metadata.requests@gw1#metadata_rejected
 - meta.host.answered@compute1
 - meta.host.answered@gw1

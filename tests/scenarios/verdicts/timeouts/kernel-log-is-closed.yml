@@ -2,11 +2,11 @@ exit_code: 0
 functions:
   balancers: not_tested
   changes: not_tested
-  connections: not_tested on compute1
+  connections: seen_working on compute1
   dhcp: not_tested
   metadata: not_tested
   outside: not_tested
-  tunnels: not_tested on compute1
+  tunnels: seen_working on compute1 gw1
 not_checked:
   compute1:
     overlay: datapath.messages

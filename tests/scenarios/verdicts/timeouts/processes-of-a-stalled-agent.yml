@@ -30,4 +30,6 @@ vms:
   affected: 2
   fine: 2
 warnings:
+- agent.metadata.requests@compute1#metadata_rejected
+- agent.metadata.requests@gw1#metadata_rejected
 - meta.host.answered@compute1

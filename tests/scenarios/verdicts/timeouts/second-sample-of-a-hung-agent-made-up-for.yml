@@ -23,5 +23,7 @@ vms:
   affected: 3
   fine: 4
 warnings:
+- agent.metadata.requests@compute1#metadata_rejected
+- agent.metadata.requests@gw1#metadata_rejected
 - meta.host.answered@compute1
 - underlay.packets.discarded@compute1#htbDrops

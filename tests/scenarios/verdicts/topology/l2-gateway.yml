@@ -7,8 +7,8 @@ functions:
   outside: not_tested
   tunnels: not_tested
 not_checked:
-  gw1 gw2:
-    underlay: link.drops link.errors
+  api1:
+    api: log.errors
   zk2:
     zookeeper: latency
 outcome: healthy

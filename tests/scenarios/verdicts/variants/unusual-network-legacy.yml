@@ -16,7 +16,6 @@ not_checked:
     underlay: access.apparmor kernel.log kernel.messages
   gw2:
     overlay: flow.drops flow.output_port
-    underlay: link.queue
 notes: overlay.tunnel.tested
 outcome: healthy
 vms:

@@ -6,7 +6,7 @@ functions:
   metadata: unknown on gw1
   outside: unknown on gw1
   tunnels: unknown on gw1
-gaps: 1
+gaps: 2
 not_checked:
   192.0.2.10:
     api: same_cloud

@@ -3,10 +3,10 @@ functions:
   balancers: not_tested
   changes: not_tested
   connections: unknown on compute1
-  dhcp: not_tested
-  metadata: not_tested
+  dhcp: unknown on compute1
+  metadata: unknown on compute1
   outside: not_tested
-  tunnels: not_tested on compute1
+  tunnels: unknown on compute1
 gaps: 1
 not_checked:
   compute1:
@@ -14,7 +14,7 @@ not_checked:
 notes: agent.flows.replayed
 outcome: incomplete
 vms:
-  fine: 5
-  unknown: 1
+  fine: 3
+  unknown: 3
 warnings:
 - topology.sync@

@@ -16,7 +16,10 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: broken on compute3
+gaps: 1
 not_checked:
+  api1:
+    api: log.errors
   compute3:
     overlay: mtu.dhcp
   zk2:

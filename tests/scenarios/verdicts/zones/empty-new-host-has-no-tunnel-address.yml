@@ -25,11 +25,11 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: unknown on compute04
-gaps: 1
+gaps: 2
 not_checked:
   compute04:
     agent: log.level
-    overlay: datapath.flows mtu.dhcp tunnel.udp_port
+    overlay: datapath.flows mtu.dhcp
     underlay: mtu.consistent mtu.headroom mtu.path mtu.server ping.duplicates ping.peer
       ping.server
 outcome: faults

@@ -13,7 +13,10 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: broken on compute6
+gaps: 1
 not_checked:
+  api1:
+    api: log.errors
   compute6:
     overlay: mtu.dhcp
   zk2:

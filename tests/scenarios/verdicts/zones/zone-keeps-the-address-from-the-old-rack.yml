@@ -16,7 +16,7 @@ functions:
   metadata: not_offered
   outside: not_tested
   tunnels: broken on compute03
-gaps: 1
+gaps: 2
 not_checked:
   compute03:
     overlay: mtu.dhcp

@@ -58,6 +58,7 @@ class BlindChecks(Mechanism):
         # A command that has given one of its two samples has worked. LostSamples asks for the other.
         sampled_once = {Evidence(host.name, command) for host in first.facts.hosts for command in host.lost_samples}
         self._excused = sampled_once.union(source for source in blamed if not outputs.get(source))
+        self._with_flawed_output = {source for source, attempts in outputs.items() if attempts}
         # Healthy hosts print good output and exit with an error. So that only counts if a check's reason for being unknown is that command.
         self._with_useless_output = {source for source in blamed if any(map(_printed_and_failed, outputs.get(source, ())))}
         self._failures = {source: attempts[0] for source, attempts in outputs.items() if attempts and self._all_failed(source, attempts)}
@@ -119,6 +120,8 @@ class BlindChecks(Mechanism):
             return False
         if named := _named_in_reason(finding):
             return not self._excused.issuperset(named)
+        if self._first.record.run.is_limited and self._with_flawed_output.isdisjoint(finding.evidence):
+            return False  # it waits for a host that was left out
         entry = self._first.record.host(host)
         return {*entry.excluded, *entry.skipped}.isdisjoint(source.command_id for source in finding.evidence)
 

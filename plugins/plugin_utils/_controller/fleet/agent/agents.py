@@ -235,7 +235,8 @@ def _start_stage(host: Host) -> Stage | None:
     is_young = agent["uptime_s"] is not None and agent["uptime_s"] < _START_TIMEOUT_S
     if is_young and _has_ports_to_add(host):
         return "setting_up"
-    return None if agent["starting"] is None else "started"
+    has_unknown_ports = is_young and host.collection_state("datapath") == "unknown"
+    return None if agent["starting"] is None or has_unknown_ports else "started"
 
 
 def _has_ports_to_add(host: Host) -> bool:

@@ -230,9 +230,9 @@ def _why_rules_are_unknown(host: Host, firewall: Firewall | None) -> str | None:
     if firewall is None:
         return host.why_missing("firewall")
     has_nftables = host.facts["kernel"] and host.facts["kernel"]["nftables_in_use"]
-    lacks_legacy_iptables = firewall["loaded"] is False
-    if lacks_legacy_iptables and has_nftables and firewall["nftables"] is None:
-        return "the host has nftables rules, but nft is not installed or could not list them"
+    are_listed_by_iptables = firewall["loaded"] and firewall["uses_nftables"]
+    if has_nftables and not are_listed_by_iptables and firewall["nftables"] is None:
+        return "underlay.firewall: the host has nftables rules, but nft is not installed or could not list them"
     # A truncated rule may decide what happens to packets that the others don't match.
     if not host.is_complete("firewall"):
         return host.why_missing("firewall")

@@ -122,6 +122,7 @@ class _HostPath:
         vm = names.port(self._topology, way.port).name if way.port else None
         interface = without_standby_drops(self._host, link)
         why_queue_is_unknown = self._why_unknown("queues") or self._why_unlisted(link)
+        why_filter_is_unknown = self._why_unknown("filters") or self._why_packets_are_unknown(way)
         return Hop(
             host=self._host.name,
             name=way.name,
@@ -136,7 +137,7 @@ class _HostPath:
             loss=None if way.role == "tap" else count_loss(interface["delta"], count_strays(link)),
             is_blocked_by_queue=certain(bool(queue), not why_queue_is_unknown),
             queue=queue,
-            is_blocked_by_filter=certain(bool(tc_filter), not self._why_unknown("filters")),
+            is_blocked_by_filter=certain(bool(tc_filter), not why_filter_is_unknown),
             filter=tc_filter,
             uncounted_filter=_first_uncounted(filters),
             unread_filter=_first_unread(filters),
@@ -144,13 +145,23 @@ class _HostPath:
             has_tc=self._host.collection_state("filters") != "not_applicable",
             filters_our_packets=certain(bool(filters), self._host.lists_all("filters") and way.name in self._filters),
             suspects=list(dict.fromkeys(t("obstacle.on_link", name=obstacle.name, link=place["name"]) for obstacle, place in suspects)),
-            reason=why_queue_is_unknown or self._why_unknown("filters") or None,
+            reason=why_queue_is_unknown or why_filter_is_unknown or None,
         )
 
     def _why_unknown(self, subsystem: str) -> str:
         """Return why a subsystem's list is incomplete, or "" if it was read in full or such a host has none."""
         is_known = self._host.lists_all(subsystem) or self._host.collection_state(subsystem) == "not_applicable"
         return "" if is_known else self._host.why_missing(subsystem)
+
+    def _why_packets_are_unknown(self, way: Way) -> str:
+        """Say so if an interface has filters, and may carry the agent's packets to servers that are unknown."""
+        has_filters = way.name in self._filters or self._has_netfilter_hook(way.name)
+        if not has_filters or way.in_datapath or not self._host.is_agent or self._host.agent["config"]:
+            return ""
+        return "the agent's configuration, which names its servers, was not read"
+
+    def _has_netfilter_hook(self, link: str) -> bool:
+        return any(link in chain["links"] or str(chain["hook"]).startswith("arp ") for chain in self._nftables_chains)
 
     def _why_unlisted(self, link: Link) -> str:
         """Say so if ip shows a qdisc that somebody has added, but tc has not listed its settings."""
@@ -176,7 +187,7 @@ class _HostPath:
             yield Obstacle(t("obstacle.xdp", program=link["xdp"]))
         if name in self._filters:
             yield from filter_obstacles(self._filters[name], self._host.all_links, self._demand(way, name))
-        if any(name in chain["links"] or str(chain["hook"]).startswith("arp ") for chain in self._nftables_chains):
+        if self._has_netfilter_hook(name):
             yield from self._netfilter_obstacles(way, name)
 
     @cached_property

@@ -19,11 +19,12 @@ functions:
   metadata: not_offered
   outside: broken on gw1
   tunnels: broken on gw1
+gaps: 1
 not_checked:
   fleet:
     topology: load_balancers
   gw1:
-    agent: jvm.memory log.errors
+    agent: jvm.memory log.errors metadata.requests
   nsdb1:
     underlay: kernel.log kernel.messages
 notes: overlay.tunnel.tested

@@ -13,6 +13,7 @@ functions:
   metadata: not_offered
   outside: broken on compute1
   tunnels: broken on compute1
+gaps: 1
 not_checked:
   compute1:
     overlay: mtu.dhcp

@@ -10,11 +10,11 @@ exit_code: 2
 functions:
   changes: broken on nsdb1
   connections: unknown
-  dhcp: unknown
+  dhcp: unknown on compute1 gw1
   metadata: not_offered
-  outside: unknown on gw1
+  outside: unknown
   tunnels: unknown on compute1 gw1
-gaps: 1
+gaps: 9
 not_checked:
   compute1 gw1:
     overlay: host.alive mtu.dhcp zone.address zone.member zone.shared

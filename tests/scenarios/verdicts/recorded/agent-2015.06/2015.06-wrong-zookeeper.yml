@@ -27,7 +27,7 @@ functions:
   metadata: not_offered
   outside: broken on gw1
   tunnels: broken on gw1
-gaps: 2
+gaps: 3
 incomplete_hosts:
   gw1: partial
 not_checked:

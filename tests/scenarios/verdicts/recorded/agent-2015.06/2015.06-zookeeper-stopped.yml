@@ -24,12 +24,11 @@ functions:
   metadata: not_offered
   outside: broken on gw1
   tunnels: broken on compute1
-gaps: 2
+gaps: 12
 not_checked:
   compute1 gw1:
     agent: config.zk_hosts log.level
-    overlay: datapath.flows host.alive mtu.dhcp tunnel.udp_port zone.address zone.member
-      zone.shared
+    overlay: datapath.flows host.alive mtu.dhcp zone.address zone.member zone.shared
     underlay: addr.tunnel_ip mtu.consistent mtu.headroom route.uplinks
   fleet:
     agent: bindings.agree bindings.flaps bindings.port_active bindings.unique trace.left_on

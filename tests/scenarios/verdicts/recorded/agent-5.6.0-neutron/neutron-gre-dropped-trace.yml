@@ -38,7 +38,7 @@ not_checked:
     topology: sync
     zookeeper: quorum separate
   hv1:
-    agent: log.errors
+    agent: log.errors metadata.requests
     overlay: tunnel.balance
   hv1 hv2:
     agent: config.zk_hosts

@@ -9,20 +9,20 @@ causes:
     overlay.tunnel.delivery: hv1
 exit_code: 2
 functions:
-  changes: not_tested
-  connections: not_tested
-  dhcp: not_tested
-  metadata: not_tested
+  changes: unknown on hv1
+  connections: unknown on hv1
+  dhcp: unknown on hv1
+  metadata: unknown on hv1
   outside: broken on hv2
   tunnels: broken on hv2
-gaps: 1
+gaps: 2
 not_checked:
   db1 db2 db3:
     underlay: kernel.log kernel.messages
   fleet:
     topology: containers load_balancers vpns
   hv1:
-    agent: log.errors
+    agent: log.errors metadata.requests
     overlay: tunnel.balance
 outcome: faults
 vms:

@@ -31,7 +31,7 @@ not_checked:
     topology: sync
     zookeeper: quorum separate
   hv1:
-    agent: log.errors
+    agent: log.errors metadata.requests
   hv1 hv2:
     agent: config.zk_hosts
     zookeeper: clients_present

@@ -34,7 +34,7 @@ functions:
   metadata: broken on hv1 hv2
   outside: broken on hv2
   tunnels: broken on hv1 hv2
-gaps: 3
+gaps: 11
 incomplete_hosts:
   db1: partial
   hv1: partial
@@ -58,8 +58,7 @@ not_checked:
     vm: guest.unique port.leftover tap.datapath tap.name tap.up
     zookeeper: separate
   hv1 hv2:
-    overlay: datapath.flows host.alive mtu.dhcp tunnel.udp_port zone.address zone.member
-      zone.shared
+    overlay: datapath.flows host.alive mtu.dhcp zone.address zone.member zone.shared
     underlay: addr.tunnel_ip mtu.consistent mtu.headroom route.uplinks
   hv2:
     bgp: namespace uplink.plugged

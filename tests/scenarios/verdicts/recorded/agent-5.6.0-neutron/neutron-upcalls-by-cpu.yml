@@ -10,12 +10,13 @@ causes:
     overlay.datapath.lost: hv1
 exit_code: 2
 functions:
-  changes: not_tested
+  changes: unknown on hv1
   connections: broken on hv1
   dhcp: broken on hv1
   metadata: broken on hv1
   outside: broken on hv1
   tunnels: not_tested
+gaps: 2
 not_checked:
   db1:
     api: log.errors
@@ -25,7 +26,7 @@ not_checked:
   fleet:
     topology: containers load_balancers vpns
   hv1 hv2:
-    agent: log.errors
+    agent: log.errors metadata.requests
 outcome: faults
 vms:
   affected: 2

@@ -9,7 +9,7 @@ functions:
 not_checked:
   fleet:
     topology: containers load_balancers vpns
-outcome: healthy
+outcome: partial
 vms:
   fine: 4
 warnings:

@@ -15,6 +15,7 @@ functions:
   metadata: not_offered
   outside: broken on compute2
   tunnels: broken on compute2
+gaps: 1
 incomplete_hosts:
   compute1: partial
   compute2: partial

@@ -38,7 +38,7 @@ locate:
 not_checked:
   compute2:
     agent: config.zk_hosts
-    overlay: datapath.flows tunnel.udp_port
+    overlay: datapath.flows
     zookeeper: clients_present
   compute2 nsdb1:
     underlay: name.resolves

@@ -18,8 +18,8 @@ not_checked:
     vm: guest.state tap.datapath tap.up
   compute1 compute2 gw1:
     agent: bindings.port_active config.files config.zk_hosts flows.topology host_id.unique
-      jvm.memory log.errors log.files packets.processed process.midolman process.started
-      process.stopping process.uptime process.wdog tools.left version.fleet
+      jvm.memory log.errors log.files metadata.requests packets.processed process.midolman
+      process.started process.stopping process.uptime process.wdog tools.left version.fleet
     meta: inventory.agent
     overlay: datapath.base_ports datapath.bound_ports datapath.exists datapath.flows
       datapath.lost datapath.messages datapath.upcalls flow.drops flow.output_port

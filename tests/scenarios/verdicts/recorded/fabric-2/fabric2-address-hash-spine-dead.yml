@@ -21,6 +21,8 @@ functions:
   outside: broken on compute2 compute5 gw2
   tunnels: broken on compute2 compute3 compute5 compute6 gw2
 not_checked:
+  api1:
+    api: log.errors
   fleet:
     topology: sync
 notes: agent.flows.replayed

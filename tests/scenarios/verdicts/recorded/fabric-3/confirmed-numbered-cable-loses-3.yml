@@ -18,6 +18,8 @@ functions:
   outside: degraded on compute4 compute5 gw2
   tunnels: degraded on compute3 compute4 compute5 gw2
 not_checked:
+  api1:
+    api: log.errors
   fleet:
     topology: sync
 notes: agent.flows.replayed overlay.tunnel.tested underlay.ping.quality

@@ -18,6 +18,8 @@ functions:
   outside: broken on compute1 compute2 compute4 compute5 compute6
   tunnels: broken on compute1 compute2 compute4 compute5 compute6
 not_checked:
+  api1:
+    api: log.errors
   fleet:
     topology: sync
   zk1 zk2 zk3:

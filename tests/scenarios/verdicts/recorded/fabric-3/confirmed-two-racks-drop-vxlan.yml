@@ -17,6 +17,8 @@ functions:
   outside: broken on compute1 compute2 compute3 compute4
   tunnels: broken on compute1 compute2 compute3 compute4 gw1 gw2
 not_checked:
+  api1:
+    api: log.errors
   fleet:
     topology: sync
 notes: agent.flows.replayed overlay.tunnel.tested

@@ -16,6 +16,8 @@ functions:
   outside: not_tested
   tunnels: broken on compute1 compute3
 not_checked:
+  api1:
+    api: log.errors
   fleet:
     topology: sync
   zk1 zk2 zk3:

@@ -19,6 +19,8 @@ functions:
 incomplete_hosts:
   compute3: partial
 not_checked:
+  api1:
+    api: log.errors
   fleet:
     topology: sync
 notes: agent.flows.replayed overlay.tunnel.tested

@@ -30,6 +30,8 @@ functions:
   outside: not_tested
   tunnels: broken on compute5 compute6
 not_checked:
+  api1:
+    api: log.errors
   fleet:
     topology: sync
 notes: agent.flows.replayed overlay.tunnel.tested

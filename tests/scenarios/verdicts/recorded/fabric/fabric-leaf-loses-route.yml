@@ -41,14 +41,14 @@ functions:
   metadata: not_offered
   outside: broken on gw1 gw2
   tunnels: broken on compute3 compute4 compute5 compute6
-gaps: 2
+gaps: 3
 not_checked:
   api1:
-    api: same_cloud
+    api: log.errors same_cloud
   api1 compute1 compute2 compute3 compute4 compute5 compute6 gw1 gw2:
     agent: log.level
   compute1 compute2 compute3 compute4 compute5 compute6 gw1 gw2:
-    overlay: datapath.flows tunnel.udp_port
+    overlay: datapath.flows
   fleet:
     topology: sync
     zookeeper: separate

@@ -17,6 +17,8 @@ functions:
   tunnels: broken on compute1 compute4
 gaps: 1
 not_checked:
+  api1:
+    api: log.errors
   fleet:
     topology: sync
     underlay: paths.tested

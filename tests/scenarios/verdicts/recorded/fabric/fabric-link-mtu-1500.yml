@@ -30,6 +30,8 @@ functions:
   tunnels: broken on compute3 compute4
 gaps: 1
 not_checked:
+  api1:
+    api: log.errors
   fleet:
     topology: sync
     underlay: paths.tested

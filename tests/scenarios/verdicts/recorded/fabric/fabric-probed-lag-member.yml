@@ -17,6 +17,8 @@ functions:
   outside: broken on compute6 gw1
   tunnels: broken on compute1 compute2 compute4 compute6 gw1
 not_checked:
+  api1:
+    api: log.errors
   fleet:
     topology: sync
   zk1 zk3:

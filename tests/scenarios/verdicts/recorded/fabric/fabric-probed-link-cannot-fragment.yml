@@ -18,6 +18,8 @@ functions:
   outside: broken on compute4 gw2
   tunnels: broken on compute3 compute4 gw2
 not_checked:
+  api1:
+    api: log.errors
   fleet:
     topology: sync
   zk1 zk2 zk3:

@@ -8,6 +8,8 @@ functions:
   tunnels: seen_working on compute1 compute2 compute3 compute4 compute5 compute6 gw1
     gw2
 not_checked:
+  api1:
+    api: log.errors
   fleet:
     topology: sync
 notes: agent.flows.replayed

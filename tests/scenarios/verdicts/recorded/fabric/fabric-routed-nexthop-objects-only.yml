@@ -5,13 +5,13 @@ functions:
   dhcp: not_tested
   metadata: not_offered
   outside: not_tested
-  tunnels: not_tested on compute1 compute2 compute3 compute4 compute5 compute6 gw1
+  tunnels: seen_working on compute1 compute2 compute3 compute4 compute5 compute6 gw1
     gw2
 not_checked:
+  api1:
+    api: log.errors
   api1 compute1 compute2 compute3 compute4 compute5 compute6 gw1 gw2:
     underlay: route.peers
-  compute1 compute2 compute3 compute4 compute5 compute6:
-    overlay: mtu.dhcp
   compute1 compute2 compute3 compute4 compute5 compute6 gw1 gw2:
     underlay: mtu.consistent mtu.headroom route.uplinks
   fleet:

@@ -9,6 +9,8 @@ functions:
     gw2
 gaps: 3
 not_checked:
+  api1:
+    api: log.errors
   fleet:
     bgp: redundancy
     topology: sync
@@ -18,4 +20,4 @@ not_checked:
 notes: agent.flows.replayed
 outcome: incomplete
 vms:
-  fine: 6
+  unknown: 6

@@ -23,9 +23,11 @@ functions:
   outside: broken on compute3
   tunnels: broken on compute3
 not_checked:
+  api1:
+    api: log.errors
   compute3:
     agent: log.level
-    overlay: datapath.flows mtu.dhcp tunnel.udp_port
+    overlay: datapath.flows mtu.dhcp
   fleet:
     topology: sync
 notes: agent.flows.replayed

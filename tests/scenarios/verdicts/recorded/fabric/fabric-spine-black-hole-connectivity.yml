@@ -63,7 +63,8 @@ exit_code: 2
 functions:
   changes: seen_working on compute1 compute2 compute3 compute4 compute5 compute6 gw1
     gw2
-  connections: not_tested on compute1 compute2
+  connections: seen_working on compute1 compute2 compute3 compute4 compute5 compute6
+    gw1 gw2
   dhcp: seen_working on compute1 compute2 compute3 compute4 compute5 compute6 gw1
     gw2
   metadata: not_offered
@@ -72,10 +73,12 @@ functions:
 incomplete_hosts:
   api1: partial
 not_checked:
+  api1:
+    api: log.errors
   api1 compute1 compute2:
     agent: log.level
   compute1 compute2:
-    overlay: datapath.flows tunnel.udp_port
+    overlay: datapath.flows
   fleet:
     topology: sync
 notes: agent.flows.replayed connectivity.times

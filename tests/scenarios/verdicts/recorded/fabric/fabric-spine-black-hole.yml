@@ -8,6 +8,8 @@ functions:
   tunnels: unknown on compute1 compute2 compute3 compute4 compute5 compute6 gw1 gw2
 gaps: 2
 not_checked:
+  api1:
+    api: log.errors
   compute1 compute2 compute3 compute4 compute5 compute6 gw1 gw2:
     underlay: ping.peer
   fleet:

@@ -24,6 +24,8 @@ functions:
   outside: broken on compute3 gw1 gw2
   tunnels: broken on compute3
 not_checked:
+  api1:
+    api: log.errors
   fleet:
     topology: sync
 notes: agent.flows.replayed

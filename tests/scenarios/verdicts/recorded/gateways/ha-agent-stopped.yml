@@ -27,7 +27,7 @@ incomplete_hosts:
   gw1: partial
 not_checked:
   compute1:
-    agent: log.errors
+    agent: log.errors metadata.requests
     nsdb: events.expired
   compute1 gw1:
     nsdb: zookeeper.session

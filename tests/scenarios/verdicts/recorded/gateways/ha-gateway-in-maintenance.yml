@@ -17,7 +17,7 @@ not_checked:
     underlay: port.conflict
 notes: agent.flows.replayed
 out_of_service: gw2
-outcome: healthy
+outcome: partial
 unconfirmed:
 - meta.host.answered@192.0.2.31
 - meta.host.answered@192.0.2.32

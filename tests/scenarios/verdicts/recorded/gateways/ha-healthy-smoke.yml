@@ -14,7 +14,7 @@ not_checked:
     bgp: listen
     underlay: port.conflict
 notes: agent.flows.replayed
-outcome: healthy
+outcome: partial
 unconfirmed:
 - meta.host.answered@gw1
 - meta.host.answered@gw2

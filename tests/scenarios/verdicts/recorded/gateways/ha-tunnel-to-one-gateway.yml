@@ -31,7 +31,7 @@ not_checked:
     nsdb: zookeeper.session
   gw1:
     agent: log.level
-    overlay: datapath.flows tunnel.udp_port
+    overlay: datapath.flows
     underlay: link.aggregation link.bond link.failover link.flaps
   gw1 gw2:
     bgp: listen

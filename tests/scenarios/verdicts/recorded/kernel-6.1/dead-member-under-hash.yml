@@ -16,12 +16,12 @@ functions:
   metadata: not_offered
   outside: unknown on gw1
   tunnels: broken on compute1
-gaps: 15
+gaps: 18
 incomplete_hosts:
   gw1: partial
 not_checked:
   api1:
-    api: config.files
+    api: config.files log.errors
   api1 compute1 compute2 gw1 zk1:
     meta: evidence.age
     underlay: access.apparmor access.selinux name.resolves resource.disk time.offset
@@ -40,8 +40,8 @@ not_checked:
     bgp: redundancy
     topology: load_balancers
   gw1:
-    agent: config.zk_hosts host_id.unique log.errors log.level process.midolman process.started
-      process.stopping process.uptime process.wdog
+    agent: config.zk_hosts host_id.unique log.errors log.level metadata.requests process.midolman
+      process.started process.stopping process.uptime process.wdog
     bgp: config listen log.errors namespace neigh ns.link peer.address prefixes process
       routes.advertised routes.default session session.stable
     nsdb: events.expired zookeeper.session

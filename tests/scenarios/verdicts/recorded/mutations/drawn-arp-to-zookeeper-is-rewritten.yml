@@ -31,7 +31,7 @@ functions:
   metadata: not_offered
   outside: broken on gw1
   tunnels: broken on gw1
-gaps: 1
+gaps: 3
 incomplete_hosts:
   gw1: partial
 not_checked:
@@ -40,9 +40,9 @@ not_checked:
   fleet:
     topology: sync
   gw1:
-    agent: log.errors log.level
+    agent: log.errors log.level metadata.requests
     nsdb: zookeeper.connect
-    overlay: datapath.flows tunnel.udp_port
+    overlay: datapath.flows
     underlay: mtu.path ping.duplicates ping.peer ping.quality
 notes: agent.flows.replayed overlay.tunnel.tested
 outcome: faults

@@ -28,9 +28,9 @@ not_checked:
     topology: sync
   gw1:
     agent: bindings.port_active config.files config.zk_hosts flows.topology host_id.unique
-      jvm.memory log.errors log.files log.level metadata.nova metadata.proxy packets.processed
-      process.midolman process.started process.stopping process.uptime process.wdog
-      tools.left version.fleet
+      jvm.memory log.errors log.files log.level metadata.nova metadata.proxy metadata.requests
+      packets.processed process.midolman process.started process.stopping process.uptime
+      process.wdog tools.left version.fleet
     bgp: config listen log.errors namespace neigh ns.link peer.address prefixes process
       routes.advertised routes.default session session.stable
     connectivity: agent.arp agent.dhcp agent.forwarding agent.port

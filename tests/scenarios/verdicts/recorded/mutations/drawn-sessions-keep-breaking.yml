@@ -17,7 +17,7 @@ functions:
 not_checked:
   compute1:
     agent: log.level
-    overlay: datapath.flows tunnel.udp_port
+    overlay: datapath.flows
   controller:
     underlay: time.offset
   fleet:

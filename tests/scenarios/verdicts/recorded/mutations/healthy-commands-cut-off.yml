@@ -6,7 +6,7 @@ functions:
   metadata: not_offered
   outside: unknown on gw1
   tunnels: unknown on compute1 gw1
-gaps: 2
+gaps: 3
 incomplete_hosts:
   compute1: partial
   controller: partial
@@ -17,9 +17,9 @@ not_checked:
   compute1 controller gw1:
     agent: log.level
   compute1 gw1:
-    agent: config.zk_hosts flows.topology jvm.memory log.errors log.files packets.processed
-      process.midolman process.started process.stopping process.uptime process.wdog
-      version.fleet
+    agent: config.zk_hosts flows.topology jvm.memory log.errors log.files metadata.requests
+      packets.processed process.midolman process.started process.stopping process.uptime
+      process.wdog version.fleet
     nsdb: events.expired zookeeper.connect zookeeper.session
     overlay: datapath.flows datapath.lost datapath.messages datapath.upcalls flow.drops
       flow.output_port tunnel.dropped tunnel.errors tunnel.traffic tunnel.udp_port

@@ -18,12 +18,12 @@ causes:
 exit_code: 2
 functions:
   changes: not_tested
-  connections: unknown on compute1 gw1
+  connections: unknown on gw1
   dhcp: unknown on compute1 gw1
   metadata: broken on compute1 gw1
   outside: unknown on gw1
   tunnels: unknown on compute1 gw1
-gaps: 9
+gaps: 7
 incomplete_hosts:
   compute1: partial
   gw1: partial

@@ -7,7 +7,7 @@ functions:
   outside: not_tested
   tunnels: not_tested
 notes: vm.transit
-outcome: healthy
+outcome: partial
 provisional:
 - vm.transit@compute1#tap0eb115c3-08
 vms:

@@ -9,7 +9,7 @@ functions:
 not_checked:
   192.0.2.10:
     api: same_cloud
-outcome: healthy
+outcome: partial
 vms:
   fine: 7
 warnings:

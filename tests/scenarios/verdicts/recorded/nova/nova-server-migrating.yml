@@ -10,7 +10,7 @@ not_checked:
   192.0.2.10:
     api: same_cloud
 notes: topology.port.bound
-outcome: healthy
+outcome: partial
 provisional:
 - topology.port.bound@compute1#tap0e359ce8-c3
 - vm.tap.name@gw1#tap0e359ce8-c3

@@ -24,16 +24,15 @@ functions:
   metadata: broken on compute1 gw1
   outside: broken on compute1 gw1
   tunnels: broken on compute1 gw1
-gaps: 1
+gaps: 12
 not_checked:
   192.0.2.10:
     api: same_cloud
   192.0.2.10 compute1 gw1:
     agent: log.level
   compute1 gw1:
-    agent: config.zk_hosts log.errors
-    overlay: datapath.flows host.alive mtu.dhcp tunnel.udp_port zone.address zone.member
-      zone.shared
+    agent: config.zk_hosts log.errors metadata.requests
+    overlay: datapath.flows host.alive mtu.dhcp zone.address zone.member zone.shared
     underlay: addr.tunnel_ip mtu.consistent mtu.headroom route.uplinks
   fleet:
     agent: bindings.agree bindings.flaps bindings.port_active bindings.unique trace.left_on

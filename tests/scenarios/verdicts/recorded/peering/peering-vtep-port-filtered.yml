@@ -7,14 +7,15 @@ causes:
     vteps: 8922ca94
 exit_code: 2
 functions:
-  changes: not_tested
-  connections: seen_working on compute1 gw1
-  dhcp: not_tested
+  changes: unknown on compute1
+  connections: unknown on compute1
+  dhcp: unknown on compute1
   metadata: not_offered
-  outside: seen_working on gw1
+  outside: unknown on gw1
   peering: not_tested
   tunnels: seen_working on compute1 gw1
   vteps: broken on compute1
+gaps: 2
 not_checked:
   compute1 controller gw1:
     underlay: access.apparmor access.selinux kernel.conntrack kernel.log kernel.messages
@@ -22,7 +23,8 @@ not_checked:
       name.resolves packets.discarded resource.cpu resource.disk resource.iowait resource.load
       resource.memory route.rp_filter time.offset time.sources time.synced
   compute1 gw1:
-    agent: config.files jvm.memory log.files process.uptime tools.left version.fleet
+    agent: config.files jvm.memory log.errors log.files process.uptime tools.left
+      version.fleet
     overlay: datapath.messages
     underlay: kernel.ovs_loaded kernel.ovs_matches
   controller:
@@ -35,9 +37,6 @@ not_checked:
     underlay: link.lro_off
 notes: agent.flows.replayed
 outcome: faults
-unexplained:
-- agent.log.errors@compute1#minions_exited
-- agent.log.errors@gw1#minions_exited
 vms:
   affected: 1
   fine: 3

@@ -19,8 +19,8 @@ not_checked:
 notes: agent.flows.replayed
 outcome: incomplete
 vms:
-  fine: 3
-  not_tested: 2
+  not_tested: 1
+  unknown: 4
 warnings:
 - agent.process.uptime@compute1
 - api.auth@controller

@@ -17,6 +17,7 @@ notes: agent.flows.replayed overlay.datapath.bound_ports
 outcome: healthy
 provisional:
 - agent.flows.topology@compute1#tapf92ea183-9d
+- agent.log.errors@compute1#minions_exited
 - overlay.datapath.bound_ports@gw1#hpx-d6fa07f6
 - overlay.datapath.plugging@compute1
 - topology.dead_ends@ x2

@@ -13,7 +13,7 @@ not_checked:
   fleet:
     topology: sync
 notes: agent.flows.replayed
-outcome: healthy
+outcome: degraded
 vms:
   fine: 4
 warnings:

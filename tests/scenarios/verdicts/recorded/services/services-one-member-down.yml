@@ -18,7 +18,7 @@ not_checked:
   gw1:
     underlay: resource.disk
 notes: agent.flows.replayed
-outcome: healthy
+outcome: degraded
 unconfirmed:
 - meta.host.answered@compute1
 - meta.host.answered@gw1

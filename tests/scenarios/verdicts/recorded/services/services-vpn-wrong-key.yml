@@ -14,7 +14,7 @@ not_checked:
   fleet:
     topology: sync
 notes: agent.flows.replayed
-outcome: healthy
+outcome: degraded
 vms:
   fine: 6
 warnings:

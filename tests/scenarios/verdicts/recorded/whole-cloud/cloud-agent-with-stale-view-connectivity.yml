@@ -19,3 +19,6 @@ outcome: faults
 vms:
   affected: 3
   fine: 4
+warnings:
+- agent.metadata.requests@compute1#metadata_rejected
+- agent.metadata.requests@gw1#metadata_rejected

@@ -9,3 +9,6 @@ functions:
 outcome: healthy
 vms:
   fine: 7
+warnings:
+- agent.metadata.requests@compute1#metadata_rejected
+- agent.metadata.requests@gw1#metadata_rejected

@@ -9,6 +9,6 @@ functions:
 not_checked:
   fleet:
     topology: sync
-outcome: healthy
+outcome: partial
 vms:
   fine: 7

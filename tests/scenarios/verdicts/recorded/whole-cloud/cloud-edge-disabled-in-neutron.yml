@@ -17,3 +17,6 @@ outcome: faults
 vms:
   affected: 6
   fine: 1
+warnings:
+- agent.metadata.requests@compute1#metadata_rejected
+- agent.metadata.requests@gw1#metadata_rejected

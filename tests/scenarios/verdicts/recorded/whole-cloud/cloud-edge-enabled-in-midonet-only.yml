@@ -13,3 +13,6 @@ functions:
 outcome: faults
 vms:
   fine: 7
+warnings:
+- agent.metadata.requests@compute1#metadata_rejected
+- agent.metadata.requests@gw1#metadata_rejected

@@ -9,3 +9,5 @@ functions:
 outcome: healthy
 vms:
   fine: 7
+warnings:
+- agent.metadata.requests@gw1#metadata_rejected

@@ -11,6 +11,6 @@ not_checked:
     api: same_cloud
   fleet:
     topology: sync
-outcome: healthy
+outcome: partial
 vms:
   fine: 7

@@ -19,3 +19,6 @@ functions:
 outcome: faults
 vms:
   affected: 7
+warnings:
+- agent.metadata.requests@compute1#metadata_rejected
+- agent.metadata.requests@gw1#metadata_rejected

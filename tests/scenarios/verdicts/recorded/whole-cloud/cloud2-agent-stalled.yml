@@ -18,3 +18,6 @@ outcome: faults
 vms:
   affected: 2
   fine: 2
+warnings:
+- agent.metadata.requests@compute1#metadata_rejected
+- agent.metadata.requests@gw1#metadata_rejected

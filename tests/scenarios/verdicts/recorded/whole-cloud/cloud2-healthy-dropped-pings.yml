@@ -10,3 +10,6 @@ notes: agent.packets.processed overlay.flow.drops overlay.tunnel.tested
 outcome: healthy
 vms:
   fine: 4
+warnings:
+- agent.metadata.requests@compute1#metadata_rejected
+- agent.metadata.requests@gw1#metadata_rejected

@@ -19,3 +19,6 @@ unexplained:
 - agent.log.errors@gw1
 vms:
   affected: 4
+warnings:
+- agent.metadata.requests@compute1#metadata_rejected
+- agent.metadata.requests@gw1#metadata_rejected

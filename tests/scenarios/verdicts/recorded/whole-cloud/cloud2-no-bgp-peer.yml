@@ -17,3 +17,6 @@ notes: overlay.tunnel.tested
 outcome: faults
 vms:
   affected: 4
+warnings:
+- agent.metadata.requests@compute1#metadata_rejected
+- agent.metadata.requests@gw1#metadata_rejected

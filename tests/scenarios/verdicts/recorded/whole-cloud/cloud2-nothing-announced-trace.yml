@@ -52,5 +52,9 @@ unconfirmed:
 vms:
   fine: 4
 warnings:
+- agent.metadata.requests@compute1#metadata_rejected
+- agent.metadata.requests@compute1#metadata_unreachable
+- agent.metadata.requests@gw1#metadata_rejected
+- agent.metadata.requests@gw1#metadata_unreachable
 - meta.host.answered@compute1
 - meta.host.answered@gw1

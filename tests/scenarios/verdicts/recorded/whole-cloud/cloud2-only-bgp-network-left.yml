@@ -18,3 +18,5 @@ functions:
 outcome: faults
 vms:
   affected: 4
+warnings:
+- agent.metadata.requests@gw1#metadata_rejected

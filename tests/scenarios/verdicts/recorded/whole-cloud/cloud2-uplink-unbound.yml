@@ -21,4 +21,6 @@ outcome: faults
 vms:
   affected: 4
 warnings:
+- agent.metadata.requests@compute1#metadata_rejected
+- agent.metadata.requests@gw1#metadata_rejected
 - topology.dead_ends@

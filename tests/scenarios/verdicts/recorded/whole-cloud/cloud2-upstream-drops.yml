@@ -12,3 +12,6 @@ unexplained:
 - agent.log.errors@gw1
 vms:
   fine: 4
+warnings:
+- agent.metadata.requests@compute1#metadata_rejected
+- agent.metadata.requests@gw1#metadata_rejected
