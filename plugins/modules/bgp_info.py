@@ -290,6 +290,7 @@ bgp:
     namespaces: [bgp-b1f0437]
     log:
       files: [/var/log/midolman/quagga.2605.bgp-b1f0437.203.0.113.31/bgpd.log]
+      unread_files: []
       reaches_back_s: null
       errors: 0
       warnings: 0

@@ -161,6 +161,7 @@ cassandra:
         nodes: [172.16.1.16, 172.16.2.17]
     log:
       files: [/var/log/cassandra/system.log]
+      unread_files: []
       reaches_back_s: null
       errors: 0
       warnings: 8

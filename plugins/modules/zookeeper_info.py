@@ -154,6 +154,7 @@ zookeeper:
       type: dict
       contains:
         files: {description: The logs that were read; empty when the record does not show their names., type: list, elements: str}
+        unread_files: {description: Those of them whose format is unknown., type: list, elements: str}
         reaches_back_s: {description: 'Time covered by the part that was read, in seconds; null if each file was read
             from the start. If less than an hour, the hourly counts are lower bounds.', type: float}
         errors: {description: Number of entries at ERROR or above in the part that was read., type: int}
@@ -263,6 +264,7 @@ zookeeper:
     tree: null
     log:
       files: [/var/log/zookeeper/zookeeper.log, /var/log/zookeeper/zookeeper.out]
+      unread_files: []
       reaches_back_s: 32.0
       errors: 0
       warnings: 0

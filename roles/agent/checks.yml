@@ -873,7 +873,7 @@ checks:
         when: [{effect: signature, in: [metadata_unreachable]}]
 
   - id: agent.metadata.requests
-    asserts: No metadata request of the last hour has failed without a success after it.
+    asserts: No metadata request of the running agent has failed without a success after it.
     subjects: fleet.log_messages
     subject: {kind: program, name: name}
     none_reason: the run has no agent host

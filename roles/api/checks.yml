@@ -249,7 +249,7 @@ checks:
       proof: {output: topology.neutron}
 
   - id: api.log.errors
-    asserts: The API server repeats no warning or error.
+    asserts: The API repeats no error.
     guide: [G29]
     subjects: fleet.log_messages
     subject: {kind: server, name: name}

@@ -2262,7 +2262,7 @@ checks:
     sample: {lost: dropped, total: dropped + passed, minimum: "limit('underlay_loss_least') + burst"}
     warns_when: >-
       victims in ['vms', 'maybe_vms'] and ((dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_discard_warn_ratio'))
-      or (known(passed) and dropped >= limit('underlay_loss_least') and 2 * dropped >= passed)
+      or (known(passed) and dropped >= limit('underlay_loss_least') and 10 * dropped >= passed)
       or (known(passed) and place == 'agent' and victims == 'vms' and dropped > 1 and ratio >= limit('underlay_link_drop_fail_ratio')))
     info_when: dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_discard_warn_ratio')
     keeps: [policy_id, link, vm_ports]
@@ -2285,6 +2285,8 @@ checks:
         text: "{dropped} of {dropped + passed} outgoing packets were discarded in {seconds:.0f} s: too large for the MTU, and not to be fragmented"
       - when: place == 'queue' and known(link)
         text: "the queueing discipline {counter} dropped {dropped} of {dropped + passed} packets in {seconds:.0f} s"
+      - when: place == 'vm' and is_from_vm
+        text: "{link} dropped {dropped} of {dropped + passed} packets in {seconds:.0f} s on their way from its VM or container"
       - when: place == 'vm'
         text: "{link} dropped {dropped} of {dropped + passed} packets in {seconds:.0f} s: its VM or container does not take them"
       - when: place == 'tap_errors'
@@ -2306,6 +2308,8 @@ checks:
         text: If the limit is too low, raise it in QoS policy {policy_id}, or give the port another policy. The agent sets the tap's limit from it.
       - when: place == 'queue'
         text: Look at `tc -s qdisc show dev {link}` on {host}. Remove a limit that is not intended, or find what fills the link.
+      - when: place == 'vm' and is_from_vm
+        text: Look for a filter on {link} (`tc -s filter show dev {link} ingress`), and for a full backlog in /proc/net/softnet_stat on {host}.
       - when: place == 'vm'
         text: >-
           Check whether the VM on {link} is paused, hung or short of CPU. If it is only busy, run `ip link set {link} txqueuelen 10000` on {host}.

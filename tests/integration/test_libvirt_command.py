@@ -93,7 +93,7 @@ def test_the_log_says_how_a_vm_ended(release, log, condition, advice, tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("last_line", "condition"), [("", "interrupted"), ("shutting down", "stopped"), ("shutting down, reason=failed", "failed")]
+    ("last_line", "condition"), [("", "down"), ("shutting down", "stopped"), ("shutting down, reason=failed", "failed")]
 )
 def test_the_log_line_after_the_last_start_decides_why_a_vm_does_not_run(last_line, condition, tmp_path):
     log = f"2015-07-01 10:00:00.000+0000: starting up\n2015-07-01 11:00:00.000+0000: {last_line}\n"

@@ -44,8 +44,8 @@ VERIFIES_IN_BACKGROUND = "intent_verification.LARGE_CLOUD_PORTS = 0"
 NEVER_VERIFIES = f"{VERIFIES_IN_BACKGROUND}; verification.verify = lambda topology: signal.pause()"
 HANGS_IN_PLANNING = "planning.plan_probes = lambda analysis, servers, say: (say(f'planner {os.getpid()}'), signal.pause())"
 HANGS_IN_REPORT = "report._set_outcome = lambda run, *given: (run.say('writing'), signal.pause())"
-# smoke collects from compute1 12 more times and from compute2 once more, and then its time is up.
-WAITS_13_TIMES = """
+# smoke collects from compute1 12 more times, and then its time is up.
+WAITS_12_TIMES = """
 attempts = iter([["compute1"]] * 12 + [["compute2"]])
 waiting.hosts_to_collect = lambda record, diagnosis: next(attempts, ["compute2"])
 waiting.pause_s = lambda *given: 0
@@ -181,12 +181,12 @@ def test_no_process_outlives_a_killed_ansible(ansible):
 
 
 def test_a_run_may_have_more_steps_than_there_are_plays(ansible):
-    """Each host runs one job in the first collection. WAITS_13_TIMES adds 12 for compute1 and one for compute2."""
-    with started(ansible, "smoke", WAITS_13_TIMES, options=("-vv", "--tags", "midonet_underlay", "-e", "midonet_wait=7200")) as process:
+    """Both hosts run round 1 at first, and both rounds at the end. WAITS_12_TIMES adds 12 jobs for compute1."""
+    with started(ansible, "smoke", WAITS_12_TIMES, options=("-vv", "--tags", "midonet_underlay", "-e", "midonet_wait=7200")) as process:
         output = output_of(process)
     assert process.returncode == EXIT_FAILED and THEIR_FAULT in output.partition("Diagnosis")[2], output
     jobs_run = {host: output.count(f"ok: {host}: Run the host's job") for host in ("compute1", "compute2")}
-    assert jobs_run == {"compute1": 13, "compute2": 2}, output
+    assert jobs_run == {"compute1": 15, "compute2": 3}, output
 
 
 @pytest.mark.parametrize(

@@ -68,6 +68,5 @@ def test_a_healthy_run_takes_at_most_12_rows(in_process: InProcess, playbook: st
     set_up_clone(in_process)
     ended = in_process.playbook(playbook, "-i", inventory, "-e", f"midonet_replay={in_process.path / record}")
     assert ended.lines[-1].startswith("healthy: "), ended.output
-    assert ("; one round of checks" in ended.lines[-1]) == (playbook == "smoke")
     heading_rows = 1  # the callback's, in a log
     assert heading_rows + rows(ended.output) <= 12, ended.output

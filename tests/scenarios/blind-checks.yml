@@ -108,3 +108,29 @@ filter-drops-packets-to-servers-that-are-unknown:
   edits:
     - {hosts: [gw1], command: agent.config, failure: timeout}
   truth: {outcome: faults, not_checked: [underlay.link.filter]}
+
+tc-cannot-dump-its-filters:
+  about: the kernel refuses the listing of the filter that drops the tunnel packets, and the script ends with 0
+  base: drawn-filter-with-a-mac
+  edits:
+    - {hosts: [compute1], command: underlay.filters, remove_lines: '^(?!###)', stderr: "RTNETLINK answers: Invalid argument\nDump terminated\n"}
+  truth: {outcome: incomplete, not_checked: [underlay.link.filter]}
+
+agent-logs-in-an-unknown-format:
+  about: logback writes JSON lines, of which the host's filter passes none
+  base: demo-healthy
+  edits:
+    - {hosts: [compute1], command: agent.log, regex: [['(?s)(### [^\n]*/midolman.log\n).*?(?=^### )', "\\g<1>...\n"]]}
+  truth: {outcome: incomplete, causes: [], screen_says: [midolman.log has an unknown format]}
+
+vtysh-is-missing:
+  about: ip netns exec finds no vtysh on the gateway
+  base: demo-healthy
+  edits:
+    - hosts: [gw1]
+      command: [bgp.summary, bgp.config, bgp.sessions, bgp.routes]
+      remove_lines: '^(?!###)'
+      stderr: "exec of \"vtysh\" failed: No such file or directory\n"
+      exit_code: 1
+      state: failed
+  truth: {outcome: incomplete, causes: [], screen_says: [install vtysh (package quagga or frr)]}

@@ -171,3 +171,17 @@ queue-of-the-tunnel-link-overflows-once:
   edits:
     - {<<: *full_queue, readings: [0]}
   truth: {outcome: healthy, causes: []}
+
+tap-drops-a-third-on-the-way-to-its-vm:
+  about: the tap of db2 dropped 55 packets for it, and delivered 119
+  base: healthy-storage-vlan-and-bond
+  edits:
+    - {hosts: [compute1], command: underlay.ip_link, rounds: [2], link_counters: {tap9809f1ef-51: {tx_dropped: 55}}}
+  truth: {outcome: healthy, causes: [], says: [its VM or container does not take them]}
+
+tap-drops-a-third-on-the-way-from-its-vm:
+  about: the tap of db2 dropped 55 of its packets
+  base: healthy-storage-vlan-and-bond
+  edits:
+    - {hosts: [compute1], command: underlay.ip_link, rounds: [2], link_counters: {tap9809f1ef-51: {rx_dropped: 55}}}
+  truth: {outcome: faults, says: [on their way from its VM], no_fix_says: [txqueuelen]}

@@ -98,3 +98,16 @@ agent-gave-up-and-that-is-accepted:
             \g<1>2027.01.01 04:27:10.100 ERROR [devices-service] vpm -  The host observable emitted an error: the agent will stop processing host updates
     - waivers: [{check: agent.log.errors, host: compute1, reason: a restart is planned, until: '2999-01-01'}]
   truth: {outcome: healthy, causes: []}
+
+metadata-failed-hours-ago:
+  about: the last metadata request that the running agent logged failed two hours ago
+  base: demo-healthy
+  edits:
+    - hosts: [compute1]
+      command: agent.log
+      regex:
+        - - '(?s)(### [^\n]*/midolman.log\n).*?(?=^### |\Z)'
+          - |
+            \g<1>2027.01.01 02:30:00.845 ERROR [qtp1-78] metadata -  Unexpected HTTP response: com.sun.jersey.api.client.UniformInterfaceException: GET http://192.0.2.10:8775/latest/meta-data/ returned a response status of 403 Forbidden
+    - {hosts: [compute1], command: agent.processes, regex: [['^( *\d+ +\d+ +)\d\d:\d\d ', '\g<1>05:00:00 ']]}
+  truth: {outcome: healthy, causes: [], says: [none has been seen to succeed since]}

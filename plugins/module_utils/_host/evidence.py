@@ -54,7 +54,9 @@ _UNFINISHED_STATES = {
 
 # Shells put their name and a line number of our script in front of this error.
 _NOT_FOUND = re.compile(r"(?:\S*sh|main|environment)(?:\[\d+\])?: (?:.*: )?(\S+): (?:command |inaccessible or )?not found.*")
-_OBSTACLE = re.compile(r"Permission denied|not permitted|: (?:command )?not found|command not found: ")
+# The last two are from `ip netns exec` and nsenter.
+_MISSING_PROGRAM = re.compile(rf'(?:{NOT_FOUND}|exec of "|nsenter: failed to execute )([\w.+/-]+)(?:(?:" failed)?: No such file.*)?')
+_OBSTACLE = re.compile(r"Permission denied|not permitted|: (?:command )?not found|command not found: |Dump terminated")
 _ISO_TIME = re.compile(r"(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(\.\d{1,6})?")
 _PACKAGE_VERSION = re.compile(r"^(?:midolman|midonet-cluster|midonet-api)\s+(?:\d+:)?(\d+)\.\d+", re.MULTILINE)
 _MAX_LINE_LENGTH = 160
@@ -641,7 +643,7 @@ def first_line(text: str | None, longest: int = _MAX_LINE_LENGTH) -> str:
 
 
 def was_stopped_silently(output: Output) -> bool:
-    """Return whether a refusal or a missing program kept a command from printing anything but headings.
+    """Return whether a refusal, a missing program or the kernel kept a command from printing anything but headings.
 
     The exit code of a script is only that of its last part, and its silence would pass for an empty list.
     """
@@ -653,7 +655,7 @@ def was_stopped_silently(output: Output) -> bool:
 def missing_program(output: Output) -> str:
     """Return the program that a command needed and did not find, or "". Probes print their errors to standard output."""
     lines = map(first_line, f"{output.stderr}\n{_stdout(output)[:_MAX_SEARCHED]}".splitlines())
-    return next((line[len(NOT_FOUND) :] for line in lines if line.startswith(NOT_FOUND)), "")
+    return next((match[1] for match in map(_MISSING_PROGRAM.fullmatch, lines) if match), "")
 
 
 def _replace_unprintable(line: str) -> str:

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import signatures
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import logs, signatures
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import kernel_log
 
 from tests.support.hosts.commands import COMMANDS
@@ -144,3 +144,15 @@ def test_the_journal_stands_in_only_if_the_agent_logs_there(journal: str, is_log
     text = collected("agent.log", tmp_path, prelude=f"journalctl() {{ echo '{journal}'; }}\n")
     assert (f"### /var/log/journal\n{journal}\n" in text) is is_log
     assert ("###" in text) is is_log
+
+
+@pytest.mark.parametrize(
+    ("line", "is_unread"), [('{"level": "ERROR", "message": "it broke"}', True), (ERROR.replace("ERROR", "INFO "), False)]
+)
+def test_a_log_in_an_unknown_format_differs_from_one_without_errors(line: str, is_unread: bool, tmp_path: Path) -> None:
+    log = tmp_path / LOGS["agent.log"][0]
+    log.parent.mkdir(parents=True)
+    log.write_text(f"{line}\n" * 20)
+    output = replace(run_command("true"), command_id="agent.log", stdout=collected("agent.log", tmp_path))
+    redacted = Pseudonymiser(bytes(32)).scrub(output, COMMANDS["agent.log"])
+    assert bool(logs.parse(redacted.stdout).data["unread_files"]) is is_unread

@@ -48,6 +48,7 @@ class Log(TypedDict):
     """A summary of a service's logs."""
 
     files: Annotated[list[str], "The logs that were read; empty when the record does not show their names."]
+    unread_files: Annotated[list[str], "Those of them whose format is unknown."]
     reaches_back_s: Annotated[
         float | None,
         "Time covered by the part that was read, in seconds; null if each file was read from the start. If less than an hour, the "
@@ -157,6 +158,7 @@ def summarise(log: logs.Log, end_is_missing: bool, skip_event_logs: bool = False
     can_count_last_hour = now_s is not None and not end_is_missing
     return Log(
         files=log["files"],
+        unread_files=log["unread_files"],
         reaches_back_s=_covered_period_s(log),
         errors=len(errors),
         warnings=len(warnings),

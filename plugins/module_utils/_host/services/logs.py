@@ -53,6 +53,7 @@ class Log(TypedDict):
     # Unless the zone was measured, times are parsed in the host's zone, and log_times.py corrects them.
     zone_from: dict[str, Literal["last_write", "layout"]]
     records: list[Record]
+    unread_files: list[str]  # the files that have lines, none of which starts a record
 
 
 _DATE = r"[0-9]{4}[-./][0-9]{2}[-./][0-9]{2}[ T][0-9]{2}:[0-9]{2}:[0-9]{2}(?:[.,][0-9]{1,6})?"
@@ -153,6 +154,8 @@ def parse(text: str) -> Parsed[Log]:
     if clock is not None and "\n" not in text:
         scan.reject_all()  # even the clock's line is truncated
     log = reader.log
+    with_records = {record["file"] for record in log["records"]}
+    log["unread_files"] = [file for file in log["unread_files"] if file not in with_records]
     for record in log["records"]:
         record["signature"], record["benign"] = _match_known_message(record["file"] or "", record["message"], *record["stack"])
     return scan.result(log, understood=bool(clock or log["files"] or log["records"]))
@@ -170,6 +173,7 @@ class _Reader:
             since_s={},
             zone_from={},
             records=[],
+            unread_files=[],
         )
         self._host_clock = clock
         self._file_clock = clock  # in the zone of the current file
@@ -194,7 +198,11 @@ class _Reader:
                 self.log["zone_from"].setdefault(self._current_file or "", "layout")
             return True
         # An unterminated line may be the start of the next record.
-        if self._current_record is None or not line.terminated:
+        if not line.terminated:
+            return False
+        if self._current_record is None:
+            if text.strip() and self._current_file and self._current_file not in self.log["unread_files"]:
+                self.log["unread_files"].append(self._current_file)
             return False
         _continue_record(self._current_record, text)
         return True

@@ -22,7 +22,7 @@ import re
 from typing import Iterator, Literal, TypedDict
 
 from ..annotated import Annotated
-from ..evidence import COMMAND_NOT_FOUND, Evidence, subsystem
+from ..evidence import COMMAND_NOT_FOUND, Evidence, Missing, subsystem
 from ..parsing.lines import Scan
 from ..parsing.parsed import Parsed
 from .kernel import has_tc_filters
@@ -47,6 +47,7 @@ class Filter(TypedDict):
 
 
 _COMMAND = "underlay.filters"
+_FAILED_DUMP = "Dump terminated"
 _SECTION = re.compile(r"### (\S{1,64}) (ingress|egress|root)")
 _FILTER = re.compile(r"filter (?:parent \S+ )?protocol (\S+) pref ([0-9]{1,10}) (\w+)(?: chain ([0-9]+))?(.*)")
 # Before its filters, each classifier prints a line about itself, and u32 one about each hash table.
@@ -269,4 +270,6 @@ def build(evidence: Evidence) -> list[Filter]:
     evidence.require_command(_COMMAND)
     if evidence.exit_code(_COMMAND) == COMMAND_NOT_FOUND and has_tc_filters(evidence.untracked_copy()) is False:
         return []
+    if _FAILED_DUMP in evidence.stderr(_COMMAND):  # the other interfaces may have been listed
+        raise Missing(f"{_COMMAND}: {evidence.error_line(_COMMAND)}")
     return evidence.read(_COMMAND, parse_tc_filter)

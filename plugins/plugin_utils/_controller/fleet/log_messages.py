@@ -158,6 +158,7 @@ def _log_entries(fleet: Fleet, host: Host, service: str) -> list[LogMessage]:
     has_serious_message = not weights.isdisjoint(("lost", "lasting", "unexplained"))
     if why_incomplete and not has_serious_message:
         has_log_file = _NO_LOG_FILE not in why_incomplete
+        why_incomplete = why_incomplete if has_log_file else f"{service}.log was not found"
         entries.append(LogMessage(host=host.name, service=service, kept=has_log_file, reason=why_incomplete))
     # The run after a fix needs an entry that passes, to see that a message is gone.
     has_harmless_or_unrated_entry = "none" in weights or None in weights
@@ -167,10 +168,14 @@ def _log_entries(fleet: Fleet, host: Host, service: str) -> list[LogMessage]:
 
 
 def _still_matters(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> bool:
-    """Return whether a message is from the last hour, or has a lasting effect on a process that is known to have logged it."""
+    """Return whether a message is from the last hour, or is from the running process and never expires.
+
+    An effect may last as long as the process, and failed metadata requests are over only once one succeeds.
+    """
     if is_recent(group):
         return True
-    return _lookup_for_host(fleet, host, service, group).lasting and _uptime_s(host, service) is not None
+    known_message = _lookup_for_host(fleet, host, service, group)
+    return (known_message.lasting or known_message.metadata_request) and _uptime_s(host, service) is not None
 
 
 def _uptime_s(host: Host, service: str) -> float | None:
@@ -264,7 +269,7 @@ def _have_minions_restarted(host: Host, group: MessageGroup) -> bool:
 def _is_periodic_loss(group: MessageGroup, known_message: KnownMessage, uptime_s: float | None) -> bool:
     """Return whether a known loss is only pausing. The running process must have repeated it, because a start may log it once."""
     period_s = group["period_s"]
-    if not known_message.lost or group["ongoing"] or period_s is None:
+    if not known_message.lost or group["ongoing"] or period_s is None or not is_recent(group):
         return False
     return uptime_s is None or uptime_s >= (group["age_s"] or 0) + 2 * period_s
 
@@ -318,6 +323,8 @@ def _remedy(group: MessageGroup, known_message: KnownMessage) -> str | None:
 
 def _why_incomplete(log: Log) -> str:
     """Return why recent messages may be missing from the log, or "" if it is complete."""
+    if log["unread_files"]:
+        return f"{log['unread_files'][0]} has an unknown format"
     covered_s = log["reaches_back_s"]
     if covered_s is not None and covered_s < _MIN_COVERED_S:
         return f"the log covers only the last {covered_s:.0f} s"

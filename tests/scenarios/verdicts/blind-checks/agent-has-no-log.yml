@@ -7,7 +7,7 @@ functions:
   metadata: unknown on compute1
   outside: not_tested
   tunnels: seen_working on compute1 gw1
-gaps: 1
+gaps: 2
 not_checked:
   compute1:
     agent: jvm.memory log.errors metadata.requests

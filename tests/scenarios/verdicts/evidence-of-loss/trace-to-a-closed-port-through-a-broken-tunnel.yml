@@ -34,3 +34,4 @@ vms:
   affected: 4
 warnings:
 - api.auth@controller
+- underlay.packets.discarded@compute1#IpOutDiscards

@@ -42,3 +42,4 @@ vms:
   affected: 4
 warnings:
 - api.auth@controller
+- underlay.packets.discarded@compute1#IpOutDiscards

@@ -43,6 +43,7 @@ class DiscardCounter(HostEntry, kw_only=True):
     ] = None
     is_ordinary: Annotated[bool, "A healthy host discards a few such packets whenever it is busy, as a full queue does."] = False
     burst: Annotated[int, "If so, how many it may discard at once (count); otherwise 0."] = 0
+    is_from_vm: Annotated[bool, "On a tap, the packets were on their way from the VM, and not to it."] = False
     may_be_policy: Annotated[bool, "A tc filter dropped some packets and passed others, as one against forged addresses does."] = False
     link: Annotated[str | None, "The interface, if the counter belongs to one."] = None
     vm: Annotated[str | None, "The name of the VM or port on that interface, for a queue on a tap."] = None
@@ -68,6 +69,7 @@ class _CounterIncrease(Struct, frozen=True):
     link: str | None = None
     is_ordinary: bool = False
     seconds: float | None = None  # None means the time between the host's two samples
+    is_from_vm: bool = False
 
 
 class _TapCounts(Struct, frozen=True):
@@ -188,6 +190,7 @@ def _counter_entry(host: Host, delta: _CounterIncrease) -> DiscardCounter:
         place=delta.place,
         victims=delta.victims,
         is_ordinary=delta.is_ordinary,
+        is_from_vm=delta.is_from_vm,
         burst=_ORDINARY_BURST if delta.is_ordinary else 0,
         link=delta.link,
         sampled_twice=True,
@@ -299,7 +302,8 @@ def _vm_interface_discards(host: Host, link_uses: LinkUses, transitional_taps: C
             yield _CounterIncrease(name, "tap_errors", "vms", loss.errors, loss.passed, name, seconds=delta["seconds"])
         elif loss.drops:
             victims = _victims_at_vm(host, link, delta, taps)
-            yield _CounterIncrease(name, "vm", victims, loss.drops, loss.passed, name, seconds=delta["seconds"])
+            is_from_vm = (delta["rx_dropped"] or 0) > (delta["tx_dropped"] or 0)
+            yield _CounterIncrease(name, "vm", victims, loss.drops, loss.passed, name, seconds=delta["seconds"], is_from_vm=is_from_vm)
 
 
 def _agent_discards(host: Host) -> Iterator[_CounterIncrease]:

@@ -28,9 +28,10 @@ function keep(text, first) {
     # java.util.logging prints the time on the line before.
     if (before != "") keep(before, 1)
     keep(text, before == "")
-    more = 1
+    more = known = 1
     wanted = 1
   } else if (head ~ /^ ?\[?([0-9][0-9]|INFO |WARN |ERROR|FATAL|DEBUG|TRACE|log4j:|[A-Z][a-z][a-z] [0-9 ][0-9]?(, | [0-9][0-9]:))/) {
+    known = 1
     # A record starts. If the log was cut, the lines before the first such start are torn from their record.
     if (NR > 1 && !whole) {
       whole = NR
@@ -71,4 +72,6 @@ END {
 
   printf "### %s%s\n", file, from == "" ? "" : " from " from
   for (; i <= n; i++) print line[i]
+  # A log in an unknown format must not pass for one without errors. Any line that starts no record says so.
+  if (!known && NR >= 10) print "..."
 }
