@@ -47,6 +47,8 @@ SIGNATURES: tuple[tuple[str, str], ...] = (
     ("oom_kill", r"[Oo]ut of memory: Kill(?:ed)? process [0-9]+ \(([^()]{1,64})\)"),
     ("tcp_memory_full", r"TCP: out of memory"),
     ("tcp_password", r"MD5 Hash .{0,40}?for [\[(]([0-9a-fA-F:.]{2,45})\b"),
+    # From Linux 6.7 on, an IPv4 address has no brackets, and its port follows after a dot.
+    ("tcp_password", r"MD5 Hash .{0,40}?for ((?:[0-9]{1,3}\.){3}[0-9]{1,3})\.[0-9]{1,5}->"),
     ("netdev_watchdog", r"NETDEV WATCHDOG: (\S{1,64}) \("),
     ("netdev_watchdog", r"(?:([a-z][\w.-]{1,15}): )?(?:Detected (?:Hardware|Tx) Unit Hang|TX timeout detected|tx_timeout recovery)"),
     ("card_failed", r"(\S{1,16}): (?:Network adapter has been stopped because it has over heated|PCIe link lost)"),

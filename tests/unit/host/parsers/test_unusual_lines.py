@@ -50,6 +50,22 @@ def test_newer_kernels_name_a_bonds_member_in_brackets(message: str, signature: 
     assert (event["signature"], event["subject"]) == (signature, "eth1")
 
 
+@pytest.mark.parametrize("trouble", ["MD5 Hash failed", "MD5 Hash mismatch", "MD5 Hash not found", "Unexpected MD5 Hash found"])
+@pytest.mark.parametrize(
+    ("connection", "sender"),
+    [
+        ("(198.51.100.5, 40112)->(198.51.100.6, 179) L3 index 0", "198.51.100.5"),
+        ("198.51.100.5.40112->198.51.100.6.179 [S] ", "198.51.100.5"),
+        ("198.51.100.5.179->198.51.100.6.40112 [P.] L3 index 0", "198.51.100.5"),
+        ("[2001:db8::5]:40112->[2001:db8::6]:179", "2001:db8::5"),
+        ("[2001:db8::5].40112->[2001:db8::6].179 [S]L3 index 0", "2001:db8::5"),
+    ],
+)
+def test_each_wording_of_a_wrong_tcp_password_names_the_sender(trouble: str, connection: str, sender: str) -> None:
+    [event] = kernel_log.parse(f"[  124.0] TCP: {trouble} for {connection}\n").data["events"]
+    assert (event["signature"], event["subject"]) == ("tcp_password", sender)
+
+
 def test_the_extra_columns_of_datastax_enterprise_do_not_hide_pending_tasks() -> None:
     text = (
         "Pool Name            Active   Pending   Backpressure   Delayed   Shared   Stolen   Completed   Blocked  All time blocked\n"
