@@ -740,6 +740,8 @@ ansible_facts:
                 log_level: {description: 'Root log level in logback.xml, in upper case; null if not set. Since 2015.03,
                     mn-conf overrides it.', type: str}
                 max_heap_bytes: {description: 'Maximum heap size in the start script, in bytes; null if not set.', type: int}
+                jmx_port: {description: 'JMX port in the start script; 0 if JMX is disabled, and null if not set or not
+                    recorded.', type: int}
                 watchdog_disabled: {description: Whether the start script disables the watchdog; null if it was not read.,
                   type: bool}
             session_lost: {description: Whether the agent logged an exit after losing ZooKeeper in the last hour; null
@@ -783,6 +785,8 @@ ansible_facts:
                 max_flow_count: {description: Flow limit., type: int}
                 vxlan_overlay_udp_port: {description: UDP port for tunnels between hosts., type: int}
                 vxlan_vtep_udp_port: {description: UDP port for hardware VTEPs., type: int}
+                vxlan_recirculate_udp_port: {description: UDP port for recirculation (5.1 and newer); null if not set.,
+                  type: int}
                 dhcp_mtu_bytes: {description: 'Maximum MTU announced by DHCP, in bytes; null if not set.', type: int}
                 max_bgp_peer_routes: {description: Route limit per BGP peer; null if not set., type: int}
                 cassandra_servers: {description: 'Cassandra servers as address:port; empty: none are used.', type: list,

@@ -1955,27 +1955,72 @@ checks:
         because: A module that was built for another kernel cannot be loaded.
 
   - id: underlay.port.conflict
-    asserts: No other program uses the UDP ports of the agent's tunnels.
-    subjects: fleet.agent_settings
-    subject: {kind: host}
+    asserts: No other program or device holds a TCP or UDP port that the agent needs.
+    subjects: fleet.held_ports
+    subject: {kind: service, name: number}
     none_reason: the run has no agent host
-    fails_when: len(taken_udp_ports) > 0
-    message: UDP port {taken_udp_ports} is in use, so the kernel cannot open it for tunnels
-    remedy: Stop that program on {host} or move it to another port, then restart the agent, which interrupts VM traffic.
-    unknown_reason: the owners of the host's UDP ports are unknown
+    fails_when: is_held and any(part != 'flow_state' for part in stops)
+    warns_when: is_held
+    keeps: [stops]
+    message:
+      fail:
+        - "the device {device} on {host} holds {number}, which the agent needs for {needed_for}"
+        - "{program} on {host} holds {number}, which the agent needs for {needed_for}"
+        - "the kernel of {host} holds {number} for something else, and the agent needs it for {needed_for}"
+      warn:
+        - "the device {device} on {host} holds {number}, so connections do not survive a restart of the agent or a migration"
+        - "{program} on {host} holds {number}, so connections do not survive a restart of the agent or a migration"
+    remedy:
+      - when: "'datapath' in stops"
+        text: >-
+          Run `ip link del {device}` on {host}, which interrupts whatever uses it, and give it another port in the program that made it. The
+          agent then finishes starting by itself. If the device must stay, set {setting} to a free port with mn-conf, and restart the agent.
+      - when: "'datapath' in stops"
+        text: >-
+          Run `ip link del {device}` on {host}, which interrupts whatever uses it, and give it another port in the program that made it. The
+          agent then finishes starting by itself.
+      - Give {device} on {host} another port. Then restart the agent, which interrupts VM traffic.
+      - when: "'datapath' in stops"
+        text: Stop {program} on {host}, or move it off {number}. The agent then finishes starting by itself.
+      - when: "'agent' in stops"
+        text: Stop {program} on {host}, or move it off {number}. Then run `service midolman start`.
+      - Stop {program} on {host}, or move it off {number}. Then restart the agent, which interrupts VM traffic.
+      - >-
+        Look on {host} for a tunnel on {number}: in other network namespaces (`ip -all netns exec ip -d link show`), or of WireGuard or FOU.
+        Move it to another port. The agent then finishes starting by itself.
+    unknown_reason: the owners of the host's ports are unknown
     report:
-      label: UDP port conflicts
-      caption: UDP port conflict
+      label: port conflicts
+      caption: port conflict
       covered_by: [overlay.datapath.base_ports]
-      breaks: [tunnels]
-      proof: {run: ss -lunp, output: underlay.sockets}
+      breaks:
+        tunnels: &whole_agent {stops: [datapath, agent]}
+        connections: *whole_agent
+        outside: *whole_agent
+        dhcp: *whole_agent
+        metadata: {stops: [datapath, agent, metadata]}
+      proof: {run: 'ss -lntup; ip -d link show | grep -B 2 dstport', look_for: 'the holder of {name}', output: underlay.sockets}
     explains:
-      - checks: [overlay.datapath.base_ports, agent.process.uptime, agent.process.midolman]
+      - checks: [overlay.datapath.base_ports, overlay.datapath.bound_ports, agent.process.started]
         join: same
-        because: The kernel cannot open the UDP port, so the agent cannot create its tunnel port.
+        because: The agent plugs no interface until it has made all its tunnel ports.
+        when: [&no_tunnel_port {cause: stops, contains_any: [datapath]}]
       - checks: [overlay.tunnel.delivery]
         join: centre
-        because: The other program receives the tunnel packets.
+        because: The agent handles no tunnel packets until it has made all its tunnel ports.
+        when: [*no_tunnel_port]
+      - through: [idle_agent]
+        from_warning: false
+        because: The agent plugs no test port until it has made all its tunnel ports.
+        when: [*no_tunnel_port]
+      - checks: [agent.process.uptime, agent.process.midolman]
+        join: same
+        because: The agent exits if it cannot open that port.
+        when: [{cause: stops, contains_any: [agent]}]
+      - checks: [agent.metadata.proxy, agent.metadata.requests]
+        join: same
+        because: The metadata proxy cannot open its port.
+        when: [{cause: stops, contains_any: [metadata]}]
 
   - id: underlay.conflict.ovs_vswitchd
     asserts: Interfaces bound to virtual ports are not attached to another bridge.

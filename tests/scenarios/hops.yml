@@ -376,3 +376,25 @@ arp-is-rewritten-to-an-unlisted-address:
   edits:
     - {hosts: [compute1], command: underlay.firewall, regex: [['# --mangle-ip-s \S+', xt target mangle]]}
   truth: {outcome: faults, causes: [underlay.link.filter@compute1], screen_says: [xt target mangle], no_fix_says: [bond]}
+
+a-program-has-the-port-of-the-metadata-proxy:
+  about: haproxy listens on port 9697 of compute1, so the agent's proxy did not start
+  base: demo-healthy
+  edits:
+    - {hosts: [compute1], command: underlay.sockets, regex: [['\[::ffff:169.254.169.254\]:9697 .*', '0.0.0.0:9697 *:* users:(("haproxy",pid=99,fd=5))']]}
+  truth: {outcome: faults, causes: [underlay.port.conflict@compute1], broken: [metadata], says: [haproxy (PID 99)]}
+
+a-program-has-that-port-on-another-address:
+  about: haproxy listens on port 9697 of compute1's loopback address, beside the agent's proxy
+  base: demo-healthy
+  edits:
+    - {hosts: [compute1], command: underlay.sockets, append: "tcp LISTEN 0 0 127.0.0.1:9697 *:* users:((\"haproxy\",pid=99,fd=5))\n"}
+  truth: {outcome: healthy, causes: []}
+
+a-program-has-the-port-of-the-vteps:
+  about: as in the record, but a process holds udp/4789
+  base: vxlan-port-taken
+  edits:
+    - {hosts: [compute1], command: underlay.ip_link, remove_link: vxlan.calico}
+    - {hosts: [compute1], command: underlay.sockets, regex: [['(:4789 +\S+) *$', '\1 users:(("vpp_main",pid=99,fd=5))']]}
+  truth: {outcome: faults, causes: [underlay.port.conflict@compute1], says: [vpp_main (PID 99)], affected_vms: [db2, web1]}

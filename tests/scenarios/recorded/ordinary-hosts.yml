@@ -62,8 +62,8 @@ vxlan-port-taken:
   playbook: analyse
   truth:
     outcome: faults
-    causes: ['*@compute1']
+    causes: [underlay.port.conflict@compute1]
     affected_vms: [db2, web1]
     says: ['4789']
+    screen_says: [ip link del vxlan.calico]
     no_fix_says: [--bind-port]
-  known_wrong: it names the agent, which has plugged no tap, but not the device that holds its port

@@ -35,6 +35,7 @@ class Config(TypedDict):
     dhcp_mtu_bytes: Annotated[int | None, "Configured maximum MTU for DHCP, in bytes; null if not set."]
     log_level: Annotated[str | None, "Root log level in logback.xml, in upper case; null if not set. Since 2015.03, mn-conf overrides it."]
     max_heap_bytes: Annotated[int | None, "Maximum heap size in the start script, in bytes; null if not set."]
+    jmx_port: Annotated[int | None, "JMX port in the start script; 0 if JMX is disabled, and null if not set or not recorded."]
     watchdog_disabled: Annotated[bool | None, "The start script disables the watchdog; null if it was not read."]
 
 
@@ -47,6 +48,7 @@ class Settings(TypedDict):
     max_flow_count: Annotated[int | None, "Flow limit (count)."]
     vxlan_overlay_udp_port: Annotated[int | None, "UDP port for tunnels between hosts."]
     vxlan_vtep_udp_port: Annotated[int | None, "UDP port for hardware VTEPs."]
+    vxlan_recirculate_udp_port: Annotated[int | None, "UDP port for recirculation (5.1 and newer); null if not set."]
     dhcp_mtu_bytes: Annotated[int | None, "Maximum MTU announced by DHCP, in bytes; null if not set."]
     max_bgp_peer_routes: Annotated[int | None, "Route limit per BGP peer (count); null if not set."]
     cassandra_servers: Annotated[list[str] | None, "Cassandra servers as address:port; empty: none are used."]
@@ -116,6 +118,7 @@ def _build_config(values: Mapping[str, str], environment: Mapping[str, str] | No
         dhcp_mtu_bytes=_integer(values.get("midolman.dhcp_mtu")),
         log_level=log_level,
         max_heap_bytes=daemons.max_heap_bytes(variables),
+        jmx_port=0 if variables.get("JMXDISABLE") else _integer(variables.get("JMX_PORT")),
         watchdog_disabled=None if environment is None else "WATCHDOG_DISABLE" in environment,
     )
 
@@ -149,6 +152,7 @@ def read_settings(evidence: Evidence) -> Settings | None:
         max_flow_count=_integer(values.get("agent.datapath.max_flow_count")),
         vxlan_overlay_udp_port=_integer(values.get("agent.datapath.vxlan_overlay_udp_port")),
         vxlan_vtep_udp_port=_integer(values.get("agent.datapath.vxlan_vtep_udp_port")),
+        vxlan_recirculate_udp_port=_integer(values.get("agent.datapath.vxlan_recirculate_udp_port")),
         dhcp_mtu_bytes=_integer(values.get("agent.midolman.dhcp_mtu")),
         max_bgp_peer_routes=_integer(values.get("agent.router.max_bgp_peer_routes")),
         cassandra_servers=daemons.server_list(values.get("cassandra.servers"), _CASSANDRA_PORT),

@@ -21,7 +21,7 @@ COMMANDS: list[dict[str, Any]] = [
      'redact': 'config',
      'scrub': ('config_secrets', 'process_arguments', 'xml_secrets'),
      'settings': ('zookeeper_hosts', 'root_key', 'midolman_root_key', 'servers', 'max_flow_count', 'vxlan_*_udp_port',
-                  'dhcp_mtu', 'MIDO_ZOOKEEPER_HOSTS', 'MAX_HEAP_SIZE', 'WATCHDOG_DISABLE', '*loggers.*')},
+                  'dhcp_mtu', 'MIDO_ZOOKEEPER_HOSTS', 'MAX_HEAP_SIZE', 'WATCHDOG_DISABLE', 'JMX_PORT', '*loggers.*')},
     {'id': 'agent.settings',
      'timeout_s': 10,
      'cap_bytes': 65536,

@@ -55,9 +55,15 @@ A tap that another program put into its bridge:
     - {select: "vm.tap.datapath@compute1#tap0", interface: tap0}
   causes: ["underlay.conflict.ovs_vswitchd@compute1#tap0"]
 A program on the UDP port of tunnels:
-  fail: [underlay.port.conflict@compute1, overlay.datapath.base_ports@compute1]
+  fail: [{select: underlay.port.conflict@compute1, stops: [datapath]}, overlay.datapath.base_ports@compute1]
   warn: [overlay.tunnel.traffic@compute1]
   causes: [underlay.port.conflict@compute1]
+A program on the JMX port:
+  fail: [{select: underlay.port.conflict@compute1, stops: [agent]}, agent.process.midolman@compute1]
+  causes: [underlay.port.conflict@compute1]
+A program on the UDP port of tunnels, which does not make the agent exit:
+  fail: [{select: underlay.port.conflict@compute1, stops: [datapath]}, agent.process.midolman@compute1]
+  causes: [underlay.port.conflict@compute1, agent.process.midolman@compute1]
 An agent that offers VMs a larger MTU than its interface allows:
   fail: [underlay.mtu.headroom@compute1, overlay.mtu.dhcp@compute1]
   causes: [underlay.mtu.headroom@compute1]

@@ -3096,11 +3096,83 @@
 - check: underlay.port.conflict
   edits:
     - {hosts: [c1], command: underlay.sockets, regex: [['\*:6677 .*', '*:6677 *:* users:(("java",pid=99,fd=5))']]}
-  expect: {status: fail, host: c1, says: 6677 (java)}
+  expect: {status: fail, host: c1, says: 'java (PID 99) on c1 holds udp/6677'}
 - check: underlay.port.conflict
   edits:
     - {hosts: [c1], command: underlay.sockets, failure: timeout}
   expect: {status: unknown, host: c1}
+- check: underlay.port.conflict
+  about: a Geneve device has the port for recirculation
+  edits:
+    - &without_recirculation {hosts: [c1], command: overlay.datapath, remove_lines: tnvxlan-recirc|tap11}
+    - &without_its_device {hosts: [c1], command: underlay.ip_link, remove_link: tnvxlan-recirc}
+    - {hosts: [c1], command: underlay.ip_link, append: "40: gnv0: <UP,LOWER_UP> mtu 1450 qdisc noqueue state UNKNOWN\n    geneve id 1 dstport 8899\n"}
+  expect: {status: fail, host: c1, name: udp/8899, says: the device gnv0 on c1 holds udp/8899, fix_says: '`ip link del gnv0`'}
+- check: underlay.port.conflict
+  about: a device of another namespace has that port
+  edits: [*without_recirculation, *without_its_device]
+  expect: {status: fail, host: c1, name: udp/8899, says: the kernel of c1 holds udp/8899, fix_says: other network namespaces}
+- check: underlay.port.conflict
+  about: the agent lacks that port, but the device that is down has no socket
+  edits:
+    - *without_recirculation
+    - *without_its_device
+    - {hosts: [c1], command: underlay.sockets, remove_lines: ':8899 '}
+    - {hosts: [c1], command: underlay.ip_link, append: "40: vx0: <BROADCAST> mtu 1450 qdisc noop state DOWN\n    vxlan id 1 dstport 8899\n"}
+  expect: {status: pass, host: c1}
+- check: underlay.port.conflict
+  about: the agent has its port, so the device has its socket in another namespace
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, append: "40: vx0: <UP,LOWER_UP> mtu 1450 qdisc noqueue state UNKNOWN\n    vxlan id 1 dstport 4789\n"}
+  expect: {status: pass, host: c1}
+- check: underlay.port.conflict
+  about: a program has the port for NAT64, which 5.2 does not need
+  edits:
+    - &nat64_port_taken {hosts: [c1], command: underlay.sockets, append: "udp UNCONN 0 0 *:5321 *:* users:((\"socat\",pid=99,fd=5))\n"}
+  expect: {status: pass, host: c1}
+- check: underlay.port.conflict
+  about: and 5.4 does
+  edits: [*nat64_port_taken, {hosts: [c1], command: agent.packages, replace: [[5.2.2, 5.4.6]]}]
+  expect: {status: fail, host: c1, name: udp/5321, says: socat (PID 99), fix_says: finishes starting by itself}
+- check: underlay.port.conflict
+  about: a program has the port of the flow state
+  edits:
+    - {hosts: [c1], command: underlay.sockets, regex: [['^(udp.*:6688 .*)"java",pid=974', '\1"socat",pid=99']], remove_lines: '^tcp.*:6688 '}
+  expect: {status: warn, host: c1, name: udp/6688, says: socat (PID 99)}
+- check: underlay.port.conflict
+  about: the flow state was moved out of its way
+  edits:
+    - {hosts: [c1], command: underlay.sockets, replace: [[':6688', ':6699']], append: "udp UNCONN 0 0 *:6688 *:* users:((\"socat\",pid=99,fd=5))\n"}
+  expect: {status: pass, host: c1}
+- check: underlay.port.conflict
+  about: a program has the JMX port of an agent that is not running
+  edits:
+    - &jmx_port_taken {hosts: [c1], command: underlay.sockets, regex: [['(:7200 .*)"java",pid=974', '\1"java",pid=99']], remove_lines: ':6688 '}
+    - &no_agent {hosts: [c1], command: agent.processes, remove_lines: wdog|java}
+  expect: {status: fail, host: c1, name: tcp/7200, says: java (PID 99), fix_says: service midolman start}
+- check: underlay.port.conflict
+  about: the agent runs, so it has another JMX port
+  edits: [*jmx_port_taken]
+  expect: {status: pass, host: c1}
+- check: underlay.port.conflict
+  about: its start script gives it another one
+  edits:
+    - *jmx_port_taken
+    - *no_agent
+    - {hosts: [c1], command: agent.config, replace: [[MAX_HEAP_SIZE=, "JMX_PORT=\"7210\"\nMAX_HEAP_SIZE="]]}
+  expect: {status: pass, host: c1}
+- check: underlay.port.conflict
+  about: the agent ended between the lists of sockets and processes
+  edits:
+    - &restarting {hosts: [c1], command: agent.processes, remove_lines: java, replace: [['9-23:59:00', '00:01']]}
+  expect: {status: pass, host: c1}
+- check: underlay.port.conflict
+  about: a JVM with a port that no agent has is no earlier agent
+  edits:
+    - *restarting
+    - *jmx_port_taken
+    - {hosts: [c1], command: underlay.sockets, append: "tcp LISTEN 0 50 :::9092 :::* users:((\"java\",pid=99,fd=14))\n"}
+  expect: {status: fail, host: c1, name: tcp/7200}
 
 - check: underlay.conflict.ovs_vswitchd
   edits:

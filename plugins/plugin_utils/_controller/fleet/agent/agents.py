@@ -7,7 +7,6 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Annotated, Literal
 
-from ...three_valued import certain
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -38,7 +37,6 @@ class AgentSettings(HostEntry, kw_only=True):
     vtep_udp_port: Annotated[int | None, "UDP port that the agent uses for hardware VTEPs."] = None
     max_flow_count: Annotated[int | None, "Flows that the agent installs at most (count)."] = None
     flows: Annotated[int | None, "Flows that are installed (count)."] = None
-    taken_udp_ports: Annotated[list[str] | None, "The agent's UDP ports that another program holds, with its name."] = None
 
 
 _DEFAULT_OVERLAY_UDP_PORT = 6677
@@ -68,7 +66,6 @@ def build_agent_settings(fleet: Fleet) -> Built[Iterable[AgentSettings]]:
             vtep_udp_port=setting(host, "vxlan_vtep_udp_port"),
             max_flow_count=setting(host, "max_flow_count"),
             flows=host.datapath["flows"],
-            taken_udp_ports=_taken_udp_ports(host),
             reason=host.collection_error("agent") or "the agent's settings could not be read from mn-conf or a file",
         )
         entries.append(entry)
@@ -152,15 +149,9 @@ def setting(host: Host, name: Literal["vxlan_overlay_udp_port", "vxlan_vtep_udp_
     return host.agent_config[name]
 
 
-def _taken_udp_ports(host: Host) -> list[str] | None:
-    """Return the agent's VXLAN ports that a process holds instead of the kernel, each as "port (program)"; None if unknown."""
-    owners = {socket["port"]: [str(owner["name"]) for owner in socket["owners"]] for socket in host.sockets("udp") if socket["owners"]}
-    if not host.lists_all("sockets"):
-        return None
-    overlay_port = setting(host, "vxlan_overlay_udp_port") or _DEFAULT_OVERLAY_UDP_PORT
-    taken = [f"{port} ({', '.join(owners[port])})" for port in (overlay_port, vtep_udp_port(host)) if port in owners]
-    # Only root can see who owns a port.
-    return certain(taken, is_complete=host.collection_state("sockets") == "known")
+def configured_tunnel_udp_port(host: Host) -> int:
+    """Return the UDP port that the agent tries to open for overlay VXLAN, whatever is open in the kernel."""
+    return setting(host, "vxlan_overlay_udp_port") or _DEFAULT_OVERLAY_UDP_PORT
 
 
 def vtep_udp_port(host: Host) -> int:

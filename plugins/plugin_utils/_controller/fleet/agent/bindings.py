@@ -73,7 +73,7 @@ class BoundPort(HostEntry, kw_only=True):
 
 # Devices that the agent's own services share.
 _SHARED_DEVICE = re.compile(r".*_MN_dp|veth.*")
-_DATAPATH = "midonet"
+DATAPATH = "midonet"
 # The difflib ratio that two of Nova's tap names reach if they differ in one character. Short names like tap1 and tap2 stay below it.
 _TYPO_SIMILARITY = 0.9
 
@@ -198,7 +198,7 @@ def _foreign_bridge(link: Link, in_datapath: bool | None) -> str | None:
     """Return the non-MidoNet bridge or datapath that an interface belongs to; "" if there is none, and None if unknown."""
     if in_datapath is None:
         return None
-    if in_datapath or link["master"] in (None, _DATAPATH):
+    if in_datapath or link["master"] in (None, DATAPATH):
         return ""
     return link["master"]
 

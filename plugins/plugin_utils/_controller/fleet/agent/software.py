@@ -176,6 +176,12 @@ def writes_to_cassandra(host: Host) -> bool | None:
     return settings["legacy_push_state"] if settings else None
 
 
+def is_at_least(host: Host, major: int, minor: int, patch: int = 0) -> bool:
+    """Return whether the agent's package is known to be of this release or a later one."""
+    version = _package_version(host, _AGENT_PACKAGE)
+    return version is not None and version.chronological_key() >= _Version(major, minor, patch).chronological_key()
+
+
 def sends_to_minion(host: Host) -> bool:
     """Return whether the agent is known to send the state of each new connection to its minion, over the loopback interface.
 

@@ -1,13 +1,12 @@
 causes:
 - breaks: outside tunnels
-  certainty: possible
+  certainty: inferred
   findings:
   - overlay.tunnel.delivery@compute1>gw2#192.0.2.22
   - overlay.tunnel.delivery@gw2>compute1#192.0.2.11
   grouped_by: path
   lost_by_ports:
     outside tunnels: 4b593387 a82677da c25d40f7
-  may_follow_from: underlay.port.conflict
 exit_code: 2
 functions:
   changes: not_tested

@@ -16,7 +16,7 @@ functions:
   metadata: not_offered
   outside: unknown on gw1
   tunnels: broken on compute1
-gaps: 18
+gaps: 17
 incomplete_hosts:
   gw1: partial
 not_checked:
