@@ -303,6 +303,21 @@ bgp-wrong-password:
         [20959.101112] TCP: MD5 Hash failed for (203.0.113.2, 179)->(203.0.113.31, 60820)
   truth: {outcome: faults, causes: [bgp.session@gw1], says: [password]}
 
+only-the-router-has-a-password:
+  about: the router signs its BGP packets and gw2 does not. The kernel says so in the wording of its newer releases
+  guards_against: a log line is known in one wording
+  source: sonic-net/sonic-buildimage 19978
+  base: ha-bgp-session-down
+  edits:
+    - {hosts: [gw2], command: bgp.summary, replace: [['Active     ', 'Connect    ']]}
+    - {hosts: [gw2], command: bgp.sessions, replace: [[state = Active, state = Connect]]}
+    - hosts: [gw2]
+      command: underlay.kernel_log
+      append: |
+        [ 1984.100000] TCP: Unexpected MD5 Hash found for 198.51.100.5.43112->198.51.100.6.179 [S]
+        [ 1992.100000] TCP: Unexpected MD5 Hash found for 198.51.100.5.44112->198.51.100.6.179 [S]
+  truth: {outcome: faults, says: [password]}
+
 busier-than-a-healthy-host:
   about: a slow ZooKeeper server's CPUs are 99% busy, and those of a healthy hypervisor 96%
   why: the server's load
