@@ -175,6 +175,7 @@ checks:
     guide: [G25]
     subjects: fleet.cassandra_clients
     subject: {kind: connection, name: server}
+    suspects: {traffic: [cassandra]}
     none_reason: no agent is configured for Cassandra
     fails_when: result != 'open' and (open == 0 or cut_off or path_lost)
     warns_when: result != 'open'

@@ -143,31 +143,83 @@ checks:
         when: [{cause: used_for, contains_any: [uplink], or_missing: true}]
 
   - id: underlay.link.standalone
-    asserts: No other device takes the packets of an interface that has the host's address.
-    subjects: fleet.used_links
+    asserts: No other device or virtual port takes the packets of an interface that has the host's address.
+    subjects: fleet.taken_links
     subject: {kind: link, name: name}
-    # The bridge may have the same address, and programs may be bound to the VRF.
-    info_when: taken_by != ''
+    # An uplink may have got a default route by DHCP, which the cloud does not need.
+    fails_when: bound_link != '' and not is_tagged and not (is_uplink and len(used_for) == 1 and 'default_route' in used_for)
+    warns_when: bound_link != '' and not is_tagged
+    # The bridge may have the same address, and programs may be bound to the VRF. A VLAN gets its frames before the datapath does.
+    info_when: taken_by != '' or bound_link != ''
     keeps: [used_for]
-    message: "{name} has an address of the host, but {taken_by} takes its incoming packets; it is used for {used_for:words}"
+    message:
+      - when: bound_link == ''
+        text: "{name} has an address of the host, but {taken_by} takes its incoming packets; it is used for {used_for:words}"
+      - when: bound_link != name
+        text: "{bound_link} carries the host's address on {name}, but is bound to virtual port {key}; it is used for {used_for:words}"
+      - "{name} has an address of the host, but is bound to virtual port {key}; it is used for {used_for:words}"
+      - "{bound_link} carries an address of the host, but is a port of the datapath; it is used for {used_for:words}"
     remedy:
-      - when: known(interface.master)
+      - when: bound_link == '' and is_member
         text: >-
           Move the addresses and routes of {name} on {host} to {taken_by}, or run `ip link set {name} nomaster`. That interrupts whatever
           uses {name} through {taken_by}.
-      - Give {taken_by} on {host} another mode than passthru, or run `ip link del {taken_by}`, which interrupts whatever uses it.
+      - when: bound_link == ''
+        text: Give {taken_by} on {host} another mode than passthru, or run `ip link del {taken_by}`, which interrupts whatever uses it.
+      - when: is_uplink and 'tunnel' not in used_for
+        text: >-
+          If {bound_link} is meant for that port, move the addresses and routes of {name} on {host} to another interface. If not, unbind
+          it: `midonet-cli -e host {host_id} delete binding port {key}` on an API host, which interrupts the port's traffic.
+      # Without ZooKeeper, mm-ctl fails and the agent does not learn of the change.
+      - when: "'zookeeper' in used_for"
+        text: >-
+          Unbind it: `midonet-cli -e host {host_id} delete binding port {key}` on an API host, which interrupts the port's traffic. Then run
+          `mm-dpctl interface --delete {bound_link} midonet` on {host}, or reboot it if MidoNet is older than 5.0.
+      - Run `mm-ctl --unbind-port {key}` on {host}, which interrupts only that port. Give the port an interface that the host does not use.
+      - >-
+        Delete any binding of {bound_link} on {host}, which interrupts that port's traffic. If it stays in the datapath, run
+        `mm-dpctl interface --delete {bound_link} midonet` there, or reboot the host if MidoNet is older than 5.0.
     report:
       label: interfaces taken by another device
-      breaks: {tunnels: {used_for: [tunnel]}}
+      breaks: {tunnels: {used_for: [tunnel], is_plugged: [true]}}
       proof: {run: 'ip -d link show | grep -A 2 -w {name}', output: underlay.ip_link, line: '^\d+: (\S+@)?{name}[:@]'}
     causes:
       circumstantial: [name]
     explains:
-      - through: [isolation, timeouts]
+      - through: [lost_on_hop]
         because: The packets for the host's address never reach its IP stack.
+        when: [{any: [{cause: is_plugged, in: [true]}, {cause: taken_by, not_in: ['']}]}]
+      - checks: [underlay.time.sources, underlay.name.resolves]
+        join: same
+        because: The answers to the host's requests never reach its IP stack.
+        when: [{cause: is_plugged, in: [true]}, {cause: is_tagged, in: [false]}, {cause: used_for, contains_any: [default_route]}]
       - checks: [underlay.route.peers]
         join: same
         because: The routes of an interface in a VRF are in that VRF's table.
+        when: [{cause: is_member, in: [true]}]
+      - checks: [underlay.conflict.ovs_vswitchd, overlay.datapath.bound_ports]
+        join: same
+        because: The host needs the interface, so the binding is what is wrong.
+        when: [{match: key}, {cause: status, in: [fail]}]
+
+  - id: underlay.link.arp
+    asserts: ARP is switched on where the host has neighbours.
+    subjects: fleet.used_links
+    subject: {kind: link, name: name}
+    # Permanent entries at both ends make up for it.
+    info_when: has_arp_off
+    keeps: [used_for]
+    message: ARP is switched off on {name}, so {host} neither answers nor finds its neighbours; it is used for {used_for:words}
+    remedy: Run `ip link set {name} arp on` on {host}, and correct whatever switched it off.
+    report:
+      label: interfaces without ARP
+      breaks: {tunnels: {used_for: [tunnel]}}
+      proof: {run: 'ip link show {name}', look_for: the flag NOARP, output: underlay.ip_link, line: '^\d+: {name}[:@]'}
+    causes:
+      circumstantial: [name]
+    explains:
+      - through: [lost_on_hop]
+        because: Without ARP, the host and its neighbours do not learn each other's hardware addresses.
 
   - id: underlay.link.errors
     asserts: The error counters of interfaces in use are not rising.
@@ -212,11 +264,9 @@ checks:
         when:
           - {cause: status, in: [warn]}
           - {cause: loss.errors, at_least: 4}    # fewer cannot account for the pings that make a path lossy
-      - through: [isolation, timeouts]
+      - through: [lost_on_hop]
         because: The interface loses many packets.
-        when:
-          - {cause: used_for, contains_any: [tunnel, zookeeper, cassandra]}
-          - {cause: status, in: [fail]}
+        when: [{cause: status, in: [fail]}]
       - through: [uplink_loss]
         because: The uplink loses BGP keepalives.
         when: [{cause: status, in: [fail]}]
@@ -260,11 +310,9 @@ checks:
         from_warning: true
         because: The interface counts lost packets.
         when: [{cause: status, in: [warn]}]
-      - through: [isolation, timeouts]
+      - through: [lost_on_hop]
         because: The interface loses many packets.
-        when:
-          - {cause: used_for, contains_any: [tunnel, zookeeper, cassandra]}
-          - {cause: status, in: [fail]}
+        when: [{cause: status, in: [fail]}]
       - through: [uplink_loss]
         because: The uplink loses BGP keepalives.
         when: [{cause: status, in: [fail]}]
@@ -294,12 +342,10 @@ checks:
     causes:
       circumstantial: [name, speed_mbps, used_for]
     explains:
-      - through: [packet_loss, isolation, timeouts]
+      - through: [lost_on_hop]
         because: The link is too slow for its traffic.
-        when:
-          - {cause: used_for, contains_any: [tunnel, zookeeper, cassandra]}
-          # A faster card that is merely older has to show drops.
-          - {any: [{cause: speed_mbps, in: [10, 100, 1000]}, {cause: half_duplex, in: [true]}]}
+        # A faster card that is merely older has to show drops.
+        when: [{any: [{cause: speed_mbps, in: [10, 100, 1000]}, {cause: half_duplex, in: [true]}]}]
       - through: [uplink_loss]
         because: The uplink loses BGP keepalives.
         when: [{any: [{cause: speed_mbps, in: [10, 100, 1000]}, {cause: half_duplex, in: [true]}]}]
@@ -339,9 +385,8 @@ checks:
       rate: true
       proof: {run: 'ip -s -s link show {name}', output: underlay.ip_link}
     explains:
-      - through: [packet_loss, isolation, timeouts]
+      - through: [lost_on_hop]
         because: Packets are lost each time the link goes down.
-        when: [{cause: used_for, contains_any: [tunnel, zookeeper, cassandra]}]
       - through: [uplink_loss]
         because: The uplink loses BGP keepalives.
       # A flapping link may be down at the moment of the sample.
@@ -420,7 +465,7 @@ checks:
       - checks: [underlay.link.carrier, underlay.link.oper_up, underlay.link.bond, underlay.link.drops, underlay.link.errors]
         join: same
         because: The bond does not move its traffic to the member that works.
-      - through: [packet_loss, isolation, timeouts, uplink_loss]
+      - through: [lost_on_hop, uplink_loss]
         because: The bond sends packets over a dead link.
 
   - id: underlay.link.aggregation
@@ -492,7 +537,7 @@ checks:
       caption: queue drops packets
       breaks: *carried_functions
       proof: {run: 'tc -s qdisc show dev {name}', output: underlay.queues, line: ' dev {name} '}
-    explains: &lost_on_hop
+    explains: &dropped_on_hop
       - checks: [underlay.packets.discarded, underlay.link.drops]
         join: same
         because: The interface counts the packets that it drops.
@@ -501,11 +546,9 @@ checks:
         join: pair
         because: The host itself drops the tunnel packets.
         when: [{cause: used_for, contains_any: [tunnel]}]
-      - through: [packet_loss, isolation, timeouts]
+      - through: [lost_on_hop]
         because: The host itself drops the packets on that interface.
-        when:
-          - {cause: used_for, contains_any: [tunnel, zookeeper, cassandra]}
-          - {cause: in_datapath, in: [false]}
+        when: [{cause: in_datapath, in: [false]}]
       - checks: [bgp.session, bgp.session.stable, bgp.neigh, bgp.uplink.forwarding, bgp.uplink.delivery]
         join: same
         because: The host itself drops the packets on its uplink.
@@ -549,7 +592,7 @@ checks:
         look_for: the filter or rule that is named above
         output: underlay.filters
         section: '{name} '
-    explains: *lost_on_hop
+    explains: *dropped_on_hop
 
   - id: underlay.mtu.port
     asserts: Tunnel ports, trunks and the interface metadata have room for the packets of VMs.
@@ -1143,7 +1186,7 @@ checks:
     skip_reason: the neighbour table has no entry, so nothing was sent there recently
     suspects: {traffic: [tunnel, zookeeper, cassandra]}
     fails_when: state in ['failed', 'incomplete']
-    keeps: [link]
+    keeps: [link, used_for]
     message: "{address} ({purpose:words}) does not answer ARP on {link}: {state}"
     remedy: Check that {address} is up and in the same VLAN as {link} on {host}. If it is behind a router, correct the route or netmask.
     report:
@@ -1172,13 +1215,14 @@ checks:
     subjects: fleet.neighbours
     subject: {kind: neighbour, name: address}
     none_reason: no host has peers or servers
+    where: purpose == 'metadata' or not is_arp_off    # underlay.link.arp reports the rest
     skip_when: not listed and not is_arp_off
     skip_reason: the neighbour table has no entry
     # An entry may point to a proxy on purpose.
-    info_when: known(actual_mac) or is_arp_off
+    info_when: known(actual_mac)
     # Nothing else tests the way of metadata's answers.
     fails_when: purpose == 'metadata' and (known(actual_mac) or is_arp_off)
-    keeps: [link, purpose, vm_ports]
+    keeps: [link, purpose, used_for, vm_ports]
     message:
       - when: is_arp_off
         text: ARP is switched off on {link}, so packets for {address} go to the wrong hardware address
@@ -1380,6 +1424,7 @@ checks:
     guide: [G04]
     subjects: fleet.server_paths
     subject: {kind: pair, name: address}
+    suspects: {traffic: [zookeeper, cassandra]}
     none_reason: no host uses a ZooKeeper, Cassandra or API server
     # Connections are checked elsewhere.
     skip_when: &filtered_pings ping.received == 0 or filtered != 'none' or may_have_bad_path
@@ -1454,6 +1499,7 @@ checks:
     asserts: Datagrams to the tunnel port arrive on each of many paths through a routed underlay.
     subjects: fleet.probed_pairs
     subject: {kind: pair, name: to_address}
+    suspects: {traffic: [tunnel]}
     skip_when: peer != '' and (not known(loss) or (loss != 'none' and standing != 'confirmed'))
     skip_reason: the peer got no probe, or their loss is not confirmed; the other checks of the paths say so
     fails_when: loss != 'none'

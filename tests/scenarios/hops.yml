@@ -377,6 +377,67 @@ arp-is-rewritten-to-an-unlisted-address:
     - {hosts: [compute1], command: underlay.firewall, regex: [['# --mangle-ip-s \S+', xt target mangle]]}
   truth: {outcome: faults, causes: [underlay.link.filter@compute1], screen_says: [xt target mangle], no_fix_says: [bond]}
 
+arp-is-off-although-an-entry-makes-up-for-it:
+  about: gw1 has ARP switched off and a permanent entry for compute1, whose own requests still get no answer
+  base: arp-off-on-the-peer
+  edits:
+    - {hosts: [gw1], command: underlay.ip_neigh, replace: [['52:54:00:00:21:02 NOARP', '52:54:00:00:11:02 PERMANENT']]}
+  truth: {outcome: faults, causes: [underlay.link.arp@gw1], no_fix_says: [VLAN]}
+
+arp-is-off-where-the-lost-traffic-does-not-pass:
+  about: the tunnel between the hosts is dead for an unknown reason, and gw1 has ARP switched off on its way to ZooKeeper, which works
+  base: arp-off-on-the-peer
+  edits:
+    - hosts: [gw1]
+      command: underlay.ip_link
+      regex: [['(eth2: <.*)NOARP,', '\1'], ['eth0: <BROADCAST,MULTICAST,', '\g<0>NOARP,']]
+    - {hosts: [gw1], command: underlay.ip_neigh, remove_lines: 198.18.0.11}
+  truth: {outcome: faults, causes: [underlay.neigh.peers@compute1], screen_never_says: [switched off]}
+
+arp-is-off-and-everything-works:
+  about: gw1 has ARP switched off on its only interface, and the tunnels work
+  base: demo-healthy
+  edits:
+    - {hosts: [gw1], command: underlay.ip_link, replace: [['eth0: <BROADCAST,MULTICAST,', 'eth0: <BROADCAST,MULTICAST,NOARP,']]}
+  truth: {outcome: healthy, causes: [], screen_never_says: [switched off]}
+
+only-member-of-the-tunnels-bond-is-bound:
+  about: compute1 has its tunnel address on a bond, whose only member is bound to a virtual port
+  base: tunnel-interface-bound
+  edits:
+    - hosts: [compute1]
+      command: underlay.ip_link
+      regex: [['(eth2: <.*) master midonet', '\1 master bond0']]
+      append: "90: bond0: <BROADCAST,MULTICAST,MASTER,UP,LOWER_UP> mtu 1500 qdisc noqueue state UP\n    bond mode active-backup miimon 100\n"
+    - {hosts: [compute1], command: [underlay.ip_addr, underlay.ip_route, underlay.ip_neigh], replace: [[eth2, bond0]]}
+  truth: {outcome: faults, causes: [underlay.link.standalone@compute1], says: [eth2], affected_vms: [db2, web1], no_fix_says: [nomaster]}
+
+parent-of-the-tunnels-vlan-is-bound:
+  about: compute1 has its tunnel address on a VLAN, whose parent is bound to a virtual port, and nothing else explains the dead tunnel
+  base: tunnel-interface-bound
+  edits:
+    - hosts: [compute1]
+      command: underlay.ip_link
+      append: "90: vlan5@eth2: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc noqueue state UP\n    vlan protocol 802.1Q id 5\n"
+    - {hosts: [compute1], command: [underlay.ip_addr, underlay.ip_route, underlay.ip_neigh], replace: [[eth2, vlan5]]}
+  truth: {outcome: faults, causes: [underlay.link.standalone@compute1], says: [not conclusive], vms: {affected: 2, fine: 2}}
+
+tunnels-use-a-vlan-on-the-uplink:
+  about: gw1 has its address on a VLAN of its uplink. The VLAN gets its frames before the datapath does, so the tunnels work
+  base: demo-healthy
+  edits:
+    - hosts: [gw1]
+      command: underlay.ip_link
+      regex: [['^2: eth0: (.*\n.*\n)', '2: eth0@eth1: \1    vlan protocol 802.1Q id 5\n']]
+  truth: {outcome: healthy, causes: [], screen_never_says: [is bound to]}
+
+interface-to-zookeeper-is-bound:
+  about: the interface of compute1 that is bound to a virtual port also leads to ZooKeeper, so mm-ctl cannot work there
+  base: tunnel-interface-bound
+  edits:
+    - {hosts: [compute1], command: underlay.ip_route, replace: [['### rules', "192.0.2.10 dev eth2 scope link\n### rules"]]}
+  truth: {outcome: faults, causes: [underlay.link.standalone@compute1], screen_says: [delete binding port], no_fix_says: [mm-ctl]}
+
 a-program-has-the-port-of-the-metadata-proxy:
   about: haproxy listens on port 9697 of compute1, so the agent's proxy did not start
   base: demo-healthy

@@ -26,15 +26,14 @@ arp-off-on-the-peer:
   about: idle, with all connections between the hosts dead. ARP is switched off on the tunnel interface of gw1
   base: arp-off-on-the-peer
   playbook: analyse
-  truth: {outcome: faults, causes: ['*@gw1'], says: [ARP is switched off]}
-  known_wrong: it blames compute1's unanswered ARP, and does not show the finding that names the setting
+  truth: {outcome: faults, causes: [underlay.link.arp@gw1], says: [ARP is switched off]}
 
 tunnel-interface-bound:
   about: with traffic, and all connections between the hosts dead. The tunnel interface of compute1 is bound to a port of a bridge
   base: tunnel-interface-bound
   playbook: analyse
-  truth: {outcome: faults, causes: ['*@compute1'], affected_vms: [db1, db2, web1, web2], no_fix_says: [VLAN]}
-  known_wrong: it blames the unanswered ARP instead of the binding, and counts the port as a fifth VM
+  truth: {outcome: faults, causes: [underlay.link.standalone@compute1], affected_vms: [db2, web1], vms: {affected: 2, fine: 2},
+          no_fix_says: [VLAN]}
 
 uplink-admits-one-range:
   about: with traffic, and all connections with the outside dead. A chain on the uplink drops all IPv4 that is not from 192.0.2.128/25

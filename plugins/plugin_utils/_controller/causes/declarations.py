@@ -70,7 +70,8 @@ def read_edges(checks: Sequence[DeclaredCheck]) -> Edges:
             _validate_traits(check, by_id)
     edges += _inherited_edges(edges, traits.having("explained_like"))
     _reject_cycle(edges, checks)
-    return Edges(tuple(edges), traits)
+    lost_traffic = {check.id: check.definition.suspects.traffic for check in checks if check.definition.suspects}
+    return Edges(tuple(edges), traits, lost_traffic)
 
 
 @contextmanager

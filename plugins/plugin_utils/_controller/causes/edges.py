@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import cached_property
 
 from msgspec import Struct
@@ -40,10 +40,15 @@ class Edge(Struct, frozen=True):
 
 
 class Edges(Struct, frozen=True, dict=True):
-    """All edges, and the traits of their checks. The edges form no cycle."""
+    """All edges, and the traits of their checks. The edges form no cycle.
+
+    Attributes:
+        lost_traffic: The kinds of traffic, such as "tunnel", by the ID of each check that shows their loss.
+    """
 
     edges: tuple[Edge, ...]
     traits: ByCheck[Traits]
+    lost_traffic: Mapping[str, Sequence[str]] = {}
 
     def __iter__(self) -> Iterator[Edge]:
         return iter(self.edges)

@@ -10,6 +10,7 @@
 5. List the symptoms of each cause, with the edge that explains each. A symptom with several causes is listed under all of them.
 6. Mark a cause as only possible if an unevaluated finding could explain it (unevaluated.py), and merge the causes that share one.
 7. Rank the causes: failures before warnings, certain before possible, then by impact, lowest layer and strength of evidence.
+   The remedy of a loss that is still a root begins with what is unusual on its hops (unusual_hops.py).
 8. Attach the log messages (messages.py).
 """
 
@@ -36,6 +37,7 @@ from .messages import by_message, failing_hosts, with_quotes
 from .multipath import merge_scattered
 from .partitions import find_partitions, isolated_hosts
 from .unevaluated import find_suspects
+from .unusual_hops import UnusualHops
 
 NOT_EVALUATED = frozenset({"unknown", "error"})
 
@@ -113,7 +115,9 @@ class _Analysis:
         self._add_partitions()
         self.isolation_by_host = isolated_hosts(self.index)
         self._add_isolation()
-        self.clue_ids = set(map(id, self._add_clues()))
+        unusual_values = self._unusual_values()
+        self.unusual_hops = UnusualHops(filter(self._may_explain, [*self.nodes, *unusual_values]), edges.lost_traffic)
+        self.clue_ids = set(map(id, self._add_clues(unusual_values)))
         outage_checks = {*effect_checks, *self.confirmation_rules}.difference(self.traits.having("from_log"))
         self._link_messages_to_outages(outage_checks)
 
@@ -272,11 +276,11 @@ class _Analysis:
         other_host = finding.values.get(OTHER_HOST, "")
         return [finding.subject.host, other_host] if finding.status == "fail" else [other_host]
 
-    def _add_clues(self) -> list[Finding]:
+    def _add_clues(self, unusual_values: Sequence[Finding]) -> list[Finding]:
         """Add clues to the graph to explain the roots that are not part of a partition, and return the clues.
 
         A clue is an info finding about an unusual value, from a check with the trait `circumstantial`. It is added as a copy with the
-        status warn, and only becomes a cause if it explains a root.
+        status warn, and only becomes a cause if it explains a root. A check gives none if half of the fleet has such findings.
         """
         in_partitions: set[int] = set()
         for partition in self.partitions:
@@ -284,12 +288,8 @@ class _Analysis:
         unexplained = [node for node in self.graph.roots() if id(self.nodes[node]) not in in_partitions]
         if not unexplained:
             return []
-        failing_hosts: set[str] = set()
-        for finding in self.nodes:
-            failing_hosts.update(self.index.blamed_hosts(finding))
-        clues = []
-        for check in self.traits.having("circumstantial"):
-            clues += self._clues_of(check, failing_hosts)
+        widespread = set(filter(self._is_info_widespread, {finding.check for finding in unusual_values}))
+        clues = [finding for finding in unusual_values if finding.check not in widespread]
         clues.sort(key=finding_sort_key)
         # Callers know only the original findings, so map those to the nodes that their copies are about to get.
         self.node_by_finding_id.update((id(clue), node) for node, clue in enumerate(clues, start=len(self.nodes)))
@@ -297,16 +297,22 @@ class _Analysis:
         self.graph.add_clues(clues, unexplained, self.edges)
         return clues
 
-    def _clues_of(self, check: str, failing_hosts: set[str]) -> list[Finding]:
-        """Return a check's info findings about unusual values that could account for failures.
+    def _unusual_values(self) -> list[Finding]:
+        """Return the info findings of all `circumstantial` checks that could account for failures."""
+        failing_hosts: set[str] = set()
+        for finding in self.nodes:
+            failing_hosts.update(self.index.blamed_hosts(finding))
+        return [finding for check in self.traits.having("circumstantial") for finding in self._clues_of(check, failing_hosts)]
 
-        There are none if half of the fleet has such findings. A value on a failing host is also left out if a healthy host has the same
-        one.
-        """
-        findings = self.index.of_check(check, with_unreported=False)
-        unusual = [finding for finding in findings if finding.status == "info"]
-        if is_widespread({finding.subject.host for finding in unusual}, self.index):
-            return []
+    def _is_info_widespread(self, check: str) -> bool:
+        return is_widespread({finding.subject.host for finding in self._info_of(check)}, self.index)
+
+    def _info_of(self, check: str) -> list[Finding]:
+        return [finding for finding in self.index.of_check(check, with_unreported=False) if finding.status == "info"]
+
+    def _clues_of(self, check: str, failing_hosts: set[str]) -> list[Finding]:
+        """Return a check's info findings, except for a value on a failing host that a healthy host has too."""
+        unusual = self._info_of(check)
         harmless_values = {self._unusual_value(finding) for finding in unusual if finding.subject.host not in failing_hosts}
         clues = []
         for finding in unusual:
@@ -425,7 +431,7 @@ class _Analysis:
             symptoms=symptoms,
             certainty="possible" if possible_causes else self._certainty(group, symptoms),
             suspects=tuple(possible_causes),
-            remedy=titles.remedy(group, self.traits),
+            remedy=self.unusual_hops.remedy(group.findings, titles.remedy(group, self.traits)),
             grouped_by=group.grouped_by,
             group=group.in_common,
             unproven=all(self._is_unproven(root, symptoms) for root in group.findings),

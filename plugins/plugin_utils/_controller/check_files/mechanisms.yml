@@ -6,9 +6,9 @@
 timeouts:
   - checks: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
     join: centre
-    when: [{effect: result, in: [timeout, unreachable], or_missing: true}]
-  - checks: [nsdb.zookeeper.session, nsdb.events.expired, zookeeper.peer_ports, zookeeper.latency, zookeeper.outstanding, cassandra.ring,
-             zookeeper.replica.progress]
+    when: [&no_answer {effect: result, in: [timeout, unreachable], or_missing: true}]
+  - checks: &late_servers [nsdb.zookeeper.session, nsdb.events.expired, zookeeper.peer_ports, zookeeper.latency, zookeeper.outstanding,
+                           cassandra.ring, zookeeper.replica.progress]
     join: same
   - checks: [agent.process.uptime]
     join: same
@@ -16,9 +16,9 @@ timeouts:
   - checks: [agent.process.midolman]
     join: same
     when: &shut_itself_down
-      - {effect: session_lost, in: [true]}
-      - {effect: ended_by, not_in: [signal, watchdog, request], or_missing: true}
-      - {effect: running, in: [false], or_missing: true}
+      - &session_lost {effect: session_lost, in: [true]}
+      - &not_killed {effect: ended_by, not_in: [signal, watchdog, request], or_missing: true}
+      - &not_running {effect: running, in: [false], or_missing: true}
 # Some other hosts cannot exchange packets with it.
 isolation:
   - checks: [underlay.ping.peer, underlay.neigh.peers, overlay.tunnel.delivery]
@@ -38,6 +38,46 @@ packet_loss:
     when: [{effect: period_s, in: [0]}]
   - checks: [underlay.watch.path]
     join: centre
+# It is on a hop of the traffic in its `used_for`, and so explains any loss of that traffic at either end (docs/internals/hops.md).
+lost_on_hop:
+  - checks: [underlay.neigh.peers]
+    join: centre
+    when: [{match: used_for}]
+  - checks: [underlay.ping.peer, underlay.ping.quality, overlay.tunnel.delivery, overlay.tunnel.traffic, overlay.tunnel.dropped,
+             overlay.tunnel.errors]
+    join: centre
+    when: [{cause: used_for, contains_any: [tunnel]}]
+  - checks: [nsdb.zookeeper.connect]
+    join: centre
+    when: [{cause: used_for, contains_any: [zookeeper]}, *no_answer]
+  - checks: [nsdb.cassandra.connect]
+    join: centre
+    when: [{cause: used_for, contains_any: [cassandra]}, *no_answer]
+  - checks: [underlay.ping.server]
+    join: centre
+    when: [{cause: used_for, contains_any: [zookeeper, cassandra, default_route]}]
+  # The remaining findings do not show which way their packets took.
+  - checks: [underlay.watch.path]
+    join: centre
+    when: [&between_hosts {cause: used_for, contains_any: [tunnel, zookeeper, cassandra]}]
+  - checks: [underlay.watch.host]
+    join: same
+    when: [*between_hosts, {effect: period_s, in: [0]}]
+  - checks: *late_servers
+    join: same
+    when: [*between_hosts]
+  - checks: [agent.process.uptime]
+    join: same
+    when: [*between_hosts, *session_expired]
+  - checks: [agent.process.midolman]
+    join: same
+    when: [*between_hosts, *session_lost, *not_killed, *not_running]
+  - checks: [cassandra.ring]
+    join: all
+    when: [*between_hosts, {member: cassandra.process, where: cause.host}, {effect: down_views, in: [1]}]
+  - checks: [zookeeper.peer_ports]
+    join: all
+    when: [*between_hosts, {member: zookeeper.process, where: cause.host}, {effect: closed_count, in: [1]}]
 # The send to the minion fails in the thread that handles the packet, and the agent then installs a flow that drops.
 refused_sends:
   - checks: [agent.flows.topology, connectivity.agent.forwarding]

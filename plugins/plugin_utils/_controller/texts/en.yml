@@ -312,6 +312,10 @@ title:
   share: "{n} of {total:host}"
   no_server: no client reaches any server
   clue: "{title}; this is not conclusive by itself, but nothing else explains the symptoms"
+  unusual_hop: "On {host}, {message}."
+  fix_unusual_hops:
+    - "First rule out what is unusual on the packets' way. {settings} If the loss remains: {remedy}"
+    - "First rule out what is unusual on the packets' way. {settings}"
   partition: nothing passes {shared}
   server: "{server} is unreachable from {clients}; {message}"
   fleet: "{share}: {message}; they are {hosts}, so suspect something they share, or the check itself"

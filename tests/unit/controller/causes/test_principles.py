@@ -223,6 +223,62 @@ def test_a_missing_bgp_namespace_explains_only_the_daemon_of_its_own_gateway() -
     assert roots([missing_namespace, *missing_daemons]) == [["bgp.namespace@g1"], ["bgp.process@g2"]]
 
 
+# --- the hops of a loss
+
+
+def setting(check: str, used_for: str, host: str = "b", status: str = "info") -> Finding:
+    found = finding(check, status, "eth1 is odd", kind="link", host=host, name="eth1", used_for=[used_for], taken_by="br0")
+    return replace(found, remedy="Mend eth1.")
+
+
+def unanswered_arp(used_for: str) -> Finding:
+    return finding("underlay.neigh.peers", "fail", kind="neighbour", host="a", peer="b", link="eth7", used_for=[used_for])
+
+
+LOSSES = [
+    (unanswered_arp("tunnel"), "tunnel"),
+    (unanswered_arp("zookeeper"), "zookeeper"),
+    (ping("a", "b"), "tunnel"),
+    (finding("overlay.tunnel.delivery", "fail", kind="pair", host="a", peer="b"), "tunnel"),
+    (finding("connectivity.tunnel.delivery", "fail", kind="pair", host="a", peer="b"), "tunnel"),
+    (connection("a", "b", status="fail"), "zookeeper"),
+    (finding("nsdb.cassandra.connect", "fail", kind="connection", host="a", peer="b", result="timeout"), "cassandra"),
+]
+
+
+@pytest.mark.parametrize("check", ["underlay.link.arp", "underlay.link.standalone"])
+@pytest.mark.parametrize("end", ["a", "b"])
+@pytest.mark.parametrize(("loss", "traffic"), LOSSES)
+def test_a_setting_at_either_end_explains_only_the_loss_of_its_own_traffic(check: str, end: str, loss: Finding, traffic: str) -> None:
+    assert roots([loss, setting(check, traffic, end)]) == [[f"{check}@{end}"]]
+    other_traffic = "zookeeper" if traffic == "tunnel" else "tunnel"
+    [cause] = causes_of([loss, setting(check, other_traffic, end)])
+    assert (cause.findings, cause.remedy) == ((loss,), "")
+
+
+@pytest.mark.parametrize(("loss", "traffic"), LOSSES)
+def test_a_loss_shows_a_warning_on_its_way_that_has_no_edge_to_it(loss: Finding, traffic: str) -> None:
+    cause, _warning = causes_of([loss, setting("underlay.mtu.port", traffic, status="warn")])
+    assert cause.findings == (loss,)
+    assert "On b, eth1 is odd. Mend eth1." in cause.remedy
+
+
+def test_a_loss_shows_no_setting_of_a_third_host() -> None:
+    cause, _warning = causes_of([ping("a", "b"), setting("underlay.mtu.port", "tunnel", "c", "warn")])
+    assert not cause.remedy
+
+
+def test_a_setting_of_one_peer_is_shown_but_not_blamed_if_a_host_loses_all_its_peers() -> None:
+    [cause] = causes_of([ping("a", "b"), ping("a", "c"), ping("a", "d"), setting("underlay.link.arp", "tunnel")])
+    assert {root.check for root in cause.findings} == {"underlay.ping.peer"}
+    assert "On b, eth1 is odd." in cause.remedy
+
+
+def test_a_setting_that_a_healthy_host_has_too_is_not_shown() -> None:
+    [cause] = causes_of([ping("a", "b"), setting("underlay.link.arp", "tunnel"), setting("underlay.link.arp", "tunnel", "c")])
+    assert not cause.remedy
+
+
 # --- corroboration
 
 

@@ -6273,8 +6273,7 @@
   edits:
     - {hosts: [c1], command: underlay.ip_route, append: "### table local\nlocal 172.16.0.13 dev eth1 scope host\n"}
   expect: {status: fail, host: c1, name: 172.16.0.13, says: "of type local"}
-- check: underlay.neigh.static
-  about: ARP is off
+- check: underlay.link.arp
   edits:
     - {hosts: [c1], command: underlay.ip_link, replace: [['eth1: <BROADCAST,MULTICAST,', 'eth1: <BROADCAST,MULTICAST,NOARP,']]}
   expect: {status: info, host: c1, says: ARP is switched off on eth1, fix_says: arp on}
@@ -6308,3 +6307,46 @@
   edits:
     - {hosts: [c1], command: underlay.firewall, regex: [['(?s)### nft\n.*', "### nft\ntable arp t {\nchain c {\ntype filter hook input priority 0;\ndrop\n}\n}\n"]]}
   expect: {status: pass, host: c1, name: tunnel}
+- check: underlay.link.arp
+  about: a server, which has no next hop to resolve
+  edits:
+    - {hosts: [z1], command: underlay.ip_link, replace: [['eth0: <BROADCAST,MULTICAST,', 'eth0: <BROADCAST,MULTICAST,NOARP,']]}
+  expect: {status: info, host: z1, name: eth0, says: ZooKeeper}
+- check: underlay.link.arp
+  about: the agent answers for an uplink
+  edits:
+    - {hosts: [g1], command: underlay.ip_link, replace: [['eth2: <BROADCAST,MULTICAST,', 'eth2: <BROADCAST,MULTICAST,NOARP,']]}
+  expect: {status: pass, host: g1, name: eth2}
+- check: underlay.link.arp
+  about: a server that the host knows by name
+  edits:
+    - {hosts: [c1], command: agent.config, regex: [['^zookeeper_hosts = .*', 'zookeeper_hosts = zk.example.org:2181']]}
+    - {hosts: [c1], command: underlay.names, append: "### zk.example.org\n10.0.0.16 zk.example.org\n"}
+    - {hosts: [c1], command: underlay.ip_link, replace: [['eth0: <BROADCAST,MULTICAST,', 'eth0: <BROADCAST,MULTICAST,NOARP,']]}
+  expect: {status: info, host: c1, name: eth0, says: ZooKeeper}
+- check: underlay.link.arp
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, failure: timeout}
+  expect: {status: unknown, host: c1}
+- check: underlay.link.standalone
+  about: the way to ZooKeeper is in the datapath, and its binding is gone
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, regex: [['(eth0: <.*> mtu 1500 qdisc \S+)', '\1 master midonet']]}
+  expect: {status: fail, host: c1, name: eth0, says: is a port of the datapath, fix_says: mm-dpctl interface --delete eth0 midonet}
+- check: underlay.link.standalone
+  about: an uplink has an address that nothing uses
+  edits:
+    - &address_on_uplink {hosts: [g1], command: underlay.ip_addr, regex: [['^(4: eth2: .*\n.*\n)', '\1    inet 198.51.100.9/24 scope global eth2\n']]}
+  expect: {status: pass, host: g1, name: eth2}
+- check: underlay.link.standalone
+  about: it has the default route too
+  edits:
+    - *address_on_uplink
+    - {hosts: [g1], command: underlay.ip_route, replace: [[default via 10.0.0.1 dev eth0, default via 198.51.100.1 dev eth2]]}
+  expect: {status: warn, host: g1, name: eth2, says: is bound to virtual port, fix_says: move the addresses and routes}
+- check: underlay.link.standalone
+  about: only a route leads tunnels into it, which underlay.route.peers reports
+  edits:
+    - *address_on_uplink
+    - {hosts: [g1], command: underlay.ip_route, replace: [['### rules', "172.16.0.11 dev eth2 scope link\n### rules"]]}
+  expect: {status: pass, host: g1, name: eth2}

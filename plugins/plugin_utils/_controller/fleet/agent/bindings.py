@@ -13,6 +13,7 @@ from msgspec.structs import replace
 
 from .....module_utils._host.underlay.links import Link
 from ...model import UUID
+from ...network.ip import is_host_local
 from ...network.service_ports import service_role
 from ...three_valued import all_of, certain
 from ...topology.model.devices import PortRole
@@ -357,7 +358,8 @@ def _is_up(host: Host, interface: str) -> bool | None:
 
 # MidoNet links a service container (VPN, health monitor) to its router with a network from this range.
 _PURPOSE_BY_ROLE: dict[PortRole, Purpose] = {"container": "container", "monitor": "container", "trunk": "trunk"}
-_TRUNK_KINDS = ("bond", "team", "vlan")
+_BOND_KINDS = ("bond", "team")
+_TRUNK_KINDS = (*_BOND_KINDS, "vlan")
 
 
 @intermediate("purposes")
@@ -384,11 +386,34 @@ def _purpose(fleet: Fleet, binding: NsdbBinding) -> Purpose:
 def leads_off_host(host: Host, interface: str) -> bool:
     """Guess whether a bound interface leads to a physical network.
 
-    On a compute host, only NICs, bonds, teams and VLANs do. Other hosts run no VMs, so all their bound interfaces count.
+    On a compute host, only NICs, bonds, teams, VLANs and the host's own interfaces do. Other hosts run no VMs, so all their bound
+    interfaces count.
     """
-    if not host.is_in("compute"):
+    if not host.is_in("compute") or carries_own_address(host, interface):
         return True
     link = host.link(interface)
     if link is not None and link["kind"] in _TRUNK_KINDS:
         return True
     return any(card["name"] == interface for card in host.facts["link_settings"] or ())
+
+
+def carries_own_address(host: Host, interface: str) -> bool:
+    """Return whether the packets for one of the host's own addresses pass an interface, which is then not that of a VM."""
+    if interface in host.taps:
+        return False
+    holders = filter(None, (host.link(source.link) for source in host.source_addresses if not is_host_local(source.address, source.link)))
+    return any(lower["name"] == interface for holder in holders for lower, _is_tagged in links_below(host, holder))
+
+
+def links_below(host: Host, link: Link) -> list[tuple[Link, bool]]:
+    """Return an interface, the parents of its VLANs and the members of its bonds, each with whether a VLAN lies above it."""
+    below = [(link, False)]
+    for upper, is_tagged in below:
+        if upper["kind"] == "vlan":
+            lower = [(parent, True) for parent in filter(None, [host.link(upper["parent"])])]
+        elif upper["kind"] in _BOND_KINDS:
+            lower = [(member, is_tagged) for member in host.all_links.values() if member["master"] == upper["name"]]
+        else:
+            continue
+        below += [entry for entry in lower if entry not in below]
+    return below

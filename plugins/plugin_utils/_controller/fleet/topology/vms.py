@@ -16,7 +16,7 @@ from ...topology.model import NotSimulated, Port, Topology
 from ...topology.model.fields import feature_of
 from ...topology.relations import distances_from, floating_ips, vlan_networks
 from ...topology.vm_condition import has_ended, uncollected_hosts
-from ..agent.bindings import tap_name
+from ..agent.bindings import carries_own_address, tap_name
 from ..agent.leftovers import find_leftovers
 from ..agent.vms import VmLookup, stopped_taps
 from ..index import Fleet, NsdbBinding
@@ -178,7 +178,7 @@ def _vms_in_use(fleet: Fleet, running_ports: Collection[str]) -> list[Vm]:
     vms = []
     for port in topology.ports.values():
         is_in_use = port.host_id or port.id in running_ports
-        if port.role != "vm" or not is_in_use:
+        if not is_in_use or not _is_for_vm(fleet, port):
             continue
         addresses = [floating_ip.address for floating_ip in floating_ips(topology, port.id)]
         is_public = bool(addresses) or port.device_id in topology.neutron.external_networks
@@ -198,6 +198,14 @@ def _vms_in_use(fleet: Fleet, running_ports: Collection[str]) -> list[Vm]:
         )
         vms.append(vm)
     return vms
+
+
+def _is_for_vm(fleet: Fleet, port: Port) -> bool:
+    """Return whether a port is a VM's. One that is bound to an interface of the host itself is not, unless a VM owns it."""
+    if port.role != "vm":
+        return False
+    host = fleet.by_name.get(fleet.name_by_host_id(port.host_id or ""))
+    return host is None or not carries_own_address(host, port.interface or "") or bool(fleet.topology.owner(port.id).server)
 
 
 def _trunks_by_network(fleet: Fleet) -> dict[str, list[Trunk]]:

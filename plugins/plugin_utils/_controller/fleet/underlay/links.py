@@ -4,14 +4,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from typing import Annotated
 
 from msgspec import Struct
+from msgspec.structs import asdict
 
 from .....module_utils._host.underlay.links import Link
-from ...network.ip import host_of
+from ...network.ip import host_of, is_loopback
 from ..agent import metadata
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, Entry, HostEntry, about
@@ -34,11 +35,19 @@ class UsedLink(HostEntry, kw_only=True):
     interface: Annotated[Link | None, "Its flags, settings and counters."] = None
     oper_state: Annotated[str | None, "Operational state as ip prints it, in small letters."] = None
     is_stray_bridge: Annotated[bool | None, "It is a bridge without ports and without the default route, as docker0 may be."] = None
-    taken_by: Annotated[str | None, "If it has an address, the bridge, bond, VRF or passthru macvlan that takes its packets, or ''."] = None
+    has_arp_off: Annotated[bool | None, "It has the flag NOARP, although it needs ARP for an address or a route of the host."] = None
     used_for: Annotated[list[str] | None, "Why it matters: tunnel, default_route, zookeeper, cassandra, uplink, trunk."] = None
 
 
+class UsedNextHop(NextHop, kw_only=True):
+    """A next hop, with the traffic that passes it."""
+
+    used_for: Annotated[list[str], "What the routes through it lead to: tunnel, zookeeper, cassandra or metadata."]
+
+
+_NSDB_SERVICES = ("zookeeper", "cassandra")
 _STACKED_KINDS = ("vlan", "macvlan", "ipvlan")
+_KINDS_WITHOUT_ARP = ("dummy", "ipvlan")
 
 
 class RouteLookups(Struct, frozen=True):
@@ -46,7 +55,7 @@ class RouteLookups(Struct, frozen=True):
 
     used_links: Iterable[UsedLink]
     routes_to: Iterable[RouteTo]
-    neighbours: Iterable[NextHop]
+    neighbours: Iterable[UsedNextHop]
 
 
 @fleet_fact("used_links")
@@ -65,7 +74,7 @@ def build_routes_to(fleet: Fleet, route_lookups: RouteLookups) -> Built[Iterable
 
 
 @fleet_fact("neighbours")
-def build_neighbours(fleet: Fleet, route_lookups: RouteLookups) -> Built[Iterable[NextHop]]:
+def build_neighbours(fleet: Fleet, route_lookups: RouteLookups) -> Built[Iterable[UsedNextHop]]:
     """List each host's next hops towards its tunnel peers and servers, with their state in the neighbour table."""
     return route_lookups.neighbours, _route_provenance(fleet, "underlay.ip_neigh", "underlay.ip_route")
 
@@ -96,11 +105,12 @@ def look_up_routes(
     """
     used_links: list[UsedLink] = []
     routes_to = []
-    neighbours: list[NextHop] = []
+    neighbours: list[UsedNextHop] = []
     tunnel_targets = {name: Target(str(endpoint.address), "tunnel", name) for name, endpoint in endpoint_by_host.items()}
     probers = _probers_by_host(probed_peers)
     get_actual_macs = cache(lambda: actual_macs(fleet))
     usual_routes = UsualRoutes(fleet.hosts)
+    services_by_address = _services_by_address(fleet)
     for host in fleet.hosts:
         endpoint = endpoint_by_host.get(host.name)
         targets = [tunnel_targets[peer] for peer in probed_peers.get(host.name, ())]
@@ -119,11 +129,13 @@ def look_up_routes(
                 route.packet_bytes = vm_mtus.with_tunnel_headers(endpoint)
         routes_to.extend(routes + [route for route in other_routes if not is_unremarkable(route)])
         routes_to.extend(finder.failing_minion_routes())
-        neighbours.extend(next_hops(host, routes, get_actual_macs))
+        neighbours.extend(_with_uses(next_hops(host, routes, get_actual_macs), routes))
         if host.name in metadata_clients and _has_metadata_address(host):
             routes_to.extend(finder.metadata_routes(metadata_clients[host.name]))
-            neighbours.extend(metadata_next_hops(host, metadata_clients[host.name], fleet.topology))
-        used_links.extend(_used_links(host, routes + other_routes, endpoint, bound_links.get(host.name, {})))
+            neighbours.extend(_with_uses(metadata_next_hops(host, metadata_clients[host.name], fleet.topology), routes=()))
+        used_routes = [*routes, *other_routes, *finder.all_routes(_named_server_targets(host))]
+        uses = _direct_uses(host, used_routes, endpoint, services_by_address)
+        used_links.extend(_used_links(host, list(uses), bound_links.get(host.name, {})))
     return RouteLookups(used_links, routes_to, neighbours)
 
 
@@ -154,10 +166,28 @@ def _probers_by_host(probed_peers: Mapping[str, list[str]]) -> dict[str, list[st
 
 def _server_targets(fleet: Fleet, host: Host) -> Iterator[Target]:
     """Yield the ZooKeeper and Cassandra servers that the host is configured to use."""
-    for service in ("zookeeper", "cassandra"):
+    for service in _NSDB_SERVICES:
         for server in host.configured_servers(service):
             address = host_of(server)
             yield Target(address, service, fleet.name_by_address(address))
+
+
+def _named_server_targets(host: Host) -> Iterator[Target]:
+    """Yield the addresses to which the host resolves the servers that it knows by name."""
+    addresses_by_name = {lookup["name"]: lookup["addresses"] for lookup in host.facts["names"] or ()}
+    for service in _NSDB_SERVICES:
+        for server in host.configured_servers(service):
+            addresses = addresses_by_name.get(host_of(server), ())
+            yield from (Target(address, service, peer="") for address in addresses if not is_loopback(address))
+
+
+def _services_by_address(fleet: Fleet) -> dict[str, set[str]]:
+    """Map each address at which some host expects a server to "zookeeper", "cassandra" or both."""
+    services: dict[str, set[str]] = {}
+    for host in fleet.hosts:
+        for target in (*_server_targets(fleet, host), *_named_server_targets(host)):
+            services.setdefault(target.address, set()).add(target.purpose)
+    return services
 
 
 def _has_metadata_address(host: Host) -> bool:
@@ -184,37 +214,46 @@ def _exclude_targets(targets: Iterable[Target], excluded: Iterable[Target]) -> l
     return [target for target in targets if target.address not in addresses]
 
 
+def _with_uses(hops: Iterable[NextHop], routes: Sequence[RouteTo]) -> Iterator[UsedNextHop]:
+    """Add to each next hop the purposes of all routes through it. One without a route keeps its own purpose."""
+    purposes: dict[str, set[str]] = {}
+    for route in routes:
+        purposes.setdefault(route.gateway or route.address, set()).add(route.purpose)
+    for hop in hops:
+        yield UsedNextHop(**asdict(hop), used_for=sorted(purposes.get(hop.address, [hop.purpose])))
+
+
 # --- the interfaces in use
 
 
-def _used_links(host: Host, routes: list[RouteTo], endpoint: Endpoint | None, bound: Mapping[str, str]) -> Iterator[UsedLink]:
+def _used_links(host: Host, own_uses: Sequence[tuple[str | None, str]], bound: Mapping[str, str]) -> Iterator[UsedLink]:
     """Yield an entry for each interface that the host uses for the cloud, except lo.
 
     If the host's interfaces are unknown, the only entry gives the reason.
 
     Args:
-        routes: The host's routes to its peers and servers.
-        endpoint: The host's tunnel endpoint, if it has one.
+        own_uses: The result of _direct_uses().
         bound: "uplink" or "trunk", by the name of each such interface of the host.
     """
     if host.links is None:
         yield UsedLink(host=host.name, reason=host.why_missing("links"))
         return
     uses: dict[str, set[str]] = {}
-    for name, purpose in _direct_uses(host, routes, endpoint, bound):
+    for name, purpose in (*own_uses, *bound.items()):
         if name:
             uses.setdefault(name, set()).add(purpose)
     _add_lower_links(host, uses)
+    with_neighbours = {name for name, _purpose in own_uses}
     for name in sorted(uses):
         link = host.link(name)
         if link and name != "lo":
-            yield _used_link(host, link, sorted(uses[name]))
+            yield _used_link(host, link, sorted(uses[name]), has_neighbours=name in with_neighbours)
 
 
 def _direct_uses(
-    host: Host, routes: list[RouteTo], endpoint: Endpoint | None, bound: Mapping[str, str]
+    host: Host, routes: list[RouteTo], endpoint: Endpoint | None, services_by_address: Mapping[str, set[str]]
 ) -> Iterator[tuple[str | None, str]]:
-    """Yield (interface name, purpose) for each peer route, default route, tunnel endpoint, uplink and server address.
+    """Yield (interface name, purpose) for each peer route, default route, tunnel endpoint and server address.
 
     The name is None if the interface is unknown, or if a route has none.
     """
@@ -224,11 +263,11 @@ def _direct_uses(
         yield route["link"], "default_route"
     if endpoint:
         yield from ((name, "tunnel") for name in (endpoint.link, *endpoint.uplinks))
-    yield from bound.items()
-    for service, address in _server_addresses(host):
-        for assigned in host.addresses:
-            if assigned["address"] == address:
-                yield assigned["link"], service
+    configured = list(_server_addresses(host))
+    for assigned in host.addresses:
+        services = {service for service, address in configured if address == assigned["address"]}
+        services.update(filter(host.is_in, services_by_address.get(assigned["address"], ())))
+        yield from ((assigned["link"], service) for service in services)
 
 
 def _server_addresses(host: Host) -> Iterator[tuple[str, str]]:
@@ -260,7 +299,7 @@ def _add_lower_links(host: Host, uses: dict[str, set[str]]) -> None:
             pending.append(link["parent"])
 
 
-def _used_link(host: Host, link: Link, used_for: list[str]) -> UsedLink:
+def _used_link(host: Host, link: Link, used_for: list[str], has_neighbours: bool) -> UsedLink:
     """Build the entry for an interface that the cloud depends on. `used_for` lists its purposes, such as "tunnel"."""
     return UsedLink(
         host=host.name,
@@ -268,19 +307,9 @@ def _used_link(host: Host, link: Link, used_for: list[str]) -> UsedLink:
         interface=link,
         oper_state=lower(link["oper_state"]),
         is_stray_bridge=_is_stray_bridge(host, link, used_for),
-        taken_by=_taken_by(host, link),
+        has_arp_off=has_neighbours and {"NOARP", "BROADCAST"} <= set(link["flags"]) and link["kind"] not in _KINDS_WITHOUT_ARP,
         used_for=used_for,
     )
-
-
-def _taken_by(host: Host, link: Link) -> str:
-    """Return the device that receives the packets for an interface's own address in its place, or "" if there is none."""
-    has_address = any(source.link == link["name"] for source in host.source_addresses)
-    # The agent owns the ports of its datapath, so a route that leads there is the fault.
-    if not has_address or link["name"] in (host.datapath_port_names or ()):
-        return ""
-    children = (other["name"] for other in host.all_links.values() if other["is_passthru"] and other["parent"] == link["name"])
-    return link["master"] or next(children, "")
 
 
 def _is_stray_bridge(host: Host, link: Link, used_for: list[str]) -> bool:

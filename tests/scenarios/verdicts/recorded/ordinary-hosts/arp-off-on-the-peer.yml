@@ -2,11 +2,11 @@ causes:
 - breaks: outside tunnels
   certainty: inferred
   findings:
-  - underlay.neigh.peers@compute1>gw1#198.18.0.21
+  - underlay.link.arp@gw1#eth2
   lost_by_ports:
-    outside tunnels: 7c3c4f8a 9809f1ef
-    tunnels: 1f2cb945 34b26d47
+    outside tunnels: 1f2cb945 34b26d47 7c3c4f8a 9809f1ef
   symptoms:
+    underlay.neigh.peers: compute1
     underlay.ping.peer: compute1 gw1
 exit_code: 2
 functions:
@@ -14,8 +14,8 @@ functions:
   connections: not_tested
   dhcp: not_tested
   metadata: not_offered
-  outside: broken on compute1
-  tunnels: broken on compute1 gw1
+  outside: broken on gw1
+  tunnels: broken on gw1
 not_checked:
   fleet:
     topology: sync
@@ -25,3 +25,4 @@ vms:
   affected: 4
 warnings:
 - api.auth@controller
+- underlay.packets.discarded@compute1#IpOutDiscards

@@ -1,13 +1,13 @@
 causes:
 - breaks: outside tunnels
-  certainty: inferred
+  certainty: direct evidence
   findings:
-  - underlay.neigh.peers@compute1>gw1#198.18.0.21
+  - underlay.link.standalone@compute1#eth2
   lost_by_ports:
     outside tunnels: 7c3c4f8a 9809f1ef
-    tunnels: 1f2cb945 34b26d47 bd0ae8f5
   symptoms:
     overlay.tunnel.delivery: compute1 gw1
+    underlay.neigh.peers: compute1
     underlay.ping.peer: compute1 gw1
 exit_code: 2
 functions:
@@ -16,7 +16,7 @@ functions:
   dhcp: not_tested
   metadata: not_offered
   outside: broken on compute1
-  tunnels: broken on compute1 gw1
+  tunnels: broken on compute1
 gaps: 2
 not_checked:
   compute1 gw1:
@@ -26,6 +26,7 @@ not_checked:
 notes: agent.flows.replayed
 outcome: faults
 vms:
-  affected: 5
+  affected: 2
+  fine: 2
 warnings:
 - api.auth@controller
