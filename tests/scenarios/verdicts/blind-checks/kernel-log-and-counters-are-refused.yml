@@ -14,8 +14,8 @@ not_checked:
     overlay: datapath.bound_ports datapath.messages mtu.dhcp tunnel.suspect
     topology: port.bound
     underlay: addr.mask addr.tunnel_ip conflict.ovs_vswitchd kernel.log kernel.messages
-      kernel.reassembly link.admin_up link.carrier link.drops link.errors link.filter
-      link.flaps link.oper_up link.queue link.speed link.standalone mtu.consistent
+      kernel.reassembly link.admin_up link.arp link.carrier link.drops link.errors
+      link.filter link.flaps link.oper_up link.queue link.speed link.standalone mtu.consistent
       mtu.headroom mtu.port packets.discarded resource.cpu resource.iowait resource.load
       route.rp_filter route.unusual
     vm: tap.datapath tap.mtu tap.name tap.up

@@ -19,7 +19,7 @@ not_checked:
   gw1:
     agent: bindings.port_active bindings.unique metadata.proxy
     overlay: datapath.bound_ports
-    underlay: conflict.ovs_vswitchd link.lro_off link.queue link.standalone
+    underlay: conflict.ovs_vswitchd link.arp link.lro_off link.queue link.standalone
     vm: tap.datapath tap.name tap.up
 notes: agent.flows.replayed
 outcome: faults

@@ -23,7 +23,7 @@ not_checked:
     overlay: tunnel.suspect
     underlay: access.apparmor access.selinux addr.mask addr.unique firewall.ports
       identity.unique kernel.conntrack kernel.log kernel.messages kernel.reassembly
-      link.admin_up link.aggregation link.bond link.carrier link.drops link.errors
+      link.admin_up link.aggregation link.arp link.bond link.carrier link.drops link.errors
       link.failover link.filter link.flaps link.oper_up link.queue link.speed link.standalone
       mtu.port packets.discarded process.state resource.cpu resource.disk resource.iowait
       resource.load resource.memory route.default route.rp_filter route.unusual time.offset

@@ -71,12 +71,12 @@ not_checked:
     underlay: access.apparmor access.selinux addr.mask addr.unique conflict.datapath
       firewall.ports identity.unique ipsec.policy kernel.conntrack kernel.log kernel.messages
       kernel.ovs_loaded kernel.ovs_matches kernel.reassembly link.admin_up link.aggregation
-      link.bond link.carrier link.drops link.errors link.failover link.filter link.flaps
-      link.lro_off link.oper_up link.queue link.speed link.standalone mtu.port mtu.uplink
-      name.resolves packets.discarded port.conflict process.state resource.cpu resource.disk
-      resource.iowait resource.load resource.memory resource.usable route.default
-      route.rp_filter route.unusual time.fleet time.offset time.sources time.synced
-      time.timezone
+      link.arp link.bond link.carrier link.drops link.errors link.failover link.filter
+      link.flaps link.lro_off link.oper_up link.queue link.speed link.standalone mtu.port
+      mtu.uplink name.resolves packets.discarded port.conflict process.state resource.cpu
+      resource.disk resource.iowait resource.load resource.memory resource.usable
+      route.default route.rp_filter route.unusual time.fleet time.offset time.sources
+      time.synced time.timezone
     vm: tap.mtu
 notes: ' agent.flows.replayed'
 outcome: faults

@@ -18,7 +18,7 @@ not_checked:
   192.0.2.31 192.0.2.32 192.0.2.33:
     cassandra: ring
   compute1:
-    underlay: link.standalone mtu.route route.default route.peers route.unusual
+    underlay: link.arp link.standalone mtu.route route.default route.peers route.unusual
   compute1 gw1 gw2:
     underlay: port.conflict
   gw1:
