@@ -3096,11 +3096,83 @@
 - check: underlay.port.conflict
   edits:
     - {hosts: [c1], command: underlay.sockets, regex: [['\*:6677 .*', '*:6677 *:* users:(("java",pid=99,fd=5))']]}
-  expect: {status: fail, host: c1, says: 6677 (java)}
+  expect: {status: fail, host: c1, says: 'java (PID 99) on c1 holds udp/6677'}
 - check: underlay.port.conflict
   edits:
     - {hosts: [c1], command: underlay.sockets, failure: timeout}
   expect: {status: unknown, host: c1}
+- check: underlay.port.conflict
+  about: a Geneve device has the port for recirculation
+  edits:
+    - &without_recirculation {hosts: [c1], command: overlay.datapath, remove_lines: tnvxlan-recirc|tap11}
+    - &without_its_device {hosts: [c1], command: underlay.ip_link, remove_link: tnvxlan-recirc}
+    - {hosts: [c1], command: underlay.ip_link, append: "40: gnv0: <UP,LOWER_UP> mtu 1450 qdisc noqueue state UNKNOWN\n    geneve id 1 dstport 8899\n"}
+  expect: {status: fail, host: c1, name: udp/8899, says: the device gnv0 on c1 holds udp/8899, fix_says: '`ip link del gnv0`'}
+- check: underlay.port.conflict
+  about: a device of another namespace has that port
+  edits: [*without_recirculation, *without_its_device]
+  expect: {status: fail, host: c1, name: udp/8899, says: the kernel of c1 holds udp/8899, fix_says: other network namespaces}
+- check: underlay.port.conflict
+  about: the agent lacks that port, but the device that is down has no socket
+  edits:
+    - *without_recirculation
+    - *without_its_device
+    - {hosts: [c1], command: underlay.sockets, remove_lines: ':8899 '}
+    - {hosts: [c1], command: underlay.ip_link, append: "40: vx0: <BROADCAST> mtu 1450 qdisc noop state DOWN\n    vxlan id 1 dstport 8899\n"}
+  expect: {status: pass, host: c1}
+- check: underlay.port.conflict
+  about: the agent has its port, so the device has its socket in another namespace
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, append: "40: vx0: <UP,LOWER_UP> mtu 1450 qdisc noqueue state UNKNOWN\n    vxlan id 1 dstport 4789\n"}
+  expect: {status: pass, host: c1}
+- check: underlay.port.conflict
+  about: a program has the port for NAT64, which 5.2 does not need
+  edits:
+    - &nat64_port_taken {hosts: [c1], command: underlay.sockets, append: "udp UNCONN 0 0 *:5321 *:* users:((\"socat\",pid=99,fd=5))\n"}
+  expect: {status: pass, host: c1}
+- check: underlay.port.conflict
+  about: and 5.4 does
+  edits: [*nat64_port_taken, {hosts: [c1], command: agent.packages, replace: [[5.2.2, 5.4.6]]}]
+  expect: {status: fail, host: c1, name: udp/5321, says: socat (PID 99), fix_says: finishes starting by itself}
+- check: underlay.port.conflict
+  about: a program has the port of the flow state
+  edits:
+    - {hosts: [c1], command: underlay.sockets, regex: [['^(udp.*:6688 .*)"java",pid=974', '\1"socat",pid=99']], remove_lines: '^tcp.*:6688 '}
+  expect: {status: warn, host: c1, name: udp/6688, says: socat (PID 99)}
+- check: underlay.port.conflict
+  about: the flow state was moved out of its way
+  edits:
+    - {hosts: [c1], command: underlay.sockets, replace: [[':6688', ':6699']], append: "udp UNCONN 0 0 *:6688 *:* users:((\"socat\",pid=99,fd=5))\n"}
+  expect: {status: pass, host: c1}
+- check: underlay.port.conflict
+  about: a program has the JMX port of an agent that is not running
+  edits:
+    - &jmx_port_taken {hosts: [c1], command: underlay.sockets, regex: [['(:7200 .*)"java",pid=974', '\1"java",pid=99']], remove_lines: ':6688 '}
+    - &no_agent {hosts: [c1], command: agent.processes, remove_lines: wdog|java}
+  expect: {status: fail, host: c1, name: tcp/7200, says: java (PID 99), fix_says: service midolman start}
+- check: underlay.port.conflict
+  about: the agent runs, so it has another JMX port
+  edits: [*jmx_port_taken]
+  expect: {status: pass, host: c1}
+- check: underlay.port.conflict
+  about: its start script gives it another one
+  edits:
+    - *jmx_port_taken
+    - *no_agent
+    - {hosts: [c1], command: agent.config, replace: [[MAX_HEAP_SIZE=, "JMX_PORT=\"7210\"\nMAX_HEAP_SIZE="]]}
+  expect: {status: pass, host: c1}
+- check: underlay.port.conflict
+  about: the agent ended between the lists of sockets and processes
+  edits:
+    - &restarting {hosts: [c1], command: agent.processes, remove_lines: java, replace: [['9-23:59:00', '00:01']]}
+  expect: {status: pass, host: c1}
+- check: underlay.port.conflict
+  about: a JVM with a port that no agent has is no earlier agent
+  edits:
+    - *restarting
+    - *jmx_port_taken
+    - {hosts: [c1], command: underlay.sockets, append: "tcp LISTEN 0 50 :::9092 :::* users:((\"java\",pid=99,fd=14))\n"}
+  expect: {status: fail, host: c1, name: tcp/7200}
 
 - check: underlay.conflict.ovs_vswitchd
   edits:
@@ -6201,8 +6273,7 @@
   edits:
     - {hosts: [c1], command: underlay.ip_route, append: "### table local\nlocal 172.16.0.13 dev eth1 scope host\n"}
   expect: {status: fail, host: c1, name: 172.16.0.13, says: "of type local"}
-- check: underlay.neigh.static
-  about: ARP is off
+- check: underlay.link.arp
   edits:
     - {hosts: [c1], command: underlay.ip_link, replace: [['eth1: <BROADCAST,MULTICAST,', 'eth1: <BROADCAST,MULTICAST,NOARP,']]}
   expect: {status: info, host: c1, says: ARP is switched off on eth1, fix_says: arp on}
@@ -6236,3 +6307,46 @@
   edits:
     - {hosts: [c1], command: underlay.firewall, regex: [['(?s)### nft\n.*', "### nft\ntable arp t {\nchain c {\ntype filter hook input priority 0;\ndrop\n}\n}\n"]]}
   expect: {status: pass, host: c1, name: tunnel}
+- check: underlay.link.arp
+  about: a server, which has no next hop to resolve
+  edits:
+    - {hosts: [z1], command: underlay.ip_link, replace: [['eth0: <BROADCAST,MULTICAST,', 'eth0: <BROADCAST,MULTICAST,NOARP,']]}
+  expect: {status: info, host: z1, name: eth0, says: ZooKeeper}
+- check: underlay.link.arp
+  about: the agent answers for an uplink
+  edits:
+    - {hosts: [g1], command: underlay.ip_link, replace: [['eth2: <BROADCAST,MULTICAST,', 'eth2: <BROADCAST,MULTICAST,NOARP,']]}
+  expect: {status: pass, host: g1, name: eth2}
+- check: underlay.link.arp
+  about: a server that the host knows by name
+  edits:
+    - {hosts: [c1], command: agent.config, regex: [['^zookeeper_hosts = .*', 'zookeeper_hosts = zk.example.org:2181']]}
+    - {hosts: [c1], command: underlay.names, append: "### zk.example.org\n10.0.0.16 zk.example.org\n"}
+    - {hosts: [c1], command: underlay.ip_link, replace: [['eth0: <BROADCAST,MULTICAST,', 'eth0: <BROADCAST,MULTICAST,NOARP,']]}
+  expect: {status: info, host: c1, name: eth0, says: ZooKeeper}
+- check: underlay.link.arp
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, failure: timeout}
+  expect: {status: unknown, host: c1}
+- check: underlay.link.standalone
+  about: the way to ZooKeeper is in the datapath, and its binding is gone
+  edits:
+    - {hosts: [c1], command: underlay.ip_link, regex: [['(eth0: <.*> mtu 1500 qdisc \S+)', '\1 master midonet']]}
+  expect: {status: fail, host: c1, name: eth0, says: is a port of the datapath, fix_says: mm-dpctl interface --delete eth0 midonet}
+- check: underlay.link.standalone
+  about: an uplink has an address that nothing uses
+  edits:
+    - &address_on_uplink {hosts: [g1], command: underlay.ip_addr, regex: [['^(4: eth2: .*\n.*\n)', '\1    inet 198.51.100.9/24 scope global eth2\n']]}
+  expect: {status: pass, host: g1, name: eth2}
+- check: underlay.link.standalone
+  about: it has the default route too
+  edits:
+    - *address_on_uplink
+    - {hosts: [g1], command: underlay.ip_route, replace: [[default via 10.0.0.1 dev eth0, default via 198.51.100.1 dev eth2]]}
+  expect: {status: warn, host: g1, name: eth2, says: is bound to virtual port, fix_says: move the addresses and routes}
+- check: underlay.link.standalone
+  about: only a route leads tunnels into it, which underlay.route.peers reports
+  edits:
+    - *address_on_uplink
+    - {hosts: [g1], command: underlay.ip_route, replace: [['### rules', "172.16.0.11 dev eth2 scope link\n### rules"]]}
+  expect: {status: pass, host: g1, name: eth2}
