@@ -209,7 +209,8 @@ def _compile_sequence(node: ast.List | ast.Tuple, scope: Scope) -> Expression:
         if part.literals is None:
             raise _error(node, "lists can only contain literals")
         values += part.literals
-    return Expression(lambda _frame: values, _ARRAY, literals=values)
+    as_in_facts = list(values)  # a tuple would equal no list
+    return Expression(lambda _frame: as_in_facts, _ARRAY, literals=values)
 
 
 def _compile_path(node: ast.Name | ast.Attribute, scope: Scope) -> Expression:

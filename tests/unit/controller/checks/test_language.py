@@ -79,6 +79,7 @@ def value_of(text: str, **values: Any) -> Any:
         ("up or mtu > 1", {"up": None, "mtu": 0}, None),
         ("state in ['down']", {"state": "down"}, True),
         ("state not in ['down']", {"state": None}, None),
+        ("flags == ['UP']", {"flags": ["UP"]}, True),
         ("'UP' in flags", {"flags": ["UP"]}, True),
         ("'UP' in flags", {"flags": None}, None),
         ("known(mtu)", {"mtu": None}, False),
