@@ -21,6 +21,8 @@ bugfixes:
   - A guard refuses to restart a gateway whose partners carry no traffic.
   - A known loss that a log repeats every few minutes stays a cause until it is overdue by its own period.
   - A VM that went down with its host less than a day ago is a cause, also without credentials for Nova.
+  - A log in an unknown format counts as not read, and no longer as free of errors.
+  - An incident keeps its first title while only the numbers in it change.
   - A command that was refused, and ended with 0, no longer passes for an empty list.
   - The last line no longer says that the impact is unknown below a cause that affects no VM. A dead BGP daemon whose gateway can be spared
     is no gap.

@@ -100,16 +100,10 @@ def _troubleshoot_record(fleet: Fleet, directory: Path, started: datetime) -> Re
 
 
 def _smoke_record(fleet: Fleet, directory: Path, waived: list[Host]) -> Record:
-    """Write a record that contains only the first round, as smoke does."""
     waivers = [{"check": "*", "host": host.name, "reason": "Waits for a new mainboard.", "until": "2999-01-01"} for host in waived]
     record = Record.create(directory / "smoke", {**write.manifest(fleet), "kind": "smoke", "waivers": waivers})
-    for name, (outputs, _second_round) in write.host_outputs(simulate.fleet_state(fleet)):
-        host = fleet.hosts[name]
-        if host.powered:
-            clock = {"skew_s": host.clock.skew_s, "skew_error_s": host.clock.skew_error_s}
-            record.write_host_output(name, host.groups, 1, "complete", "", outputs, clock)
-        else:
-            record.write_host_output(name, host.groups, 1, "not_reached", write.NOT_REACHED.format(address=host.management), [])
+    for name, (first, second) in write.host_outputs(simulate.fleet_state(fleet)):
+        write.write_host(record, fleet, name, first, second)
     return record
 
 

@@ -6,13 +6,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from itertools import chain
 
 from msgspec.structs import replace
 
 from .....module_utils._host.collector.command import DEADLINE_PASSED, NO_MEMORY_FOR_JVM, Output
 from .....module_utils._host.evidence import missing_program, was_stopped_silently
 from .....module_utils._host.redaction.outputs import REDACTION_TIMED_OUT
-from ...diagnosis.entries import finding_key
+from ...diagnosis.entries import FindingKey, finding_key
 from ...model import Evidence, Finding
 from ...record.record import Record
 from ...texts import t
@@ -51,9 +52,9 @@ class BlindChecks(Mechanism):
     def __init__(self, first: FirstCollection) -> None:
         self._first = first
         unchecked = [finding for finding in first.findings if finding.state == "no_evidence"]
-        sources = {source for finding in unchecked for source in finding.evidence}
+        sources = set(chain.from_iterable(finding.evidence for finding in unchecked))
         important = list(filter(self._could_show_outage, unchecked))
-        blamed = {source for finding in important for source in _named_in_reason(finding)}
+        blamed = set(chain.from_iterable(map(_named_in_reason, important)))
         outputs = _outputs_of((sources - _complete_sources(first.facts)) | blamed, first.record)
         # A command that has given one of its two samples has worked. LostSamples asks for the other.
         sampled_once = {Evidence(host.name, command) for host in first.facts.hosts for command in host.lost_samples}
@@ -62,9 +63,12 @@ class BlindChecks(Mechanism):
         # Healthy hosts print good output and exit with an error. So that only counts if a check's reason for being unknown is that command.
         self._with_useless_output = {source for source in blamed if any(map(_printed_and_failed, outputs.get(source, ())))}
         self._failures = {source: attempts[0] for source, attempts in outputs.items() if attempts and self._all_failed(source, attempts)}
+        self._gaps_of_hosts = self._find_gaps_of_hosts(important)
+
+    def _find_gaps_of_hosts(self, findings: list[Finding]) -> dict[FindingKey, Finding]:
         # locate and trace read only what their question needs.
-        gaps = filter(self._is_gap_of_host, important) if first.record.run.playbook.collects_from_fleet else ()
-        self._gaps_of_hosts = {finding_key(gap): gap for gap in gaps}
+        gaps = filter(self._is_gap_of_host, findings) if self._first.record.run.playbook.collects_from_fleet else ()
+        return {finding_key(gap): gap for gap in gaps}
 
     def needs(self, available: set[str], so_far: SoFar) -> RoundPlan:
         """Ask for nothing, because the collection has already retried a command that timed out."""

@@ -73,7 +73,7 @@ def _hosts_to_wait_for(run: RunState, diagnosis: Diagnosis) -> list[str]:
     hosts = hosts_to_collect(run.record, diagnosis)
     elapsed_s = _elapsed_s(run)
     run.wait.up_after_s = seconds_until_healthy(run.record, diagnosis, run.wait.up_after_s, elapsed_s)
-    if elapsed_s >= run.options.wait or _all_refuse_access(run.record, hosts):
+    if elapsed_s >= (run.options.wait or 0) or _all_refuse_access(run.record, hosts):
         return []
     run.note(t("wait.line", elapsed=elapsed_s, limit=run.options.wait, hosts=plain.hosts(hosts), reason=reason(diagnosis)), "wait")
     return hosts
@@ -98,7 +98,7 @@ def _all_refuse_access(record: Record, hosts: Iterable[str]) -> bool:
 
 def _pause(run: RunState, next_steps: int, snapshot_s: float) -> None:
     attempts_left = (MAX_STEPS - run.step_count) // next_steps
-    seconds = pause_s(max(0, run.options.wait - _elapsed_s(run)), attempts_left, snapshot_s)
+    seconds = pause_s(max(0, (run.options.wait or 0) - _elapsed_s(run)), attempts_left, snapshot_s)
     progress.expect_wait(seconds)
     time.sleep(seconds)
 
