@@ -45,14 +45,20 @@ firewall:
   contains:
     loaded: {description: Whether legacy iptables tables are loaded. There may be nftables rules either way., type: bool}
     uses_nftables: {description: Whether iptables keeps its rules in nftables., type: bool}
+    has_legacy_command: {description: 'Whether the legacy tables have their own command, iptables-legacy.', type: bool}
+    unlisted: {description: Why some tables are missing from these rules; null if none is., type: str}
     chains:
-      description: iptables chains.
+      description: iptables chains, of both back ends.
       type: list
       elements: dict
       contains: &id001
         name: {description: 'The chain name: INPUT or ''nat PREROUTING'' for iptables, ''family table chain'' for nftables.',
           type: str}
+        backend: {description: 'Where the kernel keeps it: legacy or nf_tables. Each may have a chain of this name.',
+          type: str}
         hook: {description: 'The netfilter hook (prerouting, input, forward, output, …); null for a regular chain.', type: str}
+        type: {description: 'filter, nat or route; null for a regular chain.', type: str}
+        dormant: {description: 'Whether its table is switched off, so it sees no packet.', type: bool}
         priority: {description: Chains on the same hook are evaluated in this order., type: int}
         policy: {description: 'The default policy, ACCEPT or DROP; null for a chain that is only jumped to.', type: str}
         packets: {description: Number of packets handled by the policy since the counters were reset., type: int}
@@ -64,10 +70,14 @@ firewall:
       elements: dict
       contains: &id002
         chain: {description: The rule's chain. Rules are listed in order., type: str}
-        target: {description: 'ACCEPT, DROP, REJECT, RETURN, DNAT, …, or another chain; null when the rule only counts.',
-          type: str}
+        backend: {description: 'Where the kernel keeps that chain: legacy or nf_tables.', type: str}
+        number: {description: 'Its position in the chain, from 1. The statements and map entries of one nftables rule
+            share it.', type: int}
+        target: {description: 'ACCEPT, DROP, REJECT, RETURN, DNAT, …, UNKNOWN, or another chain; null when the rule only
+            counts.', type: str}
         goto: {description: 'Whether the rule is a goto, so evaluation does not return to this chain.', type: bool}
-        option: {description: 'The redirect target, the mark to set, or the field that SET overwrites.', type: str}
+        option: {description: 'The redirect target, the mark to set or copy, or the field that SET overwrites and its
+            value.', type: str}
         matches:
           description: Conditions, all of which must hold; empty for any packet.
           type: list
@@ -76,7 +86,8 @@ firewall:
             field: {description: 'The matched field, such as protocol, source, port or state. Concatenations are joined
                 with '' . ''. Null if not understood.', type: str}
             one_of: {description: 'The values, networks or ranges to match; eth+ matches all names that begin with eth,
-                and VALUE/MASK matches some bits of a mark or of TCP''s flags.', type: list, elements: str}
+                VALUE/MASK matches some bits of a mark or of TCP''s flags, and ? stands for what rules may add to a set.',
+              type: list, elements: str}
             negated: {description: Whether the match is negated., type: bool}
         packets: {description: Number of packets that matched since the counters were reset., type: int}
         bytes: {description: Bytes that matched since the counters were reset., type: int}
@@ -127,11 +138,37 @@ firewall:
   sample:
     loaded: false
     uses_nftables: false
+    has_legacy_command: false
+    unlisted: null
     chains: []
     rules: []
     nftables:
-      chains: []
-      rules: []
+      chains:
+        - name: bridge midonet prerouting
+          backend: nf_tables
+          hook: bridge prerouting
+          type: filter
+          dormant: false
+          priority: 0
+          policy: ACCEPT
+          packets: null
+          bytes: null
+          links: []
+      rules:
+        - chain: bridge midonet prerouting
+          backend: nf_tables
+          number: 8
+          target: ACCEPT
+          goto: false
+          option: null
+          matches:
+            - field: in_link
+              one_of: [tap0151559b-dd]
+              negated: false
+          packets: null
+          bytes: null
+          text: iifname "tap0151559b-dd" ether saddr . ether daddr . ip saddr . ip daddr . ip protocol @known counter
+            name "hits" update @known { ether saddr . ether daddr . ip saddr . ip daddr . ip protocol } accept
     has_queue_listener: null
     firewalld: null
     new_drops: null

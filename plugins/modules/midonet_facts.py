@@ -206,7 +206,8 @@ ansible_facts:
             link: {description: The outgoing interface., type: str}
             source: {description: The preferred source address; null if not set., type: str}
             mtu: {description: 'Its own MTU, locked or not, in bytes; null if it has that of its interface.', type: int}
-            linkdown: {description: Whether the kernel ignores it because the interface is down or has no carrier., type: bool}
+            linkdown: {description: Whether its interface is down or has no carrier., type: bool}
+            dead: {description: 'Whether the kernel therefore ignores it, and looks for another route.', type: bool}
             multipath: {description: One of several next hops that share the traffic of one route., type: bool}
             metric: {description: 'The route''s priority: the smallest wins; 0 when none is set.', type: int}
         routing_rules:
@@ -555,7 +556,8 @@ ansible_facts:
                 field: {description: 'The matched field, such as protocol, source, port or state. Concatenations are joined
                     with '' . ''. Null if not understood.', type: str}
                 one_of: {description: 'The values, networks or ranges to match; eth+ matches all names that begin with
-                    eth, and VALUE/MASK matches some bits of a mark or of TCP''s flags.', type: list, elements: str}
+                    eth, VALUE/MASK matches some bits of a mark or of TCP''s flags, and ? stands for what rules may add
+                    to a set.', type: list, elements: str}
                 negated: {description: Whether the match is negated., type: bool}
             effect: {description: 'What it does to a matching packet; divert gives it another interface or header. One
                 of V(pass), V(continue), V(drop), V(divert), V(unknown).', type: str}

@@ -847,6 +847,7 @@ checks:
     none_reason: the run has no compute host
     skip_when: not enabled or (enabled and not known(nova_result))
     skip_reason: the agent does not serve metadata, or no connection to Nova was tried
+    suspects: {traffic: [nova]}
     fails_when: nova_result != 'open' and not nova_probe_lost
     warns_when: nova_probe_lost
     message: "cannot connect to Nova's metadata API at {nova_server}: {nova_result}"

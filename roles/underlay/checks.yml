@@ -581,7 +581,9 @@ checks:
           Read the rule in `arptables-save; nft -a list ruleset` on {host}. Unless it writes the host's own address, delete it, and remove it
           from whatever set it.
       - Unless it is there on purpose, run `{filter.removal:remedy}` on {host}, which deletes it, and remove it from whatever set it.
-      - Unless it is there on purpose, delete that rule on {host} (`nft -a list ruleset` shows its handle), and remove it from whatever set it.
+      - >-
+        Unless it is there on purpose, delete that rule on {host} (`nft -a list ruleset` shows its handle), or accept these packets ahead of
+        that rule or policy. Do the same in whatever set it.
     report:
       label: blocking filters
       caption: filter drops packets
@@ -1036,6 +1038,8 @@ checks:
           text: "the route to {address} does not lead straight to the interface metadata: the proxy's answers never reach the VM behind it"
         - when: purpose == 'metadata'
           text: "the route to 169.254.0.0/16 does not use the interface metadata: the proxy's answers never reach the VMs of {host}"
+        - when: known(own_address)
+          text: "{host} keeps its packets for {address} ({purpose:words}), because it has {own_address} on its own interface {link}"
         - when: not found
           text: there is no route to {address} ({purpose:words})
         - when: linkdown
@@ -1051,6 +1055,14 @@ checks:
         text: >-
           Run `ip route replace 169.254.0.0/16 dev metadata` on {host}, and keep the network manager away from that interface. If
           `ip route get {address} from 169.254.169.254` still shows another way, remove the route or rule that overrides it.
+      - when: known(own_address)
+        text: >-
+          Run `ip address del {own_address} dev {link}` on {host}, which interrupts whatever uses that address there. Correct the program
+          that added it, or it will come back.
+      - when: is_by_mark
+        text: >-
+          The firewall of {host} marks these packets, and a routing rule selects this route for that mark. Find the rule with `ip rule`, and
+          exempt the packets for {address} from the mark.
       - when: purpose == 'minion'
         text: Run `ip address add 127.0.0.1/8 dev lo` on {host}, and correct whatever removed that address.
       - when: linkdown
@@ -1105,6 +1117,14 @@ checks:
         from_warning: true
         because: The route to the far end is missing or wrong.
         when: [{effect: result, in: [timeout, unreachable]}]
+      - checks: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
+        join: same
+        because: The host connects to itself instead of the server.
+        when: [{cause: type, in: [local]}, {effect: result, in: [refused]}]
+      - checks: [agent.metadata.nova]
+        join: same
+        because: The route to Nova's host is missing or wrong.
+        when: [{match: address}]
       - checks: [zookeeper.peer_ports]
         join: pair
         because: The route between the two voters is missing or wrong.
@@ -1689,8 +1709,8 @@ checks:
     keeps: [length, vm_ports]
     sample: {lost: new_packets, total: new_packets + passed, minimum: "limit('underlay_loss_least')"}
     warns_when: >-
-      is_aimed and service == 'tunnel' and known(packets) and packets >= limit('underlay_link_drop_least')
-      and (not known(new_packets) or (known(passed) and passed == 0))
+      (is_uncleared and not is_aimed) or (is_aimed and service == 'tunnel' and known(packets) and packets >= limit('underlay_link_drop_least')
+      and (not known(new_packets) or (known(passed) and passed == 0)))
     # Half of all rule sets have something that no record tells, as the members of an ipset. When traffic fails, it is measured.
     info_when: verdict == 'undecidable'
     message:
@@ -1706,11 +1726,12 @@ checks:
         - when: verdict == 'undecidable'
           text: "the firewall stops some packets of {key} ({service:words}): {rule}; it stopped {new_packets} packets during this run"
         - "the firewall rejects {key} ({service:words}): {rule}"
-      warn: "the firewall has stopped {packets} packets of {key} ({service:words}) since its counters were reset, and may or may not still do so: {rule}"
+      warn:
+        - when: is_uncleared and not is_aimed
+          text: "the firewall may block {key} ({service:words}); the rules are not conclusive, and none was seen to pass: {rule}"
+        - "the firewall has stopped {packets} packets of {key} ({service:words}) since its counters were reset, and may or may not still do so: {rule}"
       info: "the firewall may block {key} ({service:words}), but the rules alone are not conclusive: {rule}"
     remedy:
-      - when: is_reply
-        text: Allow the answers to {key} ahead of that rule on {host}, then make it permanent. Don't disable the firewall.
       - when: has_placeholder
         text: >-
           Allow {key} on {host} with `{accept_command:remedy}`, and make sure that the rule is permanent. Fill in the ADDRESSES of its
@@ -1726,13 +1747,15 @@ checks:
       - when: is_permanent
         text: Run `{accept_command:remedy}` on {host} to allow {key} now and permanently. Don't disable the firewall.
       - Run `{accept_command:remedy}` on {host} to allow {key} ahead of that rule, then make it permanent. Don't disable the firewall.
+      - when: is_reply
+        text: Allow the answers to {key} ahead of that rule on {host}, then make it permanent. Don't disable the firewall.
       - Allow {key} for the cloud's own hosts ahead of that rule on {host}, then make it permanent. Don't disable the firewall.
     report:
       label: blocked ports
       caption: blocked by the firewall
-      breaks: {tunnels: {service: [tunnel]}, metadata: {service: [metadata]}, connections: {service: [minion]}, vteps: {service: [vtep]}}
+      breaks: {tunnels: {service: [tunnel]}, metadata: {service: [metadata, nova]}, connections: {service: [minion]}, vteps: {service: [vtep]}}
       proof:
-        run: iptables-save -c; nft list ruleset 2>/dev/null || true
+        run: iptables-save -c; iptables-legacy-save -c 2>/dev/null; nft list ruleset 2>/dev/null || true
         look_for: the rule that is quoted above; its counter grows, if it has one
         output: underlay.firewall
         line: '{listed_rule}'
@@ -1757,6 +1780,14 @@ checks:
           - {match: port}
           - {effect: result, in: [refused, timeout, unreachable]}
           - {cause: protocol, in: [tcp, all]}
+      - checks: [agent.metadata.nova]
+        join: same
+        because: A firewall rule blocks the connections to Nova.
+        when: [{cause: service, in: [nova]}, {cause: outgoing, in: [true]}]
+      - checks: [agent.metadata.nova]
+        join: all
+        because: A firewall rule blocks the port of Nova's metadata API.
+        when: [{cause: service, in: [nova]}, {cause: outgoing, in: [false]}, {match: port}]
       - checks: [cassandra.ring]
         join: all
         because: A firewall rule blocks the gossip port.

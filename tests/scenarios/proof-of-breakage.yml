@@ -142,7 +142,7 @@ no-tap-is-plugged:
 taps-wait-for-a-port-that-is-taken:
   about: the real agent that cannot make tnvxlan-vtep, and plugs no tap
   base: vxlan-port-taken
-  truth: {outcome: faults, causes: ['*@compute1'], affected_vms: [db2, web1], no_fix_says: [--bind-port, restart]}
+  truth: {outcome: faults, causes: ['*@compute1'], affected_vms: [db2, web1], says: [ip link del], no_fix_says: [--bind-port]}
 
 one-tap-is-not-plugged:
   about: the agent of compute1 has plugged one of its two taps

@@ -13,7 +13,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any, Callable, Collection, Iterable, Literal, Mapping, Optional, Sequence, Tuple, TypeVar
 
-from .collector.command import DEADLINE_PASSED
+from .collector.command import COMMAND_NOT_FOUND, DEADLINE_PASSED, NOT_EXECUTABLE, NOT_FOUND
 from .parsing.lines import strip_ansi
 from .parsing.memo import memoised
 from .parsing.parsed import EMPTY, NOT_UNDERSTOOD, OK, PARTIAL, TOOL_ERROR, Parsed
@@ -34,11 +34,6 @@ ExitCodes = Optional[Collection[int]]
 Parser = Callable[[str], Parsed[T]]
 Generation = Literal["legacy", "v5"]
 
-# The shell's exit codes for a command that it could not start.
-NOT_EXECUTABLE = 126
-COMMAND_NOT_FOUND = 127
-# Precedes the name of a missing program, in the collector's not_installed and in first_line().
-NOT_FOUND = "command not found: "
 # The states of a command that ran to its end.
 FINISHED = ("ok", "failed")
 # The states of a host that returned nothing.

@@ -11,22 +11,24 @@ if [ -e /proc/net/ip_tables_names ] && [ ! -r /proc/net/ip_tables_names ]; then
 elif grep -q . /proc/net/ip_tables_names 2>/dev/null; then
   listed=yes
   if command -v iptables-legacy-save >/dev/null 2>&1
-  then iptables-legacy-save -c
-  elif ! is_loaded nf_tables && readlink -f "$(command -v iptables)" | grep -q nft
+  then echo '# iptables-legacy' && iptables-legacy-save -c
+  elif readlink -f "$(command -v iptables)" | grep -q nft
   then not_installed iptables-legacy-save
   elif command -v iptables-save >/dev/null 2>&1
   then iptables-save -c
   elif grep -qx filter /proc/net/ip_tables_names
   then iptables -t filter -L -n -v -x
   else listed=
-  fi
+  fi || echo '# legacy tables present, but not listed'
 fi
 # Even -V loads a module.
 case $(is_loaded nf_tables && iptables -V 2>/dev/null) in
   *nf_tables*)
     listed=yes
+    echo '# iptables (nf_tables)'
     # Without tables it prints nothing, and so it does for who is not root; the exit code tells.
-    tables=$(iptables-save -c) && printf '%s\n' "${tables:-# table filter is not loaded}"
+    tables=$(iptables-save -c) || tables='# the tables of nf_tables were not listed'
+    printf '%s\n' "${tables:-# table filter is not loaded}"
     ;;
 esac
 [ "$listed" ] || echo '# table filter is not loaded'

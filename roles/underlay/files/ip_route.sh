@@ -19,7 +19,12 @@ if grep -qsx 0 /proc/sys/net/ipv4/nexthop_compat_mode; then
 fi
 for table in $(ip -4 rule show 2>/dev/null | sed -n 's/.* lookup \([^ ]*\).*/\1/p' | sort -u); do
   case $table in
-    main | default | \[*) ;;
+    main | \[*) ;;
+    default)
+      added=$(ip -4 route show table default 2>/dev/null | grep .) || continue
+      section 'table default'
+      printf '%s\n' "$added"
+      ;;
     local)
       section 'local destinations'
       ip -4 route show table local 2>/dev/null | sed -n 's/^local \([^ ]*\) .*/\1/p'

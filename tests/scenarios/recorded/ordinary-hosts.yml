@@ -20,7 +20,6 @@ healthy-storage-vlan-and-bond:
   base: healthy-storage-vlan-and-bond
   playbook: analyse
   truth: {outcome: healthy, causes: [], screen_never_says: [unknown tables]}
-  known_wrong: it says that the routing rules refer to unknown tables, although only the source of the packet is unknown
 
 arp-off-on-the-peer:
   about: idle, with all connections between the hosts dead. ARP is switched off on the tunnel interface of gw1

@@ -8,7 +8,8 @@ import re
 from typing import Mapping, TypedDict
 
 from ..annotated import Annotated
-from ..evidence import COMMAND_NOT_FOUND, Evidence, complete_lines, file_sections
+from ..collector.command import COMMAND_NOT_FOUND
+from ..evidence import Evidence, complete_lines, file_sections
 from ..parsing.lines import Scan, nonblank
 from ..parsing.numbers import maybe_integer
 from ..parsing.parsed import Parsed

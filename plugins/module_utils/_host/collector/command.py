@@ -16,6 +16,11 @@ State = Literal["ok", "failed", "timeout", "killed", "abandoned", "not_run"]
 DEADLINE_PASSED = "the host deadline passed"
 # Output.reason starts with this if a command was skipped for lack of memory.
 NO_MEMORY_FOR_JVM = "it needs a JVM"
+# The shell's exit codes for a command that it could not start.
+NOT_EXECUTABLE = 126
+COMMAND_NOT_FOUND = 127
+# Precedes the name of a missing program, in the collector's not_installed and in first_line().
+NOT_FOUND = "command not found: "
 # The reason of a host that returned nothing because it was not contacted.
 ALL_COMMANDS_EXCLUDED = "midonet_skip_evidence excludes all commands of the host"
 

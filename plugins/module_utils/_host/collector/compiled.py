@@ -495,11 +495,12 @@ SCRIPT: str = (
     "c_37='ip addr show'\n"
     "c_38='if command -v ip >/dev/null 2>&1\nthen ip -4 route show\nelse netstat -rn\nfi || exit\nsection rules\ncommand -v ip >/dev/null 2"
     '>&1 || exit 0\nip -4 rule show\nif grep -qsx 0 /proc/sys/net/ipv4/nexthop_compat_mode; then\nsection nexthops\nip nexthop show\nfi\nfo'
-    "r table in $(ip -4 rule show 2>/dev/null | sed -n '\\''s/.* lookup \\([^ ]*\\).*/\\1/p'\\'' | sort -u); do\ncase $table in\nmain | def"
-    "ault | \\[*) ;;\nlocal)\nsection '\\''local destinations'\\''\nip -4 route show table local 2>/dev/null | sed -n '\\''s/^local \\([^ ]"
-    "*\\) .*/\\1/p'\\''\nadded=$(ip -4 route show table local 2>/dev/null | grep -v '\\'' proto kernel '\\'') || continue\nsection '\\''tab"
-    'le local\'\\\'\'\nprintf \'\\\'\'%s\\n\'\\\'\' "$added"\n;;\n*)\nsection "table $table"\nip -4 route show table "$table" 2>/dev/null\n'
-    ";;\nesac\ndone'\n"
+    "r table in $(ip -4 rule show 2>/dev/null | sed -n '\\''s/.* lookup \\([^ ]*\\).*/\\1/p'\\'' | sort -u); do\ncase $table in\nmain | \\["
+    "*) ;;\ndefault)\nadded=$(ip -4 route show table default 2>/dev/null | grep .) || continue\nsection '\\''table default'\\''\nprintf '\\"
+    '\'\'%s\\n\'\\\'\' "$added"\n;;\nlocal)\nsection \'\\\'\'local destinations\'\\\'\'\nip -4 route show table local 2>/dev/null | sed -n '
+    "'\\''s/^local \\([^ ]*\\) .*/\\1/p'\\''\nadded=$(ip -4 route show table local 2>/dev/null | grep -v '\\'' proto kernel '\\'') || conti"
+    'nue\nsection \'\\\'\'table local\'\\\'\'\nprintf \'\\\'\'%s\\n\'\\\'\' "$added"\n;;\n*)\nsection "table $table"\nip -4 route show tabl'
+    'e "$table" 2>/dev/null\n;;\nesac\ndone\'\n'
     "c_39='ip -4 neigh show && ip -4 neigh show nud noarp'\n"
     'c_40=\'places=-l\ntext=$(df -l -P -k)\nif [ -z "$text" ]; then\nplaces=$(while read -r device mount type rest; do\ncase $type in nfs* '
     '| cifs | smb* | fuse* | ceph | gluster* | 9p | afs | autofs | gfs* | ocfs*) continue ;; esac\ncase $device:$type:$mount in\n*[][*?\\\\'
@@ -553,15 +554,16 @@ SCRIPT: str = (
     '\n'
     "c_51='listed=\nif [ -e /proc/net/ip_tables_names ] && [ ! -r /proc/net/ip_tables_names ]; then\nlisted=yes\necho '\\''only root can li"
     "st the loaded iptables tables'\\'' >&2\nelif grep -q . /proc/net/ip_tables_names 2>/dev/null; then\nlisted=yes\nif command -v iptables"
-    '-legacy-save >/dev/null 2>&1\nthen iptables-legacy-save -c\nelif ! is_loaded nf_tables && readlink -f "$(command -v iptables)" | grep '
-    '-q nft\nthen not_installed iptables-legacy-save\nelif command -v iptables-save >/dev/null 2>&1\nthen iptables-save -c\nelif grep -qx f'
-    'ilter /proc/net/ip_tables_names\nthen iptables -t filter -L -n -v -x\nelse listed=\nfi\nfi\ncase $(is_loaded nf_tables && iptables -V '
-    '2>/dev/null) in\n*nf_tables*)\nlisted=yes\ntables=$(iptables-save -c) && printf \'\\\'\'%s\\n\'\\\'\' "${tables:-# table filter is not'
-    ' loaded}"\n;;\nesac\n[ "$listed" ] || echo \'\\\'\'# table filter is not loaded\'\\\'\'\nsection queues\nqueues=/proc/net/netfilter/nf'
-    'netlink_queue\nif [ -r $queues ]\nthen echo "# netfilter queues in use: $(grep -c . $queues)"\nelif [ ! -e $queues ] && [ -r /proc/net'
-    "/ip_tables_names ]\nthen echo '\\''# netfilter queues in use: 0'\\''\nfi\nsection nft\nif ! is_loaded nf_tables\nthen echo '\\''# nf_t"
-    "ables is not loaded'\\''\nelif command -v nft >/dev/null 2>&1\nthen nft list ruleset && echo '\\''# these are all rules'\\''\nelse not"
-    "_installed nft || true\nfi'\n"
+    '-legacy-save >/dev/null 2>&1\nthen echo \'\\\'\'# iptables-legacy\'\\\'\' && iptables-legacy-save -c\nelif readlink -f "$(command -v i'
+    'ptables)" | grep -q nft\nthen not_installed iptables-legacy-save\nelif command -v iptables-save >/dev/null 2>&1\nthen iptables-save -c'
+    "\nelif grep -qx filter /proc/net/ip_tables_names\nthen iptables -t filter -L -n -v -x\nelse listed=\nfi || echo '\\''# legacy tables p"
+    "resent, but not listed'\\''\nfi\ncase $(is_loaded nf_tables && iptables -V 2>/dev/null) in\n*nf_tables*)\nlisted=yes\necho '\\''# ipta"
+    "bles (nf_tables)'\\''\ntables=$(iptables-save -c) || tables='\\''# the tables of nf_tables were not listed'\\''\nprintf '\\''%s\\n'\\'"
+    '\' "${tables:-# table filter is not loaded}"\n;;\nesac\n[ "$listed" ] || echo \'\\\'\'# table filter is not loaded\'\\\'\'\nsection qu'
+    'eues\nqueues=/proc/net/netfilter/nfnetlink_queue\nif [ -r $queues ]\nthen echo "# netfilter queues in use: $(grep -c . $queues)"\nelif'
+    " [ ! -e $queues ] && [ -r /proc/net/ip_tables_names ]\nthen echo '\\''# netfilter queues in use: 0'\\''\nfi\nsection nft\nif ! is_load"
+    "ed nf_tables\nthen echo '\\''# nf_tables is not loaded'\\''\nelif command -v nft >/dev/null 2>&1\nthen nft list ruleset && echo '\\''#"
+    " these are all rules'\\''\nelse not_installed nft || true\nfi'\n"
     "c_52='grep -s -H -E '\\''^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|Xfrm|[0-9])'\\'' /proc/stat /proc/net/snmp /proc/net/netstat /proc/net/xf"
     "rm_stat \\\n  /sys/class/net/*/carrier_changes /sys/class/net/*/bonding_slave/link_failure_count'\n"
     "c_53='command -v tc >/dev/null || not_installed tc || exit\ntc -s qdisc show | grep -E '\\''^qdisc|^ Sent'\\''\nfor link in $(tc qdisc"

@@ -8,13 +8,13 @@ import re
 from typing import TypedDict
 
 from ..annotated import Annotated
-from ..evidence import Evidence, Missing, first_line, sections_by_name, subsystem
+from ..evidence import Evidence, Missing, first_line, sections_by_name, subsystem, with_detail
 from ..parsing.lines import Scan, nonblank, outcome
 from ..parsing.parsed import Parsed
 from ..parsing.sections import Section, with_absolute_lines
 from . import nft
-from .iptables import PacketFilter, parse_iptables_list, parse_iptables_save
-from .packet_filter import Chain, Rule, new_rule, policy_text
+from .iptables import NF_TABLES_HEADING, PacketFilter, parse_iptables_list, parse_iptables_save
+from .packet_filter import LEGACY, NF_TABLES, Chain, Rule, kernel_name, new_rule, policy_text
 
 
 class Zone(TypedDict):
@@ -152,7 +152,9 @@ class Firewall(TypedDict):
 
     loaded: Annotated[bool, "Legacy iptables tables are loaded. There may be nftables rules either way."]
     uses_nftables: Annotated[bool, "iptables keeps its rules in nftables."]
-    chains: Annotated[list[Chain], "iptables chains."]
+    has_legacy_command: Annotated[bool, "The legacy tables have their own command, iptables-legacy."]
+    unlisted: Annotated[str | None, "Why some tables are missing from these rules; null if none is."]
+    chains: Annotated[list[Chain], "iptables chains, of both back ends."]
     rules: Annotated[list[Rule], "iptables rules."]
     firewalld: Annotated[Firewalld | None, "The firewalld configuration; null if it is not installed or was not queried."]
     nftables: Nftables | None
@@ -165,14 +167,15 @@ _RULES_COMMAND = "underlay.firewall"
 _FIREWALLD_COMMAND = "underlay.firewalld"
 
 
-_IPTABLES_TABLES = ("raw", "mangle", "nat", "filter", "security")
 # The nftables families that see IPv4 packets or their ARP.
-_IPV4_FAMILIES = ("ip", "inet", "netdev", "arp")
-_IPTABLES_USES_NFT = "(nf_tables)"
+_IPV4_FAMILIES = ("ip ", "inet ", "netdev ", "bridge ", "arp ")
+_LISTED_BY_LEGACY_COMMAND = "# iptables-legacy\n"
 # Output of `iptables -L`, the fallback for iptables-save.
 _IPTABLES_LIST = re.compile(r"^Chain \S{1,64} \(", re.MULTILINE)
 _NFT_NOT_LOADED = "# nf_tables is not loaded"
 _QUEUE_LISTENERS = re.compile(r"^# netfilter queues in use: ([0-9]+)$", re.MULTILINE)
+_EXTENSION = re.compile(r"(?:^| )(?:xt |#)")
+_SAVED_AS: dict[str | None, str] = {"status": "state"}
 _DROP_TARGETS = ("DROP", "REJECT")
 
 
@@ -181,7 +184,7 @@ def build(evidence: Evidence) -> Firewall:
     """Build the firewall facts from iptables and, where they exist, nftables and firewalld.
 
     Raises:
-        Missing: The iptables rules are unavailable.
+        Missing: No rules are available.
     """
     firewall = _read_rules(evidence, round_number=1)
     firewall["firewalld"] = _read_firewalld(evidence)
@@ -197,20 +200,31 @@ def _read_rules(evidence: Evidence, round_number: int) -> Firewall:
     iptables and is ignored.
 
     Raises:
-        Missing: The iptables rules are unavailable.
+        Missing: Neither iptables nor nft has listed anything that can be used.
     """
     exit_code_is_from_nft = "### nft" in evidence.stdout(_RULES_COMMAND, round_number)
     accepted_exit_codes = None if exit_code_is_from_nft else (0,)
     listings = sections_by_name(evidence.text(_RULES_COMMAND, round_number, accepted_exit_codes))
     iptables_listing = listings.get("", Section(name="", first_line=1, text=""))
     iptables = _read_iptables(evidence, iptables_listing)
-    uses_nftables = _IPTABLES_USES_NFT in iptables_listing.text
+    nftables = _read_nftables(evidence, listings.get("nft"))
+    unlisted = iptables["hidden"].get(LEGACY) or (None if nftables else iptables["hidden"].get(NF_TABLES))
+    if unlisted:
+        unlisted = with_detail(unlisted, evidence.error_line(_RULES_COMMAND))
+        if not iptables["chains"] and not iptables["rules"] and not (nftables and nftables["chains"]):
+            raise Missing(unlisted)
+        evidence.note_gap(unlisted)
+    if nftables:
+        iptables, nftables = _with_each_chain_once(iptables, nftables)
+    uses_nftables = bool(NF_TABLES_HEADING.search(iptables_listing.text))
     return Firewall(
         loaded=iptables["loaded"],
         uses_nftables=uses_nftables,
+        has_legacy_command=uses_nftables or _LISTED_BY_LEGACY_COMMAND in iptables_listing.text,
+        unlisted=unlisted,
         chains=iptables["chains"],
         rules=iptables["rules"],
-        nftables=_read_nftables(evidence, listings.get("nft"), iptables_uses_nft=uses_nftables),
+        nftables=nftables,
         has_queue_listener=_has_queue_listener(evidence.stdout(_RULES_COMMAND, round_number)),
         firewalld=None,
         new_drops=None,
@@ -256,56 +270,67 @@ def _drop_rules(firewall: Firewall) -> list[Rule]:
 
 
 def _policy_as_rule(chain: Chain) -> Rule:
-    return {**new_rule(chain["name"], policy_text(chain)), "target": chain["policy"], "packets": chain["packets"]}
+    return {
+        **new_rule(chain["name"], policy_text(chain), chain["backend"], number=0),
+        "target": chain["policy"],
+        "packets": chain["packets"],
+    }
 
 
 def _read_iptables(evidence: Evidence, listing: Section) -> PacketFilter:
-    """Parse the output of iptables-save or `iptables -L`.
-
-    If iptables warns of rules that it cannot show, the facts are marked as incomplete.
+    """Parse the output of iptables-save or `iptables -L`. Without any, the legacy tables count as hidden.
 
     Raises:
-        Missing: The output is unusable, or has such a warning but no chains or rules.
+        Missing: The output is unusable.
     """
+    if not listing.text.replace(_LISTED_BY_LEGACY_COMMAND, "").strip():
+        return PacketFilter(loaded=False, hidden={LEGACY: f"{_RULES_COMMAND} printed nothing"}, chains=[], rules=[])
     parse = parse_iptables_list if _IPTABLES_LIST.search(listing.text) else parse_iptables_save
     iptables = evidence.unwrap(_RULES_COMMAND, with_absolute_lines(parse(listing.text), listing), allow_empty=False)
-    if hidden_rules_warning := iptables["hidden"]:
-        reason = f"{_RULES_COMMAND}: {hidden_rules_warning}"
-        if not iptables["chains"] and not iptables["rules"]:
-            raise Missing(reason)
-        evidence.note_gap(reason)
-    return iptables
+    return {**iptables, "hidden": {backend: f"{_RULES_COMMAND}: {warning}" for backend, warning in iptables["hidden"].items()}}
 
 
-def _read_nftables(evidence: Evidence, listing: Section | None, iptables_uses_nft: bool) -> Nftables | None:
-    """Parse the nftables chains and rules that see IPv4 packets, or return None if they could not be listed.
-
-    Args:
-        iptables_uses_nft: iptables stores its rules in nftables. Its tables are then left out, because iptables has already listed them in
-            a more readable form.
-    """
+def _read_nftables(evidence: Evidence, listing: Section | None) -> Nftables | None:
+    """Parse the nftables chains and rules that see IPv4 packets, or return None if they could not be listed."""
     if listing is not None and _NFT_NOT_LOADED in listing.text:
         return Nftables(chains=[], rules=[])
     ruleset = evidence.parse_nonblank_section(_RULES_COMMAND, listing, nft.parse)
     if ruleset is None:
         return None
-
-    def is_wanted(chain_name: str) -> bool:
-        """Return whether a chain, named "FAMILY TABLE NAME", sees IPv4 packets and is not already listed by iptables."""
-        family, table, _name = chain_name.split(" ", 2)
-        listed_by_iptables = iptables_uses_nft and family == "ip" and table in _IPTABLES_TABLES
-        return family in _IPV4_FAMILIES and not listed_by_iptables
-
     return Nftables(
-        chains=[_with_own_hook(chain) for chain in ruleset["chains"] if is_wanted(chain["name"])],
-        rules=[rule for rule in ruleset["rules"] if is_wanted(rule["chain"])],
+        chains=[chain for chain in ruleset["chains"] if chain["name"].startswith(_IPV4_FAMILIES)],
+        rules=[rule for rule in ruleset["rules"] if rule["chain"].startswith(_IPV4_FAMILIES)],
     )
 
 
-def _with_own_hook(chain: Chain) -> Chain:
-    """Rename the hook of an ARP chain, as in "arp input", because IP packets pass other hooks of the same names."""
-    is_arp_hook = chain["hook"] and chain["name"].startswith("arp ")
-    return {**chain, "hook": f"arp {chain['hook']}"} if is_arp_hook else chain
+def _with_each_chain_once(iptables: PacketFilter, nftables: Nftables) -> tuple[PacketFilter, Nftables]:
+    """Keep one listing of each chain that both tools show.
+
+    Only iptables shows the options of its extensions. But it does not show that a table is dormant, and may silently leave out parts of a
+    rule that nft has added.
+    """
+    native = {chain["name"] for chain in nftables["chains"] if chain["dormant"]}
+    saved = {(kernel_name(rule["backend"], rule["chain"]), rule["number"]): rule for rule in iptables["rules"]}
+    native.update(rule["chain"] for rule in nftables["rules"] if not _is_shown_whole(rule, saved.get((rule["chain"], rule["number"]))))
+    chains = [chain for chain in iptables["chains"] if kernel_name(chain["backend"], chain["name"]) not in native]
+    rules = [rule for rule in iptables["rules"] if kernel_name(rule["backend"], rule["chain"]) not in native]
+    listed = {kernel_name(chain["backend"], chain["name"]) for chain in chains}
+    remainder = Nftables(
+        chains=[chain for chain in nftables["chains"] if chain["name"] not in listed],
+        rules=[rule for rule in nftables["rules"] if rule["chain"] not in listed],
+    )
+    return {**iptables, "chains": chains, "rules": rules}, remainder
+
+
+def _is_shown_whole(native: Rule, saved: Rule | None) -> bool:
+    """Return whether iptables shows all that nft shows of a rule. Only its own rules have extensions, and they all have a counter."""
+    if saved is None or "counter packets " not in native["text"]:
+        return False
+    if _EXTENSION.search(native["text"]):
+        return True
+    shown = {match["field"] for match in saved["matches"]}
+    tested = {_SAVED_AS.get(match["field"], match["field"]) for match in native["matches"] if match["one_of"] != ["0/0"]}
+    return (None in shown or tested <= shown) and (saved["target"] is not None or native["target"] is None)
 
 
 def _read_firewalld(evidence: Evidence) -> Firewalld | None:

@@ -5,32 +5,38 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from typing import NamedTuple, Sequence, TypedDict
 
 from ..parsing.lines import Scan, nonblank
 from ..parsing.numbers import maybe_integer
 from ..parsing.parsed import Parsed
 from ..parsing.strings import split_commas
-from .packet_filter import Chain, Match, Rule, new_condition, new_rule, undecidable_condition
+from .packet_filter import LEGACY, NF_TABLES, Chain, Match, Rule, new_condition, new_rule, on_one_line, undecidable_condition
 
 
 class PacketFilter(TypedDict):
-    """An iptables rule set. `loaded` is False if the table is not loaded; `hidden` quotes a warning about rules that are not shown."""
+    """An iptables rule set. `loaded` is False if the table is not loaded; `hidden` quotes, by back end, a warning about rules not shown."""
 
     loaded: bool
-    hidden: str | None
+    hidden: dict[str, str]
     chains: list[Chain]
     rules: list[Rule]
 
 
 _NOT_LOADED = "is not loaded"
-_HIDDEN_RULES_WARNINGS = ("legacy tables present", "is incompatible, use")
+# iptables-save names its back end only in some releases, so the collector does too.
+NF_TABLES_HEADING = re.compile(r"^# .*(?:\(nf_tables\)|by xtables-save)", re.MULTILINE)
+_BACKEND_BY_WARNING = {"legacy tables present": LEGACY, "incompatible": NF_TABLES, "tables of nf_tables were not listed": NF_TABLES}
+_REMARK = re.compile(r'--(?:comment|n?f?log-prefix) "(?:[^"\\]|\\.){0,256}"(?!\S)')
 _COUNTERS = re.compile(r"\[([0-9]{1,20}):([0-9]{1,20})\]")
 _TOKEN = re.compile(r'"(?:[^"\\]|\\.)*"|\S+')
 _PORTS = re.compile(r"[0-9]{1,5}(?::[0-9]{1,5})?")
 _MAX_LINE_LENGTH = 8192
 
 _PRIORITIES = {"raw": -300, "mangle": -150, "nat": -100, "filter": 0, "security": 50}
+_SOURCE_NAT_PRIORITY = 100
+_NF_TABLES_SECURITY_PRIORITY = 150
 _HOOKS = frozenset(["PREROUTING", "INPUT", "FORWARD", "OUTPUT", "POSTROUTING"])
 _HOOKS_OF_TABLE: dict[str, set[str]] = {"filter": {"INPUT", "FORWARD", "OUTPUT"}, "raw": {"PREROUTING", "OUTPUT"}}
 
@@ -67,13 +73,15 @@ _VALUELESS_OPTIONS: dict[str, tuple[str, list[str]]] = {
     "--syn": ("flags", ["SYN/FIN,SYN,RST,ACK"]),
     "-f": ("fragment", ["yes"]),
     "--physdev-is-bridged": ("bridge_port", ["+"]),
-    "--physdev-is-in": ("bridge_port", ["+"]),
 }
 # Match extensions whose options are in the tables above. Others (set, limit, recent, …) cannot be evaluated.
 _SUPPORTED_EXTENSIONS = frozenset(
     "tcp udp sctp dccp icmp multiport state conntrack comment iprange addrtype pkttype physdev mac mark length".split()
 )
-_TARGET_OPTIONS = ("--to-destination", "--to-source", "--to", "--to-ports", "--set-xmark", "--set-mark", "--notrack")
+_ADDRESS_TYPES = ("source_type", "destination_type")
+_TARGET_OPTIONS = ("--to-destination", "--to-source", "--to", "--to-ports", "--set-xmark", "--set-mark")
+_MARK_COPY = re.compile(r"--(save|restore)-mark(?: --nfmask (\w+) --ctmask (\w+))?")
+_ALL_BITS = "0xffffffff"
 
 
 class _Counters(NamedTuple):
@@ -94,32 +102,89 @@ def parse_iptables_save(text: str) -> Parsed[PacketFilter]:
         The chains and rules of all tables, in the order printed. Chains outside the filter table are prefixed with their table, as in "nat
         PREROUTING".
     """
-    scan = Scan(text)
-    ruleset = PacketFilter(loaded=True, hidden=None, chains=[], rules=[])
-    table = "filter"
+    scan = Scan(_REMARK.sub(on_one_line, text))
+    reader = _SaveReader()
     understood = False
     for line, stripped in scan.complete_lines():
-        if len(stripped) > _MAX_LINE_LENGTH:
+        if len(stripped) > _MAX_LINE_LENGTH or not reader.read(stripped):
             scan.reject(line)
-            continue
-        if stripped.startswith("*") and len(stripped.split()) == 1:
-            table = stripped[1:]
-        elif stripped.startswith("#"):
-            _read_comment(ruleset, stripped)
-        elif stripped != "COMMIT" and not _add_chain_or_rule(ruleset, table, stripped):
-            scan.reject(line)
-            continue
-        understood = True
-    _qualify_jump_targets(ruleset)
-    return scan.result(ruleset, understood)
+        else:
+            understood = True
+    _qualify_jump_targets(reader.ruleset)
+    return scan.result(reader.ruleset, understood)
+
+
+class _SaveReader:
+    """A line-by-line parser of iptables-save. The legacy tables come before those of nf_tables."""
+
+    def __init__(self) -> None:
+        self.ruleset = PacketFilter(loaded=True, hidden={}, chains=[], rules=[])
+        self._backend = LEGACY
+        self._table = "filter"
+        self._rule_counts: Counter[str] = Counter()
+
+    def read(self, line: str) -> bool:
+        """Parse a stripped line, and return whether it was recognised."""
+        if line.startswith("*") and len(line.split()) == 1:
+            self._table = line[1:]
+        elif line.startswith("#"):
+            _read_comment(self.ruleset, line)
+            if NF_TABLES_HEADING.match(line):
+                self._backend = NF_TABLES
+        else:
+            return line == "COMMIT" or self._add_chain_or_rule(line)
+        return True
+
+    def _add_chain_or_rule(self, line: str) -> bool:
+        """Add the chain or rule on a line to the rule set, and return whether the line was recognised.
+
+        A rule reads "-A INPUT …". A chain reads ":INPUT DROP [12:3456]" in iptables-save, and "-P INPUT DROP" or "-N NAME" in iptables -S.
+        """
+        words = _TOKEN.findall(line) if '"' in line else line.split()
+        counters, words = _split_counters(words)
+        if len(words) < 2:
+            return False
+        command, name, *arguments = words
+        if command == "-A":
+            self._add_rule(_qualified_name(self._table, name), line, arguments, counters)
+        elif command.startswith(":"):
+            self._add_chain(command[1:], policy=name, counters=_split_counters(arguments)[0])
+        elif command == "-P" and arguments:
+            self._add_chain(name, arguments[0], counters)
+        elif command == "-N" and not arguments:
+            self._add_chain(name, policy="-", counters=_Counters())
+        else:
+            return False
+        return True
+
+    def _add_chain(self, name: str, policy: str, counters: _Counters) -> None:
+        chain = _new_chain(self._backend, self._table, name, policy, counters)
+        chains = self.ruleset["chains"]
+        # nft can give a built-in chain's name to a chain without a hook. iptables-save then lists both.
+        if name in _HOOKS:
+            chains[:] = [other for other in chains if (other["backend"], other["name"]) != (chain["backend"], chain["name"])]
+        chains.append(chain)
+
+    def _add_rule(self, chain: str, line: str, options: list[str], counters: _Counters) -> None:
+        place = f"{self._backend} {chain}"
+        self._rule_counts[place] += 1
+        rule = new_rule(chain, line, self._backend, self._rule_counts[place])
+        rule["packets"], rule["bytes"] = counters
+        _read_options(rule, options)
+        if " --limit-iface" in line:  # the type of an address then depends on the interface
+            rule["matches"] = [
+                undecidable_condition("addrtype") if match["field"] in _ADDRESS_TYPES else match for match in rule["matches"]
+            ]
+        self.ruleset["rules"].append(rule)
 
 
 def _read_comment(ruleset: PacketFilter, comment: str) -> None:
     """Update the rule set if a "#" line reports that the table is not loaded, or that iptables cannot show some rules."""
     if comment.endswith(_NOT_LOADED):
         ruleset["loaded"] = False
-    if any(warning in comment for warning in _HIDDEN_RULES_WARNINGS):
-        ruleset["hidden"] = comment.lstrip("# ")[:200]
+    for warning, backend in _BACKEND_BY_WARNING.items():
+        if warning in comment:
+            ruleset["hidden"][backend] = comment.lstrip("# ")[:200]
 
 
 def _qualify_jump_targets(ruleset: PacketFilter) -> None:
@@ -135,48 +200,33 @@ def _qualify_jump_targets(ruleset: PacketFilter) -> None:
             rule["target"] = qualified
 
 
-def _add_chain_or_rule(ruleset: PacketFilter, table: str, line: str) -> bool:
-    """Add the chain or rule on a line to the rule set, and return whether the line was recognised.
-
-    A rule reads "-A INPUT …". A chain reads ":INPUT DROP [12:3456]" in iptables-save, and "-P INPUT DROP" or "-N NAME" in iptables -S.
-    """
-    words = _TOKEN.findall(line) if '"' in line else line.split()
-    counters, words = _split_counters(words)
-    if len(words) < 2:
-        return False
-    command, *arguments = words
-    if command == "-A":
-        chain, *options = arguments
-        rule = new_rule(_qualified_name(table, chain), line)
-        rule["packets"], rule["bytes"] = counters
-        _read_options(rule, options)
-        ruleset["rules"].append(rule)
-    elif command.startswith(":"):
-        policy, *rest = arguments
-        counters, _rest = _split_counters(rest)
-        ruleset["chains"].append(_new_chain(table, command[1:], policy, *counters))
-    elif command == "-P" and len(arguments) >= 2:
-        name, policy = arguments[:2]
-        ruleset["chains"].append(_new_chain(table, name, policy, *counters))
-    elif command == "-N" and len(arguments) == 1:
-        ruleset["chains"].append(_new_chain(table, arguments[0], policy="-", packets=None, byte_count=None))
-    else:
-        return False
-    return True
-
-
-def _new_chain(table: str, name: str, policy: str, packets: int | None, byte_count: int | None) -> Chain:
-    """Create a chain with its policy's counters. Only built-in chains get a netfilter hook and a priority."""
-    builtin = name in _HOOKS_OF_TABLE.get(table, _HOOKS)
+def _new_chain(backend: str, table: str, name: str, policy: str, counters: _Counters) -> Chain:
+    """Create a chain with its policy's counters. Only built-in chains get a netfilter hook, a type and a priority."""
+    builtin = name in _HOOKS_OF_TABLE.get(table, _HOOKS) and policy != "-"
     return Chain(
         name=_qualified_name(table, name),
+        backend=backend,
         hook=name.lower() if builtin else None,
-        priority=_PRIORITIES.get(table, 0) if builtin else None,
+        type=_chain_type(table, name) if builtin else None,
+        dormant=False,
+        priority=_priority(backend, table, name) if builtin else None,
         policy=policy if policy in ("ACCEPT", "DROP", "QUEUE", "RETURN") else None,
-        packets=packets,
-        bytes=byte_count,
+        packets=counters.packets,
+        bytes=counters.bytes,
         links=[],
     )
+
+
+def _chain_type(table: str, name: str) -> str:
+    if table == "nat":
+        return "nat"
+    return "route" if (table, name) == ("mangle", "OUTPUT") else "filter"
+
+
+def _priority(backend: str, table: str, name: str) -> int:
+    if table == "nat" and name in ("INPUT", "POSTROUTING"):
+        return _SOURCE_NAT_PRIORITY
+    return _NF_TABLES_SECURITY_PRIORITY if (backend, table) == (NF_TABLES, "security") else _PRIORITIES.get(table, 0)
 
 
 def _qualified_name(table: str, name: str) -> str:
@@ -217,11 +267,11 @@ def _read_options(rule: Rule, words: list[str]) -> None:
             # The remaining options belong to the target and don't affect the match.
             rule["target"] = value or None
             rule["goto"] = option == "-g"
-            rule["option"] = _target_option(words[index:])
+            rule["option"] = _target_option(value, words[index + 1 :])
             break
         if option == "-m" and value not in _SUPPORTED_EXTENSIONS:
             end = _end_of_extension(words, index + 1)
-            rule["matches"].append(_extension_match(value, words[index:end]))
+            rule["matches"].append(_extension_match(value, words[index + 1 : end]))
             index = end
             continue
         condition = _option_match(option, value, _word_at(words, index + 1))
@@ -234,15 +284,22 @@ def _word_at(words: Sequence[str], index: int) -> str:
     return words[index] if index < len(words) else ""
 
 
-def _target_option(words: Sequence[str]) -> str | None:
-    """Return the redirect destination or the mark from the words after -j, or None if the target has no option of interest.
+def _target_option(target: str, words: Sequence[str]) -> str | None:
+    """Return the redirect destination or the mark from a target's words, or None if it has no option of interest.
 
-    --notrack is of interest too. It takes no value, so it gives whichever word follows, or "" at the end of the rule.
+    CONNMARK's copy of a mark gives "save NFMASK/CTMASK" or "restore NFMASK/CTMASK", and CT gives all its words.
     """
+    if target == "CT":
+        return " ".join(words)
+    if target == "CONNMARK" and words[:1] not in (["--set-xmark"], ["--set-mark"]):
+        copy = _MARK_COPY.fullmatch(" ".join(words))
+        return f"{copy[1]} {copy[2] or _ALL_BITS}/{copy[3] or _ALL_BITS}" if copy else None
+    if target == "CONNMARK" and len(words) > 2:  # it also shifts the mark
+        return None
     for index, word in enumerate(words):
         if word in _TARGET_OPTIONS:
             return _word_at(words, index + 1)
-    return None
+    return "" if target == "REDIRECT" else None
 
 
 def _end_of_extension(words: Sequence[str], index: int) -> int:
@@ -255,12 +312,13 @@ def _end_of_extension(words: Sequence[str], index: int) -> int:
 def _extension_match(name: str, options: Sequence[str]) -> Match:
     """Return the condition for a match extension "-m NAME" whose options are not parsed one by one.
 
-    Only rpfilter is understood. Any other extension gets the field None, which means that it cannot be evaluated.
+    Only rpfilter and connmark are understood. Any other extension gets the field None, which means that it cannot be evaluated.
     """
-    if name != "rpfilter":
-        return undecidable_condition(name)
-    route = "missing" if "--invert" in options else "exists"
-    return new_condition("reverse_path", [route])
+    if name == "rpfilter":
+        return new_condition("reverse_path", ["missing" if "--invert" in options else "exists"])
+    if name == "connmark" and "--mark" in options[-2:-1]:
+        return new_condition("connection_mark", [options[-1]], negated=options[0] == "!")
+    return undecidable_condition(name)
 
 
 def _value_count(option: str, next_word: str) -> int:
@@ -351,20 +409,20 @@ def parse_iptables_list(text: str) -> Parsed[PacketFilter]:
         The chains and rules of the listed table, which is assumed to be the filter table.
     """
     scan = Scan(text)
-    ruleset = PacketFilter(loaded=True, hidden=None, chains=[], rules=[])
+    ruleset = PacketFilter(loaded=True, hidden={}, chains=[], rules=[])
     heading: list[str] = []
     for line, stripped in nonblank(text):
         chain = _CHAIN.fullmatch(stripped)
         words = stripped.split()
         if chain and line.terminated:
             name, policy, packets, byte_count = chain.groups("")
-            ruleset["chains"].append(_new_chain("filter", name, policy, _parse_counter(packets), _parse_counter(byte_count)))
+            counters = _Counters(_parse_counter(packets), _parse_counter(byte_count))
+            ruleset["chains"].append(_new_chain(LEGACY, "filter", name, policy, counters))
             heading = []
         elif _is_heading(words):
             heading = words
         elif stripped.startswith("#"):
-            if "legacy tables present" in stripped:  # iptables-nft warns that it cannot show the rules of iptables-legacy
-                ruleset["hidden"] = stripped.lstrip("# ")[:200]
+            _read_comment(ruleset, stripped)
         elif not line.terminated or not _add_listed_rule(ruleset, heading, stripped):
             scan.reject(line)
     return scan.result(ruleset, understood=bool(ruleset["chains"]))
@@ -391,7 +449,9 @@ def _add_listed_rule(ruleset: PacketFilter, heading: list[str], line: str) -> bo
     row = _split_row(heading, line)
     if row is None:
         return False
-    rule = new_rule(ruleset["chains"][-1]["name"], row.text)
+    chain = ruleset["chains"][-1]["name"]
+    earlier = [rule["number"] for rule in ruleset["rules"][-1:] if rule["chain"] == chain]
+    rule = new_rule(chain, row.text, LEGACY, number=1 + sum(earlier))
     rule["target"] = row.columns.get("target")
     rule["goto"] = "[goto]" in row.extensions
     rule["packets"] = _parse_counter(row.columns.get("pkts", ""))

@@ -8,7 +8,8 @@ import re
 from typing import TypedDict
 
 from ..annotated import Annotated
-from ..evidence import COMMAND_NOT_FOUND, FINISHED, Evidence, Missing, subsystem
+from ..collector.command import COMMAND_NOT_FOUND
+from ..evidence import FINISHED, Evidence, Missing, subsystem
 from ..parsing.lines import Scan
 from ..parsing.parsed import Parsed
 from ..parsing.sections import Section

@@ -8,7 +8,8 @@ import re
 from typing import TypedDict, TypeVar
 
 from ..annotated import Annotated
-from ..evidence import NOT_FOUND, Evidence, Missing, NotApplicable, Parser, convert_each, missing_program, subsystem, sum_of_known
+from ..collector.command import NOT_FOUND
+from ..evidence import Evidence, Missing, NotApplicable, Parser, convert_each, missing_program, subsystem, sum_of_known
 from ..parsing.errors import error_message
 from ..parsing.lines import Scan, outcome
 from ..parsing.parsed import Parsed

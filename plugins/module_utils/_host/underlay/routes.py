@@ -24,7 +24,8 @@ class _NextHop(TypedDict):
     link: Annotated[str | None, "The outgoing interface."]
     source: Annotated[str | None, "The preferred source address; null if not set."]
     mtu: Annotated[int | None, "Its own MTU, locked or not, in bytes; null if it has that of its interface."]
-    linkdown: Annotated[bool, "The kernel ignores it because the interface is down or has no carrier."]
+    linkdown: Annotated[bool, "Its interface is down or has no carrier."]
+    dead: Annotated[bool, "The kernel therefore ignores it, and looks for another route."]
     multipath: Annotated[bool, "One of several next hops that share the traffic of one route."]
 
 
@@ -39,7 +40,6 @@ class ListedRoute(_NextHop):
 
     metric: int | None  # None if not printed, which for IPv4 means 0
     table: str | None  # None if not printed: the route is then in the table that was listed
-    dead: bool
     tos: str | None  # the only type of service that it applies to
 
 
@@ -106,6 +106,7 @@ def _to_route_fact(route: ListedRoute) -> Route:
         metric=route["metric"] or 0,
         # The kernel marks a next hop as "dead" when its interface is disabled.
         linkdown=route["linkdown"] or route["dead"],
+        dead=route["dead"],
         multipath=route["multipath"],
     )
 

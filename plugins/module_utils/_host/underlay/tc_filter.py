@@ -22,7 +22,8 @@ import re
 from typing import Iterator, Literal, TypedDict
 
 from ..annotated import Annotated
-from ..evidence import COMMAND_NOT_FOUND, Evidence, Missing, subsystem
+from ..collector.command import COMMAND_NOT_FOUND
+from ..evidence import Evidence, Missing, subsystem
 from ..parsing.lines import Scan
 from ..parsing.parsed import Parsed
 from .kernel import has_tc_filters

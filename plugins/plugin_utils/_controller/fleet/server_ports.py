@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from msgspec import Struct
 
+from ..network.ip import host_of
 from .hosts import Host
 from .zookeeper.config import own_line
 
@@ -50,3 +51,10 @@ def ensemble_ports(host: Host) -> EnsemblePorts:
     if server is None:
         return EnsemblePorts(_DEFAULT_PEER_PORT, _DEFAULT_ELECTION_PORT)
     return EnsemblePorts(server["peer_port"] or _DEFAULT_PEER_PORT, server["election_port"] or _DEFAULT_ELECTION_PORT)
+
+
+def split_server(server: str, default_port: int) -> tuple[str, int]:
+    """Split "host:port" or a bare host into (host, port)."""
+    port = server.rpartition(":")[2]
+    has_port = host_of(server) != server and port.isdecimal()
+    return host_of(server), (int(port) if has_port else default_port)

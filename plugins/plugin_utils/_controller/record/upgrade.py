@@ -14,8 +14,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from ....module_utils._host.collector.command import Output
-from ....module_utils._host.evidence import COMMAND_NOT_FOUND, NOT_FOUND
+from ....module_utils._host.collector.command import COMMAND_NOT_FOUND, NOT_FOUND, Output
 from ..check_files.definition import Reporting, Traits
 from ..host_access import NO_OUTPUT
 from .untrusted import as_dict

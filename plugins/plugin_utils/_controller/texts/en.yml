@@ -244,6 +244,7 @@ obstacle:
   xdp: ["the XDP program {program}", the XDP program]
   rule: "the firewall rule \"{rule}\""
   some_rule: a firewall rule
+  other_rules: "{effect}; such packets are also stopped by: {rules}"
   unlisted: tc has not listed the settings of the queueing discipline {kind} on {link}
   on_link: "{name} on {link}"
   on_host: "{setting} of {host}"
@@ -2052,5 +2053,6 @@ terms:
   uplink: the uplink
   zookeeper: ZooKeeper
   zookeeper_election: ZooKeeper elections
+  nova: Nova's metadata API
   cassandra_gossip: Cassandra's gossip
   zookeeper_peers: ZooKeeper replication

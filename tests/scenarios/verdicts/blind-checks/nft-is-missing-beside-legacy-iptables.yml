@@ -9,7 +9,7 @@ functions:
 gaps: 1
 not_checked:
   compute1:
-    underlay: firewall.ports route.peers
+    underlay: firewall.ports
   fleet:
     topology: sync
 notes: agent.flows.replayed

@@ -7,8 +7,6 @@ functions:
   outside: seen_working on gw1
   tunnels: seen_working on compute1 gw1
 not_checked:
-  compute1:
-    underlay: route.peers
   fleet:
     topology: sync
 notes: agent.flows.replayed

@@ -5,7 +5,7 @@ causes:
   - bgp.uplink.delivery@gw2#eth1
   lost_by_ports:
     outside: 4b593387 9941e421 a82677da c25d40f7
-  may_follow_from: underlay.port.conflict underlay.route.peers
+  may_follow_from: underlay.route.peers
 exit_code: 2
 functions:
   changes: not_tested

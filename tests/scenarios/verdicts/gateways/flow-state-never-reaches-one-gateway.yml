@@ -1,11 +1,10 @@
 causes:
 - breaks: connections outside
-  certainty: possible
+  certainty: direct evidence
   findings:
   - overlay.flow_state.delivery@compute1>gw2
   lost_by_ports:
     connections outside: 4b593387 a82677da c25d40f7
-  may_follow_from: underlay.port.conflict
 exit_code: 2
 functions:
   changes: not_tested

@@ -1,11 +1,10 @@
 causes:
 - breaks: outside
-  certainty: possible
+  certainty: inferred
   findings:
   - bgp.uplink.delivery@gw2#eth1
   lost_by_ports:
     outside: 4b593387 9941e421 a82677da c25d40f7
-  may_follow_from: underlay.port.conflict
 exit_code: 2
 functions:
   changes: not_tested

@@ -1,11 +1,10 @@
 causes:
 - breaks: outside tunnels
-  certainty: possible
+  certainty: inferred
   findings:
   - overlay.tunnel.delivery@gw2>gw1#192.0.2.21
   lost_by_ports:
     outside tunnels: 9941e421
-  may_follow_from: underlay.port.conflict
 exit_code: 2
 functions:
   changes: not_tested

@@ -17,4 +17,5 @@ vms:
   fine: 4
 warnings:
 - api.auth@controller
+- underlay.firewall.ports@gw1#tunnel
 - underlay.time.synced@controller

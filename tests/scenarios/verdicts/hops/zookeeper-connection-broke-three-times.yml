@@ -22,4 +22,6 @@ vms:
   fine: 4
 warnings:
 - api.auth@controller
+- underlay.firewall.ports@compute1#minion
+- underlay.firewall.ports@compute1#tunnel
 - underlay.time.synced@controller

@@ -17,8 +17,6 @@ functions:
   outside: broken on compute1
   tunnels: broken on compute1
 not_checked:
-  compute1:
-    underlay: route.peers
   fleet:
     topology: sync
 notes: agent.flows.replayed

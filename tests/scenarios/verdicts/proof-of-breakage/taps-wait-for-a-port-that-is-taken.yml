@@ -1,14 +1,15 @@
 causes:
 - breaks: connections dhcp outside tunnels
-  certainty: inferred
+  certainty: direct evidence
   findings:
-  - overlay.datapath.plugging@compute1
+  - underlay.port.conflict@compute1#udp/4789
   lost_by_ports:
     connections dhcp outside tunnels: 7c3c4f8a 9809f1ef
   quotes: agent.log.errors
   symptoms:
     agent.bindings.port_active: compute1
     overlay.datapath.bound_ports: compute1
+    overlay.datapath.plugging: compute1
     vm.tap.datapath: compute1
 exit_code: 2
 functions:

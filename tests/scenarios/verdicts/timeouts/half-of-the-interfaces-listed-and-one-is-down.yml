@@ -20,6 +20,7 @@ not_checked:
     agent: bindings.port_active bindings.unique metadata.proxy
     overlay: datapath.bound_ports
     underlay: conflict.ovs_vswitchd link.arp link.lro_off link.queue link.standalone
+      port.conflict
     vm: tap.datapath tap.name tap.up
 notes: agent.flows.replayed
 outcome: faults

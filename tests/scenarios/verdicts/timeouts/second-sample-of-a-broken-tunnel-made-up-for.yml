@@ -1,11 +1,10 @@
 causes:
 - breaks: outside tunnels
-  certainty: possible
+  certainty: inferred
   findings:
   - overlay.tunnel.delivery@gw1>gw2#192.0.2.22
   lost_by_ports:
     outside tunnels: 9941e421
-  may_follow_from: underlay.port.conflict
   quotes: bgp.log.errors
 exit_code: 2
 functions:

@@ -16,6 +16,8 @@ not_checked:
     underlay: access.apparmor kernel.log kernel.messages
   gw2:
     overlay: flow.drops flow.output_port
+  zk1 zk2 zk3:
+    zookeeper: log.errors
 notes: overlay.tunnel.tested
 outcome: healthy
 vms:

@@ -7,8 +7,6 @@ functions:
   outside: not_tested
   tunnels: not_tested
 not_checked:
-  api1 compute01 compute02 compute03 compute04 compute05 gw1 gw2:
-    underlay: route.peers
   api1 compute02:
     underlay: time.offset
   compute03:

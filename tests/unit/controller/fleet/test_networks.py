@@ -7,7 +7,7 @@ import ipaddress
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.hosts import Host
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.index import Fleet
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.required_traffic import _split_server
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.server_ports import split_server
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.ip import Networks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from hypothesis import given
@@ -61,5 +61,5 @@ def test_the_fleet_finds_the_same_addresses_in_a_network_as_a_linear_search(addr
 )
 def test_a_server_s_port_is_read_behind_any_kind_of_address_or_else_is_the_default(server: str, port: int) -> None:
     default_port = 2181
-    _address, found_port = _split_server(server, default_port)
+    _address, found_port = split_server(server, default_port)
     assert found_port == port

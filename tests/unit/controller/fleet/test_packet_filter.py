@@ -2,18 +2,27 @@
 
 from __future__ import annotations
 
-from types import SimpleNamespace
 from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import nft
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay.iptables import parse_iptables_list, parse_iptables_save
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_filter import stopped_pings, verdict_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.hosts import Host
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_filter import FilterResult, PacketFilter
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_matches import FirstPacket
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_targets import HostNetwork
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.stopped_pings import stopped_pings
+
+from tests.support.hosts.host_facts import build_facts
 
 TUNNEL_PACKET = FirstPacket("udp", 6677, "172.16.0.12", "172.16.0.11", "eth1")
 ZOOKEEPER_SYN = FirstPacket("tcp", 2181, "172.16.0.12", "172.16.0.11", "eth1")
 NETWORKS = [("172.16.0.0/24", "eth1"), ("172.17.0.0/16", "docker0")]
+NO_OTHER_FACTS = {"chains": [], "rules": [], "nftables": None, "has_queue_listener": None, "new_drops": None, "counted_at_s": None}
+
+
+def verdict_of(firewall: dict[str, Any], packet: FirstPacket, networks=()) -> FilterResult:
+    return PacketFilter(NO_OTHER_FACTS | firewall, HostNetwork(networks)).packet_verdict(packet)
 
 
 def iptables(rules: str, policy: str = "ACCEPT") -> dict[str, Any]:
@@ -199,8 +208,8 @@ def test_an_untracked_ping_is_stopped_only_by_a_rule_for_its_icmp_type(icmp_type
     """The state NEW asks about the request, which has type 8, and ESTABLISHED about the reply, which has type 0."""
     untracked = "*raw\n:PREROUTING ACCEPT [0:0]\n-A PREROUTING -j NOTRACK"
     firewall = iptables(f"-A INPUT -p icmp -m icmp --icmp-type {icmp_type} -j DROP\nCOMMIT\n{untracked}")
-    host = SimpleNamespace(facts={"firewall": firewall}, addresses=[])
-    assert stopped_pings(host, "172.16.0.12", "172.16.0.11", None, state) == stopped
+    host = Host(build_facts("compute") | {"firewall": NO_OTHER_FACTS | firewall})
+    assert stopped_pings(host, "172.16.0.12", "172.16.0.11", None, are_own=state == "ESTABLISHED") == stopped
 
 
 @pytest.mark.parametrize(

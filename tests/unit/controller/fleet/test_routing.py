@@ -17,10 +17,10 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fl
 def test_the_longest_prefix_wins_and_then_the_lowest_metric(address: str, link: str | None) -> None:
     table = routing.RouteTable(
         [
-            {"destination": "10.0.0.0/8", "link": "eth0", "metric": 0},
-            {"destination": "10.1.0.0/16", "link": "eth2", "metric": 100},
-            {"destination": "10.1.0.0/16", "link": "eth3", "metric": 10},
-            {"destination": "nonsense", "link": "eth9", "metric": 0},
+            {"destination": "10.0.0.0/8", "link": "eth0", "metric": 0, "dead": False},
+            {"destination": "10.1.0.0/16", "link": "eth2", "metric": 100, "dead": False},
+            {"destination": "10.1.0.0/16", "link": "eth3", "metric": 10, "dead": False},
+            {"destination": "nonsense", "link": "eth9", "metric": 0, "dead": False},
         ]
     )
     assert (table.lookup(address) or {}).get("link") == link
@@ -39,8 +39,8 @@ def test_the_main_table_is_consulted_at_its_priority_among_the_rules(rule: str, 
     """The main table has the priority 32766, and a route to 10.0.0.0/24 only."""
     parsed = routing_rules.parse_ip_rule(f"{rule}\n32766: from all lookup main\n").data
     rules = [{**entry, "usual": entry["table"] == "main", "routes": None} for entry in sorted(parsed, key=lambda entry: entry["priority"])]
-    table = routing.RouteTable([{"destination": "10.0.0.0/24", "type": "unicast", "link": "eth0", "metric": 0}], rules)
-    route, is_certain = table.route_of(FirstPacket("", destination=address, outgoing=True))
+    table = routing.RouteTable([{"destination": "10.0.0.0/24", "type": "unicast", "link": "eth0", "metric": 0, "dead": False}], rules)
+    route, is_certain = table.route_of(FirstPacket("", source="10.0.0.1", destination=address, outgoing=True))
     assert (route["type"], is_certain) == (route_type, True)
 
 
@@ -52,5 +52,5 @@ def test_suppress_prefixlength_skips_a_route_whose_prefix_is_not_longer(destinat
     """If the route is skipped, the next rule prohibits the packet."""
     parsed = routing_rules.parse_ip_rule(f"100: from all lookup main suppress_prefixlength {length}\n200: from all prohibit\n").data
     rules = [{**rule, "usual": False, "routes": None} for rule in parsed]
-    table = routing.RouteTable([{"destination": destination, "type": "unicast", "link": "eth0", "metric": 0}], rules)
-    assert table.lookup("10.0.0.2")["type"] == route_type
+    table = routing.RouteTable([{"destination": destination, "type": "unicast", "link": "eth0", "metric": 0, "dead": False}], rules)
+    assert table.lookup("10.0.0.2", "10.0.0.1")["type"] == route_type

@@ -238,7 +238,7 @@ def test_packets_missing_on_a_busy_tap_are_the_five_replies_only_if_the_number_f
 def firewall_that_drops(match: str, hook: str, family: str = "netdev") -> dict[str, Any]:
     """Return the facts of an nftables firewall with one rule."""
     text = f"table {family} x {{\nchain c {{\ntype filter hook {hook} priority filter; policy accept;\n{match} drop\n}}\n}}\n"
-    return {"nftables": nft.parse(text).data}
+    return {"chains": [], "rules": [], "nftables": nft.parse(text).data, "has_queue_listener": None, "new_drops": None}
 
 
 @pytest.mark.parametrize(

@@ -87,7 +87,7 @@ def test_the_clock_combines_date_ntpq_and_the_measured_skew(healthy: dict[str, A
 
 def test_a_firewall_chain_has_its_policy_and_counters(healthy: dict[str, Any]) -> None:
     expected = {"name": "INPUT", "hook": "input", "priority": 0, "policy": "DROP", "packets": 12, "bytes": 3456, "links": []}
-    assert healthy["firewall"]["chains"][0] == expected
+    assert healthy["firewall"]["chains"][0] == {**expected, "backend": "legacy", "type": "filter", "dormant": False}
 
 
 def test_the_agents_process_comes_from_ps_and_its_restarts_from_the_watchdog(healthy: dict[str, Any]) -> None:

@@ -151,7 +151,8 @@ def test_nftables_has_the_chains_and_verdicts_of_its_json() -> None:
     ruleset = nft.parse((FORMS / "h_nft_list_ruleset.txt").read_text()).data
     objects = json.loads((FORMS / "h_nft_j_list_ruleset.txt").read_text())["nftables"]
     chains, rules = ([entry[kind] for entry in objects if kind in entry] for kind in ("chain", "rule"))
-    assert_matches([{"name": "{family} {table} {name}".format(**chain), "hook": chain.get("hook")} for chain in chains], ruleset["chains"])
+    expected_chains = [("{family} {table} {name}".format(**chain), chain.get("hook", ""), chain.get("prio")) for chain in chains]
+    assert [(chain["name"], (chain["hook"] or "").rpartition(" ")[2], chain["priority"]) for chain in ruleset["chains"]] == expected_chains
 
     expected_verdicts = [
         ("{family} {table} {chain}".format(**rule), verdict.upper())

@@ -36,6 +36,7 @@ class MetadataProxy(HostEntry, kw_only=True):
     keeps_neighbours: Annotated[bool | None, "The neighbour table is so small that the kernel drops no old entry."] = None
     new_packets: Annotated[int | None, "Packets that it received between the two samples (count)."] = None
     nova_server: Annotated[str | None, "Nova's metadata API as address:port."] = None
+    address: Annotated[str | None, "Its address alone."] = None
     nova_is_local: Annotated[bool | None, "That address is the host's own loopback, as it is by default."] = None
     nova_probe_lost: Annotated[bool, "This host's connection timed out, but those of all other hosts were accepted."] = False
     nova_result: Annotated[str | None, "The result of connecting to it, such as open, refused or timeout; null if not tried."] = None
@@ -172,6 +173,7 @@ def _add_services(proxy: MetadataProxy, host: Host) -> None:
         return
     address, _colon, port = server.rpartition(":")
     proxy.nova_server = server
+    proxy.address = address
     proxy.nova_is_local = ip.is_loopback(address)
     # If nothing listens on a local port, the result is known without the connection attempt of round 2.
     if proxy.nova_result is None and proxy.nova_is_local and host.is_listening(int(port)) is False:

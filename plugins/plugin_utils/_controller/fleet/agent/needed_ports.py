@@ -175,11 +175,17 @@ def _is_own(host: Host, socket: NamespaceSocket) -> bool:
     return any(owner["pid"] in own_pids for owner in socket["owners"])
 
 
+def _ports_of(host: Host, owner: Owner, protocol: Literal["tcp", "udp"]) -> set[int]:
+    return {socket["port"] for socket in host.sockets(protocol) if owner in socket["owners"]}
+
+
 def _may_be_earlier_agent(host: Host, owner: Owner) -> bool:
     """Return whether a JVM may be one of the agent's that is missing from the list of processes, which was made at another time."""
     if owner["name"] != "java" or any(process["pid"] == owner["pid"] for process in host.processes):
         return False
-    ports = {socket["port"] for socket in host.sockets("tcp") if owner in socket["owners"]}
+    ports = _ports_of(host, owner, "tcp")
+    if _FLOW_STATE_PORT in ports & _ports_of(host, owner, "udp"):
+        return True
     if any(port < _FIRST_EPHEMERAL_PORT for port in ports - {*_OWN_TCP_PORTS, host.agent_config["jmx_port"]}):
         return False
     ages: list[float | None] = [process["age_s"] for process in host.processes if process["program"] in _OWN_PROGRAMS]

@@ -18,7 +18,7 @@ from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host, is_host_internal_address
 from ..index import Fleet
-from ..underlay.packet_filter import verdict_of
+from ..underlay.packet_filter import PacketFilter
 from ..underlay.packet_matches import FirstPacket
 from ..underlay.routing import egress
 
@@ -211,7 +211,8 @@ def _find_blocking_rule(host: Host, packet: FirstPacket) -> str:
     firewall = host.facts["firewall"]
     if firewall is None:
         return ""
-    verdicts = [verdict_of(firewall, replace(packet, protocol=protocol, port=port)) for protocol, port in _TRIAL_SERVICES]
+    packet_filter = PacketFilter(firewall)
+    verdicts = [packet_filter.packet_verdict(replace(packet, protocol=protocol, port=port)) for protocol, port in _TRIAL_SERVICES]
     is_closed = all(verdict.outcome in ("drop", "reject") for verdict in verdicts)
     ping_verdict = verdicts[0]
     return ping_verdict.rule if is_closed else ""

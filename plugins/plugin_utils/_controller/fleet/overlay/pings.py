@@ -20,7 +20,7 @@ from ..builders import intermediate
 from ..entry import UNMEASURED, Measured, PairEntry
 from ..hosts import Host
 from ..index import Fleet
-from ..underlay.packet_filter import Stopped, stopped_pings
+from ..underlay.stopped_pings import Stopped, stopped_pings
 from .tunnels import Endpoint
 from .zones import overlay_zones
 
@@ -303,7 +303,7 @@ def _filtered_pings(host: Host, peer: Host | None, pair: TunnelPair) -> Stopped:
     """Return whether firewalls drop "all", "some" or "none" of the pings, as requests on the peer or as replies on the host."""
     sent_at_s = probes["started_s"] if (probes := host.facts["probes"]) else None
     requests = stopped_pings(peer, pair.from_address, pair.to_address, sent_at_s)
-    replies = stopped_pings(host, pair.to_address, pair.from_address, sent_at_s, state="ESTABLISHED")
+    replies = stopped_pings(host, pair.to_address, pair.from_address, sent_at_s, are_own=True)
     if "all" in (requests, replies):
         return "all"
     if "some" in (requests, replies):

@@ -4,34 +4,33 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache
 from typing import Annotated, cast
 
-from msgspec import Struct, field
+from msgspec import field
 from msgspec.structs import replace
 
 from .....module_utils._host.underlay.firewall import Firewall
-from ...topology.model import group_by
 from ..builders import fleet_fact
 from ..entry import UNMEASURED, Built, HostEntry, Measured, about
 from ..hosts import Host
 from ..index import Fleet
 from .firewall_fixes import fix_for
+from .firewall_trials import Trial, Trials
 from .mac_rules import with_resolved_macs
 from .observed_traffic import Traffic
-from .packet_filter import FilterResult, Outcome, is_aimed_at, is_unfiltered, lengths_to_try, peer_classes, peer_networks, verdict_of
-from .packet_matches import FirstPacket
+from .packet_filter import FilterResult, Outcome, PacketFilter
 from .peer_routes import actual_macs
-from .required_traffic import RequiredTraffic, networks_of
+from .required_traffic import RequiredTraffic
+from .rule_conditions import is_aimed_at
 
 
 class FirewallPort(HostEntry, kw_only=True):
     """A host firewall's verdict on the traffic of one service, in one direction."""
 
     service: Annotated[
-        str, "One of tunnel, vtep, zookeeper, zookeeper_peers, zookeeper_election, cassandra, cassandra_gossip, api, metadata and minion."
+        str, "tunnel, vtep, zookeeper, zookeeper_peers, zookeeper_election, cassandra, cassandra_gossip, api, metadata, nova or minion."
     ]
     key: Annotated[str, "Protocol and port, followed by 'out' for outgoing traffic."]
     outgoing: Annotated[bool, "Whether the host sends this traffic rather than receives it."]
@@ -46,6 +45,7 @@ class FirewallPort(HostEntry, kw_only=True):
     listed_rule: Annotated[str | None, "The same as the firewall's listing has it."] = None
     packets: Annotated[int | None, "The packet counter of that rule or policy."] = None
     is_aimed: Annotated[bool, "The verdict is undecidable, but the rule's counter is taken to include this service's packets."] = False
+    is_uncleared: Annotated[bool, "It is undecidable and unmeasured, and no counter shows that the rule is stopping nothing."] = False
     new_packets: Annotated[
         int | None, "Packets that such a rule stopped between the two samples (count); null without a second sample."
     ] = None
@@ -55,15 +55,6 @@ class FirewallPort(HostEntry, kw_only=True):
     is_permanent: Annotated[bool, "The command also changes the stored configuration."] = False
     has_placeholder: Annotated[bool, "The command has the word ADDRESSES in place of the peers."] = False
     peers_gap: Annotated[str, "Why the command may not cover all peers; empty if it does."] = ""
-
-
-class _PacketTest(Struct, frozen=True):
-    """A simulated packet, and the firewall's verdict on it."""
-
-    packet: FirstPacket
-    verdict: FilterResult
-    clients: list[str] | None = None  # the senders that the verdict applies to; None for all
-    depends_on_length: bool = False  # packets of other lengths pass
 
 
 # The rank of each (verdict of the rules, measured outcome), worst first. "live" means that only existing connections work.
@@ -93,8 +84,7 @@ def build_firewall_ports(
     get_actual_macs = cache(lambda: actual_macs(fleet))
     for host in fleet.hosts:
         firewall = _HostFirewall(host, traffic, get_actual_macs)
-        # Keep only the worst result among the servers on a port. The quoted rule shows which of them it blocks.
-        ports += (min(map(firewall.evaluate, servers), key=_severity_rank) for servers in required_traffic[host.name])
+        ports += map(firewall.evaluate_worst, required_traffic[host.name])
     return ports, about(evidence=["underlay.firewall"], shared=fleet.topology_evidence("topology.rest"))
 
 
@@ -113,81 +103,81 @@ class _HostFirewall:
         rules = host.facts["firewall"]
         self._rules = with_resolved_macs(rules, host, get_actual_macs) if rules else None
         self._why_rules_unknown = _why_rules_are_unknown(host, self._rules)
-        self._filters_incoming = self._rules is not None and not is_unfiltered(self._rules, outgoing=False)
-        self._filters_outgoing = self._rules is not None and not is_unfiltered(self._rules, outgoing=True)
+        self._trials = Trials(PacketFilter.of(host, self._rules)) if self._rules else None
 
-    def evaluate(self, service: RequiredTraffic) -> FirewallPort:
-        """Return the firewall's verdict on a service's traffic, with a command that admits it if it may be blocked.
-
-        If the rules distinguish between senders, the worst verdict is returned. If the rules are unknown, or a blocking verdict cannot be
-        trusted, the entry has a reason instead of a verdict.
-        """
-        blank_entry = _without_verdict(self._host, service)
-        if self._rules is None or self._why_rules_unknown:
-            return replace(blank_entry, reason=self._why_rules_unknown)
-        packets = [service.packet, service.packet.reply()] if service.has_reply else [service.packet]
-        filtered = [packet for packet in packets if (self._filters_outgoing if packet.outgoing else self._filters_incoming)]
-        if not filtered:
-            return replace(blank_entry, verdict="accept", rule="no rule can stop it")
-        networks = list(networks_of(self._host))
-        tests = [test for packet in filtered for test in _try_lengths(self._rules, replace(service, packet=packet), networks)]
-        results = [(self._with_verdict(blank_entry, test), test.packet) for test in tests]
-        worst, packet = min(results, key=lambda result: _severity_rank(result[0]))
-        worst = replace(worst, vm_ports=_blocked_vms(service, tests))
-        doubt = self._why_untrusted(service, worst)
-        if doubt:
-            return replace(blank_entry, reason=doubt)
-        if worst.verdict == "accept" or packet.is_reply:
-            return worst
-        fix = fix_for(self._host, self._rules, replace(service, packet=packet))
+    def evaluate_worst(self, servers: Sequence[RequiredTraffic]) -> FirewallPort:
+        """Return the worst verdict on the traffic with the servers on one port, with a command that admits all that may be blocked."""
+        worst = min(map(self._evaluate, servers), key=_severity_rank)
+        fix = fix_for(self._host, self._trials, servers) if self._trials and worst.verdict not in (None, "accept") else None
         if fix is None:
             return worst
         return replace(
             worst, accept_command=fix.command, is_permanent=fix.is_permanent, has_placeholder=fix.has_placeholder, peers_gap=fix.peers_gap
         )
 
-    def _with_verdict(self, port: FirewallPort, test: _PacketTest) -> FirewallPort:
-        """Return a copy of an entry with a test packet's verdict and, unless that is "accept", the outcome measured for real traffic.
+    def _evaluate(self, service: RequiredTraffic) -> FirewallPort:
+        """Return the firewall's verdict on a service's traffic.
 
-        Some rules, such as rate limits, are "undecidable" for a single packet. If such a rule targets this service, the entry also gets the
-        number of packets that it stopped between the two samples.
+        If the rules distinguish between senders, the worst verdict is returned. If the rules are unknown, or the verdict cannot be trusted,
+        the entry has a reason instead of a verdict.
         """
+        blank_entry = _without_verdict(self._host, service)
+        if self._trials is None or self._why_rules_unknown:
+            return replace(blank_entry, reason=self._why_rules_unknown)
+        worst = replace(blank_entry, verdict="accept", rule="no rule can stop it")
+        if self._trials.packet_filter.filters(service.packet):
+            tests = self._trials.of(service)
+            worst = min((self._with_verdict(blank_entry, test) for test in tests), key=_severity_rank)
+            worst = replace(worst, vm_ports=_blocked_vms(service, tests))
+        doubt = self._why_untrusted(service, worst)
+        return replace(blank_entry, reason=doubt) if doubt else worst
+
+    def _with_verdict(self, port: FirewallPort, test: Trial) -> FirewallPort:
+        """Return a copy of an entry with a trial's verdict and, unless that is "accept", the outcome measured for real traffic."""
         verdict = test.verdict
         port = replace(port, rule=verdict.quoted_rule, listed_rule=verdict.rule, packets=verdict.packets)
         if _is_proved_by_log(self._host, port.service, verdict):
             return replace(port, verdict=cast(Outcome, verdict.blocking_action))
-        measured = UNMEASURED
-        if verdict.outcome != "accept":
-            measured = self._traffic.observed_outcome(port.host, port.key, test.clients, stopped_by=verdict.blocking_action)
-        # What got through may have had another length, or may have begun before a NAT rule was added.
-        may_be_other_traffic = test.depends_on_length or verdict.outcome == "redirect"
-        if may_be_other_traffic and measured.outcome != "fails":
-            measured = UNMEASURED
-        is_tunnel = port.service in ("tunnel", "vtep")
-        if self._rules and verdict.outcome == "undecidable" and is_aimed_at(self._rules, verdict.rule, test.packet, is_tunnel):
-            passed = self._traffic.tunnel_packets(port.host, port.key)
-            port = replace(port, is_aimed=True, new_packets=_newly_stopped_packets(self._rules, verdict.rule), passed=passed)
-            # A rate limit lets some packets through. So ignore working traffic, unless the rule is known to have stopped nothing.
-            may_have_stopped_packets = port.new_packets != 0  # None means unknown
-            if may_have_stopped_packets and measured.outcome != "fails":
-                measured = UNMEASURED
-        return replace(
+        port = replace(
             port,
-            source=port.source if test.packet.is_reply else test.packet.source or None,
+            source=test.packet.source or None,
             verdict=verdict.outcome,
-            is_reply=test.packet.is_reply,
+            is_reply=verdict.is_reply,
             length=test.packet.length if test.depends_on_length else None,
-            measured=measured,
+            measured=UNMEASURED if verdict.outcome == "accept" else self._measured(port, test),
         )
+        return self._with_counters(port, test, self._rules) if self._rules and verdict.outcome == "undecidable" else port
+
+    def _measured(self, port: FirewallPort, test: Trial) -> Measured:
+        verdict = test.verdict
+        # A failure proves no rule whose effect is unknown. That stays a suspect.
+        predicted = verdict.blocking_action if verdict.is_understood else ""
+        measured = self._traffic.observed_outcome(port.host, port.key, test.clients, stopped_by=predicted)
+        # What got through may have had another length, or may have begun before a NAT rule was added. The run's own connections are new.
+        may_be_other_traffic = test.depends_on_length or (verdict.outcome == "redirect" and test.packet.kind != "service")
+        return UNMEASURED if may_be_other_traffic and measured.outcome != "fails" else measured
+
+    def _with_counters(self, port: FirewallPort, test: Trial, rules: Firewall) -> FirewallPort:
+        """Add what the counter of an undecidable rule shows. If the rule targets this service, it counts the service's losses."""
+        verdict = test.verdict
+        new_packets = _newly_stopped_packets(rules, verdict.rule)
+        may_be_stopping = verdict.packets is None or bool(new_packets) or not verdict.is_understood
+        port = replace(port, is_uncleared=may_be_stopping and port.measured.outcome is None)
+        if not verdict.is_understood or not is_aimed_at(rules, verdict.rule, test.packet, is_tunnel=port.service in ("tunnel", "vtep")):
+            return port
+        port = replace(port, is_aimed=True, new_packets=new_packets, passed=self._traffic.tunnel_packets(port.host, port.key))
+        # A rate limit lets some packets through. So ignore working traffic, unless the rule is known to have stopped nothing.
+        return replace(port, measured=UNMEASURED) if new_packets != 0 and port.measured.outcome != "fails" else port
 
     def _why_untrusted(self, service: RequiredTraffic, port: FirewallPort) -> str:
-        """Return the reason why a verdict other than "accept" should not be reported, or "" if it can be trusted.
+        """Return the reason why a verdict should not be reported, or "" if it can be trusted.
 
-        Either the host may not need the traffic at all, or its addresses are not fully known.
+        Some tables may not be listed, the host may not need the traffic at all, or its addresses are not fully known.
         """
         host = self._host
-        if port.verdict == "accept":
-            return ""
+        unlisted = self._rules["unlisted"] if self._rules else None
+        if port.verdict == "accept" or (port.verdict == "undecidable" and unlisted):
+            return unlisted or ""
         if service.why_maybe_unneeded:
             return service.why_maybe_unneeded
         # The ingress address and interface are unknown if the host listed only some of them.
@@ -208,7 +198,7 @@ def _is_proved_by_log(host: Host, service: str, verdict: FilterResult) -> bool:
     return any(group["age_s"] is not None and group["age_s"] <= _RECENT_REFUSAL_S for group in refusals)
 
 
-def _blocked_vms(service: RequiredTraffic, tests: Iterable[_PacketTest]) -> list[str]:
+def _blocked_vms(service: RequiredTraffic, tests: Iterable[Trial]) -> list[str]:
     """Return the ports of the VMs that lose the service if it is blocked, or an empty list if that is all or none of the host's."""
     if service.name != "metadata":
         return list(service.vm_ports)
@@ -251,86 +241,3 @@ def _without_verdict(host: Host, service: RequiredTraffic) -> FirewallPort:
         source=service.packet.source or None,
         measured=UNMEASURED,
     )
-
-
-def _try_lengths(firewall: Firewall, service: RequiredTraffic, networks: list[tuple[str, str]]) -> list[_PacketTest]:
-    """Evaluate the firewall for a service's packet from all its senders, in every length that the rules tell apart."""
-    lengths = lengths_to_try(firewall, service.lengths)
-    if not lengths:
-        return _try_senders(firewall, service, networks)
-    packets = map(service.packet.with_length, lengths)
-    tests = [test for packet in packets for test in _try_senders(firewall, replace(service, packet=packet), networks)]
-    some_pass = any(test.verdict.outcome == "accept" for test in tests)
-    tests = [replace(test, depends_on_length=some_pass) for test in tests]
-    if service.packet.protocol != "tcp":
-        return tests
-    handshake = replace(service.packet, length=service.lengths.start)
-    return [*_try_senders(firewall, replace(service, packet=handshake), networks), *tests]
-
-
-def _try_senders(firewall: Firewall, service: RequiredTraffic, networks: list[tuple[str, str]]) -> list[_PacketTest]:
-    if service.senders_guessed:
-        return [_try_guessed_senders(firewall, service, networks)]
-    return _try_known_senders(firewall, service, networks)
-
-
-def _try_known_senders(firewall: Firewall, service: RequiredTraffic, networks: list[tuple[str, str]]) -> list[_PacketTest]:
-    """Evaluate one packet for each group of a service's senders that the firewall rules treat alike.
-
-    Each result names the clients that it applies to, or has None (all clients) if every group gets the same outcome. A service that lists
-    no senders is tested with its typical packet.
-
-    Args:
-        networks: ("address/length", interface) for each of the host's addresses.
-    """
-    if not service.senders and not service.unmeasured_senders:
-        return [_PacketTest(service.packet, verdict_of(firewall, service.packet, networks))]
-    address_by_client = service.senders
-    clients_by_address = group_by(address_by_client, lambda client: address_by_client[client])
-    # Senders whose traffic was not measured form separate groups, so that other senders' measurements do not vouch for them.
-    tests = []
-    for peers in (tuple(clients_by_address), service.unmeasured_senders):
-        for addresses in peer_classes(firewall, peers, service.packet.outgoing):
-            packet = service.packet.with_peer(min(addresses))
-            clients = [client for address in addresses for client in clients_by_address.get(address, ())]
-            tests.append(_PacketTest(packet, verdict_of(firewall, packet, networks), clients))
-    if len({test.verdict.outcome for test in tests}) == 1:
-        return [replace(test, clients=None) for test in tests]
-    return tests
-
-
-def _try_guessed_senders(firewall: Firewall, service: RequiredTraffic, networks: list[tuple[str, str]]) -> _PacketTest:
-    """Evaluate the firewall for a service whose real clients are unknown, using the hosts that might be its clients.
-
-    Rules that block networks outside the fleet are ignored. If a candidate is blocked but some specific network or interface is allowed,
-    the restriction is taken to be deliberate, and the verdict is "accept". Otherwise all candidates must get the same verdict, or it is
-    "undecidable".
-
-    Args:
-        networks: ("address/length", interface) for each of the host's addresses.
-    """
-    packets = [replace(service.packet, source=address) for address in service.senders.values()] or [service.packet]
-    tests = [_PacketTest(packet, verdict_of(firewall, packet, networks)) for packet in packets]
-    first_blocked = next((test for test in tests if test.verdict.outcome != "accept"), None)
-    if first_blocked is None:
-        return tests[0]
-    for packet in dict.fromkeys(_packets_that_may_be_allowed(firewall, service.packet, networks)):
-        verdict = verdict_of(firewall, packet, networks)
-        if verdict.outcome == "accept":
-            return _PacketTest(packet, verdict)
-    if any(test.verdict.outcome != first_blocked.verdict.outcome for test in tests):
-        return _PacketTest(first_blocked.packet, replace(first_blocked.verdict, outcome="undecidable"))
-    return first_blocked
-
-
-def _packets_that_may_be_allowed(firewall: Firewall, packet: FirstPacket, networks: list[tuple[str, str]]) -> Iterator[FirstPacket]:
-    """Yield variants of a packet: one from each source network that a rule names, and one through each of the host's interfaces.
-
-    Args:
-        networks: ("address/length", interface) for each of the host's addresses.
-    """
-    for network in peer_networks(firewall):
-        first_address = re.split("[/-]", network)[0]
-        yield replace(packet, source=first_address)
-    for _network, link in networks:
-        yield replace(packet, link=link)

@@ -27,8 +27,8 @@ from ..hosts import Host
 from ..index import Fleet
 from ..overlay.dhcp import USUAL_VM_MTU
 from .link_losses import Loss, count_loss, count_strays, without_standby_drops
-from .packet_filter import FilterResult, link_verdict
-from .packet_matches import FirstPacket
+from .packet_filter import FilterResult, PacketFilter, bridge_hooks
+from .packet_matches import FirstPacket, match_link
 from .required_traffic import RequiredTraffic
 from .routing import RouteTable
 from .traffic_control import DROPS_SOME, Demand, Obstacle, dropped_packets, filter_obstacles, queue_obstacles, tap_queue_obstacles
@@ -161,7 +161,9 @@ class _HostPath:
         return "the agent's configuration, which names its servers, was not read"
 
     def _has_netfilter_hook(self, link: str) -> bool:
-        return any(link in chain["links"] or str(chain["hook"]).startswith("arp ") for chain in self._nftables_chains)
+        hooks = ("arp ", "bridge ") if link in self._members else ("arp ",)
+        chains = self._nftables_chains
+        return any(str(chain["hook"]).startswith(hooks) or any(match_link(name, link) for name in chain["links"]) for chain in chains)
 
     def _why_unlisted(self, link: Link) -> str:
         """Say so if ip shows a qdisc that somebody has added, but tc has not listed its settings."""
@@ -194,15 +196,21 @@ class _HostPath:
     def _nftables_chains(self) -> list[Chain]:
         firewall = self._host.facts["firewall"]
         chains = firewall["nftables"]["chains"] if firewall and firewall["nftables"] else ()
-        return [chain for chain in chains if chain["hook"]]
+        return [chain for chain in chains if chain["hook"] and not chain["dormant"]]
+
+    @cached_property
+    def _packet_filter(self) -> PacketFilter:
+        return PacketFilter.of(self._host, cast(Firewall, self._host.facts["firewall"]))
 
     def _netfilter_obstacles(self, way: Way, link: str) -> Iterator[Obstacle]:
         demand = self._demand(way, link)
+        has_address = any(source.link == link for source in self._host.source_addresses)
+        bridge_port = self._packet_filter.network.bridge_ports.get(link)
         for packet in demand.packets:
-            for hook in _hooks_beside_firewall(way, packet):
-                verdict = link_verdict(cast(Firewall, self._host.facts["firewall"]), hook, packet)
-                if verdict.blocking_action:
-                    yield _rule_obstacle(verdict, packet, demand)
+            verdicts = [self._packet_filter.hook_verdict(hook, packet) for hook in _hooks_beside_firewall(way, packet, has_address)]
+            if packet.protocol == "arp" and bridge_port is not None:
+                verdicts += (self._packet_filter.hook_verdict(hook, replace(packet, link=bridge_port)) for hook in bridge_hooks(packet))
+            yield from (_rule_obstacle(verdict, packet, demand) for verdict in verdicts if verdict.blocking_action)
 
     # --- the packets that must pass
 
@@ -281,13 +289,13 @@ class _HostPath:
         return list(filter(None, addresses))
 
 
-def _hooks_beside_firewall(way: Way, packet: FirstPacket) -> list[str]:
+def _hooks_beside_firewall(way: Way, packet: FirstPacket, has_address: bool) -> list[str]:
     """Return the netfilter hooks that a packet passes on a hop, except those through which the firewall's own check follows it."""
     of_link, of_arp = ("egress", "arp output") if packet.outgoing else ("ingress", "arp input")
     if way.in_datapath:
         return [of_link]
     if packet.protocol != "arp":
-        return [of_link] if packet.outgoing else []
+        return [of_link] if packet.outgoing or not has_address else []
     # A member hands ARP on to its bond or bridge.
     return [of_link] if way.role == "member" else [of_link, of_arp]
 
@@ -300,7 +308,7 @@ def _rule_obstacle(verdict: FilterResult, packet: FirstPacket, demand: Demand) -
     is_certain = verdict.outcome != "undecidable"
     has_real_address = bool(packet.source or packet.destination)  # a rule against forged addresses may match the other examples
     hits_ours = is_certain or (demand.sees_only_ours(packet) and has_real_address)
-    is_rewrite = verdict.blocking_action == "redirect"
+    is_rewrite = verdict.blocking_action == "redirect" and verdict.is_understood
     counted = ""
     if hits_ours and is_rewrite:
         effect = t("obstacle.misdirects")
@@ -311,7 +319,7 @@ def _rule_obstacle(verdict: FilterResult, packet: FirstPacket, demand: Demand) -
     else:
         is_unread = is_rewrite and packet.protocol == "arp" and has_real_address
         return Obstacle(t("obstacle.rule", rule=verdict.quoted_rule), is_uncounted=hits_ours, is_unread=is_unread, tool="nft")
-    return Obstacle(t("obstacle.some_rule"), f"{effect}: {verdict.quoted_rule}", counted=counted, tool="nft")
+    return Obstacle(t("obstacle.some_rule"), f"{effect}: {verdict.quoted_rule}", counted=counted, tool="nft", rule=verdict.quoted_rule)
 
 
 def _first_uncounted(obstacles: Iterable[Obstacle]) -> str:
@@ -329,4 +337,12 @@ def _tool_to_prove(filters: Sequence[Obstacle]) -> str:
 
 
 def _first_blocker(obstacles: Iterable[Obstacle]) -> Obstacle | None:
-    return next((obstacle for obstacle in obstacles if obstacle.effect), None)
+    """Return the first obstacle that is known to drop packets. That of an nftables rule names the other such rules too."""
+    blockers = [obstacle for obstacle in obstacles if obstacle.effect]
+    if not blockers:
+        return None
+    first = blockers[0]
+    other_rules = dict.fromkeys(other.rule for other in blockers if other.rule not in ("", first.rule))
+    if not first.rule or not other_rules:
+        return first
+    return replace(first, effect=t("obstacle.other_rules", effect=first.effect, rules="; ".join(other_rules)))

@@ -21,6 +21,7 @@ from ..index import Fleet
 from ..majority import lower
 from ..overlay.dhcp import VmMtus
 from ..overlay.tunnels import Endpoint
+from ..server_ports import DEFAULT_CLIENT_PORTS, split_server
 from .observed_traffic import Traffic
 from .peer_routes import NextHop, RouteFinder, RouteTo, Target, actual_macs, is_unremarkable, metadata_next_hops, next_hops
 from .routing import UsualRoutes, is_default
@@ -168,8 +169,8 @@ def _server_targets(fleet: Fleet, host: Host) -> Iterator[Target]:
     """Yield the ZooKeeper and Cassandra servers that the host is configured to use."""
     for service in _NSDB_SERVICES:
         for server in host.configured_servers(service):
-            address = host_of(server)
-            yield Target(address, service, fleet.name_by_address(address))
+            address, port = split_server(server, DEFAULT_CLIENT_PORTS[service])
+            yield Target(address, service, fleet.name_by_address(address), port)
 
 
 def _named_server_targets(host: Host) -> Iterator[Target]:
@@ -258,7 +259,7 @@ def _direct_uses(
     The name is None if the interface is unknown, or if a route has none.
     """
     for route_to in routes:
-        yield route_to.link, route_to.purpose
+        yield None if route_to.own_address else route_to.link, route_to.purpose
     for route in filter(is_default, host.routes):
         yield route["link"], "default_route"
     if endpoint:

@@ -20,7 +20,7 @@ from msgspec.structs import astuple
 
 from .....module_utils._host.underlay.links import Delta as LinkDelta
 from ...network.ip import host_of
-from ..agent import agents
+from ..agent import agents, metadata
 from ..builders import intermediate
 from ..connectivity.paths import ProbedPath
 from ..entry import UNMEASURED, Measured
@@ -34,7 +34,11 @@ from ..server_ports import ensemble_ports, zookeeper_port
 
 _VTEP_PORT = "tnvxlan-vtep"
 # The results that a client can get from each firewall action.
-_FAILURES_BY_ACTION = {"drop": ("timeout", "lost"), "reject": ("unreachable", "refused", "lost"), "redirect": ("lost",)}
+_FAILURES_BY_ACTION = {
+    "drop": ("timeout", "lost"),
+    "reject": ("unreachable", "refused", "lost"),
+    "redirect": ("timeout", "unreachable", "refused", "lost"),
+}
 _FAILURE_DESCRIPTIONS = {
     "timeout": "timed out",
     "unreachable": "found it unreachable",
@@ -102,6 +106,9 @@ class Traffic:
                 self._add_connection(connection.host, connection.peer, connection.server, connection.result)
         for host in fleet.hosts:
             self._add_zookeeper_server(host)
+            proxy, nova = host.facts["metadata"], metadata.nova_server(host)
+            if proxy and nova and proxy["nova_result"]:
+                self._add_connection(host.name, fleet.name_by_address(host_of(nova)), nova, proxy["nova_result"])
 
     def _add_pings(self, pair: TunnelPair) -> None:
         """Record whether a host's pings to its tunnel peer were answered, unless the number of replies is unknown (None)."""
@@ -262,9 +269,7 @@ def _firewall_failures(stopped_by: str, is_listening: bool) -> tuple[str, ...]:
 
     A refused connection only points to the firewall if the service is known to be listening.
     """
-    if stopped_by == "reject" and not is_listening:
-        return ("unreachable", "lost")  # the service itself may be refusing
-    return _FAILURES_BY_ACTION.get(stopped_by, ())
+    return tuple(result for result in _FAILURES_BY_ACTION.get(stopped_by, ()) if is_listening or result != "refused")
 
 
 def _from_send_counters(delta: LinkDelta | None) -> Measured | None:

@@ -7,18 +7,21 @@ Results are three-valued: None means that the match cannot be decided from what 
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable
+from functools import lru_cache
 from typing import Literal
 
 from msgspec import Struct
 from msgspec.structs import replace
 
-from .....module_utils._host.underlay.packet_filter import Match
+from .....module_utils._host.underlay.nft_values import CONCATENATION
+from .....module_utils._host.underlay.packet_filter import UNLISTED, Match
 from ...network import ip
-from ...three_valued import all_of, any_of, negate
+from ...three_valued import all_of, negate
 
-CONCATENATION = " . "  # joins the fields and the values of an nftables match on several fields at once
-_ALL_BITS = 0xFFFFFFFF
+ALL_BITS = 0xFFFFFFFF
+IP_HEADER_BYTES = 20
 _ESSENTIAL_FIELDS = ("source", "source_port", "destination", "port", "destination_mac", "checksum")
 _FIRST_UNPRIVILEGED_PORT = 1024
 # Bridge ports that lead to VMs and containers.
@@ -28,9 +31,16 @@ _PORTS_BY_NAME = {"eforward": 2181, "spcsdlobby": 2888, "ciphire-serv": 3888, "h
 # The ICMP types in rules that match a ping and its reply. No other ICMP packets are simulated.
 _ECHO_REQUEST = ("any", "8", "8/0", "echo-request", "ping")
 _ECHO_REPLY = ("any", "0", "0/0", "echo-reply", "pong")
+_NAME_OR_NUMBER = re.compile(r"[A-Za-z][\w.-]*|[0-9]+(?:/[0-9]+)?")
+_STATES = ("NEW", "ESTABLISHED", "RELATED", "INVALID", "UNTRACKED")
+_TRANSLATIONS = ("DNAT", "SNAT")
+_TCP_FLAGS = frozenset("fin syn rst psh ack urg ecn cwr".split())
+_DONT_FRAGMENT = 0x4000
+# A rule with one of these fields matches no packet without a connection, even if it is negated.
+_CONNECTION_FIELDS = frozenset(["status", "connection_mark"])
 
 
-class FirstPacket(Struct, frozen=True):
+class FirstPacket(Struct, frozen=True, cache_hash=True):
     """A packet to or from a host, unfragmented and initially unmarked. By default, it is the first of its connection.
 
     An empty source, destination or link means that the value is unknown.
@@ -39,7 +49,7 @@ class FirstPacket(Struct, frozen=True):
         port: The server's port, or None if the protocol has no ports or it may be any.
         link: The ingress interface, or the egress interface of an outgoing packet.
         mark: The firewall mark, or None after a rule has set it to an unknown value.
-        state: The conntrack state.
+        state: The state that connection tracking gives it; empty if that is unknown.
         forward_link: The interface through which the packet leaves again after DNAT, or None if it is not forwarded.
         is_reply: Whether it goes from the server to the client, or is the reply to a ping.
         flags: The flags of a TCP packet, in lower case.
@@ -48,6 +58,14 @@ class FirstPacket(Struct, frozen=True):
         kind: Whose packet it is: a service's, the outer one of a tunnel, the metadata proxy's, or a VM's on its way through the datapath.
         checked_fields: Further fields that the datapath needs unchanged at this hop, such as "tunnel" for the key and addresses of one.
         own_mac: For ARP, the MAC address of the host's interface.
+        hook: The netfilter hook at which it is, if any. This and the further attributes change on its way.
+        is_tracked: Whether it has passed connection tracking, or was exempted. Before that, rules see the state INVALID.
+        connection_mark: The mark of its connection, or None if that is unknown.
+        translations: "DNAT" and "SNAT", if its connection has that kind of NAT.
+        translated_at: The hook at which a NAT rule has last decided about it.
+        has_reverse_path: Whether the route to its source uses its interface, or None if that is unknown.
+        has_tos: Whether a rule has given it a type of service.
+        rerouted_with: (mark, has_tos) for each time that a change of these made the kernel route it again.
     """
 
     protocol: str
@@ -66,6 +84,20 @@ class FirstPacket(Struct, frozen=True):
     kind: Literal["service", "tunnel", "metadata", "vm"] = "service"
     checked_fields: tuple[str, ...] = ()
     own_mac: str | None = None
+    hook: str = ""
+    is_tracked: bool = True
+    connection_mark: int | None = 0
+    translations: frozenset[str] = frozenset()
+    translated_at: str = ""
+    has_reverse_path: bool | None = True
+    has_tos: bool = False
+    rerouted_with: tuple[tuple[int | None, bool], ...] = ()
+
+    @property
+    def has_connection(self) -> bool | None:
+        """Whether connection tracking has an entry for it at this point, or None if that is unknown."""
+        state = _visible_state(self)
+        return state in ("NEW", "ESTABLISHED") if state else None
 
     @property
     def may_be_redirected(self) -> bool:
@@ -89,22 +121,23 @@ class FirstPacket(Struct, frozen=True):
         return replace(self, source=self.destination, destination=self.source, outgoing=not self.outgoing)
 
     def reply(self) -> FirstPacket:
-        """Return the server's answer to this first packet of a TCP connection."""
+        """Return the answer to this ping, or to this first packet of a TCP connection."""
         return replace(self.reversed(), is_reply=True, state="ESTABLISHED", flags=frozenset({"syn", "ack"}))
-
-    def with_length(self, length: int) -> FirstPacket:
-        """Return a packet of this length from the same connection. In TCP, only the packets after the handshake carry data."""
-        if self.protocol != "tcp":
-            return replace(self, length=length)
-        return replace(self, length=length, state="ESTABLISHED", flags=frozenset({"ack"}))
 
 
 _EPHEMERAL_PORTS = range(32768, 61000)
+type _Matcher = Callable[[str, FirstPacket], bool | None]
 
 
 def meets_conditions(matches: Iterable[Match], packet: FirstPacket) -> bool | None:
     """Return whether the packet meets all conditions of a rule or filter, or None if that cannot be decided."""
-    return all_of([_match_condition(match, packet) for match in matches])
+    result: bool | None = True
+    for match in matches:
+        holds = _match_condition(match, packet)
+        if holds is False:
+            return False
+        result = result and holds
+    return result
 
 
 def names_service(matches: Iterable[Match], packet: FirstPacket) -> bool:
@@ -124,21 +157,31 @@ def _match_condition(match: Match, packet: FirstPacket) -> bool | None:
 
     A condition lists alternative values, of which any one may match, and can be negated.
     """
-    fields = fields_of(match)
-    if not all(field in _MATCHERS for field in fields):
+    matcher = _matcher_of(match["field"])
+    if matcher is None:
         return None
-    if len(fields) == 1:
-        matcher = _MATCHERS[fields[0]]
-        holds = any_of([matcher(value, packet) for value in match["one_of"]])
-    else:
-        holds = any_of(_match_concatenation(fields, value, packet) for value in match["one_of"])
+    if match["field"] in _CONNECTION_FIELDS and not packet.has_connection:
+        return packet.has_connection
+    holds: bool | None = False
+    for value in match["one_of"]:
+        fits = None if value == UNLISTED else matcher(value, packet)
+        if fits:
+            return not match["negated"]
+        if fits is None:
+            holds = None
     return negate(holds) if match["negated"] else holds
 
 
-def _match_concatenation(fields: list[str], value: str, packet: FirstPacket) -> bool | None:
-    """Return whether each part of an nftables value such as "10.0.0.1 . 2181" matches its field, or None if undecidable."""
-    parts = value.split(CONCATENATION)
-    return all_of(_MATCHERS[field](part, packet) for field, part in zip(fields, parts, strict=False))
+@lru_cache(maxsize=256)
+def _matcher_of(field: str | None) -> _Matcher | None:
+    """Return the function that compares a value with a field or a concatenation of fields, or None if one is not supported."""
+    fields = (field or "").split(CONCATENATION)
+    if len(fields) == 1:
+        return _MATCHERS.get(fields[0])
+    if not all(name in _MATCHERS and name not in _CONNECTION_FIELDS for name in fields):
+        return None
+    matchers = [_MATCHERS[name] for name in fields]
+    return lambda value, packet: all_of(match(part, packet) for match, part in zip(matchers, value.split(CONCATENATION), strict=False))
 
 
 # --- addresses
@@ -157,21 +200,28 @@ def _match_address(value: str, address: str) -> bool | None:
     return False if value.startswith("127.") else None
 
 
-def _match_source_type(value: str, packet: FirstPacket) -> bool:
+def _match_source_type(value: str, packet: FirstPacket) -> bool | None:
     """Return whether the source has the address type in a --src-type match; it is local for outgoing packets."""
-    return _match_address_type(value, is_local=packet.outgoing)
+    return _match_address_type(value, is_local=packet.outgoing or packet.link == "lo")
 
 
-def _match_destination_type(value: str, packet: FirstPacket) -> bool:
+def _match_destination_type(value: str, packet: FirstPacket) -> bool | None:
     """Return whether the destination has the address type in a --dst-type match; it is local if the packet is for this host."""
     is_delivered_here = not packet.outgoing and packet.forward_link is None
     return _match_address_type(value, is_local=is_delivered_here or packet.link == "lo")
 
 
-def _match_address_type(value: str, is_local: bool) -> bool:
+def _match_address_type(value: str, is_local: bool) -> bool | None:
     """Return whether a rule's address type fits an address: LOCAL for the host's own, or UNICAST for any other."""
     address_type = "LOCAL" if is_local else "UNICAST"
-    return value.upper() == address_type
+    return value.upper() == address_type if value.isalpha() else None
+
+
+def _match_reverse_path(value: str, packet: FirstPacket) -> bool | None:
+    """Return whether the route back to the packet's source "exists" or is "missing". A mark may select another route."""
+    if packet.outgoing or packet.mark != 0 or value not in ("exists", "true", "missing", "false", "0"):
+        return None
+    return packet.has_reverse_path if value in ("exists", "true") else negate(packet.has_reverse_path)
 
 
 # --- interfaces
@@ -180,8 +230,8 @@ def _match_address_type(value: str, is_local: bool) -> bool:
 def _match_in_link(value: str, packet: FirstPacket) -> bool | None:
     """Return whether the packet arrives on the interface that a rule names, or None if its interface is unknown."""
     if packet.outgoing:
-        return False
-    return _match_link(value, packet.link)
+        return value == "+"
+    return match_link(value, packet.link)
 
 
 def _match_out_link(value: str, packet: FirstPacket) -> bool | None:
@@ -190,13 +240,13 @@ def _match_out_link(value: str, packet: FirstPacket) -> bool | None:
     An incoming packet only has an egress interface if it is forwarded after DNAT.
     """
     if packet.outgoing:
-        return _match_link(value, packet.link)
-    if packet.forward_link is None:
-        return False
-    return _match_link(value, packet.forward_link)
+        return match_link(value, packet.link)
+    if packet.forward_link is None or packet.hook in ("ingress", "prerouting"):
+        return value == "+"
+    return match_link(value, packet.forward_link)
 
 
-def _match_link(value: str, link: str) -> bool | None:
+def match_link(value: str, link: str) -> bool | None:
     """Return whether an interface matches a rule's name or wildcard, such as "eth+", or None if that cannot be decided.
 
     An empty `link` is an unknown interface other than lo.
@@ -213,8 +263,8 @@ def _match_link(value: str, link: str) -> bool | None:
 def _match_bridge_port(value: str, _packet: FirstPacket) -> bool | None:
     """Evaluate a physdev match: False if it is meant for VMs or containers, and otherwise None (undecidable).
 
-    Traffic between hosts does not arrive through a VM's or container's bridge port. The value "+" comes from --physdev-is-bridged and
-    --physdev-is-in, which are assumed not to match the host's own traffic either.
+    Traffic between hosts does not arrive through a VM's or container's bridge port. The value "+" comes from --physdev-is-bridged,
+    which does not match the host's own traffic either.
     """
     if value == "+" or value.startswith(_VIRTUAL_PORT_PREFIXES):
         return False
@@ -224,6 +274,7 @@ def _match_bridge_port(value: str, _packet: FirstPacket) -> bool | None:
 # --- ports, flags and states
 
 
+@lru_cache(maxsize=4096)
 def number_range(value: str) -> tuple[int, int]:
     """Parse "22", "2000-3000" or a service name into (first port, last port).
 
@@ -245,9 +296,13 @@ def match_port(value: str, packet: FirstPacket, of_server: bool) -> bool | None:
     """
     first, last = number_range(value)
     if packet.port is None:
-        return None if packet.protocol in ("tcp", "udp") else False
+        return False if packet.protocol == "arp" else None  # a rule that names no protocol reads any header as ports
+    if (first, last) == (0, 0) and not _NAME_OR_NUMBER.fullmatch(value.replace("/", " ")):
+        return None
     if of_server:
         return first <= packet.port <= last
+    if "SNAT" in packet.translations:
+        return None
     if last < (_EPHEMERAL_PORTS[0] if packet.protocol == "tcp" else _FIRST_UNPRIVILEGED_PORT):
         return False
     if first <= _EPHEMERAL_PORTS[0] and last >= _EPHEMERAL_PORTS[-1]:
@@ -255,90 +310,112 @@ def match_port(value: str, packet: FirstPacket, of_server: bool) -> bool | None:
     return None
 
 
-def _match_length(value: str, packet: FirstPacket) -> bool | None:
-    """Return whether the packet's length is in a rule's range, or None if it may have any length."""
+def _match_length(value: str, packet: FirstPacket, offset: int = 0) -> bool | None:
+    """Return whether the packet's length from an offset on is in a rule's range, or None if it may have any length."""
     first, last = number_range(value)
-    return None if packet.length is None else first <= packet.length <= last
+    is_known = packet.length is not None and last > 0 and packet.hook not in ("egress", "bridge output", "bridge postrouting")
+    return first <= (packet.length or 0) - offset <= last if is_known else None
 
 
-def _match_family(value: str, packet: FirstPacket) -> bool:
+def _match_family(value: str, packet: FirstPacket) -> bool | None:
     """Return whether a rule's name for the protocol above Ethernet, such as "ipv4", fits the packet."""
+    if value.startswith("0x"):
+        return None
     if packet.is_tagged:
         return value.lower() in ("802.1q", "8021q", "vlan")
     return value.lower() in (("arp",) if packet.protocol == "arp" else ("ipv4", "ip"))
 
 
-def _match_tcp_flags(value: str, packet: FirstPacket) -> bool | None:
-    """Return whether a packet matches a rule's TCP flags, such as "syn" or "SYN/FIN,SYN,RST,ACK" (flags/mask).
+def _match_protocol(value: str, packet: FirstPacket) -> bool | None:
+    return value == packet.protocol if _NAME_OR_NUMBER.fullmatch(value) else None
 
-    The result is None (undecidable) if the mask is not a list of flag names.
+
+def _match_packet_type(value: str, packet: FirstPacket) -> bool | None:
+    """Return whether a rule's link-layer type is that of a frame for this host. A bridge decides this after its first hook."""
+    is_unicast = value.lower() in ("host", "unicast")
+    is_undecided = packet.hook == "bridge prerouting" and (is_unicast or value.startswith("other"))
+    return is_unicast if value.isalpha() and not is_undecided else None
+
+
+def _match_fragment(value: str, _packet: FirstPacket) -> bool | None:
+    """Evaluate iptables' -f ("yes"), or nft's "VALUE/MASK" for the fragment field. The packet is whole, and may have the flag DF."""
+    if value == "yes":
+        return False
+    wanted, mask = value_and_mask(value)
+    results = {field & mask == wanted for field in (0, _DONT_FRAGMENT)}
+    return results.pop() if len(results) == 1 and wanted is not None else None
+
+
+def _match_tcp_flags(value: str, packet: FirstPacket) -> bool | None:
+    """Return whether a packet has a flag such as "syn", or just some under a mask, as in "SYN/FIN,SYN,RST,ACK".
+
+    The result is None (undecidable) if these are not the names of flags, or if it depends on PSH, which only some data packets have.
     """
     if packet.protocol != "tcp":
         return False
     wanted, _slash, mask = value.lower().partition("/")
-    if not mask:
-        return wanted in packet.flags
-    if not mask.replace(",", "").isalpha():
+    wanted_flags, tested = _flags(wanted), _flags(mask or wanted)
+    if not wanted_flags | tested <= _TCP_FLAGS:
         return None
-    flags_under_mask = packet.flags if mask == "all" else packet.flags.intersection(mask.split(","))
-    wanted_flags = set(wanted.split(",")) - {"none", "0x0", "0", ""}
-    return flags_under_mask == wanted_flags
+    variants = [packet.flags] if "syn" in packet.flags else [packet.flags, packet.flags | {"psh"}]
+    results = {flags & tested == wanted_flags for flags in variants}
+    return results.pop() if len(results) == 1 else None
 
 
-def _match_state(value: str, packet: FirstPacket) -> bool:
-    """Return whether the packet has the conntrack state that a rule names; a first packet is still NEW after DNAT."""
+def _flags(names: str) -> frozenset[str]:
+    return _TCP_FLAGS if names == "all" else frozenset(names.split(",")) - {"none", "0x0", "0", ""}
+
+
+def _visible_state(packet: FirstPacket) -> str:
+    """Return the conntrack state that a rule sees at the packet's place, or "" if that is unknown."""
+    if packet.hook.startswith("bridge"):
+        return ""
+    return packet.state if packet.is_tracked else "INVALID"
+
+
+def _match_state(value: str, packet: FirstPacket) -> bool | None:
+    """Return whether the packet has the conntrack state that a rule names. For iptables, a kind of NAT is one too."""
     state = value.upper()
-    return state == packet.state or (state == "NEW" and packet.state == "DNAT")
+    if state in _TRANSLATIONS:
+        return packet.has_connection and _match_status(state, packet)
+    visible = _visible_state(packet)
+    return state == visible if visible and state in _STATES else None
 
 
-def _match_icmp_type(value: str, packet: FirstPacket) -> bool:
+def _match_status(value: str, packet: FirstPacket) -> bool | None:
+    return value.upper() in packet.translations if value.upper() in _TRANSLATIONS else None
+
+
+def _match_icmp_type(value: str, packet: FirstPacket) -> bool | None:
     """Return whether a ping or its reply has the ICMP type that a rule names."""
     names = _ECHO_REPLY if packet.is_reply else _ECHO_REQUEST
-    return packet.protocol == "icmp" and value in names
+    return packet.protocol == "icmp" and (value in names if _NAME_OR_NUMBER.fullmatch(value) else None)
 
 
 # --- marks
 
 
-def set_mark(mark: int | None, option: str) -> int | None:
-    """Return a packet's mark after --set-xmark, which clears the bits in MASK and then XORs in VALUE.
-
-    Args:
-        mark: The previous mark, or None if it is unknown.
-        option: "VALUE/MASK" or "VALUE".
-
-    Returns:
-        The new mark, or None if the option is malformed or some bits of an unknown mark remain.
-    """
-    value, mask = _value_and_mask(option)
-    if value is None:
+def _match_mark(value: str, mark: int | None) -> bool | None:
+    """Return whether a mark matches "VALUE/MASK", or None if the mark is unknown or the value is malformed."""
+    wanted, mask = value_and_mask(value)
+    if wanted is None or (mark is None and mask):
         return None
-    if mark is None:
-        return value if mask == _ALL_BITS else None
-    return (mark & ~mask) ^ value
+    return (mark or 0) & mask == wanted
 
 
-def _match_mark(value: str, packet: FirstPacket) -> bool | None:
-    """Return whether the packet's mark matches "VALUE/MASK", or None if the mark is unknown or the value is malformed."""
-    wanted, mask = _value_and_mask(value)
-    if wanted is None or packet.mark is None:
-        return None
-    return packet.mark & mask == wanted
-
-
-def _value_and_mask(text: str) -> tuple[int | None, int]:
+def value_and_mask(text: str) -> tuple[int | None, int]:
     """Parse a firewall mark such as "0x1/0xff" or "1" into (value, mask); the value is None if the text is malformed."""
     value, _slash, mask = text.partition("/")
     try:
         if mask:
             return int(value, 0), int(mask, 0)
-        return int(value, 0), _ALL_BITS
+        return int(value, 0), ALL_BITS
     except ValueError:
-        return None, _ALL_BITS
+        return None, ALL_BITS
 
 
-_MATCHERS: dict[str, Callable[[str, FirstPacket], bool | None]] = {
-    "protocol": lambda value, packet: value == packet.protocol,
+_MATCHERS: dict[str, _Matcher] = {
+    "protocol": _match_protocol,
     "source": lambda value, packet: _match_address(value, "" if packet.protocol == "arp" else packet.source),
     "destination": lambda value, packet: _match_address(value, "" if packet.protocol == "arp" else packet.destination),
     "arp_source": lambda value, packet: packet.protocol == "arp" and _match_address(value, packet.source),
@@ -352,12 +429,16 @@ _MATCHERS: dict[str, Callable[[str, FirstPacket], bool | None]] = {
     "port": lambda value, packet: match_port(value, packet, of_server=not packet.is_reply),
     "source_port": lambda value, packet: match_port(value, packet, of_server=packet.is_reply),
     "length": _match_length,
+    "udp_length": lambda value, packet: _match_length(value, packet, IP_HEADER_BYTES),
     "flags": _match_tcp_flags,
     "state": _match_state,
+    "status": _match_status,
+    "direction": lambda value, packet: value == ("reply" if packet.is_reply else "original"),
     "icmp_type": _match_icmp_type,
-    "mark": _match_mark,
-    "fragment": lambda value, _packet: value != "yes",  # the packet is whole; "0/0x1fff" also means "not a fragment"
+    "mark": lambda value, packet: _match_mark(value, packet.mark),
+    "connection_mark": lambda value, packet: _match_mark(value, packet.connection_mark),
+    "fragment": _match_fragment,
     "family": _match_family,
-    "packet_type": lambda value, _packet: value.lower() in ("host", "unicast"),
-    "reverse_path": lambda value, _packet: value not in ("missing", "0", "false"),
+    "packet_type": _match_packet_type,
+    "reverse_path": _match_reverse_path,
 }

@@ -18,13 +18,14 @@ from ...topology.model import Topology, group_by
 from ..agent import agents, metadata
 from ..agent.software import MINION_ADDRESS, sends_to_minion
 from ..entry import UNMEASURED, Measured, PairEntry
-from ..hosts import Host
+from ..hosts import Host, is_host_internal_address
 from ..index import Fleet
 from ..majority import lower
 from ..overlay.tunnels import Endpoint
 from .observed_traffic import Traffic
+from .packet_filter import PacketFilter
 from .packet_matches import FirstPacket
-from .routing import UNKNOWN_TABLES, RouteTable
+from .routing import UNDECIDED_RULES, RouteTable, route_of_type
 
 
 class RouteTo(PairEntry, kw_only=True):
@@ -38,6 +39,8 @@ class RouteTo(PairEntry, kw_only=True):
     is_host_route: Annotated[bool, "The route is in the main table and covers only this address, so deleting it affects no other."]
     link: Annotated[str | None, "Interface by which it leaves."] = None
     gateway: Annotated[str | None, "Next hop; null when the address is on link."] = None
+    own_address: Annotated[str | None, "If an address of the host's own makes the route local, that address and its length."] = None
+    is_by_mark: Annotated[bool, "Without the mark that the host's firewall sets, the packets would take another route."] = False
     mtu: Annotated[int | None, "The route's own MTU, in bytes; null if it has that of its interface."] = None
     packet_bytes: Annotated[int | None, "For a tunnel's route with its own MTU, the largest packet that must pass, in bytes."] = None
     usual_destination: Annotated[str | None, "If there is no route, the destination of the one that hosts in its networks use."] = None
@@ -53,6 +56,7 @@ class Target(Struct, frozen=True):
     address: str
     purpose: str  # as in RouteTo
     peer: str  # the inventory name of the host with this address; empty if unknown
+    port: int | None = None  # of a server
 
 
 def is_unremarkable(route_to: RouteTo) -> bool:
@@ -67,7 +71,7 @@ def is_unremarkable(route_to: RouteTo) -> bool:
     return is_usable and route_to.tunnel_link in (None, route_to.link)
 
 
-_METADATA_ANSWER = FirstPacket("tcp", metadata.PORT, destination=metadata.ADDRESS).reply()
+_METADATA_REQUEST = FirstPacket("tcp", metadata.PORT, destination=metadata.ADDRESS, link=metadata.INTERFACE, kind="metadata")
 _REQUEST_TO_SERVER = FirstPacket("tcp", outgoing=True)
 
 
@@ -84,10 +88,12 @@ class RouteFinder:
         self._host = host
         self._traffic = traffic
         self._table = RouteTable.of(host)
+        firewall = host.facts["firewall"]
+        self._packet_filter = PacketFilter.of(host, firewall) if firewall and self._table.depends_on_firewall else None
         self._own_addresses = {source.address for source in host.source_addresses}
         # If the list of routes was truncated, the best match may be missing from it.
         self._has_all_routes = host.lists_all("routes")
-        self._packet_by_purpose = {"tunnel": _outer_packet(host, endpoint), "metadata": _METADATA_ANSWER}
+        self._packet_by_purpose = {"tunnel": _outer_packet(host, endpoint), "metadata": _METADATA_REQUEST}
         self._required_tunnel_link = _required_link(host, endpoint) if endpoint else None
 
     def all_routes(self, targets: Iterable[Target]) -> Iterator[RouteTo]:
@@ -130,17 +136,45 @@ class RouteFinder:
             yield from (route for route in routes if route.found is False or route.type not in (None, "unicast"))
 
     def _remote_targets(self, targets: Iterable[Target]) -> Iterator[Target]:
-        """Yield each distinct target whose address is IPv4 and does not belong to this host."""
+        """Yield each distinct target whose address is IPv4, and is not rightly one of this host's."""
         for target in dict.fromkeys(targets):
-            if target.address not in self._own_addresses and ip.ipv4(target.address) is not None:
+            if ip.ipv4(target.address) is not None and (target.address not in self._own_addresses or self._local_route(target)):
                 yield target
+
+    def _local_route(self, target: Target) -> Route | None:
+        """Return the route by which the host keeps the packets for another host, because of an address that it need not share.
+
+        An address on lo makes its whole network local. A server may share a service address with the other servers.
+        """
+        if target.peer in ("", self._host.name) or self._host.is_in(target.purpose) or ip.is_loopback(target.address):
+            return None
+        for own in self._host.source_addresses:
+            is_in_subnet = own.link == "lo" and ip.is_in_network(f"{own.address}/{own.prefix_length}", target.address)
+            if (own.address == target.address or is_in_subnet) and is_host_internal_address(self._host, own.address, own.link):
+                route: Route = {**route_of_type("local"), "destination": f"{own.address}/{own.prefix_length}", "link": own.link}
+                if own.address == target.address or not self._table.is_outdone_in_main(route, target.address):
+                    return route
+        return None
 
     def _look_up(self, target: Target) -> tuple[Route | None, bool]:
         """Return the route to a target (None if there is none), and whether the lookup is certain."""
-        return self._table.route_of(self._packet_to(target))
+        if local_route := self._local_route(target):
+            return local_route, True
+        packet = self._packet_to(target)
+        route, is_certain = self._route_of(packet)
+        is_way_back_unknown = bool(packet.source) and packet.outgoing and self._table.may_divert(packet.reversed())
+        return route, is_certain and not is_way_back_unknown
+
+    def _route_of(self, first: FirstPacket) -> tuple[Route | None, bool]:
+        """Return the route of the host's packets in the connection that this one opens."""
+        return self._packet_filter.route_of(first, self._table) if self._packet_filter else self._unmarked_route(first)
+
+    def _unmarked_route(self, first: FirstPacket) -> tuple[Route | None, bool]:
+        return self._table.route_of(first if first.outgoing else replace(first.reply(), link=""))
 
     def _packet_to(self, target: Target) -> FirstPacket:
-        return self._packet_by_purpose.get(target.purpose, _REQUEST_TO_SERVER).with_peer(target.address)
+        request = replace(_REQUEST_TO_SERVER, port=target.port)
+        return self._packet_by_purpose.get(target.purpose, request).with_peer(target.address)
 
     def _build_entry(self, target: Target, route: Route | None, is_certain: bool) -> RouteTo:
         """Build the entry for a target from the result of its route lookup.
@@ -160,7 +194,7 @@ class RouteFinder:
         if not self._has_all_routes:
             route_to.reason = self._host.why_missing("routes")
         elif not is_certain:
-            route_to.reason = UNKNOWN_TABLES
+            route_to.reason = UNDECIDED_RULES
         elif route is None:
             route_to.found = False
             route_to.linkdown = False
@@ -172,6 +206,10 @@ class RouteFinder:
             route_to.gateway = route["gateway"]
             route_to.linkdown = route["linkdown"]
             route_to.mtu = route["mtu"]
+            if self._local_route(target):
+                route_to.own_address = route["destination"]
+            elif self._packet_filter:
+                route_to.is_by_mark = route != self._unmarked_route(self._packet_to(target))[0]
         if not _is_usable(route) and self._would_stop_pings(target, route):
             route_to.measured = self._traffic.evidence_of_reply(self._host.name, target.address)
         return route_to
@@ -179,7 +217,7 @@ class RouteFinder:
     def _would_stop_pings(self, target: Target, route: Route | None) -> bool:
         """Return whether a reply refutes an unusable route. It doesn't if a rule spares pings, or if the host answers them itself."""
         ping = replace(self._packet_to(target), protocol="icmp", port=None)
-        route_of_ping, _is_certain = self._table.route_of(ping)
+        route_of_ping, _is_certain = self._route_of(ping)
         return not _is_usable(route_of_ping) and (route is None or route["type"] != "local")
 
 
@@ -187,7 +225,7 @@ def _outer_packet(host: Host, endpoint: Endpoint | None) -> FirstPacket:
     """Return a tunnel packet that the host sends, as far as it is known."""
     if endpoint is None:
         return FirstPacket("", outgoing=True)
-    packet = FirstPacket("gre", source=endpoint.address or "", link=endpoint.link or "", outgoing=True)
+    packet = FirstPacket("gre", source=endpoint.address or "", link=endpoint.link or "", outgoing=True, kind="tunnel")
     return packet if endpoint.zone_type == "gre" else replace(packet, protocol="udp", port=agents.tunnel_udp_port(host))
 
 
@@ -283,7 +321,7 @@ def _first_route_by_hop(routes: Iterable[RouteTo]) -> dict[str, RouteTo]:
     """Map each next hop (a gateway, or an on-link destination) to the first route that uses it."""
     by_hop: dict[str, RouteTo] = {}
     for route in routes:
-        if route.found and route.link:
+        if route.found and route.link and not route.own_address:
             by_hop.setdefault(route.gateway or route.address, route)
     return by_hop
 

@@ -13,7 +13,7 @@ from .....module_utils._host.underlay.path_probes import PathProbes, ProbedPeer,
 from ..agent.agents import tunnel_udp_port
 from ..index import Fleet
 from .fabric_paths import End, Flow
-from .packet_filter import verdict_of
+from .packet_filter import PacketFilter
 from .packet_matches import FirstPacket
 from .path_probe_plan import ProbedZone
 
@@ -139,7 +139,7 @@ def is_lost_on_a_host(fleet: Fleet, zone: ProbedZone, series: Series) -> bool:
     for receiver, sender in (ends, ends[::-1]) if loss == "all" else ():
         firewall = fleet.by_name[receiver.host].facts["firewall"]
         probe = FirstPacket("udp", series.probes["port"], str(sender.address), str(receiver.address), receiver.link or "")
-        if firewall and verdict_of(firewall, probe).outcome in ("drop", "reject"):
+        if firewall and PacketFilter.of(fleet.by_name[receiver.host], firewall).packet_verdict(probe).outcome in ("drop", "reject"):
             return True
     return False
 

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from functools import lru_cache
 
 from msgspec import Struct, field
 from msgspec.structs import replace
@@ -23,11 +22,12 @@ from ..overlay import tunnels
 from ..overlay.tunnels import Endpoint
 from ..overlay.vteps import VtepPeer
 from ..overlay.zones import overlay_zones
-from ..server_ports import DEFAULT_CLIENT_PORTS, api_port, cassandra_port, ensemble_ports, gossip_port, zookeeper_port
+from ..server_ports import DEFAULT_CLIENT_PORTS, api_port, cassandra_port, ensemble_ports, gossip_port, split_server, zookeeper_port
 from .observed_traffic import Traffic
+from .packet_filter import networks_of
 from .packet_matches import FirstPacket
 from .peers import PeerLists, Peers
-from .routing import Egress, egress
+from .routing import RouteTable, egress, source_towards
 
 _AGENT_GROUPS = ("compute", "gateway")
 _MINION_DATAGRAM = FirstPacket("udp", 6688, MINION_ADDRESS, MINION_ADDRESS, "lo", outgoing=True)
@@ -55,7 +55,6 @@ class RequiredTraffic(Struct):
         peers: All the addresses that a firewall fix must admit.
         why_maybe_unneeded: Why the host may not need this traffic. Empty if it certainly does.
         vm_ports: The UUIDs of the ports of the VMs that need it, if not all of the host's do.
-        has_reply: Whether the way of the TCP server's answer is known too. A server in a container answers through other hooks.
     """
 
     name: str
@@ -65,7 +64,6 @@ class RequiredTraffic(Struct):
     unmeasured_senders: tuple[str, ...] = ()
     peers: Peers = field(default_factory=Peers)
     why_maybe_unneeded: str = ""
-    has_reply: bool = False
     vm_ports: Sequence[str] = ()
 
     @property
@@ -80,7 +78,7 @@ class RequiredTraffic(Struct):
         typical = replace(self.packet, link=link)
         for packet in list(map(typical.with_peer, self.senders.values())) or [typical]:
             yield packet
-            if self.has_reply:
+            if packet.protocol == "tcp":
                 yield packet.reply()
 
     @property
@@ -92,13 +90,6 @@ class RequiredTraffic(Struct):
         if self.packet.outgoing:
             key += " out"
         return key
-
-
-def networks_of(host: Host) -> Iterator[tuple[str, str]]:
-    """Yield ("address/length", interface) for each of the host's IPv4 addresses, except loopback and link-local ones."""
-    for source in host.source_addresses:
-        if not source.address.startswith(("127.", "169.254.")):
-            yield f"{source.address}/{source.prefix_length}", source.link
 
 
 @intermediate("is_limited")
@@ -120,11 +111,13 @@ def find_required_traffic(
     """Return the traffic that each host needs, by host name. The connections to all servers on one port share an inner list."""
     peer_lists = PeerLists(fleet, is_limited)
     vteps_by_host = group_by(vtep_peers or (), lambda peer: peer.host)
+    nova_clients = group_by(fleet.in_group("compute"), metadata.nova_server)
     required = {}
     for host in fleet.hosts:
         services = list(_server_traffic(fleet, host, traffic, peer_lists))
         if host.name in metadata_clients:
             services.append(_metadata_traffic(metadata_clients[host.name]))
+        services += _nova_traffic(host, nova_clients, is_limited)
         services += _vtep_traffic(host, vteps_by_host.get(host.name, ()))
         if host.is_agent:
             services[:0] = _tunnel_traffic(fleet, host, endpoint_by_host, probed_peers.get(host.name, ()), peer_lists)
@@ -149,7 +142,8 @@ def _tunnel_traffic(
     for received in incoming:
         yield received
         receivers = {} if received.senders_guessed else received.senders
-        yield RequiredTraffic(received.name, received.packet.reversed(), receivers, why_maybe_unneeded=received.why_maybe_unneeded)
+        sent = received.packet.reversed()
+        yield RequiredTraffic(received.name, sent, receivers, peers=received.peers, why_maybe_unneeded=received.why_maybe_unneeded)
 
 
 def _zone_tunnel(
@@ -181,8 +175,8 @@ def _vtep_traffic(host: Host, peers: Iterable[VtepPeer]) -> Iterator[RequiredTra
     packet = FirstPacket("udp", agents.vtep_udp_port(host), next(iter(switches.values()), ""), address, link or "", kind="tunnel")
     vm_ports = sorted({port for peer in members for port in peer.vm_ports})
     gap = "" if len(switches) == len(members) else "a VTEP has not reported its tunnel address"
-    yield RequiredTraffic("vtep", packet, switches, peers=Peers(tuple(switches.values()), gap), why_maybe_unneeded=gap, vm_ports=vm_ports)
-    yield RequiredTraffic("vtep", packet.reversed(), switches, why_maybe_unneeded=gap, vm_ports=vm_ports)
+    received = RequiredTraffic("vtep", packet, switches, peers=Peers(tuple(switches.values()), gap), why_maybe_unneeded=gap)
+    yield from (replace(received, packet=either, vm_ports=vm_ports) for either in (packet, packet.reversed()))
 
 
 def _guessed_tunnels(fleet: Fleet, host: Host) -> list[RequiredTraffic]:
@@ -269,7 +263,19 @@ def _server_traffic(fleet: Fleet, host: Host, traffic: Traffic, peer_lists: Peer
 def _metadata_traffic(address_by_port: Mapping[str, str]) -> RequiredTraffic:
     source = next(iter(address_by_port.values()), metadata.TYPICAL_CLIENT_ADDRESS)
     request = FirstPacket("tcp", metadata.PORT, source, metadata.ADDRESS, metadata.INTERFACE, kind="metadata")
-    return RequiredTraffic("metadata", request, address_by_port, has_reply=True)
+    return RequiredTraffic("metadata", request, address_by_port)
+
+
+def _nova_traffic(host: Host, clients_by_server: Mapping[str, list[Host]], is_limited: bool) -> Iterator[RequiredTraffic]:
+    """Yield the agents' requests to Nova's metadata API, if that is at one of the host's addresses."""
+    gap = "compute hosts outside --limit are unknown" if is_limited else ""
+    for server, clients in clients_by_server.items():
+        address, port = split_server(server, default_port=0)
+        link = next((own.link for own in host.own_addresses if own.address == address), None)
+        sources = ((client.name, source_towards(client, address)) for client in clients if link and client is not host)
+        if senders := {name: source for name, source in sources if source}:
+            packet = FirstPacket("tcp", port, min(senders.values()), address, link or "")
+            yield RequiredTraffic("nova", packet, senders, peers=Peers(tuple(senders.values()), gap))
 
 
 def _nsdb_client_traffic(fleet: Fleet, host: Host, name: str, port: int, traffic: Traffic, peer_lists: PeerLists) -> RequiredTraffic:
@@ -399,26 +405,32 @@ def _any_client_address(fleet: Fleet, host: Host, groups: tuple[str, ...]) -> st
 
 
 def _agent_traffic(host: Host) -> Iterator[list[RequiredTraffic]]:
-    """Yield an agent's connections to its configured NSDB servers and to its minion, as one list for each service and port."""
+    """Yield an agent's connections to its configured NSDB servers, to Nova and to its minion, as one list for each service and port."""
     if not host.is_agent:
         return
-    for name, default_port in DEFAULT_CLIENT_PORTS.items():
+    table = RouteTable.of(host)
+    servers = {name: host.configured_servers(name) for name in DEFAULT_CLIENT_PORTS}
+    if host.is_in("compute") and (nova := metadata.nova_server(host)):
+        servers["nova"] = [nova]
+    for name, configured in servers.items():
         by_port: dict[int, list[RequiredTraffic]] = {}
-        for server in host.configured_servers(name):
-            address, port = _split_server(server, default_port)
-            is_own = any(source.address == address for source in host.source_addresses)
-            route = Egress(address, "lo") if is_own else egress(host, address)
-            destination = address if is_address(address) else ""
-            packet = FirstPacket("tcp", port, route.source, destination, route.link, outgoing=True)
-            by_port.setdefault(port, []).append(RequiredTraffic(name, packet, has_reply=True))
+        for server in configured:
+            address, port = split_server(server, DEFAULT_CLIENT_PORTS.get(name, 0))
+            packet = request_to_server(host, table, address, port)
+            peers = Peers((packet.destination,) if packet.destination else ())
+            by_port.setdefault(port, []).append(RequiredTraffic(name, packet, peers=peers))
         yield from by_port.values()
     if sends_to_minion(host):
-        yield [RequiredTraffic("minion", _MINION_DATAGRAM)]
+        yield [RequiredTraffic("minion", _MINION_DATAGRAM, peers=Peers((MINION_ADDRESS,)))]
 
 
-@lru_cache(maxsize=256)
-def _split_server(server: str, default_port: int) -> tuple[str, int]:
-    """Split "host:port" or a bare host into (host, port)."""
-    port = server.rpartition(":")[2]
-    has_port = host_of(server) != server and port.isdecimal()
-    return host_of(server), (int(port) if has_port else default_port)
+def request_to_server(host: Host, table: RouteTable, address: str, port: int) -> FirstPacket:
+    """Return the first packet to a server, with the source address and interface of its route, or an estimate if there is no route."""
+    packet = FirstPacket("tcp", port, destination=address if is_address(address) else "", outgoing=True)
+    if any(source.address == address for source in host.source_addresses):
+        return replace(packet, source=address, link="lo")
+    route, _is_certain = table.route_of(packet)
+    if route and route["link"] and route["link"] != "lo":
+        return replace(packet, source=table.source_for(packet), link=route["link"])
+    estimate = egress(host, address)
+    return replace(packet, source=estimate.source, link=estimate.link)

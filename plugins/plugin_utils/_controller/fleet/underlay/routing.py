@@ -7,21 +7,28 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from functools import cached_property, lru_cache
-from itertools import chain
+from itertools import chain, takewhile
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from .....module_utils._host.parsing.parsed import blank
 from .....module_utils._host.underlay.ip_addr import Address
+from .....module_utils._host.underlay.packet_filter import PROTOCOLS
 from .....module_utils._host.underlay.routes import Route
 from .....module_utils._host.underlay.routing_rules import RoutingRule
 from ...network import ip
 from ...three_valued import all_of, negate
 from ...topology.model import Host as NsdbHost
-from ..hosts import Host
-from .packet_matches import FirstPacket, match_port
+from ..hosts import Host, SourceAddress
+from .packet_matches import FirstPacket, match_port, value_and_mask
 
 UNKNOWN_TABLES = "routing rules refer to unknown tables"
+UNDECIDED_RULES = "a routing rule depends on a table or on a field of the packet that is unknown"
+_TOS_KEYWORDS = ("tos", "dsfield")
+_VRF_TABLE = "[l3mdev-table]"
+_NO_SOURCE = "0.0.0.0"
+_FAILING_TYPES = ("blackhole", "unreachable", "prohibit")
 # Words of a rule that do not restrict which packets it matches.
 _NON_SELECTOR_KEYWORDS = ("suppress_prefixlength", "protocol", "proto", "goto", "realms")
 
@@ -55,10 +62,7 @@ def source_towards(host: Host, destination: str) -> str | None:
     """
     if not ip.is_ipv4_address(destination):
         return None
-    route = RouteTable.of(host).lookup(destination)
-    if route is None:
-        return None
-    return route["source"] or host.address_in_subnet_of(route["gateway"] or destination)
+    return RouteTable.of(host).source_for(FirstPacket("tcp", destination=destination, outgoing=True)) or None
 
 
 def routable_addresses(agent: NsdbHost) -> list[str]:
@@ -85,18 +89,23 @@ def is_default(route: Route) -> bool:
 class RouteTable:
     """A host's routing of its own outgoing packets: policy rules, then longest prefix match in the selected table."""
 
-    def __init__(self, routes: Iterable[Route], rules: Sequence[RoutingRule] = ()) -> None:
+    def __init__(self, routes: Iterable[Route], rules: Sequence[RoutingRule] = (), addresses: Sequence[SourceAddress] = ()) -> None:
         """Index the routes of the main table, and the tables to which the policy rules (`ip rule`) refer."""
         self._routes = list(routes)
+        self._addresses = addresses
         self._main = PrefixTable(self._routes)
         # With only the kernel's default ("usual") rules, lookups can go straight to the main table.
-        has_custom_rules = any(rule["routes"] or not rule["usual"] for rule in rules)
-        self._rules = [(rule, self._table_of(rule)) for rule in rules if has_custom_rules and _affects_remote_traffic(rule)]
+        self.has_custom_rules = any(rule["routes"] or not rule["usual"] for rule in rules)
+        self.depends_on_firewall = any(rule["mark"] or any(word.startswith(_TOS_KEYWORDS) for word in rule["other"]) for rule in rules)
+        before_local = takewhile(lambda rule: rule["table"] != "local", rules if self.has_custom_rules else ())
+        self._early_rules = [(rule, self._table_of(rule)) for rule in before_local if rule["table"] != _VRF_TABLE]
+        self._may_merge_tables = all(rule["usual"] for rule in rules)
+        self._rules = [(rule, self._table_of(rule)) for rule in rules if self.has_custom_rules and _affects_remote_traffic(rule)]
 
     @classmethod
     def of(cls, host: Host) -> RouteTable:
-        """Build the table from a host's collected routes and policy rules."""
-        return cls(host.routes, host.routing_rules)
+        """Build the table from a host's collected routes, policy rules and addresses."""
+        return cls(host.routes, host.routing_rules, host.source_addresses)
 
     def _table_of(self, rule: RoutingRule) -> PrefixTable | None:
         """Return the routing table that a policy rule looks up, or None if that table was not collected."""
@@ -126,16 +135,48 @@ class RouteTable:
         return {route["link"] for route in routes if route and route["link"]}
 
     def route_of(self, packet: FirstPacket) -> tuple[Route | None, bool]:
-        """Find the route of an outgoing packet by trying the policy rules in order, and then the main table.
+        """Find the route of an outgoing packet. Without a source, it is routed twice, as by the kernel: the first route gives it one.
 
         The packet's link is the interface to prefer among the next hops of a multipath route.
 
         Returns:
             The route (None if there is none), and whether it is certain. It is uncertain if a rule had to be skipped because its table was
-            not collected, or because it matches on an unknown value.
+            not collected, or because it matches on an unknown value. A dead route is only returned if there is no other.
         """
+        if not self.has_custom_rules:
+            return self._main.lookup(packet.destination, packet.link), True
+        if packet.source:
+            return self._route_by_rules(packet)
+        route, is_certain = self._route_by_rules(replace(packet, source=_NO_SOURCE))
+        if route is None or route["type"] != "unicast" or route["dead"]:
+            return route, is_certain
+        route, is_still_certain = self._route_by_rules(replace(packet, source=self.source_for(packet)))
+        return route, is_certain and is_still_certain
+
+    def source_for(self, packet: FirstPacket) -> str:
+        """Return the source address that an outgoing packet gets from its first route, or "" if it is unknown."""
+        route, _is_certain = self.route_of(replace(packet, source=_NO_SOURCE))
+        if route is None:
+            return ""
+        next_hop = route["gateway"] or packet.destination
+        on_link = [source for source in self._addresses if source.link == route["link"]]
+        in_subnet = [source for source in on_link if ip.is_in_network(f"{source.address}/{source.prefix_length}", next_hop)]
+        return route["source"] or next((source.address for source in in_subnet + on_link), "")
+
+    def may_divert(self, packet: FirstPacket) -> bool:
+        """Return whether a packet for the host's own address may get another route, from a rule that precedes the table local."""
+        marked = replace(packet, mark=None, has_tos=True)
+        return any(_route_of_rule(rule, table, packet) and _rule_matches(rule, marked) is not False for rule, table in self._early_rules)
+
+    def is_outdone_in_main(self, route: Route, address: str) -> bool:
+        """Return whether the main table may win over a route of the table local. Until a rule is added, the kernel searches both as one."""
+        rival = self._main.lookup(address)
+        return self._may_merge_tables and rival is not None and _prefix_length(rival) > _prefix_length(route)
+
+    def _route_by_rules(self, packet: FirstPacket) -> tuple[Route | None, bool]:
         is_certain = True
         next_priority = 0
+        dead_route = None
         for rule, table in self._rules:
             matches = rule["priority"] >= next_priority and _rule_matches(rule, packet)
             if matches is False:
@@ -145,13 +186,25 @@ class RouteTable:
                 next_priority = _goto_target(rule) if is_followed else next_priority
                 is_certain &= is_followed
                 continue
-            route = table.lookup(packet.destination, packet.link) if table else _route_for_action(rule["action"])
-            if route is None or route["type"] == "throw" or _suppresses(rule, route):
+            route = _route_of_rule(rule, table, packet)
+            if route is None:
                 continue
-            if matches:
-                return route, is_certain
-            is_certain = False  # the rule has a route, but may not match
-        return self._main.lookup(packet.destination, packet.link), is_certain
+            if route["dead"]:
+                dead_route = dead_route or route
+            elif matches:
+                return route, is_certain and not self._is_doubtful(rule, route, packet)
+            else:
+                is_certain = False  # the rule has a route, but may not match
+        return dead_route, is_certain
+
+    def _is_doubtful(self, rule: RoutingRule, route: Route, packet: FirstPacket) -> bool:
+        return rule["table"] == "local" and self.is_outdone_in_main(route, packet.destination)
+
+
+def _route_of_rule(rule: RoutingRule, table: PrefixTable | None, packet: FirstPacket) -> Route | None:
+    """Return the route that a policy rule gives to a packet which matches it, or None if the next rule is tried."""
+    route = table.lookup(packet.destination, packet.link) if table else route_of_type(rule["action"])
+    return None if route is None or route["type"] in ("throw", "nop") or _suppresses(rule, route) else route
 
 
 def _affects_remote_traffic(rule: RoutingRule) -> bool:
@@ -169,19 +222,25 @@ def _goto_target(rule: RoutingRule) -> int:
     return next((int(target) for target in targets if target.isdecimal()), 0)
 
 
-def _route_for_action(action: str) -> Route:
-    """Build a default route with the same effect as a policy rule's action, such as "blackhole", that looks up no table."""
-    return {**blank(Route), "destination": "default", "type": action, "metric": 0, "linkdown": False, "multipath": False}
+def route_of_type(action: str) -> Route:
+    """Build a default route without a next hop, such as one with the effect of the policy rule "blackhole"."""
+    return {**blank(Route), "destination": "default", "type": action, "metric": 0, "linkdown": False, "dead": False, "multipath": False}
 
 
 def _suppresses(rule: RoutingRule, route: Route) -> bool:
     """Return whether a policy rule ignores the route that it found, as "suppress_prefixlength N" does with prefixes up to /N."""
+    if route["type"] in _FAILING_TYPES:
+        return False
     for option in rule["other"]:
         keyword, _space, length = option.partition(" ")
         if keyword == "suppress_prefixlength" and length.isdecimal():
-            network = ip.route_network(route["destination"])
-            return network is not None and network.prefixlen <= int(length)
+            return _prefix_length(route) <= int(length)
     return False
+
+
+def _prefix_length(route: Route) -> int:
+    network = ip.route_network(route["destination"])
+    return network.prefixlen if network is not None else ip.IPV4_BITS
 
 
 def matches_ordinary_traffic(rule: RoutingRule) -> bool:
@@ -190,16 +249,17 @@ def matches_ordinary_traffic(rule: RoutingRule) -> bool:
 
 
 def _rule_matches(rule: RoutingRule, packet: FirstPacket) -> bool | None:
-    """Return whether a policy rule matches an unmarked packet that the host itself sends.
+    """Return whether a policy rule matches a packet.
 
     The result is None if it depends on an unknown value of the packet, or on a selector that is not modelled.
     """
-    mark, _slash, _mask = (rule["mark"] or "0").partition("/")
     conditions: list[bool | None] = [
-        rule["in_link"] in (None, "lo"),  # "iif lo" selects locally generated packets
+        rule["in_link"] in (None, "lo" if packet.outgoing else packet.link),  # "iif lo" selects locally generated packets
         not rule["out_link"],  # "oif" only selects sockets that are bound to an interface
-        mark.strip("0x") == "",  # the mark is zero
     ]
+    if rule["mark"]:
+        mark, mask = value_and_mask(rule["mark"])
+        conditions.append(None if mark is None or packet.mark is None else not (mark ^ packet.mark) & mask)
     if rule["destination"]:
         conditions.append(ip.is_in_network(rule["destination"], packet.destination))
     if rule["source"]:
@@ -212,14 +272,14 @@ def _rule_matches(rule: RoutingRule, packet: FirstPacket) -> bool | None:
 def _selector_matches(selector: str, packet: FirstPacket) -> bool | None:
     """Return whether a packet matches a further selector of a policy rule, such as "dport 6677", or None if that is unknown."""
     keyword, _space, value = selector.partition(" ")
-    if keyword in ("tos", "dsfield"):
-        return False  # the cloud's packets ask for no type of service
+    if keyword in _TOS_KEYWORDS:
+        return None if packet.has_tos else False  # by themselves, the cloud's packets ask for no type of service
     if not packet.protocol:
         return None
     if keyword == "ipproto":
-        return value == packet.protocol
+        return PROTOCOLS.get(value.removeprefix("ipproto-"), value) == packet.protocol
     if keyword in ("dport", "sport"):
-        return match_port(value, packet, of_server=(keyword == "dport") != packet.is_reply)
+        return packet.protocol in ("tcp", "udp") and match_port(value, packet, of_server=(keyword == "dport") != packet.is_reply)
     return None
 
 
@@ -233,17 +293,17 @@ def _mask_and_start(destination: str) -> tuple[int, int] | None:
 
 
 class PrefixTable:
-    """One IPv4 routing table, in which the longest prefix wins, and then the lowest metric."""
+    """One IPv4 routing table, in which the longest prefix wins, and then the lowest metric. Dead routes come after all others."""
 
     def __init__(self, routes: Iterable[Route]) -> None:
         """Index the routes by netmask and network, keeping for each network the lowest-metric route with all its next hops."""
-        by_mask: dict[int, dict[int, list[Route]]] = {}
+        by_mask: dict[tuple[bool, int], dict[int, list[Route]]] = {}
         for route in routes:
             network = _mask_and_start(route["destination"])
             if network is None:
                 continue
             mask, start = network
-            best = by_mask.setdefault(mask, {}).setdefault(start, [])
+            best = by_mask.setdefault((not route["dead"], mask), {}).setdefault(start, [])
             if not best or route["metric"] < best[0]["metric"]:
                 best[:] = [route]
             elif _are_same_multipath(route, best[0]):
@@ -258,7 +318,7 @@ class PrefixTable:
         number = ip.ipv4(address)
         if number is None:
             return None
-        for mask, by_start in self._by_mask:
+        for (_is_alive, mask), by_start in self._by_mask:
             next_hops = by_start.get(number & mask)
             if not next_hops:
                 continue

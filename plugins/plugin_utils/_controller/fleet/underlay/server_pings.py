@@ -18,9 +18,9 @@ from ..hosts import Host
 from ..index import Fleet
 from ..overlay.pings import TunnelPair
 from .observed_traffic import Traffic
-from .packet_filter import Stopped, stopped_pings
 from .ping_verdicts import PingVerdicts
 from .routing import egress
+from .stopped_pings import Stopped, stopped_pings
 
 
 class ServerPath(PairEntry, kw_only=True):

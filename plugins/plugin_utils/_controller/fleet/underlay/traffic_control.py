@@ -32,6 +32,7 @@ class Obstacle(Struct, frozen=True):
     is_unread: Annotated[bool, "It is a suspect that rewrites ARP, and its listing does not show whether that does harm."] = False
     counted: Annotated[str, "What its counters show, as a clause; empty if its settings alone show the effect."] = ""
     tool: Annotated[Literal["tc", "nft"], "The program that lists it."] = "tc"
+    rule: Annotated[str, "If it is an nftables rule that is known to drop packets, its text."] = ""
 
 
 class Demand(Struct, frozen=True):

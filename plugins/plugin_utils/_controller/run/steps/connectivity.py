@@ -18,9 +18,8 @@ from typing import Any
 
 from msgspec.structs import asdict
 
-from .....module_utils._host.collector.command import Output
+from .....module_utils._host.collector.command import COMMAND_NOT_FOUND, Output
 from .....module_utils._host.connectivity.results import PROBE, START, STOP, is_answered
-from .....module_utils._host.evidence import COMMAND_NOT_FOUND
 from ...analysis import layers
 from ...analysis.analysis import Analysis
 from ...analysis.gc_tuning import without_garbage_collection

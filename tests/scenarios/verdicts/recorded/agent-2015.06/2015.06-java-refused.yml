@@ -19,7 +19,7 @@ functions:
   metadata: not_offered
   outside: broken on gw1
   tunnels: broken on gw1
-gaps: 1
+gaps: 2
 not_checked:
   fleet:
     topology: load_balancers

@@ -38,3 +38,4 @@ waived_causes:
   grouped_by: fleet
 warnings:
 - api.auth@nsdb1
+- underlay.packets.discarded@gw1

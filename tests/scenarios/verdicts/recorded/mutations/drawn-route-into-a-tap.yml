@@ -27,4 +27,5 @@ vms:
   fine: 2
 warnings:
 - api.auth@controller
+- underlay.packets.discarded@compute1#IpOutDiscards
 - underlay.time.synced@controller

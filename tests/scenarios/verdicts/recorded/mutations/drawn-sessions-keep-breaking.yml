@@ -29,4 +29,6 @@ vms:
   fine: 2
 warnings:
 - api.auth@controller
+- underlay.firewall.ports@compute1#minion
+- underlay.firewall.ports@compute1#tunnel
 - underlay.time.synced@controller

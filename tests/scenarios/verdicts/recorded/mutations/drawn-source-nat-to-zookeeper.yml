@@ -25,4 +25,5 @@ vms:
   fine: 4
 warnings:
 - api.auth@controller
+- underlay.firewall.ports@compute1#zookeeper
 - underlay.time.synced@controller

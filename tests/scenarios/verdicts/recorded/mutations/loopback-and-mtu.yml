@@ -53,3 +53,4 @@ vms:
   affected: 4
 warnings:
 - api.auth@controller
+- underlay.packets.discarded@gw1#IpOutDiscards

@@ -19,6 +19,7 @@ vms:
 warnings:
 - api.auth@controller
 - underlay.packets.discarded@compute1#htbDrops
+- underlay.packets.discarded@gw1#htbDrops
 - underlay.time.synced@compute1
 - underlay.time.synced@controller
 - underlay.time.synced@gw1

@@ -1,0 +1,23 @@
+causes:
+- breaks: metadata
+  certainty: direct evidence
+  findings:
+  - underlay.firewall.ports@compute1#nova
+  lost_by_ports:
+    metadata: 458a3563 9a56d4f9 fa8ea9d7
+  symptoms:
+    agent.metadata.nova: compute1
+exit_code: 2
+functions:
+  balancers: not_tested
+  changes: not_tested
+  connections: seen_working on compute1
+  dhcp: not_tested
+  metadata: broken on compute1
+  outside: not_tested
+  tunnels: seen_working on compute1 gw1
+notes: agent.flows.replayed
+outcome: faults
+vms:
+  affected: 3
+  fine: 3

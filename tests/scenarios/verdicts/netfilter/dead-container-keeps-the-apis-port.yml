@@ -1,0 +1,17 @@
+causes:
+- certainty: inferred
+  findings:
+  - underlay.firewall.ports@controller#api
+exit_code: 2
+functions:
+  balancers: not_tested
+  changes: not_tested
+  connections: seen_working on compute1
+  dhcp: not_tested
+  metadata: not_tested
+  outside: not_tested
+  tunnels: seen_working on compute1 gw1
+notes: agent.flows.replayed
+outcome: faults
+vms:
+  fine: 6

@@ -1,0 +1,19 @@
+causes:
+- certainty: direct evidence
+  findings:
+  - underlay.firewall.ports@controller#zookeeper
+  symptoms:
+    nsdb.zookeeper.connect: compute1 gw1
+exit_code: 2
+functions:
+  balancers: not_tested
+  changes: not_tested
+  connections: seen_working on compute1
+  dhcp: not_tested
+  metadata: not_tested
+  outside: not_tested
+  tunnels: seen_working on compute1 gw1
+notes: agent.flows.replayed
+outcome: faults
+vms:
+  fine: 6

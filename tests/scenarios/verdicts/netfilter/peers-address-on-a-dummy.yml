@@ -1,0 +1,32 @@
+causes:
+- breaks: outside tunnels
+  certainty: direct evidence
+  findings:
+  - underlay.route.peers@compute1>gw1#192.0.2.21
+  lost_by_ports:
+    outside tunnels: e694aa37 f92ea183
+  symptoms:
+    underlay.ping.peer: gw1
+exit_code: 2
+functions:
+  changes: not_tested
+  connections: not_tested
+  dhcp: not_tested
+  metadata: not_offered
+  outside: broken on compute1
+  tunnels: broken on compute1
+not_checked:
+  controller:
+    underlay: time.offset
+  fleet:
+    topology: sync
+notes: agent.flows.replayed overlay.tunnel.tested
+outcome: faults
+vms:
+  affected: 2
+  fine: 2
+warnings:
+- api.auth@controller
+- underlay.time.synced@compute1
+- underlay.time.synced@controller
+- underlay.time.synced@gw1

@@ -1,0 +1,13 @@
+exit_code: 0
+functions:
+  balancers: not_tested
+  changes: not_tested
+  connections: seen_working on compute1
+  dhcp: not_tested
+  metadata: not_tested
+  outside: not_tested
+  tunnels: seen_working on compute1 gw1
+notes: agent.flows.replayed
+outcome: healthy
+vms:
+  fine: 6
