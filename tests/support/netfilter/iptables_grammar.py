@@ -182,11 +182,11 @@ _MATCHES = """
     link_match:
         1 (PREROUTING|INPUT|FORWARD) <not> -i <link_pattern>
         1 (OUTPUT|POSTROUTING) <not> -o <link_pattern>
+        1 (PREROUTING|INPUT|FORWARD) -i +
     link_pattern:
         10 <link_name>
         2 eth+
         1 br+
-        1 +
     transport:
         24 <ported>
         8 <not> -p <protocol>
