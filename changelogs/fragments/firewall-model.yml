@@ -10,6 +10,7 @@ bugfixes:
   - A firewall fix covers every chain that blocks the traffic, in both directions, and names the peers of outgoing traffic too.
   - Routes are looked up with the packet's mark and with the source that the kernel selects. Dead routes are skipped, and the table
     ``default`` is read.
+  - A local route that covers a peer is a warning while a longer prefix in the main table may still win.
   - A peer's address on a dummy, on ``lo`` or on an empty bridge of another host is a cause.
   - In a check, a list field equals a literal list with the same values.
 breaking_changes:

@@ -1030,8 +1030,9 @@ checks:
     subject: {kind: route, name: address}
     none_reason: no host has peers or servers
     fails_when: >-
-      not found or type != 'unicast' or link == 'lo' or linkdown or (purpose == 'metadata' and (link != 'metadata' or known(gateway)))
-    warns_when: known(tunnel_link) and link != tunnel_link
+      is_certain and (not found or type != 'unicast' or link == 'lo' or linkdown
+      or (purpose == 'metadata' and (link != 'metadata' or known(gateway))))
+    warns_when: not is_certain or (known(tunnel_link) and link != tunnel_link)
     message:
       fail:
         - when: purpose == 'metadata' and len(vm_ports) > 0
@@ -1047,7 +1048,10 @@ checks:
         - when: link == 'lo'
           text: the route to {address} ({purpose:words}) points to the loopback interface
         - the route to {address} ({purpose:words}) is of type {type}
-      warn: the route to {address} ({purpose:words}) uses {link}, but the tunnel address is on {tunnel_link}
+      warn:
+        - when: not is_certain
+          text: "a local route covers {address} ({purpose:words}), so {host} may keep its packets, now or once its routing rules change"
+        - the route to {address} ({purpose:words}) uses {link}, but the tunnel address is on {tunnel_link}
     remedy:
       - when: purpose == 'metadata' and len(vm_ports) > 0
         text: Find the route or rule that covers {address} with `ip route show table all to match {address}; ip rule` on {host}, and remove it.
@@ -1059,6 +1063,8 @@ checks:
         text: >-
           Run `ip address del {own_address} dev {link}` on {host}, which interrupts whatever uses that address there. Correct the program
           that added it, or it will come back.
+      - when: type == 'local'
+        text: Find the local route with `ip route show table all to match {address}` on {host}, and narrow or remove it.
       - when: is_by_mark
         text: >-
           The firewall of {host} marks these packets, and a routing rule selects this route for that mark. Find the rule with `ip rule`, and

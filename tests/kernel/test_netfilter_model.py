@@ -16,7 +16,7 @@ pytestmark = NEEDS_NETFILTER
 compare_once = cache(compare)
 
 
-@settings(max_examples=250, suppress_health_check=list(HealthCheck))
+@settings(max_examples=400, suppress_health_check=list(HealthCheck))
 @given(setups())
 def test_the_kernel_contradicts_no_certain_verdict_and_each_fix_admits_only_its_traffic(setup):
     result = compare_once(setup)
@@ -101,3 +101,26 @@ def test_the_model_decides_every_flow_as_the_kernel_does(name):
 def test_what_the_listing_leaves_open_is_unknown_only_for_its_flows(setup):
     result = compare(setup)
     assert (result.contradictions, result.counts["decided flows"]) == ([], 17)
+
+
+LOCAL_UNLESS_MARKED = "route add local default dev lo table 100\nrule add not fwmark 1 lookup 100"
+BRIDGE_DNAT = nft("udp dport 6677 ether daddr set 02:00:00:00:01:01", family="bridge", hook="prerouting")
+
+
+@pytest.mark.parametrize(
+    "setup",
+    [
+        pytest.param(Setup(bridged=True, nft=BRIDGE_DNAT), id="a bridge gives a frame another address"),
+        pytest.param(Setup(nft=nft("tcp flags psh drop", family="netdev", hook='egress device "eth1"')), id="an interface drops only data"),
+        pytest.param(Setup(routing="route add local default dev lo"), id="the tables local and main are searched as one"),
+        pytest.param(Setup(routing="rule add pref 9 lookup local\nrule del pref 0\nrule add pref 5 prohibit"), id="a rule precedes local"),
+        pytest.param(
+            Setup(routing=LOCAL_UNLESS_MARKED, nft=nft('oifname "eth1" drop', MARK_TUNNEL, hook="output", kind="route")),
+            id="the output hook sees the interface of the first route",
+        ),
+    ],
+)
+def test_a_surprise_of_the_kernel_gets_no_wrong_verdict(setup):
+    result = compare(setup)
+    assert result.contradictions == []
+    assert result.counts["flows"] == 20

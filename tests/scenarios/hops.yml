@@ -332,6 +332,17 @@ a-local-route-covers-a-peer:
   edits:
     - {hosts: [compute1], command: underlay.firewall, regex: [['(?s)table netdev.*\}\n', '']]}
     - {hosts: [compute1], command: underlay.ip_route, append: "### table local\nlocal 198.18.0.0/20 dev eth2 scope host \n"}
+  truth: {outcome: healthy, causes: [], says: [a local route covers 198.18.0.21]}
+
+a-local-route-covers-a-peer-beside-a-rule:
+  about: the same local route on a host that has a policy rule, so that it wins
+  base: drawn-tap-rewrites-a-port
+  edits:
+    - {hosts: [compute1], command: underlay.firewall, regex: [['(?s)table netdev.*\}\n', '']]}
+    - hosts: [compute1]
+      command: underlay.ip_route
+      regex: [['^(?=32766:)', "100:\tfrom 203.0.113.9 prohibit\n"]]
+      append: "### table local\nlocal 198.18.0.0/20 dev eth2 scope host \n"
   truth: {outcome: faults, causes: [underlay.route.peers@compute1], most_causes: 1}
 
 failed-connections-expire-before-older-ones:

@@ -67,7 +67,7 @@ class Model:
     def has_way(self, traffic: Traffic) -> bool | None:
         """Return whether the routes and the interfaces' own hooks let the flow pass, which are other checks than the firewall's."""
         first = self._first_packet(traffic)
-        packets = [first, first.reply()] if traffic.protocol in ("tcp", "icmp") else [first]
+        packets = [first, first.reply()] if traffic.protocol == "icmp" else first.with_later_packets()
         if traffic.peer == HOST:
             packets = [replace(packet, outgoing=True) for packet in packets]
         hooks = [("egress", packet) for packet in packets if packet.outgoing]

@@ -98,7 +98,7 @@ def _admissions(packet_filter: PacketFilter, packets: Sequence[FirstPacket]) -> 
 def _admission(point: InsertionPoint, first: FirstPacket, stopped: FirstPacket) -> Admission:
     """Describe the rule that accepts a packet as its chain sees it, which may be after NAT."""
     is_to_container = stopped.forward_link is not None and not stopped.is_reply
-    is_to_itself = first.link == "lo"
+    is_to_itself = first.link == "lo" and first.source == first.destination
     return Admission(
         point,
         stopped.protocol,

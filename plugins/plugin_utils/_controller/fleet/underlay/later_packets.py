@@ -34,7 +34,7 @@ def _answer(first: FirstPacket, opened: FirstPacket, last: FirstPacket, is_data:
     answer = replace(first, destination=opened.destination, port=opened.port).reply()
     if opened.forward_link is not None:
         answer = replace(answer, outgoing=False, link=opened.forward_link, forward_link=first.link)
-    elif first.link == "lo":
+    elif first.source == first.destination and first.link == "lo":
         answer = replace(answer, outgoing=True)
     if is_data:
         return _of_connection(replace(answer, flags=_ACK), opened, last, "ESTABLISHED" if last.state == "ESTABLISHED" else "")

@@ -118,6 +118,8 @@ class PacketFilter:
         Args:
             has_counted: The counters were read after such packets had been sent, so that a rule which counted none stops none.
         """
+        if first.outgoing and first.link != "lo":
+            first = replace(first, link=self._link_of(first))
         passages: list[Passage] = []
         has_passed = self._connect(first, passages)
         return self._verdict(passages, has_passed, has_counted)
@@ -212,7 +214,7 @@ class PacketFilter:
             return self._receive(passage, replace(packet, has_reverse_path=self._has_reverse_path(packet)))
         passage.routed = passage.through("output", [packet])
         sent = self._over_bridge(passage, passage.through("postrouting", map(self._rerouted, passage.routed)))
-        if packet.link != "lo" or not _has_answers(packet):
+        if packet.link != "lo" or not _has_answers(packet) or packet.source != packet.destination:
             return sent
         # Its NAT is settled by now.
         passages.append(Passage(self._hooks, self._chains, translate=lambda unchanged: unchanged))
@@ -238,7 +240,7 @@ class PacketFilter:
 
     def _link_of(self, packet: FirstPacket) -> str:
         """Return the interface of an outgoing packet's route: its own without a route, or "" if the route is uncertain."""
-        if self._routes is None or not packet.destination or packet.link == "lo":
+        if self._routes is None or not packet.destination or packet.destination == packet.source:
             return packet.link
         route, is_certain = _final_route(packet, self._routes)
         return ((route and route["link"]) or packet.link) if is_certain else ""
@@ -281,7 +283,7 @@ def _final_route(packet: FirstPacket, table: RouteTable) -> tuple[Route | None, 
     for mark, has_tos in ((0, False), *packet.rerouted_with):
         route, is_known = table.route_of(replace(packet, mark=mark, has_tos=has_tos))
         is_certain &= is_known
-        if not _leads_out(route):
+        if route is None or (route["type"] != "local" and not _leads_out(route)):
             break
     return route, is_certain
 

@@ -108,7 +108,7 @@ class FirstPacket(Struct, frozen=True, cache_hash=True):
         """Return whether its connection still works if a hop overwrites this field of its headers, or None if that is unknown."""
         if field in ("source", "source_port") and self.kind == "tunnel":
             return None  # nobody answers a tunnel packet
-        if field == "destination_mac" and not self.outgoing and self.kind != "vm":
+        if field == "destination_mac" and not self.outgoing and self.kind != "vm" and not self.hook.startswith("bridge"):
             return True  # the kernel has already accepted the frame
         return False if field in (*_ESSENTIAL_FIELDS, *self.checked_fields) else None
 
@@ -123,6 +123,13 @@ class FirstPacket(Struct, frozen=True, cache_hash=True):
     def reply(self) -> FirstPacket:
         """Return the answer to this ping, or to this first packet of a TCP connection."""
         return replace(self.reversed(), is_reply=True, state="ESTABLISHED", flags=frozenset({"syn", "ack"}))
+
+    def with_later_packets(self) -> list[FirstPacket]:
+        """Return this packet and, for TCP, the answer to it and a packet with data in each direction."""
+        if self.protocol != "tcp":
+            return [self]
+        handshake = [self, self.reply()]
+        return handshake + [replace(packet, state="ESTABLISHED", flags=frozenset({"ack"})) for packet in handshake]
 
 
 _EPHEMERAL_PORTS = range(32768, 61000)

@@ -36,6 +36,7 @@ class RouteTo(PairEntry, kw_only=True):
     vm_ports: Annotated[list[str], "If it takes the metadata of only some VMs, the UUIDs of their ports."] = field(default_factory=list)
     found: Annotated[bool | None, "Whether a route matches."] = None
     type: Annotated[str | None, "Type of the route: unicast, blackhole, unreachable, prohibit, …"] = None
+    is_certain: Annotated[bool, "False for a local route that covers the address, but over which another route may win."] = True
     is_host_route: Annotated[bool, "The route is in the main table and covers only this address, so deleting it affects no other."]
     link: Annotated[str | None, "Interface by which it leaves."] = None
     gateway: Annotated[str | None, "Next hop; null when the address is on link."] = None
@@ -151,15 +152,13 @@ class RouteFinder:
         for own in self._host.source_addresses:
             is_in_subnet = own.link == "lo" and ip.is_in_network(f"{own.address}/{own.prefix_length}", target.address)
             if (own.address == target.address or is_in_subnet) and is_host_internal_address(self._host, own.address, own.link):
-                route: Route = {**route_of_type("local"), "destination": f"{own.address}/{own.prefix_length}", "link": own.link}
-                if own.address == target.address or not self._table.is_outdone_in_main(route, target.address):
-                    return route
+                return {**route_of_type("local"), "destination": f"{own.address}/{own.prefix_length}", "link": own.link}
         return None
 
     def _look_up(self, target: Target) -> tuple[Route | None, bool]:
         """Return the route to a target (None if there is none), and whether the lookup is certain."""
         if local_route := self._local_route(target):
-            return local_route, True
+            return local_route, target.address in self._own_addresses or not self._table.is_outdone_in_main(local_route, target.address)
         packet = self._packet_to(target)
         route, is_certain = self._route_of(packet)
         is_way_back_unknown = bool(packet.source) and packet.outgoing and self._table.may_divert(packet.reversed())
@@ -193,7 +192,7 @@ class RouteFinder:
         )
         if not self._has_all_routes:
             route_to.reason = self._host.why_missing("routes")
-        elif not is_certain:
+        elif not is_certain and (route is None or route["type"] != "local"):
             route_to.reason = UNDECIDED_RULES
         elif route is None:
             route_to.found = False
@@ -201,6 +200,7 @@ class RouteFinder:
         else:
             route_to.found = True
             route_to.type = route["type"]
+            route_to.is_certain = is_certain
             route_to.is_host_route = route["destination"] == f"{target.address}/32" and route in self._host.routes
             route_to.link = route["link"]
             route_to.gateway = route["gateway"]

@@ -74,12 +74,10 @@ class RequiredTraffic(Struct):
         return _TCP_LENGTHS if self.packet.protocol == "tcp" else range(0)
 
     def packets_on(self, link: str) -> Iterator[FirstPacket]:
-        """Yield its first packet from or to each known peer, and any reply, as they pass an interface."""
+        """Yield the packets of its connection with each known peer, as they pass an interface."""
         typical = replace(self.packet, link=link)
         for packet in list(map(typical.with_peer, self.senders.values())) or [typical]:
-            yield packet
-            if packet.protocol == "tcp":
-                yield packet.reply()
+            yield from packet.with_later_packets()
 
     @property
     def key(self) -> str:
