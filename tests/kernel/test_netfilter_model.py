@@ -69,6 +69,7 @@ DECIDED = {
         Setup(nft=nft("meta l4proto { udp, sctp } counter drop", family="ip", name="INPUT").replace("site", "filter")),
         3,
     ),
+    "DNAT spares one peer": (Setup(iptables_nft=iptables("-A OUTPUT -p udp -j DNAT --to-destination 172.16.1.42", table="nat")), 2),
     "a wildcard in a concatenation": (Setup(nft=nft('iifname . udp dport { "eth*" . 6677 } accept', DROP_TUNNEL)), 0),
     "a fragment's offset is 0": (Setup(nft=nft("ip frag-off & 0x1fff > 0 drop")), 0),
     "a comment has a line break": (Setup(nft=nft('udp dport 6677 drop comment "one\ntwo"')), 3),
@@ -112,6 +113,14 @@ BRIDGE_DNAT = nft("udp dport 6677 ether daddr set 02:00:00:00:01:01", family="br
     [
         pytest.param(Setup(bridged=True, nft=BRIDGE_DNAT), id="a bridge gives a frame another address"),
         pytest.param(Setup(nft=nft("tcp flags psh drop", family="netdev", hook='egress device "eth1"')), id="an interface drops only data"),
+        pytest.param(
+            Setup(iptables_nft=iptables("-A OUTPUT -j CT --ctevents new", "-A OUTPUT -m state --state NEW -j DROP", table="raw")),
+            id="the template of CT passes for a new connection",
+        ),
+        pytest.param(
+            Setup(routing="route add 172.16.2.0/24 nexthop via 10.98.0.1 nexthop via 172.16.1.1 weight 200", nft=nft('iifname "eth2" drop')),
+            id="a route has two next hops",
+        ),
         pytest.param(Setup(routing="route add local default dev lo"), id="the tables local and main are searched as one"),
         pytest.param(Setup(routing="rule add pref 9 lookup local\nrule del pref 0\nrule add pref 5 prohibit"), id="a rule precedes local"),
         pytest.param(

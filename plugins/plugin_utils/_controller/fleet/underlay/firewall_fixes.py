@@ -74,10 +74,10 @@ def _peer_packets(host: Host, trials: Trials, service: RequiredTraffic) -> Itera
     packet = service.packet
     if not service.peers.addresses:
         yield packet, []
+    sent = packet if packet.outgoing else packet.reply()
     for address_group in trials.distinctions.peer_classes(service.peers.addresses):
-        by_link = {packet.link: address_group} if packet.link else group_by(address_group, lambda address: egress(host, address).link)
-        for link, addresses in by_link.items():
-            yield replace(packet.with_peer(addresses[0]), link=link), addresses
+        for addresses in group_by(address_group, lambda address: trials.packet_filter.link_of(sent.with_peer(address))).values():
+            yield replace(packet.with_peer(addresses[0]), link=packet.link or egress(host, addresses[0]).link), addresses
 
 
 def _admissions(packet_filter: PacketFilter, packets: Sequence[FirstPacket]) -> list[Admission] | None:

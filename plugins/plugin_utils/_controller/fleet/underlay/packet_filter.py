@@ -119,7 +119,7 @@ class PacketFilter:
             has_counted: The counters were read after such packets had been sent, so that a rule which counted none stops none.
         """
         if first.outgoing and first.link != "lo":
-            first = replace(first, link=self._link_of(first))
+            first = replace(first, link=self.link_of(first))
         passages: list[Passage] = []
         has_passed = self._connect(first, passages)
         return self._verdict(passages, has_passed, has_counted)
@@ -196,7 +196,7 @@ class PacketFilter:
         if packet is None:
             return {opened: None}
         if packet.is_reply and packet.outgoing and packet.link != "lo":
-            packet = replace(packet, link=self._link_of(packet))
+            packet = replace(packet, link=self.link_of(packet))
         results = self._send(packet, passages, partial(translated, first, opened))
         for result in results:
             if result.is_reply and result.outgoing and result.link not in ("", packet.link):
@@ -238,15 +238,17 @@ class PacketFilter:
             passed |= dict.fromkeys(replace(result, link=packet.link, hook=packet.hook) for result in results)
         return passed
 
-    def _link_of(self, packet: FirstPacket) -> str:
+    def link_of(self, packet: FirstPacket) -> str:
         """Return the interface of an outgoing packet's route: its own without a route, or "" if the route is uncertain."""
         if self._routes is None or not packet.destination or packet.destination == packet.source:
             return packet.link
         route, is_certain = _final_route(packet, self._routes)
-        return ((route and route["link"]) or packet.link) if is_certain else ""
+        if route is None or not route["link"]:
+            return packet.link if is_certain else ""
+        return route["link"] if is_certain and (not route["multipath"] or route["link"] == packet.link) else ""
 
     def _rerouted(self, packet: FirstPacket) -> FirstPacket:
-        return replace(packet, link=self._link_of(packet)) if packet.rerouted_with else packet
+        return replace(packet, link=self.link_of(packet)) if packet.rerouted_with else packet
 
     def _has_reverse_path(self, packet: FirstPacket) -> bool | None:
         if self._routes is None or not packet.source or not packet.link:

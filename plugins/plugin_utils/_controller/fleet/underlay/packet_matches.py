@@ -60,6 +60,7 @@ class FirstPacket(Struct, frozen=True, cache_hash=True):
         own_mac: For ARP, the MAC address of the host's interface.
         hook: The netfilter hook at which it is, if any. This and the further attributes change on its way.
         is_tracked: Whether it has passed connection tracking, or was exempted. Before that, rules see the state INVALID.
+            None after the target CT, whose template they take for a connection.
         connection_mark: The mark of its connection, or None if that is unknown.
         translations: "DNAT" and "SNAT", if its connection has that kind of NAT.
         translated_at: The hook at which a NAT rule has last decided about it.
@@ -85,7 +86,7 @@ class FirstPacket(Struct, frozen=True, cache_hash=True):
     checked_fields: tuple[str, ...] = ()
     own_mac: str | None = None
     hook: str = ""
-    is_tracked: bool = True
+    is_tracked: bool | None = True
     connection_mark: int | None = 0
     translations: frozenset[str] = frozenset()
     translated_at: str = ""
@@ -375,7 +376,7 @@ def _flags(names: str) -> frozenset[str]:
 
 def _visible_state(packet: FirstPacket) -> str:
     """Return the conntrack state that a rule sees at the packet's place, or "" if that is unknown."""
-    if packet.hook.startswith("bridge"):
+    if packet.hook.startswith("bridge") or packet.is_tracked is None:
         return ""
     return packet.state if packet.is_tracked else "INVALID"
 

@@ -127,7 +127,7 @@ def _tracking_options(rule: Rule, packet: FirstPacket, network: HostNetwork) -> 
     if rule["option"] == "--notrack":
         return _no_tracking(rule, packet, network)
     is_harmless = rule["option"] is not None and _HARMLESS_CT_OPTIONS.fullmatch(rule["option"])
-    return [("continue" if is_harmless else "undecidable", packet)]
+    return [("continue", replace(packet, is_tracked=packet.is_tracked or None))] if is_harmless else [("undecidable", packet)]
 
 
 def _type_of_service(_rule: Rule, packet: FirstPacket, _network: HostNetwork) -> Fates:

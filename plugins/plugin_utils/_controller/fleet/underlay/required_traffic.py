@@ -428,6 +428,8 @@ def request_to_server(host: Host, table: RouteTable, address: str, port: int) ->
     if any(source.address == address for source in host.source_addresses):
         return replace(packet, source=address, link="lo")
     route, _is_certain = table.route_of(packet)
+    if route and route["multipath"]:
+        return replace(packet, source=route["source"] or "")
     if route and route["link"] and route["link"] != "lo":
         return replace(packet, source=table.source_for(packet), link=route["link"])
     estimate = egress(host, address)

@@ -49,7 +49,8 @@ class Distinctions:
         matches = [match for rule in all_rules(firewall) for match in rule["matches"]]
         admitting = [match for rule in all_rules(firewall) for match in rule["matches"] if match["negated"] or not _blocks(rule)]
         self.admitted_sources = list(dict.fromkeys(_values_of(admitting, ("source",))))
-        self._networks = tuple(dict.fromkeys(_values_of(matches, ("source", "destination"))))
+        nat_targets = ((rule["option"] or "").partition(":")[0] for rule in all_rules(firewall) if rule["target"] == "DNAT")
+        self._networks = tuple(dict.fromkeys([*_values_of(matches, ("source", "destination")), *nat_targets]))
         self._length_bounds = {
             bound + offset
             for field, offset in (("length", 0), ("udp_length", IP_HEADER_BYTES))
