@@ -105,6 +105,9 @@ def test_what_the_listing_leaves_open_is_unknown_only_for_its_flows(setup):
 
 
 LOCAL_UNLESS_MARKED = "route add local default dev lo table 100\nrule add not fwmark 1 lookup 100"
+SOURCE_BY_HASH = """route add table 7 172.16.2.44 nexthop via 172.16.1.1 nexthop via 10.99.0.1 weight 99
+rule add pref 5 from 172.16.1.41 lookup main
+rule add pref 9 lookup 7"""
 BRIDGE_DNAT = nft("udp dport 6677 ether daddr set 02:00:00:00:01:01", family="bridge", hook="prerouting")
 
 
@@ -118,9 +121,10 @@ BRIDGE_DNAT = nft("udp dport 6677 ether daddr set 02:00:00:00:01:01", family="br
             id="the template of CT passes for a new connection",
         ),
         pytest.param(
-            Setup(routing="route add 172.16.2.0/24 nexthop via 10.98.0.1 nexthop via 172.16.1.1 weight 200", nft=nft('iifname "eth2" drop')),
+            Setup(routing="route add 172.16.2.0/24 nexthop via 10.98.0.1 nexthop via 172.16.1.1 weight 99", nft=nft('iifname "eth2" drop')),
             id="a route has two next hops",
         ),
+        pytest.param(Setup(routing=SOURCE_BY_HASH), id="the next hop that gives the source is unknown"),
         pytest.param(Setup(routing="route add local default dev lo"), id="the tables local and main are searched as one"),
         pytest.param(Setup(routing="rule add pref 9 lookup local\nrule del pref 0\nrule add pref 5 prohibit"), id="a rule precedes local"),
         pytest.param(

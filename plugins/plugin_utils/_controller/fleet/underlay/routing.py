@@ -156,7 +156,7 @@ class RouteTable:
     def source_for(self, packet: FirstPacket) -> str:
         """Return the source address that an outgoing packet gets from its first route, or "" if it is unknown."""
         route, _is_certain = self.route_of(replace(packet, source=_NO_SOURCE))
-        if route is None:
+        if route is None or (route["multipath"] and not route["source"]):
             return ""
         next_hop = route["gateway"] or packet.destination
         on_link = [source for source in self._addresses if source.link == route["link"]]
