@@ -115,7 +115,7 @@ if not missing_packages():
         from ..plugin_utils._controller.inventory import host_cache
         from ..plugin_utils._controller.inventory.client import ApiError, ApiUnavailable
         from ..plugin_utils._controller.inventory.hosts import Host, discover
-        from ..plugin_utils._controller.inventory.login import read_as_administrator
+        from ..plugin_utils._controller.inventory.login import misread_secret, read_as_administrator
         from ..plugin_utils._controller.model import duration
 
 
@@ -137,7 +137,9 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
         """
         exit_if_packages_are_missing()
         super().parse(inventory, loader, path, cache)
-        self._read_config_data(path)
+        written = self._read_config_data(path)
+        if reason := misread_secret(written):
+            _fail_inventory(f"{path}: {reason}", self._vars)
         if self.get_option("cloud"):
             # The rest of the run logs in with the same entry of clouds.yaml.
             choose_cloud(str(self.get_option("cloud")))

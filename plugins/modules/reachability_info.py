@@ -39,7 +39,7 @@ options:
         required: true
       service:
         description:
-          - V(icmp) for a ping, a port such as V(tcp/5432), a protocol such as V(47), or an ICMP type and code such as V(icmp/3/4).
+          - V(icmp) for a ping, a port such as V(tcp/5432), a protocol such as V(ip/47), or an ICMP type and code such as V(icmp/3/4).
           - Append C(,sport=123) for the client's port, and then C(,fragment=first) or C(,fragment=later) for a fragment.
           - For fragments and ICMP other than pings, only delivery counts.
         type: str

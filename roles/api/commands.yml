@@ -30,7 +30,7 @@ commands:
 
   - id: api.config
     label: the API server's configuration
-    describes: Configuration files of the API server and midonet-cli.
+    describes: Configuration files of the API server, and the URL in .midonetrc.
     groups: [api]
     command: |
       find_service cluster
@@ -39,7 +39,7 @@ commands:
         case $file in /etc/*) place=$service_root$file ;; *) place=$file ;; esac
         [ -e "$place" ] || continue
         section "$file"
-        grep -v '^[[:space:]]*username' "$place"
+        case $file in *.xml) cat "$place" ;; *) printf '[cli]\napi_url = %s\n' "$(midonetrc_setting api_url)" ;; esac
         echo
       done
     cap: 65536

@@ -9,14 +9,13 @@ commands:
     command: |
       file=$(zookeeper_config)
       find_service zookeeper
-      setting() { sed -n "s/^[[:space:]]*$1[[:space:]]*=[[:space:]]*//p" "$file" | tail -n 1; }
       cat "$file"
       echo
-      servers=$(setting dynamicConfigFile)
+      servers=$(zookeeper_setting dynamicConfigFile "$file")
       [ -z "$servers" ] || cat "$service_root$servers"
       echo
       section myid
-      cat "$service_root$(setting dataDir)/myid"
+      cat "$service_root$(zookeeper_setting dataDir "$file")/myid"
     cap: 65536
     redact: config
     scrub: [config_secrets]

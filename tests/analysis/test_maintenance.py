@@ -201,3 +201,18 @@ def test_a_host_with_a_large_neighbour_table_is_not_blamed_for_missing_metadata_
     large_table = replaced("compute1", "underlay.ip_neigh", r"\A", entries)
     diagnosis = diagnose(record_with(tmp_path, [large_table], name="nova-metadata-mac-replaced"))
     assert [finding["subject"]["host"] for cause in diagnosis["causes"] for finding in cause["findings"]] == ["gw1"]
+
+
+@pytest.mark.parametrize(
+    ("rule", "manifest", "is_named"),
+    [
+        pytest.param(waiver("compuet1"), {}, True, id="a misspelt host"),
+        pytest.param(waiver("gw1", check="underlay.link.carrier"), {}, True, id="a fault that is gone"),
+        pytest.param(waiver("compute1"), {}, False, id="a waiver that applies"),
+        pytest.param(waiver("gw1", check="underlay.link.carrier"), {"roles": ["bgp", "report"]}, False, id="a check that is left out"),
+        pytest.param(waiver("*", check="compare.connection.lost"), {}, False, id="a waiver for a comparison"),
+    ],
+)
+def test_a_waiver_that_matches_nothing_is_named(drained, rule, manifest, is_named):
+    shown = screen(diagnose_with(drained, waivers=[rule], **manifest), 400)
+    assert ("No finding matches the waiver" in shown) == is_named

@@ -37,6 +37,11 @@ from tests.support.runs.runner import CLONE_CONFIG, EXIT_ERROR, EXIT_OK, VERDICT
         ("midonet_external_address", "203.0.113.250", "needs the playbook connectivity"),
         ("overlay_tunnel_drop_fail_rati", "1", 'did you mean "overlay_tunnel_drop_fail_ratio"?'),
         ("overlay_tunnel_drop_fail_ratio", "much", "overlay_tunnel_drop_fail_ratio"),
+        ("zookeeper_disk_fail_ratio", "90", "90 is not a ratio from 0 to 1"),
+        ("bgp_uplink_significance", "5", "5 is not a probability"),
+        ("agent_log_recent_s", "-300", "-300 is not a number of 0 or more"),
+        ("underlay_vm_mtu", "0", "0 is not an MTU"),
+        ("midonet_service", "22", "midonet_service=22 must begin with a protocol: write tcp/22"),
     ],
 )
 def test_a_wrong_option_is_refused_with_a_hint(in_process, name, value, message):
@@ -48,6 +53,12 @@ def test_ansible_shows_a_refusal_as_one_line(ansible):
     assert (ended.code, len(ended.lines)) == (EXIT_ERROR, 1), ended.output
     assert ended.lines[0].startswith("ERROR: ") and 'did you mean "midonet_host_deadline"?' in ended.lines[0]
     assert not ansible.records()
+
+
+def test_what_ansible_cuts_off_at_a_blank_is_refused_and_not_shown(ansible):
+    ended = ansible.play("troubleshoot", "-e", "midonet_require=tunnels, changes")
+    assert (ended.code, len(ended.lines)) == (EXIT_ERROR, 1), ended.output
+    assert "ends a value at a blank" in ended.output and "changes" not in ended.output
 
 
 def test_watch_refuses_a_wrong_option_too(in_process):
@@ -104,7 +115,7 @@ def test_a_mistake_in_a_file_of_site_checks_is_refused_with_the_files_name(in_pr
 def test_a_waiver_of_a_check_that_does_not_exist_is_refused(in_process):
     (in_process.path / "waivers.yml").write_text("- {check: underlay.link.carier, reason: known, until: 2099-01-01}\n")
     line = in_process.refusal("troubleshoot", {"midonet_waivers": "waivers.yml"})
-    assert 'waivers.yml: waiver 1: there is no check underlay.link.carier (did you mean "underlay.link.carrier"?)' in line
+    assert 'waivers.yml:1: waiver 1: there is no check underlay.link.carier (did you mean "underlay.link.carrier"?)' in line
 
 
 @pytest.mark.parametrize(

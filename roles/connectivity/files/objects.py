@@ -15,6 +15,7 @@ All UUIDs are derived from RUN. The filter chain is created first and deleted la
 from __future__ import absolute_import, division, print_function
 
 import base64
+import io
 import json
 import os
 import re
@@ -23,8 +24,10 @@ import sys
 import time
 
 try:
+    import configparser
     import http.client as http_client
 except ImportError:
+    import ConfigParser as configparser
     import httplib as http_client
 
 OWNER = "midonet-diagnostics"
@@ -139,11 +142,13 @@ def open_api():
     """Return an API client with the token from the environment, or else log in with ~/.midonetrc. Raise Failure if that fails."""
     if "MIDONET_TEST_URL" in os.environ:
         return Api(os.environ["MIDONET_TEST_URL"], os.environ["MIDONET_TEST_TOKEN"])
+    rc = configparser.RawConfigParser() if sys.version_info < (3,) else configparser.RawConfigParser(strict=False)
     try:
-        with open(os.path.expanduser("~/.midonetrc"), "rb") as stream:
-            settings = dict(re.findall(r"(?m)^[ \t]*(\w+)[ \t]*[=:][ \t]*(.*?)[ \t\r]*$", stream.read().decode("utf-8", "replace")))
-    except IOError:
-        raise Failure("~/.midonetrc cannot be read", NO_ACCESS)
+        with io.open(os.path.expanduser("~/.midonetrc"), encoding="utf-8-sig", errors="replace") as stream:
+            (rc.readfp if sys.version_info < (3,) else rc.read_file)(stream)
+        settings = dict(rc.items("cli"))
+    except (IOError, configparser.Error):
+        raise Failure("~/.midonetrc cannot be read, or is not NAME = VALUE lines below [cli]", NO_ACCESS)
     api = Api(settings.get("api_url", ""), "")
     api.log_in(settings)
     return api

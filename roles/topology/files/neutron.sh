@@ -3,28 +3,19 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 #
 # topology.neutron on an API host: run neutron_lists.py with root's openrc file or clouds.yaml.
+#
+# shellcheck disable=SC2154  # variables come from other parts of the script
 
 if [ -z "$OS_AUTH_URL" ]; then
   for file in /root/admin-openrc.sh /root/admin-openrc /root/adminrc /root/keystonerc_admin /root/openrc /etc/kolla/admin-openrc.sh; do
     [ ! -r "$file" ] || break
   done
-  # Read and never run. What only a shell could work out, such as a password that it asks for, is left out.
-  [ ! -r "$file" ] || while IFS= read -r line; do
-    # A line may have several assignments, and a password must not end up in the URL before it.
-    while :; do
-      line=${line#"${line%%[![:space:];]*}"}
-      line=${line#export }
-      name=${line%%=*}
-      case $name in '' | "$line" | *[!A-Z0-9_]*) break ;; esac
-      line=${line#*=}
-      case $line in
-        \"*\"*) line=${line#?} && value=${line%%\"*} && line=${line#*\"} ;;
-        \'*\'*) line=${line#?} && value=${line%%\'*} && line=${line#*\'} ;;
-        *) value=${line%%[[:space:];]*} && line=${line#"$value"} ;;
-      esac
-      case $name=$value in *[\$\`]*) ;; OS_*) export "$name=$value" ;; esac
-    done
-  done <"$file"
+  # The values are split at line ends only, and pass through no file, as those of a here-document would.
+  blanks=$IFS IFS=$nl
+  set -f
+  for assignment in $([ ! -r "$file" ] || awk "$(include openrc.awk)" "$file"); do export "${assignment?}"; done
+  set +f
+  IFS=$blanks
 fi
 for file in "$OS_CLIENT_CONFIG_FILE" "$HOME/.config/openstack/clouds.yaml" /etc/openstack/clouds.yaml ''; do
   [ ! -r "$file" ] || break
@@ -35,7 +26,7 @@ cd / || exit
 of_client=$(sed -n '1s/^#! *\([^ ]*python[0-9.]*\).*/\1/p' "$(command -v openstack)" 2>/dev/null)
 for python in "$of_client" python3 python2; do
   command -v "$python" >/dev/null || continue
-  # shellcheck disable=SC2086,SC2154  # a list of words, which run/nsdb_partial_read.py sets
+  # shellcheck disable=SC2086  # a list of words, which run/nsdb_partial_read.py sets
   "$python" -B -u -W ignore -c "$(include neutron_lists.py)" $neutron_question
   # Exit code 69: this Python has no usable openstacksdk.
   [ $? = 69 ] || exit 0

@@ -8,16 +8,17 @@
 
 section "$(uname -n)"
 getent hosts "$(uname -n)"
-pattern='s/^[[:space:]]*(zookeeper_hosts|servers)[[:space:]]*[=:][[:space:]]*"?([^"]*)"?.*/\2/p'
+pattern='s/[[:space:]][#;].*//; s/^[[:space:]]*(zookeeper_hosts|servers)[[:space:]]*[=:]//p'
 for name in $(sed -n -E "$pattern" /etc/midolman/midolman.conf /etc/midonet/midonet.conf 2>/dev/null | tr ',' '\n' |
-  sed 's/:[0-9]*$//; s/[[:space:]]//g' | grep -E '^[A-Za-z][A-Za-z0-9._-]*$' | sort -u); do
+  sed "s/[[:space:]\"']//g; s/:[0-9]*\$//" | grep -E '^[A-Za-z][A-Za-z0-9._-]*$' | sort -u); do
   section "$name"
   getent hosts "$name"
 done
 
 # A name in zoo.cfg is listed only if it resolves, because the file may not be in use.
-pattern='s/^[[:space:]]*server[.][0-9]+[[:space:]]*=[[:space:]]*([A-Za-z][A-Za-z0-9._-]*):.*/\1/p'
-for name in $(sed -n -E "$pattern" /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg 2>/dev/null | sort -u); do
+for name in $(for file in /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg; do
+  [ ! -f "$file" ] || zookeeper_setting 'server[.][0-9]+' "$file"
+done | sed -n -E 's/^([A-Za-z][A-Za-z0-9._-]*):.*/\1/p' | sort -u); do
   addresses=$(getent hosts "$name") || continue
   section "$name"
   echo "$addresses"

@@ -233,5 +233,5 @@ def setting(name, files=CONFIG_FILES):
             match = re.search(r"(?m)(?:^[ \t]*%s[ \t]*[=:][ \t]*|%s</param-name>\s*<param-value>\s*)([^<\s][^<\r\n]*)" % (name, name), text)
             if match:
                 # MidoNet's image of the agent puts the servers in quotes.
-                return match.group(1).strip().strip('"')
+                return re.split(r"\s[#;]", match.group(1))[0].strip().strip("\"'")
     return None

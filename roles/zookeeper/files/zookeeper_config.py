@@ -6,6 +6,8 @@ import io
 import os
 import re
 
+from java_properties import java_properties
+
 ONLY_TLS = "ZooKeeper has only a TLS port (secureClientPort), and the reader needs a plain one (clientPort)"
 
 
@@ -76,5 +78,5 @@ def read_text(path):
 
 
 def parse_settings(text):
-    """Parse "name=value" and "name: value" lines into a dict, skipping comments and empty values."""
-    return dict(re.findall(r"(?m)^[ \t]*([\w.]+)[ \t]*[=:][ \t]*(.*\S)", text))
+    """Return the settings that have a value, by name."""
+    return {name: value for _line, name, value in java_properties(text) if value}

@@ -155,3 +155,13 @@ def test_a_run_ends_instead_of_using_the_saved_hosts_or_half_an_inventory(tmp_pa
     output = ended.stdout + ended.stderr
     assert ended.returncode == 4 and "is not trusted" in output and "last seen" not in output, output
     assert [path.name for path in Path("records").iterdir()] == ["earlier"]
+
+
+@pytest.mark.parametrize(
+    ("password", "message"),
+    [(b"0123", "reads the password as a number"), (b"yes", "put it in quotes"), (b"@x", "clouds.yaml:4: invalid"), (b"\xe9", "as UTF-8")],
+)
+def test_a_password_that_yaml_misreads_in_clouds_yaml_is_refused(password, message):
+    Path("clouds.yaml").write_bytes(b"clouds:\n  ours:\n    auth:\n      password: " + password)
+    with pytest.raises(Refused, match=message):
+        log_in_to_keystone("ours", 5)

@@ -240,3 +240,11 @@ def test_a_dead_agent_is_reached_by_its_name(tmp_path):
         listed = inventory(tmp_path, plugin_config(tmp_path))
     assert members(listed, "compute") == ["compute1"]
     assert "ansible_host" not in listed["_meta"]["hostvars"]["compute1"]
+
+
+def test_a_password_that_yaml_reads_as_a_number_is_refused(tmp_path):
+    source = tmp_path / "cloud.midonet.yml"
+    source.write_text("plugin: midonet.diagnostics.midonet\npassword: 0123\n")
+    finished = ansible_inventory(tmp_path, source)
+    assert finished.returncode != 0
+    assert "cloud.midonet.yml: YAML reads the password as a number" in finished.stderr

@@ -8,6 +8,7 @@ from typing import get_args
 import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import GROUPS, Output, Redaction
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import _SHARED_MODULES
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import (
     CommandError,
@@ -252,7 +253,7 @@ def test_a_reason_names_its_command_by_label(reason, labelled):
 
 def test_a_program_and_its_inlined_modules_define_different_names():
     """A program is sent to a host as one text with the modules that it imports, so a repeated name would replace the other."""
-    paths = [*ROOT.glob("roles/*/files/*.py"), ROOT / "plugins/module_utils/_host/topology/nsdb_fields.py"]
+    paths = [*ROOT.glob("roles/*/files/*.py"), *_SHARED_MODULES.values()]
     sources = {path.stem: path.read_text() for path in paths}
 
     def with_imports(module):

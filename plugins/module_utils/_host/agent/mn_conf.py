@@ -13,8 +13,7 @@
     }
     zookeeper.zookeeper_hosts="10.0.0.1:2181"
 
-Only the syntax that mn-conf prints is supported: objects, lists, quoted and unquoted strings, numbers and comments. Hand-written files,
-which may also have includes, substitutions and additions (+=), are read by midolman_conf.
+Only the syntax that mn-conf prints is supported: objects, lists, quoted and unquoted strings, numbers and comments.
 """
 
 from __future__ import annotations

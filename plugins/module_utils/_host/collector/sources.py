@@ -15,8 +15,11 @@ from pathlib import Path
 
 _SHELL = Path(__file__).parent / "shell"
 _REDACTION = Path(__file__).parent.parent / "redaction"
-# Redaction needs this generated module too, so it cannot be among the roles' files.
-_SHARED_MODULES = {"nsdb_fields": Path(__file__).parent.parent / "topology" / "nsdb_fields.py"}
+# The controller needs these modules too, so they cannot be among the roles' files.
+_SHARED_MODULES = {
+    "nsdb_fields": Path(__file__).parent.parent / "topology" / "nsdb_fields.py",
+    "java_properties": Path(__file__).parent.parent / "zookeeper" / "java_properties.py",
+}
 
 _SECTION = re.compile(r"^#:: (\w+)\n", re.MULTILINE)
 _INCLUDE = re.compile(r'"\$\(include ([\w/.]+)\)"')

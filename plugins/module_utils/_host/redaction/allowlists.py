@@ -33,6 +33,8 @@ _TRAILER = re.compile(
 )
 # A line that can continue a value: indented, a list item, or an address.
 _CONTINUATION = re.compile(r"""[\s"',-]|[\w.-]+[:.]\d""")
+_LIST_GOES_ON = re.compile(r",\s*\\\s*$")
+_SERVERS = re.compile(r"(?:\s*[\w.-]+:\d+(?:\s*,|(?=\s|$)))+\s*(?:[#;\\].*)?")
 # A further setting on the same line. Unlike the port of an address, its value does not start with a digit right after a colon.
 _INLINE_SETTING = re.compile(
     r"""([{\[,;]\s*(?:export\s+)?["']?([A-Za-z_][\w.-]*)["']?\s*(?:\+?=|:(?![\d/]|[0-9a-fA-F]*:))\s*)"""
@@ -93,6 +95,7 @@ class _LineMasker:
         self.masked_value = ""  # the masked value so far, which the next line may continue
         self.setting_indent = 0  # the column at which the last setting's name starts
         self.expects_masked_value = False  # the last setting is not allowed, and its value may follow below it
+        self.expects_list_item = False  # the last line ends with a comma and a backslash
 
     def mask(self, text: str) -> str:
         """Return the file with its comments emptied and its disallowed values masked."""
@@ -112,8 +115,10 @@ class _LineMasker:
             self.masked_value += "\n" + line
             return "#"
         self.masked_value = ""
+        continues_list, self.expects_list_item = self.expects_list_item, _LIST_GOES_ON.search(line) is not None
 
-        setting = _SETTING.fullmatch(line)
+        # In a list of servers, "zk2:2181" is no setting.
+        setting = None if continues_list and self.in_allowed_setting and _SERVERS.fullmatch(line) else _SETTING.fullmatch(line)
         # A bare password that contains "=" or ":" looks like a setting, but its first half must not be kept as a name.
         if setting is not None and not _PASTED_PASSWORD.fullmatch(setting["name"]):
             return self._mask_setting(setting)

@@ -11,6 +11,7 @@ from ..annotated import Annotated
 from ..parsing.lines import Scan, lines, nonblank, outcome, strip_ansi, unparsed_line
 from ..parsing.numbers import maybe_integer, optional_int
 from ..parsing.parsed import Parsed
+from .java_properties import java_properties
 
 
 class Server(TypedDict):
@@ -45,7 +46,7 @@ _KNOWN_SETTINGS = frozenset(
 # Settings that make clients authenticate. Each can also be set as a Java system property, with the prefix "zookeeper.".
 AUTHENTICATION_SWITCHES = ("sessionRequireClientSASLAuth", "enforce.auth.enabled")
 _PLAIN_PORT_FIELD, _TLS_PORT_FIELD = 1, 2  # indexes of the client ports among the semicolon-separated fields of a server.N line
-_SETTING = re.compile(r"(\w[\w.\-]*)(?:\s*[=:]\s*|\s+|$)(.*)")
+_SETTING_NAME = re.compile(r"\w[\w.\-]*")
 
 
 def parse_config(text: str, my_id: int | None = None) -> Parsed[Config]:
@@ -83,42 +84,25 @@ def parse_my_id(text: str) -> Parsed[int | None]:
 def read_settings(scan: Scan) -> dict[str, str]:
     """Parse ZooKeeper's settings from text in the Java properties format.
 
-    Lines that end in a backslash are joined with the next, and comments are skipped. Invalid lines are recorded in `scan`.
+    Invalid lines are recorded in `scan`.
 
     Returns:
         The values by setting name; empty if the text does not look like a ZooKeeper configuration.
     """
     settings: dict[str, str] = {}
-    continued_lines: list[str] = []
-    for line in lines(scan.text):
-        stripped = line.text.strip()
-        is_blank_or_comment = not stripped or stripped[0] in "#!"
-        if is_blank_or_comment and not continued_lines:
-            continue
-        if line.text.endswith("\\"):
-            continued_lines.append(line.text[:-1].strip())
-            continue
-        if not _add_setting(settings, "".join(continued_lines) + stripped):
-            scan.reject(line)
-        continued_lines = []
-    scan.truncated = bool(continued_lines)
+    all_lines = lines(scan.text)
+    for number, name, value in java_properties(strip_ansi(scan.text)):
+        is_malformed_server = _SERVER_SETTING_NAME.fullmatch(name) and _parse_server(number=0, value=value) is None
+        if is_malformed_server or not _SETTING_NAME.fullmatch(name):
+            scan.reject(all_lines[number - 1])
+        else:
+            settings[name] = value
+    scan.truncated = scan.text.rstrip("\r\n").endswith("\\")
     # Any two words look like a setting, so at least one must be recognisably ZooKeeper's.
     if not any(name in _KNOWN_SETTINGS or _SERVER_SETTING_NAME.fullmatch(name) for name in settings):
         scan.reject_all()
         return {}
     return settings
-
-
-def _add_setting(settings: dict[str, str], line: str) -> bool:
-    """Add a "name=value" line to `settings`, and return False if the line or its server address is malformed."""
-    setting = _SETTING.fullmatch(line)
-    if setting is None:
-        return False
-    name, value = setting.groups()
-    if _SERVER_SETTING_NAME.fullmatch(name) and _parse_server(number=0, value=value) is None:  # any number will do for checking the syntax
-        return False
-    settings[name] = value
-    return True
 
 
 def _parse_servers(settings: dict[str, str]) -> list[Server] | None:

@@ -64,12 +64,15 @@ def log_in() -> Client:
 def _read_api_settings(get_option: GetOption) -> dict[str, str]:
     """Return api_url, username, password and project from the plugin's options, falling back to .midonetrc and then to ""."""
     path = get_option("midonetrc")
-    rc = configparser.ConfigParser(interpolation=None)
+    rc = configparser.ConfigParser(interpolation=None, strict=False)
+    # The errors' own texts would quote the line, which may hold the password.
     try:
-        rc.read(path, encoding="utf-8")
-    except (configparser.Error, UnicodeError):
-        # The error would quote the line, which may hold the password.
-        raise ApiError(f"{path} is not a valid settings file") from None
+        rc.read(path, encoding="utf-8-sig")
+    except UnicodeError:
+        raise ApiError(f"{path} has a character that is not text in UTF-8: save it as UTF-8") from None
+    except configparser.ParsingError as error:
+        line = error.lineno if isinstance(error, configparser.MissingSectionHeaderError) else error.errors[0][0]
+        raise ApiError(f"{path}:{line}: write each setting as NAME = VALUE, below a line [cli]") from None
     return {option: str(get_option(option) or rc.get("cli", name, fallback="")) for option, name in _RC_NAMES.items()}
 
 

@@ -8,24 +8,24 @@ import contextlib
 import re
 import tempfile
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from fnmatch import fnmatchcase
+from functools import cached_property
 from pathlib import Path
 from typing import Any
 
-import yaml
 from ansible import constants as C
 from ansible import context
 from ansible.module_utils.parsing.convert_bool import BOOLEANS_TRUE
 from ansible.playbook.task import Task
 from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
+from msgspec import to_builtins
 
 from ..analysis import layers
 from ..analysis.check_config import collection_checks, with_own_checks
 from ..analysis.connection_changes import WAIVABLE
-from ..checks import override_thresholds
+from ..checks import default_thresholds, override_thresholds, refuse_out_of_range
 from ..diagnosis.commands import ANSIBLE_OPTIONS
-from ..diagnosis.waivers import load_waivers
+from ..diagnosis.waivers import read_waivers
 from ..expectations.file import read_expectations
 from ..model import Function
 from ..record.manifest import Criteria, RecordedOptions
@@ -38,9 +38,10 @@ from ..run.options import Options
 from ..run.record_dir import short_path
 from ..run.state import Hosts, Invocation
 from ..run.steps import slices
-from ..schema import did_you_mean, is_typo
+from ..schema import is_typo
 from ..texts import t
 from ..texts.plain import listed
+from ..yaml_file import read_yaml
 from . import api_access, display, dry_run
 from .base import BaseAction
 from .current_run import chosen_cloud, inventory_error
@@ -284,7 +285,7 @@ class Settings:
         """Read the options, thresholds and inventory from the task's variables, and reject unknown options in -e."""
         self._task_vars = task_vars
         self.extra_vars: dict[str, Any] = load_extra_vars(action.loader)
-        self._default_thresholds = loaders.default_thresholds()
+        self._default_thresholds = default_thresholds()
         run_options.refuse_unknown(self.extra_vars, self._default_thresholds)
         self.options = run_options.read(Options, task_vars, action.template)
         if dry_run.is_set(task_vars, action.template) and not self.options.dry_run:
@@ -317,24 +318,12 @@ class Settings:
         return {name: value for name, value in self.extra_vars.items() if name in self._default_thresholds}
 
     def waivers(self) -> list[dict[str, Any]]:
-        """Validate the file in midonet_waivers and return its entries as written, with the "until" date as a string."""
+        """Validate the file in midonet_waivers and return its entries as written."""
         if not self.options.waivers:
             return []
-        path = loaders.file_option("midonet_waivers", self.options.waivers)
-        self._validate_waivers(path)
-        document: Any = yaml.safe_load(path.read_text("utf-8"))
-        waivers: list[dict[str, Any]] = document["waivers"] if isinstance(document, dict) else document
-        return [{**waiver, "until": str(waiver["until"])} for waiver in waivers]
-
-    def _validate_waivers(self, path: Path) -> None:
-        """Raise UserError if the file is invalid, or if a waiver matches no check."""
-        checks, _edges = with_own_checks(self._custom_check_files())
+        checks, _edges = with_own_checks(self._custom_check_files)
         check_ids = [check.id for check in checks] + list(WAIVABLE.values())
-        waivers = load_waivers(path)
-        for number, waiver in enumerate(waivers, 1):
-            if not any(fnmatchcase(check_id, waiver.check) for check_id in check_ids):
-                suggestion = did_you_mean(waiver.check, check_ids)
-                raise UserError(f"{path}: waiver {number}: there is no check {waiver.check}{suggestion}")
+        return read_waivers(loaders.file_option("midonet_waivers", self.options.waivers), check_ids)
 
     def expectations(self) -> list[dict[str, Any]]:
         """Validate the file in midonet_expectations and return its entries as written."""
@@ -351,21 +340,21 @@ class Settings:
 
     def checks(self) -> list[dict[str, Any]]:
         """Validate the custom check files and return the content of each, with its file name added under "file"."""
-        files = self._custom_check_files()
-        if files:
-            with_own_checks(files)  # raises FileError if a check is invalid
-        return [{"file": file.name, **yaml.safe_load(file.read_text("utf-8"))} for file in files]
+        if self._custom_check_files:
+            with_own_checks(self._custom_check_files)  # raises FileError if a check is invalid
+        return [{"file": path.name, **to_builtins(content)} for path, content in self._custom_check_files]
 
-    def _custom_check_files(self) -> list[Path]:
-        """List the files in midonet_check_paths, expanding each directory to the YAML files in it."""
+    @cached_property
+    def _custom_check_files(self) -> list[tuple[Path, Any]]:
+        """The path and content of each file in midonet_check_paths. In a directory, hidden files are those of editors and of macOS."""
         files: list[Path] = []
         for name in self.options.check_paths:
             path = loaders.file_option("midonet_check_paths", name)
             if path.is_dir():
-                files += sorted([*path.glob("*.yml"), *path.glob("*.yaml")])
+                files += sorted(file for file in path.glob("[!.]*") if file.suffix.lower() in (".yml", ".yaml"))
             else:
                 files.append(path)
-        return files
+        return [(file, read_yaml(file)) for file in files]
 
     def criteria(self, playbook: Playbook) -> Criteria:
         """Build the criteria for evaluating this run (thresholds, waivers, custom checks, ...) from its options and files.
@@ -377,8 +366,10 @@ class Settings:
         if not playbook.vm_options:  # only all layers can show that a VM works
             roles = layers_of_run(self._task_vars, self.options)
             named_layers = [role for role in roles if role in self.options.layers or role in _tagged_layers(self._task_vars)]
+        limits = override_thresholds(self._default_thresholds, self.thresholds)
+        refuse_out_of_range(limits)
         return Criteria(
-            limits=override_thresholds(self._default_thresholds, self.thresholds),
+            limits=limits,
             waivers=self.waivers(),
             expectations=self.expectations() if playbook.collects_from_fleet else [],
             maintenance=self.maintenance(),

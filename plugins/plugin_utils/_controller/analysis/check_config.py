@@ -5,9 +5,7 @@
 from __future__ import annotations
 
 import datetime
-import json
 import re
-import tempfile
 from collections.abc import Collection, Mapping, Sequence
 from fnmatch import fnmatchcase, translate
 from functools import cached_property, lru_cache
@@ -19,13 +17,12 @@ from msgspec.structs import replace
 
 from .. import causes
 from ..check_files import role_files
-from ..checks import Check, CheckError, load_checks
+from ..checks import Check, CheckError, compile_checks, load_checks
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.waivers import WaiverRule, load_waivers
 from ..expectations.file import Expectation, load_expectations
 from ..model import EXPECTATIONS_CHECK, Finding
 from ..record.commands import only_for_other_layers
-from ..record.names import safe_name
 from ..record.record import Record
 from ..report.pictures import checks_drawn
 from ..schema import FileError
@@ -196,15 +193,18 @@ def collection_edges() -> causes.Edges:
     return causes.read_edges(collection_checks())
 
 
-def with_own_checks(files: Sequence[Path]) -> tuple[Sequence[Check], causes.Edges]:
+def with_own_checks(files: Sequence[tuple[Path, Any]]) -> tuple[Sequence[Check], causes.Edges]:
     """Return the collection's checks followed by the operator's checks from `files`, and the cause-and-effect edges of them all.
+
+    Args:
+        files: The path and the content of each.
 
     Raises:
         FileError: A file is invalid. The message is one line.
     """
     if not files:
         return collection_checks(), collection_edges()
-    checks = load_checks(files, loaded=collection_checks())
+    checks = compile_checks(files, loaded=collection_checks())
     return checks, causes.read_edges(checks)
 
 
@@ -228,27 +228,14 @@ def day_of(record: Record) -> datetime.date:
 def with_stored_checks(files: Sequence[Mapping[str, Any]], source: str) -> tuple[Sequence[Check], causes.Edges]:
     """Load the collection's checks plus the operator's check files as a manifest stores them, and return them with their edges.
 
-    The loader reads only files, so the stored checks are written to a temporary directory first.
-
     Raises:
         CheckError: The stored checks are invalid. The message names their `source`.
     """
-    if not files:
-        return with_own_checks([])
-
-    with tempfile.TemporaryDirectory() as directory:
-        paths = []
-        for number, entry in enumerate(files, start=1):
-            content = dict(entry)
-            name = str(content.pop("file", None) or "checks.yml")
-            path = Path(directory) / f"{number}-{safe_name(name)}"
-            path.write_text(json.dumps(content), "utf-8")
-            paths.append(path)
-        try:
-            return with_own_checks(paths)
-        except FileError as error:
-            message = str(error).replace(f"{directory}/", "")
-            raise CheckError(f"{source}: its own checks cannot be used; analyse it with midonet_rules=ours: {message}") from None
+    contents = [dict(entry) for entry in files]
+    try:
+        return with_own_checks([(Path(str(content.pop("file", None) or "checks.yml")), content) for content in contents])
+    except FileError as error:
+        raise CheckError(f"{source}: its own checks cannot be used; analyse it with midonet_rules=ours: {error}") from None
 
 
 def _unselected(checks: Sequence[Check], patterns: Sequence[str]) -> frozenset[str]:

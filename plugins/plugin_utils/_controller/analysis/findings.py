@@ -19,7 +19,7 @@ from ..model import UNREPORTED, WITHOUT_EVIDENCE, Finding, Vm
 from ..record.findings import CheckResults, LatestState
 from ..record.record import Record
 from ..topology.model import group_by
-from .check_config import CheckConfig
+from .check_config import CheckConfig, roles_of
 from .command_line import command_line
 from .facts import HostOverview
 from .vm_names import with_late_names
@@ -160,6 +160,7 @@ def build_suppression(findings: Findings, results: FindingIndex, record: Record,
     being_verified = set()
     if record.run.playbook.is_role:
         being_verified = {host for host in in_maintenance if overview.hosts[host].responded}
+    covers_cloud = record.run.playbook.simulates_cloud and not record.run.is_limited
     return Suppression(
         impact,
         check_config.waivers,
@@ -168,6 +169,7 @@ def build_suppression(findings: Findings, results: FindingIndex, record: Record,
         in_maintenance,
         being_verified,
         check_config.edges.traits.having("effect"),
+        [check.id for check in check_config.checks_of(*roles_of(record))] if covers_cloud else (),
     )
 
 

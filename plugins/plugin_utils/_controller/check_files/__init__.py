@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Read and validate check files: roles/*/checks.yml and the operator's custom checks.
 
-Start with definition.py, which declares every key. read_check_file() returns the definitions, from which the `checks` package, the `causes`
-package and the report each use their own keys. needed_values.py says which values of a finding they read.
+Start with definition.py, which declares every key. parse_check_file() returns the definitions, from which the `checks` package, the
+`causes` package and the report each use their own keys. needed_values.py says which values of a finding they read.
 """
 
 from __future__ import annotations
@@ -13,11 +13,11 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-import yaml
 from msgspec import Struct
 
 from .. import COLLECTION
 from ..schema import FileError, convert, name_of_entry
+from ..yaml_file import LocatedMapping, read_yaml
 from .definition import CheckFile, Definition, Reporting, SharedEffects, Threshold, Traits
 
 
@@ -43,57 +43,6 @@ class Content(Struct, frozen=True):
     checks: list[tuple[str, Definition]]
 
 
-class LocatedMapping(dict[Any, Any]):
-    """A YAML mapping with the numbers of the lines on which it and each of its keys begin, for error messages."""
-
-    __slots__ = ("line", "line_by_key")
-    line: int
-    line_by_key: dict[Any, int]
-
-
-class _Loader(getattr(yaml, "CSafeLoader", yaml.SafeLoader)):  # type: ignore[misc]
-    """A safe YAML loader that rejects duplicate keys and returns mappings as LocatedMapping."""
-
-
-def _construct_mapping(loader: _Loader, node: yaml.MappingNode) -> LocatedMapping:
-    """Build a dict from a YAML mapping and record its line. Raise MarkedYAMLError for a duplicate key or one of an unsupported type."""
-    data = LocatedMapping()
-    data.line = node.start_mark.line + 1
-    data.line_by_key = {}
-    for key_node, value_node in node.value:
-        key = _construct(loader, key_node)
-        if not isinstance(key, (str, int, float, bool)):
-            raise yaml.MarkedYAMLError(problem="keys must be strings", problem_mark=key_node.start_mark)
-        if key in data:
-            raise yaml.MarkedYAMLError(problem=f'"{key}" is given twice', problem_mark=key_node.start_mark)
-        data[key] = _construct(loader, value_node)
-        data.line_by_key[key] = key_node.start_mark.line + 1
-    return data
-
-
-def _construct(loader: _Loader, node: yaml.Node) -> Any:
-    """Return the Python value of a YAML node. Most nodes are strings, so these bypass PyYAML's slow general method."""
-    if isinstance(node, yaml.ScalarNode) and node.tag == yaml.resolver.BaseResolver.DEFAULT_SCALAR_TAG:
-        return node.value
-    return loader.construct_object(node, deep=True)
-
-
-_Loader.add_constructor(yaml.resolver.BaseResolver.DEFAULT_MAPPING_TAG, _construct_mapping)
-
-
-def read_yaml(path: Path, error_type: type[FileError] = FileError) -> Any:
-    """Parse a YAML file. Raise `error_type` with a one-line message if the file is unreadable or invalid."""
-    try:
-        return yaml.load(path.read_text(encoding="utf-8"), Loader=_Loader)
-    except yaml.MarkedYAMLError as error:
-        mark = error.problem_mark
-        line = f":{mark.line + 1}" if mark else ""
-        raise error_type(f"{path}{line}: invalid YAML: {error.problem or error.context}") from None
-    except (OSError, ValueError, yaml.YAMLError, RecursionError) as error:
-        reason = getattr(error, "strerror", None) or type(error).__name__
-        raise error_type(f"{path}: cannot be read: {reason}") from None
-
-
 @cache
 def role_files() -> dict[Path, Any]:
     """Return the parsed checks.yml of every role, by path. Raise FileError if one cannot be read."""
@@ -107,15 +56,14 @@ def mechanisms() -> dict[str, list[SharedEffects]]:
     return convert(read_yaml(path), dict[str, list[SharedEffects]], str(path))
 
 
-def read_check_file(path: Path, error_type: type[FileError] = FileError) -> Content:
-    """Read and validate a check file.
+def parse_check_file(path: Path, document: Any, error_type: type[FileError] = FileError) -> Content:
+    """Validate the content of a check file. `path` names it in error messages.
 
     A check's `report` section takes its defaults from the top of the file and, failing that, from the role that its ID begins with.
 
     Raises:
-        FileError: If the file is unreadable or invalid. It is raised as `error_type`, with a one-line message.
+        FileError: If it is invalid. It is raised as `error_type`, with a one-line message.
     """
-    document = role_files().get(path) or read_yaml(path, error_type)
     if not isinstance(document, dict) or "checks" not in document:
         raise error_type(f'{path}: has no list "checks"')
     file = convert(document, CheckFile, str(path), error_type)

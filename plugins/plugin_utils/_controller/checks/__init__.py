@@ -11,14 +11,17 @@ from __future__ import annotations
 from .check import Check
 from .errors import CheckError
 from .evaluate import Evaluator, evaluate
-from .load import load_checks, load_thresholds, override_thresholds
+from .load import compile_checks, default_thresholds, load_checks, load_thresholds, override_thresholds, refuse_out_of_range
 
 __all__ = [
     "Check",
     "CheckError",
     "Evaluator",
+    "compile_checks",
+    "default_thresholds",
     "evaluate",
     "load_checks",
     "load_thresholds",
     "override_thresholds",
+    "refuse_out_of_range",
 ]

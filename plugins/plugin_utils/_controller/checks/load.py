@@ -17,12 +17,13 @@ from msgspec.structs import replace
 
 from ....module_utils._host.facts import HostFacts
 from .. import COLLECTION
-from ..check_files import read_check_file, read_yaml
+from ..check_files import parse_check_file, role_files
 from ..check_files.definition import Definition, Sentences, SentencesByStatus, Threshold
 from ..check_files.needed_values import Need, needs_of
 from ..fleet import schema as fleet_schema
 from ..model import PLACEHOLDER, Layer, Status
 from ..schema import Schema, convert, did_you_mean, schema_of
+from ..yaml_file import read_yaml
 from .check import Check, SampleCounts
 from .errors import CheckError, ExpressionError
 from .expression import Expression, Scope, compile_condition, compile_value
@@ -47,6 +48,11 @@ _CONDITIONS: tuple[tuple[Status, str], ...] = (
 _TEXT = ValueShape({"type": "string"})
 _TRUTH_WORDS = {"true": True, "yes": True, "false": False, "no": False}
 _KINDS_OF_THRESHOLDS = {bool: "true or false", int: "a number", float: "a number", str: "a text", list: "a list"}
+_RANGE_BY_SUFFIX = {
+    "ratio": (0, 1, "a ratio from 0 to 1, such as 0.9 for 90 %"),
+    "significance": (0, 1, "a probability from 0 to 1"),
+    "mtu": (68, 65535, "an MTU from 68 to 65535"),
+}
 
 
 @lru_cache(maxsize=1)
@@ -62,6 +68,23 @@ def load_thresholds(paths: Iterable[Path | str]) -> dict[str, Any]:
         data = read_yaml(Path(path), CheckError) or {}
         thresholds |= convert(data, dict[str, Threshold], str(path), CheckError)
     return thresholds
+
+
+@lru_cache(maxsize=1)
+def default_thresholds() -> Mapping[str, Any]:
+    """Return the default thresholds of all roles, by name."""
+    return load_thresholds(sorted(COLLECTION.glob("roles/*/defaults/main.yml")))
+
+
+def refuse_out_of_range(thresholds: Mapping[str, Any]) -> None:
+    """Raise CheckError for a number that is outside the range of its kind, with which its check would never fail, or always.
+
+    A record's own thresholds are not held to this, so that it keeps its diagnosis.
+    """
+    for name, value in thresholds.items():
+        low, high, kind = _RANGE_BY_SUFFIX.get(name.rpartition("_")[2], (0, math.inf, "a number of 0 or more"))
+        if type(value) in (int, float) and not low <= value <= high:
+            raise CheckError(f"threshold {name}: {value} is not {kind}")
 
 
 def override_thresholds(defaults: Mapping[str, Any], overrides: Mapping[str, Any]) -> dict[str, Any]:
@@ -110,8 +133,15 @@ def _as_number(value: Any) -> float | None:
     return int(number) if number.is_integer() else number
 
 
-def load_checks(paths: Iterable[Path | str], schemas: Mapping[str, Schema] | None = None, loaded: Iterable[Check] = ()) -> list[Check]:
-    """Compile the checks in these files, and return them in order after the checks in `loaded`.
+def load_checks(paths: Iterable[Path], schemas: Mapping[str, Schema] | None = None, loaded: Iterable[Check] = ()) -> list[Check]:
+    """Read check files, and compile them with compile_checks()."""
+    return compile_checks([(path, role_files().get(path) or read_yaml(path, CheckError)) for path in paths], schemas, loaded)
+
+
+def compile_checks(
+    files: Iterable[tuple[Path, Any]], schemas: Mapping[str, Schema] | None = None, loaded: Iterable[Check] = ()
+) -> list[Check]:
+    """Compile the checks in these files, each given by its path and content, and return them after the checks in `loaded`.
 
     A check can use the thresholds in the roles' defaults, in its own file and in earlier files.
 
@@ -120,16 +150,15 @@ def load_checks(paths: Iterable[Path | str], schemas: Mapping[str, Schema] | Non
         loaded: Checks that are already compiled. Their IDs must not be used again.
 
     Raises:
-        CheckError: For any mistake, such as invalid YAML, an unknown key, a misspelt path, threshold or enum value, a duplicate ID, or a
+        CheckError: For any mistake, such as an unknown key, a misspelt path, threshold or enum value, a duplicate ID, or a
             value that a reader needs and a subject lacks.
     """
-    files = [Path(path) for path in paths]
     shapes = {name: ValueShape(schema) for name, schema in (schemas or known_schemas()).items()}
-    thresholds = _default_thresholds(files)
+    thresholds = default_thresholds()
     checks = {check.id: check for check in loaded}
     new_checks = []
-    for path in files:
-        content = read_check_file(path, CheckError)
+    for path, document in files:
+        content = parse_check_file(path, document, CheckError)
         thresholds = {**thresholds, **content.thresholds}
         for place, definition in content.checks:
             check = _Compiler(definition, place, shapes, thresholds).compile()
@@ -171,20 +200,6 @@ def _storing(check: Check, needs: Sequence[tuple[Need, Check]], shapes: Mapping[
                 raise CheckError(f'{place}: needs the value "{need.name}" from {check.id}, but its subject has {error}') from None
     reserved_names = check.reserved_names.union(need.name for need, _declaring_check in needs if need.storage != "if quoted")
     return replace(check, needed_fields=needed_fields, reserved_names=reserved_names, paths=check.paths | scope.paths)
-
-
-def _default_thresholds(check_files: Iterable[Path]) -> dict[str, Any]:
-    """Return the default thresholds of the roles that these check files belong to.
-
-    A custom check file belongs to no role, and may use the thresholds of all roles.
-    """
-    defaults_files = [path.parent / "defaults" / "main.yml" for path in check_files]
-    existing = [path for path in defaults_files if path.is_file()]
-    thresholds = load_thresholds(existing)
-    if existing == defaults_files:  # every check file belongs to a role
-        return thresholds
-    all_role_thresholds = load_thresholds(sorted((COLLECTION / "roles").glob("*/defaults/main.yml")))
-    return {**all_role_thresholds, **thresholds}
 
 
 class _Compiler:

@@ -13,7 +13,7 @@ from typing import Any
 
 from msgspec import to_builtins
 
-from ..check_files import ByCheck, read_check_file, role_files
+from ..check_files import ByCheck, parse_check_file, role_files
 from ..check_files.definition import Definition, Reporting
 from ..schema import convert
 
@@ -55,4 +55,4 @@ def assertion_of(check: str) -> str:
 @cache
 def _collection_checks() -> dict[str, Definition]:
     """Load the built-in checks of all roles, by check ID."""
-    return {definition.id: definition for path in role_files() for _place, definition in read_check_file(path).checks}
+    return {definition.id: definition for file in role_files().items() for _place, definition in parse_check_file(*file).checks}

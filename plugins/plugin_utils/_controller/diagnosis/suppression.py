@@ -51,6 +51,7 @@ class Suppression(Struct, frozen=True, dict=True):
         hosts_in_maintenance: The hosts in maintenance.
         hosts_being_verified: The hosts that a standalone role is verifying. Maintenance does not suppress their own findings.
         effect_only_checks: The IDs of the checks that show only the effect of a fault, such as a peer that does not respond.
+        fully_evaluated_checks: The IDs of the checks that the run evaluated for the whole cloud.
     """
 
     impact: Impact
@@ -60,6 +61,7 @@ class Suppression(Struct, frozen=True, dict=True):
     hosts_in_maintenance: frozenset[str]
     hosts_being_verified: Collection[str]
     effect_only_checks: Collection[str]
+    fully_evaluated_checks: Collection[str] = ()
 
     def apply(self, findings: Sequence[Finding], symptoms_of: SymptomLookup) -> list[Finding]:
         """Suppress the findings that waivers and maintenance cover.
@@ -71,7 +73,7 @@ class Suppression(Struct, frozen=True, dict=True):
 
         Returns:
             All findings, with the suppressed ones marked as waived or skipped, followed by an info finding for each waiver that matches but
-            does not apply.
+            does not apply, and one for those that match nothing.
         """
         scope_by_accepted_id, rejections = self._decide_acceptance(findings, symptoms_of)
         suppressed_ids = _ids_to_suppress(findings, scope_by_accepted_id.keys(), symptoms_of)
@@ -85,7 +87,7 @@ class Suppression(Struct, frozen=True, dict=True):
             else:
                 marked.append(finding)
         unsuppressed = (finding for finding in findings if id(finding) not in suppressed_ids)
-        return marked + self._ignored_waiver_notes(unsuppressed, rejections)
+        return marked + self._ignored_waiver_notes(unsuppressed, rejections) + self._unused_waivers_note(findings)
 
     def _decide_acceptance(
         self, findings: Sequence[Finding], symptoms_of: SymptomLookup
@@ -302,6 +304,21 @@ class Suppression(Struct, frozen=True, dict=True):
                 if rejection and rule not in notes and rule.covers(finding):
                     notes[rule] = _ignored_waiver_note(rule, finding, rejection)
         return list(notes.values())
+
+    def _unused_waivers_note(self, findings: Sequence[Finding]) -> list[Finding]:
+        """Return one info finding for all waivers that match nothing, although the run evaluated their checks."""
+        unused = [
+            " ".join([rule.check, *(pattern for pattern in (rule.host, rule.subject) if pattern != "*")])
+            for rule in self.waivers
+            if fnmatch.filter(self.fully_evaluated_checks, rule.check)
+            and not (rule.is_for_whole_hosts and rule in self._host_waivers.values())
+            and not any(map(rule.covers, findings))
+        ]
+        if not unused:
+            return []
+        message = t("objection.unused", waivers=plain.listed([f"`{waiver}`" for waiver in unused]))
+        subject = Subject("waiver", name="unused")
+        return [Finding("meta.waiver.unused", subject, "info", "underlay", message, remedy=t("objection.unused_fix"))]
 
     def waived_ports(self, findings: Sequence[Finding]) -> set[str]:
         """Return the UUIDs of the VM ports whose possible outage the operator has accepted.

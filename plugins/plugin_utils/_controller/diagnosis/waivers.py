@@ -8,14 +8,17 @@ diagnosis/suppression.py decides whether they apply.
 from __future__ import annotations
 
 import datetime
+import fnmatch
 from collections.abc import Sequence
 from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any, Literal, get_args
 
-from ..check_files import read_yaml
 from ..model import MAY_BE_OUTAGE, Finding, Waiver
-from ..schema import FileError, Strict, Text, convert
+from ..schema import FileError, Strict, Text, convert, did_you_mean
+from ..yaml_file import convert_at_line, read_yaml
+
+MAX_WAIVERS = 2000
 
 _Waivable = Literal["fail", "warn", "info"]
 
@@ -71,23 +74,26 @@ class WaiverRule(Strict, frozen=True):
         return self.accept_impact and self.check == finding.check and names_host_or_subject
 
 
-def load_waivers(source: Path | str | Sequence[Any]) -> list[WaiverRule]:
-    """Load and validate waivers.
-
-    Args:
-        source: A list of waivers, or the path of a YAML file that holds such a list at the top level or under "waivers".
+def read_waivers(path: Path, check_ids: Sequence[str]) -> list[dict[str, Any]]:
+    """Validate a file with a list of waivers, at the top level or under "waivers", and return its entries as written.
 
     Raises:
-        FileError: The file cannot be read or a waiver is invalid. The message is one line.
+        FileError: The file cannot be read, or a waiver is invalid or for none of `check_ids`. The message is one line.
     """
-    if isinstance(source, (str, Path)):
-        place = str(source)
-        data = read_yaml(Path(source), FileError)
-        if isinstance(data, dict):
-            data = data.get("waivers")
-    else:
-        place = "waivers"
-        data = list(source)
-    if not isinstance(data, list):
-        raise FileError(f"{place}: has no list of waivers")
-    return [convert(entry, WaiverRule, f"{place}: waiver {number}", FileError) for number, entry in enumerate(data, 1)]
+    document = read_yaml(path)
+    entries = document.get("waivers", document) if isinstance(document, dict) else document
+    if not isinstance(entries, list | None):  # nothing is left when the last waiver is deleted
+        raise FileError(f"{path}:1: has no list of waivers: begin each with `- check:`")
+    if len(entries or ()) > MAX_WAIVERS:
+        raise FileError(f"{path}: has more than {MAX_WAIVERS:,} waivers: use the wildcards * and ?")
+    for number, entry in enumerate(entries or (), 1):
+        check = convert_at_line(entry, WaiverRule, path, name=f"waiver {number}").check
+        if not fnmatch.filter(check_ids, check):
+            place = f"{path}:{entry.line_by_key['check']}: waiver {number}"
+            raise FileError(f"{place}: there is no check {check}{did_you_mean(check, check_ids)}")
+    return list(map(dict, entries or ()))
+
+
+def load_waivers(entries: Sequence[Any]) -> list[WaiverRule]:
+    """Convert the entries that a record has stored. Raises FileError if one is invalid."""
+    return [convert(entry, WaiverRule, f"the record's waiver {number}") for number, entry in enumerate(entries, 1)]

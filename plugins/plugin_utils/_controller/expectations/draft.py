@@ -15,7 +15,7 @@ from msgspec import Struct
 from ..network.endpoint import EXTERNAL
 from ..network.ip import PRIVATE_NETWORKS, is_within, networks_between
 from ..network.packet import ICMP, TCP, UDP
-from ..network.service import PROTOCOL_NAMES
+from ..network.service import PROTOCOL_NAMES, protocol_word
 from ..texts import t
 from ..texts.plain import natural_order, plain, shorten, with_short_ids
 from ..topology.explain import names
@@ -218,7 +218,7 @@ class _Drafter:
             ports = space.fragment.forget(space.protocol.given(services, protocol))
             ranges = (values for ranges in space.server_port.partition(ports).values() for values in ranges)
             words += [_ports_word(PROTOCOL_NAMES[protocol], values, space.server_port.size) for values in ranges]
-        return words + [PROTOCOL_NAMES.get(protocol, str(protocol)) for protocol in self._other_protocols(services)]
+        return words + list(map(protocol_word, self._other_protocols(services)))
 
     def _other_protocols(self, services: Connections) -> list[int]:
         protocol = self._space.protocol

@@ -6,25 +6,27 @@ from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 from typing import Annotated, Any, Literal, get_args
 
 from msgspec import Meta, Struct, field, json
 from msgspec.structs import replace
 
-from ..check_files import LocatedMapping, read_yaml
 from ..network.endpoint import EXTERNAL, KEYWORDS, extract_vm_name
 from ..network.ip import is_ipv4, is_ipv6
-from ..network.service import Service, parse_service
+from ..network.service import PortWithoutProtocol, Service, parse_service
 from ..schema import FileError, OneOrMore, Strict, Text, convert, did_you_mean
+from ..yaml_file import LocatedMapping, convert_at_line, read_yaml
 
+MAX_EXPECTATIONS = 2000
 ALL = "all"
 INTERNET = "internet"
 Group = Literal["project", "network"]
 TermKind = Literal["all", "internet", "prefix", "project", "network", "pattern", "name"]
 
 _END_KEYS = ("from", "to", "except_from", "except_to")
+_MAPPING_AS_END = re.compile(rf": ({'|'.join(_END_KEYS)})(\[\d+])?: is a mapping")
 _PORT_RANGE = re.compile(r"(?P<first>\w+/\d+)-(?P<last>\d+)", re.ASCII)
 _PREFIX = re.compile(rf"(?P<prefix>[\d.]+/\d+)(@{EXTERNAL})?", re.ASCII)
 _GROUP = re.compile(r"(?P<kind>[a-z]+):\s*(?P<name>.*)", re.DOTALL)
@@ -62,7 +64,7 @@ class Expectation(Strict, frozen=True):
     to: Annotated[_Ends, Meta(description=f"The destinations, each {_ENDS}.")]
     expect: Annotated[Literal["reaches", "blocked"], Meta(description="reaches: every connection must work. blocked: none may.")]
     service: Annotated[
-        _Services, Meta(description="icmp, tcp/22, udp/5000-5010, tcp or a protocol number. With blocked, the default is all services.")
+        _Services, Meta(description="icmp, tcp/22, udp/5000-5010, tcp or ip/47. With blocked, the default is all services.")
     ] = field(default_factory=list)
     except_from: Annotated[_Ends, Meta(description="The sources to leave out.")] = field(default_factory=list)
     except_to: Annotated[_Ends, Meta(description="The destinations to leave out.")] = field(default_factory=list)
@@ -115,11 +117,17 @@ def read_expectations(path: Path) -> list[dict[str, Any]]:
     document = read_yaml(path)
     if not isinstance(document, LocatedMapping):
         raise FileError(f'{path}:1: the file must have the key "expectations", with a list under it')
-    entries = _convert_at_line(document, _Outline, path, document.line).expectations
+    entries = convert_at_line(document, _Outline, path).expectations
+    if len(entries) > MAX_EXPECTATIONS:
+        raise FileError(f"{path}: has more than {MAX_EXPECTATIONS:,} expectations: join entries with lists, patterns or project:NAME")
     line_by_name: dict[str, int] = {}
     for entry in entries:
         line = entry.line if isinstance(entry, LocatedMapping) else document.line
-        name = _convert_at_line(entry, Expectation, path, line).name
+        try:
+            name = convert_at_line(entry, Expectation, path, line).name
+        except FileError as error:
+            advice = "; write project:NAME and network:NAME without a space" if _MAPPING_AS_END.search(str(error)) else ""
+            raise FileError(f"{error}{advice}") from None
         if name in line_by_name:
             raise FileError(f'{path}:{line}: the expectation on line {line_by_name[name]} is called "{name}" too')
         line_by_name[name] = line
@@ -129,19 +137,6 @@ def read_expectations(path: Path) -> list[dict[str, Any]]:
 def load_expectations(entries: Sequence[Any]) -> list[Expectation]:
     """Convert the entries that a record has stored. Raises FileError if one is invalid."""
     return [convert(entry, Expectation, f"the record's expectation {number}") for number, entry in enumerate(entries, 1)]
-
-
-def _convert_at_line[T](value: Any, kind: type[T], path: Path, line: int) -> T:
-    """Convert a part of the file that begins on `line`. An error names the line of the key that it is about, if there is one."""
-    try:
-        return convert(value, kind, place="")
-    except FileError as error:
-        mistake = str(error)
-    lines: Mapping[Any, int] = value.line_by_key if isinstance(value, LocatedMapping) else {}
-    key = next((key for key in lines if mistake.startswith((f"{key}:", f"{key}[", f'unknown key "{key}"'))), None)
-    if key in _END_KEYS and "is a mapping" in mistake:
-        mistake += "; write project:NAME and network:NAME without a space"
-    raise FileError(f"{path}:{lines.get(key, line)}: {mistake}")
 
 
 def terms(words: Any) -> list[Term]:
@@ -203,10 +198,12 @@ def _parse_group(written: str) -> Term | None:
 
 def _parse_service_range(text: str) -> ServiceRange:
     """Parse a service as `trace` takes it, or a range of ports such as "udp/5000-5010". Raises ValueError."""
-    mistake = ValueError(f'"{text}" is not a service such as icmp, tcp/22, udp/5000-5010, tcp or 47')
+    mistake = ValueError(f'"{text}" is not a service such as icmp, tcp/22, udp/5000-5010, tcp or ip/47')
     match = _PORT_RANGE.fullmatch(text)
     try:
         service = parse_service(match["first"] if match else text)
+    except PortWithoutProtocol as error:
+        raise ValueError(f'"{text}" {error}') from None
     except ValueError:
         raise mistake from None
     if service.protocol == 0 or service.port == 0 or service.snat_port is not None:

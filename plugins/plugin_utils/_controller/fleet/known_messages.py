@@ -16,9 +16,9 @@ from typing import Annotated, Literal
 from msgspec import Meta
 
 from .. import COLLECTION
-from ..check_files import read_yaml
 from ..network.ip import host_of
 from ..schema import OneOrMore, Strict, Text, convert
+from ..yaml_file import read_yaml
 from .agent.software import writes_to_cassandra
 from .hosts import Host
 from .index import Fleet

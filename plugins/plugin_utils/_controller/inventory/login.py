@@ -9,12 +9,14 @@ import logging
 import os
 import queue
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
+from datetime import date
 from http import HTTPStatus
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
+import yaml
 from msgspec import Struct
 
 from .client import ApiError, ApiUnavailable, Client, Credentials, Refused
@@ -138,6 +140,12 @@ def _keystone_token(settings: Settings) -> str:
     return token
 
 
+def misread_secret(settings: Mapping[str, Any]) -> str:
+    """Return an error message if YAML has not read a secret as text, or else "". It makes 83 of 0123, and True of yes."""
+    names = [name for name in ("password", "token", "application_credential_secret") if isinstance(settings.get(name), int | float | date)]
+    return f"YAML reads the {names[0]} as a number, a date or a truth value, which may change it: put it in quotes" if names else ""
+
+
 def log_in_to_keystone(cloud: str, timeout_s: float) -> tuple[Any, str]:
     """Log in to Keystone with the operator's OpenStack settings.
 
@@ -160,10 +168,19 @@ def log_in_to_keystone(cloud: str, timeout_s: float) -> tuple[Any, str]:
     logging.getLogger("keystoneauth").addHandler(logging.NullHandler())
     try:
         config = OpenStackConfig()
-        region = config.get_one(_choose_cloud(cloud, list(config.get_cloud_names())), api_timeout=timeout_s)
+        name = _choose_cloud(cloud, list(config.get_cloud_names()))
+        written = config.cloud_config["clouds"][name]
+        if reason := misread_secret({**written, **written.get("auth", {})}):
+            raise Refused(f"clouds.yaml, cloud {name}: {reason}")
+        region = config.get_one(name, api_timeout=timeout_s)
         return region, str(region.get_session().get_token())
     except Refused:
         raise
+    except yaml.MarkedYAMLError as error:  # its text quotes the line, which may hold the password
+        place = f"{error.problem_mark.name}:{error.problem_mark.line + 1}" if error.problem_mark else "clouds.yaml"
+        raise Refused(f"{place}: invalid YAML: indent with spaces, and put values in quotes") from None
+    except UnicodeError, yaml.YAMLError:
+        raise Refused("clouds.yaml or secure.yaml has a character that is not text in UTF-8: save it as UTF-8") from None
     except MissingRequiredOptions as error:
         missing = ", ".join(f"OS_{option.dest.upper()}" for option in error.options)
         raise Refused(f"the OpenStack settings lack {missing}") from None

@@ -20,7 +20,16 @@ REQUEST_REPLY_PORTS = (53, 123, 161)  # DNS, NTP and SNMP
 _PING = (ECHO_REQUEST, 0)
 _BYTE_RANGE = range(256)
 _PORT_RANGE = range(65536)
-_SERVICE_SYNTAX = re.compile(r"(\w+)(?:/(\d+))?(?:/(\d+))?(?:,sport=(\d+))?(?:,snat=(\d+))?(?:,fragment=(first|later))?", re.ASCII)
+_SERVICE_SYNTAX = re.compile(
+    r"(ip/\d+|\w+)(?:/(\d+))?(?:/(\d+))?(?:,sport=(\d+))?(?:,snat=(\d+))?(?:,fragment=(first|later))?", re.ASCII
+)
+_PORT_FIRST = re.compile(r"(?P<port>\d+(-\d+)?)(/(?P<protocol>tcp|udp|sctp))?", re.ASCII)
+# The protocols that Neutron knows by name (IP_PROTOCOL_MAP in neutron-lib). Any other bare number is far more likely to mean a port.
+_WELL_KNOWN_PROTOCOLS = frozenset({0, 1, 2, 4, 6, 8, 17, 33, 41, 43, 44, 46, 47, 50, 51, 58, 59, 60, 89, 112, 113, 132, 136})
+
+
+class PortWithoutProtocol(ValueError):
+    """A service begins with a number that is probably a port. The message is to follow the text in an error."""
 
 
 class Service(Struct, frozen=True):
@@ -44,7 +53,7 @@ class Service(Struct, frozen=True):
 
     def __str__(self) -> str:
         """Format the service in the syntax of parse_service(), such as "tcp/22,sport=5", leaving out default values."""
-        text = PROTOCOL_NAMES.get(self.protocol, str(self.protocol))
+        text = protocol_word(self.protocol)
         if self.has_ports and self.port is not None:
             text += f"/{self.port}"
         if self.has_ports and self.client_port not in (None, CLIENT_PORT):
@@ -82,20 +91,26 @@ ANY = Service()
 PING = Service(ICMP)
 
 
+def protocol_word(protocol: int | None) -> str:
+    """Write a protocol as parse_service() reads it."""
+    return PROTOCOL_NAMES.get(protocol) or (str(protocol) if protocol in _WELL_KNOWN_PROTOCOLS or protocol is None else f"ip/{protocol}")
+
+
 def parse_service(text: str) -> Service:
     """Parse a service such as "tcp/22".
 
-    Other forms are "udp", "47" (a protocol number), "icmp", "icmp/3/4" (type and code), "tcp/22,sport=5,snat=1024" and
-    "udp,fragment=later".
+    Other forms are "udp", "ip/99" (a protocol number), "47" (a well-known one), "icmp", "icmp/3/4" (type and code),
+    "tcp/22,sport=5,snat=1024" and "udp,fragment=later".
 
     Raises:
         ValueError: The text is malformed, a number is out of range, or an option does not apply to the protocol.
     """
+    _refuse_port_first(text)
     match = _SERVICE_SYNTAX.fullmatch(text)
     if match is None:
         raise ValueError(text)
     name, port_or_type, code, client_port, snat_port, fragment = match.groups()
-    protocol = _PROTOCOL_NUMBERS.get(name) or _parse_number(name, _BYTE_RANGE)
+    protocol = _PROTOCOL_NUMBERS.get(name) or _parse_number(name.removeprefix("ip/"), _BYTE_RANGE)
     service = Service(protocol, fragment=cast("Fragment | None", fragment))
     has_source_port = bool(client_port or snat_port)
     if not port_or_type and not has_source_port:
@@ -106,6 +121,17 @@ def parse_service(text: str) -> Service:
     if has_icmp_type and not has_source_port:
         return replace(service, icmp=(_parse_number(port_or_type, _BYTE_RANGE), _parse_number(code or "0", _BYTE_RANGE)))
     raise ValueError(text)
+
+
+def _refuse_port_first(text: str) -> None:
+    """Raise PortWithoutProtocol for a text such as "22", "80-90" or "22/tcp"."""
+    match = _PORT_FIRST.fullmatch(text.partition(",")[0])
+    if match is None:
+        return
+    number = int(match[0]) if match[0].isdigit() else -1
+    if number not in _WELL_KNOWN_PROTOCOLS:
+        as_protocol = f", or ip/{number} for the IP protocol" if number in _BYTE_RANGE else ""
+        raise PortWithoutProtocol(f"must begin with a protocol: write {match['protocol'] or 'tcp'}/{match['port']}{as_protocol}")
 
 
 def _parse_port(text: str | None) -> int | None:

@@ -16,8 +16,8 @@ from msgspec.structs import asdict
 from ....module_utils._host.collector.command import GROUPS, Command, Group, Params, Redaction
 from ....module_utils._host.collector.sources import expand_includes, read_program
 from .. import COLLECTION
-from ..check_files import read_yaml
 from ..schema import NOT_EMPTY, FileError, Strict, Text, convert, name_of_entry
+from ..yaml_file import read_yaml
 
 _NonBlankText = Annotated[str, Meta(pattern=r"\S", description="a text")]
 _CommandId = Annotated[str, Meta(pattern=r"^[a-z][a-z0-9_]*\.[a-z][a-z0-9_]*$", max_length=80, description="role.name")]

@@ -15,7 +15,6 @@ from typing import Any
 from ....module_utils._host.collector.command import Command
 from ..analysis import layers
 from ..analysis.analysis import Analysis
-from ..checks import load_thresholds
 from ..record.commands import load_commands
 from ..schema import FileError, did_you_mean
 from ..topology.diff.history_window import HistoryUnavailable, HistoryWindow
@@ -111,9 +110,3 @@ def file_option(name: str, value: str) -> Path:
     if not path.exists():
         raise UserError(f"{name}={value}: there is no such file")
     return path
-
-
-@lru_cache(maxsize=1)
-def default_thresholds() -> Mapping[str, Any]:
-    """Return the default thresholds of all roles, by variable name."""
-    return load_thresholds(layers.role_files("defaults", "main.yml"))

@@ -28,7 +28,7 @@ from ..diagnosis.intermittent import MAX_WATCH_MINUTES
 from ..inventory.host_cache import state_directory
 from ..model import UUID, Function, Threshold
 from ..network.ip import is_ipv4_address
-from ..network.service import ANY, Service, parse_service
+from ..network.service import ANY, PortWithoutProtocol, Service, parse_service
 from ..record.playbooks import Playbook
 from ..schema import did_you_mean
 from ..topology.explain import api_repairs
@@ -47,6 +47,10 @@ _ARTIFACTS = (
     "midonet_causes",
     "midonet_unexplained",
     "midonet_report",
+)
+_LEFT_OVER = (
+    "-e has a word that belongs to no variable, because Ansible ends a value at a blank: "
+    "write -e NAME=VALUE without blanks, -e \"NAME='two words'\", or -e @FILE"
 )
 _SECONDS_PER_UNIT = {"S": 1, "M": 60, "H": 3600, "D": 86400}
 _SWITCH_WORDS = {"always": True, "true": True, "yes": True, "never": False, "false": False, "no": False}
@@ -87,6 +91,11 @@ def _parse_list(value: Any) -> list[str]:
     """Parse a list or a comma-separated string into its stripped, non-empty entries."""
     entries = value if isinstance(value, list | tuple) else _parse_text(value).split(",")
     return list(filter(None, map(_parse_text, entries)))
+
+
+def _parse_names(value: Any) -> list[str]:
+    """Parse a list of names, which blanks separate as commas do."""
+    return " ".join(_parse_list(value)).replace(",", " ").split()
 
 
 def _parse_path(value: Any) -> str:
@@ -163,7 +172,7 @@ def _between(low: float, high: float, unit: str) -> Meta:
 
 _Text = Annotated[str, _parse_scalar, Meta(description="a text")]
 _Switch = Annotated[bool, _parse_switch, Meta(description="true or false")]
-_Names = Annotated[list[str], _parse_list, Meta(description="a list, or names separated by commas")]
+_Names = Annotated[list[str], _parse_names, Meta(description="a list, or names separated by commas")]
 _Group = Annotated[str, _parse_text, Meta(pattern=r"^[^:,&!*\[\]~ ]+$", description="the name of one inventory group")]
 _OneLine = Annotated[str, Meta(pattern=r"^[^\0\n]*$")]
 _Path = Annotated[_OneLine, _parse_path, Meta(description="a path")]
@@ -257,8 +266,8 @@ class Options(CommandOptions, frozen=True):
     fail_on: Annotated[Threshold, _parse_keyword, Meta(description="one of")] = "fail"
     accept_incomplete: _Switch = False  # exit with 0 if no fault was found, even if the run is incomplete
     accept_neutron_changes: _Switch = False  # compare accepts changed connections that a change in Neutron explains
-    require: Annotated[list[Function], _parse_list, Meta(description="a list of the functions")] = []  # these must be seen working
-    layers: Annotated[list[_Layer], _parse_list, Meta(description="a list of the layers")] = []  # check only these; all by default
+    require: Annotated[list[Function], _parse_names, Meta(description="a list of the functions")] = []  # these must be seen working
+    layers: Annotated[list[_Layer], _parse_names, Meta(description="a list of the layers")] = []  # check only these; all by default
     checks: _Names = []  # evaluate only these, by ID or a pattern such as bgp.*; all by default
     maintenance: _Names = []  # hosts that are out of service on purpose: names, groups, or patterns such as rack3-*
     waivers: _Path = ""  # a file of accepted findings, each with a reason and an expiry date
@@ -355,6 +364,8 @@ def _convert(name: str, value: Any, option_type: Any) -> Any:
     parse = next(filter(isfunction, _type_arguments(option_type)))
     try:
         return msgspec.convert(parse(value), option_type, strict=False)  # not strict, so that 600.0 is a whole number
+    except PortWithoutProtocol as error:
+        raise UserError(f"{name}={value} {error}") from None
     except ValueError, OverflowError, msgspec.ValidationError:
         shown = "…" if name == SECRET else value
         raise UserError(f"{name}={shown} is not {_describe_valid_values(option_type, value)}") from None
@@ -390,13 +401,15 @@ def _template_variable(name: str, task_vars: Mapping[str, Any], template: Templa
 
 
 def refuse_unknown(extra_vars: Iterable[str], thresholds: Iterable[str]) -> None:
-    """Raise UserError for an extra variable (-e) that is an unknown midonet_* option, or looks like a misspelt threshold.
+    """Raise UserError for an extra variable (-e) that is an unknown midonet_* option, a misspelt threshold, or a left-over word.
 
     Thresholds begin with a role's name, such as "api_". Other tools may use the same prefixes, so such a variable is only refused if its
     name is very close to a known one.
     """
     known_thresholds = set(thresholds)
     for name in sorted(extra_vars):
+        if name == "_raw_params":  # its value is not shown, because it may be the rest of a password
+            raise UserError(_LEFT_OVER)
         if name.startswith(PREFIX) and name not in (*OPTIONS, *_ARTIFACTS):
             raise UserError(f"{name} is not an option of this collection{did_you_mean(name, OPTIONS)}")
         role = name.partition("_")[0]

@@ -632,6 +632,8 @@ objection:
   function: it would hide a broken function
   service: it would hide a service that is down
   clients: the server still serves clients
+  unused: "No finding matches the waiver {waivers}"
+  unused_fix: Correct its host and subject, or remove it if the fault is gone.
   accept: "To accept that, write a waiver with `{keys}`."
 
 history:

@@ -8,7 +8,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.layers import LAYERS
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import loaders, options
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import default_thresholds
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import options
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.delivery import guard
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import UserError
 
@@ -57,5 +58,5 @@ def test_similar_variables_of_the_operator_or_of_other_roles_are_not_taken_for_t
     operators = {"failover": "warn", "fail_open": True, "fail_ok": True, "fail_count": 3, "fail_on_error": True, "log_level": "warn"}
     variables = {f"{role}_{name}": value for name, value in operators.items()}
     variables |= {f"{prefix}_fail_on": "fail" for prefix in (*LAYERS, "lvm", "app") if prefix != role}
-    options.refuse_unknown(variables, loaders.default_thresholds())
-    assert fail_on(role, {**variables, **loaders.default_thresholds(), **dict.fromkeys(options.OPTIONS)}) == "never"
+    options.refuse_unknown(variables, default_thresholds())
+    assert fail_on(role, {**variables, **default_thresholds(), **dict.fromkeys(options.OPTIONS)}) == "never"

@@ -21,6 +21,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ca
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files import mechanisms
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files.definition import Join, Traits
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import FileError
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.yaml_file import read_yaml
 
 from tests.support import ROOT
 
@@ -39,7 +40,7 @@ def edges_with(tmp_path: Path, *lines: str) -> Edges:
     """Load OWN_CHECK with these additional lines, and return all edges, including the collection's."""
     path = tmp_path / "site.yml"
     path.write_text(OWN_CHECK + "".join(f"    {line}\n" for line in lines))
-    _checks, edges = with_own_checks([path])
+    _checks, edges = with_own_checks([(path, read_yaml(path))])
     return edges
 
 
@@ -162,5 +163,5 @@ def test_the_layer_follows_from_the_role_unless_it_is_given(line: str, layer: st
     """A site's check is in the layer underlay by default. The role bgp belongs to the layer topology."""
     path = tmp_path / "site.yml"
     path.write_text(f"{OWN_CHECK}    {line}\n")
-    checks, _edges = with_own_checks([path])
+    checks, _edges = with_own_checks([(path, read_yaml(path))])
     assert checks[-1].layer == layer

@@ -378,7 +378,7 @@ class TestAgent:
         assert self.agent("agent.config", stdout="")["config"] is None
 
     def test_an_api_host_has_configuration_only(self) -> None:
-        config = command_output("### /etc/midonet/midonet.conf\n" + fixture_text("midolman_conf", "hocon"))
+        config = command_output("### /etc/midonet/midonet.conf\n[zookeeper]\nzookeeper_hosts = 10.0.0.11:2181\n")
         host_facts = build(
             {("agent.config", 1): config, ("agent.packages", 1): command_output("midonet-cluster 5.2.2 ii \n")}, groups=["api"]
         )

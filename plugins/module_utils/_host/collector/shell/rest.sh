@@ -94,11 +94,11 @@ rest_login() {
     echo "$c_file cannot be read (it holds the API URL and credentials)" >&2
     return 1
   fi
-  rest_url=$(c_setting api_url)
+  rest_url=$(midonetrc_setting api_url)
   rest_url=${rest_url%/}
   case $rest_url in
     *[!A-Za-z0-9:/._~@%\[\]-]* | '')
-      echo "$c_file has no valid api_url" >&2
+      echo "$c_file has no valid api_url under [cli]" >&2
       return 1
       ;;
   esac
@@ -116,9 +116,9 @@ rest_login() {
       ;;
   esac
   echo "$nonce+login" >&2
-  c_text=$(printf '%s:%s' "$(c_setting username)" "$(c_setting password)" | base64 | tr -d '\n')
+  c_text=$(printf '%s:%s' "$(midonetrc_setting username)" "$(midonetrc_setting password)" | base64 | tr -d '\n')
   c_text=$(rest_seconds=5 c_rest POST /login "Authorization: Basic $c_text" \
-    "X-Auth-Project: $(c_setting project_id | tr -d '\\"')" 'Accept: */*') || [ $? -ne 127 ] || return 127
+    "X-Auth-Project: $(midonetrc_setting project_id | tr -d '\\"')" 'Accept: */*') || [ $? -ne 127 ] || return 127
   rest_token=$(printf '%s\n' "$c_text" | sed -n 's/.*"key"[[:blank:]]*:[[:blank:]]*"\([^"\\]*\)".*/\1/p')
   if [ -n "$rest_token" ]; then
     c_text=$(printf '%s\n' "${c_text%%"$nl"*}" | tr -d '\r')
@@ -131,9 +131,10 @@ rest_login() {
   return 1
 }
 
-# c_setting NAME: print a value from .midonetrc.
-c_setting() {
-  tr -d '\r' <"$c_file" | sed -n "/^[[:blank:]]*$1[[:blank:]]*[=:]/{s///; s/^[[:blank:]]*//; s/[[:blank:]]*\$//; p; }" | tail -n 1
+#:: midonetrc_setting
+# midonetrc_setting NAME: print a value from .midonetrc.
+midonetrc_setting() {
+  awk -v wanted="$1" "$(include programs/midonetrc.awk)" "$HOME/.midonetrc"
 }
 
 #:: rest_get

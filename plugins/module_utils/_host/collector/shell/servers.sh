@@ -28,13 +28,18 @@ zookeeper_config() {
   first_file "$service_root/etc/zookeeper/conf/zoo.cfg" "$service_root/etc/zookeeper/zoo.cfg" "$service_root/opt/zookeeper/conf/zoo.cfg"
 }
 
+#:: zookeeper_setting
+# zookeeper_setting PATTERN FILE: the values of the settings with such a name in a zoo.cfg, one to a line.
+zookeeper_setting() {
+  awk -v wanted="$1" -v file="$2" -v root="$service_root" "$(include programs/zoo_cfg.awk)"
+}
+
 #:: zookeeper_port
-# zookeeper_port [FILE]: the configured plain client port, or 2181. Since 3.5 it can follow the first ";" in the server's own line, which
-# may be in a dynamic file. A second ";" is followed by the TLS port.
+# zookeeper_port [FILE]: the configured plain client port, or 2181.
 zookeeper_port() {
   for c_file in "$@" /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg; do
     [ -f "$c_file" ] && [ -r "$c_file" ] || continue
-    awk -v root="$service_root" "$(include programs/zookeeper_port.awk)" "$c_file" | grep . && return
+    zookeeper_setting clientPort "$c_file" | grep -x '[0-9][0-9]*' && return
     break
   done
   echo 2181
@@ -59,6 +64,6 @@ cassandra_at() {
 #:: api_at
 # api_at PORT: the API's address and port. Uses the port in ~/.midonetrc if nothing listens on PORT.
 api_at() {
-  c_text=$(sed -n 's#^ *api_url *[=:] *[a-z]*://[^/]*:\([0-9][0-9]*\).*#\1#p' "$HOME/.midonetrc" 2>/dev/null | tail -n 1)
+  c_text=$(midonetrc_setting api_url 2>/dev/null | sed -n 's#^[a-z]*://[^/]*:\([0-9][0-9]*\).*#\1#p')
   listening "$1" $c_text
 }

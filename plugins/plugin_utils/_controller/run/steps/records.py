@@ -17,7 +17,6 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
-import yaml
 from msgspec import structs
 
 from .....module_utils._host.collector.command import Command
@@ -28,7 +27,7 @@ from ... import COLLECTION
 from ...analysis import layers
 from ...analysis.check_config import unneeded_commands
 from ...analysis.scope import collection_time
-from ...checks import override_thresholds
+from ...checks import default_thresholds, override_thresholds
 from ...diagnosis.commands import analyse as analyse_command
 from ...record import archive
 from ...record import merge as merging
@@ -44,6 +43,7 @@ from ...record.record import Record, RecordError
 from ...schema import did_you_mean
 from ...texts import count, plain, t
 from ...topology import progress
+from ...yaml_file import read_yaml
 from .. import loaders, nova_lookup, retention, selection, topology_readers
 from .. import options as run_options
 from ..delivery import textfile, unfinished
@@ -288,7 +288,7 @@ def criteria_for(run: RunState, record: Record, note_prefix: str = "") -> Criter
     note = f"not used: {differences} that came with the record; -e midonet_rules=record uses them"
     if run.options.rules == "record":
         note = f"used: {differences} that came with the record"
-        criteria.limits = override_thresholds(loaders.default_thresholds(), {**recorded.limits, **run.invocation.thresholds})
+        criteria.limits = override_thresholds(default_thresholds(), {**recorded.limits, **run.invocation.thresholds})
         criteria.waivers = criteria.waivers or recorded.waivers
         criteria.expectations = criteria.expectations or recorded.expectations
         criteria.maintenance = criteria.maintenance or recorded.maintenance
@@ -542,8 +542,8 @@ def version() -> str:
     """Return the collection's version from MANIFEST.json or galaxy.yml, or "" if neither can be read."""
     for name in ("MANIFEST.json", "galaxy.yml"):
         file = COLLECTION / name
-        with contextlib.suppress(OSError, ValueError, KeyError, TypeError, yaml.YAMLError):
-            data = yaml.safe_load(file.read_text("utf-8"))
+        with contextlib.suppress(ValueError, KeyError, TypeError):
+            data = read_yaml(file)
             if name == "MANIFEST.json":
                 data = data["collection_info"]
             return str(data["version"])
