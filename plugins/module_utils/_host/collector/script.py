@@ -16,8 +16,8 @@ from ..redaction.sed_rules import CLOSE, HOST_RULES, OPEN
 from .command import Command, Params, is_word
 from .sources import quote, sections
 
-# Linux accepts 128 KiB, but every level of sh -c, sudo and ssh quotes the argument once more.
-ARGUMENT_LIMIT = 40_000
+# A single command may take twice this. Linux accepts 128 KiB, but quoting adds up to a third, as `sudo -i` escapes every sign.
+ARGUMENT_LIMIT = 45_000
 
 # Environment variable that marks the collector's processes. It is set before the shell starts, so that subshells have it too.
 MARK = "MIDONET_COLLECTOR"

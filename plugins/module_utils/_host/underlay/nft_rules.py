@@ -14,6 +14,7 @@ from ..parsing.numbers import maybe_integer
 from .nft_values import CATCH_ALL, CONCATENATION, INEQUALITIES, Element, Elements, Operand, Tokens, set_condition, value_condition
 from .packet_filter import UNKNOWN_TARGET, Match, Rule, new_condition, undecidable_condition
 
+_OPERATOR_WORDS = {"lt": "<", "gt": ">"}  # in rules that nft translates from iptables
 _HANDLE = re.compile(r" ?# handle [0-9]+$")
 # iptables extensions that nft cannot translate: matches in lower case, targets in upper case.
 _UNTRANSLATED_EXTENSION = re.compile(r"# xt_(\w+)")
@@ -208,7 +209,8 @@ class RuleReader:
     def _read_comparison(self, operand: Operand) -> None:
         """Consume the optional operator and the values after a field, and add them to the rule as a condition."""
         tokens = self._tokens
-        operator = tokens.take_if("==", "!=", "!", *INEQUALITIES)
+        operator = tokens.take_if("==", "!=", "!", *INEQUALITIES, *_OPERATOR_WORDS)
+        operator = _OPERATOR_WORDS.get(operator, operator)
         if tokens.peek() in ("", "map", *_BINARY_OPERATORS):
             raise _NotUnderstood
         if tokens.peek().startswith(("{", "@")):

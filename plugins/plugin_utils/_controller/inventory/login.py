@@ -146,6 +146,16 @@ def misread_secret(settings: Mapping[str, Any]) -> str:
     return f"YAML reads the {names[0]} as a number, a date or a truth value, which may change it: put it in quotes" if names else ""
 
 
+def _raise_if_skipped(loaded_file: str | None) -> None:
+    """Raise PyYAML's error for an invalid clouds.yaml, which openstacksdk passes over for the next one, or for none."""
+    from openstack.config.loader import CONFIG_FILES  # noqa: PLC0415
+
+    first = next((file for file in (os.environ.get("OS_CLIENT_CONFIG_FILE", ""), *CONFIG_FILES) if os.access(file, os.R_OK)), None)
+    if first and first != loaded_file:
+        with Path(first).open(encoding="utf-8") as stream:
+            yaml.safe_load(stream)
+
+
 def log_in_to_keystone(cloud: str, timeout_s: float) -> tuple[Any, str]:
     """Log in to Keystone with the operator's OpenStack settings.
 
@@ -168,6 +178,7 @@ def log_in_to_keystone(cloud: str, timeout_s: float) -> tuple[Any, str]:
     logging.getLogger("keystoneauth").addHandler(logging.NullHandler())
     try:
         config = OpenStackConfig()
+        _raise_if_skipped(config.config_filename)
         name = _choose_cloud(cloud, list(config.get_cloud_names()))
         written = config.cloud_config["clouds"][name]
         if reason := misread_secret({**written, **written.get("auth", {})}):
@@ -180,7 +191,7 @@ def log_in_to_keystone(cloud: str, timeout_s: float) -> tuple[Any, str]:
         place = f"{error.problem_mark.name}:{error.problem_mark.line + 1}" if error.problem_mark else "clouds.yaml"
         raise Refused(f"{place}: invalid YAML: indent with spaces, and put values in quotes") from None
     except UnicodeError, yaml.YAMLError:
-        raise Refused("clouds.yaml or secure.yaml has a character that is not text in UTF-8: save it as UTF-8") from None
+        raise Refused("clouds.yaml has a character that is not text in UTF-8: save it as UTF-8") from None
     except MissingRequiredOptions as error:
         missing = ", ".join(f"OS_{option.dest.upper()}" for option in error.options)
         raise Refused(f"the OpenStack settings lack {missing}") from None

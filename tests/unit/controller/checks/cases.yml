@@ -518,7 +518,7 @@
   about: outgoing
   edits:
     - {hosts: [c1], command: underlay.firewall, replace: [["[10:900] -A INPUT -s 172.16", "[9:900] -A OUTPUT -p udp --dport 6677 -j DROP\n[10:900] -A INPUT -s 172.16"]]}
-  expect: {status: fail, host: c1, says: udp/6677 out, fix_says: "`iptables -I OUTPUT -p udp --dport 6677 -j ACCEPT`"}
+  expect: {status: fail, host: c1, says: udp/6677 out, fix_says: "172.16.0.14,172.16.0.15 -p udp --dport 6677 -j ACCEPT`"}
 - check: underlay.firewall.ports
   about: by another interface
   edits:
@@ -995,7 +995,13 @@
 - check: agent.process.uptime
   edits:
     - {hosts: [c1], command: agent.watchdog_log, failure: timeout}
+    - {hosts: [c1], command: agent.processes, replace: [["02:00:00", "20:00"]]}
   expect: {status: unknown, host: c1}
+- check: agent.process.uptime
+  about: the agent's age covers the log
+  edits:
+    - {hosts: [c1], command: agent.watchdog_log, failure: timeout}
+  expect: {status: skipped, host: c1}
 
 - check: agent.process.started
   edits:
@@ -6227,7 +6233,7 @@
   about: ZooKeeper is behind NAT
   edits:
     - {hosts: [c1], command: underlay.firewall, stdout: "*nat\n:PREROUTING ACCEPT [9:900]\n:OUTPUT ACCEPT [9:900]\n[9:900] -A OUTPUT -p tcp -j DNAT --to-destination 192.0.2.9\nCOMMIT\n"}
-  expect: {status: pass, host: c1, name: zookeeper}
+  expect: {status: info, host: c1, name: zookeeper}
 - check: underlay.firewall.ports
   about: a netfilter queue without a program, although tunnel packets arrive
   edits:
