@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import dataclasses
 import multiprocessing
 import os
 import secrets
@@ -17,7 +16,6 @@ from typing import Any
 from msgspec import Struct, structs
 from msgspec.structs import asdict, replace
 
-from ....module_utils._host.api.rest import RETIRED, RULES
 from ....module_utils._host.collector import script
 from ....module_utils._host.collector.command import DEADLINE_PASSED, Command, Output
 from ....module_utils._host.collector.stream import CollectorOutput
@@ -27,6 +25,7 @@ from ..analysis.scope import collection_time, commands_not_needed, commands_of_s
 from ..host_access import REFUSALS, TOO_SLOW, access_problem
 from ..record.archive import open_record
 from ..record.record import CollectionState, Record
+from ..record.upgrade import upgrade_for_replay
 from ..run import loaders
 from ..run import options as run_options
 from ..run.errors import one_line
@@ -344,7 +343,7 @@ def replay(source: str, host: str, commands: Iterable[Command], round_number: in
     if host not in record.hosts():
         return HostOutput("not_reached", f"{source} does not contain this host")
     entry = record.host(host)
-    recorded = _with_rules_from_retired_commands(record.outputs(host))
+    recorded = upgrade_for_replay(record.outputs(host))
     outputs = tuple(recorded[command.id, round_number] for command in commands if (command.id, round_number) in recorded)
     state: CollectionState = entry.state
     problem_by_round = entry.rounds  # the text is empty for a round without a problem
@@ -355,19 +354,3 @@ def replay(source: str, host: str, commands: Iterable[Command], round_number: in
     recorded_at = collection_time(record.run, [entry]) or ""
     excluded = (*entry.excluded, *commands_not_needed(record.original_run), *commands_of_skipped_round(record, [entry]))
     return HostOutput(state, reason, outputs, dict(entry.clock) or None, entry.generation, entry.skipped, excluded, recorded_at)
-
-
-def _with_rules_from_retired_commands(recorded: Mapping[tuple[str, int], Output]) -> Mapping[tuple[str, int], Output]:
-    """Add an output for the current command that lists chain rules, by joining the outputs of the commands that it replaced.
-
-    Older records of locate and trace have the rules under command IDs that no longer exist. Other records are returned unchanged.
-    This is not in record/upgrade.py, because the findings of an analysis must cite the commands that the record has.
-
-    Args:
-        recorded: A host's outputs by (command ID, round).
-    """
-    retired = [output for output in recorded.values() if output.command_id in RETIRED]
-    if not retired or (RULES, 1) in recorded:
-        return recorded
-    rules = dataclasses.replace(retired[0], command_id=RULES, round=1, stdout="\n".join(output.stdout for output in retired))
-    return {**recorded, (RULES, 1): rules}

@@ -22,7 +22,7 @@ from ..record.record import ERROR_LOG, Record, to_json
 from .vm_names import LATE_NAMES
 
 # The fields of the manifest that no finding depends on. All others outdate the findings, including any that are added later.
-_FIELDS_OF_DIAGNOSIS_ONLY = frozenset({"finished", "threshold", "accept_incomplete", "require", "judged_by"})
+_FIELDS_OF_DIAGNOSIS_ONLY = frozenset({"format", "finished", "threshold", "accept_incomplete", "require", "judged_by"})
 
 
 class RecordVersion(Struct, frozen=True):

@@ -11,6 +11,7 @@ import re
 from contextlib import suppress
 from urllib.parse import unquote
 
+from .manifest import FORMAT
 from .original_reports import original_name
 from .record import EVIDENCE_CAP, EVIDENCE_SUFFIX, GZIP_SUFFIX, JSON_CAP, Record, RecordError, compress
 
@@ -29,6 +30,11 @@ def compress_output(record: Record) -> None:
     plain_files = [(part, path) for part in (record, *record.confirmation_rounds()) for path in _plain_evidence(part)]
     if plain_files:
         _remove_caches(record)  # first, because this makes room on a full disk
+    if record.manifest and record.manifest.get("format") != FORMAT:
+        try:
+            record.update_manifest({})  # a version that cannot read compressed files must refuse the record
+        except RecordError:
+            return
     for part, path in plain_files:
         with suppress(OSError):
             _compress_file(part, path)

@@ -13,7 +13,8 @@ from ..model import Function, Threshold
 from .playbooks import Playbook, playbook_named
 from .untrusted import COERCED
 
-FORMAT = 1
+# Raise this when an earlier version would misread any file of a record, and convert the older layout in upgrade.py.
+FORMAT = 2
 
 
 class Tool(Struct, frozen=True):

@@ -39,8 +39,8 @@ _SHARED_SETTINGS = (
     "kind", "limits", "waivers", "expectations", "maintenance", "checks", "roles", "threshold", "accept_incomplete", "require",
 )  # fmt: skip
 
-# Keys of the manifest that contain the author's local paths. Only old records have the last one.
-_KEYS_WITH_LOCAL_PATHS = ("given", "last_healthy", "recheck")
+# Keys of the manifest that contain the author's local paths.
+_KEYS_WITH_LOCAL_PATHS = ("given", "last_healthy")
 
 _AGENT_GROUPS = frozenset({"compute", "gateway"})
 _DUPLICATE_NOTE = "is in more than one record: the most complete output is used, or the latest if they are equal"

@@ -5,7 +5,7 @@
     manifest.json                    the run's settings and hosts: see manifest.py
     plan/                            the scripts that were run on the hosts
     hosts/<safe name>/host.json      one host's collection status: see HostFile
-    hosts/<safe name>/<role>.evidence    its output: see text.py. In older records it may be <role>.evidence.gz: see compression.py
+    hosts/<safe name>/<role>.evidence    its output: see text.py. Retention may have made it <role>.evidence.gz: see compression.py
     looks/<number>/                  a confirmation round, which collects again to confirm findings: a nested record
     open-incidents.json incidents-<ID>.json    the cloud's incidents before and after a live run: see incidents.py
     findings/ diagnosis.json report.html report.md affected.csv junit.xml metrics.prom screen.txt    computed from the above
@@ -31,12 +31,13 @@ from msgspec import Struct, field, structs
 
 from ....module_utils._host.collector.command import Output
 from ..schema import FileError
+from ..texts import t
 from . import text
 from .files import Directory
 from .manifest import FORMAT, Criteria, PlannedHost, Run
 from .names import is_safe, name_of, safe_name
 from .untrusted import as_dict, salvage
-from .upgrade import upgrade_host_file, upgrade_manifest, upgrade_outputs
+from .upgrade import upgrade_host_file, upgrade_manifest, upgrade_outputs, with_usable_checks
 
 # The maximum number of bytes to read from one file.
 EVIDENCE_CAP = 1024 * 1024 * 1024  # NSDB takes about 5 kB for each port
@@ -198,7 +199,7 @@ class Record:
             raise RecordError(f"{path} is not a record: it has neither manifest.json nor hosts/")
         record = cls(path)
         if record.run.format > FORMAT:
-            raise RecordError(f"{path} is a record of format {record.run.format}; this version reads up to {FORMAT}")
+            raise RecordError(t("records.newer_format", path=path, format=record.run.format, known=FORMAT))
         return record
 
     @classmethod
@@ -216,14 +217,14 @@ class Record:
 
     @cached_property
     def manifest(self) -> dict[str, Any]:
-        """The raw content of manifest.json, including unknown keys and invalid values; {} if it cannot be read.
+        """The content of manifest.json in the current layout, including unknown keys and invalid values; {} if it cannot be read.
 
         Use this to copy the manifest, and `run` to read validated values.
         """
         manifest = self.read_json("manifest.json")
         if not isinstance(manifest, dict):
             self._add_problem("manifest.json: cannot be read; the hosts are taken from hosts/")
-        return as_dict(manifest)
+        return upgrade_manifest(as_dict(manifest))
 
     @cached_property
     def original_run(self) -> Run:
@@ -246,7 +247,7 @@ class Record:
         For a few keys, {} means "not set", as in anonymised records. These get their defaults without being reported.
         """
         content = {key: value for key, value in manifest.items() if not (value == {} and key in _UNSET_IF_EMPTY)}
-        return salvage(upgrade_manifest(content), Run, lambda problem: self._add_problem(f"manifest.json: {problem}"))
+        return salvage(with_usable_checks(content), Run, lambda problem: self._add_problem(f"manifest.json: {problem}"))
 
     def override_manifest(self, changes: Mapping[str, Any]) -> None:
         """Override top-level keys of the manifest in memory, without writing it.

@@ -677,6 +677,11 @@ incidents:
 
 records:
   kept: the record's first reports are kept as {files}
+  newer_format: "{path} is a record of format {format}, and this version reads up to {known}: upgrade the collection"
+  removed_fact: "this check came with the record and reads {fact}, which no longer exists: see docs/tasks/upgrade.md"
+  archive_too_large: "{archive} unpacks to more than {megabytes} MB, the limit for its size: if you trust it, unpack it and name the directory"
+  archive_no_space: "{archive} needs more than half of the free space in {directory}: free some, or unpack it elsewhere and name the directory"
+  archive_large_file: "{archive} has a {file} of more than {megabytes} MB, which no run writes: ask for a new archive of the record"
   no_expectations: the copy has no expectations, because they would reveal names
   used:
     - "{path}, collected {time}, {days:day} ago"

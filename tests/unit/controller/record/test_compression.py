@@ -8,6 +8,7 @@ import errno
 import gzip
 import os
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
@@ -152,3 +153,14 @@ def test_the_size_limit_of_an_archive_counts_the_content(record: Record, tmp_pat
         monkeypatch.setattr(archive, name, value)
     with pytest.raises(RecordError, match="unpacks to more than"):
         archive.open_record(tmp_path / "record.tar.gz", tmp_path / "second")
+
+
+def test_an_older_record_gets_the_current_format_before_anything_is_compressed(record: Record, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Versions that know only format 1 would take the compressed files for missing, and replace the diagnosis."""
+    record.write_json("manifest.json", {**record.manifest, "format": 1})
+    with monkeypatch.context() as patch:
+        patch.setattr(Record, "write_json", Mock(side_effect=RecordError("the disk is full")))
+        compress_output(Record.open(record.path))
+    assert not list(record.path.rglob("*.gz"))
+    compress_output(Record.open(record.path))
+    assert list(record.path.rglob("*.gz")) and Record.open(record.path).run.format == 2

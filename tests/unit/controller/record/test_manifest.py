@@ -47,9 +47,9 @@ def test_an_odd_value_harms_no_other_field_and_is_reported_in_one_line(tmp_path,
 
 
 def test_rewriting_keeps_what_is_unknown_or_invalid(tmp_path):
-    foreign = {"ticket": 7, "left_out": "two", "hosts": {"gw1": {"owner": "ops", "directory": "gw1"}, "gw2": 1}}
+    foreign = {"format": 2, "ticket": 7, "left_out": "two", "hosts": {"gw1": {"owner": "ops", "directory": "gw1"}, "gw2": 1}}
     record_with_manifest(tmp_path, **foreign).update_manifest({"secrets": "numbered"})
-    assert Record.open(tmp_path).manifest == {**foreign, "format": 1, "secrets": "numbered"}
+    assert Record.open(tmp_path).manifest == {**foreign, "secrets": "numbered"}
 
 
 def test_an_invalid_value_is_read_in_the_way_that_makes_the_run_stricter(tmp_path):

@@ -127,12 +127,12 @@ def test_hosts_with_hostile_names_are_read_back_even_without_the_files_that_list
 
 def test_the_manifest_and_host_json_have_exactly_these_keys(record: Record) -> None:
     planned = {name: {"groups": ["compute"], "address": "192.0.2.1", "directory": name} for name in ("compute1", "compute2")}
-    assert record.read_json("manifest.json") == {**manifest(), "format": 1, "hosts": planned}
+    assert record.read_json("manifest.json") == {**manifest(), "format": 2, "hosts": planned}
     assert record.read_json("hosts/compute1/host.json") == {
         "skipped": [],
         "excluded": [],
         "recorded_at": None,
-        "format": 1,
+        "format": 2,
         "name": "compute1",
         "groups": ["compute"],
         "state": "complete",
