@@ -41,4 +41,4 @@ def test_the_schema_describes_a_diagnosis(name: str, in_process) -> None:
 
 def test_the_schema_rejects_an_older_format(tmp_path: Path) -> None:
     stored = diagnosis_file_of(unpack("demo-broken", tmp_path))
-    assert "$.format: 5 was expected" in violations(stored, SCHEMA)
+    assert "$.format: 6 was expected" in violations(stored, SCHEMA)

@@ -8,8 +8,8 @@ from typing import Annotated, Any, Literal, TypedDict
 
 from ..model import FindingState, Function, Layer, Status, Threshold
 
-# Raise this when a field is renamed or removed or changes its meaning.
-FORMAT = 5
+# Raise this when a field is renamed or removed or changes its meaning, and when there is a new outcome.
+FORMAT = 6
 
 Outcome = Literal["faults", "incomplete", "degraded", "partial", "unexplained", "healthy"]
 EvidenceSource = Literal["live", "replay"]
