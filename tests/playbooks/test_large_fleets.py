@@ -26,7 +26,7 @@ def test_split_gather_and_merge_report_the_slice_that_is_missing(ansible: Ansibl
 
     ansible.write("slice.ini", SLICE)
     assert run_job(ansible, "gather", "-i", "slice.ini").code == EXIT_OK
-    [record] = (ansible.path / "gather").iterdir()  # a slice gets no link "latest"
+    [record] = (ansible.path / "gather").glob("[!.]*")  # a slice gets no link "latest"
     assert "==== underlay.ping " in (record / "hosts/compute2/underlay.evidence").read_text()
     assert not (record / "plan/topology.json").exists()
 

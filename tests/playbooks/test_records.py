@@ -11,6 +11,7 @@ from unittest.mock import Mock
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.archive import pack
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.compression import compress_output
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.names import add_as_newest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.playbooks import playbook_named
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import nova_lookup, options
@@ -61,7 +62,7 @@ def test_an_older_run_that_ends_last_leaves_the_link_alone_unless_the_clock_was_
     link_latest(records, later)
     link_latest(records, older)
     assert latest_record(records) == later
-    link_latest(records, later.rename(records / "2099-01-01T00-00-00"))
+    add_as_newest(older)
     link_latest(records, older)
     assert latest_record(records) == older
 

@@ -58,6 +58,7 @@ def service_arguments(**overrides: str) -> list[str]:
 @pytest.mark.usefixtures("unreachable", "strict_umask")
 def test_the_service_replaces_the_file_atomically_and_prunes_records(in_process: InProcess, published: Path) -> None:
     arguments = service_arguments(INVENTORY="fleet.yml", TEXTFILE_DIR="textfiles", KEEP_RECORDS="1")
+    published.with_name(".midonet.prom.0123456789ab").write_text("left by a killed run")
     with published.open() as scrape_in_progress:
         for _run in range(2):
             assert in_process.run("ansible-playbook", *arguments).code == EXIT_FAILED

@@ -12,15 +12,18 @@ import errno
 import gzip
 import io
 import os
+import re
 import secrets
 import stat
 import zlib
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+from fnmatch import fnmatchcase
 from pathlib import Path
 
 _DIRECTORY_FLAGS = os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC
 _CHUNK_SIZE = 1024 * 1024
+_TEMPORARY_NAME = re.compile(r"\.(.+)\.[0-9a-f]{12}")  # as in Directory.write()
 
 
 class Directory:
@@ -107,6 +110,17 @@ class Directory:
         with self._descriptor(path[:-1]) as handle:
             os.unlink(_checked_name(path[-1]), dir_fd=handle)
 
+    def remove_unfinished(self, *patterns: str) -> None:
+        """Delete what killed calls of write() have left of the files at the top whose names match a pattern. Errors are ignored."""
+        with suppress(OSError), self._descriptor(()) as handle:
+            _remove_unfinished(handle, [path.name for path in self.root.iterdir()], patterns)
+
+    def remove_all_unfinished(self) -> None:
+        """Delete what killed calls of write() have left in any subdirectory, or at the top. Errors are ignored."""
+        with suppress(OSError), self._descriptor(()) as root:
+            for _path, _directories, files, handle in os.fwalk(dir_fd=root):
+                _remove_unfinished(handle, files, ("*",))
+
     @contextmanager
     def _descriptor(self, directory: tuple[str, ...], create: bool = False) -> Iterator[int]:
         """Provide a subdirectory's file descriptor for a `with` block, reusing the one that keep_open() keeps open, if any."""
@@ -145,6 +159,13 @@ def gunzip(compressed: bytes, cap: int) -> Iterator[bytes]:
                 yield chunk
     except (OSError, EOFError, zlib.error) as error:
         raise OSError(errno.EBADMSG, "the compressed file is damaged") from error
+
+
+def _remove_unfinished(directory_fd: int, names: list[str], patterns: tuple[str, ...]) -> None:
+    for match in filter(None, map(_TEMPORARY_NAME.fullmatch, names)):
+        if any(fnmatchcase(match[1], pattern) for pattern in patterns):
+            with suppress(OSError):
+                os.unlink(match[0], dir_fd=directory_fd)
 
 
 def _visible_names(directory_fd: int) -> list[str]:

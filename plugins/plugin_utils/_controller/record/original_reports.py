@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from .record import EVIDENCE_CAP, Record, RecordError
 
-_REPORTS = (
+REPORTS = (
     "affected.csv", "diagnosis.json", "junit.xml", "locate.html", "metrics.prom", "report.html", "report.md", "screen.txt", "trace.html",
 )  # fmt: skip
 
@@ -28,7 +28,7 @@ def keep_original_reports(record: Record) -> bool:
     """
     names = record.files.names()
     has_copied = False
-    for report in _REPORTS:
+    for report in REPORTS:
         if report not in names or original_name(report) in names:
             continue
         try:

@@ -13,12 +13,13 @@ import secrets
 import shutil
 import stat
 import tempfile
+import time
 from collections.abc import Iterator
 from datetime import datetime
 from pathlib import Path
 
 from ..record.files import Directory
-from ..record.names import records_in, time_in_name
+from ..record.names import add_as_newest, records_in, start_of
 from ..record.original_reports import original_name
 from ..record.record import JSON_CAP, Record, RecordError
 from ..texts import t
@@ -109,22 +110,30 @@ def last_healthy(directory: Path) -> str:
 
     Degraded services and unexplained log messages are no fault. An empty "scope" means that the run covered all hosts and layers.
     """
-    diagnoses = (file for file in directory.glob("*/diagnosis.json") if not file.parent.is_symlink())
-    newest = sorted(diagnoses, reverse=True)[:_RECORDS_SEARCHED]
-    for file in newest:
-        with contextlib.suppress(OSError, ValueError, KeyError, TypeError):
-            # These two keys are the same in every format, so the record of an older or newer version is kept too.
-            original = file.with_name(original_name(file.name))  # a later analysis may have had other rules
-            content, _truncated = Directory(file.parent).read(original.name if original.exists() else file.name, cap=JSON_CAP)
-            verdict = json.loads(content)["verdict"]
-            if verdict["outcome"] in ("healthy", "degraded", "unexplained") and verdict["scope"] == "":
-                return str(file.parent)
+    diagnosed = {file.parent for file in directory.glob("[!.]*/diagnosis.json") if not file.parent.is_symlink()}
+    records = records_in(directory)
+    newest = [path for path in reversed(records) if path in diagnosed][:_RECORDS_SEARCHED]
+    if healthy := next(filter(_was_healthy, newest), None):
+        return str(healthy)
     # After a long outage, none of these is healthy, but the newest manifest still names the last record that was.
     with contextlib.suppress(RecordError, OSError, IndexError):
-        remembered = directory / Path(Record.open(newest[0].parent).run.last_healthy).name
-        if remembered in records_in(directory):
+        remembered = directory / Path(Record.open(newest[0]).run.last_healthy).name
+        if remembered in records:
             return str(remembered)
-    return ""
+    renamed = sorted(diagnosed.difference(records), reverse=True)[:_RECORDS_SEARCHED]
+    return str(next(filter(_was_healthy, renamed), ""))
+
+
+def _was_healthy(record: Path) -> bool:
+    """Return whether a record's own run was. A later analysis may have had other rules."""
+    original = original_name("diagnosis.json")
+    try:
+        content, _truncated = Directory(record).read(original if (record / original).exists() else "diagnosis.json", cap=JSON_CAP)
+        # These two keys are the same in every format, so the record of an older or newer version is kept too.
+        verdict = json.loads(content)["verdict"]
+        return verdict["outcome"] in ("healthy", "degraded", "unexplained") and verdict["scope"] == ""
+    except OSError, ValueError, KeyError, TypeError:
+        return False
 
 
 def link_latest(directory: Path, record: Path) -> None:
@@ -146,12 +155,13 @@ def link_latest(directory: Path, record: Path) -> None:
 
 
 def _leads_to_later_record(link: Path, record: Path) -> bool:
-    """Return whether a link leads to a record that was begun after this one. A time in the future only shows a clock set back."""
-    return link.exists() and "" < time_in_name(record) < time_in_name(link.resolve()) <= _local_time()
-
-
-def _local_time() -> str:
-    return datetime.now().astimezone().strftime("%Y-%m-%dT%H-%M-%S")
+    """Return whether a link leads to a record that was begun after this one."""
+    linked, record = link.resolve(), record.resolve()
+    if linked.parent == record.parent:
+        records = records_in(record.parent)
+        return record in records and linked in records[records.index(record) + 1 :]
+    # One is in a fallback directory, so only the clock can tell. A time in the future shows that it was set back.
+    return linked.exists() and start_of(record) < start_of(linked) <= time.time()
 
 
 def unlink_latest(directory: Path) -> None:
@@ -189,7 +199,9 @@ def newest_record(directory: Path) -> Record | None:
 
 def reserve_record_path(directory: Path) -> Path:
     """Reserve a directory for a new record, named after the local time, and return its path."""
-    return reserve_subdirectory(directory, _local_time())
+    path = reserve_subdirectory(directory, datetime.now().astimezone().strftime("%Y-%m-%dT%H-%M-%S"))
+    add_as_newest(path)
+    return path
 
 
 def reserve_subdirectory(directory: Path, name: str) -> Path:

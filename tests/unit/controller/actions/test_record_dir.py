@@ -4,20 +4,28 @@
 
 from __future__ import annotations
 
+import errno
 import json
 import shutil
 from collections import namedtuple
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Subject
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.incidents import Cloud, Incident, IncidentLog, Root
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.names import records_in
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import record_dir
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.incident_store import IncidentStore
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.record_dir import has_free_space, last_healthy
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.retention import MAX_INCIDENT_RECORDS, hold, prune
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.retention import (
+    MAX_INCIDENT_RECORDS,
+    compress,
+    hold,
+    prune,
+)
 
 Usage = namedtuple("Usage", "total used free")
 
@@ -87,6 +95,95 @@ def test_pruning_keeps_the_first_records_of_open_incidents_before_those_of_recen
     IncidentStore(tmp_path).save(IncidentLog(id="0" * 8, cloud=Cloud([], {}), incidents=incidents, runs=[]))
     prune(tmp_path, 1)
     assert sorted(tmp_path.glob("2026-*")) == [paths[0], *paths[32 - MAX_INCIDENT_RECORDS : 31], paths[-1]]
+
+
+def finished_record(path: Path, started: str, outcome: str = "faults") -> Path:
+    record = Record.create(path, {"tool": {"name": "midonet.diagnostics"}, "started": started, "finished": started})
+    record.write_json("diagnosis.json", {"verdict": {"outcome": outcome, "scope": ""}})
+    record.write_text("hosts/gw1/underlay.evidence", "")
+    return path
+
+
+def run_on_day(directory: Path, day: int, outcome: str = "faults") -> Path:
+    """Create a record as a run does whose clock shows this day."""
+    now = datetime(2020, 1, day, 12, tzinfo=UTC)
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(record_dir, "datetime", Mock(now=lambda: now))
+        return finished_record(record_dir.reserve_record_path(directory), now.isoformat(), outcome)
+
+
+@pytest.mark.parametrize("days", [(10, 11, 12, 9, 13, 14), (10, 28, 11, 12, 13, 14), (10, 11, 12, 1, 2, 3), (10, 10, 10, 10, 10, 10)])
+def test_the_records_of_the_earliest_runs_are_pruned_first_whatever_the_clock(days: tuple[int, ...], tmp_path: Path) -> None:
+    paths = []
+    for day in days:
+        prune(tmp_path, 2)
+        paths.append(run_on_day(tmp_path, day))
+        record_dir.link_latest(tmp_path, paths[-1])
+        prune(tmp_path, 3, paths[-1])
+        assert (records_in(tmp_path), record_dir.latest_record(tmp_path)) == (paths[-3:], paths[-1])
+
+
+def test_records_of_an_earlier_version_or_a_backup_are_ordered_by_their_start_and_not_by_their_local_names(tmp_path: Path) -> None:
+    east = finished_record(tmp_path / "2020-01-05T12-00-00", "2020-01-05T03:00:00+00:00")
+    west = finished_record(tmp_path / "2020-01-04T20-00-00", "2020-01-05T04:00:00+00:00")
+    listed = run_on_day(tmp_path, 6)
+    restored = finished_record(tmp_path / "2020-01-01T00-00-00", "2020-01-01T00:00:00+00:00")
+    after_downgrade = finished_record(tmp_path / "2020-01-07T00-00-00", "2020-01-07T00:00:00+00:00")
+    assert records_in(tmp_path) == [restored, east, west, listed, after_downgrade]
+
+
+def test_the_last_healthy_record_is_that_of_the_latest_run_even_beside_a_renamed_one(tmp_path: Path) -> None:
+    renamed = run_on_day(tmp_path, 9, "healthy").rename(tmp_path / "before-upgrade")
+    assert last_healthy(tmp_path) == str(renamed)
+    _earlier, healthy, newest = run_on_day(tmp_path, 10, "healthy"), run_on_day(tmp_path, 2, "healthy"), run_on_day(tmp_path, 3)
+    prune(tmp_path, 1)
+    assert records_in(tmp_path) == [healthy, newest]
+
+
+def test_the_next_run_finishes_a_deletion_that_was_killed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    def killed(path: Path, **_options: object) -> None:
+        (path / "manifest.json").unlink()
+        raise KeyboardInterrupt
+
+    _old, newest = run_on_day(tmp_path, 1, "healthy"), run_on_day(tmp_path, 2, "healthy")
+    with monkeypatch.context() as patch, pytest.raises(KeyboardInterrupt):
+        patch.setattr(shutil, "rmtree", killed)
+        prune(tmp_path, 1)
+    prune(tmp_path, 5)
+    assert list(tmp_path.glob("*/")) == [newest]
+
+
+def test_an_old_directory_without_a_manifest_is_pruned_only_if_it_has_nothing_but_parts_of_a_record(tmp_path: Path) -> None:
+    remnant, foreign, kept, being_created = (run_on_day(tmp_path, day) for day in range(1, 5))
+    (foreign / "notes.txt").touch()
+    for path in (remnant, foreign, being_created):
+        (path / "manifest.json").unlink()
+    prune(tmp_path, 1)
+    assert set(tmp_path.glob("*/")) == {foreign, kept, being_created}
+
+
+def test_a_record_is_pruned_on_a_disk_that_is_too_full_to_rename_it(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    def rename(path: Path, target: Path) -> Path:
+        if (path / "hosts").exists():
+            raise OSError(errno.ENOSPC, "No space left on device")
+        return path.replace(target)
+
+    _old, newest = run_on_day(tmp_path, 1), run_on_day(tmp_path, 2)
+    monkeypatch.setattr(Path, "rename", rename)
+    prune(tmp_path, 1)
+    assert list(tmp_path.glob("*/")) == [newest]
+
+
+def test_the_next_run_removes_the_temporary_files_of_a_killed_one_and_no_others(tmp_path: Path) -> None:
+    old, in_use, latest = (run_on_day(tmp_path, day) for day in range(1, 4))
+    gone = [old / "hosts/gw1/.underlay.evidence.gz.0123456789ab", tmp_path / ".incidents-01234567.json.0123456789ab"]
+    kept = [old / ".notes", in_use / ".report.html.0123456789ab", tmp_path / ".foreign.0123456789ab"]
+    for file in (*gone, *kept):
+        file.touch()
+    with hold(in_use):
+        prune(tmp_path, 3, latest)
+        compress(tmp_path, latest)
+    assert [file for file in (*gone, *kept) if file.exists()] == kept
 
 
 def test_a_fallback_that_others_can_enter_is_not_used(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

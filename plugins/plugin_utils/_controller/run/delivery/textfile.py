@@ -68,6 +68,7 @@ def publish(run: RunState, diagnosis: Diagnosis, log: IncidentLog) -> None:
             return
         for saved in filter(log.is_same_cloud, contents.logs):
             log = log.merged(saved)
+        Directory(directory).remove_unfinished(FILE, PUBLISHED_COPY)
         try:
             write(directory, metrics(diagnosis, log))
         except OSError as error:
