@@ -20,6 +20,7 @@ from typing import Any
 
 from msgspec import Struct
 
+from ..texts import t
 from .files import Directory, gunzip
 from .names import is_safe, safe_name
 from .record import (
@@ -34,10 +35,13 @@ from .record import (
     plain_name,
 )
 
-# An archive may unpack to a multiple of its size, or to a fixed number of bytes if it is small.
+# An archive may unpack to a multiple of its size, or to a fixed number of bytes if it is small (docs/tasks/use-a-record.md).
 _MAX_RATIO = 200
-_ALWAYS_ALLOWED = 64 * 1024 * 1024
+_MEGABYTE = 1024 * 1024
+_ALWAYS_ALLOWED = 64 * _MEGABYTE
+_NEVER_ALLOWED = 8192 * _MEGABYTE
 _COST_PER_HEADER = 4096
+_DRAFT_PREFIX = ".unpacking-"
 
 
 class _Location(Struct, frozen=True):
@@ -51,10 +55,19 @@ class _Budget:
     """The number of bytes that may still be extracted, as protection against decompression bombs."""
 
     def __init__(self, archive: Path, directory: Path) -> None:
-        """Derive the limit from the archive's size, allowing at most half of the free space in the target directory."""
-        limit = max(_ALWAYS_ALLOWED, _MAX_RATIO * archive.stat().st_size)
+        """Derive the limit from the archive's size, allowing at most half of the free space in the target directory.
+
+        Raises:
+            RecordError: The archive itself is larger than any may unpack to.
+        """
+        size = archive.stat().st_size
+        limit = min(max(_ALWAYS_ALLOWED, _MAX_RATIO * size), _NEVER_ALLOWED)
+        self._error_message = t("records.archive_too_large", archive=archive, megabytes=limit // _MEGABYTE)
+        if size > _NEVER_ALLOWED:
+            raise RecordError(self._error_message)
         self._bytes_left = min(limit, shutil.disk_usage(directory).free // 2)
-        self._error_message = f"{archive} unpacks to more than {limit} bytes, or more than half of the free space in {directory.parent}"
+        if self._bytes_left < limit:
+            self._error_message = t("records.archive_no_space", archive=archive, directory=directory.parent)
 
     def charge(self, size: int) -> None:
         """Deduct `size` bytes from the extraction budget, and raise RecordError once it is exceeded."""
@@ -133,8 +146,10 @@ def _unpack_once(archive: Path, parent: Path) -> Path:
     with (parent / ".lock").open("ab") as lock:
         with contextlib.suppress(OSError):  # not every file system has locks
             fcntl.flock(lock, fcntl.LOCK_EX)  # in a replay, all of Ansible's workers get here at once
+            for abandoned in parent.glob(f"{_DRAFT_PREFIX}*"):  # under the lock, only a killed run can have left one
+                shutil.rmtree(abandoned)
         if not target.exists():
-            with tempfile.TemporaryDirectory(prefix=".", dir=parent) as draft:
+            with tempfile.TemporaryDirectory(prefix=_DRAFT_PREFIX, dir=parent) as draft:
                 _unpack(archive, Path(draft))
                 Path(draft).rename(target)
     return target
@@ -146,8 +161,12 @@ def _unpack(archive: Path, directory: Path) -> None:
     Raises:
         RecordError: The archive is unreadable, unpacks to too many bytes, or does not contain exactly one record.
     """
-    budget = _Budget(archive, directory)
+    # The first pass writes nothing. Creating thousands of files before a refusal could take a minute.
+    _read_archive(archive, _Budget(archive, directory), target=None)
+    _read_archive(archive, _Budget(archive, directory), Directory(directory))
 
+
+def _read_archive(archive: Path, budget: _Budget, target: Directory | None) -> None:
     class ChargedInfo(tarfile.TarInfo):
         """A tar header that is charged to the size budget before its data is read.
 
@@ -160,18 +179,18 @@ def _unpack(archive: Path, directory: Path) -> None:
 
     try:
         with tarfile.open(archive, "r|*", tarinfo=ChargedInfo) as stream:
-            _extract_record(archive, stream, Directory(directory), budget)
+            _extract_record(archive, stream, target, budget)
     except RecordError:
         raise
     except (tarfile.TarError, EOFError, OSError, ValueError, OverflowError, RecursionError) as error:
         raise RecordError(f"{archive} is neither a directory nor a readable archive: {error}") from error
 
 
-def _extract_record(archive: Path, stream: tarfile.TarFile, target: Directory, budget: _Budget) -> None:
-    """Copy a record's regular files from the tar stream to the target, truncating each at its size limit and skipping all else.
+def _extract_record(archive: Path, stream: tarfile.TarFile, target: Directory | None, budget: _Budget) -> None:
+    """Copy a record's regular files from the tar stream to the target, skipping all else. Without a target, only check them.
 
     Raises:
-        RecordError: The archive exceeds the size budget, or does not contain exactly one record.
+        RecordError: The archive exceeds the size budget, has a file that is too large to be read, or does not contain exactly one record.
     """
     records: set[tuple[str, ...]] = set()
     for member in stream:
@@ -185,13 +204,19 @@ def _extract_record(archive: Path, stream: tarfile.TarFile, target: Directory, b
             raise RecordError(f"{archive} contains more than one record: unpack it and list them separately")
         file = plain_name(location.path[-1])
         cap = EVIDENCE_CAP if file.endswith(EVIDENCE_SUFFIX) else JSON_CAP
-        content = stream.extractfile(member)
-        data = content.read(cap) if content else b""
-        if file != location.path[-1]:
-            _charge_content(data, budget)
-        target.write(*location.path, data=data)
+        if member.size > cap:
+            raise RecordError(t("records.archive_large_file", archive=archive, file=file, megabytes=cap // _MEGABYTE))
+        if target:
+            target.write(*location.path, data=_content_of(member, stream))
+        elif file != location.path[-1]:
+            _charge_content(_content_of(member, stream), budget)
     if not records:
         raise RecordError(f"{archive} holds no record: it has neither manifest.json nor hosts/")
+
+
+def _content_of(member: tarfile.TarInfo, stream: tarfile.TarFile) -> bytes:
+    content = stream.extractfile(member)
+    return content.read() if content else b""
 
 
 def _charge_content(compressed: bytes, budget: _Budget) -> None:

@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import io
 import os
+import shutil
 import tarfile
 import time
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.archive import open_record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.files import Directory
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import merge
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record, RecordError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.secret_numbering import number_secrets
@@ -185,15 +188,37 @@ def test_a_file_that_is_not_one_record_is_refused_in_one_line_and_leaves_nothing
     assert {path.name for path in tmp_path.glob("unpacked/*")} <= {".lock"}
 
 
-def test_a_small_archive_whose_files_together_exceed_64_mib_is_refused(tmp_path) -> None:
+def test_a_small_archive_whose_files_together_exceed_64_mib_is_refused_before_any_is_written(tmp_path, monkeypatch) -> None:
     record = make_record(tmp_path / "big", {"c1": ("complete", "one")})
     for number in range(3):
         with (record.path / f"hosts/c1/role{number}.evidence").open("wb") as file:
             file.truncate(30_000_000)
     with tarfile.open(tmp_path / "big.tgz", "w:gz", compresslevel=4) as tar:
         tar.add(record.path, "record")
-    with pytest.raises(RecordError, match=f"unpacks to more than {64 * 2**20} bytes"):
+    monkeypatch.setattr(Directory, "write", Mock(side_effect=AssertionError))
+    with pytest.raises(RecordError, match=r"unpacks to more than 64 MB, .* unpack it and name the directory"):
         merged(tmp_path / "all", tmp_path / "big.tgz")
+
+
+@pytest.mark.parametrize(
+    ("size", "reason"), [(600 * 2**20, "has a manifest.json of more than 512 MB"), (9 * 2**30, "unpacks to more than 8,192 MB")]
+)
+def test_an_archive_beyond_a_limit_is_refused_before_its_content_is_read(size, reason, tmp_path, monkeypatch) -> None:
+    monkeypatch.setattr(shutil, "disk_usage", lambda _path: Mock(free=2**40))
+    header = tarfile.TarInfo("manifest.json")
+    header.size = size
+    with (tmp_path / "big.tar").open("wb") as file:
+        file.write(header.tobuf())
+        file.truncate(100 * 2**20)
+    with pytest.raises(RecordError, match=reason):
+        open_record(tmp_path / "big.tar", tmp_path / "unpacked")
+
+
+def test_unpacking_removes_what_a_killed_run_had_unpacked(tmp_path) -> None:
+    abandoned = tmp_path / "unpacked/.unpacking-abc/hosts"
+    abandoned.mkdir(parents=True)
+    open_record(packed(make_record(tmp_path / "a", {"c1": ("complete", "x")}).path, tmp_path / "a.tgz"), tmp_path / "unpacked")
+    assert not abandoned.parent.exists()
 
 
 def test_a_merge_that_runs_out_of_disk_space_leaves_no_partial_record(tmp_path, monkeypatch) -> None:
