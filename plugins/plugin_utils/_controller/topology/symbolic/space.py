@@ -8,6 +8,8 @@ draws nothing at random: each pick is a variable, so a set covers every option.
 
 from __future__ import annotations
 
+import mmap
+import os
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import Literal
@@ -31,9 +33,15 @@ _CHOICE_BITS = 10
 # The capacity is only reserved. A node takes about 25 bytes once it is used.
 _NODES_FOR_ANY_CLOUD = 1 << 24
 _NODES_PER_PORT = 2000
+_MIN_NODES = 1 << 18
+_BYTES_PER_NODE = 50  # twice its size, because the tables grow by doubling, and Python needs memory too
+_BYTES_PER_MANAGER = 192 * 1024 * 1024  # the stacks of its two threads, and what malloc reserves for them
+# oxidd would reserve 1 GiB for each space. Its recursion is no deeper than the number of variables.
+_STACK_BYTES = 16 * 1024 * 1024
 _CACHE_ENTRIES_PER_PORT = 64
 _MIN_CACHE_ENTRIES = 1 << 16
 _MIN_GARBAGE = 1_500_000  # the number of new diagram nodes below which garbage collection is skipped
+_LIMITED = "reachability was not computed: the controller limits the memory of a process; raise `ulimit -v`, or the service's LimitAS"
 _FAMILIAR_PORTS = (443, 80, 22, 53)
 _EPHEMERAL_PORTS = (range(49152, 65536), range(32768, 49152), range(1024, 32768))
 
@@ -60,16 +68,36 @@ def header_space(*topologies: Topology) -> Iterator[Space]:
     """Create a Space that is large enough for these topologies. It cannot be used across a fork.
 
     Raises:
-        NotComputed: The body of the `with` statement used up the space's memory.
+        NotComputed: No memory could be reserved for the space, or the body of the `with` statement used it up.
     """
     ports = sum(len(topology.ports) for topology in topologies)
     routers = sum(len(topology.routers) for topology in topologies)
-    capacity = _NODES_FOR_ANY_CLOUD + _NODES_PER_PORT * ports
+    wanted = _NODES_FOR_ANY_CLOUD + _NODES_PER_PORT * ports
+    capacity = _affordable_capacity(wanted)
+    os.environ.setdefault("OXIDD_STACK_SIZE", str(_STACK_BYTES))
     cache_entries = max(_MIN_CACHE_ENTRIES, _CACHE_ENTRIES_PER_PORT * ports)
     try:
         yield Space(BCDDManager(capacity, cache_entries, 1), receivers=ports + routers + 1)
     except DDMemoryError:
+        if capacity < wanted:
+            raise NotComputed(_LIMITED) from None
         raise NotComputed(f"reachability was not computed: its sets need more than the {capacity:,} nodes that were reserved") from None
+
+
+def _affordable_capacity(nodes: int) -> int:
+    """Halve a number of nodes until the address space has room for them. oxidd would abort the process if it had none.
+
+    Raises:
+        NotComputed: It has no room for a useful number.
+    """
+    while nodes >= _MIN_NODES:
+        try:
+            mmap.mmap(-1, _BYTES_PER_MANAGER + nodes * _BYTES_PER_NODE, flags=mmap.MAP_PRIVATE, prot=0).close()
+        except OSError:
+            nodes //= 2
+        else:
+            return nodes
+    raise NotComputed(_LIMITED)
 
 
 class Space:
