@@ -124,6 +124,12 @@ def test_the_manual_lists_all_metrics_and_the_example_rules_use_no_others(demo: 
     assert names_in((ROOT / "docs/examples/monitoring/midonet.rules.yml").read_text()) <= written
 
 
+def test_the_example_rules_expect_the_version_that_the_metrics_have(demo: Analysis) -> None:
+    rules = (ROOT / "docs/examples/monitoring/midonet.rules.yml").read_text()
+    [version] = re.findall(r"midonet_diagnosis_contract_version == (\d+)", rules)
+    assert f"\nmidonet_diagnosis_contract_version {version}.0\n" in metrics_of(demo)
+
+
 def test_an_incident_is_critical_from_its_first_broken_function_until_it_ends(tmp_path: Path) -> None:
     """One ZooKeeper server of three is only lost redundancy. With two, the quorum is lost."""
 

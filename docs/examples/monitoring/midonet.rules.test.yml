@@ -172,3 +172,32 @@ tests:
         exp_samples:
           - {labels: '{incident="more"}', value: 1}
           - {labels: '{incident="more", newest="5e6f7a8b"}', value: 1}
+
+  - name: metrics of a newer version, or of none after a downgrade, are reported until they fit again, even through a silence
+    interval: 1m
+    input_series:
+      - {series: 'midonet_diagnosis_evidence_timestamp_seconds{instance="fits", source="live"}', values: 0x4 stale _x14 0x20}
+      - {series: 'midonet_diagnosis_contract_version{instance="fits"}', values: 1x4 stale _x14 1x20}
+      - {series: 'midonet_diagnosis_evidence_timestamp_seconds{instance="newer", source="live"}', values: 0x14 stale _x14 0x10}
+      - {series: 'midonet_diagnosis_contract_version{instance="newer"}', values: 1x4 2x9 stale _x14 1x10}
+      - {series: 'midonet_diagnosis_evidence_timestamp_seconds{instance="older", source="live"}', values: 0x40}
+      - {series: 'midonet_diagnosis_contract_version{instance="older"}', values: 1x4 stale _x24 1x10}
+    alert_rule_test:
+      - {alertname: MidoNetRulesMismatch, eval_time: 9m}
+      - alertname: MidoNetRulesMismatch
+        eval_time: 10m
+        exp_alerts: &mismatches
+          - exp_labels: {instance: newer, severity: critical}
+            exp_annotations:
+              summary: &mismatch The alert rules for the MidoNet cloud do not fit its metrics, so an outage may raise no alert.
+              description: >-
+                Replace midonet.rules.yml with that of the collection on newer, and reload Prometheus. If you have just done so, run
+                `systemctl start midonet-diagnostics` there.
+          - exp_labels: {instance: older, severity: critical}
+            exp_annotations:
+              summary: *mismatch
+              description: >-
+                Replace midonet.rules.yml with that of the collection on older, and reload Prometheus. If you have just done so, run
+                `systemctl start midonet-diagnostics` there.
+      - {alertname: MidoNetRulesMismatch, eval_time: 29m, exp_alerts: *mismatches}
+      - {alertname: MidoNetRulesMismatch, eval_time: 30m}

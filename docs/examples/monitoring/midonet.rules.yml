@@ -28,6 +28,26 @@ groups:
             {{- with .unchecked }} Last update: {{ . }}.{{ end }}
             Evidence: {{ .record }} on {{ .instance }}.{{ end }}{{ end }}
 
+      # Rules for other metrics stay silent in an outage, so this is critical. It also fires for metrics without a version.
+      - alert: MidoNetRulesMismatch
+        expr: >-
+          max without (alertname, alertstate, severity, source) (
+            midonet_diagnosis_evidence_timestamp_seconds unless on (instance) midonet_diagnosis_contract_version == 1
+            or (
+              ALERTS{alertname="MidoNetRulesMismatch", alertstate="firing"}
+              and on (instance) last_over_time(midonet_diagnosis_evidence_timestamp_seconds[7d])
+              unless on (instance) midonet_diagnosis_evidence_timestamp_seconds
+            )
+          )
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: The alert rules for the MidoNet cloud do not fit its metrics, so an outage may raise no alert.
+          description: >-
+            Replace midonet.rules.yml with that of the collection on {{ $labels.instance }}, and reload Prometheus. If you have just done
+            so, run `systemctl start midonet-diagnostics` there.
+
       # With midonet_fail_on=warn, a run can have this outcome without a root cause.
       - alert: MidoNetFaultWithoutCause
         expr: >-

@@ -26,6 +26,8 @@ from ..texts.plain import plain, shorten, with_short_ids
 
 METRICS_FILE = "metrics.prom"
 MAX_INCIDENT_SERIES = 50
+# Raise this, and the number in midonet.rules.yml, when a metric or label is renamed or removed or changes its meaning.
+CONTRACT_VERSION = 1
 
 _PREFIX = "midonet_diagnosis_"
 _START_METRIC = "incident_start_timestamp_seconds"
@@ -69,6 +71,8 @@ class _DiagnosisCollector(Collector):
         """Yield all metrics. States that do not hold have the value 0, so that their series never go stale."""
         diagnosis = self._diagnosis
         verdict = diagnosis["verdict"]
+
+        yield _value("contract_version", "The version of these metrics. Alert rules fit only one version.", CONTRACT_VERSION)
 
         outcome = _ERROR if verdict["tool_failed"] else verdict["outcome"]
         outcomes = _gauge("outcome", "1 for the outcome of the run, and 0 for the others.", "outcome")
