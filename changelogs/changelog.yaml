@@ -2,6 +2,54 @@ ancestor: null
 releases:
   1.0.0:
     changes:
+      breaking_changes:
+      - These steps apply to a build from before this release, such as commit decc81c9.
+        It has the same version number, but no playbook ``incidents``.
+      - The controller needs Python 3.15 and ansible-core 2.22. Create its virtual
+        environment again, and update the images of pipelines and execution environments.
+      - Replace ``midonet.rules.yml`` in Prometheus and merge ``midonet.alertmanager.yml``
+        into Alertmanager, because the former rules raise no alert for a fault. The
+        alert ``MidoNetFault`` is now ``MidoNetIncident``, or ``MidoNetFaultWithoutCause``
+        if there is no cause. Rename it in routes and silences. An incident has no
+        label ``host``, and is only a warning unless it breaks a function or an expectation.
+      - The metric ``midonet_diagnosis_cause_affected_vms`` is gone. Alert on ``midonet_diagnosis_incident_start_timestamp_seconds``,
+        and read the VMs from ``midonet_diagnosis_incident_affected_vms``.
+      - Copy ``midonet-diagnostics.service`` again and run ``systemctl daemon-reload``,
+        so that the timer shares no SSH connections with runs by hand.
+      - Earlier causes are kept in ``incidents-*.json`` in the directory of records,
+        and no longer read from the previous record. Keep that file between runs. A
+        fault that is present during the upgrade opens an incident, and notifies again.
+      - Rename the threshold ``underlay_link_error_least`` to ``underlay_loss_least``,
+        also in your own checks. It now applies to drops too.
+      - 'In your own checks, replace ``host: FIELD`` under ``proof`` with ``hosts:
+        [FIELD]``.'
+      - The fact ``facts.path_probes``, also in ``midonet_facts``, is a list with an
+        entry for each tunnel zone, and has no ``protocol``. Loop over it. ``fleet.path_probe_plan``
+        is a list too, whose entries have the ``host``.
+      - A host without Python or root sends no path probes, in place of TCP connections.
+        In your own checks, replace ``tcp_hosts`` of ``fleet.probe_coverage`` with ``unable_hosts``,
+        and remove ``by_tcp`` of ``fleet.probed_pairs``, and ``reason`` of ``fleet.probe_coverage``
+        and ``fleet.fabric_parts``.
+      - In your own checks, replace ``errors`` of ``fleet.used_links`` with ``loss.errors``
+        of ``fleet.hops``.
+      - The ``ports`` that ``topology_info`` and ``Analysis.topology`` return have no
+        ``redirects``. Read ``insertions``, ``served_insertions`` and ``vni``.
+      - The file ``diagnosis.json`` has format 5. Read a finding's ``state`` in place
+        of ``confirmation`` and ``thin_sample`` in its ``values`` (format 4). The ``findings``
+        of ``earlier_causes`` have only their check and subject, their ``outcome`` may
+        also be ``passed_once``, ``suppressed`` or ``gone``, and ``is_new`` and ``since``
+        follow incidents. Add ``not_tested`` to ``fine`` in ``vms`` for the former number.
+      - In Python, read a ``Finding``'s ``state`` in place of ``is_doubt``, ``is_inconclusive``,
+        ``is_provisional``, ``is_thin``, ``is_unsettled`` and ``lacks_evidence``.
+      - With ``midonet_keep_records``, the evidence of older records is compressed.
+        Let scripts read ``hosts/*/*.evidence*`` with ``zcat -f`` or ``zgrep``.
+      - Exit code 4 is now given for a record that the playbook would ignore, such as
+        ``midonet_record`` in ``troubleshoot``, for a misspelt tag of a layer, and for
+        a guard that has only another role's ``*_fail_on``. Remove or correct these.
+      - A run can now end with 2 for a VM that should run and does not, for a command
+        that always times out, for ``nsdb.events.expired`` and ``underlay.neigh.static``,
+        and for new checks of filters, queues, MTUs, VTEPs and router peering. Run it
+        by hand first, and then fix or waive what it finds, or raise ``midonet_host_deadline``.
       known_issues:
       - The collection was tested on small real clouds, a lab and generated fleets,
         but never on a production cloud.
