@@ -297,7 +297,7 @@ def test_another_fault_of_the_same_vm_is_an_incident_of_its_own(cloud):
 
 def test_an_incident_keeps_its_title_while_only_the_measured_figures_change(cloud):
     def lose(count: int) -> list[Edit]:
-        return [ChangeOutput(hosts=["compute1"], command="underlay.ping", lost_pings={"198.18.0.21": count})]
+        return [ChangeOutput(hosts=["compute1"], command="underlay.ping", lost_pings={"192.0.2.21": count})]
 
     [first] = cloud.run(10, lose(12))["causes"]
     [second] = cloud.run(11, lose(15))["causes"]

@@ -115,7 +115,7 @@ const openPorts = (services) => size(services.filter(isTcpOrUdp).flatMap((servic
 function exampleService({ protocols, ports, clientPorts }) {
   const number = pick(protocols, [GRE]);
   const name = protocolName(number);
-  if (!name || name === "icmp") return name ?? String(number);
+  if (!name || name === "icmp") return name ?? `ip/${number}`;
   const client = has(clientPorts, USUAL_CLIENT_PORT) ? "" : `,sport=${clientPorts.at(-1)[1]}`;
   return `${name}/${pick(ports, FAMILIAR_PORTS)}${client}`;
 }
