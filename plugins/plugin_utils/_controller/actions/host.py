@@ -21,11 +21,11 @@ from ....module_utils._host.collector.command import DEADLINE_PASSED, Command, O
 from ....module_utils._host.collector.stream import CollectorOutput
 from ....module_utils._host.evidence import FINISHED
 from ....module_utils._host.redaction.outputs import REDACTION_TIMED_OUT, Pseudonymiser
-from ..analysis.scope import collection_time, commands_not_needed, commands_of_skipped_round
+from ..analysis.scope import collection_time, commands_not_needed
 from ..host_access import REFUSALS, TOO_SLOW, access_problem
 from ..record.archive import open_record
 from ..record.record import CollectionState, Record
-from ..record.upgrade import upgrade_for_replay
+from ..record.upgrade import commands_of_skipped_round, upgrade_for_replay
 from ..run import loaders
 from ..run import options as run_options
 from ..run.errors import one_line
@@ -352,5 +352,5 @@ def replay(source: str, host: str, commands: Iterable[Command], round_number: in
     if state == "partial" and round_was_complete:
         state = "complete"
     recorded_at = collection_time(record.run, [entry]) or ""
-    excluded = (*entry.excluded, *commands_not_needed(record.original_run), *commands_of_skipped_round(record, [entry]))
+    excluded = (*entry.excluded, *commands_not_needed(record.original_run), *commands_of_skipped_round(record.run, entry.rounds))
     return HostOutput(state, reason, outputs, dict(entry.clock) or None, entry.generation, entry.skipped, excluded, recorded_at)

@@ -6,10 +6,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from ..record.commands import only_in_round_2
 from ..record.diagnosis import EvidenceSource, Scope
 from ..record.manifest import Criteria, Run
 from ..record.record import HostEntry, Record
+from ..record.upgrade import commands_of_skipped_round
 from ..topology.sources import neutron
 from .layers import CONNECTIVITY, LAYERS
 
@@ -39,14 +39,8 @@ def commands_left_out(record: Record, hosts: Sequence[HostEntry]) -> set[str]:
     Each host can have its own midonet_skip_evidence. And a later analysis can evaluate more layers than Neutron was listed for.
     """
     commands = {command for host in hosts for command in host.excluded}
-    commands |= commands_of_skipped_round(record, hosts)
+    commands |= commands_of_skipped_round(record.run, {number for host in hosts for number in host.rounds})
     return (commands | commands_not_needed(record.original_run)) - commands_not_needed(record.run)
-
-
-def commands_of_skipped_round(record: Record, hosts: Iterable[HostEntry]) -> set[str]:
-    """Return the IDs of the probes that a stored record of smoke lacks, if it has only round 1."""
-    is_finished_smoke = record.run.kind == "smoke" and not record.run.is_interrupted
-    return only_in_round_2() if is_finished_smoke and {number for host in hosts for number in host.rounds} == {1} else set()
 
 
 def commands_not_needed(run: Run) -> set[str]:

@@ -26,7 +26,8 @@ from ....module_utils._host.collector.command import COMMAND_NOT_FOUND, NOT_FOUN
 from ..check_files.definition import Reporting, Traits
 from ..host_access import NO_OUTPUT
 from ..texts import t
-from .manifest import FORMAT
+from .commands import only_in_round_2
+from .manifest import FORMAT, Run
 from .untrusted import as_dict
 
 # A host's outputs, by (command ID, round).
@@ -244,6 +245,12 @@ def upgrade_host_file(content: Mapping[str, Any]) -> dict[str, Any]:
     if isinstance(content.get("reason"), str):
         upgraded["reason"] = re.sub("^no answer within", NO_OUTPUT, content["reason"])
     return upgraded
+
+
+def commands_of_skipped_round(run: Run, rounds: Collection[int]) -> set[str]:
+    """Return the IDs of the probes that an older record of smoke lacks, because it has only round 1."""
+    is_finished_smoke = run.kind == "smoke" and not run.is_interrupted
+    return only_in_round_2() if is_finished_smoke and set(rounds) == {1} else set()
 
 
 # ---- evidence

@@ -13,6 +13,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.an
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_access import access_problem
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import anonymised, merge
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.upgrade import commands_of_skipped_round
 
 HOST = "api1"
 NEUTRON = "topology.neutron"
@@ -135,6 +136,15 @@ def test_a_check_that_reads_a_removed_fact_gives_way_to_one_that_says_so_and_sta
 
 
 # ---- host.json
+
+
+@pytest.mark.parametrize(
+    ("kind", "finished", "rounds", "is_excused"),
+    [("smoke", "", [1], True), ("smoke", "", [1, 2], False), ("smoke", None, [1], False), ("troubleshoot", "", [1], False)],
+)
+def test_only_smoke_may_lack_round_2(kind: str, finished: str | None, rounds: list[int], is_excused: bool, record: Record) -> None:
+    run = stored_in_format_1(record, {"kind": kind, "finished": finished}).run
+    assert ("underlay.ping" in commands_of_skipped_round(run, rounds)) == is_excused
 
 
 @pytest.mark.parametrize(("stored", "generation"), [("A", "legacy"), ("B", "v5"), ("v5", "v5"), ([], None)])
