@@ -61,6 +61,12 @@ def test_what_ansible_cuts_off_at_a_blank_is_refused_and_not_shown(ansible):
     assert "ends a value at a blank" in ended.output and "changes" not in ended.output
 
 
+def test_a_percentage_in_a_file_of_thresholds_is_refused(ansible):
+    ansible.write("limits.yml", "zookeeper_disk_fail_ratio: 90")
+    ended = ansible.play("troubleshoot", "-e", "@limits.yml")
+    assert ended.code == EXIT_ERROR and "90 is not a ratio from 0 to 1" in ended.output, ended.output
+
+
 def test_watch_refuses_a_wrong_option_too(in_process):
     assert "the group nova is not in the inventory" in in_process.refusal("watch", {"midonet_compute_group": "nova"})
 

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 from typing import Any
 
@@ -85,6 +86,8 @@ def read_yaml(path: Path, error_type: type[FileError] = FileError) -> Any:
     except yaml.MarkedYAMLError as error:
         problem = " ".join(filter(None, (error.context, error.problem)))
         advice = next((f": {advice}" for part, advice in _ADVICE.items() if part in problem), "")
+        if "\N{NO-BREAK SPACE}".encode() in content:  # pasted from a web page, it looks like a blank and is none to YAML
+            advice = ": replace the file's no-break spaces with plain ones"
         message = f"{path}:{error.problem_mark.line + 1 if error.problem_mark else 1}: invalid YAML: {problem}{advice}"
     except yaml.reader.ReaderError as error:
         line = content.count(b"\n", 0, error.position) + 1
@@ -96,13 +99,13 @@ def read_yaml(path: Path, error_type: type[FileError] = FileError) -> Any:
     raise error_type(message)
 
 
-def convert_at_line[T](value: Any, kind: type[T], path: Path, line: int = 1, name: str = "") -> T:
-    """Convert a part of a file. A FileError names the line of the key that it is about, else that of the part, else `line`."""
+def convert_at_line[T](value: Any, kind: type[T], path: Path, line: int = 1, name: str = "", error_type: type[FileError] = FileError) -> T:
+    """Convert a part of a file. An error names the line of the key that it is about, else that of the part, else `line`."""
     try:
         return convert(value, kind, place="")
     except FileError as error:
         mistake = str(error)
     if isinstance(value, LocatedMapping):
-        lines = (line for key, line in value.line_by_key.items() if mistake.startswith((f"{key}:", f"{key}[", f'unknown key "{key}"')))
-        line = next(lines, value.line)
-    raise FileError(": ".join(filter(None, (f"{path}:{line}", name, mistake))))
+        key = re.split(r'[:.["]', mistake.removeprefix('unknown key "'))[0]
+        line = value.line_by_key.get(key, value.line)
+    raise error_type(": ".join(filter(None, (f"{path}:{line}", name, mistake))))

@@ -41,6 +41,7 @@ def test_a_file_whose_last_waiver_was_deleted_has_none(tmp_path, text):
         (WAIVER + "  host: *\n", "w.yml:4: .* in quotes"),
         (WAIVER + "  subject: ticket: 4711\n", "w.yml:4: .* in quotes"),
         (WAIVER + "  host: 010\n", "w.yml:4: waiver 1: host: is a number, not text: put it in quotes"),
+        (WAIVER.replace("reason: ", "reason:\xa0"), "w.yml:[23]: .* no-break spaces"),
         (WAIVER + "---\n" + WAIVER, "w.yml:4: .* remove this `---`"),
         (WAIVER + WAIVER.replace("disk", "dsik"), "w.yml:4: waiver 2: there is no check zookeeper.dsik"),
         ("check: zookeeper.disk\n", "begin each with `- check:`"),

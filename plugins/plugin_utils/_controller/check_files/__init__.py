@@ -17,7 +17,7 @@ from msgspec import Struct
 
 from .. import COLLECTION
 from ..schema import FileError, convert, name_of_entry
-from ..yaml_file import LocatedMapping, read_yaml
+from ..yaml_file import LocatedMapping, convert_at_line, read_yaml
 from .definition import CheckFile, Definition, Reporting, SharedEffects, Threshold, Traits
 
 
@@ -66,7 +66,7 @@ def parse_check_file(path: Path, document: Any, error_type: type[FileError] = Fi
     """
     if not isinstance(document, dict) or "checks" not in document:
         raise error_type(f'{path}: has no list "checks"')
-    file = convert(document, CheckFile, str(path), error_type)
+    file = convert_at_line(document, CheckFile, path, error_type=error_type)
     defaults_by_role = {role_file.parent.name: content.get("report", {}) for role_file, content in role_files().items()}
     checks = []
     for number, entry in enumerate(file.checks, 1):

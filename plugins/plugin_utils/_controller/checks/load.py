@@ -83,7 +83,7 @@ def refuse_out_of_range(thresholds: Mapping[str, Any]) -> None:
     """
     for name, value in thresholds.items():
         low, high, kind = _RANGE_BY_SUFFIX.get(name.rpartition("_")[2], (0, math.inf, "a number of 0 or more"))
-        if type(value) in (int, float) and not low <= value <= high:
+        if isinstance(value, int | float) and not low <= value <= high:
             raise CheckError(f"threshold {name}: {value} is not {kind}")
 
 

@@ -298,8 +298,10 @@ def _described(incident: Incident, causes: Sequence[NumberedCause], run: RunResu
 def _lasting_title(causes: Sequence[NumberedCause], earlier: str) -> str:
     """Return a title that stays the same while the fault does: without its age, and with the figures that were first measured."""
     title = t("incidents.title", title=_AGE.sub("", causes[0]["title"]), n=len(causes) - 1)
-    has_one_finding = len(causes) == len(causes[0]["findings"]) == 1  # otherwise a figure may count hosts or causes
-    return earlier if has_one_finding and _FIGURE.sub("", title) == _FIGURE.sub("", earlier) else title
+    subjects = [finding["subject"] for cause in causes for finding in cause["findings"]]
+    places = {frozenset((subject["host"], subject["peer"])) if subject["peer"] else subject["text"] for subject in subjects}
+    # With several places, a figure may count hosts or causes. Both directions between two hosts are one place.
+    return earlier if len(places) == 1 and _FIGURE.sub("", title) == _FIGURE.sub("", earlier) else title
 
 
 def _escalated(incident: Incident, cause: NumberedCause, run: RunResults) -> Incident:
