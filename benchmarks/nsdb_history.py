@@ -178,7 +178,7 @@ class Writer:
 
     def path_of(self, kind: str, *steps: str) -> str:
         """Build a node's path, and remember its kind and key."""
-        path = f"{self.root}/" + self.kinds[kind].pattern.replace("?", "").replace("*", "{}").format(*steps)
+        path = f"{self.root}/" + self.kinds[kind].pattern.removeprefix(KINDS["ZOOM"]).replace("?", "").replace("*", "{}").format(*steps)
         self.places[path] = kind, "/".join(steps)
         return path
 

@@ -534,7 +534,7 @@ checks:
         text: Restore the nodes that topology.nodes names.
       - >-
         One host needs Python and a ZooKeeper server with a quorum: see topology.nsdb in the record. If time ran out, raise
-        midonet_host_deadline.
+        midonet_host_deadline. If a record of an older version lacks MAC or ARP tables, collect again.
     report:
       label: unread parts of the topology
       needed_for: [connections, outside, dhcp]

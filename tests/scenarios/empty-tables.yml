@@ -32,3 +32,11 @@ idle-vms-with-static-addresses-lost-reverse-snat:
   base: 2015.06-healthy
   edits: [*no-mac-entries, *no-dhcp-entries, *no-arp-entries, *no-reverse-snat]
   truth: {outcome: faults, causes: ['topology.promises@*'], most_causes: 1}
+
+tables-at-paths-that-were-not-read:
+  about: a record that lists no folders of tables has no entry in any, as from a cloud that was installed as 5.0
+  guards_against: every floating IP is a cause
+  base: demo-healthy
+  edits:
+    - {hosts: [controller], command: topology.nsdb, nodes: [{kind: MacEntry, remove: true}, {kind: ArpEntry, remove: true}]}
+  truth: {outcome: incomplete, causes: [], screen_says: [ARP tables]}

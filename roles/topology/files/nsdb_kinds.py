@@ -40,6 +40,7 @@ UNUSED_IN_RULES = frozenset(
 # repeated: those of them that are lists in protobuf.
 Kind = collections.namedtuple("Kind", "name pattern open_steps decode fields repeated")
 
+ZOOM = "zoom/0/"  # the folder of 5.x below MidoNet's root
 MAX_CACHED_RULES = 2000
 decoded_rules = {}
 
@@ -197,15 +198,18 @@ def router_arp_entry(name, kind):
 
 
 def learned_route(name, _kind):
-    """Decode a route learned by BGP from its node's hexadecimal name (RouteUtil and Route.serialize in 5.x)."""
-    destination, length, source, source_length, gateway, weight, port = struct.unpack_from(">4sB4sB4si16x16s", binascii.unhexlify(name))
-    return {
-        "next_hop_port_id": uuid_text(binascii.hexlify(port).decode("ascii")),
+    """Decode a route learned by BGP from its node's hexadecimal name (RoutingTableStorage). Before 5.2, it does not end with a port."""
+    data = binascii.unhexlify(name)
+    destination, length, source, source_length, gateway, weight = struct.unpack_from(">4sB4sB4si16x", data)
+    route = {
         "dst_subnet": "%s/%d" % (socket.inet_ntoa(destination), length),
         "src_subnet": "%s/%d" % (socket.inet_ntoa(source), source_length),
         "next_hop_gateway": socket.inet_ntoa(gateway),
         "weight": weight,
     }
+    if len(data) >= 50:
+        route["next_hop_port_id"] = uuid_text(binascii.hexlify(data[34:50]).decode("ascii"))
+    return route
 
 
 def presence(_name, _kind):
@@ -243,7 +247,7 @@ def is_object(kind):
 
 def model(name, fields, decode=protobuf):
     """Define the Kind for a class of 5.x objects, which are stored at models/NAME/UUID."""
-    return kind_of(name, "models/%s/*" % name, fields, decode)
+    return kind_of(name, ZOOM + "models/%s/*" % name, fields, decode)
 
 
 def v5_fields(model_classes, others=""):
@@ -272,36 +276,58 @@ OTHER_LEGACY_FIELDS = {"Pool": "status", "Vip": "loadBalancerId"}
 MIRRORS = "inbound_mirror_ids[] outbound_mirror_ids[]"
 PORT_MIRRORS = MIRRORS + " post_in_filter_mirror_ids[] pre_out_filter_mirror_ids[]"
 
+# 5.0 keeps its tables outside ZOOM, and 5.1 most of them. Later releases go on using these folders where they exist, so both places
+# are printed, each with the folders that were found, and the controller chooses.
+OLD_TABLES = [
+    kind_of("OldMacTable", "bridges/*/?mac_ports", decode=presence),
+    kind_of("OldMacEntry", "bridges/*/mac_ports/*", decode=table_entry),
+    kind_of("OldVlanMacEntry", "bridges/*/vlans/*/mac_ports/*", decode=table_entry),
+    kind_of("OldArpTable", "bridges/*/?ip4_mac_map", decode=presence),
+    kind_of("OldArpEntry", "bridges/*/ip4_mac_map/*", decode=table_entry),
+    kind_of("OldRouterArpTable", "routers/*/?arp_table", decode=presence),
+    kind_of("OldRouterArpEntry", "routers/*/arp_table/*", decode=router_arp_entry),
+]
+MAC_ENTRIES = ("MacEntry", "OldMacEntry", "OldVlanMacEntry")
+BRIDGE_FOLDERS = ("MacTable", "OldMacTable", "ArpTable", "OldArpTable")
+BRIDGE_TABLES = BRIDGE_FOLDERS + MAC_ENTRIES + ("ArpEntry", "OldArpEntry")
+ROUTER_TABLES = ("RouterArpTable", "OldRouterArpTable", "RouterArpEntry", "OldRouterArpEntry")
+
 # The kinds are read in this order, so if time runs out, the rules are the first to be missing.
 V5 = [
     model("Host", v5_fields("Host", "port_ids[]")),
-    kind_of("HostAlive", "state/*/Host/*/?alive", decode=presence),
-    kind_of("HostState", "state/*/Host/*/?host", v5_fields("Interface", "interfaces[]"), protobuf),
+    kind_of("HostAlive", ZOOM + "state/*/Host/*/?alive", decode=presence),
+    kind_of("HostState", ZOOM + "state/*/Host/*/?host", v5_fields("Interface", "interfaces[]"), protobuf),
     model("TunnelZone", v5_fields("Zone ZoneMember", "hosts[]")),
     model("Port", v5_fields("Port", "port_subnet[] route_ids[] insertion_ids[] srv_insertion_ids[] " + PORT_MIRRORS)),
-    kind_of("PortActive", "state/*/Port/*/?active", decode=presence),
-    kind_of("BgpStatus", "state/*/Port/*/?bgp", decode=bgp_status),
-    kind_of("LearnedRoute", "state/*/Port/*/?routes/*", decode=learned_route),
+    kind_of("PortActive", ZOOM + "state/*/Port/*/?active", decode=presence),
+    kind_of("BgpStatus", ZOOM + "state/*/Port/*/?bgp", decode=bgp_status),
+    kind_of("LearnedRoute", ZOOM + "state/*/Port/*/?routes/*", decode=learned_route),
     model("Network", v5_fields("Bridge", "port_ids[] dhcp_ids[] " + MIRRORS)),
     model("Router", v5_fields("Router", "route_ids[] port_ids[] bgp_peer_ids[] bgp_network_ids[] " + MIRRORS)),
     model("Route", v5_fields("Route")),
     model("BgpPeer", v5_fields("BgpPeer")),
     model("BgpNetwork", v5_fields("BgpNetwork", "router_id")),
     model("Dhcp", v5_fields("Subnet Lease", "network_id hosts[]")),
-    kind_of("MacEntry", "tables/Network/*/mac_table/*/*", decode=table_entry),
-    kind_of("ArpEntry", "tables/Network/*/ip4_mac_table/*", decode=table_entry),
-    kind_of("RouterArpEntry", "tables/Router/*/arp_table/*", decode=router_arp_entry),
+    kind_of("MacTable", ZOOM + "tables/Network/*/?mac_table", decode=presence),
+    kind_of("MacEntry", ZOOM + "tables/Network/*/mac_table/*/*", decode=table_entry),
+    kind_of("ArpTable", ZOOM + "tables/Network/*/?ip4_mac_table", decode=presence),
+    kind_of("ArpEntry", ZOOM + "tables/Network/*/ip4_mac_table/*", decode=table_entry),
+    kind_of("RouterArpTable", ZOOM + "tables/Router/*/?arp_table", decode=presence),
+    kind_of("RouterArpEntry", ZOOM + "tables/Router/*/arp_table/*", decode=router_arp_entry),
+]
+V5 += OLD_TABLES
+V5 += [
     model("IPAddrGroup", "name ip_addr_ports[] ip_address port_ids[]"),
     model("PortGroup", v5_fields("PortGroup", "tenant_id port_ids[]")),
 ]
 V5 += [model(name, v5_fields(model_class, OTHER_V5_FIELDS.get(name, ""))) for name, _folder, model_class in PLAIN_KINDS]
 V5 += [
-    kind_of("MemberStatus", "state/*/PoolMember/*/?status", decode=member_status),
-    kind_of("ContainerStatus", "state/*/ServiceContainer/*/?status", v5_fields("Container"), protobuf),
-    kind_of("VtepState", "state/*/Vtep/*/?connection_state", decode=vtep_state),
-    kind_of("VtepConfig", "state/*/Vtep/*/?config", v5_fields("Vtep"), protobuf),
-    kind_of("FloodingProxy", "state/*/TunnelZone/*/?flooding_proxy", decode=flooding_proxy),
-    kind_of("PeeringEntry", "tables/Port/*/peering_table/*", decode=table_entry),
+    kind_of("MemberStatus", ZOOM + "state/*/PoolMember/*/?status", decode=member_status),
+    kind_of("ContainerStatus", ZOOM + "state/*/ServiceContainer/*/?status", v5_fields("Container"), protobuf),
+    kind_of("VtepState", ZOOM + "state/*/Vtep/*/?connection_state", decode=vtep_state),
+    kind_of("VtepConfig", ZOOM + "state/*/Vtep/*/?config", v5_fields("Vtep"), protobuf),
+    kind_of("FloodingProxy", ZOOM + "state/*/TunnelZone/*/?flooding_proxy", decode=flooding_proxy),
+    kind_of("PeeringEntry", ZOOM + "tables/Port/*/peering_table/*", decode=table_entry),
     model("Chain", v5_fields("Chain", "rule_ids[]")),
 ]
 V5 += [model(name, v5_fields(model_classes, others)) for name, _folder, model_classes, others in NEUTRON]
@@ -365,7 +391,7 @@ def layouts(wanted, root=None):
     """
     root = root or setting("root_key") or OLD_ROOT
     v5_root = "/midonet" if root == OLD_ROOT else root
-    candidates = [("v5", v5_root + "/zoom/0", V5, "/models/Port"), ("legacy", root, LEGACY, "/ports")]
+    candidates = [("v5", v5_root, V5, "/" + ZOOM + "models/Port"), ("legacy", root, LEGACY, "/ports")]
     return [layout for layout in candidates if wanted in ("-", layout[0])]
 
 

@@ -4,7 +4,7 @@
 
 import collections
 
-from nsdb_kinds import UUID, V5, V5_BY_NAME, decode_node, is_object
+from nsdb_kinds import BRIDGE_TABLES, ROUTER_TABLES, UUID, V5, V5_BY_NAME, decode_node, is_object
 
 # The objects that are printed along with an object: {its kind: {referenced kind: the fields that hold the references}}.
 REQUIRED_REFERENCES = {
@@ -114,9 +114,9 @@ class Objects(object):
         if not new_nodes:
             return []
         if kind_name == "Network":
-            self.print_tables(texts_in(new_nodes, "at"))
+            self.print_tables(BRIDGE_TABLES, new_nodes)
         if kind_name == "Router":
-            self.print_listed("RouterArpEntry", [(router,) for router in texts_in(new_nodes, "at")])
+            self.print_tables(ROUTER_TABLES, new_nodes)
         needed = referenced_batches(new_nodes, REQUIRED_REFERENCES.get(kind_name, {}), is_needed=True)
         optional = referenced_batches(new_nodes, OPTIONAL_REFERENCES.get(kind_name, {}), is_needed=False)
         return list(needed) + list(optional)
@@ -141,10 +141,11 @@ class Objects(object):
         """List the nodes of a kind, print the new ones and return their fields. Tree.keys() describes `owners` and `listings`."""
         return self.print_nodes(kind_name, self.tree.keys(V5_BY_NAME[kind_name], owners, listings))
 
-    def print_tables(self, bridges):
-        """Print the MAC and ARP tables of the bridges with these UUIDs, and index their entries for look_up()."""
-        owners = [(bridge,) for bridge in bridges]
-        for row in self.print_listed("MacEntry", owners) + self.print_listed("ArpEntry", owners):
+    def print_tables(self, kind_names, devices):
+        """Print the tables of these decoded bridges or routers, and index their entries for look_up()."""
+        owners = [(device,) for device in texts_in(devices, "at")]
+        listings = {}
+        for row in [row for kind_name in kind_names for row in self.print_listed(kind_name, owners, listings)]:
             if "entry" in row:
                 address, value = row["entry"]
                 self.tables[row["at"][0], address].append(value)

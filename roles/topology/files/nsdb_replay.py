@@ -12,16 +12,18 @@ Data from the log is not kept in memory, only its position in the file. Nodes of
 import collections
 import re
 
-from nsdb_kinds import NAME_DECODERS, decode_node, key_of, kind_of, last_writer, presence
+from nsdb_kinds import BRIDGE_FOLDERS, NAME_DECODERS, OLD_TABLES, ROUTER_TABLES, ZOOM, decode_node, key_of, kind_of, last_writer, presence
 from zookeeper_client import CLOSE_SESSION
 from zookeeper_files import Unusable, load_data, operations, snapshot_nodes
 
 MAX_NODES_IN_LOG = 280000
 MAX_WRITERS = 600000
 BYTES_PER_OPERATION = 1200
-# Agents rewrite these all the time, and they are no change of the configuration.
-STATUS_REPORTS = ("HostState", "Interface", "BgpStatus", "ContainerStatus", "RouterArpEntry", "VtepState", "VtepConfig", "FloodingProxy")
-NEUTRON_PATH = re.compile(br"/(neutron/|models/(Neutron|SecurityGroup|FloatingIp))")
+# These are no change of the configuration: agents rewrite them all the time, or they are folders that come and go with their device.
+STATUS_REPORTS = ("HostState", "Interface", "BgpStatus", "ContainerStatus", "VtepState", "VtepConfig", "FloodingProxy")
+STATUS_REPORTS += ROUTER_TABLES + BRIDGE_FOLDERS
+OLD_TABLE_NAMES = frozenset(kind.name for kind in OLD_TABLES)
+NEUTRON_PATH = re.compile(br"/(neutron/|zoom/0/models/(Neutron|SecurityGroup|FloatingIp))")
 BY_NEUTRON = 0x102
 
 # One version of a node. owner: as in an Operation. is_new: the snapshot file has no older node with this path.
@@ -39,7 +41,7 @@ class Provenance(object):
     """
 
     def __init__(self, root):
-        self.folder = root + b"/objects/"
+        self.folder = root + ("/" + ZOOM + "objects/").encode("ascii")
         self.by_hash = {}
         self.distinct = {}
 
@@ -57,7 +59,7 @@ class Provenance(object):
 class Replay(object):
     """A replay of the transaction log on top of one snapshot file.
 
-    Call read_log(), read_snapshot() and print_window(), in that order. They may raise Unusable or EnvironmentError.
+    Call read_log(), read_snapshot() and, if `has_landmark` is set then, print_window(). They may raise Unusable or EnvironmentError.
 
     Args:
         layout: An entry of nsdb_kinds.layouts().
@@ -68,6 +70,7 @@ class Replay(object):
         self.journal = journal
         self.generation, root, kinds, landmark = layout
         self.root = root.encode("utf-8")
+        self.landmark = self.root + landmark.encode("ascii")
         # The landmark is a folder that proves that the tree has this layout. It is matched as an extra kind without a name.
         self.kinds = kinds + [kind_of("", landmark[1:], decode=presence)]
         # The empty group after each pattern identifies the kind that matched. A group around the pattern would be slower, because it
@@ -207,12 +210,16 @@ class Replay(object):
             if created > self.snapshot.zxid or not kind:
                 continue
             node = Version(data, zxid, mtime_ms, version, owner, False)
+            # A tree of 2015.06 has the same paths, and nothing may be printed until it is clear that this is none.
+            must_wait = kind.name in OLD_TABLE_NAMES and not self.has_landmark
             if path in self.nodes:
                 self.fill_in_owner(path, owner)
-            elif path in touched or owner in ending_sessions:
+            elif path in touched or owner in ending_sessions or must_wait:
                 self.nodes[path] = node
             elif owner not in self.ended_sessions:
                 self.print_node(kind, path, node)
+        if self.landmark in touched or self.live_version(self.landmark):
+            self.has_landmark = True
 
     def fill_in_owner(self, path, owner):
         """Set a node's owning session from the snapshot file if it is still unknown. The log only shows it when a node is created."""

@@ -10,7 +10,7 @@ import re
 import socket
 import struct
 
-from nsdb_kinds import V5_BY_NAME, decode_node
+from nsdb_kinds import MAC_ENTRIES, V5_BY_NAME, decode_node
 from nsdb_objects import is_uuid, texts_in
 
 KEYWORDS = ("external", "dhcp", "metadata")
@@ -109,7 +109,7 @@ class Search(object):
         """Add the ports on which any bridge's MAC table has one of these MAC addresses to `found`."""
         if not macs:
             return
-        for key in self.tree.keys(V5_BY_NAME["MacEntry"]):
+        for key in (key for kind_name in MAC_ENTRIES for key in self.tree.keys(V5_BY_NAME[kind_name])):
             entry = key.rpartition("/")[2].split(",")
             if entry[0] in macs:
                 self.found["Port"].update(entry[1:2])

@@ -9,7 +9,7 @@ key is just the UUID.
 import collections
 import struct
 
-from nsdb_kinds import NAME_DECODERS, key_of, last_writer, layouts
+from nsdb_kinds import NAME_DECODERS, ZOOM, key_of, last_writer, layouts
 from zookeeper_client import GET_CHILDREN, GET_DATA, OLD_ROOT, each_child, setting, take_bytes
 
 # zxid: the transaction that last wrote the node. children: the number of its children.
@@ -85,7 +85,7 @@ class Tree(object):
 
     def writers(self, objects):
         """Return the last writer of each (Kind, key) in the form of last_writer(), or {} where unknown. Only 5.x records writers."""
-        paths = ["%s/objects/%s/%s" % (self.root, kind.name, key) for kind, key in objects]
+        paths = ["%s/%sobjects/%s/%s" % (self.root, ZOOM, kind.name, key) for kind, key in objects]
         bodies = dict(self.zookeeper.each(GET_DATA, paths)) if self.generation == "v5" else {}
         return [last_writer(parse_node(bodies[path]).data) if bodies.get(path) else {} for path in paths]
 

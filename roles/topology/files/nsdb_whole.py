@@ -10,7 +10,7 @@ import array
 import collections
 import time
 
-from nsdb_kinds import UUID, decode_node, is_object, table_entry
+from nsdb_kinds import BRIDGE_FOLDERS, UUID, decode_node, is_object, table_entry
 
 MAX_PASSES = 4
 MAX_QUICK_PASSES = 8
@@ -173,7 +173,7 @@ class FullSnapshot(object):
         """List the MAC and ARP tables of the networks involved in a change again, because a port's entries come and go with the port."""
         networks = {key for key in self.related if key in self.listed["Network"]}
         for kind in tree.kinds:
-            if kind.decode is not table_entry:
+            if kind.decode is not table_entry and kind.name not in BRIDGE_FOLDERS:
                 continue
             old_keys = {key for key in self.listed[kind.name] if key.partition("/")[0] in networks}
             keys = set(tree.keys(kind, [(network,) for network in networks]))

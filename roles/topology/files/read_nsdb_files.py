@@ -200,10 +200,10 @@ class FileReader(object):
             log = self.directory.replayed(snapshot, target, crossings)
             replay.read_log(log, since_ms, ASKED_WINDOW_BYTES if self.request["is_asked"] else USUAL_WINDOW_BYTES)
             replay.read_snapshot()
-            replay.print_window()
             if replay.has_landmark:
+                replay.print_window()
                 return replay
-            if self.journal.history_size or any(replay.listed.values()):
+            if any(replay.listed.values()):
                 break
         raise Unusable("the files have no MidoNet topology")
 

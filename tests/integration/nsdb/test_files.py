@@ -17,6 +17,7 @@ from types import SimpleNamespace
 import nsdb_from_files
 import pytest
 import zookeeper_server
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import read_program
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.topology import nsdb_nodes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import events
 from formats.nsdb import Node
@@ -174,3 +175,19 @@ def test_the_history_follows_zookeepers_clock_even_if_the_hosts_is_two_hours_ahe
     monkeypatch.setattr(nsdb_from_files, "read_program", lambda _path: program)
     time_ms, nodes = server.states[0]
     assert canonical(read({"zk1": server.member}).at(time_ms)) == canonical(nodes)
+
+
+def test_the_tables_of_2015_06_are_not_taken_for_those_of_5_0_under_the_same_root(tmp_path):
+    tree = recorded_nsdb.recording("2015.06-agents")["tree"]
+    nodes = {path.replace("/midonet/v1", "/cloud"): Node(node.get("text", "").encode()) for path, node in sorted(tree.items())}
+    zookeeper_server._write_snapshot({path: node for path, node in nodes.items() if path.startswith("/cloud")}, {}, tmp_path / "version-2")
+    program = {"__name__": "reader"}
+    exec(read_program(nsdb_from_files.READER), program)
+    (tmp_path / "zoo.cfg").write_text(f"dataDir={tmp_path}\n")
+    config = program["ServerConfig"](str(tmp_path / "zoo.cfg"))
+    directory = program["DataDirectory"](config)
+    request = {"generation": "-", "root": "/cloud", "accepts": "unconfirmed", "is_asked": False}
+    reader = program["FileReader"](config, directory, None, request)
+    replay = reader.replay(directory.snapshots[-1], directory.snapshots[-1].zxid, set())
+    assert replay.generation == "legacy" and replay.listed["MacEntry"]
+    assert not any(entry.startswith("Old") for entry in reader.journal.block)

@@ -62,7 +62,8 @@ def test_it_only_reads_sets_no_watch_and_leaves_the_settings_alone(tree):
         (recorded_nsdb.GET_DATA, False),
         (recorded_nsdb.GET_CHILDREN, False),
     }
-    assert all(path.startswith("/midonet/zoom/0/") for _operation, path, _watches in server.requests)
+    folders = ("/midonet/zoom/0/", "/midonet/bridges", "/midonet/routers")
+    assert all(path.startswith(folders) for _operation, path, _watches in server.requests)
 
 
 @pytest.mark.parametrize(("name", "secret"), [("5.6.0-every-kind", "invented-bgp-secret"), ("5.6.0-neutron-tree", "invented-psk")])

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import shutil
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
@@ -13,6 +14,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.topology import nsdb_nodes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
@@ -177,11 +179,24 @@ def _without_section(kind: str) -> Change:
     return lambda output: replace(output, stdout=section.sub("", output.stdout))
 
 
+def _with_folders(text: str, kind: str) -> str:
+    """Add to an older snapshot of 5.x the folders of a kind of entry, which show that an empty table was found."""
+    tree = nsdb_nodes.parse(text).data
+    folder = kind.replace("Entry", "Table")
+    if tree.generation != "v5" or folder in tree.node_counts:
+        return text
+    folders = [{"at": network["at"]} for network in tree.nodes["Network"]]
+    counts = f'"{folder}": {len(folders)}, "Old{folder}": 0, "Old{kind}": 0, "OldVlanMacEntry": 0, '
+    return re.sub(r'"listed": ?\{', rf"\g<0>{counts}", text, count=1) + f"### {folder}\n{json.dumps(folders)}\n"
+
+
 def without_entries(kind: str) -> Change:
     """Return a change that lets all entries of a learned table expire."""
 
     def change(output: Output) -> Output:
         has_entries = f"### {kind}\n[{{" in output.stdout
-        return replace(output, stdout=output_edits.with_nodes(output.stdout, [{"kind": kind, "remove": True}])) if has_entries else output
+        if not has_entries:
+            return output
+        return replace(output, stdout=_with_folders(output_edits.with_nodes(output.stdout, [{"kind": kind, "remove": True}]), kind))
 
     return change

@@ -10,23 +10,24 @@ causes:
 exit_code: 2
 functions:
   changes: not_tested
-  connections: not_tested
-  dhcp: not_tested
+  connections: unknown
+  dhcp: unknown
   metadata: not_offered
   outside: broken on compute3
   tunnels: broken on compute3
+gaps: 1
 not_checked:
   api1:
     api: log.errors
   fleet:
-    topology: sync
+    topology: coverage sync
   zk1 zk2 zk3:
     zookeeper: log.errors
 notes: agent.flows.replayed overlay.tunnel.tested
 outcome: faults
 vms:
   affected: 1
-  fine: 5
+  unknown: 5
 warnings:
 - underlay.mtu.path@compute4>compute6#172.16.3.46
 - underlay.mtu.path@compute6>compute4#172.16.2.44

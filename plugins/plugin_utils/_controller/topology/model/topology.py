@@ -442,7 +442,9 @@ class Topology(Services, eq=False, dict=True):
         match = _CHAIN_NAME.fullmatch(chain.name or "") if chain else None
         if match is None:
             return "", ""
-        return match["prefix"] + (match["suffix"] or ""), match["owner"]
+        role = match["prefix"] + (match["suffix"] or "")
+        # 5.0.0 and 5.0.1 misspell this role, and a chain keeps its name through upgrades.
+        return "OS_POST_ROUTING" if role == "OS_PORT_ROUTING" else role, match["owner"]
 
     def chain_for(self, role: str, owner: str) -> str | None:
         """Return the UUID of the chain with a role, such as OS_SG_INGRESS, for the Neutron object with the UUID `owner`, or None."""

@@ -8,7 +8,7 @@ its class in NSDB, such as "Port".
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import Any
 
@@ -25,6 +25,8 @@ from .rules import RuleDecoder
 PERSISTENT = 2**31 - 1  # the version of a table entry that was configured rather than learned
 _UNANSWERED = "00:00:00:00:00:00"  # what the reader prints for an ARP request that has had no reply
 _UNKNOWN_OWNER = ""  # the key that group_by() uses in place of None
+
+Tables = dict[str, list[Node]]  # the entries of the tables that were found, by the UUID of their bridge or router
 
 
 def uuid_of(node: Node) -> str:
@@ -233,32 +235,28 @@ class NodeSource:
         rules = [self.try_decode("Rule", node, self.decode_rule, chain.id, position) for position, node in enumerate(nodes, 1)]
         fill_well_formed(chain.rules, rules)
 
-    # The tables of bridges
+    # The tables of bridges and routers
 
-    def fill_mac_and_arp_tables(self, mac_kinds: Sequence[str]) -> None:
-        """Fill in each bridge's MAC and ARP tables, unless some of their nodes were cut off.
+    def entries_by_device(self, devices: Iterable[str], *kinds: str) -> Tables:
+        """Return the nodes of these kinds for each of these devices, or nothing at all if some were cut off."""
+        if not self.received_all(*kinds):
+            return {}
+        nodes = group_by((node for kind in kinds for node in self.nodes(kind)), uuid_of)
+        return {uuid: nodes.get(uuid, []) for uuid in devices}
 
-        Args:
-            mac_kinds: The kinds of node that hold MAC entries in this layout.
-        """
-        if not self.received_all(*mac_kinds, "ArpEntry"):
-            return
-        mac_nodes = group_by((node for kind in mac_kinds for node in self.nodes(kind)), uuid_of)
-        arp_nodes = group_by(self.nodes("ArpEntry"), uuid_of)
-        for bridge in self.topology.bridges.values():
-            fill_well_formed(bridge.mac_table, list(self._current_entries(MacEntry, mac_nodes.get(bridge.id, ()))))
-            fill_well_formed(bridge.arp_table, list(self._current_entries(ArpEntry, arp_nodes.get(bridge.id, ()))))
-
-    def fill_router_arp_tables(self) -> None:
-        """Fill in each router's ARP table, unless some of their nodes were cut off. Unanswered requests are left out."""
-        if not self.received_all("RouterArpEntry"):
-            return
-        nodes = group_by(self.nodes("RouterArpEntry"), uuid_of)
-        for router in self.topology.routers.values():
-            rows = filter(None, (self.try_decode("RouterArpEntry", node, _router_arp_row) for node in nodes.get(router.id, ())))
+    def fill_tables(self, mac: Tables, arp: Tables, router_arp: Tables) -> None:
+        """Fill in the tables of bridges and routers. The others stay unread, and a router's unanswered requests are left out."""
+        bridges = self.topology.bridges
+        for uuid, nodes in mac.items():
+            fill_well_formed(bridges[uuid].mac_table, list(self._current_entries(MacEntry, nodes)))
+        for uuid, nodes in arp.items():
+            fill_well_formed(bridges[uuid].arp_table, list(self._current_entries(ArpEntry, nodes)))
+        for uuid, nodes in router_arp.items():
+            rows = filter(None, (self.try_decode("RouterArpEntry", node, _router_arp_row) for node in nodes))
             latest = {row["key"]: row for row in sorted(rows, key=lambda row: row["version"])}
             answered = (row for row in latest.values() if row["value"] != _UNANSWERED)
-            fill_well_formed(router.arp_table, [self.try_decode("RouterArpEntry", row, self._decode_router_arp_entry) for row in answered])
+            entries = [self.try_decode("RouterArpEntry", row, self._decode_router_arp_entry) for row in answered]
+            fill_well_formed(self.topology.routers[uuid].arp_table, entries)
 
     def _decode_router_arp_entry(self, row: Node) -> RouterArpEntry:
         is_trusted = self.tree.time_s is not None and row["stale"] > self.tree.time_s * 1000

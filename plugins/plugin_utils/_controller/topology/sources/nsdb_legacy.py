@@ -60,8 +60,11 @@ class LegacySource(NodeSource):
         self._fill_routes()
         self._fill_bgp()
         self._fill_dhcp()
-        self.fill_mac_and_arp_tables(["MacEntry", "VlanMacEntry"])
-        self.fill_router_arp_tables()
+        self.fill_tables(
+            mac=self.entries_by_device(self.topology.bridges, "MacEntry", "VlanMacEntry"),
+            arp=self.entries_by_device(self.topology.bridges, "ArpEntry"),
+            router_arp=self.entries_by_device(self.topology.routers, "RouterArpEntry"),
+        )
         self._fill_chains()
         self._fill_groups()
         self.fill_plain_kinds()

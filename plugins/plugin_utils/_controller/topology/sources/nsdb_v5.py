@@ -8,7 +8,7 @@ runtime state is in a separate node that a host writes, whose path holds [host U
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from functools import cached_property, partial
 from typing import Any
 
@@ -50,7 +50,7 @@ from ..model.fields import ip_address, mac_address
 from ..model.kinds import KindCatalog
 from . import neutron
 from .decoding import Malformed, decode, list_in, require_type
-from .nodes import LaterTopology, NodeSource, fill_well_formed, path_part, uuid_of
+from .nodes import LaterTopology, NodeSource, Tables, fill_well_formed, path_part, uuid_of
 from .rules import raw_condition_fields
 
 _STATE_KINDS = ("HostAlive", "HostState", "PortActive", "BgpStatus", "MemberStatus", "ContainerStatus")
@@ -97,8 +97,6 @@ class V5Source(NodeSource):
         self._fill_routes()
         self._fill_bgp()
         self._fill_dhcp()
-        self.fill_mac_and_arp_tables(["MacEntry"])
-        self.fill_router_arp_tables()
         self.fill_catalog(topology.chains, "Chain", self.decode_chain)
         self.fill_catalog(topology.address_groups, "IPAddrGroup", _decode_address_group)
         self.fill_catalog(topology.port_groups, "PortGroup", _decode_port_group)
@@ -106,6 +104,9 @@ class V5Source(NodeSource):
         self._fill_flooding_proxies()
         self._fill_peering_tables()
         self.fill_neutron_copy()
+        self.fill_tables(
+            mac=self._mac_tables(), arp=self._tables("Arp", topology.bridges), router_arp=self._tables("RouterArp", topology.routers)
+        )
 
     def _state_node(self, kind: str, host_id: str | None, uuid: str) -> Node:
         """Return the runtime state node of a kind, such as "PortActive", that a host wrote for an object, or {} if there is none."""
@@ -240,6 +241,50 @@ class V5Source(NodeSource):
         self.fill_children(
             {bridge.id: bridge.subnets for bridge in self.topology.bridges.values()}, "Dhcp", _decode_subnet, owner_of=bridge_of
         )
+
+    # Tables
+
+    def _tables(self, name: str, devices: Collection[str]) -> Tables:
+        """Return the tables that agents use, where `name` is "Mac", "Arp" or "RouterArp". A table that was not found is left out.
+
+        A table at the path of 5.0 hides the one at the later path, even if it is empty (StateTablePaths.tablePath).
+        """
+        new = self.entries_by_device(devices, f"{name}Entry")
+        if f"{name}Table" not in self.tree.node_counts:
+            must_have_entries = self._networks_with_static_entries(name)
+            return {uuid: nodes for uuid, nodes in new.items() if nodes or uuid not in must_have_entries}
+        if not self.received_all(f"{name}Table", f"Old{name}Table", f"{name}Entry", f"Old{name}Entry"):
+            return {}
+        old = self.entries_by_device(devices, f"Old{name}Entry")
+        # The history does not restore the folders of a deleted device.
+        later = self._later and self._later.topology
+        found: Tables = {uuid: [] for uuid in devices if later and uuid not in later.bridges and uuid not in later.routers}
+        for tables, folder_kind in ((new, f"{name}Table"), (old, f"Old{name}Table")):
+            found |= {uuid: nodes for uuid, nodes in tables.items() if nodes or uuid in self.nodes_by_uuid(folder_kind)}
+        return found
+
+    def _networks_with_static_entries(self, name: str) -> set[str | None]:
+        """Return the networks whose "Mac" or "Arp" table every release fills for Neutron's ports.
+
+        In a snapshot that does not list folders, such a table was not found if it has no entries.
+        """
+        ports = self.topology.neutron.ports.values()
+        if name == "Mac":
+            return {port.network_id for port in ports if port.is_owned_by_nova}
+        with_entries = (port for port in ports if port.is_owned_by_nova or port.kind == "network:router_gateway")
+        return {port.network_id for port in with_entries if any(map(is_ipv4, port.addresses or ()))}
+
+    def _mac_tables(self) -> Tables:
+        """Return the bridges' MAC tables like _tables(), with the entries of all VLANs. Each VLAN's table has a path of its own."""
+        tables = self._tables("Mac", self.topology.bridges)
+        if "MacTable" not in self.tree.node_counts:
+            return tables
+        if not self.received_all("OldVlanMacEntry"):
+            return {}
+        tagged = group_by((node for node in self.nodes("MacEntry") if _vlan_of(node)), lambda node: str(node["at"]))
+        tagged |= group_by(self.nodes("OldVlanMacEntry"), lambda node: str(node["at"]))
+        by_bridge = group_by((node for nodes in tagged.values() for node in nodes), uuid_of)
+        return {uuid: [*(node for node in nodes if not _vlan_of(node)), *by_bridge.get(uuid, ())] for uuid, nodes in tables.items()}
 
     # Chains
 
@@ -404,6 +449,10 @@ def _described_object_id(state: Node) -> str:
     return str(state["at"][-1])
 
 
+def _vlan_of(mac_entry: Node) -> object:
+    return mac_entry["at"][1] if len(mac_entry["at"]) > 1 else 0
+
+
 def _decode_interfaces(state: Node) -> list[Interface]:
     """Decode the network interfaces in a host's state node."""
     return [decode(Interface, "v5", interface) for interface in list_in(state, "interfaces", dict)]
@@ -451,7 +500,7 @@ def _decode_learned_route(router: Router, node: Node) -> Route:
 
 
 def _port_towards_peer(router: Router, learning_port_id: str, next_hop: str | None) -> str:
-    """Return the outgoing port of a learned route in an older record, which has only the port that learned it."""
+    """Return the outgoing port of a learned route that has only the port that learned it, as before 5.2."""
     ports = router.ports.known
     is_from_speaker = any(port.id == learning_port_id and port.container_id for port in ports)
     on_link = (port.id for port in ports if is_from_speaker and is_in_network(port.network, next_hop))

@@ -18,7 +18,7 @@ from ..model.history import Transaction, Write
 WRITERS = {0x101: "api", 0x102: "neutron", 0x103: "containers", 0x201: "binding", 0x202: "health_monitor"}
 # The kinds of node that are table rows. Several rows share the same path parts ("at"). A row's data is in its node name, so rows are
 # only created and deleted, never updated.
-TABLE_ROW_KINDS = ("MacEntry", "VlanMacEntry", "ArpEntry", "LearnedRoute", "PeeringEntry")
+TABLE_ROW_KINDS = ("MacEntry", "VlanMacEntry", "ArpEntry", "OldMacEntry", "OldVlanMacEntry", "OldArpEntry", "LearnedRoute", "PeeringEntry")
 
 _Time = Annotated[int, msgspec.Meta(ge=0, lt=2**45)]  # milliseconds since 1970
 

@@ -15,18 +15,19 @@ causes:
 exit_code: 2
 functions:
   changes: not_tested
-  connections: not_tested
-  dhcp: not_tested
+  connections: unknown
+  dhcp: unknown
   metadata: not_offered
   outside: broken on compute3 compute4 gw2
   tunnels: broken on compute3 compute4 gw2
+gaps: 1
 incomplete_hosts:
   compute3: partial
 not_checked:
   api1:
     api: log.errors
   fleet:
-    topology: sync
+    topology: coverage sync
 notes: agent.flows.replayed overlay.tunnel.tested
 outcome: faults
 unconfirmed:

@@ -1,22 +1,23 @@
-exit_code: 0
+exit_code: 2
 functions:
   changes: not_tested
-  connections: not_tested
-  dhcp: not_tested
+  connections: unknown
+  dhcp: unknown
   metadata: not_offered
-  outside: not_tested
+  outside: unknown
   tunnels: not_tested
+gaps: 1
 not_checked:
   api1:
     api: log.errors
   fleet:
-    topology: sync
+    topology: coverage sync
   zk1 zk2 zk3:
     zookeeper: log.errors
 notes: agent.flows.replayed overlay.tunnel.tested
-outcome: healthy
+outcome: incomplete
 vms:
-  fine: 6
+  unknown: 6
 warnings:
 - underlay.mtu.path@compute1>compute3#172.16.2.43
 - underlay.mtu.path@compute2>compute3#172.16.2.43
