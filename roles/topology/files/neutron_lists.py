@@ -30,6 +30,9 @@ allocation_pools revision_number""".split()
 SELECTION = "fields=" + "&fields=".join(FIELDS)
 VALUES_PER_REQUEST = 100
 MOST_PROJECTS = 8  # an address that more projects use is ambiguous anyway
+ATTEMPTS = 3
+# Neutron always has these, so a 404 comes from something else. The others belong to extensions.
+CORE_COLLECTIONS = ("networks", "subnets", "ports")
 IPV4 = re.compile(r"\d+\.\d+\.\d+\.\d+\Z")
 # The collections and filters that find the objects with a name, by the form of the name.
 SEARCHES = (
@@ -44,6 +47,12 @@ class NotListed(Exception):
     """The error raised when Neutron's objects cannot be listed. Its message contains no secrets, so it is safe to print."""
 
     pass  # needed on hosts, where the docstring is stripped
+
+
+class PageNotFound(NotListed):
+    """The error raised when a collection exists, but one of its later pages is never found."""
+
+    pass
 
 
 def log_in():
@@ -62,10 +71,10 @@ def log_in():
     return connection
 
 
-def get(neutron, url):
-    """Return the decoded JSON at a Neutron URL, or None for HTTP 404. Raise NotListed for any other status but 200."""
+def get(neutron, url, proof=""):
+    """Return the decoded JSON at a Neutron URL, or None for HTTP 404 with `proof` in its body. Raise NotListed for any other error."""
     response = neutron.get(url, raise_exc=False)
-    if response.status_code == 404:
+    if response.status_code == 404 and (not proof or proof in response.text):
         return None
     if response.status_code != 200:
         raise NotListed("Neutron returned HTTP %d" % response.status_code)
@@ -73,17 +82,24 @@ def get(neutron, url):
 
 
 def get_all(neutron, kind, query=SELECTION):
-    """Return the objects on all pages of a collection such as "ports", or None if this Neutron does not have the collection."""
-    objects = []
-    url = "/" + kind.replace("_", "-") + "?" + query
-    while url:
-        page = get(neutron, url)
+    """Return the objects on all pages of a collection such as "ports", or None if this Neutron does not have the collection.
+
+    A later page is not found if the last object of the page before it has been deleted since. The listing then starts again.
+    """
+    for _attempt in range(ATTEMPTS):
+        page = get(neutron, "/" + kind.replace("_", "-") + "?" + query)
+        if page is None and kind in CORE_COLLECTIONS:
+            raise NotListed("Neutron's endpoint returned HTTP 404 for its " + kind)
         if page is None:
             return None
-        objects += page[kind]
-        links = page.get(kind + "_links", [])
-        url = "".join(link["href"] for link in links if link["rel"] == "next")
-    return objects
+        objects = []
+        while page is not None:
+            objects += page[kind]
+            url = "".join(link["href"] for link in page.get(kind + "_links", []) if link["rel"] == "next")
+            if not url:
+                return objects
+            page = get(neutron, url)
+    raise PageNotFound("Neutron kept returning HTTP 404 for a later page of its " + kind)
 
 
 def get_matching(neutron, kind, field, values, query=SELECTION):
@@ -102,7 +118,7 @@ def is_in_a_subnet(neutron, address):
     def bits(text):
         return struct.unpack("!I", socket.inet_aton(text))[0]
 
-    prefixes = (subnet["cidr"].split("/") for subnet in get_all(neutron, "subnets", "fields=cidr&ip_version=4") or ())
+    prefixes = (subnet["cidr"].split("/") for subnet in get_all(neutron, "subnets", "fields=cidr&ip_version=4"))
     return any((bits(network) ^ bits(address)) >> (32 - int(length)) == 0 for network, length in prefixes)
 
 
@@ -168,7 +184,7 @@ def groups_in_use(neutron, ports):
     for group_id, _count in port_counts.most_common():
         if group_id in groups:
             continue
-        page = get(neutron, "/security-groups/" + group_id)
+        page = get(neutron, "/security-groups/" + group_id, "SecurityGroupNotFound")
         if not page:
             continue
         group = page["security_group"]
@@ -182,7 +198,7 @@ def groups_in_use(neutron, ports):
 
 
 def all_lists(neutron, names=()):
-    """Fetch Neutron's objects, and return them by list name, with None for a list that this Neutron does not have.
+    """Fetch Neutron's objects, and return them by list name, with None for a list that is missing or has a missing page.
 
     If `names` narrow them to some projects, the list "projects" says which.
 
@@ -192,9 +208,14 @@ def all_lists(neutron, names=()):
     projects = projects_of(neutron, names)
     lists = lists_of_projects(neutron, projects) if projects else collections.OrderedDict()
     for name in ("networks", "subnets", "ports", "floating_ips", "routers", "agents"):
-        if name not in lists:
-            lists[name] = get_all(neutron, name.replace("_", ""))
-    ports = lists["ports"] or []
+        try:
+            if name not in lists:
+                lists[name] = get_all(neutron, name.replace("_", ""))
+        except PageNotFound:
+            if name in CORE_COLLECTIONS:  # nothing can be compared without them
+                raise
+            lists[name] = None
+    ports = lists["ports"]
     # Neutron hides this field from users who can only see their own project.
     if any("binding:host_id" not in port for port in ports):
         raise NotListed("Neutron shows only one project, because the admin role is missing")
@@ -225,6 +246,5 @@ if __name__ == "__main__":
         sys.stdout.write(listing(log_in(), [binascii.unhexlify(name).decode("utf-8", "replace") for name in sys.argv[1:]]))
     except NotListed as error:
         sys.exit(str(error))
-    except Exception as error:
-        # Errors may quote credentials, so only their type is printed.
-        sys.exit("Neutron could not be queried: " + type(error).__name__)
+    except Exception:  # its text may quote credentials
+        sys.exit("Neutron could not be queried: the OpenStack settings of the API host are unusable, or the response is not Neutron's")

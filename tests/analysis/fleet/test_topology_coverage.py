@@ -78,6 +78,15 @@ def test_an_address_group_that_was_deleted_while_it_was_listed_is_no_gap() -> No
     assert coverage_through_api(bodies) == FULLY_READ
 
 
+def test_a_404_from_a_web_server_is_a_gap_and_no_deleted_group() -> None:
+    bodies = recorded_cloud.listings()
+    bodies.update({path: recorded_cloud.NOT_FOUND for path in bodies if path.startswith("/ip_addr_groups/")})
+    lists, copy = recorded_cloud.unredacted_outputs_of(bodies)
+    from_proxy = replace(lists, stdout=lists.stdout.replace('{"message":"The resource was not found.","code":404}', "<h1>Not Found</h1>"))
+    assert recorded_cloud.from_outputs([lists, copy]).address_groups.absent
+    assert not recorded_cloud.from_outputs([from_proxy, copy]).address_groups.absent
+
+
 @pytest.mark.parametrize(
     "damage",
     [

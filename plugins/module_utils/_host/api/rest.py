@@ -100,13 +100,10 @@ class Responses:
         """Return the response for a path such as "/hosts", or for "login", or None if it was not requested."""
         return self._by_path.get(path)
 
-    def paths_like(self, template: str, status: int | None = None) -> dict[str, str]:
+    def paths_like(self, template: str) -> dict[str, str]:
         """Return the requested paths that match a template such as "/routers/{}/routes", by the object ID in place of "{}".
 
         Details are only collected for a limited number of objects. If that limit was reached, the facts are marked as incomplete.
-
-        Args:
-            status: If given, only return the paths whose response has this HTTP status.
         """
         pattern = re.compile(template.format("([^/]+)"))
         matches = filter(None, map(pattern.fullmatch, self._by_path))
@@ -115,7 +112,14 @@ class Responses:
         if detail_count >= _MAX_DETAILS:
             collection = template.split("/")[1]  # such as "routers"
             self._evidence.note_gap(f"{DETAILS} is limited to {_MAX_DETAILS} {collection}")
-        return {uuid: response.path for uuid, response in responses_by_id.items() if status in (None, response.status)}
+        return {uuid: response.path for uuid, response in responses_by_id.items()}
+
+    def is_absent(self, path: str) -> bool:
+        """Return whether the API itself has not found a path. A proxy, or a web server without the API, returns 404 too."""
+        response = self._by_path.get(path)
+        if response is None or response.status != NOT_FOUND:
+            return False
+        return read_objects(response.body.text, dict).state == TOOL_ERROR
 
     def read_object(self, path: str, parse: Parser[T]) -> T | None:
         """Parse the body of the response for a path, or return None if there is no usable response.

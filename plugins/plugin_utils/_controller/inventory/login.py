@@ -205,7 +205,7 @@ def query_openstack[T](cloud: str, deadline_s: float, activity: str, query: Call
         except ApiError as error:
             outcomes.put(error)
         except Exception as error:  # its text may quote a token
-            outcomes.put(_query_error(activity, type(error).__name__))
+            outcomes.put(ApiError(f"{activity} failed: {why_failed(error)}"))
 
     # A thread enforces the overall deadline, because the library's timeout only applies to each read from a socket.
     threading.Thread(target=log_in_and_query, daemon=True).start()
@@ -218,14 +218,22 @@ def query_openstack[T](cloud: str, deadline_s: float, activity: str, query: Call
     return outcome
 
 
-def _query_error(activity: str, error_type: str) -> ApiError:
-    """Build the error for a failed OpenStack query from the class name of its exception.
+def why_failed(error: Exception) -> str:
+    """Describe why a request through openstacksdk failed, as a clause. The error's own text is not used, because it may quote a token."""
+    from keystoneauth1.exceptions import ConnectionError as NoConnection  # noqa: PLC0415
+    from keystoneauth1.exceptions import DiscoveryFailure, SSLError  # noqa: PLC0415
 
-    `activity` begins the message, as in "querying the state of VMs".
-    """
-    if error_type in _NOT_IN_CATALOG:
-        return ApiError(f"{activity} failed: Keystone's catalog has no endpoint for it; check OS_REGION_NAME and OS_INTERFACE")
-    return ApiError(f"{activity} failed with {error_type}")
+    if type(error).__name__ in _NOT_IN_CATALOG:
+        return "Keystone's catalog has no endpoint for it; check OS_REGION_NAME and OS_INTERFACE"
+    if status := getattr(getattr(error, "response", None), "status_code", None):
+        return f"the server returned HTTP {status}"
+    if isinstance(error, SSLError):
+        return "TLS failed; check the server's certificate, and OS_CACERT"
+    if isinstance(error, NoConnection | DiscoveryFailure):
+        return "the server does not respond"
+    if isinstance(error, ImportError):
+        return "the installed openstacksdk does not run on this Python; upgrade it"
+    return "the response does not have the expected form"
 
 
 def _keystone_address(region: Any) -> str:

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
 import warnings
 from collections.abc import Sequence
@@ -13,7 +14,7 @@ from http import HTTPStatus
 from typing import Any
 
 from ...inventory.client import ApiError
-from ...inventory.login import query_openstack
+from ...inventory.login import query_openstack, why_failed
 from ...texts import t
 from ...texts.plain import plain
 from ...topology import progress
@@ -23,6 +24,7 @@ from ..errors import UserError
 from ..state import RunState
 
 _TIMEOUT_S = 60
+_NO_SUCH_OBJECT = re.compile(r'"type": *"(?!HTTP)\w+NotFound"')  # such as PortNotFound
 
 
 def repair(run: RunState) -> None:
@@ -77,9 +79,9 @@ def _send(run: RunState, requests: Sequence[Request], zones: set[str]) -> None:
 
 
 def _call_neutron(openstack: Any, method: str, path: str, body: object) -> Any:
-    """Send a request to Neutron through an openstacksdk connection, and return the decoded response, or None for a 404.
+    """Send a request to Neutron through an openstacksdk connection, and return the decoded response, or None if it has no such object.
 
-    Raises ApiError if Neutron does not respond, or returns any other status than 200.
+    Raises ApiError if Neutron does not respond, or returns any other error. That includes a 404 from a proxy or for an unknown path.
     """
     progress.expect_wait(_TIMEOUT_S)
     try:
@@ -88,8 +90,8 @@ def _call_neutron(openstack: Any, method: str, path: str, body: object) -> Any:
             response = openstack.network.request(f"/{path}", method, json=body, raise_exc=False)
         if response.status_code == HTTPStatus.OK:
             return response.json()
-    except Exception as error:  # report only the type, because the message may contain a token
-        raise ApiError(f"Neutron did not respond ({type(error).__name__})") from None
-    if response.status_code != HTTPStatus.NOT_FOUND:
+    except Exception as error:  # its text may quote a token
+        raise ApiError(f"the request to Neutron failed: {why_failed(error)}") from None
+    if response.status_code != HTTPStatus.NOT_FOUND or not _NO_SUCH_OBJECT.search(response.text):
         raise ApiError(f"Neutron returned {response.status_code} for {path}")
     return None

@@ -13,7 +13,7 @@ from typing import Any
 
 from msgspec import Struct
 
-from .....module_utils._host.api.rest import NOT_FOUND, Responses, read_objects
+from .....module_utils._host.api.rest import Responses, read_objects
 from .....module_utils._host.evidence import Evidence
 from .....module_utils._host.parsing.json_text import get_str
 from ..model import (
@@ -178,10 +178,11 @@ class ApiSource:
     def _read_groups(self) -> None:
         """Fill in the port groups, and the members of address groups and port groups.
 
-        Members were requested only for groups that are stateful or used by a rule. HTTP 404 shows that such a group does not exist.
+        Members were requested only for groups that are stateful or used by a rule. The API's 404 shows that a group does not exist.
         """
         topology = self._topology
-        absent = {uuid for template in (_GROUP_ADDRESSES, _GROUP_PORTS) for uuid in self._responses.paths_like(template, NOT_FOUND)}
+        requested = (item for template in (_GROUP_ADDRESSES, _GROUP_PORTS) for item in self._responses.paths_like(template).items())
+        absent = {uuid for uuid, path in requested if self._responses.is_absent(path)}
         topology.address_groups.absent = topology.port_groups.absent = absent
         self._read_members(topology.address_groups, _GROUP_ADDRESSES, Group, member_key="addr")
         self._fill_catalog(topology.port_groups, _PORT_GROUPS, "PortGroup", PortGroup)
