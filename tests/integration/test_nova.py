@@ -8,6 +8,7 @@ import json
 import os
 import threading
 import time
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import neutron
@@ -18,6 +19,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.in
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import loaders, nova_lookup
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.options import HostOptions
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Port, Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from simulator.generate import fleet
 from simulator.model import Fleet
@@ -72,11 +74,28 @@ def test_vms_are_found_by_name_in_all_projects(cloud, names, vm_ids):
 
 
 @pytest.mark.parametrize(("path", "status"), [("/v3/auth/tokens", 401), ("/v3/projects", 403), ("/v2.1/servers/detail", 500)])
-def test_an_error_quotes_no_token(cloud, path, status):
+def test_an_error_gives_the_status_and_quotes_no_token(cloud, path, status):
     cloud.failing[path] = status
-    with pytest.raises(ApiError) as raised:
-        nova.find_vms(DEFAULT_CLOUD, ["shop-1"], TIMEOUT_S)
+    with pytest.raises(ApiError, match=str(status)) as raised:
+        nova.find_vms(DEFAULT_CLOUD, ["acme/shop-1"], TIMEOUT_S)
     assert TOKEN not in str(raised.value)
+
+
+def test_a_name_without_a_project_is_found_although_keystone_lists_no_projects(cloud):
+    cloud.failing["/v3/projects"] = 403
+    assert [vm["id"] for vm in nova.find_vms(DEFAULT_CLOUD, ["shop-1"], TIMEOUT_S)] == ["s1", "s2"]
+
+
+def test_version_2_of_keystone_gives_the_names_of_projects(cloud):
+    os.environ["OS_IDENTITY_API_VERSION"] = "2.0"
+    os.environ["OS_AUTH_TYPE"] = "v3password"
+    os.environ["OS_IDENTITY_ENDPOINT_OVERRIDE"] = f"{cloud.url}/identity/v2.0"
+    assert [vm["id"] for vm in nova.find_vms(DEFAULT_CLOUD, ["acme/shop-1"], TIMEOUT_S)] == ["s1"]
+
+
+def test_one_vm_that_fails_costs_no_other_its_name(cloud):
+    cloud.failing["/v2.1/servers/s1"] = 500
+    assert [vm["name"] for vm in nova.look_up_names(DEFAULT_CLOUD, ["s1", "s3"], TIMEOUT_S)] == ["shop-10"]
 
 
 def test_a_login_that_never_ends_is_given_up(monkeypatch):
@@ -101,21 +120,30 @@ def test_the_states_of_real_vms_are_recorded_without_secrets(cloud, tmp_path):
     cloud.vms = real_response("servers/detail?all_tenants=1")["servers"][:3]
     cloud.vms[1]["fault"] = {"message": "cannot reach mysql://nova:invented-secret@db/nova", "details": "a traceback"}
     record = Record.create(tmp_path / "record", {})
-    nova_lookup.fetch_vm_states(record, ["deleted", *(vm["id"] for vm in cloud.vms)], DEFAULT_CLOUD, pytest.fail)
+    nova_lookup.fetch_vm_states(record, ["deleted", *(vm["id"] for vm in cloud.vms)], Topology(), DEFAULT_CLOUD, pytest.fail)
 
     states = [(state.status, state.host) for state in record.run.lookup.states.values()]
-    assert states == [("ACTIVE", "gw1"), ("ERROR", ""), ("SHELVED_OFFLOADED", ""), ("DELETED", "")]
+    assert states == [("DELETED", ""), ("ACTIVE", "gw1"), ("ERROR", ""), ("SHELVED_OFFLOADED", "")]
     manifest = record.read_text("manifest.json")
     assert "cannot reach" in manifest
     assert "invented-secret" not in manifest
     assert "traceback" not in manifest
 
 
-def look_up(cloud, tmp_path, vm_ids: list[str], running: list[str]) -> tuple[dict[str, str], list[str]]:
-    """Look VMs up in a Nova that has only the `running` ones, and return the recorded statuses and the notes."""
+def cloud_with(*vm_ids: str) -> Topology:
+    topology = Topology()
+    topology.ports.fill(Port(id=f"port of {uuid}", kind="bridge", device_id="net", server=uuid) for uuid in vm_ids)
+    return topology
+
+
+def look_up(cloud, tmp_path, vm_ids: list[str], running: list[str], foreign: bool = False) -> tuple[dict[str, str], list[str]]:
+    """Look VMs up in a Nova that has only the `running` ones, and return the recorded statuses and the notes.
+
+    Those are the cloud's other VMs, unless they are `foreign`.
+    """
     cloud.vms = [{"id": uuid, "status": "ACTIVE", "updated": "2027-01-01T00:00:00Z", "OS-EXT-SRV-ATTR:host": "c1"} for uuid in running]
     record, notes = Record.create(tmp_path / "record", {}), []
-    nova_lookup.fetch_vm_states(record, vm_ids, DEFAULT_CLOUD, notes.append)
+    nova_lookup.fetch_vm_states(record, vm_ids, cloud_with(*vm_ids, *(["neighbour"] if foreign else running)), DEFAULT_CLOUD, notes.append)
     return {uuid: state.status for uuid, state in record.run.lookup.states.items()}, notes
 
 
@@ -132,22 +160,55 @@ def test_a_vm_that_a_tenant_cannot_see_is_not_taken_for_deleted(cloud, tmp_path,
 def test_a_404_that_does_not_come_from_nova_does_not_mean_deleted(cloud, tmp_path):
     cloud.failing["/v2.1/servers/web"] = 404
     statuses, notes = look_up(cloud, tmp_path, ["web"], running=["web"])
-    assert statuses == {}
-    assert "could not be queried" in notes[0]
+    assert statuses == {"web": "UNKNOWN"}
+    assert "HTTP 404" in notes[0]
+
+
+@pytest.mark.parametrize(("running", "foreign", "status"), [(["db"], False, "DELETED"), (["db"], True, "UNKNOWN"), ([], True, "UNKNOWN")])
+def test_only_the_clouds_own_nova_proves_that_a_vm_was_deleted(cloud, tmp_path, running, foreign, status):
+    statuses, notes = look_up(cloud, tmp_path, ["web"], running, foreign)
+    assert statuses == {"web": status}
+    assert any("OS_REGION_NAME" in note for note in notes) == foreign
+
+
+def test_vms_that_nova_cannot_show_cost_no_other_its_answer(cloud):
+    cloud.vms = [{"id": "dead-cell", "status": "UNKNOWN"}, {"id": "malformed", "status": "ACTIVE"}, vm_in_nova("web", "ACTIVE")]
+    cloud.failing["/v2.1/servers/failing"] = 500
+    states = nova.vm_states(DEFAULT_CLOUD, ["failing", "dead-cell", "malformed", "web"], TIMEOUT_S)
+    assert [state.status for state in states.values()] == ["UNKNOWN", "UNKNOWN", "UNKNOWN", "ACTIVE"]
+    assert "HTTP 500" in states["failing"].fault and "cell" in states["dead-cell"].fault
+
+
+def test_a_request_that_hangs_leaves_time_for_the_others(cloud, monkeypatch):
+    monkeypatch.setattr(nova, "_SHARE_OF_ONE_VM", 0.5 / TIMEOUT_S)
+    cloud.vms = [vm_in_nova("web", "ACTIVE")]
+    cloud.hanging["/v2.1/servers/hanging"] = released = threading.Event()
+    try:
+        states = nova.vm_states(DEFAULT_CLOUD, ["hanging", "web"], TIMEOUT_S)
+    finally:
+        released.set()
+    assert "does not respond" in states["hanging"].fault
+    assert "/v2.1/servers/web" in cloud.requests
+
+
+def test_a_page_that_fails_leaves_the_earlier_ones(cloud):
+    cloud.vms, cloud.page_size = [vm_in_nova(uuid, "SHUTOFF") for uuid in "abc"], 2
+    cloud.failing["/v2.1/servers/detail?marker"] = 400
+    assert list(nova.list_states(DEFAULT_CLOUD, ["SHUTOFF"], TIMEOUT_S)) == ["a", "b"]
 
 
 def test_deleted_vms_do_not_count_towards_the_limit_of_lookups(cloud, tmp_path, monkeypatch):
     monkeypatch.setattr(nova_lookup, "_MAX_STATES", 2)
     deleted, running = ["a", "b", "c", "d"], ["e", "f", "g", "h"]
     statuses, _notes = look_up(cloud, tmp_path, deleted + running, running=running)
-    assert statuses == dict.fromkeys(deleted, "DELETED") | dict.fromkeys(running[:2], "ACTIVE")
+    assert statuses == dict.fromkeys(deleted, "DELETED") | dict.fromkeys(running[:2], "ACTIVE") | dict.fromkeys(running[2:], "UNKNOWN")
 
 
-def test_an_error_in_the_second_batch_of_lookups_keeps_the_first(cloud, tmp_path, monkeypatch):
+def test_an_error_in_the_second_batch_of_lookups_keeps_the_others(cloud, tmp_path, monkeypatch):
     monkeypatch.setattr(nova_lookup, "_MAX_STATES", 2)  # also the size of a batch
     cloud.failing["/v2.1/servers/c"] = 500
     statuses, notes = look_up(cloud, tmp_path, ["a", "b", "c", "d", "e"], running=["another"])
-    assert list(statuses) == ["a", "b"]
+    assert statuses == dict.fromkeys("abde", "DELETED") | {"c": "UNKNOWN"}
     assert len(notes) == 1
 
 
@@ -164,11 +225,11 @@ def test_a_stop_by_nova_itself_is_told_from_its_owners(cloud, tmp_path):
     assert {uuid: state.stopped_by for uuid, state in states.items()} == expected
 
 
-def test_an_error_about_a_vms_actions_is_not_taken_for_an_empty_list(cloud):
+def test_an_error_about_a_vms_actions_leaves_open_who_has_stopped_it(cloud):
     cloud.vms = [vm_in_nova("web", "SHUTOFF", updated=NOW)]
     cloud.failing["/v2.1/servers/web/os-instance-actions"] = 500
-    with pytest.raises(ApiError):
-        nova.vm_states(DEFAULT_CLOUD, ["web"], TIMEOUT_S)
+    state = nova.vm_states(DEFAULT_CLOUD, ["web"], TIMEOUT_S)["web"]
+    assert state.status == "SHUTOFF" and not state.is_stopped_on_purpose
 
 
 def test_a_paused_vm_counts_as_paused_while_it_migrates(cloud):
@@ -291,6 +352,15 @@ def test_only_a_compute_host_that_an_operator_has_disabled_is_in_maintenance(clo
 
     nova_lookup.fetch_maintenance_state(Analysis(record), DEFAULT_CLOUD, pytest.fail)
     assert record.manifest["nova"] == expected
+
+
+@pytest.mark.parametrize(("vm_in_nova_id", "disabled"), [("web", [HOST]), ("foreign", [])])
+def test_a_host_of_the_same_name_in_another_region_excuses_nothing(cloud, tmp_path, vm_in_nova_id, disabled):
+    cloud.vms = [vm_in_nova(vm_in_nova_id, "ACTIVE")]
+    record, notes = Record.create(tmp_path / "record", {"nova": {"disabled": [HOST]}}), []
+    nova_lookup.verify_maintenance_state(SimpleNamespace(record=record, topology=cloud_with("web")), DEFAULT_CLOUD, notes.append)
+    assert record.run.nova.disabled == disabled
+    assert bool(notes) != bool(disabled)
 
 
 # ---- listing Neutron from the controller

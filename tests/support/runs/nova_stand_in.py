@@ -21,7 +21,7 @@ class OpenStack(ThreadingHTTPServer):
     Attributes:
         projects: Project names by ID.
         vms: The VMs as Nova lists them.
-        failing: The paths that return an error, which quotes the token.
+        failing: The paths that return an error, which quotes the token. With "?marker", only the later pages do.
         actions: By VM, what was done to it, as Nova lists that.
         requests: The paths that were requested.
         page_size: How many VMs a listing by status has at most.
@@ -38,6 +38,7 @@ class OpenStack(ThreadingHTTPServer):
         self.page_size = 1000
         self.is_administrator = True
         self.failing: dict[str, int] = {}
+        self.hanging: dict[str, threading.Event] = {}  # the paths that get no response until their event is set
         self.url = f"http://127.0.0.1:{self.server_address[1]}"
         self.environment = {"OS_AUTH_URL": f"{self.url}/v3", "OS_USER_ID": "admin", "OS_PASSWORD": PASSWORD, "OS_PROJECT_ID": "admin"}
 
@@ -45,6 +46,8 @@ class OpenStack(ThreadingHTTPServer):
         self.requests.append(path)
         if path == "/v2.1/servers/detail" and "status" in query:
             return self._page_by_status(query)
+        if path == "/identity/v2.0/tenants":
+            return {"tenants": [{"id": project, "name": name} for project, name in self.projects.items()]}
         if path.endswith("/os-instance-actions"):
             return {"instanceActions": self.actions.get(path.split("/")[-2], [])}
         return self._respond_otherwise(path, query)
@@ -77,7 +80,7 @@ class OpenStack(ThreadingHTTPServer):
             return {"server": found[0]} if found else {"itemNotFound": {"code": 404, "message": "Instance could not be found."}}
         if path.startswith("/v2.0/"):
             return {path.removeprefix("/v2.0/"): [], "ports": self.ports}
-        return {"version": {"id": path[1:], "status": "CURRENT", "links": [{"rel": "self", "href": self.url + path}]}}
+        return {"version": {"id": path.rpartition("/")[2], "status": "CURRENT", "links": [{"rel": "self", "href": self.url + path}]}}
 
 
 class _Handler(BaseHTTPRequestHandler):
@@ -85,7 +88,10 @@ class _Handler(BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         url = urlsplit(self.path)
-        status = self.server.failing.get(url.path, 200)
+        if released := self.server.hanging.get(url.path):
+            released.wait()
+            return
+        status = self.server.failing.get(url.path + ("?marker" if "marker=" in url.query else ""), 200)
         query = {name: ",".join(values) for name, values in parse_qs(url.query).items()}
         body = self.server.respond(url.path.rstrip("/"), query) if status == 200 else {"error": {"message": TOKEN}}
         self.send_response(404 if "itemNotFound" in body else status)

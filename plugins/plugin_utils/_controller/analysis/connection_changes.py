@@ -14,7 +14,7 @@ from ..diagnosis.commands import with_record
 from ..diagnosis.comparison import not_compared, without_topology
 from ..diagnosis.entries import change_entry
 from ..fleet.topology.problems import coverage_of
-from ..inventory.nova_vms import NovaState
+from ..inventory.nova_vms import NovaState, merge_states
 from ..model import Finding, Subject, Waiver
 from ..record.diagnosis import ConnectionBlock, ConnectionChange, ConnectionChanges, ConnectionEnd
 from ..record.record import Record
@@ -59,9 +59,7 @@ def connection_changes(before: Record | HistoryWindow, after: Record, accepts_ne
         The "connections" part of comparison.json. If either record lacks a whole topology, it only says why nothing was compared.
     """
     window = before if isinstance(before, HistoryWindow) else None
-    states: dict[str, NovaState] = {}
-    for record in (after, *after.confirmation_rounds()):
-        states.update(record.run.lookup.states)
+    states = merge_states(*(record.run.lookup.states for record in (after, *after.confirmation_rounds())))
     context = _Context(Analysis(after).config, accepts_neutron_changes, window, after.path, states)
     if isinstance(before, HistoryWindow):
         return {**_compare_topologies(before.at_start, before.now, context), "from_log": t("past.compared", reach=before.coverage_note)}
@@ -145,7 +143,7 @@ def _unbound_vm_changes(window: HistoryWindow, context: _Context) -> Iterator[Co
         state = context.nova_states.get(vm_id or "")
         if state and state.status.startswith("SHELVED"):
             continue
-        may_be_shelved = bool(vm_id) and not state
+        may_be_shelved = bool(vm_id) and (state is None or state.is_unknown)
         reason = t("past.unbound_or_shelved" if may_be_shelved else "past.unbound", vm=vm.name)
         change = _all_connections_lost([NamedEndpoint.of_vm(vm)], Edit(vm.port_id, reason), context, window.at_start)
         yield {**change, "events": list(map(change_entry, window.unbinding_of(vm.port_id)))}

@@ -39,7 +39,8 @@ def resolve_names(lookup: Lookup, vms: list[NovaVm]) -> None:
 def directory_of_lookup(lookup: Lookup) -> NameDirectory:
     """Build a directory of the VM names and states that the run looked up in Nova or libvirt, and of the gaps in that search."""
     uuids = {queried.name: sorted({str(vm["id"]) for vm in queried.servers}) for queried in lookup.names}
-    directory = NameDirectory(resolved=uuids, gaps=list(lookup.gaps), absent=dict(lookup.absent), states=dict(lookup.states))
+    directory = NameDirectory(resolved=uuids, gaps=list(lookup.gaps), absent=dict(lookup.absent))
+    directory.set_states(lookup.states)
     directory.add(map(owner_of, lookup.vms))
     return directory
 

@@ -4,11 +4,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Literal, TypedDict
 
 from msgspec import Struct
 
 DELETED = "DELETED"  # also recorded for a VM that Nova does not know
+UNKNOWN = "UNKNOWN"  # Nova's status for a VM in a cell that it cannot reach; also recorded if the query about a VM has failed
 # The statuses of a VM that its tenant has stopped, each with the `openstack server` subcommand that brings the VM back.
 START_COMMANDS = {
     "SHUTOFF": "start",
@@ -43,7 +45,7 @@ class NovaState(Struct, frozen=True):
 
     status: str = ""  # such as ACTIVE or SHELVED_OFFLOADED
     task: str = ""  # such as spawning or migrating
-    fault: str = ""  # why it is in ERROR: free text
+    fault: str = ""  # why it is in ERROR or UNKNOWN: free text
     host: str = ""  # Nova's name for the compute host; the source host until a migration ends
     unchanged_s: int | None = None  # seconds since Nova last updated the VM, or since the stop in `stopped_by`, by Nova's clock
     stopped_by: StoppedBy = ""  # only looked up for a VM that has been SHUTOFF for less than a day
@@ -65,8 +67,17 @@ class NovaState(Struct, frozen=True):
     @property
     def should_run(self) -> bool:
         """Whether Nova takes the VM for running. A task, such as a snapshot, explains an interruption only until it is stuck."""
-        is_busy = bool(self.task) and (self.unchanged_s or 0) <= PLUG_LIMIT_S
-        return self.status in ("ACTIVE", "RESCUE") and not is_busy and not self.is_stopping
+        return self.status in ("ACTIVE", "RESCUE") and not self.is_busy and not self.is_stopping
+
+    @property
+    def is_busy(self) -> bool:
+        """Whether Nova has a task for the VM that is not stuck."""
+        return bool(self.task) and (self.unchanged_s or 0) <= PLUG_LIMIT_S
+
+    @property
+    def is_unknown(self) -> bool:
+        """Whether Nova was asked about the VM, but could not tell."""
+        return self.status == UNKNOWN
 
     @property
     def was_found_stopped(self) -> bool:
@@ -103,3 +114,9 @@ class NovaState(Struct, frozen=True):
     def is_down(self) -> bool:
         """Whether Nova shows the VM as deleted, stopped, failed or not yet built, or is stopping it. It may be running nevertheless."""
         return self.status in STOPPED_STATUSES or self.status in (DELETED, "ERROR", "BUILD") or self.is_stopping
+
+
+def merge_states(*sources: Mapping[str, NovaState]) -> dict[str, NovaState]:
+    """Merge states by UUID. A later source wins, but UNKNOWN replaces no answer."""
+    items = [item for source in sources for item in source.items()]
+    return dict(items) | {uuid: state for uuid, state in items if not state.is_unknown}

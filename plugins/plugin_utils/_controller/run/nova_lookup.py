@@ -21,13 +21,13 @@ from ..fleet.agent.vms import vms_not_running
 from ..inventory import nova
 from ..inventory.client import ApiError
 from ..inventory.login import has_openstack_settings
-from ..inventory.nova_vms import START_COMMANDS, NovaState, NovaVm
+from ..inventory.nova_vms import START_COMMANDS, UNKNOWN, NovaState, NovaVm, merge_states
 from ..network.endpoint import extract_vm_name
 from ..record.diagnosis import Diagnosis
 from ..record.manifest import NovaHosts, QueriedName
 from ..record.record import Record
 from ..texts import plain, t
-from ..topology.model import NameDirectory, group_by
+from ..topology.model import NameDirectory, Topology, group_by
 from ..trace.endpoints.resolve import host_key
 from .errors import one_line
 
@@ -41,11 +41,11 @@ _MAX_NAMES = 20
 _SECONDS_PER_STATE = 0.5
 
 
-def fetch_vm_states(record: Record, vm_ids: Iterable[str | None], cloud: str, note: Note) -> None:
+def fetch_vm_states(record: Record, vm_ids: Iterable[str | None], topology: Topology, cloud: str, note: Note) -> None:
     """Fetch the states of these VMs from Nova, in order, and save them in the record's manifest.
 
     The queries stop after _MAX_STATES VMs, not counting those that are down in Nova, of which an old cloud can have any number. Nothing
-    happens without OpenStack credentials. A failed query is only reported through `note`.
+    happens without OpenStack credentials. A failed query is reported through `note`, and saved as the status UNKNOWN.
 
     Raises:
         RecordError: The manifest cannot be written.
@@ -53,14 +53,14 @@ def fetch_vm_states(record: Record, vm_ids: Iterable[str | None], cloud: str, no
     uuids = list(dict.fromkeys(filter(None, vm_ids)))
     if not uuids or not has_openstack_settings(cloud):
         return
-    if states := _query_states(uuids, cloud, note):
+    if states := _query_states(uuids, topology, cloud, note):
         _save_states(record, states)
 
 
 def fetch_states_of_stopped_vms(analysis: Analysis, cloud: str, note: Note, incident_ports: Collection[str] = ()) -> None:
     """Fetch the states of all VMs that have a bound port and do not run, and save them in place of any others in the record's manifest.
 
-    Nothing happens without OpenStack credentials. A failed query is only reported through `note`, and leaves earlier answers in place.
+    Nothing happens without OpenStack credentials. A failed query is reported through `note`, and leaves earlier answers in place.
 
     Args:
         incident_ports: The ports that open incidents are about. It always matters who has stopped their VMs.
@@ -73,12 +73,13 @@ def fetch_states_of_stopped_vms(analysis: Analysis, cloud: str, note: Note, inci
     vms = vms_not_running(analysis.facts.build_fleet_index())
     vms |= {uuid: True for port in incident_ports if (uuid := analysis.topology.owner(port).server) and uuid in vms}
     earlier = analysis.record.run.lookup.states
-    states = {uuid: state for uuid, state in (earlier | _states_of_many(vms, cloud, note)).items() if uuid in vms}
+    answers = merge_states(earlier, _states_of_many(vms, analysis.topology, cloud, note))
+    states = {uuid: state for uuid, state in answers.items() if uuid in vms}
     if states or earlier:
         _save_states(analysis.record, states)
 
 
-def _states_of_many(vms: Mapping[str, bool], cloud: str, note: Note) -> dict[str, NovaState]:
+def _states_of_many(vms: Mapping[str, bool], topology: Topology, cloud: str, note: Note) -> dict[str, NovaState]:
     """Return Nova's answers about VMs that do not run, and possibly others, with few requests.
 
     One listing covers those that are stopped in Nova too. The others are rare and are asked about singly, except in a large outage, which
@@ -89,13 +90,13 @@ def _states_of_many(vms: Mapping[str, bool], cloud: str, note: Note) -> dict[str
     """
     stopped = _list_states(START_COMMANDS, cloud, note) if len(vms) > _FEW_VMS else {}
     if stopped is None:
-        return _query_states([uuid for uuid in vms if vms[uuid]], cloud, note)
+        return _query_states([uuid for uuid in vms if vms[uuid]], topology, cloud, note)
     # It matters who has stopped these. They go first, because they do not count towards the limit.
     recently_stopped = [uuid for uuid in vms if vms[uuid] and uuid in stopped and stopped[uuid].is_recently_shut_off]
-    detailed = _query_states(recently_stopped + [uuid for uuid in vms if uuid not in stopped], cloud, note)
-    is_large_outage = sum(not state.is_down for state in detailed.values()) >= _MAX_STATES
+    detailed = _query_states(recently_stopped + [uuid for uuid in vms if uuid not in stopped], topology, cloud, note)
+    is_large_outage = len(detailed) >= _MAX_STATES and any(state.is_unknown for state in detailed.values())
     active = _list_states(["ACTIVE"], cloud, note) if is_large_outage else None
-    return stopped | detailed | (active or {})
+    return merge_states(stopped, detailed, active or {})
 
 
 def _list_states(statuses: Collection[str], cloud: str, note: Note) -> dict[str, NovaState] | None:
@@ -115,25 +116,29 @@ def _save_states(record: Record, states: Mapping[str, NovaState]) -> None:
     record.update_manifest({"lookup": lookup})
 
 
-def _query_states(uuids: list[str], cloud: str, note: Note) -> dict[str, NovaState]:
-    """Query Nova in batches, until _MAX_STATES VMs have counted towards the limit or a batch fails.
+def _query_states(uuids: list[str], topology: Topology, cloud: str, note: Note) -> dict[str, NovaState]:
+    """Query Nova in batches, until _MAX_STATES VMs have counted towards the limit or a batch gets no answer. The rest are UNKNOWN.
 
     Each batch has its own deadline, so a hung Nova costs no more time in a cloud with many leftovers.
     """
     states: dict[str, NovaState] = {}
-    counted = 0
-    for start in range(0, len(uuids), _MAX_STATES):
-        batch = uuids[start : start + _MAX_STATES]
-        try:
-            found = nova.vm_states(cloud, batch, _SEARCH_TIMEOUT_S + len(batch) * _SECONDS_PER_STATE)
-        except ApiError as error:
-            note(plain.plain(t("lookup.no_states", why=error)))
-            break
+    own_vms = _own_vms(topology) if uuids else []
+    counted = asked = 0
+    while asked < len(uuids) and counted < _MAX_STATES:
+        batch = uuids[asked : asked + _MAX_STATES]
+        found = nova.vm_states(cloud, batch, _SEARCH_TIMEOUT_S + len(batch) * _SECONDS_PER_STATE, own_vms)
         states |= found
+        asked += len(batch)
         counted += len(batch) - sum(state.is_down for state in found.values())
-        if counted >= _MAX_STATES:
-            break
-    return states
+    for why in dict.fromkeys(state.fault for state in states.values() if state.is_unknown):
+        note(plain.plain(t("lookup.no_states", why=why)))
+    return states | dict.fromkeys(uuids[asked:], NovaState(UNKNOWN, fault=f"only {_MAX_STATES} VMs are looked up one by one"))
+
+
+def _own_vms(topology: Topology) -> list[str]:
+    """Return the UUIDs of the cloud's VMs, by which its Nova is recognised. Those of active ports come first: they are likely to exist."""
+    ports = sorted(topology.ports.values(), key=lambda port: (not port.is_active, port.id))
+    return list(dict.fromkeys(port.server for port in ports if port.server and not topology.has_other_owner(port.id)))
 
 
 def fetch_vm_names(record: Record, diagnosis: Diagnosis, cloud: str, note: Note) -> bool:
@@ -185,6 +190,25 @@ def fetch_maintenance_state(analysis: Analysis, cloud: str, note: Note) -> None:
     disabled = [host for host in map(inventory_name, nova_hosts.disabled) if record.planned(host).groups == ["compute"]]
     idle = [host for host in map(inventory_name, nova_hosts.idle) if host]
     record.update_manifest({"nova": NovaHosts(disabled, idle=idle)})
+
+
+def verify_maintenance_state(analysis: Analysis, cloud: str, note: Note) -> None:
+    """Forget the hosts that Nova has excused, unless it knows a VM of this cloud. They were fetched before any VM was known.
+
+    Raises:
+        RecordError: The manifest cannot be written.
+    """
+    if analysis.record.run.nova == NovaHosts() or not has_openstack_settings(cloud):
+        return
+    own_vms = _own_vms(analysis.topology)
+    try:
+        if not own_vms or nova.knows_any(cloud, own_vms, _SEARCH_TIMEOUT_S):
+            return
+        why = nova.OTHER_CLOUD
+    except ApiError as error:
+        why = str(error)
+    note(plain.plain(t("service.no_nova", why=why)))
+    analysis.record.update_manifest({"nova": NovaHosts()})
 
 
 def fetch_vms_of_expectations(analysis: Analysis, cloud: str, note: Note) -> None:

@@ -26,7 +26,7 @@ from ...fleet.index import index_hosts
 from ...fleet.overlay.tunnels import is_in_datapath
 from ...fleet.topology.problems import coverage_of
 from ...fleet.topology.vms import all_vms
-from ...inventory.nova_vms import PLUG_LIMIT_S
+from ...inventory.nova_vms import PLUG_LIMIT_S, merge_states
 from ...model import AFFECTED_PORTS, Finding, Vm
 from ...record.record import Record
 from ...topology.model import Topology
@@ -236,10 +236,10 @@ def _add_known_vms(topology: Topology, first: FirstCollection, records: Sequence
     A round asks only about some VMs, and may get no answer. Without an earlier one, a leftover would look like a new fault, and a VM that
     should run like one that its owner has stopped. So an earlier state still counts, unless a task was in progress that may change it.
     """
-    states = {uuid: state for record in (first.record, *records) for uuid, state in record.run.lookup.states.items()}
+    states = merge_states(*(record.run.lookup.states for record in (first.record, *records)))
     lasting = {uuid: state for uuid, state in states.items() if not has_recent_task(state)}
     topology.directory.add(first.facts.topology.directory.vms.values())
-    topology.directory.states = lasting | records[-1].run.lookup.states
+    topology.directory.set_states(merge_states(lasting, records[-1].run.lookup.states))
 
 
 def _requested_hosts(record: Record) -> set[str]:

@@ -89,7 +89,9 @@ def nova_states(run: RunState) -> None:
     """Ask Nova about the VMs that do not run, to tell an outage from their owner's choice. In a sliced run, the merge does this."""
     if topology_readers.Progress.of(run.record).is_replayed:
         run.open(Record.open(run.record.path))  # the worker that replayed the topology has added the recorded states to the manifest
-    elif "vm" in roles_of(run.record) and not run.record.run.plan:
+        return
+    nova_lookup.verify_maintenance_state(run.analysis, run.invocation.cloud, run.note)
+    if "vm" in roles_of(run.record) and not run.record.run.plan:
         incident_ports = run.incidents.open_ports() if run.incidents else ()
         nova_lookup.fetch_states_of_stopped_vms(run.analysis, run.invocation.cloud, run.note, incident_ports)
 

@@ -60,7 +60,7 @@ def _build_comparison(run: RunState, before: Record | None, after: Record) -> di
     is_live = not options.after and not topology_readers.Progress.of(after).is_replayed
     if is_live and isinstance(earlier, HistoryWindow):
         nova_lookup.fetch_vm_states(
-            after, (earlier.now.owner(vm.port_id).server for vm in earlier.unbound_vms()), run.invocation.cloud, run.note
+            after, (earlier.now.owner(vm.port_id).server for vm in earlier.unbound_vms()), earlier.now, run.invocation.cloud, run.note
         )
     return compare_records(earlier, after, options.fail_on, options.accept_neutron_changes)
 

@@ -148,7 +148,7 @@ def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collectio
     ensemble = structs.replace(topology_readers.Progress.of(record).ensemble, failure="")
     topology_readers.Progress(wants_neutron=wants_neutron(record.run), part=partial_read_ids, ensemble=ensemble).save(round_record)
     if not topology_readers.Progress.of(record).is_replayed:  # a replay gets the recorded states with the topology
-        nova_lookup.fetch_vm_states(round_record, plan.vm_ids, run.invocation.cloud, run.note)
+        nova_lookup.fetch_vm_states(round_record, plan.vm_ids, run.analysis.topology, run.invocation.cloud, run.note)
 
     title = f"Confirmation round {number}"
     jobs = round_1_jobs(run, plan.hosts, plan.addresses)

@@ -143,8 +143,8 @@ def _load_vm_states(run: RunState) -> None:
     if topology_readers.Progress.of(record).is_replayed:
         run.open(Record.open(record.path))  # the worker that replayed the topology has added them to the manifest
         return
-    vm_ids = _named_vm_ids(_require_topology(run.analysis), _endpoint_names(run))
-    nova_lookup.fetch_vm_states(record, vm_ids, run.invocation.cloud, run.note)
+    topology = _require_topology(run.analysis)
+    nova_lookup.fetch_vm_states(record, _named_vm_ids(topology, _endpoint_names(run)), topology, run.invocation.cloud, run.note)
 
 
 def _search_unplugged(record: Record, uuid: str, port_hosts: set[str | None], hosts_by_id: Mapping[str, str | None]) -> Iterator[Step]:

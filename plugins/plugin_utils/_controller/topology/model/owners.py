@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from functools import cached_property
 
 from msgspec import Struct, field
@@ -44,6 +44,7 @@ class NameDirectory(Struct, dict=True):
         gaps: Phrases that explain why that lookup may have missed a VM.
         absent: For each VM that was searched for on all hosts, the hosts that do not have it. Both are given by UUID.
         states: The state of each VM that was queried in Nova, by UUID.
+        unanswered: For each VM that Nova was asked about and could not tell of, why not. It is not in `states`.
     """
 
     vms: dict[str, Owner] = field(default_factory=dict)
@@ -52,6 +53,12 @@ class NameDirectory(Struct, dict=True):
     gaps: list[str] = field(default_factory=list)
     absent: dict[str, list[str]] = field(default_factory=dict)
     states: dict[str, NovaState] = field(default_factory=dict)
+    unanswered: dict[str, str] = field(default_factory=dict)
+
+    def set_states(self, states: Mapping[str, NovaState]) -> None:
+        """Replace `states` and `unanswered` with the results of queries to Nova, by UUID."""
+        self.states = {uuid: state for uuid, state in states.items() if not state.is_unknown}
+        self.unanswered = {uuid: state.fault for uuid, state in states.items() if state.is_unknown}
 
     def add(self, owners: Iterable[Owner]) -> None:
         """Register VM and project names. An ID keeps its first name, so add the most reliable source first."""
