@@ -30,7 +30,7 @@ STATES = sorted(f"{path.parent.name}/{path.stem}" for path in RECORDED.glob("lib
 VERDICTS = {
     "destroyed": ("stopped", "info", "tenant"),
     "powered-off": ("stopped", "info", "tenant"),
-    "never-started": ("stopped", "info", "tenant"),
+    "never-started": ("unexplained", "warn", None),
     "paused": ("paused", "info", "tenant"),
     "qemu-stopped": ("frozen", "fail", "operator"),
     "qemu-killed": ("crashed", "fail", "operator"),
@@ -93,12 +93,31 @@ def test_the_log_says_how_a_vm_ended(release, log, condition, advice, tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("last_line", "condition"), [("", "down"), ("shutting down", "stopped"), ("shutting down, reason=failed", "failed")]
+    ("last_line", "condition"), [("", "down"), ("shutting down", "unexplained"), ("shutting down, reason=failed", "failed")]
 )
 def test_the_log_line_after_the_last_start_decides_why_a_vm_does_not_run(last_line, condition, tmp_path):
     log = f"2015-07-01 10:00:00.000+0000: starting up\n2015-07-01 11:00:00.000+0000: {last_line}\n"
     files = files_in("9.0-unmanaged/destroyed") | {LOG: log}
     assert vm_state_from(collect(tmp_path, files)).condition == condition
+
+
+@pytest.mark.parametrize(
+    ("lines", "stopped_by", "condition"),
+    [
+        pytest.param(["END"], "nova", "down", id="a crash"),
+        pytest.param(["END"], "user", "stopped", id="its owner's stop"),
+        pytest.param(["END"], "", "unexplained", id="Nova does not tell"),
+        pytest.param(["SIGNAL", "END"], "nova", "unexplained", id="the guest or virsh"),
+        pytest.param(["END", "SIGNAL"], "nova", "unexplained", id="in the other order"),
+        pytest.param(["END", "SIGNAL", "START", "END"], "nova", "down", id="a crash after an earlier signal"),
+        pytest.param(["SIGNAL (bash)", "END"], "nova", "crashed", id="another program"),
+    ],
+)
+def test_nova_decides_about_a_vm_whose_libvirt_logs_no_reason(lines, stopped_by, condition, tmp_path):
+    log = "\n".join(["START", *lines, ""]).replace("SIGNAL", "qemu: terminating on signal 15 from pid 812")
+    log = log.replace("START", "2015-07-01 10:00:00.000+0000: starting up").replace("END", "2015-07-01 11:00:00.000+0000: shutting down")
+    output = collect(tmp_path, files_in("7.0/destroyed") | {LOG: log})
+    assert vm_state_from(output, nova=NovaState("SHUTOFF", unchanged_s=600, stopped_by=stopped_by)).condition == condition
 
 
 @pytest.mark.parametrize("awk", INSTALLED_AWKS)

@@ -1071,3 +1071,155 @@ host-crashed-long-ago-without-an-answer-from-nova:
       replace: [['"name":"web1"', '"status":null,"process":"none","ended":"unrecorded","name":"web1"']]
     - {hosts: [compute1], command: underlay.system, regex: [['^\d+\.\d+ (\d+\.\d+)$', '259200.00 \1']]}
   truth: {outcome: healthy, causes: [], says: [never shut down]}
+
+no-reason-and-nova-has-noticed:
+  about: web1 crashed under a libvirt before 2.3, and Nova has since stopped it by itself
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":null,"name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 600, stopped_by: nova}
+      readings: [0, 1]
+  truth: {outcome: faults, causes: [vm.guest.state@compute1], most_causes: 1, says: [without a logged reason]}
+
+no-reason-and-stopped-by-its-owner:
+  about: the owner has stopped web1 under a libvirt before 2.3
+  base: nova-healthy
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":null,"name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 600, stopped_by: user}
+      readings: [0]
+  truth: {outcome: healthy, causes: [], never_says: [nothing shows]}
+
+no-reason-and-no-nova:
+  about: web1 has ended under a libvirt before 2.3, and Nova was not asked
+  base: nova-healthy
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":null,"name":"web1"']]
+  truth: {outcome: healthy, causes: [], says: [nothing shows that its owner has stopped it]}
+
+destroyed-by-somebody:
+  about: web1 was destroyed, and Nova does not list who has stopped it
+  base: nova-healthy
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"destroyed","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 600}
+      readings: [0]
+  truth: {outcome: healthy, causes: [], says: [nothing shows that its owner has stopped it]}
+
+destroyed-in-a-dead-cell:
+  about: web1 was destroyed ten minutes ago, and Nova cannot reach its cell
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"destroyed","ended_s":"600","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: UNKNOWN}
+      readings: [0, 1]
+  truth: {outcome: incomplete, causes: [], not_checked: [vm.guest.state]}
+
+destroyed-long-ago-in-a-dead-cell:
+  about: web1 was destroyed two days ago, and Nova cannot reach its cell
+  base: nova-healthy
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"destroyed","ended_s":"172800","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: UNKNOWN}
+      readings: [0]
+  truth: {outcome: healthy, causes: [], never_says: [nothing shows]}
+
+host-crashed-and-nova-does-not-know-the-vm:
+  about: web1 was never shut down, libvirt still has it, and Nova does not
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"unrecorded","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: DELETED}
+      readings: [0, 1]
+  truth: {outcome: incomplete, causes: [], not_checked: [vm.guest.state]}
+
+left-paused-by-a-failed-task:
+  about: web1 is still paused for a task that Nova has given up
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":"paused","reason":"user","name":"web1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: ERROR, host: compute1, unchanged_s: 900}
+      readings: [0, 1]
+  truth: {outcome: faults, causes: [vm.guest.state@compute1], most_causes: 1, says: [virsh resume]}
+
+paused-for-an-unknown-reason:
+  about: libvirt gives a reason for the pause of web1 that we do not know
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":"paused","reason":"new reason","name":"web1"']]
+  truth: {outcome: incomplete, causes: [], not_checked: [vm.guest.state]}
+
+vanished-and-nova-has-noticed:
+  about: the domain of web1 is gone from its host, and Nova has since stopped it by itself
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      remove_lines: 93a69c96
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 600, stopped_by: nova}
+      readings: [0, 1]
+  truth: {outcome: faults, most_causes: 1}

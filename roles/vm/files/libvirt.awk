@@ -118,7 +118,7 @@ function print_domain(name,    has_status, is_whole, pid, process, number) {
   if (has_processes) process = (pid == "" ? "none" : states[pid])
 
   printf "{\"domain\":%s%s", quoted(name), field("uuid", domain["uuid"]) field("defined", (("definition", name) in files) ? "yes" : "no")
-  printf "%s", field("status", domain["status"]) field("reason", domain["reason"]) field("process", process) field("ended", ends[name])
+  printf "%s", field("status", domain["status"]) field("reason", domain["reason"]) field("process", process) field("ended", end_of(name))
   printf "%s", field("ended_s", age(last_times[name]))
   printf "%s", field("name", domain["name"]) field("project_id", domain["project_id"]) field("project", domain["project"])
   printf ",\"interfaces\":["
@@ -132,9 +132,14 @@ function end_after(before, line,    reason) {
   # libvirt logs "shutdown" whoever sent the signal. A confined QEMU cannot name the sender.
   if (line ~ /terminating on signal/) return (line ~ /\([^<)]/ && line !~ /libvirtd|virtqemud/) ? "killed" : before
   if (match(line, /reason=[a-z]+/)) reason = substr(line, RSTART + 7, RLENGTH - 7)
-  if (before == "killed" && reason == "shutdown") return before
+  if (before == "killed" && (reason == "shutdown" || reason == "")) return before
   if (before != "unrecorded" && reason == "failed") return "failed early"
   return reason
+}
+
+# Before 2.3, libvirt logs no reason. A signal then shows at least that QEMU did not crash.
+function end_of(name) {
+  return (ends[name] == "" && signalled[name]) ? "terminated" : ends[name]
 }
 
 BEGIN {
@@ -166,6 +171,7 @@ index($0, logs "/") == 1 {
   name = substr(rest, 1, index(rest, ".log:") - 1)
   log_line = substr(rest, length(name ".log:") + 1)
   ends[name] = end_after(ends[name], log_line)
+  if (log_line !~ /shutting down/) signalled[name] = (log_line ~ /terminating on signal/)
   if (log_line ~ /^[0-9: .-]*\+0000: /) last_times[name] = substr(log_line, 1, 19)
   next
 }

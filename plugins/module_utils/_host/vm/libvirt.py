@@ -51,7 +51,8 @@ class Domain(TypedDict):
     reason: Annotated[
         str | None,
         "libvirt's reason, such as user, ioerror, shutdown, destroyed or saved. Or: stale (a status file without a process), killed (by "
-        "another program), unrecorded (its log shows no end), failed early (before QEMU ran). For an unknown state, why.",
+        "another program), terminated (by a signal, without a logged reason), unrecorded (its log shows no end), failed early (before QEMU "
+        "ran). For an unknown state, why.",
     ]
     ended_s: Annotated[int | None, "Time since its log showed its end, in seconds; null if it runs, or if its log shows none."]
     blocked: Annotated[bool, "Whether its QEMU process is waiting in the kernel (state D), which normally lasts only a moment."]

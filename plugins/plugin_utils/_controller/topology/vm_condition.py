@@ -18,9 +18,10 @@ from .model import Topology
 
 TapTraffic = Literal["passing", "refused", "idle", "unmeasured"]
 
-# Maps a domain's (state, reason) to a condition.
-# A pause for any other reason means that libvirt is busy, for example with a migration or a snapshot.
+_BUSY_REASONS = ("migration", "post-copy", "save", "dump", "snapshot", "from snapshot", "starting up", "shutdown")
+# Maps a domain's (state, reason) to a condition. A pause for any other reason is not understood.
 _BY_REASON = {
+    **{("paused", reason): "busy" for reason in _BUSY_REASONS},
     ("paused", "user"): "paused",
     ("paused", "unknown"): "paused",
     ("paused", "ioerror"): "blocked",
@@ -38,6 +39,8 @@ _MAY_BE_WANTED = ("stopped", "suspended", "paused", "busy", "interrupted")
 # The condition of a running VM whose QEMU is blocked in the kernel, if its tap proves neither that it hangs nor that it works.
 _BLOCKED_BY_TRAFFIC: Mapping[TapTraffic | None, str] = {"idle": "maybe_hung", "unmeasured": "waiting"}
 _ENDED_FROM_OUTSIDE = ("destroyed", "saved")  # libvirt's reasons
+# A guest's own shutdown ends with one of these. Before libvirt 2.3, "terminated" is also what `virsh destroy` leaves.
+_MAY_BE_ENDED_BY_GUEST = ("shutdown", "terminated")
 _MISSED_WITHIN_S = 86400
 _HOST_SHUTDOWN_S = 600  # libvirt-guests shuts a host's VMs down within about this time
 _NOVA_NOTICES_S = 40  # a running nova-compute notices a shutdown within about 20 s, and a quick reboot took a minute
@@ -73,6 +76,7 @@ class PortOnHost(Struct, frozen=True):
     host_ages: HostAges = HostAges()
     traffic: TapTraffic | None = None  # see traffic_of()
     nova_states: Mapping[str, NovaState] = {}  # of any VMs, by UUID
+    unanswered: Mapping[str, str] = {}  # see NameDirectory
 
 
 def is_live(domain: Domain) -> bool:
@@ -141,7 +145,7 @@ def find_condition(libvirt: Libvirt, domain: Domain, interface: Interface | None
     """Return the condition of a port's VM, from libvirt and from what Nova was asked to do."""
     condition = _classify(libvirt, domain, interface, port)
     if condition in _MAY_BE_WANTED:
-        return _disagreement_with_nova(libvirt, domain, port) or condition
+        return _disagreement_with_nova(libvirt, domain, port) or _doubt(libvirt, domain, port, condition) or condition
     return condition
 
 
@@ -154,7 +158,7 @@ def _classify(libvirt: Libvirt, domain: Domain, interface: Interface | None, por
         interface: The domain's interface for the port, or None if it has none.
     """
     state = domain["state"]
-    condition = _BY_REASON.get((state, domain["reason"] or ""), "busy" if state == "paused" else state)
+    condition = _BY_REASON.get((state, domain["reason"] or ""), "unknown" if state == "paused" else state)
     if has_ended(domain) and port.runs_on:
         return "elsewhere"
     if domain["reason"] == "failed early" and cannot_start_through_nova(libvirt, domain):
@@ -180,6 +184,8 @@ def _classify_live(condition: str, domain: Domain, interface: Interface | None, 
 def _disagreement_with_nova(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> str | None:
     """Return the condition of a VM that nobody has asked Nova to stop or pause, or None if somebody may have."""
     nova, reason = port.nova, domain["reason"]
+    if nova.is_deleted:  # libvirt still has the VM, so it may be another Nova's
+        return "disowned" if reason == "unrecorded" else None
     if went_down_with_host(domain, port) or was_shut_down_with_all_others(libvirt, domain, port):
         return "down"
     if _may_have_gone_down_with_host(libvirt, domain, port):
@@ -189,13 +195,31 @@ def _disagreement_with_nova(libvirt: Libvirt, domain: Domain, port: PortOnHost) 
     return "down" if _is_unexplained_by(nova, domain) else None
 
 
+def _doubt(libvirt: Libvirt, domain: Domain, port: PortOnHost, condition: str) -> str | None:
+    """Return the condition of a VM that nothing shows to be stopped on purpose, or None if something does or nobody has missed it."""
+    nova, reason = port.nova, domain["reason"]
+    if condition in ("busy", "interrupted") or not may_have_been_stopped_from_outside(libvirt, domain, port.host_ages):
+        return None
+    if domain["uuid"] in port.unanswered and (domain["ended_s"] or 0) < _MISSED_WITHIN_S:
+        return "unverified"
+    if not nova.status or nova.is_deleted:  # Nova's own stops and pauses leave these reasons too
+        return None if is_live(domain) or reason in ("shutdown", *_ENDED_FROM_OUTSIDE) else "unexplained"
+    return None if reason == "shutdown" or _is_accounted_for_by(nova) else "unexplained"
+
+
+def _is_accounted_for_by(nova: NovaState) -> bool:
+    """Return whether Nova was asked to stop a VM, is working on it, or has had it at rest for too long to tell who stopped it."""
+    is_at_rest = nova.status in ("SHUTOFF", "VERIFY_RESIZE") and not nova.is_recently_shut_off and not nova.task
+    return nova.is_stopped_on_purpose or nova.is_busy or is_at_rest
+
+
 def _is_unexplained_by(nova: NovaState, domain: Domain) -> bool:
     """Return whether a status other than ACTIVE fails to explain why a VM is stopped or paused."""
     match nova.status:
         case "SHUTOFF":
-            return nova.was_found_stopped and domain["reason"] in _ENDED_FROM_OUTSIDE
+            return nova.was_found_stopped and has_ended(domain) and domain["reason"] not in _MAY_BE_ENDED_BY_GUEST
         case "ERROR":
-            return has_ended(domain)
+            return has_ended(domain) or (nova.is_recent and not nova.task)
         case "MIGRATING":
             return domain["reason"] in ("user", *_ENDED_FROM_OUTSIDE)
         case "VERIFY_RESIZE":  # a VM that was resized while it was stopped has this status too, but no process

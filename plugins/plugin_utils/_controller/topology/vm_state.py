@@ -46,7 +46,8 @@ class VmState(Struct, frozen=True):
     @property
     def may_be_outage(self) -> bool:
         """Whether the VM does not run, and that fits an outage as well as its owner's wish."""
-        return self.condition == "maybe_down"
+        is_oddly_paused = self.condition == "unknown" and self.domain["state"] == "paused"
+        return is_oddly_paused or self.condition in ("maybe_down", "unverified", "disowned")
 
 
 class _Condition(Struct, frozen=True):
@@ -152,6 +153,24 @@ _CONDITIONS = {
         "was shut down before the last boot of {host}, either by its owner or with the host",
         "Compare `last -x shutdown` on {host} with `openstack server event list {uuid}`. If it should run: {start}",
     ),
+    "unexplained": _Condition(
+        "warn",
+        None,
+        "does not run on {host}, and nothing shows that its owner has stopped it",
+        "Read {log} on {host}, and `openstack server event list {uuid}`. If it should run: {revive}",
+    ),
+    "unverified": _Condition(
+        "unknown",
+        None,
+        "does not run on {host}, and Nova could not tell whether it should",
+        "Check it in Nova: `openstack server show {uuid}`. If it should run: {revive}",
+    ),
+    "disowned": _Condition(
+        "unknown",
+        None,
+        "was never shut down on {host} and does not run, and Nova does not know it: it was deleted, or belongs to another Nova",
+        "Look for it in every region with `openstack server show {uuid}`. If it should run: {start}",
+    ),
     "failed": _Condition("fail", "operator", "failed to start on {host}", "Read {log} and nova-compute's log on {host}. {caution}"),
     "refused": _Condition(
         "fail",
@@ -213,6 +232,7 @@ def _template_values(libvirt: Libvirt, domain: Domain, interface: Interface | No
         "unchecked_hosts": _format_possible_hosts(port.unchecked_hosts),
         "start": _how_to_start(libvirt, domain, port),
         "unpause": _how_to_unpause(domain, port),
+        "revive": _how_to_unpause(domain, port) if is_live(domain) else _how_to_start(libvirt, domain, port),
         "went_down": _how_it_went_down(libvirt, domain, port),
         "restore": _how_to_restore(libvirt, domain, port),
         "find_out_why": _how_to_find_out_why(domain, port),
@@ -258,6 +278,8 @@ def _how_it_went_down(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> str
         return f"was shut down like all VMs on {port.host}, and not through Nova{contradiction}"
     if port.nova.status == "ERROR":
         return f"has not run on {port.host} since an error in Nova"
+    if not domain["reason"] and has_ended(domain):
+        return f"has ended on {port.host} without a logged reason{contradiction or ', and its owner has not stopped it'}"
     verb = "paused" if is_live(domain) else "stopped"
     reason = f" (reason: {domain['reason']})" if domain["reason"] else ""
     return f"was {verb} through libvirt on {port.host}{reason}{contradiction or ', and not by its owner'}"
@@ -289,6 +311,8 @@ def _how_to_find_out_why(domain: Domain, port: PortOnHost) -> str:
         return f"Nova's fault is in the output of `openstack server show {shlex.quote(domain['uuid'] or '')}`."
     if port.nova.task:
         return f"Search nova-compute's log on {port.host} for what its task is waiting for."
+    if not domain["reason"] and has_ended(domain):
+        return f"Then look for a crash of QEMU in the kernel log on {port.host}."
     return f"Then find out what uses libvirt on {port.host} besides Nova."
 
 

@@ -161,7 +161,7 @@ def _has_failed(nova: NovaState, state: VmState | None) -> bool:
     """Return whether a VM that its owner still wants has crashed or did not start."""
     if nova.status == "SOFT_DELETED" or nova.task.endswith("deleting"):
         return False
-    has_crashed = state is not None and state.outcome == "fail"
+    has_crashed = state.outcome == "fail" if state else nova.was_found_stopped
     is_starting = activity_of(nova.task) is not None and not nova.is_stopping
     return has_crashed or is_starting or nova.status in ("ERROR", "BUILD")
 

@@ -105,6 +105,7 @@ class VmLookup:
             nova=topology.nova_state(binding.port),
             host_ages=self._host_ages[host.name],
             nova_states=topology.directory.states,
+            unanswered=topology.directory.unanswered,
         )
         neutron_port = topology.neutron.ports.get(binding.port)
         if neutron_port is not None:
@@ -162,7 +163,7 @@ def vms_not_running(fleet: Fleet) -> dict[str, bool]:
             continue
         domain = domains.get((binding.host, vm_id))
         if domain is None:
-            vms[vm_id] = False
+            vms[vm_id] = True
         elif domain["state"] != "running":
             host_ages = HostAges.of(fleet.by_name[binding.host].facts)
             vms[vm_id] = may_have_been_stopped_from_outside(listings[binding.host], domain, host_ages)

@@ -118,7 +118,7 @@ def _is_about_network(denial: Denial) -> bool:
 def _has_detached_tap(host: Host) -> bool:
     """Return whether the host has a tap that is up but has no carrier, and whose VM is not known to be stopped or suspended."""
     detached = (name for name, tap in host.taps.items() if tap["admin_up"] and tap["carrier"] is False)
-    return any(vm_condition_of_tap(host, name) not in ("stopped", "suspended") for name in detached)
+    return any(vm_condition_of_tap(host, name) not in ("stopped", "suspended", "unexplained") for name in detached)
 
 
 def _was_enforced(denial: Denial, system_is_enforcing: bool) -> bool:

@@ -450,6 +450,7 @@ def _state_of_vm(attachment: Attachment, topology: Topology, facts: Mapping[str,
         host_ages=HostAges.of(attachment.facts),
         traffic=traffic_of(link) if link else None,
         nova_states=topology.directory.states,
+        unanswered=topology.directory.unanswered,
     )
     return find_vm_state(attachment.facts["libvirt"], port)
 
