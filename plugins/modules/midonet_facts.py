@@ -797,6 +797,7 @@ ansible_facts:
                     if not set., type: bool}
                 local_push_state: {description: Whether flow state is also sent to the host's minion (5.2.1 and newer);
                     null if not set., type: bool}
+                flow_state_port: {description: UDP and TCP port of that minion (5.2 and newer); null if not set., type: int}
                 metadata_enabled: {description: Whether the agent serves Nova's metadata to its VMs (5.0 and newer).,
                   type: bool}
                 nova_metadata_url: {description: Where it forwards their requests; null if not set or not recorded., type: str}
@@ -893,8 +894,9 @@ ansible_facts:
                 state: {description: 'running, paused, frozen (QEMU is stopped by a signal), stopped, crashed, failed
                     (to start) or unknown.', type: str}
                 reason: {description: 'libvirt''s reason, such as user, ioerror, shutdown, destroyed or saved. Or: stale
-                    (a status file without a process), killed (by another program), unrecorded (its log shows no end),
-                    failed early (before QEMU ran). For an unknown state, why.', type: str}
+                    (a status file without a process), killed (by another program), terminated (by a signal, without a
+                    logged reason), unrecorded (its log shows no end), failed early (before QEMU ran). For an unknown
+                    state, why.', type: str}
                 ended_s: {description: 'Time since its log showed its end, in seconds; null if it runs, or if its log
                     shows none.', type: int}
                 blocked: {description: 'Whether its QEMU process is waiting in the kernel (state D), which normally lasts

@@ -90,6 +90,14 @@ zookeeper:
         data_dir: {description: The snapshot directory., type: str}
         data_log_dir: {description: The transaction log directory; null if it is data_dir., type: str}
         purge_interval: {description: 'autopurge.purgeInterval, in hours unless it has a unit; null if not set.', type: str}
+    votes:
+      description: Groups and weights; empty if a plain majority decides, and null without a list of servers.
+      type: list
+      elements: dict
+      contains:
+        server: {description: The server's number., type: int}
+        group: {description: The number of its group., type: int}
+        weight: {description: Number of its weight within the group., type: int}
     tls_only: {description: 'Whether it runs and accepts only TLS, so it could not be queried; null if its configuration
         was not read.', type: bool}
     requires_authentication: {description: 'Whether its configuration, command line or log shows that clients must authenticate;
@@ -248,6 +256,7 @@ zookeeper:
       data_dir: /var/lib/zookeeper
       data_log_dir: null
       purge_interval: '12'
+    votes: []
     tls_only: false
     requires_authentication: false
     ruok: imok

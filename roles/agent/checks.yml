@@ -948,7 +948,10 @@ checks:
     none_reason: there are no packet traces
     warns_when: enabled and age_s > limit('agent_trace_forgotten_s')
     message: trace {name} ({device_kind} {device}) has been enabled for {age_s:.0f} s, and agents log all traffic that matches it
-    remedy: "If it is no longer needed, disable it: `midonet-cli -e tracerequest {key} set enabled false`."
+    remedy:
+      - when: is_before_5
+        text: "If it is no longer needed, delete it: send DELETE /traces/{key} to MidoNet's API."
+      - "If it is no longer needed, disable it: `midonet-cli -e tracerequest {key} set enabled false`."
     report:
       label: traces left on
       proof: {module: topology_info, group: api}

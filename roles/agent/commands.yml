@@ -60,7 +60,7 @@ commands:
     redact: config
     scrub: [config_secrets]
     settings: ['*loggers.root', max_flow_count, 'vxlan_*_udp_port', dhcp_mtu, max_bgp_peer_routes, servers, nova_metadata_url,
-               legacy_push_state, local_push_state]
+               legacy_push_state, local_push_state, port]
 
   - id: agent.nova_connect
     label: the connection test to Nova

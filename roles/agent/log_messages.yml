@@ -46,7 +46,7 @@ messages:
     pattern: Exception while processing packet
     exception: 'IOException: (?:Operation not permitted|Network is unreachable)'
     lost: new connections are dropped, because the agent may not send their state to its minion
-    remedy: Look for a firewall rule that drops or rejects outgoing UDP to 127.0.0.1:6688, and check that lo has that address
+    remedy: Look for a firewall rule that drops or rejects outgoing UDP to 127.0.0.1, by default port 6688, and check that lo has that address
   - id: bgp_too_many_routes
     pattern: Max number of peer routes reached
     lost: further routes from BGP peers are ignored

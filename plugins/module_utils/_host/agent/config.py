@@ -55,6 +55,7 @@ class Settings(TypedDict):
     cassandra_servers: Annotated[list[str] | None, "Cassandra servers as address:port; empty: none are used."]
     legacy_push_state: Annotated[bool | None, "Flow state is also written to Cassandra (5.2.1 and newer); null if not set."]
     local_push_state: Annotated[bool | None, "Flow state is also sent to the host's minion (5.2.1 and newer); null if not set."]
+    flow_state_port: Annotated[int | None, "UDP and TCP port of that minion (5.2 and newer); null if not set."]
     metadata_enabled: Annotated[bool, "The agent serves Nova's metadata to its VMs (5.0 and newer)."]
     nova_metadata_url: Annotated[str | None, "Where it forwards their requests; null if not set or not recorded."]
 
@@ -159,6 +160,7 @@ def read_settings(evidence: Evidence) -> Settings | None:
         cassandra_servers=daemons.server_list(values.get("cassandra.servers"), _CASSANDRA_PORT),
         legacy_push_state=_BOOLEANS.get(str(values.get("agent.minions.flow_state.legacy_push_state")).lower()),
         local_push_state=_BOOLEANS.get(str(values.get("agent.minions.flow_state.local_push_state")).lower()),
+        flow_state_port=_integer(values.get("agent.minions.flow_state.port")),
         metadata_enabled=values.get("agent.openstack.metadata.enabled") in (True, "true"),
         nova_metadata_url=_url(values.get("agent.openstack.metadata.nova_metadata_url")),
     )

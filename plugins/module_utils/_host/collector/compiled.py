@@ -28,7 +28,7 @@ COMMANDS: list[dict[str, Any]] = [
      'redact': 'config',
      'scrub': ('config_secrets',),
      'settings': ('*loggers.root', 'max_flow_count', 'vxlan_*_udp_port', 'dhcp_mtu', 'max_bgp_peer_routes', 'servers',
-                  'nova_metadata_url', 'legacy_push_state', 'local_push_state')},
+                  'nova_metadata_url', 'legacy_push_state', 'local_push_state', 'port')},
     {'id': 'agent.files', 'timeout_s': 5, 'cap_bytes': 32768, 'redact': 'table', 'scrub': ()},
     {'id': 'agent.host_id', 'timeout_s': 5, 'cap_bytes': 4096, 'redact': 'config', 'scrub': (), 'settings': ('host_uuid',)},
     {'id': 'agent.watchdog_log', 'timeout_s': 5, 'cap_bytes': 65536, 'redact': 'log', 'scrub': ()},
@@ -613,20 +613,22 @@ SCRIPT: str = (
     'ead_domain(definitions "/" name ".xml", "domain") && !has_status\nif (!is_whole) domain["status"] = "broken"\npid = pids[domain["uuid"'
     ']]\nif (has_processes) process = (pid == "" ? "none" : states[pid])\nprintf "{\\"domain\\":%s%s", quoted(name), field("uuid", domain["'
     'uuid"]) field("defined", (("definition", name) in files) ? "yes" : "no")\nprintf "%s", field("status", domain["status"]) field("reason'
-    '", domain["reason"]) field("process", process) field("ended", ends[name])\nprintf "%s", field("ended_s", age(last_times[name]))\nprint'
-    'f "%s", field("name", domain["name"]) field("project_id", domain["project_id"]) field("project", domain["project"])\nprintf ",\\"inter'
-    'faces\\":["\nfor (number = 1; number <= domain["interfaces"] + 0; number++) print_interface(number, pid)\nprint "]}"\n}\nfunction end_'
-    'after(before, line,    reason) {\nif (line ~ /^[0-9: .+-]*starting up/) return "unrecorded"\nif (line ~ /terminating on signal/) retur'
-    'n (line ~ /\\([^<)]/ && line !~ /libvirtd|virtqemud/) ? "killed" : before\nif (match(line, /reason=[a-z]+/)) reason = substr(line, RST'
-    'ART + 7, RLENGTH - 7)\nif (before == "killed" && reason == "shutdown") return before\nif (before != "unrecorded" && reason == "failed"'
-    ') return "failed early"\nreturn reason\n}\nBEGIN {\nwanted["doms"] = wanted["uuid"] = wanted["meta"] = wanted["inte"] = wanted["/dom"]'
-    ' = 1\n}\n/^ *[0-9]+ / {\nhas_processes = 1\nstart = index($0, " -uuid ")\nif (start && ($3 ~ /qemu|kvm/)) {\npids[substr($0, start + 7'
-    ', 36)] = $1\nstates[$1] = substr($2, 1, 1)\n}\nnext\n}\n$1 == "status" || $1 == "definition" {\nname = substr($0, length($1) + 2)\nsub'
-    '(/\\.xml$/, "", name)\nif (!(("status", name) in files)) names[++count] = name\nfiles[$1, name] = 1\nnext\n}\nindex($0, logs "/") == 1'
-    ' {\nrest = substr($0, length(logs) + 2)\nname = substr(rest, 1, index(rest, ".log:") - 1)\nlog_line = substr(rest, length(name ".log:"'
-    ') + 1)\nends[name] = end_after(ends[name], log_line)\nif (log_line ~ /^[0-9: .-]*\\+0000: /) last_times[name] = substr(log_line, 1, 19'
-    ')\nnext\n}\n/\\/carrier:1$/ { carriers[$0] = 1 }\n$2 == "(libvirt)" { version = $3 }\nEND {\nfor (position = 1; position <= count; pos'
-    'ition++) print_domain(names[position])\nprint "{\\"installed\\":true" field("version", version) "}"\n}\n\'\\\'\'\'\n'
+    '", domain["reason"]) field("process", process) field("ended", end_of(name))\nprintf "%s", field("ended_s", age(last_times[name]))\npri'
+    'ntf "%s", field("name", domain["name"]) field("project_id", domain["project_id"]) field("project", domain["project"])\nprintf ",\\"int'
+    'erfaces\\":["\nfor (number = 1; number <= domain["interfaces"] + 0; number++) print_interface(number, pid)\nprint "]}"\n}\nfunction en'
+    'd_after(before, line,    reason) {\nif (line ~ /^[0-9: .+-]*starting up/) return "unrecorded"\nif (line ~ /terminating on signal/) ret'
+    'urn (line ~ /\\([^<)]/ && line !~ /libvirtd|virtqemud/) ? "killed" : before\nif (match(line, /reason=[a-z]+/)) reason = substr(line, R'
+    'START + 7, RLENGTH - 7)\nif (before == "killed" && (reason == "shutdown" || reason == "")) return before\nif (before != "unrecorded" &'
+    '& reason == "failed") return "failed early"\nreturn reason\n}\nfunction end_of(name) {\nreturn (ends[name] == "" && signalled[name]) ?'
+    ' "terminated" : ends[name]\n}\nBEGIN {\nwanted["doms"] = wanted["uuid"] = wanted["meta"] = wanted["inte"] = wanted["/dom"] = 1\n}\n/^ '
+    '*[0-9]+ / {\nhas_processes = 1\nstart = index($0, " -uuid ")\nif (start && ($3 ~ /qemu|kvm/)) {\npids[substr($0, start + 7, 36)] = $1'
+    '\nstates[$1] = substr($2, 1, 1)\n}\nnext\n}\n$1 == "status" || $1 == "definition" {\nname = substr($0, length($1) + 2)\nsub(/\\.xml$/,'
+    ' "", name)\nif (!(("status", name) in files)) names[++count] = name\nfiles[$1, name] = 1\nnext\n}\nindex($0, logs "/") == 1 {\nrest = '
+    'substr($0, length(logs) + 2)\nname = substr(rest, 1, index(rest, ".log:") - 1)\nlog_line = substr(rest, length(name ".log:") + 1)\nend'
+    's[name] = end_after(ends[name], log_line)\nif (log_line !~ /shutting down/) signalled[name] = (log_line ~ /terminating on signal/)\nif'
+    ' (log_line ~ /^[0-9: .-]*\\+0000: /) last_times[name] = substr(log_line, 1, 19)\nnext\n}\n/\\/carrier:1$/ { carriers[$0] = 1 }\n$2 == '
+    '"(libvirt)" { version = $3 }\nEND {\nfor (position = 1; position <= count; position++) print_domain(names[position])\nprint "{\\"insta'
+    'lled\\":true" field("version", version) "}"\n}\n\'\\\'\'\'\n'
     "c_56='file=$(zookeeper_config)\nfind_service zookeeper\n"
     'setting() { sed -n "s/^[[:space:]]*$1[[:space:]]*=[[:space:]]*//p" "$file" | tail -n 1; }\ncat "$file"\necho\nservers=$(setting dynami'
     'cConfigFile)\n[ -z "$servers" ] || cat "$service_root$servers"\necho\nsection myid\ncat "$service_root$(setting dataDir)/myid"\'\n'

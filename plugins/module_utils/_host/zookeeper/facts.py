@@ -8,12 +8,14 @@ from typing import Any, Mapping, TypedDict, TypeVar
 
 from ..annotated import Annotated
 from ..evidence import Evidence, Parser, complete_lines, sections_by_name, subsystem
+from ..parsing.lines import Scan
 from ..parsing.parsed import blank
 from ..services import daemons, log_summary
 from ..services.programs import identify_program
 from . import four_letter_words, latency, purge, zoo_cfg, zookeeper_tree
 from .four_letter_words import Connection, Latency, Limits, Mode, Ruok, Status
 from .purge import Purge
+from .votes import Vote, votes_in
 from .zoo_cfg import Config
 from .zookeeper_tree import Node
 
@@ -41,6 +43,7 @@ class Zookeeper(Status):
 
     running: Annotated[bool | None, "ZooKeeper is running."]
     config: Config | None
+    votes: Annotated[list[Vote] | None, "Groups and weights; empty if a plain majority decides, and null without a list of servers."]
     tls_only: Annotated[bool | None, "It runs and accepts only TLS, so it could not be queried; null if its configuration was not read."]
     requires_authentication: Annotated[
         bool | None, "Its configuration, command line or log shows that clients must authenticate; null if its configuration was not read."
@@ -123,6 +126,7 @@ def build(evidence: Evidence) -> Zookeeper:
         **status,
         running=running,
         config=config,
+        votes=_read_votes(evidence, config),
         tls_only=tls_only,
         requires_authentication=_requires_authentication(evidence, config, log),
         ruok=ruok or no_response_reasons.get(_RUOK),
@@ -168,6 +172,13 @@ def _read_config(evidence: Evidence) -> Config | None:
     if my_id is None and config["servers"]:  # a standalone server needs no ID
         evidence.note_gap(f"{_CONFIG}: the myid file was not read")
     return config
+
+
+def _read_votes(evidence: Evidence, config: Config | None) -> list[Vote] | None:
+    if not config or not config["servers"]:
+        return None
+    text = sections_by_name(evidence.stdout(_CONFIG), is_name=lambda name: name == "myid")[""].text
+    return votes_in(zoo_cfg.read_settings(Scan(text)))
 
 
 def _is_tls_only(config: Config | None, running: bool | None, has_replied: bool) -> bool | None:

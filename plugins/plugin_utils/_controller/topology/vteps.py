@@ -73,6 +73,7 @@ def explain_missing_proxy(topology: Topology, vtep: Vtep) -> DropExplanation | N
         why = f"each live member of tunnel zone {zone.name} has the flooding proxy weight 0"
         command = midonet_cli(("host", live[0].id, "set", "flooding-proxy-weight", 1))
         fix = f"Let {names.host(topology, live[0].id)} take that role: " + remedy("`{}` on an API host.", command)
+        fix += " The midonet-cli of 5.0.0 cannot do that: set the host's floodingProxyWeight through the API."
     else:
         why, fix = f"the cluster has chosen no live member of tunnel zone {zone.name}", _NO_ELECTION
     return DropExplanation(_named(vtep), f"{text}; {why}", fix, is_fault=True, nodes=[zone.id, *(host.id for host in live)])

@@ -1359,7 +1359,13 @@
   topology_from: api
   edits:
     - {hosts: [a1], command: topology.rest, regex: [['(TraceRequest-v1\+json\s+)\[\]', '\1[{"id": "7b01c3c4-0d5e-4f60-8171-8293a4b5c6d7", "name": "ping", "deviceType": "PORT", "deviceId": "11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000", "creationTimestampMs": 1795230847000, "enabled": true}]']]}
-  expect: {status: warn, host: fleet, name: ping, says: has been enabled for 86400 s}
+  expect: {status: warn, host: fleet, name: ping, says: has been enabled for 86400 s, fix_says: tracerequest}
+- check: agent.trace.left_on
+  about: before 5.0, midonet-cli knows no traces
+  topology_from: api
+  edits:
+    - {hosts: [a1], command: topology.rest, regex: [['"tunnelKey": ?\d+', '"tunnelKey": 0'], ['(TraceRequest-v1\+json\s+)\[\]', '\1[{"id": "7b01c3c4-0d5e-4f60-8171-8293a4b5c6d7", "name": "ping", "creationTimestampMs": 1795230847000, "enabled": true}]']]}
+  expect: {status: warn, host: fleet, name: ping, fix_says: DELETE /traces/7b01c3c4}
 - check: agent.trace.left_on
   about: switched off
   topology_from: api
@@ -5991,6 +5997,24 @@
     - {hosts: [c1], command: underlay.firewall, regex: [['^(:OUTPUT .*\n)', '\1[0:0] -A OUTPUT -o lo -p udp -j REJECT\n']]}
   expect: {status: fail, host: c1, name: minion}
 - check: underlay.firewall.ports
+  about: the minion has another port, which is rejected
+  edits:
+    - &minion_moved {hosts: [c1], command: agent.settings, append: "agent.minions.flow_state.port=6699\n"}
+    - {hosts: [c1], command: underlay.firewall, regex: [['^(:OUTPUT .*\n)', '\1[0:0] -A OUTPUT -p udp --dport 6699 -j REJECT\n']]}
+  expect: {status: fail, host: c1, name: minion}
+- check: underlay.firewall.ports
+  about: only the minion's default port is rejected
+  edits:
+    - *minion_moved
+    - {hosts: [c1], command: underlay.firewall, regex: [['^(:OUTPUT .*\n)', '\1[0:0] -A OUTPUT -p udp --dport 6688 -j REJECT\n']]}
+  expect: {status: pass, host: c1, name: minion}
+- check: underlay.port.conflict
+  about: a program has the port that the flow state was moved to
+  edits:
+    - *minion_moved
+    - {hosts: [c1], command: underlay.sockets, remove_lines: ':6688 ', append: "udp UNCONN 0 0 *:6699 *:* users:((\"socat\",pid=99,fd=3))\n"}
+  expect: {status: warn, host: c1, name: udp/6699}
+- check: underlay.firewall.ports
   about: the minion's datagram is lost after it was sent
   edits:
     - {hosts: [c1], command: underlay.firewall, regex: [['^(:OUTPUT .*\n)', '\1[0:0] -A INPUT -i lo -p udp -j DROP\n']]}
@@ -6350,3 +6374,15 @@
     - *address_on_uplink
     - {hosts: [g1], command: underlay.ip_route, replace: [['### rules', "172.16.0.11 dev eth2 scope link\n### rules"]]}
   expect: {status: pass, host: g1, name: eth2}
+- check: zookeeper.quorum
+  about: the leader outweighs the two others, which are down
+  edits:
+    - {hosts: [z1, z2, z3], command: zookeeper.config, replace: [["syncLimit=", "group.1=1:2:3\nweight.2=3\nsyncLimit="]]}
+    - &followers_are_down {hosts: [z1, z3], command: [zookeeper.srvr, zookeeper.mntr, zookeeper.isro], stdout: "This ZooKeeper instance is not currently serving requests\n"}
+  expect: {status: warn, host: fleet, says: has a quorum}
+- check: zookeeper.quorum
+  about: one of the two that are down outweighs the others
+  edits:
+    - {hosts: [z1, z2, z3], command: zookeeper.config, replace: [["syncLimit=", "group.1=1:2:3\nweight.1=3\nsyncLimit="]]}
+    - *followers_are_down
+  expect: {status: fail, host: fleet, says: 1 short of a quorum}

@@ -30,7 +30,7 @@ from ..overlay.tunnels import is_in_datapath
 from . import metadata
 from .agents import configured_tunnel_udp_port, vtep_udp_port
 from .bindings import DATAPATH
-from .software import is_at_least, sends_to_minion
+from .software import is_at_least, minion_port, sends_to_minion
 
 Part = Literal["datapath", "agent", "metadata", "flow_state"]
 
@@ -63,9 +63,8 @@ _FIP64_PORT = 5321
 _JMX_PORT = 7200
 _MINIONS_JMX_PORT = 7202
 _STATISTICS_PORT = 7300
-_FLOW_STATE_PORT = 6688
 _DEBUGGER_PORT = 8001
-_OWN_TCP_PORTS = (_JMX_PORT, _MINIONS_JMX_PORT, _STATISTICS_PORT, _FLOW_STATE_PORT, _DEBUGGER_PORT, metadata.PORT)
+_OWN_TCP_PORTS = (_JMX_PORT, _MINIONS_JMX_PORT, _STATISTICS_PORT, _DEBUGGER_PORT, metadata.PORT)
 _FIRST_EPHEMERAL_PORT = 32768
 _OWN_PROGRAMS = ("agent", "agent_minions", "watchdog")
 _SETTLED_S = 120  # longer than a start, and than the time between the lists of sockets and processes
@@ -117,8 +116,8 @@ def _service_needs(host: Host) -> Iterator[_Need]:
         yield _Need("tcp", _MINIONS_JMX_PORT, "its minions' JMX", "agent")
     if sends_to_minion(host) and not _serves_flow_state(host):
         stops: Part = "agent" if has_lost_minions else "flow_state"
-        yield _Need("udp", _FLOW_STATE_PORT, "its flow state", stops)
-        yield _Need("tcp", _FLOW_STATE_PORT, "its flow state", stops)
+        yield _Need("udp", minion_port(host), "its flow state", stops)
+        yield _Need("tcp", minion_port(host), "its flow state", stops)
     if metadata.is_enabled(host) and host.is_in("compute"):
         yield _Need("tcp", metadata.PORT, "its metadata proxy", "metadata", addresses=[metadata.ADDRESS, "*", "0.0.0.0", "::"])
 
@@ -184,9 +183,9 @@ def _may_be_earlier_agent(host: Host, owner: Owner) -> bool:
     if owner["name"] != "java" or any(process["pid"] == owner["pid"] for process in host.processes):
         return False
     ports = _ports_of(host, owner, "tcp")
-    if _FLOW_STATE_PORT in ports & _ports_of(host, owner, "udp"):
+    if minion_port(host) in ports & _ports_of(host, owner, "udp"):
         return True
-    if any(port < _FIRST_EPHEMERAL_PORT for port in ports - {*_OWN_TCP_PORTS, host.agent_config["jmx_port"]}):
+    if any(port < _FIRST_EPHEMERAL_PORT for port in ports - {*_OWN_TCP_PORTS, minion_port(host), host.agent_config["jmx_port"]}):
         return False
     ages: list[float | None] = [process["age_s"] for process in host.processes if process["program"] in _OWN_PROGRAMS]
     ages.append(host.agent["ended_age_s"])

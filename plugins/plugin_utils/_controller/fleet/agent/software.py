@@ -55,6 +55,7 @@ class Tracer(Struct, kw_only=True):
     age_s: Annotated[float | None, "How long ago it was made, in seconds."] = None
     device_kind: Annotated[str, "What it traces: port, bridge, router or device."]
     device: Annotated[str, "Id of what it traces."]
+    is_before_5: Annotated[bool, "MidoNet is 2015.06 or older, whose midonet-cli knows no traces."] = False
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
 
 
@@ -62,6 +63,7 @@ class Tracer(Struct, kw_only=True):
 _VERSION = re.compile(r"(?:\d+:)?(\d{1,4})\.(\d{1,4})(?:\.(\d{1,4}))?(?!\d)")
 # A rolling upgrade goes from one release to the next, servers first. The step to 5.0 needs a migration of the data.
 _PREVIOUS_RELEASE = {(2015, 3): (2015, 1), (2015, 6): (2015, 3), (5, 1): (5, 0), (5, 2): (5, 1), (5, 4): (5, 2), (5, 6): (5, 4)}
+_DEFAULT_MINION_PORT = 6688
 _AGENT_PACKAGE = "midolman"
 _API_PACKAGES = ("midonet-cluster", "midonet-api")
 _VERBOSE_LEVELS = ("DEBUG", "TRACE", "ALL")
@@ -112,7 +114,7 @@ def build_traces(fleet: Fleet) -> Built[Iterable[Tracer] | None]:
     shared = fleet.topology_evidence("topology.rest")
     if traces.was_read:
         now = fleet.topology_reader_time_s
-        tracers = [_tracer(trace, now) for trace in traces.values()]
+        tracers = [_tracer(trace, now, fleet.topology.is_before_5) for trace in traces.values()]
         return tracers, about("known", reason, (), shared)
     # Traces are requested together with the ports, so an API that returned only the ports has no traces.
     if fleet.topology.ports.was_read and fleet.is_complete("topology.rest"):
@@ -193,6 +195,12 @@ def sends_to_minion(host: Host) -> bool:
     if version is None:
         return bool(setting)
     return version.chronological_key() >= _Version(5, 2, 0).chronological_key() and setting is not False
+
+
+def minion_port(host: Host) -> int:
+    """Return the port, for both UDP and TCP, of the minion that keeps the agent's flow state."""
+    settings = host.agent["settings"]
+    return (settings["flow_state_port"] if settings else None) or _DEFAULT_MINION_PORT
 
 
 def installed_release(host: Host, service: str) -> str:
@@ -303,7 +311,7 @@ def _log_level(host: Host, program: str, levels: _ConfiguredLevels) -> LogLevel:
 # --- traces that were left on
 
 
-def _tracer(trace: TraceRequest, now: float | None) -> Tracer:
+def _tracer(trace: TraceRequest, now: float | None, is_before_5: bool) -> Tracer:
     """Build the entry for a trace request. `now` is the Unix time on the host that read the topology, or None if unknown."""
     tracer = Tracer(
         host="",
@@ -312,6 +320,7 @@ def _tracer(trace: TraceRequest, now: float | None) -> Tracer:
         enabled=trace.enabled,
         device_kind=trace.device_kind or "device",
         device=trace.device_id or "",
+        is_before_5=is_before_5,
     )
     if now is None or trace.created_s is None:
         tracer.reason = "the trace's creation time or the clock of the host that read it is unknown"

@@ -14,7 +14,7 @@ from .....module_utils._host.overlay.mm_dpctl import Port
 from ...network.ip import host_of, is_address
 from ...topology.model import group_by
 from ..agent import agents, metadata
-from ..agent.software import MINION_ADDRESS, sends_to_minion
+from ..agent.software import MINION_ADDRESS, minion_port, sends_to_minion
 from ..builders import intermediate
 from ..hosts import Host
 from ..index import Fleet, FleetAddress
@@ -30,7 +30,6 @@ from .peers import PeerLists, Peers
 from .routing import RouteTable, egress, source_towards
 
 _AGENT_GROUPS = ("compute", "gateway")
-_MINION_DATAGRAM = FirstPacket("udp", 6688, MINION_ADDRESS, MINION_ADDRESS, "lo", outgoing=True)
 # The lengths of IP packets, in bytes: from a bare TCP segment, in a tunnel or not, to a full Ethernet frame.
 _TUNNEL_LENGTHS = range(102, 1501)
 _TCP_LENGTHS = range(52, 1501)
@@ -419,7 +418,8 @@ def _agent_traffic(host: Host) -> Iterator[list[RequiredTraffic]]:
             by_port.setdefault(port, []).append(RequiredTraffic(name, packet, peers=peers))
         yield from by_port.values()
     if sends_to_minion(host):
-        yield [RequiredTraffic("minion", _MINION_DATAGRAM, peers=Peers((MINION_ADDRESS,)))]
+        datagram = FirstPacket("udp", minion_port(host), MINION_ADDRESS, MINION_ADDRESS, "lo", outgoing=True)
+        yield [RequiredTraffic("minion", datagram, peers=Peers((MINION_ADDRESS,)))]
 
 
 def request_to_server(host: Host, table: RouteTable, address: str, port: int) -> FirstPacket:

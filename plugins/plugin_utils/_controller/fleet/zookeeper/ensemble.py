@@ -16,6 +16,8 @@ from ..builders import fleet_fact
 from ..entry import NO_SECOND_ROUND, Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
+from ..majority import most_common
+from . import quorum
 from .config import configured_servers, count_voters, is_observer
 
 
@@ -23,7 +25,7 @@ class Ensemble(Struct, kw_only=True):
     """The quorum and leadership of the ZooKeeper ensemble."""
 
     voters: Annotated[int, "Servers that vote, by the configuration that most have."]
-    quorum_needed: Annotated[int, "Voters that must serve."]
+    quorum_needed: Annotated[int, "Voters that must serve. With groups or weights, this depends on which of them do."]
     serving: Annotated[list[str] | None, "Voting servers that serve."] = None
     serving_count: Annotated[int, "Their number."]
     down: Annotated[list[str] | None, "Voting servers that do not serve."] = None
@@ -35,7 +37,7 @@ class Ensemble(Struct, kw_only=True):
     alone_count: Annotated[int | None, "Their number; null if no server reported its mode."] = None
     leaders: Annotated[list[str] | None, "Servers in leader mode."] = None
     leader_count: Annotated[int | None, "Their number; null when the leader may be one of the unknown."] = None
-    short_by: Annotated[int, "How many more voters would have to serve for a majority; 0 when there is one."]
+    short_by: Annotated[int, "How many more voters would have to serve for a quorum; 0 when there is one."]
     has_quorum: Annotated[bool | None, "Whether enough voters serve."] = None
     followers_synced: Annotated[
         int | None, "Voters that follow the leader and have its data, as the leader says (count); null without one leader."
@@ -230,13 +232,14 @@ def _summarise_ensemble(fleet: Fleet, states: list[EnsembleState], voter_count: 
     possible_leaders = unknown + [name for name in serving if modes[name] is None]
     # Voters that are excluded by --limit, or missing from the inventory.
     absent_count = max(0, voter_count - len(serving) - len(down) - len(unknown))
-    quorum = voter_count // 2 + 1
+    ballots = _ballots(fleet, dict.fromkeys(serving, True) | dict.fromkeys(down, False), voter_count)
+    spare = quorum.margin(ballots)
     ensemble = Ensemble(
         voters=voter_count,
-        quorum_needed=quorum,
+        quorum_needed=len(serving) - spare,
         serving=serving,
         serving_count=len(serving),
-        short_by=max(quorum - len(serving), 0),
+        short_by=max(-spare, 0),
         down=down,
         down_count=len(down),
         unknown=unknown,
@@ -246,7 +249,7 @@ def _summarise_ensemble(fleet: Fleet, states: list[EnsembleState], voter_count: 
         alone_count=len(standalone) if any(modes.values()) else None,
         leaders=leaders,
         leader_count=certain(len(leaders), is_complete=not absent_count and not possible_leaders),
-        has_quorum=_has_quorum(quorum, len(serving), len(unknown) + absent_count),
+        has_quorum=quorum.has_quorum(ballots),
     )
     if len(leaders) == 1:
         ensemble.followers_synced = fleet.by_name[leaders[0]].zookeeper["followers_synced"]
@@ -298,13 +301,16 @@ def _is_leader(mode: str | None, is_serving: bool) -> bool:
     return mode == "leader"
 
 
-def _has_quorum(quorum: int, serving: int, unknown: int) -> bool | None:
-    """Return whether at least `quorum` voters are serving, or None if that depends on the voters whose state is unknown."""
-    if serving >= quorum:
-        return True
-    if serving + unknown < quorum:
-        return False
-    return None
+def _ballots(fleet: Fleet, serves_by_host: dict[str, bool], voter_count: int) -> list[quorum.Ballot]:
+    """Return a ballot for each configured voter, with the groups and weights that most servers have."""
+    servers = [host for host in fleet.in_group("zookeeper") if host.zookeeper_config["servers"]]
+    places = (tuple((vote["server"], vote["group"], vote["weight"]) for vote in host.zookeeper["votes"] or ()) for host in servers)
+    votes = most_common(places)
+    if not votes:
+        return [*map(quorum.Ballot, serves_by_host.values()), *[quorum.Ballot(None)] * (voter_count - len(serves_by_host))]
+    serves_by_id = {line["id"]: serves_by_host.get(fleet.resolve_host(line["host"]) or "") for line in configured_servers(servers[0])}
+    serves_by_id |= {my_id: serves_by_host.get(host.name) for host in servers if (my_id := host.zookeeper_config["my_id"]) is not None}
+    return [quorum.Ballot(serves_by_id.get(server), group, weight) for server, group, weight in votes]
 
 
 # --- connections between voters
