@@ -63,6 +63,13 @@ def test_the_other_lists_outlast_one_that_is_not_found(program, path):
     assert [name for name, objects in lists.items() if objects is None] == ["routers"]
 
 
+@pytest.mark.parametrize("failure", [not_found("RouterNotFound"), response(500, "")])
+def test_a_failed_page_costs_only_its_list_and_is_reported(program, failure):
+    text, error = program["listing"](SimpleNamespace(network=neutron_with({"/routers/second": [failure] * 9})))
+    assert "### ports" in text and "### routers" not in text
+    assert f"HTTP {failure.status_code}" in error
+
+
 def test_a_group_that_was_deleted_meanwhile_is_left_out(program):
     assert program["all_lists"](neutron_with({"/security-groups/g1": [not_found("SecurityGroupNotFound")]}))["security_groups"] == []
 

@@ -49,12 +49,6 @@ class NotListed(Exception):
     pass  # needed on hosts, where the docstring is stripped
 
 
-class PageNotFound(NotListed):
-    """The error raised when a collection exists, but one of its later pages is never found."""
-
-    pass
-
-
 def log_in():
     """Log in to Keystone, and return the openstacksdk connection. Raise NotListed if the login fails.
 
@@ -99,7 +93,7 @@ def get_all(neutron, kind, query=SELECTION):
             if not url:
                 return objects
             page = get(neutron, url)
-    raise PageNotFound("Neutron kept returning HTTP 404 for a later page of its " + kind)
+    raise NotListed("Neutron kept returning HTTP 404 for a later page of its " + kind)
 
 
 def get_matching(neutron, kind, field, values, query=SELECTION):
@@ -197,10 +191,10 @@ def groups_in_use(neutron, ports):
     return list(groups.values())
 
 
-def all_lists(neutron, names=()):
-    """Fetch Neutron's objects, and return them by list name, with None for a list that is missing or has a missing page.
+def all_lists(neutron, names=(), note_failure=lambda error: None):
+    """Fetch Neutron's objects, and return them by list name, with None for a list that is missing or has failed.
 
-    If `names` narrow them to some projects, the list "projects" says which.
+    If `names` narrow them to some projects, the list "projects" says which. `note_failure` gets the error of each failed list.
 
     Raises:
         NotListed: Neutron returns an error, or the user lacks the admin role.
@@ -211,9 +205,10 @@ def all_lists(neutron, names=()):
         try:
             if name not in lists:
                 lists[name] = get_all(neutron, name.replace("_", ""))
-        except PageNotFound:
+        except NotListed as error:
             if name in CORE_COLLECTIONS:  # nothing can be compared without them
                 raise
+            note_failure(error)
             lists[name] = None
     ports = lists["ports"]
     # Neutron hides this field from users who can only see their own project.
@@ -226,24 +221,30 @@ def all_lists(neutron, names=()):
 
 
 def listing(connection, names=()):
-    """Fetch all lists over an openstacksdk connection, and return them as text: for each, a line "### NAME" and a line of JSON.
+    """Fetch all lists over an openstacksdk connection, and return (text, the error of a list that has failed or "").
+
+    For each list, the text has a line "### NAME" and a line of JSON.
 
     Raises:
         NotListed: Neutron cannot be reached or does not list everything. Other errors of openstacksdk are passed on.
     """
+    errors = []
     try:
-        lists = all_lists(connection.network, names)
+        lists = all_lists(connection.network, names, errors.append)
     except (exceptions.ConnectFailure, exceptions.ConnectTimeout, exceptions.DiscoveryFailure):
         raise NotListed("Neutron does not respond")
     except exceptions.EndpointNotFound:
         raise NotListed("no endpoint of Neutron is known")
     as_json = json.JSONEncoder(separators=(",", ":")).encode
-    return "".join("### %s\n%s\n" % (name, as_json(objects)) for name, objects in lists.items() if objects is not None)
+    text = "".join("### %s\n%s\n" % (name, as_json(objects)) for name, objects in lists.items() if objects is not None)
+    return text, "%s\n" % errors[0] if errors else ""
 
 
 if __name__ == "__main__":
     try:
-        sys.stdout.write(listing(log_in(), [binascii.unhexlify(name).decode("utf-8", "replace") for name in sys.argv[1:]]))
+        listed, failure = listing(log_in(), [binascii.unhexlify(name).decode("utf-8", "replace") for name in sys.argv[1:]])
+        sys.stdout.write(listed)
+        sys.stderr.write(failure)
     except NotListed as error:
         sys.exit(str(error))
     except Exception:  # its text may quote credentials

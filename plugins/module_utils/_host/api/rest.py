@@ -40,6 +40,7 @@ RULES = "topology.rules"
 # Only in older records, where locate and trace ran them in place of RULES.
 _RETIRED_VMS_COMMAND = "topology.machines"
 _RETIRED_PATH_COMMAND = "topology.way"
+RETIRED = (_RETIRED_VMS_COMMAND, _RETIRED_PATH_COMMAND)
 COMMANDS = (LISTS, "topology.host_bindings", "topology.subnets", _RETIRED_VMS_COMMAND, RULES, _RETIRED_PATH_COMMAND, DETAILS)
 
 OK = 200

@@ -84,15 +84,15 @@ def list_on_controller(command: Command, names: Sequence[str] = ()) -> Output:
     try:
         with warnings.catch_warnings():
             warnings.simplefilter("ignore")  # keep openstacksdk's warnings off the screen
-            text = query_openstack(cloud, command.timeout_s, "listing Neutron's objects", partial(_run_listing_script, names))
+            text, failure = query_openstack(cloud, command.timeout_s, "listing Neutron's objects", partial(_run_listing_script, names))
     except ApiError as error:
         return _failed_listing(str(error))
     if len(text) > command.cap_bytes:
         return Output(command.id, exit_code=0, truncated=True)
-    return Output(command.id, exit_code=0, stdout=text, duration_ms=round(1000 * (time.monotonic() - began_s)))
+    return Output(command.id, exit_code=0, stdout=text, stderr=failure, duration_ms=round(1000 * (time.monotonic() - began_s)))
 
 
-def _run_listing_script(names: Sequence[str], connection: Any) -> str:
+def _run_listing_script(names: Sequence[str], connection: Any) -> tuple[str, str]:
     """Run the topology role's neutron_lists.py in this process with an openstacksdk connection, and return its listing.
 
     Raises:
@@ -100,9 +100,10 @@ def _run_listing_script(names: Sequence[str], connection: Any) -> str:
     """
     program = runpy.run_path(str(layers.role_file("topology", "files", "neutron_lists.py")))
     try:
-        return str(program["listing"](connection, names))
+        listed: tuple[str, str] = program["listing"](connection, names)
     except program["NotListed"] as error:
         raise ApiError(str(error)) from None
+    return listed
 
 
 def is_complete_listing(output: Output) -> bool:

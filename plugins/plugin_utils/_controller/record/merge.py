@@ -17,7 +17,7 @@ from typing import Any
 
 from msgspec import Struct, structs
 
-from ..inventory.nova_vms import NovaState
+from ..inventory.nova_vms import NovaState, merge_states
 from .anonymous import Aliases
 from .manifest import NovaHosts
 from .names import safe_name
@@ -229,7 +229,7 @@ def _merged_manifest(records: Sequence[Record], best_outputs: Mapping[str, _Reco
 
 def _states_in_nova(records: Sequence[Record]) -> dict[str, NovaState]:
     """Return Nova's latest answer about each VM, by UUID."""
-    return {uuid: state for record in sorted(records, key=_start_time) for uuid, state in record.run.lookup.states.items()}
+    return merge_states(*(record.run.lookup.states for record in sorted(records, key=_start_time)))
 
 
 def _hosts_in_nova(best_outputs: Mapping[str, _RecordedHost]) -> NovaHosts:

@@ -249,7 +249,7 @@ def _may_have_gone_down_with_host(libvirt: Libvirt, domain: Domain, port: PortOn
     That is so if it ended together with other VMs, or if Nova updated it much later and did not report who stopped it.
     """
     nova = port.nova
-    if domain["reason"] != "shutdown" or not _ended_before_boot_s(domain, port):
+    if domain["reason"] not in _MAY_BE_ENDED_BY_GUEST or not _ended_before_boot_s(domain, port):
         return False
     if nova.was_found_stopped:
         return len(_shut_down_together(libvirt, domain, port)) > 1
@@ -280,7 +280,7 @@ def _shut_down_together(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> l
     def was_shut_down_then(other: Domain) -> bool:
         nova = port.nova_states.get(other["uuid"] or "", NovaState())
         is_simultaneous = abs((other["ended_s"] or 0) - (domain["ended_s"] or 0)) < _HOST_SHUTDOWN_S
-        return other["reason"] == "shutdown" and is_simultaneous and (nova.should_run or nova.was_found_stopped)
+        return other["reason"] in _MAY_BE_ENDED_BY_GUEST and is_simultaneous and (nova.should_run or nova.was_found_stopped)
 
     return list(filter(was_shut_down_then, libvirt["domains"])) if was_shut_down_then(domain) else []
 

@@ -205,7 +205,7 @@ def find_vm_state(libvirt: Libvirt | None, port: PortOnHost) -> VmState | None:
     condition = _CONDITIONS[name]
     outcome = condition.outcome
     text = condition.text
-    if name in ("stopped", "suspended") and port.unchecked_hosts:
+    if name in ("stopped", "suspended", "unexplained") and port.unchecked_hosts:
         outcome = "unknown"
         text += "; whether it runs on {unchecked_hosts} was not checked"
     values = _template_values(libvirt, domain, interface, port)

@@ -94,8 +94,9 @@ def build_neutron_service(fleet: Fleet) -> Built[Iterable[NeutronService] | None
     failed = [response for response in responses if response.is_outage]
     if not _has_neutron(fleet.topology) or not (listed or failed):
         return None, about("not_applicable", "there is no Neutron, or no login for it")
-    response = (listed or failed)[0]
-    service = NeutronService(host="", outage="" if listed else str(response.error))
+    whole = [response for response in listed if not response.is_outage]
+    response = (whole or failed)[0]
+    service = NeutronService(host="", outage="" if whole else str(response.error))
     return [service], about(shared=[{"host": response.host, "item": "topology.neutron"}])
 
 

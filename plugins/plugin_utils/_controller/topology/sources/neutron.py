@@ -32,7 +32,7 @@ PROJECTS = "projects"  # the list that only a narrowed listing has
 _MAX_ERROR_LENGTH = 400  # characters; enough for both the controller's and a host's error
 _COPY_PATH = "/neutron/"
 # The errors that neutron_lists.py and its callers report when authentication succeeded but Neutron failed.
-_OUTAGE = re.compile(r"Neutron ((does|did) not respond|returned HTTP 5)|Neutron's objects got no response")
+_OUTAGE = re.compile(r"Neutron ((does|did) not respond|returned HTTP 5|kept returning)|Neutron's objects got no response")
 # The model class for each list. A list has the same name in NeutronObjects, in the commands' output and in the API.
 _MODEL_CLASSES = {name: inner_type(hint) for name, (hint, _description) in declared_fields(NeutronObjects).items()}
 # In MidoNet's copy, a missing list is empty. In Neutron's responses, a missing list is unknown.
