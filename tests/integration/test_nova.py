@@ -113,6 +113,15 @@ def test_a_run_records_the_vms_that_its_expectations_name(cloud, tmp_path):
     assert directory_of(analysis.record).resolved == {"other/*": ["s2"], "shop-?": ["s1", "s2"]}
 
 
+def test_another_regions_vms_do_not_stand_for_the_names_in_expectations(cloud, tmp_path):
+    entry = {"name": "a", "from": "shop-?", "to": "internet", "expect": "blocked"}
+    record, notes = Record.create(tmp_path / "record", {"expectations": [entry]}), []
+    analysis = SimpleNamespace(record=record, config=Analysis(record).config, topology=cloud_with("ours"))
+    nova_lookup.fetch_vms_of_expectations(analysis, DEFAULT_CLOUD, notes.append)
+    assert not directory_of(record).resolved
+    assert "OS_REGION_NAME" in notes[0]
+
+
 # ---- the states of VMs
 
 

@@ -1223,3 +1223,47 @@ vanished-and-nova-has-noticed:
         93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 600, stopped_by: nova}
       readings: [0, 1]
   truth: {outcome: faults, most_causes: 1}
+
+all-vms-terminated-under-an-old-libvirt:
+  about: libvirt-guests was stopped on compute1, whose libvirt logs no reasons, and has shut down the VMs of two projects
+  base: nova-healthy
+  confirmation_rounds: 1
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":"terminated","name":"web1"']]
+    - *app1_has_no_tap
+    - *app1_left_the_datapath
+    - *app1_is_inactive
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"app1"', '"status":null,"process":"none","ended":"terminated","name":"app1"']]
+    - nova:
+        93a69c96-95e1-4694-b2df-8776033e6f4e: {status: SHUTOFF, host: compute1, unchanged_s: 600, stopped_by: nova}
+        ff07f526-2a18-4887-abc1-93133a275a13: {status: SHUTOFF, host: compute1, unchanged_s: 600, stopped_by: nova}
+      readings: [0, 1]
+  truth:
+    outcome: faults
+    causes: [vm.guest.state@compute1]
+    most_causes: 1
+    affected_ports: [ea60cddb, f7730318]
+    says: [like all VMs on compute1]
+
+trace-to-a-vm-that-ended-without-a-reason:
+  about: web1 has ended under a libvirt before 2.3, and Nova was not asked
+  base: nova-healthy
+  edits:
+    - *web1_has_no_tap
+    - *web1_left_the_datapath
+    - *web1_is_inactive
+    - *bound_long_ago
+    - hosts: [compute1]
+      command: vm.libvirt
+      replace: [['"name":"web1"', '"status":null,"process":"none","ended":null,"name":"web1"']]
+  playbook: trace
+  vars: {midonet_from: 10.0.1.12, midonet_to: 10.0.1.11}
+  truth: {outcome: faults, screen_says: [nothing shows that its owner has stopped it]}

@@ -131,6 +131,14 @@ def test_an_entry_that_the_old_table_lacks_is_a_fault_whatever_the_later_path_ha
     assert "has no ARP entry" in new
 
 
+def test_an_arp_table_at_both_paths_is_not_read_if_the_cloud_may_run_5_1_0(tree, floating_entry):
+    """That release ignores the table which 5.0 has left behind, so what it lacks is no fault."""
+    left_behind = as_in_5_0({path: node for path, node in tree.items() if path != floating_entry})
+    upgraded = moved(tree, MOVES_OF_5_1) | left_behind
+    assert gaps(topology_of(upgraded)) == ["the ARP tables of 3 of 3 networks"]
+    assert problems_of(upgraded) <= problems_of(tree)
+
+
 def test_a_table_that_is_nowhere_is_not_read_and_one_that_is_there_is_empty(tree):
     nowhere = {path: node for path, node in tree.items() if not path.startswith(TABLES)}
     assert gaps(topology_of(nowhere)) == ["the ARP tables of 3 of 3 networks", "the MAC tables of 3 of 3 networks"]

@@ -200,15 +200,20 @@ def verify_maintenance_state(analysis: Analysis, cloud: str, note: Note) -> None
     """
     if analysis.record.run.nova == NovaHosts() or not has_openstack_settings(cloud):
         return
-    own_vms = _own_vms(analysis.topology)
+    if why := _why_not_trusted(analysis.topology, cloud):
+        note(plain.plain(t("service.no_nova", why=why)))
+        analysis.record.update_manifest({"nova": NovaHosts()})
+
+
+def _why_not_trusted(topology: Topology, cloud: str, listed: Collection[str] = ()) -> str:
+    """Return why Nova may be another cloud's, or "" if it knows a VM of this one. `listed` has the UUIDs that it is known to have."""
+    own_vms = _own_vms(topology)
+    if not own_vms or any(uuid in listed for uuid in own_vms):
+        return ""
     try:
-        if not own_vms or nova.knows_any(cloud, own_vms, _SEARCH_TIMEOUT_S):
-            return
-        why = nova.OTHER_CLOUD
+        return "" if nova.knows_any(cloud, own_vms, _SEARCH_TIMEOUT_S) else nova.OTHER_CLOUD
     except ApiError as error:
-        why = str(error)
-    note(plain.plain(t("service.no_nova", why=why)))
-    analysis.record.update_manifest({"nova": NovaHosts()})
+        return str(error)
 
 
 def fetch_vms_of_expectations(analysis: Analysis, cloud: str, note: Note) -> None:
@@ -225,6 +230,9 @@ def fetch_vms_of_expectations(analysis: Analysis, cloud: str, note: Note) -> Non
         return
     vms, gaps = fetch_vms(names, cloud, note)
     if gaps:
+        return
+    if why := _why_not_trusted(analysis.topology, cloud, {vm["id"] for vm in vms}):
+        note(plain.plain(t("lookup.no_names_of_expectations", why=why)))
         return
     lookup = analysis.record.run.lookup
     distinct = {vm["id"]: vm for vm in vms}.values()

@@ -1412,6 +1412,7 @@ expectation_gap:
   mismatch_fix: Please report this as a bug, with the record.
 
 lookup:
+  no_names_of_expectations: 'Nova was not used for the names in expectations: {why}'
   no_states: 'Nova could not be queried for the state of its VMs: {why}'
   no_credentials: the controller has no credentials for Nova
   no_neutron_credentials: the controller has no OS_* or clouds.yaml

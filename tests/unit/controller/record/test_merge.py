@@ -116,7 +116,7 @@ def test_a_merged_record_is_unfinished_if_any_part_is(tmp_path) -> None:
 
 def test_novas_answers_survive_a_merge(tmp_path) -> None:
     make_record(tmp_path / "a", {"c1": ("complete", "x")}, lookup={"states": {"web": {"status": "ACTIVE"}}})
-    make_record(tmp_path / "b", {"c2": ("complete", "x")}, lookup={"states": {"db": {"status": "SHUTOFF"}}})
+    make_record(tmp_path / "b", {"c2": ("complete", "x")}, lookup={"states": {"db": {"status": "SHUTOFF"}, "web": {"status": "UNKNOWN"}}})
     result, _notes = merged(tmp_path / "all", tmp_path / "a", tmp_path / "b")
     assert {uuid: state.status for uuid, state in result.run.lookup.states.items()} == {"web": "ACTIVE", "db": "SHUTOFF"}
 

@@ -261,6 +261,9 @@ class V5Source(NodeSource):
         found: Tables = {uuid: [] for uuid in devices if later and uuid not in later.bridges and uuid not in later.routers}
         for tables, folder_kind in ((new, f"{name}Table"), (old, f"Old{name}Table")):
             found |= {uuid: nodes for uuid, nodes in tables.items() if nodes or uuid in self.nodes_by_uuid(folder_kind)}
+        if name == "Arp" and not self.nodes("MacTable"):
+            # This may be 5.1.0 or 5.1.1, which alone ignore the old table. If both are in use, it is unknown which one counts.
+            return {uuid: nodes for uuid, nodes in found.items() if not new.get(uuid) or uuid not in self.nodes_by_uuid("OldArpTable")}
         return found
 
     def _networks_with_static_entries(self, name: str) -> set[str | None]:

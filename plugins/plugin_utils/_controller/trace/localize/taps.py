@@ -58,8 +58,7 @@ def find_vm_down(measured: Measurements, attachment: Attachment) -> HopResult | 
     """Return a failed hop if libvirt shows that the attachment's VM can neither send nor receive, else None.
 
     A state in which nobody has to act (it has no `owner`) is ignored: a short pause, for example, may be over by now. That does not
-    apply to a possible outage, or an unexplained stop.
-    The VM counts as broken if the operator has to act, and otherwise as idle.
+    apply to a possible outage, or an unexplained stop. The VM counts as broken if the operator has to act, and otherwise as idle.
     """
     vm_state = attachment.vm_state
     if vm_state is None or (vm_state.owner is None and not vm_state.may_be_outage and vm_state.condition != "unexplained"):
