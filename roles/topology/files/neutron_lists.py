@@ -31,8 +31,8 @@ SELECTION = "fields=" + "&fields=".join(FIELDS)
 VALUES_PER_REQUEST = 100
 MOST_PROJECTS = 8  # an address that more projects use is ambiguous anyway
 ATTEMPTS = 3
-# Neutron always has these, so a 404 comes from something else. The others belong to extensions.
-CORE_COLLECTIONS = ("networks", "subnets", "ports")
+# Neutron always has these, so a 404 comes from something else. Nothing can be compared without them.
+CORE_COLLECTIONS = ("networks", "ports")
 IPV4 = re.compile(r"\d+\.\d+\.\d+\.\d+\Z")
 # The collections and filters that find the objects with a name, by the form of the name.
 SEARCHES = (
@@ -206,7 +206,7 @@ def all_lists(neutron, names=(), note_failure=lambda error: None):
             if name not in lists:
                 lists[name] = get_all(neutron, name.replace("_", ""))
         except NotListed as error:
-            if name in CORE_COLLECTIONS:  # nothing can be compared without them
+            if name in CORE_COLLECTIONS:
                 raise
             note_failure(error)
             lists[name] = None
