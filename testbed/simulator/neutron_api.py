@@ -58,7 +58,8 @@ def _selected(listed: Mapping[str, Any], fields: list[str] | None) -> dict[str, 
 
 def neutron_lists(listings: Listings, names: Sequence[str] = ()) -> str:
     """Return the output of neutron_lists.py for these listings, and for the endpoints of a query if there are any."""
-    return str(_program()["listing"](SimpleNamespace(network=NeutronStandIn(listings)), names))
+    text, _error = _program()["listing"](SimpleNamespace(network=NeutronStandIn(listings)), names)
+    return str(text)
 
 
 @cache

@@ -14,6 +14,7 @@ functions:
   outside: not_offered
   tunnels: broken on compute1 compute2
 gaps: 1
+ignored_waivers: meta.waiver.unused
 incomplete_hosts:
   nsdb1: partial
 not_checked:

@@ -6,6 +6,7 @@ functions:
   metadata: not_offered
   outside: not_offered
   tunnels: seen_working on compute1 compute2
+ignored_waivers: meta.waiver.unused
 incomplete_hosts:
   nsdb1: partial
 not_checked:

@@ -15,6 +15,7 @@ functions:
   metadata: not_offered
   outside: not_offered
   tunnels: seen_working on compute2 gw1
+ignored_waivers: meta.waiver.unused
 not_checked:
   fleet:
     topology: load_balancers

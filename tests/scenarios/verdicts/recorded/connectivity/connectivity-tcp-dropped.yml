@@ -15,6 +15,7 @@ functions:
   metadata: not_offered
   outside: broken on gw1
   tunnels: seen_working on compute1 compute2
+ignored_waivers: meta.waiver.unused
 not_checked:
   fleet:
     topology: load_balancers
