@@ -265,7 +265,7 @@ def test_the_proof_of_a_check_in_the_manifest_is_filled_in_from_the_facts(record
 def test_a_wrong_check_in_the_manifest_is_refused_with_a_way_out(record: Record, mistake: dict[str, Any], named: str) -> None:
     """The message names the mistake, and midonet_rules=ours, which analyses the record without its own checks."""
     store_own_check(record, {**OWN_CHECK, **mistake})
-    with pytest.raises(CheckError, match=f"midonet_rules=ours: 1-site.yml.*{named}"):
+    with pytest.raises(CheckError, match=f"midonet_rules=ours: site.yml.*{named}"):
         Analysis(record).save_diagnosis()
 
 

@@ -259,8 +259,7 @@ def _reword_error(message: str, value: Any, kind: Any) -> str:
             return wording.format(*match.groups(), value=value)
     if match := re.fullmatch(r"Expected `(.*?)(?: \| null)?`, got `(.*)`", message):
         expected, actual = match.groups()
-        advice = ": put it in quotes" if actual in ("int", "float", "bool") and "str" in expected.split(" | ") else ""
-        return f"is {_types_in_words(actual)}, not {_types_in_words(expected)}{advice}"
+        return f"is {_types_in_words(actual)}, not {_types_in_words(expected)}"
     return message
 
 

@@ -105,6 +105,8 @@ def convert_at_line[T](value: Any, kind: type[T], path: Path, line: int = 1, nam
         return convert(value, kind, place="")
     except FileError as error:
         mistake = str(error)
+    if re.search(r"is (a number|true or false), not text", mistake):
+        mistake += ": put it in quotes"
     if isinstance(value, LocatedMapping):
         key = re.split(r'[:.["]', mistake.removeprefix('unknown key "'))[0]
         line = value.line_by_key.get(key, value.line)

@@ -85,7 +85,7 @@ def test_uplinks_outside_the_group_are_one_fault_that_names_them(cloud, left_out
         assert (f"uplink eth1 on {host}" in fault.text) == (host in left_out)
         assert (f"port-group {GROUP} add member port {port}" in fault.fix) == (host in left_out)
     assert "some connections" in fault.text
-    assert fault.function == "outside"
+    assert list(fault.functions) == ["outside"]
     assert vms_that_lose_replies(cloud) == EVERY_VM
 
 

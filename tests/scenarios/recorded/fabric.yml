@@ -175,10 +175,9 @@ fabric-probed-lag-member:
 
 fabric-probed-link-fragments:
   about: the link between rack2's leaf and the third spine has an MTU of 1500. Both routers fragment, so no datagram is lost
-  why: no fault. The record lists no folders of tables and has no MAC entry for its VMs, as one of MidoNet 5.1, so that table was not read
   base: fabric-probed-link-fragments
   playbook: analyse
-  truth: {outcome: incomplete, causes: [], screen_says: [MTU 1500 fragments tunnel packets], screen_never_says: [is bad]}
+  truth: {outcome: healthy, causes: [], screen_says: [MTU 1500 fragments tunnel packets], screen_never_says: [is bad]}
 
 fabric-probed-link-cannot-fragment:
   about: as in link-fragments, and the routers name their MTU to the pings. But they drop the datagrams that they should fragment

@@ -47,7 +47,7 @@ def test_valid_data_becomes_the_type() -> None:
         ({"links": [{"name": "a", "mtu": True}]}, "links[1].mtu: is true or false, not a number"),
         ({"links": [{"name": "lo", "is": "down"}]}, "links[1]: lo cannot be down"),
         ({"uses": {"tunel": "a"}}, 'uses: "tunel" is not one of tunnel, uplink (did you mean "tunnel"?)'),
-        ({"uses": {"tunnel": "a", "uplink": 1}}, "uses.uplink: is a number, not text or a mapping: put it in quotes"),
+        ({"uses": {"tunnel": "a", "uplink": 1}}, "uses.uplink: is a number, not text or a mapping"),
         ({"uses": {"uplink": {"name": "a", "is": "dwn"}}}, 'uses.uplink.is: "dwn" is not one of up, down (did you mean "down"?)'),
         ({"since": "2026-02-31"}, 'since: "2026-02-31" is not a valid date (a day, YYYY-MM-DD)'),
     ],

@@ -269,11 +269,12 @@ class V5Source(NodeSource):
     def _networks_with_static_entries(self, name: str) -> set[str | None]:
         """Return the networks whose "Mac" or "Arp" table every release fills for Neutron's ports.
 
-        In a snapshot that does not list folders, such a table was not found if it has no entries.
+        In a snapshot that does not list folders, such a table was not found if it has no entries. A network whose ARP table was found
+        keeps its empty MAC table: that only makes the simulation flood, and the record keeps the verdict that it was stored with.
         """
         ports = self.topology.neutron.ports.values()
         if name == "Mac":
-            return {port.network_id for port in ports if port.is_owned_by_nova}
+            return {port.network_id for port in ports if port.is_owned_by_nova} - set(map(uuid_of, self.nodes("ArpEntry")))
         with_entries = (port for port in ports if port.is_owned_by_nova or port.kind == "network:router_gateway")
         return {port.network_id for port in with_entries if any(map(is_ipv4, port.addresses or ()))}
 

@@ -90,7 +90,8 @@ def _affordable_capacity(nodes: int) -> int:
     Raises:
         NotComputed: It has no room for a useful number.
     """
-    while nodes >= _MIN_NODES:
+    least = min(nodes, _MIN_NODES)
+    while nodes >= least:
         try:
             mmap.mmap(-1, _BYTES_PER_MANAGER + nodes * _BYTES_PER_NODE, flags=mmap.MAP_PRIVATE, prot=0).close()
         except OSError:
