@@ -25,6 +25,7 @@ Memory cgroup out of memory: Killed process 1440 (java) total-vm:8123456kB
 Out of memory: Killed process 1440 (java) total-vm:8123456kB
 TCP: out of memory -- consider tuning tcp_mem
 TCP: MD5 Hash not found for (198.51.100.1, 179)->(198.51.100.2, 40112)
+TCP: Unexpected MD5 Hash found for 198.51.100.5.43112->198.51.100.6.179 [S]
 NETDEV WATCHDOG: eth0 (tg3): transmit queue 0 timed out
 e1000e 0000:00:19.0 eth0: Detected Hardware Unit Hang:
 igb 0000:04:00.0 eth1: PCIe link lost

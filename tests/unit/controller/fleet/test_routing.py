@@ -54,3 +54,9 @@ def test_suppress_prefixlength_skips_a_route_whose_prefix_is_not_longer(destinat
     rules = [{**rule, "usual": False, "routes": None} for rule in parsed]
     table = routing.RouteTable([{"destination": destination, "type": "unicast", "link": "eth0", "metric": 0, "dead": False}], rules)
     assert table.lookup("10.0.0.2", "10.0.0.1")["type"] == route_type
+
+
+def test_peers_are_cut_into_runs_wherever_a_route_begins_or_ends() -> None:
+    table = routing.RouteTable([{"destination": network, "metric": 0, "dead": False} for network in ("default", "10.0.1.0/24", "10.0.2.9")])
+    runs = [["10.0.0.1", "10.0.0.255"], ["10.0.1.0", "10.0.1.255"], ["10.0.2.0"], ["10.0.2.9"], ["10.0.2.10", "192.0.2.1"]]
+    assert table.routed_alike([address for run in runs for address in run]) == runs

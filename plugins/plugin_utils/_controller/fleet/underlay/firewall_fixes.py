@@ -13,7 +13,6 @@ from msgspec.structs import replace
 from .....module_utils._host.underlay.firewall import Firewall
 from .....module_utils._host.underlay.packet_filter import LEGACY, NF_TABLES, Rule, kernel_name, new_condition, new_rule
 from ...network import ip
-from ...topology.model import group_by
 from ..agent import metadata
 from ..hosts import Host
 from .chains import all_chains
@@ -76,7 +75,7 @@ def _peer_packets(host: Host, trials: Trials, service: RequiredTraffic) -> Itera
         yield packet, []
     sent = packet if packet.outgoing else packet.reply()
     for address_group in trials.distinctions.peer_classes(service.peers.addresses):
-        for addresses in group_by(address_group, lambda address: trials.packet_filter.link_of(sent.with_peer(address))).values():
+        for addresses in trials.packet_filter.by_link(sent, address_group):
             yield replace(packet.with_peer(addresses[0]), link=packet.link or egress(host, addresses[0]).link), addresses
 
 

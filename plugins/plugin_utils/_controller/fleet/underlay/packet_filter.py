@@ -247,6 +247,13 @@ class PacketFilter:
             return packet.link if is_certain else ""
         return route["link"] if is_certain and (not route["multipath"] or route["link"] == packet.link) else ""
 
+    def by_link(self, packet: FirstPacket, peers: list[str]) -> Iterable[list[str]]:
+        """Group peers, given in numerical order, by the interface on which an outgoing packet leaves for them."""
+        groups: dict[str, list[str]] = {}
+        for run in self._routes.routed_alike(peers) if self._routes else [peers]:
+            groups.setdefault(self.link_of(packet.with_peer(run[0])), []).extend(run)
+        return groups.values()
+
     def _rerouted(self, packet: FirstPacket) -> FirstPacket:
         return replace(packet, link=self.link_of(packet)) if packet.rerouted_with else packet
 

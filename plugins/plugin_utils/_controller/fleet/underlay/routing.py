@@ -4,10 +4,11 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from functools import cached_property, lru_cache
-from itertools import chain, takewhile
+from itertools import chain, pairwise, takewhile
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -128,6 +129,20 @@ class RouteTable:
         """The interfaces of the routes that have several next hops."""
         all_routes = chain(self._routes, *(rule["routes"] or () for rule, _table in self._rules))
         return {route["link"] for route in all_routes if route["multipath"] and route["link"]}
+
+    @cached_property
+    def _boundaries(self) -> set[int]:
+        """The addresses, as integers, at which a route, a policy rule or a subnet of the host begins or has ended."""
+        routes = chain(self._routes, *(rule["routes"] or () for rule, _table in self._rules))
+        networks = [route["destination"] for route in routes] + [rule["destination"] or "" for rule, _table in self._rules]
+        networks += (network for own in self._addresses for network in (own.address, f"{own.address}/{own.prefix_length}"))
+        spans = filter(None, map(_mask_and_start, networks))
+        return {bound for mask, start in spans for bound in (start, start + 2**32 - mask)}
+
+    def routed_alike(self, addresses: list[str]) -> list[list[str]]:
+        """Cut addresses in numerical order into runs that take the same routes, so that one lookup serves thousands of peers."""
+        cuts = {bisect_left(addresses, bound, key=lambda address: ip.ipv4(address) or 0) for bound in self._boundaries}
+        return [addresses[start:end] for start, end in pairwise(sorted({0, len(addresses), *cuts}))]
 
     def links_towards(self, address: str, source: str = "") -> set[str]:
         """Return the interfaces of all next hops towards an IPv4 address, as far as they are known."""

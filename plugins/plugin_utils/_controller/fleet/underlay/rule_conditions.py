@@ -73,8 +73,9 @@ def _blocks(rule: Rule) -> bool:
 
 @lru_cache(maxsize=64)  # most hosts have the same rules and the same peers
 def _group_by_membership(networks: tuple[str, ...], addresses: tuple[str, ...]) -> list[list[str]]:
-    """Group the addresses that are in exactly the same subset of the networks."""
-    by_membership = group_by(addresses, lambda address: tuple(ip.is_in_range(address, network) for network in networks))
+    """Group the addresses that are in exactly the same subset of the networks. Each group is in numerical order."""
+    in_order = sorted(addresses, key=lambda address: ip.ipv4(address) or 0)
+    by_membership = group_by(in_order, lambda address: tuple(ip.is_in_range(address, network) for network in networks))
     return list(by_membership.values())
 
 
