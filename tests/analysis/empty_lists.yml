@@ -18,4 +18,4 @@ It describes the host, and helps to explain failures that other facts show:
 The API has listed Neutron's copy later, and that list is used:
   ["nsdb:FloatingIp", "nsdb:NeutronNetwork", "nsdb:NeutronPort", "nsdb:NeutronRouter", "nsdb:NeutronSubnet", "nsdb:SecurityGroup"]
 Without it, this cloud still satisfies every intent:
-  ["nsdb:PortGroup"]
+  ["nsdb:MacEntry", "nsdb:PortGroup"]

@@ -10,24 +10,23 @@ causes:
 exit_code: 2
 functions:
   changes: not_tested
-  connections: unknown
-  dhcp: unknown
+  connections: not_tested
+  dhcp: not_tested
   metadata: not_offered
   outside: broken on compute3
   tunnels: broken on compute3
-gaps: 1
 not_checked:
   api1:
     api: log.errors
   fleet:
-    topology: coverage sync
+    topology: sync
   zk1 zk2 zk3:
     zookeeper: log.errors
 notes: agent.flows.replayed overlay.tunnel.tested
 outcome: faults
 vms:
   affected: 1
-  unknown: 5
+  fine: 5
 warnings:
 - underlay.mtu.path@compute4>compute6#172.16.3.46
 - underlay.mtu.path@compute6>compute4#172.16.2.44

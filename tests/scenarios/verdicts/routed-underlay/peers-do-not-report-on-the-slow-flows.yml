@@ -13,17 +13,16 @@ causes:
 exit_code: 2
 functions:
   changes: not_tested
-  connections: unknown
-  dhcp: unknown
+  connections: not_tested
+  dhcp: not_tested
   metadata: not_offered
   outside: broken on compute1 compute2 compute4 compute5 compute6 gw2
   tunnels: broken on compute1 compute2 compute4 compute5 compute6 gw2
-gaps: 1
 not_checked:
   api1:
     api: log.errors
   fleet:
-    topology: coverage sync
+    topology: sync
 notes: agent.flows.replayed overlay.tunnel.tested
 outcome: faults
 vms:

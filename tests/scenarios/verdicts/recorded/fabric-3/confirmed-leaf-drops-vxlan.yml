@@ -11,17 +11,16 @@ causes:
 exit_code: 2
 functions:
   changes: not_tested
-  connections: unknown
-  dhcp: unknown
+  connections: not_tested
+  dhcp: not_tested
   metadata: not_offered
   outside: broken on compute5 compute6
   tunnels: broken on compute5 compute6
-gaps: 1
 not_checked:
   api1:
     api: log.errors
   fleet:
-    topology: coverage sync
+    topology: sync
   zk1 zk2 zk3:
     zookeeper: log.errors
 notes: agent.flows.replayed overlay.tunnel.tested

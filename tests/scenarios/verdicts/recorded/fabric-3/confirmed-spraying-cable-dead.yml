@@ -15,19 +15,18 @@ causes:
 exit_code: 2
 functions:
   changes: not_tested
-  connections: unknown
-  dhcp: unknown
+  connections: not_tested
+  dhcp: not_tested
   metadata: not_offered
   outside: broken on compute3 compute4 gw2
   tunnels: broken on compute3 compute4 gw2
-gaps: 1
 incomplete_hosts:
   compute3: partial
 not_checked:
   api1:
     api: log.errors
   fleet:
-    topology: coverage sync
+    topology: sync
 notes: agent.flows.replayed overlay.tunnel.tested
 outcome: faults
 unconfirmed:

@@ -1,23 +1,22 @@
-exit_code: 2
+exit_code: 0
 functions:
   changes: not_tested
-  connections: unknown
-  dhcp: unknown
+  connections: not_tested
+  dhcp: not_tested
   metadata: not_offered
-  outside: unknown
+  outside: not_tested
   tunnels: not_tested
-gaps: 1
 not_checked:
   api1:
     api: log.errors
   fleet:
-    topology: coverage sync
+    topology: sync
   zk1 zk2 zk3:
     zookeeper: log.errors
 notes: agent.flows.replayed overlay.tunnel.tested
-outcome: incomplete
+outcome: healthy
 vms:
-  unknown: 6
+  fine: 6
 warnings:
 - underlay.mtu.path@compute1>compute3#172.16.2.43
 - underlay.mtu.path@compute2>compute3#172.16.2.43
