@@ -124,6 +124,20 @@ BRIDGE_DNAT = nft("udp dport 6677 ether daddr set 02:00:00:00:01:01", family="br
             Setup(routing="route add 172.16.2.0/24 nexthop via 10.98.0.1 nexthop via 172.16.1.1 weight 99", nft=nft('iifname "eth2" drop')),
             id="a route has two next hops",
         ),
+        pytest.param(
+            Setup(
+                iptables_nft=iptables("-A PREROUTING -p tcp --dport 2181 -j CT --notrack", table="raw"),
+                nft=nft("tcp sport 2181 snat ip to 172.16.1.50:8080", hook="postrouting", priority=100, kind="nat"),
+            ),
+            id="an answer to an untracked request passes for a new connection",
+        ),
+        pytest.param(
+            Setup(
+                iptables_nft=iptables("-A OUTPUT -o eth1 -p udp -m multiport ! --ports 6677 -j REJECT"),
+                nft="add rule ip filter OUTPUT ct state established accept",
+            ),
+            id="nft lists multiport without its negation",
+        ),
         pytest.param(Setup(routing=SOURCE_BY_HASH), id="the next hop that gives the source is unknown"),
         pytest.param(Setup(routing="route add local default dev lo"), id="the tables local and main are searched as one"),
         pytest.param(Setup(routing="rule add pref 9 lookup local\nrule del pref 0\nrule add pref 5 prohibit"), id="a rule precedes local"),

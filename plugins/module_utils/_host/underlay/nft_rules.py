@@ -18,6 +18,8 @@ _OPERATOR_WORDS = {"lt": "<", "gt": ">"}  # in rules that nft translates from ip
 _HANDLE = re.compile(r" ?# handle [0-9]+$")
 # iptables extensions that nft cannot translate: matches in lower case, targets in upper case.
 _UNTRANSLATED_EXTENSION = re.compile(r"# xt_(\w+)")
+# The translation of multiport's --ports, which is the same with and without "!".
+_EITHER_PORT = re.compile(r"\w+ sport \. \w+ dport \{ 0-65535 \. [^}]*\}")
 # nft 0.9 prints the target "mangle" of arptables as a comment with its options, such as "# --mangle-ip-s 10.0.0.1".
 _ARP_MANGLE_OPTIONS = ("--mangle-ip-s", "--mangle-ip-d", "--mangle-mac-s")
 _VERDICTS = {"accept": "ACCEPT", "drop": "DROP", "return": "RETURN", "continue": None}
@@ -99,6 +101,7 @@ class RuleReader:
         self._template = template
         self._named_sets = sets
         self._sees_frames = template["chain"].startswith(("netdev ", "bridge ", "arp "))
+        line = _EITHER_PORT.sub("xt match multiport", line) if "0-65535 . " in line else line
         self._tokens = Tokens(_UNTRANSLATED_EXTENSION.sub(r'xt "\1"', _HANDLE.sub("", line)) if "#" in line else line)
         self._conditions: list[Match] = []
         self._rules: list[Rule] = []

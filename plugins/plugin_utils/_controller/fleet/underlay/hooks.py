@@ -116,6 +116,11 @@ class Passage:
             return {replace(packet, is_tracked=True): None}
         if step != "nat":
             return self._run_chain(step, packet)
+        if self._translate and packet.has_connection is None:
+            # After a handshake that it has missed, connection tracking may take a later packet for the first.
+            results = self._in_order(self._hooks.order(packet.hook, of_nat=True), {packet: None})
+            if any(replace(result, translated_at=packet.translated_at) != packet for result in results):
+                self.stops[Decision("undecidable", packet, "NAT of a connection that is only partly tracked")] = None
         if not packet.has_connection:
             return {packet: None}
         if self._translate:
