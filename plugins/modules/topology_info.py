@@ -734,7 +734,7 @@ topology:
                 address: 10.0.0.41
                 name: null
                 options: []
-        mac_table: null
+        mac_table: []
         arp_table:
           - {address: 10.0.0.41, mac: 'fa:16:3e:00:00:29'}
     routers:

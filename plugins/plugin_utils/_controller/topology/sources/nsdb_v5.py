@@ -104,9 +104,7 @@ class V5Source(NodeSource):
         self._fill_flooding_proxies()
         self._fill_peering_tables()
         self.fill_neutron_copy()
-        self.fill_tables(
-            mac=self._mac_tables(), arp=self._tables("Arp", topology.bridges), router_arp=self._tables("RouterArp", topology.routers)
-        )
+        self.fill_tables(mac=self._mac_tables(), arp=self._arp_tables(), router_arp=self._tables("RouterArp", topology.routers))
 
     def _state_node(self, kind: str, host_id: str | None, uuid: str) -> Node:
         """Return the runtime state node of a kind, such as "PortActive", that a host wrote for an object, or {} if there is none."""
@@ -261,9 +259,6 @@ class V5Source(NodeSource):
         found: Tables = {uuid: [] for uuid in devices if later and uuid not in later.bridges and uuid not in later.routers}
         for tables, folder_kind in ((new, f"{name}Table"), (old, f"Old{name}Table")):
             found |= {uuid: nodes for uuid, nodes in tables.items() if nodes or uuid in self.nodes_by_uuid(folder_kind)}
-        if name == "Arp" and not self.nodes("MacTable"):
-            # This may be 5.1.0 or 5.1.1, which alone ignore the old table. If both are in use, it is unknown which one counts.
-            return {uuid: nodes for uuid, nodes in found.items() if not new.get(uuid) or uuid not in self.nodes_by_uuid("OldArpTable")}
         return found
 
     def _networks_with_static_entries(self, name: str) -> set[str | None]:
@@ -277,6 +272,17 @@ class V5Source(NodeSource):
             return {port.network_id for port in ports if port.is_owned_by_nova} - set(map(uuid_of, self.nodes("ArpEntry")))
         with_entries = (port for port in ports if port.is_owned_by_nova or port.kind == "network:router_gateway")
         return {port.network_id for port in with_entries if any(map(is_ipv4, port.addresses or ()))}
+
+    def _arp_tables(self) -> Tables:
+        """Return the bridges' ARP tables like _tables(), except where it is unknown which of two counts.
+
+        5.1.0 and 5.1.1 alone ignore the old one. Only a MAC table at the later path shows that the cloud is newer.
+        """
+        tables = self._tables("Arp", self.topology.bridges)
+        if self.nodes("MacTable"):
+            return tables
+        at_both_paths = self.nodes_by_uuid("OldArpTable").keys() & map(uuid_of, self.nodes("ArpEntry"))
+        return {uuid: nodes for uuid, nodes in tables.items() if uuid not in at_both_paths}
 
     def _mac_tables(self) -> Tables:
         """Return the bridges' MAC tables like _tables(), with the entries of all VLANs. Each VLAN's table has a path of its own."""
