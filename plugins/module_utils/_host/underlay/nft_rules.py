@@ -166,7 +166,7 @@ class RuleReader:
             name = " ".join([prefix, *self._take_through("mod"), tokens.take()])
             self._skip_options("seed", "offset")
         elif prefix.startswith("@"):
-            name = "".join([prefix, *(tokens.take() for _ in range(4))])  # "@th,16,16"
+            name = "".join([prefix, *(tokens.take() for _unused in range(4))])  # "@th,16,16"
         else:
             name = self._read_qualified_name(prefix)
         if tokens.peek() != "missing":  # a TCP option is also missing from a UDP packet

@@ -231,7 +231,7 @@ def fetch_vms_of_expectations(analysis: Analysis, cloud: str, note: Note) -> Non
     vms, gaps = fetch_vms(names, cloud, note)
     if gaps:
         return
-    if why := _why_not_trusted(analysis.topology, cloud, {vm["id"] for vm in vms}):
+    if why := _why_not_trusted(analysis.topology, cloud, {str(vm["id"]) for vm in vms}):
         note(plain.plain(t("lookup.no_names_of_expectations", why=why)))
         return
     lookup = analysis.record.run.lookup

@@ -102,7 +102,7 @@ class Passage:
                 self.stops[Decision("undecidable", packet, f"{len(tied)} chains have the same priority")] = None
             return {packet: None} if all(results) else {}
         positions = {(frozenset(range(len(tied))), packet): None}
-        for _ in tied:
+        for _round in tied:
             positions = {
                 (remaining - {index}, result): None
                 for remaining, current in positions
