@@ -135,7 +135,7 @@ def test_a_healthy_host_is_fully_checked(first_run: TroubleshootRun, host: str) 
     if host == "bare":
         assert "command not found: python3" in unknown.pop("upcalls")
         assert "command not found: python3" in unknown.pop("flow_sample")
-            assert "command not found: getent" in unknown.pop("names")
+        assert "command not found: getent" in unknown.pop("names")
     if host == "cassandra1":  # its nodetool only supports status
         unknown.pop("cassandra", None)
     if host == "api1":  # nobody can log in to its API
