@@ -14,6 +14,7 @@ functions:
   metadata: not_tested
   outside: not_tested
   tunnels: seen_working on compute1 gw1
+ignored_waivers: meta.waiver.unused
 notes: agent.flows.replayed
 outcome: faults
 vms:
