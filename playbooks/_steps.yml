@@ -1,5 +1,5 @@
 ---
-# Run the steps of the playbook midonet_playbook. plugins/plugin_utils/_controller/run/playbooks.py lists them in their order.
+# Run the steps of the playbook midonet_playbook. plugins/plugin_utils/_controller/playbooks/order.py lists them in their order.
 #
 # Ansible forks for each host of a play and each task, even to skip it. So a step is a play whose hosts the step before has computed.
 

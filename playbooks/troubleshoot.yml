@@ -5,7 +5,7 @@
 #
 # Each host runs two tasks, one per round of commands; nothing is changed on it. Then the checks of all roles are evaluated,
 # because they share the facts. Where sources disagree, it collects from those hosts again. At last each layer's role reports on its groups.
-# plugins/plugin_utils/_controller/run/playbooks.py lists the steps of every playbook.
+# plugins/plugin_utils/_controller/playbooks/order.py lists the steps of every playbook.
 
 - name: Run the steps
   ansible.builtin.import_playbook: _steps.yml

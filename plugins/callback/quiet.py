@@ -37,10 +37,10 @@ from ..plugin_utils._controller.actions.requirements import exit_if_packages_are
 if not missing_packages():
     with cached_bytecode():
         from ..plugin_utils._controller.actions import display as terminal
+        from ..plugin_utils._controller.actions import info_tables
         from ..plugin_utils._controller.actions.current_run import is_lockstep
         from ..plugin_utils._controller.actions.progress import Progress
         from ..plugin_utils._controller.record.playbooks import playbook_named
-        from ..plugin_utils._controller.report import tables
         from ..plugin_utils._controller.texts import count, t
         from ..plugin_utils._controller.texts.plain import plain
 
@@ -75,7 +75,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         self._record_directory = ""
         self._progress: Progress | None = None
         self._ad_hoc_callback: Any = None  # for the ansible command, the callback that it would use without ours
-        self._results_by_table: dict[tuple[str, tables.Table], dict[str, tables.Result]] = {}  # by task ID and table
+        self._results_by_table: dict[tuple[str, info_tables.Table], dict[str, info_tables.Result]] = {}  # by task ID and table
         self._is_lockstep = True
         self._output_directories: set[str] = set()
 
@@ -136,7 +136,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         """
         data, host, task = _unpack(result)
         module = str(task.resolved_action or task.action).removeprefix("midonet.diagnostics.")
-        table = tables.table_for(module, data)
+        table = info_tables.table_for(module, data)
         if table is None or task.args.get("query") or self._display.verbosity:
             return False
         self._handle_warnings(data)
@@ -148,7 +148,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
     def _show_tables(self) -> None:
         """Print the saved *_info results as tables, with the directories that the task wrote to, and clear them."""
         for (_task, table), results in self._results_by_table.items():
-            self._print(tables.render(table, results))
+            self._print(info_tables.render(table, results))
             for directory in sorted(self._output_directories):
                 self._print(t("table.files", directory=directory))
             self._print(t("table.more"), "dark gray")

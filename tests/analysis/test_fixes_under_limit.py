@@ -9,7 +9,9 @@ from typing import Any
 
 import printed_commands
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay import firewall_fixes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.firewall.verdicts import (
+    fixes as firewall_fixes,
+)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from simulator.output_edits import NodeEdit

@@ -5,13 +5,13 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.matrix import matrix_csv
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.matrix_page import matrix_html
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.report import summarize_collection
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.troubleshoot.stages import summarize_collection
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.reachability import build_matrix
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.reachability.page import matrix_html
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.reachability.spreadsheet import matrix_csv
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.show_object import port_state
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import build_matrix
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix.outages import outages
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.outages import outages
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from run_states import state_of
 

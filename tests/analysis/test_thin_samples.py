@@ -13,8 +13,8 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.overlay.pings import FULL_MESH, ONE_WAY_PINGS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.confirm import check_and_confirm
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.planning import plan_probes, plan_round_2
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.stages.confirm import check_and_confirm
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.stages.planning import plan_probes, plan_round_2
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis, Diagnosis
 from run_states import state_of
 from simulator import generate, write

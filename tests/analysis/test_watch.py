@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.collect import outages_so_far
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import follow_up
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.incidents import follow_up
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis, Diagnosis
 from msgspec.structs import replace

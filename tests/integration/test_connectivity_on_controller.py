@@ -9,14 +9,14 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import connectivity
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.connectivity import stages
 
 
 @pytest.fixture
 def program(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """Return the path of a file that the controller runs instead of objects.py."""
     path = tmp_path / "objects.py"
-    monkeypatch.setattr(connectivity.layers, "role_file", lambda *_: path)
+    monkeypatch.setattr(stages.layers, "role_file", lambda *_: path)
     return path
 
 
@@ -24,7 +24,7 @@ def create_objects(*, deadline_s: int, ca_file: str = "") -> Output:
     """Run the program on the controller, after a login to the API that has used this CA file."""
     client = Mock(url="", token="", ca_file=ca_file)
     run = Mock(options=Mock(host_deadline=deadline_s), invocation=Mock(is_replay=False, log_in=lambda: client))
-    return connectivity._run_on_controller(run, Mock(run="1", agents={}), "create")
+    return stages._run_on_controller(run, Mock(run="1", agents={}), "create")
 
 
 def test_creation_on_the_controller_times_out_and_keeps_its_output(program: Path) -> None:

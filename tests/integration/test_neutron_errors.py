@@ -10,7 +10,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.client import ApiError
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.repair import _call_neutron
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.repair.stages import _call_neutron
 
 from tests.support import ROOT
 

@@ -15,7 +15,7 @@ from uuid import uuid4
 import pytest
 import zookeeper_server
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.transport import Transport
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import collect
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.stages import collect
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.topology_readers import FILES_COMMAND, NEUTRON_COMMAND
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis

@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.delivery import unfinished
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.outcome import Outcome
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import collect
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.stages import collect
 from junitparser import JUnitXml
 
 from tests.support.runs.in_process import InProcess

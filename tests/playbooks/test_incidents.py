@@ -15,11 +15,11 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import analysis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.incidents import stages
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.files import Directory
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import record_dir
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import incidents
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import records as record_steps
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.stages import records as record_steps
 
 from tests.support import records
 from tests.support.edits import Edit, NotInInventory, unresponsive
@@ -114,7 +114,7 @@ def test_alerts_of_which_no_copy_is_left_do_not_end_in_silence(timer: Timer) -> 
 
 def test_a_crash_in_the_update_changes_neither_the_exit_code_nor_the_alerts(timer: Timer, monkeypatch: pytest.MonkeyPatch) -> None:
     published = timer.published
-    monkeypatch.setattr(incidents, "updated", Mock(side_effect=ZeroDivisionError))
+    monkeypatch.setattr(stages, "updated", Mock(side_effect=ZeroDivisionError))
     ended = timer.run()
     assert (ended.code, timer.published) == (EXIT_OK, published)
     assert "the incidents and their alerts were not updated: ZeroDivisionError" in ended.text

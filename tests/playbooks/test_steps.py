@@ -11,10 +11,11 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import intent_verification
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.connectivity import stages
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import RecordError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import verification
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.jobs import ReadTopology, Round
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import collect, connectivity, planning
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.stages import collect, planning
 
 from tests.support.edits import replaced
 from tests.support.nova_edits import READER
@@ -89,7 +90,7 @@ def test_the_tools_are_undone_after_an_error(error, in_process, monkeypatch):
 
 @for_each_error
 def test_the_test_network_is_removed_after_an_error(error, in_process, monkeypatch):
-    monkeypatch.setattr(connectivity, "_has_working_endpoints", Mock(side_effect=error))
+    monkeypatch.setattr(stages, "_has_working_endpoints", Mock(side_effect=error))
     replay(in_process, "connectivity-healthy")
     ended = in_process.play("connectivity")
     assert ended.code == EXIT_ERROR and "planted" in ended.lines[-1], ended.output

@@ -7,8 +7,8 @@ from __future__ import annotations
 import re
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.smoke import stages
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import waiting
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
 from tests.support.runs.in_process import InProcess
@@ -30,7 +30,7 @@ def test_an_unexplained_message_is_in_every_report_and_fails_only_like_a_warning
     ended = analyse(in_process, record, midonet_fail_on=fail_on)
     assert ended.code == exit_code
     assert ended.lines[-1].startswith(ONE_UNEXPLAINED)
-    assert waiting.hosts_to_collect(record, read_json(record.path / "diagnosis.json")) == [], "smoke would not wait for it to end"
+    assert stages.hosts_to_collect(record, read_json(record.path / "diagnosis.json")) == [], "smoke would not wait for it to end"
     for report in ("screen.txt", "report.md", "report.html", "junit.xml"):
         text = " ".join(record.read_text(report).split())
         assert "unexplained" in text and "queue is closed" in text, report

@@ -14,8 +14,8 @@ import time
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.smoke import stages
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import waiting
 
 from tests.support.edits import Unreachable
 from tests.support.records import unpack
@@ -44,7 +44,7 @@ def test_smoke_waits_until_the_cloud_is_healthy(in_process: InProcess, monkeypat
         cloud.unlink()
         cloud.symlink_to(HEALTHY_RECORD)
 
-    monkeypatch.setattr(waiting, "time", SimpleNamespace(time=lambda: time.time() + sum(pauses_s), sleep=repair))
+    monkeypatch.setattr(stages, "time", SimpleNamespace(time=lambda: time.time() + sum(pauses_s), sleep=repair))
     ended = in_process.playbook("smoke", *fleet_replaying(cloud), "-e", "midonet_wait=7200")
 
     assert ended.code == EXIT_OK, ended.output
@@ -66,7 +66,7 @@ def test_smoke_starts_over_after_a_fault_that_only_round_2_shows(in_process: InP
         cloud.unlink()
         cloud.symlink_to(unpack("cloud-healthy", in_process.path))
 
-    monkeypatch.setattr(waiting, "time", SimpleNamespace(time=time.time, sleep=repair))
+    monkeypatch.setattr(stages, "time", SimpleNamespace(time=time.time, sleep=repair))
     ended = in_process.play("smoke", "-e", "midonet_wait=7200")
 
     first_wait, last_wait = (line for line in ended.lines if line.startswith("wait"))

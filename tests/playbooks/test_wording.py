@@ -9,8 +9,11 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.tool_results import (
+    START_ROUND,
+    UNDO_ROUND,
+)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_results import START_ROUND, UNDO_ROUND
 
 from tests.support.records import unpack
 from tests.support.runs.in_process import InProcess

@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.an
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.layers import ROLES
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import Check
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import check_list
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.list_checks import screen
 from generate_role_docs import Role, load_role, load_yaml
 from generated import ROOT
 
@@ -33,7 +33,7 @@ def index() -> Iterator[str]:
     yield "Roles: " + ", ".join(f"[{role.name}](checks/{role.name}.md)" for role in roles())
     for role in roles():
         rows = [
-            (f'<span id="{check.id}"></span>{_link(check.id)}', check_list.severity(check), _to_markdown(check.assertion))
+            (f'<span id="{check.id}"></span>{_link(check.id)}', screen.severity(check), _to_markdown(check.assertion))
             for check in _checks_of(role)
         ]
         yield f"## Role {role.name}"
@@ -58,7 +58,7 @@ def _checks_of(role: Role) -> list[Check]:
 def section(check: Check) -> Iterator[str]:
     """Yield the Markdown blocks of one check: the prose first, and then its expressions, folded."""
     yield f"(check-{check.id})=\n## {check.id}"
-    yield f"{_to_markdown(check.assertion)} Highest severity: **{check_list.severity(check)}**."
+    yield f"{_to_markdown(check.assertion)} Highest severity: **{screen.severity(check)}**."
     yield _fixes(check)
     yield from _thresholds(check)
     yield "<details><summary>Proof, conditions and symptoms</summary>"
@@ -67,7 +67,7 @@ def section(check: Check) -> Iterator[str]:
 
 
 def _fixes(check: Check) -> str:
-    texts = [(f"On *{fix.status}*: " if fix.status else "") + _to_markdown(fix.text) for fix in check_list.fixes(check)]
+    texts = [(f"On *{fix.status}*: " if fix.status else "") + _to_markdown(fix.text) for fix in screen.fixes(check)]
     if len(texts) > 1:
         return "**Fix**, depending on the case:\n" + "".join(f"\n{number}. {text}" for number, text in enumerate(texts, 1))
     return f"**Fix:** {texts[0]}" if texts else ""
@@ -75,7 +75,7 @@ def _fixes(check: Check) -> str:
 
 def _thresholds(check: Check) -> Iterator[str]:
     """Yield a paragraph for each threshold, or for several that share a description."""
-    names = check_list.thresholds(check)
+    names = screen.thresholds(check)
     thresholds = (one for role in roles() for one in role.thresholds if one.name in names)
     for description, group in groupby(thresholds, lambda one: one.describes):
         defaults = ", ".join(f"`{one.name}` = `{one.default}`" for one in group)
@@ -83,10 +83,10 @@ def _thresholds(check: Check) -> Iterator[str]:
 
 
 def _details(check: Check) -> Iterator[str]:
-    yield f"- **Proof** `{check_list.proof(check)}`"
-    for label, expression in check_list.conditions(check):
+    yield f"- **Proof** `{screen.proof(check)}`"
+    for label, expression in screen.conditions(check):
         yield f"- **{label.capitalize()}** `{expression}`"
-    for number, fix in enumerate(check_list.fixes(check), 1):
+    for number, fix in enumerate(screen.fixes(check), 1):
         if fix.condition:
             yield f"- **Fix {number} applies if** `{fix.condition}`"
     effects = {edge.effect for edge in collection_edges() if edge.cause == check.id}

@@ -27,13 +27,12 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import facts_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace import diagnose, stages
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.conclude.result import render_result
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import UserError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.loaders import as_user_error
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import vms
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import diagnose
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import render_result
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import all_port_endpoints
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.endpoints.resolve import all_port_endpoints
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from msgspec import Struct
 from msgspec.structs import asdict, astuple, replace
@@ -164,9 +163,9 @@ def snapshot_trace_tests() -> dict[str, Any]:
 def offline_result(record: Path, options: Mapping[str, str]) -> Any:
     """Run the last stage of locate or trace. Return its outcome and the data of its screen, or the reason for a refusal."""
     is_locate = "midonet_vm" in options
-    stage, screen_name = (vms.show_status, "vm_screen") if is_locate else (vms.show_trace, "path_screen")
+    stage, screen_name = (stages.show_status, "vm_screen") if is_locate else (stages.show_trace, "path_screen")
     try:
-        with as_user_error(), mock.patch.object(vms, screen_name, wraps=getattr(vms, screen_name)) as screen:
+        with as_user_error(), mock.patch.object(stages, screen_name, wraps=getattr(stages, screen_name)) as screen:
             run = state_of(Record.open(record), "locate" if is_locate else "trace", **options)
             stage(run)
     except UserError as error:

@@ -8,7 +8,7 @@ The packages, in the order of a run:
 
 - inventory: discovers the cloud's hosts through its API, for the inventory plugin.
 - actions: the action plugins, which read variables, run jobs on hosts and print.
-- run: the options and stages of each playbook. Start reading at run/playbooks.py.
+- run: the options and stages of each playbook. Start reading at playbooks/order.py.
 - analysis: leads from a record to its verdict, with the packages below. Start reading at analysis/analysis.py.
 - record: stores the output that was collected from the hosts.
 - topology: models and simulates the virtual topology.

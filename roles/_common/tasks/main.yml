@@ -1,5 +1,5 @@
 ---
-# A layer's role in a playbook of your own. plugins/plugin_utils/_controller/run/playbooks.py lists its steps.
+# A layer's role in a playbook of your own. plugins/plugin_utils/_controller/playbooks/order.py lists its steps.
 
 - name: Forget the verdict of an earlier role
   ansible.builtin.set_fact:

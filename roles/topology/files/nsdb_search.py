@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Find the 5.x objects that the names in a user's query may refer to. The controller chooses among them (trace/endpoints/resolve.py).
+"""Find the 5.x objects that the names in a user's query may refer to. The controller chooses among them (topology/endpoints/resolve.py).
 
 NSDB has no index, so a search fetches every object of a few kinds. It only decodes those whose raw text may match.
 """

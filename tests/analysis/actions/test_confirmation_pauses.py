@@ -9,7 +9,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.agent.packet_processing import FLOW_LIFETIME_S
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import topology_readers
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import confirm
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.stages import confirm
 from msgspec.structs import replace
 from run_states import state_of
 

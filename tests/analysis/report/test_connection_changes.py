@@ -13,15 +13,14 @@ from typing import Any
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import connection_changes
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.comparison import compare_records
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare import connection_changes, topology_diff
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare.change_tables import change_tables
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare.records import compare_records
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare.screen import comparison_screen
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.reachability import Matrix, build_matrix
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.reachability.spreadsheet import matrix_csv
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.change_tables import change_tables
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.comparison_screen import comparison_screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import comparison_html
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.matrix import matrix_csv
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import Matrix, build_matrix
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import space
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from markupsafe import Markup
@@ -127,7 +126,7 @@ def test_the_first_rows_show_each_direction_and_pings_come_last(deleted_rule):
 
 def test_sources_beyond_the_limit_still_get_a_row(monkeypatch):
     """A change is described for only so many groups of sources. The others must appear too, as "partly lost" rows."""
-    monkeypatch.setattr(diff.change, "_MAX_SOURCE_GROUPS", 1)
+    monkeypatch.setattr(topology_diff.change, "_MAX_SOURCE_GROUPS", 1)
     changes = compared(HEALTHY, WEB_RULE_MISSING)["connections"]["changes"]
     [table] = change_tables(changes)
     vms = {source["name"] for change in changes for source in change["sources"] if source["id"]}
@@ -208,7 +207,7 @@ def test_out_of_memory_the_comparison_is_incomplete(monkeypatch):
 
 def test_a_difference_that_the_simulator_denies_is_a_gap_and_no_change(monkeypatch):
     """Each difference between the packet sets is verified with one simulated packet. Here that simulation finds nothing."""
-    monkeypatch.setattr(diff.witness, "round_trips", lambda *_arguments: ())
+    monkeypatch.setattr(topology_diff.witness, "round_trips", lambda *_arguments: ())
     comparison = compared(HEALTHY, POSTGRES_RULE_DELETED)
     assert comparison["connections"]["changes"] == []
     assert comparison["verdict"]["exceeded"] and "disagree about tcp/5432" in comparison["verdict"]["gaps"][0]

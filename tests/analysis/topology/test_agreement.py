@@ -14,7 +14,8 @@ from unittest import mock
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import address, outside
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import parse_service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff, intent
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare import topology_diff
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Condition, NatTarget
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import RunningVms
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import Assumptions
@@ -134,7 +135,7 @@ def test_the_simulator_confirms_each_example_of_compare_and_of_the_intents(name)
         changed, _addresses, _random = random_cloud(name, original, seed)
         internal_errors = [problem.text for problem in intent.problems(changed) if "internal error" in problem.text]
         assert internal_errors == [], f"seed {seed}"
-        assert diff.changes(original, changed).contradicted == [], f"seed {seed}"
+        assert topology_diff.changes(original, changed).contradicted == [], f"seed {seed}"
 
 
 def test_the_random_rules_use_every_field_of_a_condition():

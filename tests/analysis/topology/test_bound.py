@@ -10,11 +10,15 @@ from random import Random
 from unittest import mock
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.diff import bound, changed_objects, comparison
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix.symbolic_cloud import SymbolicCloud
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare import topology_diff
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare.topology_diff import (
+    bound,
+    changed_objects,
+    comparison,
+)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Port, Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import header_space
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.symbolic_cloud import SymbolicCloud
 
 from tests.support.clouds.compare_cases import CASES
 from tests.support.clouds.known_clouds import CLOUDS, editable_topology, real_topology
@@ -30,12 +34,12 @@ REAL_PAIRS = [
 ]
 
 
-def compared_both_ways(earlier: Topology, later: Topology) -> diff.Changes:
+def compared_both_ways(earlier: Topology, later: Topology) -> topology_diff.Changes:
     """Return the result of the bounded comparison, after asserting that the whole one agrees with it."""
-    bounded = diff.changes(earlier, later)
+    bounded = topology_diff.changes(earlier, later)
     if bounded.is_bounded:
         with mock.patch.object(comparison, "find_bound", return_value=None):
-            whole = diff.changes(earlier, later)
+            whole = topology_diff.changes(earlier, later)
         assert (bounded.changes, bounded.contradicted) == (whole.changes, whole.contradicted)
     return bounded
 

@@ -7,10 +7,11 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.comparison import compare_records
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.client import ApiError
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.repair import consented
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff, intent
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare import topology_diff
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare.records import compare_records
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.repair.api_requests import consented
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind, Problem
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import api_repairs
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Change, Topology
@@ -186,7 +187,7 @@ def test_compare_attributes_a_leftover_and_its_removal_to_neutron_only_if_a_port
     """A private address may be that of a deleted port. A public one from outside the cloud cannot."""
     clean, with_leftover = recorded_cloud.topology(), parse(with_listed_addresses(address))
     for earlier, later in ((clean, with_leftover), (with_leftover, clean)):
-        assert {change.cause.edit.by_neutron for change in diff.changes(earlier, later).changes} == {by_neutron}
+        assert {change.cause.edit.by_neutron for change in topology_diff.changes(earlier, later).changes} == {by_neutron}
 
 
 def with_web1_replaced() -> Listings:
@@ -194,9 +195,9 @@ def with_web1_replaced() -> Listings:
     return json.loads(json.dumps(recorded_cloud.listings()).replace(uuid("port:web1"), "00000000-0000-4000-8000-000000000001"))
 
 
-def losses(later: Listings) -> list[diff.Change]:
+def losses(later: Listings) -> list[topology_diff.Change]:
     """Return the changes in which connections of the healthy cloud are lost."""
-    changes = diff.changes(recorded_cloud.topology(), parse(later))
+    changes = topology_diff.changes(recorded_cloud.topology(), parse(later))
     assert changes.contradicted == []
     return [change for change in changes.changes if change.kind == "lost"]
 

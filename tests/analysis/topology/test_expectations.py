@@ -12,10 +12,10 @@ from random import Random
 import msgspec
 import pytest
 import yaml
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.expectations.draft import draft
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.expectations.ends import Undecided
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.expectations.file import Expectation
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.expectations.verifier import verify
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.reachability.draft import draft
 
 from tests.support.clouds.known_clouds import CLOUDS, WHOLE_CLOUD, editable_topology, real_topology
 from tests.support.clouds.random_clouds import TopologyMutator

@@ -7,21 +7,21 @@ from __future__ import annotations
 import re
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.comparison import compare_records
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, parse_service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare import topology_diff
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare.records import compare_records
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace import topology_history
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import merge
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.diff.history_window import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.endpoints.expected import Traffic
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.endpoints.resolve import resolve_endpoint
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import events
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.history_window import (
     HistoryUnavailable,
     HistoryWindow,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import events
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.history import Since, Transaction, Write
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources.nodes import LaterTopology
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import topology_history
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from msgspec.structs import replace
 
@@ -110,7 +110,7 @@ def test_a_cloud_that_loses_its_only_uplink_can_be_compared(window):
     binding_of_uplink = r'"host_id":"[^"]+","interface_name":"eth1",'
     without_uplink = ten_cuts.load(re.sub(binding_of_uplink, "", SNAPSHOT))
     assert not without_uplink.uplinks
-    comparison = diff.changes(window.now, without_uplink)
+    comparison = topology_diff.changes(window.now, without_uplink)
     assert not comparison.contradicted
     assert "uplink eth1" in comparison.changes[0].cause.edit.text
 

@@ -15,8 +15,9 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import outside
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import TCP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service, parse_service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff, traceroute
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import Matrix, build_matrix, builder
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare import topology_diff
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.reachability import Matrix, build_matrix, builder
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import traceroute
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import NullExplainer, Question
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute.question import destination_address
@@ -189,7 +190,7 @@ def unchanged_verdicts(floating: frozenset[tuple[str, str]]) -> dict[Connection,
     return every_pair(unchanged(), floating)
 
 
-def covers(change: diff.Change, connection: Connection) -> bool:
+def covers(change: topology_diff.Change, connection: Connection) -> bool:
     """Return whether a change, or one of its blocks, has the source, destination and service of a connection."""
     sender, receiver, address, service = connection
     is_source = any(
@@ -209,7 +210,7 @@ def expected_kinds(before: str, after: str) -> set[str]:
     return {"gained" if order.index(after) > order.index(before) else "lost"}
 
 
-def listed_kinds(changes: list[diff.Change], connection: Connection) -> tuple[set[str], set[str]]:
+def listed_kinds(changes: list[topology_diff.Change], connection: Connection) -> tuple[set[str], set[str]]:
     """Return the kinds of the changes that certainly include a connection, and of those that may include it.
 
     A change that is not uniform is certain only about its blocks.
@@ -225,13 +226,13 @@ def listed_kinds(changes: list[diff.Change], connection: Connection) -> tuple[se
     return certain, possible
 
 
-def randomly_changed(seed: int) -> tuple[Topology, diff.Changes]:
+def randomly_changed(seed: int) -> tuple[Topology, topology_diff.Changes]:
     """Change the cloud until some connection changes, mostly with CHANGES[seed]. Return the result, and what compare finds."""
     rng, bodies = random.Random(seed), with_duplicate_vms(recorded_cloud.listings())
     while True:
         CHANGES[seed if rng.random() < 0.7 else rng.randrange(len(CHANGES) - 1)](bodies, rng)
         changed = parse(bodies)
-        comparison = diff.changes(unchanged(), changed)
+        comparison = topology_diff.changes(unchanged(), changed)
         if comparison.changes:
             return changed, comparison
 
@@ -332,6 +333,6 @@ def test_traffic_that_arrives_but_gets_no_reply_is_listed_separately():
 def test_a_new_subnet_counts_as_a_loss_of_outside_addresses_only_if_it_is_public(prefix, is_loss):
     """The subnet 10.0.2.0/24 is renumbered to `prefix`, so web1's packets to that range no longer leave the cloud."""
     renumbered = parse(json.loads(json.dumps(recorded_cloud.listings()).replace("10.0.2.", f"{prefix}.")))
-    losses = [change for change in diff.changes(recorded_cloud.topology(), renumbered).changes if change.kind == "lost"]
+    losses = [change for change in topology_diff.changes(recorded_cloud.topology(), renumbered).changes if change.kind == "lost"]
     from_web1_to_the_outside = uuid("port:web1"), "", f"{prefix}.200", Service(TCP, 80)
     assert any(covers(change, from_web1_to_the_outside) for change in losses) == is_loss

@@ -9,7 +9,7 @@ from copy import deepcopy
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.client import ApiError
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import repair
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.repair import api_requests
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.show_object import object_by_source
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Change
@@ -40,7 +40,7 @@ def steps_of(command: str, analysis: Analysis) -> list[str]:
     arguments = re.search(r"midonet_repair=(\S+) -e midonet_object=(\S+)", command)
     if arguments is None:
         return [command]
-    _fault, requests = repair.find(analysis.facts, *arguments.groups())
+    _fault, requests = api_requests.find(analysis.facts, *arguments.groups())
     return list(map(real_fixes.spelled, requests))
 
 
@@ -178,18 +178,18 @@ def test_only_the_repair_that_the_fix_offers_is_found(tmp_path):
     [finding] = advice(analyse(real_fixes.cloud("cli-rule-deleted"), tmp_path))
     rule_id = real_fixes.commands(finding.fix)[0].rpartition("midonet_object=")[2]
     facts = Analysis.open(tmp_path).facts
-    _fault, requests = repair.find(facts, "rebuild", rule_id)
+    _fault, requests = api_requests.find(facts, "rebuild", rule_id)
     assert [request.method for request in requests] == ["DELETE", "POST"]
     with pytest.raises(ApiError, match="may still exist"):  # this recording lacks Neutron's subnets
-        repair.find(facts, "delete", rule_id)
+        api_requests.find(facts, "delete", rule_id)
 
 
 def test_no_repair_is_found_in_a_healthy_cloud(tmp_path):
     facts = analyse(real_fixes.cloud("healthy", "drifts"), tmp_path).facts
-    assert repair.find(facts, "addresses", "all") == ("", [])
+    assert api_requests.find(facts, "addresses", "all") == ("", [])
 
 
 def test_nothing_is_repaired_if_neutron_was_not_queried(tmp_path):
     facts = analyse(real_fixes.cloud("cli-rule-deleted")._replace(neutron={}), tmp_path).facts
     with pytest.raises(ApiError, match="Neutron was not queried"):
-        repair.find(facts, "addresses", "all")
+        api_requests.find(facts, "addresses", "all")

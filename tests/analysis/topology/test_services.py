@@ -14,15 +14,16 @@ from typing import NamedTuple
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.hosts import _is_uplink
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff, intent, service_health
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import Matrix, build_matrix
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_status.verdict import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare import topology_diff
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.locate.verdict import (
     PortEvidence,
     evaluate_vm_status,
 )
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.reachability import Matrix, build_matrix
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent, service_health
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.endpoints.resolve import resolve_endpoint
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
 from tests.support import RECORDED
@@ -240,7 +241,7 @@ def test_no_fix_for_traffic_that_a_vpn_does_not_carry_attaches_a_subnet_that_has
 
 
 def test_compare_names_the_vpn_that_went_down() -> None:
-    comparison = diff.changes(real_topology("services-healthy"), real_topology("services-vpn-wrong-key"))
+    comparison = topology_diff.changes(real_topology("services-healthy"), real_topology("services-vpn-wrong-key"))
     lost = [change for change in comparison.changes if change.kind == "lost" and change.cause.example.endswith(f"to {SHOP1}")]
     assert comparison.contradicted == []
     assert lost
@@ -249,7 +250,7 @@ def test_compare_names_the_vpn_that_went_down() -> None:
 
 @pytest.mark.parametrize("later", ["services-containers-no-host", "services-all-members-down"])
 def test_compare_names_the_port_of_a_vpn_that_is_stopped_or_gone_and_not_its_internal_chain(later: str) -> None:
-    comparison = diff.changes(real_topology("services-healthy"), real_topology(later))
+    comparison = topology_diff.changes(real_topology("services-healthy"), real_topology(later))
     reasons = " ".join(change.cause.edit.text for change in comparison.changes)
     assert comparison.contradicted == []
     assert "port vpn-d2378eac of router r-alpha " in reasons

@@ -15,21 +15,21 @@ from typing import Any
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import TCP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, Service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import path_html
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import diagnose
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.causes import match_causes
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace import diagnose
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.conclude.causes import match_causes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.conclude.result import (
     RenderedResult,
     TraceResult,
     render_result,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.attachment import find_attachments
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import path_html
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.endpoints.resolve import (
     EndpointNotFound,
     ResolvedEndpoint,
     resolve_endpoint,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import find_attachments
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 
 from tests.support.clouds import recorded_cloud
 from tests.support.clouds.recorded_cloud import uuid

@@ -5,16 +5,16 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import names
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import NeutronPort, Owner
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.pairs import choose_pair
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.attachment import Attachment
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.endpoints.pairs import choose_pair
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.endpoints.resolve import (
     EndpointNotFound,
     resolve_endpoint,
     resolve_vm,
     with_missing_ports,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import Attachment
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import names
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import NeutronPort, Owner
 from msgspec.structs import replace
 
 from tests.support.clouds import recorded_cloud

@@ -6,21 +6,23 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, parse_service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import DropExplainer
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import find_attachments
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.probes import VmProbe
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_plan import plan_vm_probes
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_prerequisites import simulate_prerequisites
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_status.faults import Faults
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_status.network import Network
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_status.replies import reply_stage
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_status.stage import Status
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_status.verdict import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.locate.faults import Faults
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.locate.network import Network
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.locate.vm_stage import Status
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.locate.replies import reply_stage
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.locate.verdict import (
     PortEvidence,
     evaluate_vm_status,
 )
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.attachment import find_attachments
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.probes import VmProbe
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.tool_plan import plan_vm_probes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.endpoints.resolve import resolve_endpoint
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.endpoints.vm_prerequisites import (
+    simulate_prerequisites,
+)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import DropExplainer
 
 from tests.support.clouds import recorded_cloud
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe import capture
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe import capture
 
 from tests.support import ROOT
 from tests.support.hosts.commands import COMMANDS

@@ -14,12 +14,12 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service, parse_service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.matrix_page import matrix_html
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.reachability import build_matrix, builder
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.reachability.page import matrix_html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import traceroute
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import build_matrix, builder
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.endpoints.expected import Traffic, build_question
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Owner, Topology
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
 
 from tests.support.clouds import recorded_cloud
 from tests.support.clouds.compare_cases import has_address, has_service

@@ -10,11 +10,14 @@ from collections.abc import Callable, Iterator
 from random import Random
 from typing import Literal, NamedTuple
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.fabric_faults import Fault, locate_faults
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.fabric_paths import End, Flow
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.path_probe_plan import sample_pairs
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.path_probes import plan_repetition
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.probe_series import Series, flows_to_compare
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.fabric.faults import Fault, locate_faults
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.fabric.path_probe_plan import sample_pairs
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.fabric.path_probes import plan_repetition
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.fabric.paths import End, Flow
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.fabric.probe_series import (
+    Series,
+    flows_to_compare,
+)
 from probe_paths import FIRST_PACKETS, FLOWS, REPEATED_PACKETS, best_flows, lossy_flows, worst_flows
 
 _ICMP_BURST = 6

@@ -11,8 +11,8 @@ from typing import Any
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import SERVERS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import merge
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.planning import plan_probes
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.slices import slice_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.stages.handover import slice_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.stages.planning import plan_probes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from simulator.simulate import FleetState
 from simulator.write import pings

@@ -8,16 +8,16 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.stream import decode
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.hosts import Host
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.firewall_fixes import fix_for
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.firewall_trials import Trials
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_filter import PacketFilter
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_matches import FirstPacket
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.peers import Peers
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.firewall.verdicts.fixes import fix_for
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.firewall.verdicts.peers import Peers
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.firewall.verdicts.trials import Trials
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.required_traffic import (
     RequiredTraffic,
     request_to_server,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.routing import RouteTable
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.linux.netfilter.matches import FirstPacket
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.linux.netfilter.packet_filter import PacketFilter
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.linux.routing import RouteTable
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.three_valued import all_of
 from msgspec.structs import replace
 

@@ -6,7 +6,6 @@ import os
 from typing import Any
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, HostSummary, diagnosis
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.comparison import Side
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import (
     Cause,
     Evidence,
@@ -15,6 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.mo
     Symptom,
     Waiver,
 )
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare.comparison import Side
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import Run, Tool
 
 from tests.support import TESTS

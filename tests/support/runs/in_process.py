@@ -38,9 +38,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ac
     load_outcome,
     save_outcome,
 )
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.order import steps_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import UserError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.jobs import LAYER_PLAYS, Result, Step
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.playbooks import steps_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.state import Invocation, RunState
 
 from tests.support.runs.runner import EXIT_ERROR, EXIT_FAILED, EXIT_OK, AnsibleRunner, RunResult

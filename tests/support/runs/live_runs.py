@@ -10,11 +10,12 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.inventory import Inventory
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.incidents import stages
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.incidents import Incident, IncidentLog, Root
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.incident_store import IncidentStore
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.stages import path_probes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.state import RunState
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import incidents, path_probes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Diagnosis
 from msgspec.structs import replace
 from run_states import state_of
@@ -49,7 +50,7 @@ def finish(run: RunState) -> Diagnosis:
     diagnosis = run.analysis.diagnosis
     notes: list[str] = []
     run.say = notes.append
-    assert incidents.update(run, diagnosis), notes
+    assert stages.update(run, diagnosis), notes
     return diagnosis
 
 

@@ -14,10 +14,10 @@ import msgspec
 import printed_commands
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.diagnosis_input import gather_input
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.findings import with_suppression
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.incidents.matching import RunResults, updated
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.root_causes import find_causes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import diagnosis as build_diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.entries import entry_key
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.incidents import RunResults, updated
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.waivers import WaiverRule
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.incidents import Cloud, IncidentLog, encode
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis, Diagnosis

@@ -17,6 +17,16 @@ from typing import Any
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import DHCP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ICMP, Packet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, Service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.attachment import Attachment
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.capture import Capture, CapturedPacket
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.measurements import (
+    LinkRule,
+    Measurements,
+    TraceContext,
+)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.observation import Direction
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.tool_results import ToolResults
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.endpoints.expected import Expectation, Traffic
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.drops import DropExplanation
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.names import NamedObject
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
@@ -33,16 +43,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     Reachability,
     RoundTrip,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Expectation, Traffic
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import Attachment
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.capture import Capture, CapturedPacket
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.measurements import (
-    LinkRule,
-    Measurements,
-    TraceContext,
-)
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import Direction
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_results import ToolResults
 from msgspec.structs import replace
 
 from tests.support.clouds.topology_sketch import Sketch, built

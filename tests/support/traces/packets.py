@@ -11,8 +11,8 @@ from __future__ import annotations
 from typing import Any, NamedTuple
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ARP, ICMP, TCP, UDP
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.capture import CapturedPacket
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.packet_traces import Point
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.capture import CapturedPacket
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.packet_traces import Point
 from msgspec.structs import replace
 
 from tests.support.traces.layout import IP_A, IP_B, MAC_A, MAC_B

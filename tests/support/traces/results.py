@@ -6,8 +6,12 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import FLOWS, Direction, Observation
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import Phrase
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.observation import (
+    FLOWS,
+    Direction,
+    Observation,
+)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.phrases import Phrase
 
 
 def request_hop(host: str, seen: bool | None = True, evidence: str = FLOWS, why_unchecked: Any = "") -> Observation:

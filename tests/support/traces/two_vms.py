@@ -10,24 +10,24 @@ from functools import cache
 from typing import Any, NamedTuple
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_filter import link_rule
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.linux.netfilter.packet_filter import link_rule
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, Service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import diagnose
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace import diagnose
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.conclude.result import (
     RenderedResult,
     TraceResult,
     render_result,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (
-    ResolvedEndpoint,
-    labels_by_id,
-    resolve_endpoint,
-)
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_results import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.tool_results import (
     START_ROUND,
     UNDO_ROUND,
     ToolResults,
     read_tool_results,
+)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.endpoints.resolve import (
+    ResolvedEndpoint,
+    labels_by_id,
+    resolve_endpoint,
 )
 
 from tests.support.clouds.topology_sketch import Sketch, built

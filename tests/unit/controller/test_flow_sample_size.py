@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.collect import round_1_jobs
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.stages.collect import round_1_jobs
 from run_states import state_of
 
 from tests.support import RECORDED

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import tables
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import info_tables
 
 
 @pytest.mark.parametrize(
@@ -20,5 +20,5 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
     ],
 )
 def test_a_table_shows_a_dash_for_none_and_a_question_mark_for_unknown(bgp_facts, prefix_cells):
-    text = tables.render(tables.TABLES["bgp_info"][0], {"gw1": {"bgp": bgp_facts}})
+    text = info_tables.render(info_tables.TABLES["bgp_info"][0], {"gw1": {"bgp": bgp_facts}})
     assert text.split()[-2:] == prefix_cells  # the last columns are the prefixes received and sent

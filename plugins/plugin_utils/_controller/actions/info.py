@@ -24,7 +24,7 @@ from ....module_utils._host.evidence import DECLARED_SUBSYSTEMS, Missing, not_co
 from ....module_utils._host.facts import CollectionStatus, HostFacts
 from ....module_utils._host.underlay.probes import PING_HEADERS
 from ..analysis.gc_tuning import without_garbage_collection
-from ..fleet.underlay.routing import PrefixTable
+from ..linux.routing import PrefixTable
 from ..model import UUID
 from ..network import ip
 from ..network.service import ANY
@@ -37,7 +37,7 @@ from ..topology import sources
 from ..topology.explain.show_object import object_by_source, port_state
 from ..topology.model import Host, Topology, ZoneMember
 from ..topology.model.fields import as_data
-from ..trace.partial_read import UserQuery
+from ..topology.partial_read import UserQuery
 from . import neutron
 from .base import BaseAction, InfoAction
 from .host import HostOutput, TaskHost, list_neutron_on_controller

@@ -28,10 +28,10 @@ import msgspec
 
 from ..analysis.check_config import collection_edges
 from ..fleet.known_messages import known_messages
+from ..playbooks.order import steps_of
 from ..run.errors import EarlyEnd, ended_early
 from ..run.jobs import Result, Step
 from ..run.outcome import Outcome
-from ..run.playbooks import steps_of
 from ..run.state import Invocation, RunState
 from ..texts import t
 from ..topology import progress

@@ -15,11 +15,12 @@ from msgspec import Struct
 from msgspec.structs import asdict
 
 from ..analysis.gc_tuning import without_garbage_collection
-from ..expectations.draft import draft
 from ..expectations.ends import Undecided
 from ..expectations.file import ALL
-from ..report.matrix import matrix_csv
-from ..report.matrix_page import matrix_html
+from ..reachability import Matrix, build_matrix
+from ..reachability.draft import draft
+from ..reachability.page import matrix_html
+from ..reachability.spreadsheet import matrix_csv
 from ..run import nova_lookup
 from ..run import options as run_options
 from ..run.errors import UserError, internal_error_result
@@ -27,16 +28,15 @@ from ..texts import t
 from ..texts.plain import plain
 from ..topology import traceroute
 from ..topology.audit.cloud import Cloud
+from ..topology.endpoints.expected import Traffic, build_question
+from ..topology.endpoints.pairs import choose_pair
+from ..topology.endpoints.resolve import EndpointNotFound, ResolvedEndpoint, all_port_endpoints, resolve_vm
 from ..topology.explain import names
-from ..topology.matrix import Matrix, build_matrix
-from ..topology.matrix.outages import outages
 from ..topology.model import NameDirectory, Topology
+from ..topology.partial_read import UserQuery, needs_whole
 from ..topology.symbolic import NotComputed
+from ..topology.symbolic.outages import outages
 from ..topology.traceroute import DropExplainer, Question, Reachability
-from ..trace.endpoints.pairs import choose_pair
-from ..trace.endpoints.resolve import EndpointNotFound, ResolvedEndpoint, all_port_endpoints, resolve_vm
-from ..trace.expected import Traffic, build_question
-from ..trace.partial_read import UserQuery, needs_whole
 from .base import BaseAction, InfoAction
 from .current_run import chosen_cloud
 from .host import open_for_reading

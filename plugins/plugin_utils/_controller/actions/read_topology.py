@@ -26,8 +26,8 @@ from ..run.nsdb_files import Accepts, with_shell_prefix
 from ..texts import t
 from ..texts.plain import plain
 from ..topology.model import Topology
+from ..topology.partial_read import UserQuery, needs_whole
 from ..topology.sources.neutron import PROJECTS
-from ..trace.partial_read import UserQuery, needs_whole
 from . import neutron
 from .host import HostOutput, TaskHost, list_neutron_on_controller, open_for_reading
 

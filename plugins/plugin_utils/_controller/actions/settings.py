@@ -22,22 +22,22 @@ from msgspec import to_builtins
 
 from ..analysis import layers
 from ..analysis.check_config import collection_checks, with_own_checks
-from ..analysis.connection_changes import WAIVABLE
 from ..checks import default_thresholds, override_thresholds, refuse_out_of_range
 from ..diagnosis.commands import ANSIBLE_OPTIONS
 from ..diagnosis.waivers import read_waivers
 from ..expectations.file import read_expectations
 from ..model import Function
+from ..playbooks.compare.connection_changes import WAIVABLE
+from ..playbooks.roles import guard
 from ..record.manifest import Criteria, RecordedOptions
 from ..record.playbooks import PLAYBOOKS, RECORD_OPTIONS, RESTRICTED_OPTIONS, TOOL_OPTIONS, Playbook, playbook_named
 from ..run import loaders
 from ..run import options as run_options
-from ..run.delivery import guard
 from ..run.errors import UserError
 from ..run.options import Options
 from ..run.record_dir import short_path
+from ..run.stages import handover
 from ..run.state import Hosts, Invocation
-from ..run.steps import slices
 from ..schema import is_typo
 from ..texts import t
 from ..texts.plain import listed
@@ -154,7 +154,7 @@ def _validate_options(playbook: Playbook, settings: Settings) -> None:
         settings.reject_unsupported_options(playbook, ["since", "checks", "textfile_dir", "close"])
         settings.reject_empty("after" if playbook.reads_only_topology else "record")
         return
-    slices.validate_options(playbook, options, settings.extra_vars)
+    handover.validate_options(playbook, options, settings.extra_vars)
     settings.reject_unsupported_options(playbook, RESTRICTED_OPTIONS)
     if "repair" in playbook.options and not (options.repair and options.object):
         raise UserError("repair needs midonet_repair and midonet_object: copy the command from the fix of a diagnosis")
@@ -167,7 +167,7 @@ def _hosts_to_collect(playbook: Playbook, settings: Settings, criteria: Criteria
     if options.handover and not playbook.splits:
         # This job is one slice of a run. AWX slices the inventory without regard to groups, so any group may be empty.
         number, total = options.slice or (1, 1)
-        return slices.slice_of(inventory.hosts_of_play(), number, total)
+        return handover.slice_of(inventory.hosts_of_play(), number, total)
     if playbook.is_role:
         return inventory.hosts_of_role(settings.extra_vars, default_groups, changes_agents=criteria.roles == [layers.CONNECTIVITY])
     return inventory.hosts_of_run(settings.extra_vars)

@@ -64,7 +64,7 @@ class ActionModule(BaseAction):
 
     def _role_verdict(self, role: str, outcome: Outcome | None, task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Return a standalone role's task result for the task's host. `outcome` is None if tags have skipped the role."""
-        from ..run.delivery import guard  # noqa: PLC0415 (imported late, so that a failing import can still be reported)
+        from ..playbooks.roles import guard  # noqa: PLC0415 (imported late, so that a failing import can still be reported)
 
         policy = guard.read_policy(role, task_vars, self.template, self.own_variables_of(role))
         if policy.fail_on == "never":

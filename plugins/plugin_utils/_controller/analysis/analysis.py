@@ -9,7 +9,6 @@ from functools import cached_property, partial
 from pathlib import Path
 
 from ..diagnosis.build import diagnosis as build_diagnosis
-from ..diagnosis.incidents import FollowUp
 from ..diagnosis.inputs import DiagnosisInput
 from ..model import crash_text
 from ..record.archive import open_temporarily
@@ -28,9 +27,10 @@ from .confirmation.first_collection import FirstCollection
 from .diagnosis_input import gather_input
 from .facts import Facts, HostOverview
 from .findings import Findings, with_adapted_remedies, with_suppression
-from .follow_up import Recheck
 from .gc_tuning import without_garbage_collection
-from .history import LookUpIncidents, baseline_of, log_of, with_history
+from .incidents.follow_up import Recheck
+from .incidents.history import LookUpIncidents, baseline_of, log_of, with_history
+from .incidents.matching import FollowUp
 from .root_causes import Causes, find_causes
 
 

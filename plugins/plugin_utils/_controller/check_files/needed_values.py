@@ -89,7 +89,7 @@ KNOWN_VALUES = (
     KnownValues(("running",), "if kept", lambda check: check.log),
     KnownValues((MAY_BE_OUTAGE,), "if kept"),
     KnownValues((LAST_ERROR, BLOCKER, CONSEQUENCE), "added"),
-    # analysis/follow_up.py
+    # analysis/incidents/follow_up.py
     KnownValues((IS_IDLE,), "added"),
     # titles, remedies and the screen
     KnownValues(("message", "changed", "others", "vms", "domain"), "if quoted"),

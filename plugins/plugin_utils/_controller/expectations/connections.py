@@ -15,18 +15,18 @@ from ..network.ip import PRIVATE_NETWORKS, is_ipv4, is_ipv4_address, overlap
 from ..network.packet import CLIENT_PORT
 from ..network.service import PING
 from ..topology.announcements import is_peer_of
+from ..topology.endpoints.expected import Traffic, build_question
+from ..topology.endpoints.pairs import choose_pair
+from ..topology.endpoints.resolve import ResolvedEndpoint, ipv4_addresses, resolve_endpoint
 from ..topology.explain import names
-from ..topology.matrix.symbolic_cloud import SymbolicCloud
 from ..topology.relations import is_default_route, nearest_uplinks
 from ..topology.running_vms import RunningVm
 from ..topology.simulation.value_sets import Prefix
 from ..topology.symbolic import OUTSIDE, Connections
 from ..topology.symbolic.sets import AddressVariable
+from ..topology.symbolic.symbolic_cloud import SymbolicCloud
 from ..topology.symbolic.translations import Translations
 from ..topology.traceroute.question import destination_address
-from ..trace.endpoints.pairs import choose_pair
-from ..trace.endpoints.resolve import ResolvedEndpoint, ipv4_addresses, resolve_endpoint
-from ..trace.expected import Traffic, build_question
 from .ends import End, Member, Undecided
 from .file import Expectation, ServiceRange, Term, services
 

@@ -14,10 +14,10 @@ from msgspec import Struct, field
 from ..network.endpoint import EXTERNAL
 from ..network.ip import is_ipv4, is_ipv6, overlap, parse_network
 from ..texts import t
+from ..topology.endpoints.resolve import EndpointNotFound, ResolvedEndpoint, VmIndex, resolve_vm
 from ..topology.explain import names
 from ..topology.model import Topology, group_by
 from ..topology.relations import subnets_of
-from ..trace.endpoints.resolve import EndpointNotFound, ResolvedEndpoint, VmIndex, resolve_vm
 from .file import Term
 
 # The ports of one VM, or a single address in the cloud that no VM has, such as a VIP.

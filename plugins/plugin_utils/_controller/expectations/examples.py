@@ -15,20 +15,20 @@ from ..network.packet import Packet
 from ..texts import t
 from ..topology import traceroute
 from ..topology.audit import Kind
-from ..topology.diff.witness import Witness, pick_witness
 from ..topology.explain import changes, names, security_groups
 from ..topology.explain.drops import DropExplanation
 from ..topology.explain.remedies import delete_rule, remedy
 from ..topology.intent.deleted_ports import DeletedPorts
-from ..topology.matrix.symbolic_cloud import SymbolicCloud
 from ..topology.model import Rule
 from ..topology.running_vms import RunningVm
 from ..topology.simulation import Assumptions, DropReason, Step, StepKind
 from ..topology.simulation.nat import is_static
 from ..topology.symbolic import OUTSIDE
+from ..topology.symbolic.symbolic_cloud import SymbolicCloud
 from ..topology.traceroute import DropExplainer, Question, Reachability, RoundTrip, trace_command
 from ..topology.traceroute.narration import describe_accepting_rule
 from ..topology.traceroute.round_trip import describe_service
+from ..topology.witness import Witness, pick_witness
 from .connections import ANYBODY, Demand
 from .drift import Crossing, Drift, admitting_rules
 from .ends import Undecided

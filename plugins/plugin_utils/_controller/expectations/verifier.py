@@ -19,16 +19,16 @@ from ..network.ip import MalformedAddress, is_ipv4
 from ..network.packet import TCP, UDP
 from ..network.service import REQUEST_REPLY_PORTS
 from ..texts import t
+from ..topology.endpoints.resolve import ResolvedEndpoint
 from ..topology.explain import names
-from ..topology.matrix.outages import as_if_running, as_if_up
-from ..topology.matrix.symbolic_cloud import SymbolicCloud
 from ..topology.model import NotSimulated, Topology
 from ..topology.progress import tracked
 from ..topology.running_vms import RunningVm
 from ..topology.symbolic import OUTSIDE, Connections, Disposition, Engine, NotComputed, header_space
+from ..topology.symbolic.outages import as_if_running, as_if_up
+from ..topology.symbolic.symbolic_cloud import SymbolicCloud
 from ..topology.traceroute import Question
 from ..topology.traceroute.given_addresses import has_given_address, with_given_addresses
-from ..trace.endpoints.resolve import ResolvedEndpoint
 from .connections import ANYBODY, ConnectionSets, Demand, Sender
 from .ends import End, Ends, Undecided
 from .examples import Example, Examples

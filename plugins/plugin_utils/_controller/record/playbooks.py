@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The properties of each playbook.
 
-Code looks up a property in this table instead of comparing playbook names. The playbooks' stages are in run/playbooks.py.
+Code looks up a property in this table instead of comparing playbook names. The playbooks' stages are in playbooks/order.py.
 """
 
 from __future__ import annotations

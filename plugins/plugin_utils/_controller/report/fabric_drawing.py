@@ -48,7 +48,7 @@ class FabricDrawing(Struct, frozen=True):
 
 
 def draw_fabric(part: str, place: list[str], lossy_racks: Sequence[str], known_spines: Sequence[str]) -> FabricDrawing:
-    """Arrange the drawing from a finding's values `part`, `place`, `racks` and `spines` (fleet/underlay/fabric_parts.py)."""
+    """Arrange the drawing from a finding's values `part`, `place`, `racks` and `spines` (fleet/underlay/fabric/parts.py)."""
     spines = _spine_names(known_spines)
     racks = _rack_names(lossy_racks)
     width = _COLUMN_PX * max(len(spines), len(racks), 2)

@@ -25,17 +25,18 @@ from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import age_of, context_lines, entry_key, impact_of, is_excluded, symptoms_of
 from ..diagnosis.impact import hosts_at_fault
 from ..model import STATUSES, Finding
+from ..playbooks.compare.change_tables import change_tables, count_by_status, shown_and_omitted, unsimulated_lines
+from ..playbooks.incidents import screen
+from ..playbooks.trace.screen import Notes, describe_endpoint, endpoint_heading, packets_pass_step
 from ..record.diagnosis import Diagnosis, FindingEntry, NumberedCause
 from ..record.incidents import IncidentLog
 from ..record.names import safe_name
 from ..texts import catalogue, count, t
 from ..texts.plain import hosts, moment, plain, value_text, with_commands, with_short_ids
-from . import incident_history, pictures, timeline
+from . import pictures, timeline
 from .affected_projects import AffectedProjects
 from .cause_diagram import DiagramBuilder
-from .change_tables import change_tables, count_by_status, shown_and_omitted, unsimulated_lines
 from .evidence_quotes import Quote, key_lines, quotes_of
-from .path_screen import Notes, describe_endpoint, endpoint_heading, packets_pass_step
 
 _TEMPLATES = Path(__file__).parent / "templates"
 # These limits keep the page small for any fleet. diagnosis.json has everything.
@@ -101,7 +102,7 @@ def html(
         parts=sections,
         labels=labels,
         drawn=picture_data,
-        timelines=[timeline.drawing(diagnosis["timeline"]), incident_history.drawing(incident_log)],
+        timelines=[timeline.drawing(diagnosis["timeline"]), screen.drawing(incident_log)],
         projects=projects,
         link=link,
         manual=os.environ.get("MIDONET_MANUAL_URL", "").rstrip("/"),

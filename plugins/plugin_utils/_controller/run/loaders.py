@@ -17,7 +17,7 @@ from ..analysis import layers
 from ..analysis.analysis import Analysis
 from ..record.commands import load_commands
 from ..schema import FileError, did_you_mean
-from ..topology.diff.history_window import HistoryUnavailable, HistoryWindow
+from ..topology.history_window import HistoryUnavailable, HistoryWindow
 from ..topology.model.history import Since
 from . import topology_readers
 from .errors import UserError

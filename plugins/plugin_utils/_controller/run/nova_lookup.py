@@ -27,8 +27,8 @@ from ..record.diagnosis import Diagnosis
 from ..record.manifest import NovaHosts, QueriedName
 from ..record.record import Record
 from ..texts import plain, t
+from ..topology.endpoints.resolve import host_key
 from ..topology.model import NameDirectory, Topology, group_by
-from ..trace.endpoints.resolve import host_key
 from .errors import one_line
 
 Note = Callable[[str], None]

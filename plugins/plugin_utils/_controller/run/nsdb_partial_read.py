@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Restrict a read of NSDB, and the listing of Neutron before it, to the objects around a query's endpoints.
 
-needs_whole() in trace/partial_read.py then decides whether that part is enough.
+needs_whole() in topology/partial_read.py then decides whether that part is enough.
 """
 
 from __future__ import annotations
@@ -12,8 +12,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from ....module_utils._host.collector import nsdb_journal
 from ....module_utils._host.collector.command import Command, Output
 from ..model import UUID
+from ..topology.partial_read import UserQuery
 from ..topology.sources.neutron import PROJECTS
-from ..trace.partial_read import UserQuery
 from .nsdb_files import with_shell_prefix
 from .topology_readers import NSDB_COMMAND
 

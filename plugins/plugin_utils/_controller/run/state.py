@@ -14,8 +14,8 @@ from msgspec import Struct, field
 
 from ..analysis.analysis import Analysis
 from ..analysis.layers import GROUPS
-from ..connectivity.plan import Plan
 from ..inventory.client import Client
+from ..playbooks.connectivity.plan import Plan
 from ..record.manifest import Criteria, PlannedHost
 from ..record.playbooks import Playbook
 from ..record.record import Record

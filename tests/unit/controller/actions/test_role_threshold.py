@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.layers import LAYERS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import default_thresholds
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.roles import guard
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import options
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.delivery import guard
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import UserError
 
 

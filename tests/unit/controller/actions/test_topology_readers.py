@@ -20,9 +20,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ac
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import neutron
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import HostOutput, TaskHost, describe_unfinished
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.read_topology import TopologyReader
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.smoke import stages
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import topology_readers
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import waiting
 from run_states import state_of
 
 # A host's first letter gives its group.
@@ -191,29 +191,29 @@ def test_a_host_that_is_collected_again_keeps_its_snapshot(run):
 def test_a_run_that_waits_reads_again_only_for_what_depends_on_the_topology(run, evidence, reads_again):
     cause = {"findings": [{"evidence": [{"host": "a1", "command_id": evidence}]}], "symptoms": []}
     diagnosis = {"unconfirmed": [], "causes": [cause], "verdict": {"not_checked": [{"hosts": ["c1"]}]}}
-    assert waiting.waits_for_topology(run.record, diagnosis) is reads_again
+    assert stages.waits_for_topology(run.record, diagnosis) is reads_again
 
 
 def test_a_run_that_waits_spends_at_most_a_tenth_of_its_time_on_reading(run):
     """Reading took 2 s, so the pause is nine times as long."""
     run.round_1()
     run.read_topology()
-    assert waiting.pause_s(100, waiting.MAX_STEPS, topology_readers.Progress.of(run.record).reading_s) == 18
+    assert stages.pause_s(100, stages.MAX_STEPS, topology_readers.Progress.of(run.record).reading_s) == 18
 
 
 def test_a_run_that_has_waited_reads_everything_again_before_round_2(run, monkeypatch):
     run.round_1()
     run.read_topology()
-    run.record.update_manifest({"started": waiting.now()})
+    run.record.update_manifest({"started": stages.now()})
     cause = {"title": "the API is down", "findings": [{"evidence": [{"host": "a1", "command_id": "api.http"}]}], "symptoms": []}
     failing = {"unconfirmed": [], "causes": [cause], "verdict": {"outcome": "faults", "not_checked": []}}
     diagnoses = iter([failing, *[{"verdict": {"outcome": "healthy"}}] * 2])
-    monkeypatch.setattr(waiting, "_diagnosis_so_far", lambda _run, connectivity: next(diagnoses))
-    monkeypatch.setattr(waiting, "hosts_to_collect", lambda _record, diagnosis: ["a1"] if diagnosis is failing else [])
-    monkeypatch.setattr(waiting, "seconds_until_healthy", lambda *_arguments: {})
+    monkeypatch.setattr(stages, "_diagnosis_so_far", lambda _run, connectivity: next(diagnoses))
+    monkeypatch.setattr(stages, "hosts_to_collect", lambda _record, diagnosis: ["a1"] if diagnosis is failing else [])
+    monkeypatch.setattr(stages, "seconds_until_healthy", lambda *_arguments: {})
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
     state = state_of(run.record, "smoke", midonet_wait=7200)
-    while_failing, once_healthy = waiting.wait_for_round_1(state)
+    while_failing, once_healthy = stages.wait_for_round_1(state)
     assert (list(while_failing.jobs), list(once_healthy.jobs)) == (["a1"], state.hosts)
     assert once_healthy.then and not while_failing.then  # `then` has the attempts to read the topology
 

@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.nova_vms import NovaState, NovaVm
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.stages import _search_unplugged
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.jobs import Result
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.vms import _search_unplugged
 
 VM = "93a69c96-95e1-4694-b2df-8776033e6f4e"
 HOSTS = [f"c{number}" for number in range(40)]

@@ -25,7 +25,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fl
 ROOT = Path(__file__).parents[4]
 CONTROLLER = ROOT / "plugins" / "plugin_utils" / "_controller"
 # trace and locate are exempt: they read the findings of particular checks, and know which can explain a loss at each place.
-OF_TRACES = ("trace/", "run/steps/vms.py", "trace/vm_status/faults.py")
+OF_TRACES = ("trace/", "playbooks/trace/stages.py", "playbooks/locate/faults.py")
 
 
 def test_python_code_names_no_check_outside_the_report_role() -> None:
@@ -44,7 +44,7 @@ def test_python_code_names_no_check_outside_the_report_role() -> None:
         if not file.startswith(OF_TRACES):
             named.update((file, text) for text in re.findall(r'"([a-z]+\.[a-z_.]+)"', path.read_text()) if names_checks(text))
     assert named == {
-        ("report/tables.py", "cassandra.ring"),  # the fact of that name
+        ("actions/info_tables.py", "cassandra.ring"),  # the fact of that name
         ("model.py", "topology.expectations"),  # like the checks of the report role, it belongs to an option of the run
     }
 

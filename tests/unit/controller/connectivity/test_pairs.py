@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.connectivity.plan import Member, choose_peers
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.connectivity.plan import Member, choose_peers
 
 
 def in_racks(*sizes: int) -> list[Member]:

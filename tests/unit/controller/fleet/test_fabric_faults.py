@@ -8,8 +8,8 @@ import re
 from collections import Counter
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.fabric_parts import name_of
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.path_probe_plan import sample_pairs
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.fabric.parts import name_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.fabric.path_probe_plan import sample_pairs
 
 from tests.support.checks.fabric_model import Fabric, Loss, Path, everywhere, leaf_address, locate, on_link, on_spine, spine_address
 

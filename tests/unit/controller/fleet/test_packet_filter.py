@@ -8,10 +8,15 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import nft
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay.iptables import parse_iptables_list, parse_iptables_save
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.hosts import Host
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_filter import FilterResult, PacketFilter
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_matches import FirstPacket
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_targets import HostNetwork
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.stopped_pings import stopped_pings
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.firewall.verdicts.stopped_pings import (
+    stopped_pings,
+)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.linux.netfilter.matches import FirstPacket
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.linux.netfilter.packet_filter import (
+    FilterResult,
+    PacketFilter,
+)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.linux.netfilter.targets import HostNetwork
 
 from tests.support.hosts.host_facts import build_facts
 

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import routing_rules
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay import routing
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_matches import FirstPacket
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.linux import routing
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.linux.netfilter.matches import FirstPacket
 
 
 @pytest.mark.parametrize(

@@ -8,9 +8,9 @@ from collections.abc import Sequence
 import jsonschema
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, HostSummary, diagnosis
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.comparison import Side, comparison
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding, Waiver
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.comparison_screen import comparison_screen
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare.comparison import Side, comparison
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare.screen import comparison_screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 from hypothesis import given
 from hypothesis import strategies as st

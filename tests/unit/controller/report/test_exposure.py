@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import tables
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import info_tables
 
 
 def vm(name: str, *services: str, clients: str = "all", result: str = "answered") -> dict[str, Any]:
@@ -20,7 +20,7 @@ def summary_of(*destinations: dict[str, Any], about: dict[str, str] | None = Non
     """Return the lines that are printed for a matrix with these entries and gaps, with single spaces between the columns."""
     result = {"matrix": {"vms": [], "destinations": destinations, "not_simulated": [], "left_out": [], "unaddressed": [], **gaps}}
     result["about"] = about
-    text = tables.render(tables.table_for("reachability_info", result), {"api1": result, "api2": result})
+    text = info_tables.render(info_tables.table_for("reachability_info", result), {"api1": result, "api2": result})
     return [" ".join(line.split()) for line in text.splitlines()]
 
 

@@ -8,8 +8,8 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.client import ApiError
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import repair
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import repair as action
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.repair import api_requests
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.repair import stages as action
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import api_repairs
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.api_repairs import PORTS
 
@@ -40,13 +40,13 @@ def methods_sent(midonet: Mock) -> list[str]:
 )
 def test_a_harmful_repair_is_refused_before_it_begins(requests, neutrons_answer, reason):
     with pytest.raises(ApiError, match=reason):
-        repair.prepare(requests, neutron=Mock(return_value=neutrons_answer))
+        api_requests.prepare(requests, neutron=Mock(return_value=neutrons_answer))
 
 
 @pytest.mark.parametrize("answer_afterwards", [NO_PORT, PORT_OF_ANOTHER_GROUP], ids=["no port", "another group"])
 def test_an_address_stays_deleted_if_no_member_has_got_it_meanwhile(answer_afterwards):
     midonet = Mock()
-    repair.send(DELETE_ADDRESS_FROM_WEB, body=None, midonet=midonet, neutron=Mock(side_effect=[answer_afterwards]))
+    api_requests.send(DELETE_ADDRESS_FROM_WEB, body=None, midonet=midonet, neutron=Mock(side_effect=[answer_afterwards]))
     assert methods_sent(midonet) == ["DELETE"]
 
 
@@ -54,7 +54,7 @@ def test_an_address_stays_deleted_if_no_member_has_got_it_meanwhile(answer_after
 def test_a_deleted_address_is_restored_if_a_member_may_have_got_it_meanwhile(answer_afterwards):
     midonet = Mock()
     with pytest.raises(ApiError, match="undone"):
-        repair.send(DELETE_ADDRESS_FROM_WEB, body=None, midonet=midonet, neutron=Mock(side_effect=[answer_afterwards]))
+        api_requests.send(DELETE_ADDRESS_FROM_WEB, body=None, midonet=midonet, neutron=Mock(side_effect=[answer_afterwards]))
     assert methods_sent(midonet) == ["DELETE", "POST"]
 
 

@@ -8,14 +8,14 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import loading, model
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.endpoints.resolve import (
+    EndpointNotFound,
+    resolve_endpoint,
+)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import BrokenObject, NotRead
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import as_data
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.gaps import gaps
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources.decoding import Malformed, decode
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (
-    EndpointNotFound,
-    resolve_endpoint,
-)
 
 from tests.support.clouds import partial_reads, recorded_cloud, recorded_nsdb
 from tests.support.clouds.recorded_cloud import ingress_chain, midonet_port, neutron_port, uuid

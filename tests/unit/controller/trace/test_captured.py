@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ICMP, TCP, UDP
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import RenderedResult
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.conclude.result import RenderedResult
 
 from tests.support.traces.layout import IP_A, IP_B, IP_C1, IP_C2, IP_C3, MAC_A, MAC_B
 from tests.support.traces.packets import ACK, RECEIVER_TAP, RST, SENDER_TAP, SYN, TUNNEL_ENTRY, TUNNEL_EXIT

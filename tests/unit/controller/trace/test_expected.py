@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import DHCP, METADATA, Endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import TCP, UDP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, PING, Service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.endpoints.expected import (
     PathSimulator,
     Traffic,
     build_question,

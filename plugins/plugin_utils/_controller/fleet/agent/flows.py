@@ -20,9 +20,9 @@ from .....module_utils._host.overlay.flow_sample import COMMAND, Ends, Handshake
 from ...network.ip import MalformedAddress
 from ...network.packet import ARP, ARP_REQUEST, ICMP, IPV4, TCP, UDP, Packet, is_multicast_mac
 from ...texts import t
-from ...topology.diff.history_window import HistoryWindow
 from ...topology.explain import drops, names
 from ...topology.explain.events import Event
+from ...topology.history_window import HistoryWindow
 from ...topology.model import NotSimulated, Topology, group_by
 from ...topology.model.history import Since
 from ...topology.simulation import Disposition, Outcome

@@ -20,7 +20,7 @@ from ..builders import intermediate
 from ..entry import UNMEASURED, Measured, PairEntry
 from ..hosts import Host
 from ..index import Fleet
-from ..underlay.stopped_pings import Stopped, stopped_pings
+from ..underlay.firewall.stopped_pings import Stopped, stopped_pings
 from .tunnels import Endpoint
 from .zones import overlay_zones
 

@@ -15,6 +15,7 @@ from msgspec.structs import replace
 from .....module_utils._host.overlay.mm_dpctl import Port
 from .....module_utils._host.underlay.ip_addr import Address
 from .....module_utils._host.underlay.links import Delta
+from ...linux.routing import RouteTable, lacks_local_route
 from ...network import ip
 from ...three_valued import certain
 from ...topology.model import Zone, ZoneMember, group_by
@@ -23,8 +24,7 @@ from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..majority import most_common
-from ..underlay.link_losses import Loss, count_loss
-from ..underlay.routing import RouteTable, lacks_local_route
+from ..underlay.hops.link_losses import Loss, count_loss
 from .tunnel_timing import sampling_period
 from .zones import overlay_zones, tunnel_address_candidates
 

@@ -9,6 +9,7 @@ from typing import Annotated
 
 from msgspec import Struct
 
+from ...linux.routing import source_towards
 from ...three_valued import certain
 from ...topology import vteps
 from ...topology.explain import changes, names
@@ -19,7 +20,6 @@ from ..builders import fleet_fact
 from ..entry import Built, Entry, HostEntry, about
 from ..index import Fleet
 from ..log_messages import LogMessage
-from ..underlay.routing import source_towards
 
 _MAX_NAMED_VMS = 5
 _SYNC_FAILED = "vtep_sync_failed"

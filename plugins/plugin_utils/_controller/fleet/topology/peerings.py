@@ -22,7 +22,7 @@ from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..overlay.tunnels import is_in_datapath
-from ..underlay.link_losses import Loss, count_loss
+from ..underlay.hops.link_losses import Loss, count_loss
 
 _MAX_NAMED_VMS = 5
 _LOOP_PORT = "tnvxlan-recirc"

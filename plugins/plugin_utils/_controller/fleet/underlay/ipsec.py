@@ -8,13 +8,13 @@ from collections.abc import Iterable, Mapping
 from typing import Annotated
 
 from .....module_utils._host.underlay.ipsec import Policy
+from ...linux.netfilter.matches import FirstPacket
 from ...network import ip
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..overlay.tunnels import Endpoint
-from .packet_matches import FirstPacket
 from .required_traffic import tunnel_packet
 
 

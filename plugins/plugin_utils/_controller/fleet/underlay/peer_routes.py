@@ -13,6 +13,9 @@ from msgspec.structs import replace
 from .....module_utils._host.underlay.ip_neigh import Neighbour
 from .....module_utils._host.underlay.links import Link
 from .....module_utils._host.underlay.routes import Route
+from ...linux.netfilter.matches import FirstPacket
+from ...linux.netfilter.packet_filter import PacketFilter
+from ...linux.routing import UNDECIDED_RULES, RouteTable, route_of_type
 from ...network import ip
 from ...topology.model import Topology, group_by
 from ..agent import agents, metadata
@@ -23,9 +26,6 @@ from ..index import Fleet
 from ..majority import lower
 from ..overlay.tunnels import Endpoint
 from .observed_traffic import Traffic
-from .packet_filter import PacketFilter
-from .packet_matches import FirstPacket
-from .routing import UNDECIDED_RULES, RouteTable, route_of_type
 
 
 class RouteTo(PairEntry, kw_only=True):

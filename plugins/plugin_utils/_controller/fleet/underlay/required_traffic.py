@@ -11,6 +11,9 @@ from msgspec import Struct, field
 from msgspec.structs import replace
 
 from .....module_utils._host.overlay.mm_dpctl import Port
+from ...linux.netfilter.matches import FirstPacket
+from ...linux.netfilter.packet_filter import networks_of
+from ...linux.routing import RouteTable, egress, source_towards
 from ...network.ip import host_of, is_address
 from ...topology.model import group_by
 from ..agent import agents, metadata
@@ -23,11 +26,8 @@ from ..overlay.tunnels import Endpoint
 from ..overlay.vteps import VtepPeer
 from ..overlay.zones import overlay_zones
 from ..server_ports import DEFAULT_CLIENT_PORTS, api_port, cassandra_port, ensemble_ports, gossip_port, split_server, zookeeper_port
+from .firewall.peers import PeerLists, Peers
 from .observed_traffic import Traffic
-from .packet_filter import networks_of
-from .packet_matches import FirstPacket
-from .peers import PeerLists, Peers
-from .routing import RouteTable, egress, source_towards
 
 _AGENT_GROUPS = ("compute", "gateway")
 # The lengths of IP packets, in bytes: from a bare TCP segment, in a tunnel or not, to a full Ethernet frame.

@@ -10,6 +10,7 @@ from typing import Annotated
 from msgspec.structs import replace
 
 from .....module_utils._host.underlay.probes import PING_HEADERS, ServerPing
+from ...linux.routing import egress
 from ...network import ip
 from ..builders import fleet_fact
 from ..connectivity.paths import ProbedPath
@@ -17,10 +18,9 @@ from ..entry import NO_SECOND_ROUND, UNMEASURED, Built, PairEntry, RoundTwo, abo
 from ..hosts import Host
 from ..index import Fleet
 from ..overlay.pings import TunnelPair
+from .fabric.ping_verdicts import PingVerdicts
+from .firewall.stopped_pings import Stopped, stopped_pings
 from .observed_traffic import Traffic
-from .ping_verdicts import PingVerdicts
-from .routing import egress
-from .stopped_pings import Stopped, stopped_pings
 
 
 class ServerPath(PairEntry, kw_only=True):

@@ -7,12 +7,15 @@ from __future__ import annotations
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import TCP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.comparison import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.conclude.comparison import (
     compare_with_topology,
     diagnose_by_topology,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import TraceResult
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.loss_reason import AGENT_CHECKS, LossReason
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.conclude.result import TraceResult
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.loss_reason import (
+    AGENT_CHECKS,
+    LossReason,
+)
 from msgspec.structs import replace
 
 from tests.support.traces.flows import arrived_flow, sent_flow

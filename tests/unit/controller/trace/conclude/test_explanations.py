@@ -8,11 +8,11 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Subject
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.causes import match_causes
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.firewall import add_firewall_rule
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import TraceResult
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.loss_reason import LossReason
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.conclude.causes import match_causes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.conclude.firewall import add_firewall_rule
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.conclude.result import TraceResult
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.loss_reason import LossReason
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.phrases import phrase
 from msgspec.structs import asdict, replace
 
 from tests.support.traces.layout import IP_C1, IP_C2

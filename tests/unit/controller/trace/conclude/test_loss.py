@@ -6,32 +6,32 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.conclusion import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.conclude.conclusion import (
     conclude,
     downgrade_silence_without_probes,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.loss import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.conclude.loss import (
     Suspects,
     describe_loss,
     find_suspects,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.conclude.result import (
     TraceResult,
     render_expectation,
     render_result,
     unknown_result,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.localization import Lost, delivered
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.loss_reason import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.localization import Lost, delivered
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.loss_reason import (
     AGENT_CHECKS,
     MTU_CHECKS,
     ROUTING_CHECKS,
     Loss,
     LossReason,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.trace import Trace
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import BGP, FLOWS, LINKS
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.trace import Trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.observation import BGP, FLOWS, LINKS
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.phrases import phrase
 from msgspec.structs import replace
 
 from tests.support.traces.flows import DROPPING, sent_flow

@@ -7,22 +7,27 @@ from __future__ import annotations
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ICMP, SCTP, UDP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize import combine
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.by_captures import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize import combine
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.by_captures import (
     captures_are_reliable,
     localize_by_captures,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.capture_losses import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.capture_losses import (
     PacketSample,
     describe_icmp_error,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.capture_replies import check_tap_queue_drops
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.localization import Inconclusive, Lost
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.loss_reason import Loss, LossReason
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.trace import Trace
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.capture import UNKNOWN_MAC
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.probes import PROBE_ID
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.capture_replies import (
+    check_tap_queue_drops,
+)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.localization import (
+    Inconclusive,
+    Lost,
+)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.loss_reason import Loss, LossReason
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.trace import Trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.capture import UNKNOWN_MAC
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.probes import PROBE_ID
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.phrases import phrase
 from msgspec.structs import replace
 
 from tests.support.traces.flows import ANY_ADDRESS, DROPPING, arrived_flow, request_flows, sent_flow

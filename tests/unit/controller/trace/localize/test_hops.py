@@ -5,14 +5,14 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.agent_drops import explain_agent_drop
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.hops import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.agent_drops import explain_agent_drop
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.hops import (
     check_drops_at_sender_tap,
     trace_by_flows,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.loss_reason import Loss, LossReason
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.trace import Trace
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.loss_reason import Loss, LossReason
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.trace import Trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.phrases import phrase
 
 from tests.support.traces.flows import DROPPING, arrived_flow, request_flows, sent_flow
 from tests.support.traces.layout import FOREIGN_IP, FOREIGN_MAC, HTTP, IP_A, IP_C3, MAC_B, MAC_ROUTER, OTHER_TAP

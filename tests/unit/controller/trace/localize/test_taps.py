@@ -6,9 +6,9 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import TCP
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize import taps
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.trace import NOT_APPLICABLE
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize import taps
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.trace import NOT_APPLICABLE
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.phrases import phrase
 
 from tests.support.traces.flows import arrived_flow, arrived_reply_flow, request_flows, sent_flow
 from tests.support.traces.layout import FLOATING_IP, FOREIGN_IP, HTTP, IP_A, IP_B

@@ -6,16 +6,20 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import TCP
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Route
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize import tunnels
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.loss_reason import Loss, LossReason
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.trace import Trace
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.tunnels import check_underlay_mtu
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.uplinks import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize import tunnels
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.loss_reason import Loss, LossReason
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.trace import Trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.tunnels import check_underlay_mtu
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.uplinks import (
     choose_uplink,
     refine_reason_at_uplink,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import FLOWS, LINKS, TOOL_OUTPUT
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.observation import (
+    FLOWS,
+    LINKS,
+    TOOL_OUTPUT,
+)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Route
 
 from tests.support.traces.flows import ANY_ADDRESS, arrived_flow, request_flows, sent_flow
 from tests.support.traces.layout import FLOATING_IP, IP_C1, IP_C2, IP_C3, OTHER_TAP, TAP_A, TUNNEL_PORT

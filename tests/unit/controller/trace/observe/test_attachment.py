@@ -5,13 +5,13 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.texts import t
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.attachment import (
     FROM_VM,
     TO_VM,
     find_attachments,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.phrases import phrase
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.texts import t
 
 from tests.support.clouds.topology_sketch import built
 from tests.support.traces.flows import arrived_reply_flow, sent_flow

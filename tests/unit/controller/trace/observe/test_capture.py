@@ -7,20 +7,20 @@ from __future__ import annotations
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ICMP, TCP, UDP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING, Service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe import packet_traces
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.capture import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe import packet_traces
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.capture import (
     Capture,
     CapturedPacket,
     parse_captures,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import Direction
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.packet_traces import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.observation import Direction
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.packet_traces import (
     PacketTrace,
     Point,
     is_traced_packet,
     trace_packets,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.probes import PROBE_ID
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.probes import PROBE_ID
 from msgspec.structs import replace
 
 from tests.support.traces.layout import FLOATING_IP, FOREIGN_IP, HTTP, IP_A, IP_B, IP_C1, IP_C2

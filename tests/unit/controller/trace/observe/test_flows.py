@@ -7,8 +7,8 @@ from __future__ import annotations
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ICMP, TCP, UDP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, Service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe import flows, frame_sizes
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import Direction
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe import flows, frame_sizes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.observation import Direction
 
 from tests.support.traces.flows import arrived_flow, sent_flow, sent_reply_flow
 from tests.support.traces.layout import HTTP

@@ -7,9 +7,9 @@ from __future__ import annotations
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ICMP, TCP, UDP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING, Service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.capture import UNKNOWN_MAC
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import Direction
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.capture import UNKNOWN_MAC
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.observation import Direction
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.endpoints.expected import Traffic
 from msgspec.structs import replace
 
 from tests.support.traces.flows import ANY_ADDRESS, DROPPING, arrived_flow, sent_flow, sent_reply_flow

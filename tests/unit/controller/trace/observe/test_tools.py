@@ -11,20 +11,23 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ARP, ICMP, SCTP, TCP, UDP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, PING, Service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.texts import t
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.mm_trace import parse_agent_trace
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.probes import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.mm_trace import parse_agent_trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.probes import (
     PROBE_ID,
     build_probe_frame,
     can_probe,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_plan import label_capture_point, plan_tools
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_results import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.tool_plan import (
+    label_capture_point,
+    plan_tools,
+)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.tool_results import (
     START_ROUND,
     UNDO_ROUND,
     ToolResults,
     read_tool_results,
 )
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.texts import t
 
 from tests.support.traces.layout import FLOATING_IP, FOREIGN_IP, HTTP, IP_A, IP_B, IP_C1, IP_C2, IP_C3
 from tests.support.traces.measurements import a_to_b

@@ -1,0 +1,211 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""List the checks, and summarise the findings of each layer, or of a role that is used alone."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+
+import msgspec
+
+from ...analysis import layers
+from ...analysis.analysis import Analysis
+from ...analysis.check_config import collection_checks
+from ...analysis.check_results import statuses_by_host
+from ...analysis.findings import FindingIndex
+from ...checks import Check
+from ...diagnosis.entries import FindingKey, finding_key
+from ...fleet import redundancy_groups
+from ...model import EVALUATED, SUSPECTED, Finding, RedundancyGroup, Status
+from ...record.commands import with_labels
+from ...record.diagnosis import Diagnosis
+from ...record.findings import CheckResults
+from ...report.screen import screen
+from ...run import selection
+from ...run.jobs import LAYER_PLAYS, Step
+from ...run.state import RunState
+from ...texts import count, plain, t
+from ..list_checks import screen as check_list
+from .guard import Gap, GuardInput, RoleFinding
+
+_STATUSES_SHOWN = ("fail", "warn", "unknown", "error", "pass")
+
+
+def show_layers(run: RunState) -> Iterator[Step]:
+    """Store a line with each layer's result counts in the outcome, and let the layers' plays print them with -v."""
+    for role, results in run.analysis.findings.by_role.items():
+        if role != "connectivity" or run.invocation.tests_connectivity:
+            run.outcome.layers[role] = _progress_line(results)
+    yield LAYER_PLAYS
+
+
+def show_role(run: RunState) -> None:
+    """Print the result counts and causes of a role that is used alone, and store the data that decides which hosts fail."""
+    analysis = run.analysis
+    [(role, results)] = analysis.findings.by_role.items()
+    if line := _progress_line(results):
+        run.say(line)
+    diagnosis = analysis.save_diagnosis()
+    if diagnosis["causes"]:
+        run.say("\n" + screen(diagnosis, run.invocation.width, run.invocation.is_coloured, is_verbose=run.invocation.is_verbose))
+    run.outcome.tool_errors += diagnosis["tool_errors"]
+    _note_checks_of_other_roles(run, analysis.config.checks, role)
+    if "selection" in diagnosis:
+        _report_selection(run, diagnosis)
+    run.outcome.guard = msgspec.to_builtins(_guard_input(run, role, diagnosis))
+
+
+def _report_selection(run: RunState, diagnosis: Diagnosis) -> None:
+    """Print which checks midonet_checks has selected in a role, and which of them have no result."""
+    selected = diagnosis["selection"]
+    run.note(t("selection.scope", patterns=", ".join(selected["checks"])))
+    if selected["without_result"]:
+        run.note(t("selection.without_result", checks=", ".join(selected["without_result"])))
+    for gap in diagnosis["verdict"]["not_checked"]:
+        run.note(plain.plain(gap["text"]))
+
+
+def list_checks(run: RunState) -> None:
+    """Print a line for each selected check, or all details if there is only one."""
+    invocation = run.invocation
+    checks = selection.selected_checks(invocation, invocation.criteria)
+    if len(checks) == 1:
+        run.say(check_list.details(checks[0], invocation.criteria.limits, invocation.width, invocation.is_coloured))
+    else:
+        run.say(check_list.table(checks, invocation.width, invocation.is_coloured))
+    run.outcome.result = {"checks": check_list.entries(checks)}
+    run.outcome.fails = False
+
+
+def _guard_input(run: RunState, role: str, diagnosis: Diagnosis) -> GuardInput:
+    """Return the data from which the `verdict` task decides which hosts fail, for a role that is used alone."""
+    analysis = run.analysis
+    record, check_config = analysis.record, analysis.config
+    needed_for = {check.id: check.definition.report.needed_for for check in check_config.checks}
+    other_hosts = set(record.hosts()).difference(record.hosts_in(*layers.ROLES[role]))
+    checks_of_layer = {check.id for check in collection_checks() if check.role == role}
+    # The other hosts only supply evidence, so it is no finding of this role if they are down, or fail one of the operator's checks.
+    reported = analysis.findings.by_role[role].reported()
+    relevant = [finding for finding in reported if finding.check in checks_of_layer or finding.subject.host not in other_hosts]
+    findings = _causes_first(relevant, diagnosis)
+    redundant_groups = sorted(layers.REDUNDANT_GROUPS.intersection(layers.ROLES[role]))
+    members = {group: record.hosts_in(group) for group in redundant_groups}
+    gaps = [*_gaps_of_groups(analysis, members), *_last_gateways(analysis.findings.overview.groups, members)]
+    covered = set(map(finding_key, FindingIndex(analysis.findings, check_config).covered_unknowns(check_config)))
+    topology_gap = analysis.findings.overview.topology_gap
+    if topology_gap:
+        gaps.append(Gap(text=t("guard.no_topology", gap=topology_gap["text"]), hosts=topology_gap["hosts"]))
+    if "selection" in diagnosis:
+        gaps += [Gap(text=f"{gap['text']}.", hosts=gap["hosts"]) for gap in diagnosis["verdict"]["not_checked"] if gap != topology_gap]
+    return GuardInput(
+        findings=[_as_dict(finding, needed_for.get(finding.check, ()), covered) for finding in findings if finding.status != "skipped"],
+        members=members,
+        other_hosts=sorted(other_hosts),
+        out_of_service=list(filter(check_config.is_out_of_service, record.hosts())),
+        unchecked=_unchecked_hosts(run, role),
+        gaps=gaps,
+    )
+
+
+def _gaps_of_groups(analysis: Analysis, members: Mapping[str, list[str]]) -> Iterator[Gap]:
+    """Yield a gap for each redundancy group with members that the inventory lacks, and whose health the others cannot confirm."""
+    if not members:
+        return
+    collected = analysis.facts.build_fleet_index()
+    for group, hosts in members.items():
+        unconfirmed = redundancy_groups.unconfirmed_members(collected, group)
+        if hosts and unconfirmed:
+            yield Gap(text=t("guard.uncollected", group=group, hosts=plain.hosts(unconfirmed)), hosts=hosts)
+
+
+def _last_gateways(groups: Iterable[RedundancyGroup], members: Mapping[str, list[str]]) -> Iterator[Gap]:
+    """Yield a gap for each gateway that has partners, none of which is known to serve. A partner may be shut down without any failure."""
+    lone = {group.serving[0]: group for group in groups if group.kind == "gateway" and len(group.serving) == 1 < len(group.members)}
+    for host, group in lone.items():
+        if host in members.get("gateway", ()):
+            others = plain.hosts(set(group.members) - {host})
+            yield Gap(text=t("guard.last_member", host=host, group="gateway", others=others), hosts=[host], concerns_group=False)
+
+
+def _unchecked_hosts(run: RunState, role: str) -> dict[str, str]:
+    """Return the reason for each host of the run on which the role has not evaluated its layer."""
+    analysis = run.analysis
+    groups = layers.ROLES[role]
+    in_groups = set(analysis.record.hosts_in(*groups))
+    group_names = " or ".join(run.options.group_names[group] for group in groups)
+    statuses = statuses_by_host(analysis.facts, analysis.config, role)
+    reasons = {}
+    for host in analysis.facts.hosts:
+        runs_layer = host.name in analysis.facts.overview.responsive and any(map(host.is_in, groups))
+        if host.name not in in_groups:
+            reasons[host.name] = t("guard.other_group", role=role, host=host.name, groups=group_names)
+        elif not (runs_layer and _is_checked(statuses[host.name], statuses[""], has_selection=bool(run.options.checks))):
+            reasons[host.name] = t("guard.nothing_checked", role=role, host=host.name)
+    return reasons
+
+
+def _is_checked(of_host: set[Status], of_fleet: set[Status], has_selection: bool) -> bool:
+    """Return whether a host counts as checked, given the statuses of its own subjects and of the fleet's.
+
+    A host without subjects relies on the checks of the fleet, such as the quorum. If those have none either, there is nothing to check, as
+    on a compute host without VMs. That does not count if midonet_checks has left out the other checks.
+    """
+    for statuses in (of_host, of_fleet):
+        if statuses.intersection(EVALUATED):
+            return True
+        if statuses - {"skipped"}:
+            return False
+    return not has_selection
+
+
+def _note_checks_of_other_roles(run: RunState, checks: Iterable[Check], role: str) -> None:
+    """Print a note for each custom check that belongs to another role, so that none is skipped silently."""
+    built_in_ids = {check.id for check in collection_checks()}
+    for check in checks:
+        if check.id not in built_in_ids and check.role != role:
+            run.note(t("guard.other_check", check=check.id, role=check.role))
+
+
+def _causes_first(findings: Iterable[Finding], diagnosis: Diagnosis) -> list[Finding]:
+    """Sort the findings by check, root causes first, because a failed host's message names only its first finding."""
+    causes = {finding["check"] for cause in diagnosis["causes"] for finding in cause["findings"]}
+    return sorted(findings, key=lambda finding: (finding.check not in causes, finding.check))
+
+
+def _progress_line(results: CheckResults) -> str:
+    """Format a role's name, host count and number of results per status as one line; "" if it has neither hosts nor results."""
+    counts: Counter[str] = sum(map(Counter, results.counts.values()), Counter())
+    phrases = ", ".join(t(f"progress.{status}", n=counts[status]) for status in _STATUSES_SHOWN if counts[status])
+    if not phrases and not results.hosts:
+        return ""
+    host_count = count(results.hosts, "host") if results.hosts else ""
+    return f"{results.role} {host_count:>{20 - len(results.role)}}  {phrases or t('progress.nothing')}"
+
+
+def _as_dict(finding: Finding, needed_for: Sequence[str], covered: Container[FindingKey]) -> RoleFinding:
+    """Convert a finding to a dictionary for playbooks.
+
+    Args:
+        needed_for: The functions of the cloud that cannot be verified without this check. For a possible fault that was neither confirmed
+            nor ruled out, it defaults to "connections".
+        covered: The findings without evidence for which another check stands in.
+    """
+    subject = finding.subject
+    if finding.state in SUSPECTED and not needed_for and finding_key(finding) not in covered:
+        needed_for = ["connections"]
+    message = finding.message
+    if finding.status in ("unknown", "error"):
+        message = with_labels(finding.reason)
+    return {
+        "check": finding.check,
+        "status": finding.status,
+        "host": subject.host,
+        "subject": str(subject),
+        "message": message,
+        "remedy": finding.remedy,
+        "reason": finding.reason,
+        "needed_for": list(needed_for),
+        "commands": sorted({evidence.command_id for evidence in finding.evidence}),
+        "waived": finding.waiver is not None,
+    }

@@ -1,0 +1,288 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Describe a loss: its sentences, its fix, the hosts to look at, and the checks that can explain it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from msgspec import Struct
+
+from ....topology.explain.drops import DropExplanation
+from ..localize.localization import Lost
+from ..localize.loss_reason import AGENT_CHECKS, MTU_CHECKS, ROUTING_CHECKS, SENDER_SILENT, LossReason
+from ..observe.attachment import Attachment
+from ..observe.flows import SMALL_BYTES, forwarding_flows, largest_frame_size
+from ..observe.measurements import Measurements
+from ..observe.observation import BGP, FLOWS, Direction, all_seen, in_direction, seen_observations, unchecked_observations
+from ..observe.probes import can_probe
+from ..phrases import Text, phrase
+from .result import TraceResult
+
+# Losses that get no extra sentence about a broken return path: they do not prove that it is broken, or their own text already
+# says that the forward path works.
+_WITHOUT_RETURN_PATH_SENTENCE = (
+    LossReason.NOTHING_FROM_OUTSIDE,
+    LossReason.UPLINK_DROPS_INCOMING,
+    LossReason.UNLOCATED,
+    LossReason.SOME_LOST_IN_TUNNEL,
+    LossReason.REPLIES_IGNORED,
+    LossReason.PROBES_UNANSWERED,
+)
+
+
+class Suspects(Struct, frozen=True):
+    """The hosts to inspect for a loss, and the ID prefixes of the checks whose failures on those hosts can explain it."""
+
+    hosts: tuple[str, ...]
+    checks: tuple[str, ...]
+
+
+def find_suspects(measured: Measurements, explanation: DropExplanation | None) -> Suspects | None:
+    """Find the hosts that may be responsible for a block in the simulation, or return None if it points to no host.
+
+    If `explanation` blames an endpoint's inactive port, this is the port's host. If it blames a router and the traffic is external, these
+    are the router's gateways, which learn its routes.
+    """
+    if explanation is None:
+        return None
+    for attachment in (measured.sender, measured.receiver):
+        if attachment.is_unplugged and attachment.endpoint["port"] == explanation.subject.id:
+            return Suspects((attachment.host_label,), AGENT_CHECKS)
+    gateways = measured.context.gateways_of(explanation.subject.id)
+    involves_outside = measured.sender.is_external or measured.receiver.is_external
+    return Suspects(gateways, ROUTING_CHECKS) if gateways and involves_outside else None
+
+
+def describe_loss(lost: Lost) -> TraceResult:
+    """Build the "broken" result for a loss, with its explanation, its fix, and the hosts and checks to look at."""
+    values = _template_values(lost)
+    fault = (
+        phrase(f"trace_answer.{lost.reason.key}", **values),
+        *_describe_agent_versus_topology(lost),
+        *_describe_hints(lost),
+        *lost.trace.caveats,
+    )
+    return TraceResult(
+        outcome="broken",
+        answer=(*_describe_how_far_packets_get(lost), *fault),
+        observations=lost.observations,
+        hosts=_hosts_to_inspect(lost),
+        reason=lost.reason,
+        fault=fault,
+        fix=lost.loss.fix or phrase(f"trace_fix.{_choose_fix(lost)}", **values),
+        checks=_checks_that_can_explain(lost),
+        expected=lost.loss.expected,
+        port_without_tap=_port_without_tap(lost),
+    )
+
+
+def _port_without_tap(lost: Lost) -> str:
+    """Return the UUID of the port at fault if it is unbound or its host lacks the tap, otherwise ""."""
+    subject, _peer = _subject_and_peer(lost)
+    return subject.endpoint["port"] if lost.reason in (LossReason.PORT_UNBOUND, LossReason.TAP_MISSING) else ""
+
+
+def _subject_and_peer(lost: Lost) -> tuple[Attachment, Attachment]:
+    """Return (the endpoint that the messages are about, the other endpoint).
+
+    The first is the sender, unless the receiver's tap or port is at fault.
+    """
+    sender, receiver = lost.trace.measured.sender, lost.trace.measured.receiver
+    return (receiver, sender) if lost.loss.at_receiver else (sender, receiver)
+
+
+def _topology_suspects(lost: Lost) -> Suspects | None:
+    """Return the hosts to inspect if the simulation blames an inactive port or a route that was not learnt, otherwise None."""
+    expected = lost.loss.expected
+    return find_suspects(lost.trace.measured, expected.explanation) if expected else None
+
+
+def _why_unchecked(lost: Lost) -> Text:
+    """Return the reason why the first unchecked hop could not be checked, or "" if all hops were checked."""
+    return next((observation.why_unchecked for observation in unchecked_observations(lost.observations)), "")
+
+
+def _template_values(lost: Lost) -> dict[str, object]:
+    """Return the placeholder values for a loss's message and fix in en.yml. "a" and "b" are endpoints, "x" and "y" their hosts."""
+    subject, peer = _subject_and_peer(lost)
+    loss = lost.loss
+    default_detail = phrase("drop.unknown") if lost.reason is LossReason.SENDER_AGENT_DROPS else ""
+    return {
+        "a": subject.name,
+        "b": peer.name,
+        "x": subject.host_label,
+        "y": peer.host_label,
+        "tap": subject.interface,
+        "other_tap": peer.interface,
+        "port": subject.endpoint["port"],
+        "in_nova": lost.trace.measured.context.topology.nova_state(subject.endpoint["port"]).summary,
+        "other_port": peer.endpoint["port"],
+        "last": lost.observations[-1].host,
+        "seconds": round(subject.flow_interval_s),
+        "reason": loss.detail or default_detail,
+        "address": loss.address,
+        "peers": ", ".join(loss.peers) or phrase("hop.nowhere"),
+        "mtu": str(loss.mtu),
+        "percent": str(loss.percent),
+        "total": loss.sample,
+        "replies": phrase("trace_answer.replies", n=loss.answered, total=loss.sample),
+        "option": _suggest_tool(lost),
+        "why": _why_unchecked(lost),
+    }
+
+
+def _suggest_tool(lost: Lost) -> str:
+    """Return the command-line option that enables probes or captures if they would reveal more about this loss, otherwise ""."""
+    measured = lost.trace.measured
+    if lost.reason in SENDER_SILENT and can_probe(measured.sender.endpoint, measured.receiver.endpoint, measured.service):
+        return "-e midonet_probe=true"
+    if lost.reason is LossReason.UNLOCATED and not measured.context.capture_requested:
+        return "-e midonet_capture=true"
+    return ""
+
+
+def _choose_fix(lost: Lost) -> str:
+    """Return the key of the fix under trace_fix in en.yml: the loss reason's own key, unless a more specific fix applies."""
+    measured = lost.trace.measured
+    expected = lost.loss.expected
+    if lost.reason is LossReason.SENDER_AGENT_DROPS and expected and expected.reaches:
+        return "drops_anyway"
+    if lost.reason is LossReason.ALL_LOST_IN_TUNNEL and lost.loss.is_large:
+        return "maybe_too_large"
+    if lost.reason is LossReason.UNLOCATED and measured.sender.is_external and _why_unchecked(lost) == phrase("unseen.no_flow"):
+        return "hidden_outside"
+    if lost.reason is LossReason.NOTHING_FROM_OUTSIDE and not measured.is_forward:
+        return "no_reply_from_outside"
+    return lost.reason.key
+
+
+def _hosts_to_inspect(lost: Lost) -> tuple[str, ...]:
+    """Return the hosts on which, or between which, the fault lies. Usually that is the host of the last observation."""
+    subject, peer = _subject_and_peer(lost)
+    if lost.reason.is_between_hosts:
+        return tuple(dict.fromkeys([subject.host_label, peer.host_label]))
+    if suspects := _topology_suspects(lost):
+        return suspects.hosts
+    if lost.reason is LossReason.WRONG_DESTINATION_MAC:
+        return (subject.host_label,)
+    # A reset comes from the peer. BGP routes are learnt on the gateway, even if another host drops the packets for lack of a route.
+    if lost.reason in (LossReason.REFUSED_BY_RESET, LossReason.NO_BGP_ROUTES):
+        return (peer.host_label,)
+    return (lost.observations[-1].host,)
+
+
+def _describe_how_far_packets_get(lost: Lost) -> Iterator[Text]:
+    """Yield sentences about the part of the path that works: the forward direction, or the path up to the receiver's host.
+
+    For a loss on the return path, `sender` is the endpoint that sends the replies.
+    """
+    measured = lost.trace.measured
+    sender, receiver = measured.sender, measured.receiver
+    forward = in_direction(lost.observations, Direction.FORWARD)
+    forward_works = lost.forward_works or (bool(forward) and all_seen(forward))
+    if not measured.is_forward and forward_works:
+        yield phrase("trace_answer.leaves" if sender.is_external else "trace_answer.reaches", a=receiver.name, b=sender.name)
+        if lost.reason not in _WITHOUT_RETURN_PATH_SENTENCE:
+            yield phrase("trace_answer.way_back")
+    if lost.loss.at_receiver and not measured.is_same_host and lost.trace.was_seen_on_host(receiver, FLOWS):
+        yield phrase("trace_answer.reaches", a=sender.name, b=receiver.host_label)
+
+
+def _describe_agent_versus_topology(lost: Lost) -> Iterator[Text]:
+    """Yield a sentence on whether the simulation agrees with the drop, if the sender's agent drops the packets."""
+    expected = lost.loss.expected
+    flows = lost.trace.measured.entering_flows
+    if expected is None or lost.reason is not LossReason.SENDER_AGENT_DROPS:
+        return
+    has_drop_flow = len(forwarding_flows(flows)) < len(flows)
+    if expected.reaches:
+        yield phrase("trace_answer.drops_anyway", traffic=str(expected.traffic.simulated))
+    elif has_drop_flow:
+        yield phrase("trace_answer.drop_flow_agrees")
+    else:
+        yield phrase("trace_answer.topology_agrees")
+
+
+def _describe_hints(lost: Lost) -> Iterator[Text]:
+    """Yield hints at possible causes of this kind of loss, such as packet size, underlay routes, rp_filter or NAT state."""
+    measured = lost.trace.measured
+    reason = lost.reason
+    sender, receiver = measured.sender, measured.receiver
+    has_better_evidence = sender.sent_full_size_pings or lost.trace.caveats
+    if reason in (LossReason.ALL_LOST_IN_TUNNEL, LossReason.SOME_LOST_IN_TUNNEL) and lost.loss.is_large and not has_better_evidence:
+        yield phrase("trace_answer.large")
+    nothing_was_seen = reason in (LossReason.NOTHING_SENT_TO_RECEIVER, LossReason.NOTHING_FROM_OUTSIDE)
+    if nothing_was_seen and measured.service.protocol and measured.is_forward:
+        yield phrase("trace_answer.only_service", traffic=str(measured.service))
+    if reason in (LossReason.ALL_LOST_IN_TUNNEL, LossReason.NOT_ON_WIRE):
+        yield from _describe_underlay_hints(sender, receiver)
+    if reason in (LossReason.ALL_LOST_IN_TUNNEL, LossReason.LOST_IN_RECEIVER_HOST) and receiver.drops_by_reverse_path:
+        yield phrase("trace_answer.rp_filter", x=sender.host_label, y=receiver.host_label)
+    if reason in (LossReason.SENDER_AGENT_DROPS, LossReason.LOST_IN_SENDER_HOST):
+        yield from _describe_nat_hint(lost)
+
+
+def _describe_underlay_hints(sender: Attachment, receiver: Attachment) -> Iterator[Text]:
+    """Yield hints about a permanent ARP entry for the receiver's host, and about a route that is on-link in only one direction."""
+    if address := sender.permanent_arp_entry_for(receiver):
+        yield phrase("trace_answer.static_arp", x=sender.host_label, address=address)
+    route, return_route = sender.route_to(receiver), receiver.route_to(sender)
+    if route is None or return_route is None:
+        return
+    if return_route["gateway"] and not route["gateway"]:
+        yield phrase("trace_answer.on_link", x=sender.host_label, y=receiver.host_label, network=route["destination"], link=route["link"])
+
+
+def _describe_nat_hint(lost: Lost) -> Iterator[Text]:
+    """Yield a hint if replies to SNAT traffic enter by a different gateway than the requests left by.
+
+    That gateway can translate them back only if it has received the NAT state.
+    """
+    measured = lost.trace.measured
+    gateway, vm = measured.sender, measured.receiver
+    forward = in_direction(lost.observations, Direction.FORWARD)
+    are_replies_to_snat = not measured.is_forward and gateway.is_external and not vm.endpoint["floating"]
+    if are_replies_to_snat and forward and forward[-1].host != gateway.host_label:
+        yield phrase("trace_answer.nat_state", x=gateway.host_label, y=forward[-1].host)
+
+
+def _checks_that_can_explain(lost: Lost) -> tuple[str, ...]:
+    """Return the ID prefixes of the checks whose failures can explain the loss."""
+    if suspects := _topology_suspects(lost):
+        return suspects.checks
+    cause_is_known = bool(lost.loss.fix)
+    checks = [] if cause_is_known else _checks_for_reason(lost)
+    # Without a rule or a drop counter to blame, a stopped agent remains a possible cause.
+    tap_drop_is_unexplained = lost.reason is LossReason.RECEIVER_TAP_DROPS and not lost.loss.detail
+    if tap_drop_is_unexplained:
+        checks.append("agent.process")
+    may_be_mtu = lost.reason.is_between_hosts and not _loses_small_packets(lost)
+    if may_be_mtu:
+        checks += MTU_CHECKS
+    return tuple(checks)
+
+
+def _checks_for_reason(lost: Lost) -> list[str]:
+    """Return the check ID prefixes for this kind of loss, except those that the trace has ruled out or made redundant.
+
+    The BGP checks are ruled out if the trace saw BGP working. The check of the tunnel's UDP port is kept even when the other tunnel checks
+    are excluded.
+    """
+    excluded = set()
+    if any(observation.evidence == BGP for observation in seen_observations(lost.observations)):
+        excluded.add("bgp.")
+    # If a capture or the packet size already pinpoints the loss, the tunnel checks would only repeat it, with a vaguer fix.
+    if lost.trace.measured.lost_packets or lost.loss.is_large:
+        excluded.add("overlay.tunnel")
+    checks = [check for check in lost.reason.checks if check not in excluded]
+    if "overlay.tunnel" in lost.reason.checks:
+        checks.append("overlay.tunnel.udp_port")
+    return checks
+
+
+def _loses_small_packets(lost: Lost) -> bool:
+    """Return whether all packets are lost although they are too small for any MTU to matter."""
+    measured = lost.trace.measured
+    largest = max((packet.size for packet in measured.lost_packets), default=largest_frame_size(measured.sent_flows))
+    return lost.reason in (LossReason.ALL_LOST_IN_TUNNEL, LossReason.NOT_ON_WIRE) and 0 < largest < SMALL_BYTES / 2

@@ -1,0 +1,3 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The playbook watch, and midonet_minutes: sample the hosts for a period of time. fleet/watch.py turns the samples into facts."""

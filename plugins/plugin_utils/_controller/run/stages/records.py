@@ -1,0 +1,551 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Create, open, merge and close the record of a run."""
+
+from __future__ import annotations
+
+import contextlib
+import fnmatch
+import json
+import os
+import secrets
+import shutil
+import subprocess
+from collections import Counter
+from collections.abc import Iterable, Sequence
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import Any
+
+from msgspec import structs
+
+from .....module_utils._host.collector.command import Command
+from .....module_utils._host.collector.script import compile_script
+from .....module_utils._host.collector.stream import NOT_RUN, decode
+from .....module_utils._host.underlay.watch import COMMAND as WATCH_COMMAND
+from ... import COLLECTION
+from ...analysis import layers
+from ...analysis.check_config import unneeded_commands
+from ...analysis.scope import collection_time
+from ...checks import default_thresholds, override_thresholds
+from ...diagnosis.commands import analyse as analyse_command
+from ...playbooks.watch import stages
+from ...record import archive
+from ...record import merge as merging
+from ...record.anonymous import Aliases
+from ...record.commands import select
+from ...record.files import Directory
+from ...record.leaks import find_leak
+from ...record.manifest import Criteria, PlannedHost, Tool
+from ...record.names import records_in
+from ...record.original_reports import keep_original_reports, original_name
+from ...record.playbooks import DRY_RUN, playbook_named
+from ...record.record import Record, RecordError
+from ...schema import did_you_mean
+from ...texts import count, plain, t
+from ...topology import progress
+from ...yaml_file import read_yaml
+from .. import loaders, nova_lookup, retention, selection, topology_readers
+from .. import options as run_options
+from ..delivery import textfile, unfinished
+from ..errors import NAME, UserError, one_line
+from ..incident_store import IncidentStore
+from ..record_dir import (
+    LATEST,
+    UNPACKED,
+    fallback_dirs,
+    has_free_space,
+    is_in_memory,
+    last_healthy,
+    latest_record,
+    link_latest,
+    new_fallback_dir,
+    newest_record,
+    reserve_record_path,
+    reserve_subdirectory,
+    short_path,
+)
+from ..state import Hosts, Invocation, RunState
+from . import handover
+
+# Servers take longest, and an interrupted run needs them most.
+_SERVERS_FIRST = ("api", "zookeeper", "cassandra", "gateway", "compute")
+_FOR_EVER_S = 1e9
+_LARGE_RECORD_HOSTS = 200  # print a progress message above this size
+_MAX_NOTES = 5  # lines to print about a merge
+
+
+def create(run: RunState) -> None:
+    """Create the run's record with the scripts that the hosts will run, and order the hosts for collection.
+
+    A dry run only prints the list of scripts.
+    """
+    invocation, options = run.invocation, run.options
+    if invocation.playbook.vm_options:
+        progress.announce(t("progress.looking_up", names=plain.plain(", ".join(options.question(invocation.playbook)))))
+    selection.validate(invocation, invocation.criteria, _groups_of(invocation.hosts), invocation.tests_connectivity)
+    textfile.validate(invocation)
+    commands = loaders.commands_of_run(options)
+    if not commands:
+        raise UserError(t("selection.no_command"))
+    _make_room(run)
+    manifest = _manifest(invocation)
+    record = Record.create(_new_path(run, len(manifest["hosts"])), manifest)
+    run.skipped_commands = unneeded_commands(record) if invocation.playbook.diagnoses else ()
+    commands = [command for command in commands if command.id not in run.skipped_commands]
+    script_lines = write_scripts(record, commands, record.run.hosts.values(), options.host_deadline)
+    _open_new(run, record)
+    if options.dry_run:
+        run.say("\n".join([*script_lines, t("progress.planned")]))
+        run.outcome.fails = False
+        return
+    if invocation.playbook.collects_from_fleet:
+        run.hosts = list(dict.fromkeys(host for group in _SERVERS_FIRST for host in record.hosts_in(group)))
+    _find_maintenance(run)
+
+
+def _groups_of(hosts: Hosts) -> set[str]:
+    """Return the groups that have one of these hosts."""
+    return {group for host in hosts.values() for group in host.groups}
+
+
+def _open_new(run: RunState, record: Record) -> None:
+    """Make a new record the run's own, and prepare for an early end.
+
+    If the run is to write a JUnit report, "latest" leads to a failing one from now on, because a killed run cannot move the link.
+    """
+    run.held_records.enter_context(retention.hold(record.path))
+    run.incidents = _incident_store(run, record)
+    run.open(record)
+    outcome = run.outcome
+    if record.run.playbook.becomes_latest:
+        outcome.analyse_command = analyse_command(short_path(record.path))
+    if not outcome.latest_in:
+        return
+    unfinished.write_placeholder(outcome)
+    if not run.invocation.replays_latest:
+        link_latest(Path(outcome.latest_in), record.path)
+
+
+def _incident_store(run: RunState, record: Record) -> IncidentStore | None:
+    """Return the incidents that a run follows up, or None unless it collects from the live cloud as a whole."""
+    invocation = run.invocation
+    is_live = not (record.run.replayed or run.options.is_offline(invocation.playbook))
+    if not (is_live and record.run.playbook.collects and record.run.plan is None):
+        return None
+    textfile_dir = textfile.directory_of(invocation)
+    return IncidentStore(run_options.record_dir(run.options.record_dir), Path(textfile_dir) if textfile_dir else None)
+
+
+def _manifest(invocation: Invocation) -> dict[str, Any]:
+    """Return the initial content of manifest.json for a new record. A job of a sliced run lists only its own hosts."""
+    options, criteria = invocation.options, invocation.criteria
+    playbook = DRY_RUN if options.dry_run else invocation.playbook
+    hosts = invocation.hosts
+    plan = None
+    if options.handover:
+        hosts, plan = handover.hosts_and_plan(invocation)
+        playbook = playbook_named("gather")  # the split job also just collects from its hosts, as gather does
+    if options.wait and "wait" in playbook.options:  # waiting collects from hosts at different times, so do not warn about that
+        criteria = structs.replace(criteria, limits={**criteria.limits, "report_evidence_apart_s": _FOR_EVER_S})
+    return {
+        **structs.asdict(criteria),
+        "tool": Tool(NAME, version()),
+        "kind": playbook.name,
+        "started": now(),
+        "finished": None,
+        "given": invocation.given,
+        "replayed": invocation.is_replay,
+        "question": options.question_variables(playbook),
+        "options": {**structs.asdict(criteria.options), "host_deadline": options.host_deadline},
+        "last_healthy": last_healthy(run_options.record_dir(options.record_dir)),
+        "hosts": hosts,
+        "left_out": len(invocation.left_out(invocation.hosts)),
+        "groups_left_out": [group for group in layers.GROUPS if invocation.left_out(invocation.hosts, [group])],
+        "plan": plan,
+        "connectivity": invocation.tests_connectivity and not invocation.is_check_mode,
+        "turns": invocation.fork_batches(len(hosts)),
+        "watch_s": stages.seconds_per_host(invocation),
+    }
+
+
+def _find_maintenance(run: RunState) -> None:
+    """Print a note for each midonet_maintenance pattern that matches no host, and query Nova for disabled hosts in a live run.
+
+    An unmatched pattern is not an error, because a slice has only part of the inventory.
+    """
+    inventory_hosts = run.invocation.members.get("all", ())
+    for pattern in run.record.run.maintenance:
+        if not fnmatch.filter(inventory_hosts, pattern):
+            run.note(t("service.no_host", pattern=pattern) + did_you_mean(pattern, inventory_hosts, lists_known=False))
+    if run.record.run.playbook.collects_from_fleet and not run.invocation.is_replay:
+        nova_lookup.fetch_maintenance_state(run.analysis, run.invocation.cloud, run.note)
+        nova_lookup.fetch_vms_of_expectations(run.analysis, run.invocation.cloud, run.note)
+
+
+def open_unchanged(run: RunState) -> None:
+    """Open an existing record, and keep the thresholds, waivers and other criteria of its last analysis."""
+    if not run.options.record:
+        raise UserError(t("records.required"))
+    record = open_requested(run, run.options.record)
+    with contextlib.suppress(RecordError):  # a read-only record keeps its reports anyway
+        _keep_reports(run, record)
+    run.open(record)
+
+
+def _keep_reports(run: RunState, record: Record) -> None:
+    if keep_original_reports(record):
+        run.note(t("records.kept", files=original_name("*")))
+
+
+def reopen(run: RunState) -> None:
+    """Open midonet_record or the latest record for a new analysis, and save the thresholds, waivers and other settings to use in it.
+
+    The run works on a copy if the user asked for an anonymised record, or if the original's disk is read-only or full.
+    """
+    record = open_requested(run, run.options.record)
+    if len(record.hosts()) > _LARGE_RECORD_HOSTS:
+        progress.announce(t("progress.analysing", n=len(record.hosts())))
+    settings = criteria_for(run, record)
+    writable_directory = _usable_directory(run, record.path, len(record.hosts()))  # the record's own, or else a temporary one
+    can_write_in_place = writable_directory == record.path
+    if run.options.anonymise:
+        parent_of_copy = record.path.parent if can_write_in_place else writable_directory
+        run.open(_anonymise(run, record, settings, parent_of_copy))
+        return
+    if not can_write_in_place:
+        record = merging.copied(record, reserve_record_path(writable_directory))
+    elif record.run.is_interrupted and record.path in records_in(record.path.parent)[-1:]:
+        run.latest_in = record.path.parent  # after Ctrl-C, this analysis is the end of the run
+    _keep_reports(run, record)
+    _save_analysis_settings(record, settings)
+    run.open(Record.open(record.path))  # a fresh Record forgets any errors in the settings that were just replaced
+
+
+def _save_analysis_settings(record: Record, settings: Criteria) -> None:
+    """Save the thresholds, waivers and other settings of an analysis under "judged_by" in the record's manifest.
+
+    If the record is not in the default directory, its directory is saved too. Suggested commands pass it on as midonet_record_dir, so that
+    the run which verifies a fix finds this record.
+    """
+    stored_settings = structs.asdict(settings)
+    default_directory = run_options.record_dir(configured="")
+    directory = record.path.parent
+    if directory.name == UNPACKED:
+        directory = directory.parent
+    if directory.resolve() != default_directory.resolve():
+        stored_settings["record_dir"] = short_path(directory)
+    record.update_manifest({"judged_by": stored_settings})
+
+
+def merge(run: RunState) -> None:
+    """Merge records into a new one, and make that the run's record.
+
+    They come from the shared directory (midonet_handover), or from midonet_records as directories, tar archives or directories of records.
+    """
+    if run.options.handover:
+        record, notes = handover.merge_fetched(run, _new_path(run, host_count=0), now())
+        record.update_manifest({"given": run.invocation.given})
+    else:
+        paths = _expand_record_paths(run.options.records)
+        records = {path: archive.open_record(_find(run, path), run.invocation.scratch) for path in paths}
+        record, notes = merging.merge(records, _new_path(run, host_count=0))
+    for note in notes[:_MAX_NOTES]:
+        run.note(one_line(note))
+    if len(notes) > _MAX_NOTES:
+        run.note(f"… and {len(notes) - _MAX_NOTES} more")
+    run.note(_describe(record), "record")
+    record.update_manifest({"judged_by": criteria_for(run, record)})
+    _open_new(run, record)
+
+
+def close(run: RunState) -> None:
+    """Mark the run as finished in the manifest. Raises RuntimeError if the collector script itself is broken."""
+    raise_if_collector_is_broken(run.record)
+    with contextlib.suppress(RecordError):
+        run.record.update_manifest({"finished": now()})
+
+
+def update_latest(run: RunState) -> None:
+    """Point the link "latest" at the run's own record, even after an error, unless a later run has taken it."""
+    if not run.latest_in or not run.outcome.record or not run.record.run.becomes_latest:
+        return
+    link_latest(run.latest_in, run.record.path)
+    link = run.latest_in / LATEST
+    if os.path.lexists(link) and not link.is_symlink():
+        run.note(t("records.not_a_link", path=short_path(link)))
+
+
+def criteria_for(run: RunState, record: Record, note_prefix: str = "") -> Criteria:
+    """Return the thresholds, waivers and other criteria for analysing an existing record, and print a note if the record's differ.
+
+    A record's waivers could hide findings, so its criteria only apply with midonet_rules=record. The user's settings for this run still
+    override them, and the options for the exit code are never taken from a record. Unless the user selects layers, a record that was
+    collected for only some layers is analysed for those.
+    """
+    criteria = structs.replace(run.invocation.criteria)  # a copy
+    recorded = record.original_run
+    differences = _describe_differences(recorded, criteria)
+    note = f"not used: {differences} that came with the record; -e midonet_rules=record uses them"
+    if run.options.rules == "record":
+        note = f"used: {differences} that came with the record"
+        criteria.limits = override_thresholds(default_thresholds(), {**recorded.limits, **run.invocation.thresholds})
+        criteria.waivers = criteria.waivers or recorded.waivers
+        criteria.expectations = criteria.expectations or recorded.expectations
+        criteria.maintenance = criteria.maintenance or recorded.maintenance
+        criteria.checks = criteria.checks or recorded.checks
+        if "checks" in run.invocation.playbook.options and not criteria.options.checks:
+            criteria.options = structs.replace(criteria.options, checks=recorded.options.checks)
+    selects_all_layers = criteria.roles == list(layers.ROLES)  # the default
+    if selects_all_layers and (run.options.rules == "record" or _has_only_its_layers(record)):
+        criteria.roles = recorded.roles
+        criteria.options = structs.replace(criteria.options, layers=recorded.options.layers)
+    selection.validate(run.invocation, criteria, _groups_of(record.run.hosts), record.run.connectivity)
+    if differences:
+        run.note(note_prefix + note)
+    return criteria
+
+
+def _has_only_its_layers(record: Record) -> bool:
+    """Return whether the record has output only for the layers that its run selected: every responding host skipped commands.
+
+    The checks of the other layers would then lack evidence, and could mistake a symptom for a cause.
+    """
+    responsive = [host for host in map(record.host, record.hosts()) if host.rounds]
+    return bool(responsive) and all(host.skipped for host in responsive)
+
+
+def _describe_differences(recorded: Criteria, current: Criteria) -> str:
+    """Count the record's settings that differ from the current ones, as in "2 waivers, 1 threshold"; return "" if none do."""
+    differences = {
+        "waiver": sum(waiver not in current.waivers for waiver in recorded.waivers),
+        "expectation": sum(entry not in current.expectations for entry in recorded.expectations),
+        "maintenance declaration": sum(pattern not in current.maintenance for pattern in recorded.maintenance),
+        "check": sum(file not in current.checks for file in recorded.checks),
+        "threshold": sum(current.limits.get(name, value) != value for name, value in recorded.limits.items()),
+    }
+    return ", ".join(count(number, noun) for noun, number in differences.items() if number)
+
+
+def _anonymise(run: RunState, record: Record, criteria: Criteria, directory: Path) -> Record:
+    """Create an anonymised copy of the record in `directory`, store the anonymised analysis settings in it, and return it.
+
+    The mapping between real names and aliases is saved next to the copy.
+
+    Raises:
+        UserError: A real name, address or UUID is left in the copy. Neither the copy nor the mapping is kept.
+    """
+    target = reserve_subdirectory(directory, f"{record.path.name}-anonymised")
+    copy, aliases = merging.anonymised(record, target)
+    # Host name patterns would not match the aliases, so expand them to host names first.
+    waivers = []
+    for waiver in criteria.waivers or record.original_run.waivers:
+        hosts = fnmatch.filter(record.hosts(), waiver["host"]) if "host" in waiver else ["*"]
+        waivers += [{**waiver, "host": host} for host in hosts]
+    maintenance = [host for pattern in criteria.maintenance for host in fnmatch.filter(record.hosts(), pattern)]
+    if criteria.expectations or record.original_run.expectations:
+        run.note(t("records.no_expectations"))
+    criteria = structs.replace(criteria, waivers=waivers, maintenance=maintenance, expectations=[])
+    copy.update_manifest({"judged_by": merging.rewrite_json(criteria, aliases.rewrite)})
+    _refuse_leaks(target, aliases)
+
+    aliases_file = f"{target.name}.aliases.json"
+    with contextlib.suppress(OSError):
+        Directory(directory).write(aliases_file, data=json.dumps(aliases.originals_by_alias, indent=1, sort_keys=True).encode())
+    run.note(f"{short_path(target)} contains none of your names or addresses", "record")
+    run.note(f"{short_path(directory / aliases_file)} maps the aliases back: keep it private")
+    return copy
+
+
+def _refuse_leaks(copy: Path, aliases: Aliases) -> None:
+    """Search a finished copy for the values that have aliases. Unless it is free of them, delete it and raise UserError."""
+    is_clean = False
+    try:
+        if leak := find_leak(copy, aliases.hidden_values(), aliases.written_values()):
+            raise UserError(t("records.leak", file=plain.plain(leak.file), kind=leak.kind))
+        is_clean = True
+    except OSError as error:
+        raise UserError(t("records.not_searched", error=one_line(error))) from error
+    finally:
+        if not is_clean:  # also after Ctrl-C, because the copy's name says that it is safe to share
+            shutil.rmtree(copy, ignore_errors=True)
+
+
+def _new_path(run: RunState, host_count: int) -> Path:
+    """Reserve the directory for a new record of that many hosts, which becomes the latest when the run ends."""
+    run.latest_in = run_options.record_dir(run.options.record_dir)
+    return reserve_record_path(_usable_directory(run, run.latest_in, host_count))
+
+
+def _make_room(run: RunState) -> None:
+    """Prune before a run of the whole fleet, so that its record fits on a full disk. A replay may still need any record."""
+    invocation, options = run.invocation, run.options
+    is_diagnosis = invocation.playbook.collects and invocation.playbook.diagnoses and not options.dry_run
+    if options.keep_records and is_diagnosis and not invocation.is_replay:
+        retention.prune(run_options.record_dir(options.record_dir), options.keep_records - 1)
+
+
+def _usable_directory(run: RunState, directory: Path, host_count: int) -> Path:
+    """Return `directory`, or else a fallback if it is read-only or too full for a record of that many hosts.
+
+    The fallback may be in memory, so it keeps only one record. If it has no space either, `directory` is returned anyway.
+    """
+    if has_free_space(directory, host_count):
+        return directory
+    record_dir = run_options.record_dir(run.options.record_dir)
+    if not run.invocation.is_replay:  # it may be reading the last one
+        retention.prune_fallback(record_dir)
+    fallback = new_fallback_dir(record_dir, host_count)
+    if fallback is None:
+        return directory
+    run.note(t("records.in_memory" if is_in_memory(fallback) else "records.in_fallback", directory=directory, fallback=fallback))
+    return fallback
+
+
+def release(run: RunState) -> None:
+    """Let other runs delete or compress the records that this one has used. Of those in a fallback, only its own remains."""
+    record_dir = run_options.record_dir(run.options.record_dir)
+    if Path(run.outcome.record).parent in fallback_dirs(record_dir):
+        retention.prune_fallback(record_dir)
+    run.held_records.close()
+
+
+def _expand_record_paths(paths: Iterable[str]) -> list[str]:
+    """Replace each directory of records with its records. Raises UserError if there is none, or if one is named twice."""
+    expanded: list[str] = []
+    for path in paths:
+        records = [str(record) for record in records_in(Path(path))]
+        expanded += records or [str(path)]
+    if not expanded:
+        raise UserError("no records specified: use -e midonet_records=PATH,PATH,…")
+    for path in expanded:
+        if expanded.count(path) > 1:
+            raise UserError(f"midonet_records: {path} is named twice")
+    return expanded
+
+
+def open_requested(run: RunState, name: str) -> Record:
+    """Open the record that an option names, or the latest if `name` is empty, and print which it is and when it was collected.
+
+    An archive is unpacked into the record directory, so that its reports outlive the run. Raises UserError or RecordError.
+    """
+    path = _find(run, name)
+    directory = run_options.record_dir(run.options.record_dir)
+    if path.is_file():
+        directory = _usable_directory(run, directory, host_count=0)
+    record = archive.open_record(path, directory / UNPACKED)
+    run.held_records.enter_context(retention.hold(record.path))
+    run.note(_describe(record), "record")
+    wants_latest = Path(name or LATEST).name == LATEST
+    newest = newest_record(record.path.parent) if wants_latest else None
+    if newest and newest.path != record.path:
+        run.note(t("records.newer", record=_describe(newest)))
+    return record
+
+
+def _find(run: RunState, name: str) -> Path:
+    """Return the path of a record that is given as a path, as a name in the record directory, or not at all."""
+    directory = run_options.record_dir(run.options.record_dir)
+    if not name:
+        return latest_record(directory)
+    for path in (Path(name), directory / name):
+        if path.exists():
+            return path
+    if Path(name).name == LATEST:  # the file system may have no symbolic links
+        return latest_record(directory if name == LATEST else Path(name).parent)
+    return Path(name)
+
+
+def _describe(record: Record) -> str:
+    """Return a record's path with the time of its collection and its age."""
+    path = plain.plain(short_path(record.path))
+    collected = collection_time(record.run, map(record.host, record.hosts()))
+    try:
+        age = datetime.now(UTC) - datetime.fromisoformat(collected or "")
+    except ValueError, TypeError:
+        return t("records.undated", path=path)
+    minutes = max(0, int(age.total_seconds() // 60))
+    hours = minutes // 60
+    return t("records.used", path=path, time=plain.moment(collected), days=hours // 24, hours=hours, minutes=minutes)
+
+
+def raise_if_collector_is_broken(record: Record) -> None:
+    """Raise RuntimeError if the collector script ran on no host and fails on the controller too, so the hosts are not to blame."""
+    entries = map(record.host, record.hosts())
+    ran_nowhere = all(entry.state == "failed" and entry.reason.startswith(NOT_RUN) for entry in entries)
+    if not record.hosts() or not ran_nowhere:
+        return
+    local_error = try_collector()
+    if local_error:
+        raise RuntimeError(f"the collector does not run on the controller either: {local_error}")
+
+
+def try_collector() -> str:
+    """Run the collector script on the controller with no commands, and return a one-line error, or "" if it works."""
+    nonce = secrets.token_hex(16)
+    script = compile_script((), nonce, 5.0, {})
+    try:
+        process = subprocess.run(
+            ["/bin/sh", "-s"], input=script.encode("utf-8", "surrogateescape"), capture_output=True, timeout=10, check=False
+        )
+    except (OSError, subprocess.TimeoutExpired) as error:
+        return one_line(error)
+    if decode(process.stdout, nonce, ()).complete:
+        return ""
+    return one_line(process.stderr.decode("utf-8", "replace")) or f"exit code {process.returncode} and no output"
+
+
+def now() -> str:
+    """Return the current UTC time in the manifest's format, such as "2026-11-22T03:00:00+00:00"."""
+    return datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%S+00:00")
+
+
+def write_scripts(record: Record, commands: Sequence[Command], hosts: Iterable[PlannedHost], deadline_s: float) -> list[str]:
+    """Save the shell scripts that the hosts will run under plan/ in the record, for auditing.
+
+    There is one for each round and combination of groups, for the watch, and for each source of the topology. Per-host values, such as ping
+    targets, appear as upper-case placeholders.
+
+    Returns:
+        One line per script, with its numbers of hosts and commands and its path.
+    """
+    lines = []
+    placeholders = {name: name.upper() for command in commands for name in command.needs}
+
+    def write(name: str, selected: Sequence[Command], host_count: int) -> None:
+        """Save the selected commands as plan/NAME.sh with a dummy nonce, and add the script's summary to `lines`."""
+        file = f"plan/{name}.sh"
+        record.write_text(file, compile_script(selected, "0" * 32, deadline_s, placeholders))
+        counts = f"{count(host_count, 'host'):>10}  {count(len(selected), 'command'):>12}"
+        lines.append(f"{counts}  {short_path(record.path / file)}")
+
+    hosts_per_combination = Counter(tuple(sorted(host.groups)) for host in hosts)
+    for groups, host_count in sorted(hosts_per_combination.items()):
+        for round_number in (1, 2):
+            selected = topology_readers.without_api_details(select(commands, groups, round_number, params=placeholders))
+            write(f"round-{round_number}-{'-'.join(groups)}", selected, host_count)
+    if record.run.watch_s:
+        write("watch", [command for command in commands if command.id == WATCH_COMMAND], hosts_per_combination.total())
+    by_source = {
+        "nsdb": (topology_readers.NSDB_COMMAND,),
+        "files": (topology_readers.FILES_COMMAND,),
+        "api": topology_readers.API_DETAILS,
+        "neutron": (topology_readers.NEUTRON_COMMAND,),
+    }
+    for source, command_ids in by_source.items():
+        selected = [command for command in commands if command.id in command_ids]
+        if any(loaders.runs_on(command, groups) for command in selected for groups in hosts_per_combination):
+            write(f"topology-{source}", selected, 1)
+    return lines
+
+
+def version() -> str:
+    """Return the collection's version from MANIFEST.json or galaxy.yml, or "" if neither can be read."""
+    for name in ("MANIFEST.json", "galaxy.yml"):
+        file = COLLECTION / name
+        with contextlib.suppress(ValueError, KeyError, TypeError):
+            data = read_yaml(file)
+            if name == "MANIFEST.json":
+                data = data["collection_info"]
+            return str(data["version"])
+    return ""
