@@ -12,7 +12,7 @@ from typing import Any
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.analysis import Analysis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.confirmation.mechanism import RoundPlan
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.agent.vms import vms_not_running
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.vm.guests import vms_not_running
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import CONFIRMATION_DIR, Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import loaders, options
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.stages.confirm import plan_rounds

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.troubleshoot.stages import summarize_collection
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.gather.stages import summarize_collection
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.reachability import build_matrix
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.reachability.page import matrix_html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.reachability.spreadsheet import matrix_csv

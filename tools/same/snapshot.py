@@ -40,10 +40,11 @@ from msgspec.structs import asdict, astuple, replace
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "testbed"))
 import real_records
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.locate.stages import show_status
 from run_states import state_of
 
 _REAL_RECORDS = real_records.real_records()
-_TRACE_TESTS = ("tests/unit/controller/trace", "tests/analysis/trace")
+_TRACE_TESTS = ("tests/unit/controller/playbooks/trace", "tests/analysis/playbooks/trace")
 _VARIANTS_OF_TEST, _VARIANTS_OF_RECORD = 30, 200
 _TRACED_VMS = 2  # of a real record that is no trace itself
 _MEASURED = ("path_flows", "links", "datapath", "probes")  # the facts that variants change
@@ -163,7 +164,7 @@ def snapshot_trace_tests() -> dict[str, Any]:
 def offline_result(record: Path, options: Mapping[str, str]) -> Any:
     """Run the last stage of locate or trace. Return its outcome and the data of its screen, or the reason for a refusal."""
     is_locate = "midonet_vm" in options
-    stage, screen_name = (stages.show_status, "vm_screen") if is_locate else (stages.show_trace, "path_screen")
+    stage, screen_name = (show_status, "vm_screen") if is_locate else (stages.show_trace, "path_screen")
     try:
         with as_user_error(), mock.patch.object(stages, screen_name, wraps=getattr(stages, screen_name)) as screen:
             run = state_of(Record.open(record), "locate" if is_locate else "trace", **options)

@@ -75,7 +75,7 @@ BLOCKER = "obstacle"
 # Key in the values of a pass that follows up an incident: its check measures a loss, and had no packets.
 IS_IDLE = "is_idle"
 
-# Key in Finding.values for a VM's transitional state, such as "migrating" (fleet/agent/transitional_states.py).
+# Key in Finding.values for a VM's transitional state, such as "migrating" (fleet/vm/transitional_states.py).
 TRANSITIONAL_STATE = "transit"
 
 # Keys in Finding.values for the hosts and addresses whose flows a confirmation round samples if too little traffic was seen.
@@ -336,3 +336,16 @@ class Cause(Struct, frozen=True):
         if any(finding.status == "fail" for finding in self.findings):
             return True
         return any(symptom.finding.status == "fail" for symptom in self.symptoms)
+
+
+def is_same_subject(earlier: Subject, later: Subject) -> bool:
+    """Return whether two subjects on one host, from different runs, are the same object.
+
+    They are compared by key (such as a port's UUID), or else by name. An earlier subject with neither was the host's only one, so it
+    matches any subject with the same peer.
+    """
+    if earlier.peer != later.peer:
+        return False
+    if earlier.key:
+        return earlier.key == later.key
+    return earlier.name in ("", later.name)

@@ -10,7 +10,7 @@ from itertools import pairwise
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.affected_projects import affected_projects
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import render
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.pages import render
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.project_drawing import Drawing, Drawings, Mark, Node
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Bridge, Port, Router, Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import RunningVms

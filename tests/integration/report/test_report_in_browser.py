@@ -13,8 +13,9 @@ from html import escape, unescape
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare.comparison import comparison
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare.page import comparison_html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import comparison_html, html
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
 from tests.support import ROOT

@@ -8,6 +8,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.stream import decode
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.hosts import Host
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.firewall.host_filter import packet_filter_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.firewall.verdicts.fixes import fix_for
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.firewall.verdicts.peers import Peers
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.firewall.verdicts.trials import Trials
@@ -15,9 +16,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fl
     RequiredTraffic,
     request_to_server,
 )
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.routing import route_table_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.linux.netfilter.matches import FirstPacket
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.linux.netfilter.packet_filter import PacketFilter
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.linux.routing import RouteTable
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.three_valued import all_of
 from msgspec.structs import replace
 
@@ -51,11 +51,11 @@ class Model:
         self.outputs = {(output.command_id, 1): output for output in outputs}
         self._host = Host({**facts.build(self.outputs, {"name": "host", "groups": ["compute"], "state": "complete"}), "sockets": [_SERVER]})
         self._underlay = "br0" if self._host.link("br0") else "eth1"
-        self._routes = RouteTable.of(self._host)
+        self._routes = route_table_of(self._host)
         tables = [self._host.routes, *(rule["routes"] or () for rule in self._host.routing_rules)]
         self._has_local_routes = any(route["type"] == "local" for routes in tables for route in routes)
         self.is_complete = all(self._host.collection_state(name) == "known" for name in ("firewall", "routes", "routing_rules"))
-        self._filter = PacketFilter.of(self._host, self._host.facts["firewall"]) if self.is_complete else None
+        self._filter = packet_filter_of(self._host, self._host.facts["firewall"]) if self.is_complete else None
 
     def works(self, traffic: Traffic) -> bool | None:
         return all_of([self.firewall_admits(traffic), self.has_way(traffic)]) if self.is_complete else None

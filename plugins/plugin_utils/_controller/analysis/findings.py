@@ -15,10 +15,10 @@ from ..diagnosis.commands import with_login
 from ..diagnosis.containers import remedy_for
 from ..diagnosis.impact import Impact
 from ..diagnosis.suppression import Suppression
+from ..grouping import group_by
 from ..model import UNREPORTED, WITHOUT_EVIDENCE, Finding, Vm
 from ..record.findings import CheckResults, LatestState
 from ..record.record import Record
-from ..topology.model import group_by
 from .check_config import CheckConfig, roles_of
 from .command_line import command_line
 from .facts import HostOverview

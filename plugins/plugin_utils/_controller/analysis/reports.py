@@ -37,6 +37,7 @@ from .facts import HostOverview
 from .findings import Findings
 from .gc_tuning import without_garbage_collection
 from .host_facts import topology_of
+from .incidents import timeline
 
 # Only the first clause of a description is a useful label. The rest explains special values.
 _FIRST_CLAUSE = re.compile(r"(.*?)(?: \(count\)|, 0 to 1|[;:]|\.$|\. |$)")
@@ -88,7 +89,7 @@ def _render_reports(
 
     def render_html() -> str:
         projects = _draw_affected_projects(diagnosis, record)
-        return html(diagnosis, quote, overview.labels, to_draw, field_labels(check_config.checks), projects, log)
+        return html(diagnosis, quote, overview.labels, to_draw, field_labels(check_config.checks), projects, timeline.drawing(log))
 
     renderers: dict[str, Callable[[], str]] = {
         "screen.txt": lambda: screen(diagnosis, _SCREEN_WIDTH, report="report.html") + f"{plain(last_line(diagnosis))}\n",

@@ -13,8 +13,9 @@ from operator import attrgetter
 
 from ..check_files import ByCheck
 from ..check_files.definition import Traits
+from ..grouping import group_by
 from ..model import EVALUATED, Finding
-from .groups import group_by, hosts_of
+from .groups import hosts_of
 from .labels import Labels
 
 FAILED = frozenset({"fail", "warn"})
@@ -32,7 +33,7 @@ def is_historic(finding: Finding) -> bool:
 
 def by_check(findings: Iterable[Finding]) -> dict[str, list[Finding]]:
     """Group findings by check ID, keeping their order. Looking up any other ID gives an empty list."""
-    return group_by(findings, attrgetter("check"))
+    return defaultdict(list, group_by(findings, attrgetter("check")))
 
 
 class FindingIndex:

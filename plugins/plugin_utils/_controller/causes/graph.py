@@ -15,11 +15,11 @@ from operator import attrgetter
 
 from msgspec import Struct
 
+from ..grouping import group_by
 from ..model import Finding
 from .conditions import Condition, Match
 from .edges import Edge
 from .finding_index import FAILED, FindingIndex
-from .groups import group_by
 from .joins import Key, cause_keys, effect_keys
 
 KeyFunction = Callable[[Finding, str, Iterable[Match], FindingIndex], "list[Key]"]
@@ -150,7 +150,7 @@ class Graph:
         return symptoms
 
     def _by_check(self, nodes: Iterable[int]) -> dict[str, list[int]]:
-        return group_by(nodes, lambda node: self.nodes[node].check)
+        return defaultdict(list, group_by(nodes, lambda node: self.nodes[node].check))
 
     def _with_status(self, status: str, nodes: Iterable[int]) -> list[int]:
         return [node for node in nodes if self.nodes[node].status == status]

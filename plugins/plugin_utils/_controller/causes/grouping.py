@@ -34,10 +34,11 @@ from operator import attrgetter
 from msgspec.structs import replace
 
 from ..check_files.needed_values import majority_field
+from ..grouping import group_by
 from ..model import CONSEQUENCE, LAYERS, Finding, PossibleCause
 from ..texts import t
 from .finding_index import PASSED, FindingIndex
-from .groups import BY_CONFIGURED_VALUE, SEVERAL, FindingGroup, Grouped, findings_of, group_by, hosts_of, merge, sorted_union, without
+from .groups import BY_CONFIGURED_VALUE, SEVERAL, FindingGroup, Grouped, findings_of, hosts_of, merge, sorted_union, without
 from .labels import hosts_by_label, label_order
 from .paths import group_connections, group_pairs, server_of
 

@@ -4,8 +4,7 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
-from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain
 
 from msgspec import Struct
@@ -111,11 +110,3 @@ def without[Value](values: Iterable[Value], unwanted: Iterable[Value]) -> list[V
     """
     unwanted_ids = set(map(id, unwanted))
     return [value for value in values if id(value) not in unwanted_ids]
-
-
-def group_by[Value, Key: Hashable](values: Iterable[Value], key: Callable[[Value], Key]) -> dict[Key, list[Value]]:
-    """Group values by key, keeping their order. The result is a defaultdict, so an unknown key gives an empty list."""
-    grouped: dict[Key, list[Value]] = defaultdict(list)
-    for value in values:
-        grouped[key(value)].append(value)
-    return grouped

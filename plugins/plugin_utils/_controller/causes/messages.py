@@ -9,11 +9,11 @@ from itertools import chain
 
 from msgspec.structs import replace
 
+from ..grouping import group_by
 from ..model import Cause, Finding, Message
 from .edges import Edge
 from .finding_index import FindingIndex
 from .graph import Graph, finding_sort_key
-from .groups import group_by
 
 _MOST_URGENT_FIRST = ("fail", "warn", "info")
 

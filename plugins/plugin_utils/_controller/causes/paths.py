@@ -10,10 +10,11 @@ from itertools import chain
 
 from msgspec.structs import replace
 
+from ..grouping import group_by
 from ..model import EVALUATED, Finding
 from ..texts import t
 from .finding_index import FAILED, PASSED, FindingIndex
-from .groups import SEVERAL, FindingGroup, Grouped, Pair, ends_of, group_by, hosts_of, pairs_of, sorted_union, without
+from .groups import SEVERAL, FindingGroup, Grouped, Pair, ends_of, hosts_of, pairs_of, sorted_union, without
 from .labels import LOCATION_LABELS, Labels, distinguishing_label, hosts_by_label, label_order, other_side
 
 # A host is blamed if it is in this share of all failed pairs, or if this share of its own pairs fail.

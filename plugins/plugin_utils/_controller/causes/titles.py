@@ -9,11 +9,12 @@ from collections.abc import Iterable, Mapping, Sequence
 
 from ..check_files import ByCheck
 from ..check_files.definition import OutageTexts, Traits
+from ..grouping import group_by
 from ..host_access import REFUSALS
 from ..model import Finding
 from ..texts import catalogue, t
 from ..texts.clauses import mentions, split_details, without_names
-from .groups import FindingGroup, group_by, hosts_of, pairs_of
+from .groups import FindingGroup, hosts_of, pairs_of
 
 # The number of names in a title before the rest are counted.
 _MAX_NAMES = 4

@@ -10,10 +10,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from operator import attrgetter
 
+from ..grouping import group_by
 from ..model import Finding
 from ..texts import t
 from .graph import finding_sort_key
-from .groups import group_by
 from .joins import links_of
 
 _MAX_SHOWN = 3

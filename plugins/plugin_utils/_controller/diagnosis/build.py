@@ -15,6 +15,7 @@ from typing import cast
 from msgspec import Struct, field
 from msgspec.structs import asdict, replace
 
+from ..grouping import group_by
 from ..host_access import access_problem
 from ..model import (
     AFFECTED_PORTS,
@@ -59,7 +60,6 @@ from ..record.diagnosis import (
 from ..texts import t
 from ..texts.plain import hosts as host_list
 from ..texts.plain import natural, natural_order
-from ..topology.model import group_by
 from . import verdict
 from .cloud_functions import Functions
 from .commands import look_for, on_hosts, prove, rerun, trace, waiver_for

@@ -20,10 +20,10 @@ from msgspec.structs import asdict, replace
 
 from ....module_utils._host.underlay.probes import PING_HEADERS
 from ..check_files.definition import Proof
+from ..grouping import group_by
 from ..model import PLACEHOLDER, Finding
 from ..record.diagnosis import CauseEntry, FindingEntry
 from ..texts import t
-from ..topology.model import group_by
 from .check_details import CheckDetails
 from .containers import command_for
 from .entries import proof_values

@@ -14,11 +14,11 @@ from typing import Any
 
 from msgspec import Struct, field
 
+from ..grouping import group_by
 from ..model import AFFECTED_PORTS, FEATURES, FUNCTIONS, Cause, Finding, Function, RedundancyGroup, Subject, Vm
 from ..record.diagnosis import AffectedProject, AffectedVm, CauseEntry, ImpactEntry, NumberedCause
 from ..texts import t
 from ..texts.plain import natural
-from ..topology.model import group_by
 from .check_details import CheckDetails
 from .entries import subject_of
 

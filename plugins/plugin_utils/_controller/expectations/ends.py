@@ -11,12 +11,13 @@ from functools import cache, cached_property
 
 from msgspec import Struct, field
 
+from ..grouping import group_by
 from ..network.endpoint import EXTERNAL
 from ..network.ip import is_ipv4, is_ipv6, overlap, parse_network
 from ..texts import t
 from ..topology.endpoints.resolve import EndpointNotFound, ResolvedEndpoint, VmIndex, resolve_vm
 from ..topology.explain import names
-from ..topology.model import Topology, group_by
+from ..topology.model import Topology
 from ..topology.relations import subnets_of
 from .file import Term
 

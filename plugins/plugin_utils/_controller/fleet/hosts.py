@@ -30,6 +30,7 @@ from ....module_utils._host.underlay.network_stack import Stack
 from ....module_utils._host.underlay.probes import Probes
 from ....module_utils._host.zookeeper.facts import Zookeeper
 from ....module_utils._host.zookeeper.zoo_cfg import Config as ZookeeperConfig
+from ..linux.routing import SourceAddress
 from ..network import ip
 from ..texts import field_label
 from ..three_valued import certain
@@ -45,16 +46,6 @@ _blank_record: Callable[[type], Any] = cache(blank)  # all hosts share one blank
 def _or_unknown[Record](facts: Record | None, kind: type[Record]) -> Record:
     """Return a dict of facts, or if it is missing, a dict with None for every key of the TypedDict `kind`."""
     return facts or cast(Record, _blank_record(kind))
-
-
-class SourceAddress(Struct, frozen=True):
-    """An IPv4 address that a host can send from."""
-
-    address: str
-    link: str
-    number: int  # the address as a number
-    prefix_length: int
-    has_default_route: bool  # a default route uses its interface
 
 
 class OwnAddress(Struct, frozen=True):

@@ -25,7 +25,6 @@ from ....module_utils._host.bgp.model import VRF_PREFIX, Router
 from ....module_utils._host.bgp.routers import clear_daemon_facts
 from ....module_utils._host.facts import HostFacts
 from ....module_utils._host.services.daemons import NO_RESPONSE_CLAUSES
-from ..linux.routing import egress
 from ..network import ip
 from ..texts import t
 from ..topology.model import Topology
@@ -33,6 +32,7 @@ from .bgp.daemons import works_in_nsdb
 from .hosts import Host
 from .index import Fleet, index_hosts
 from .server_ports import api_port, cassandra_port, zookeeper_port
+from .underlay.routing import egress
 from .zookeeper.config import count_voters, is_observer
 
 _BGP_PORT = 179

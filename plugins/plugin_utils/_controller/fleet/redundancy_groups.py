@@ -6,10 +6,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
+from ..grouping import group_by
 from ..model import Function, RedundancyGroup
 from ..topology.explain import names
 from ..topology.features import users_by_feature
-from ..topology.model import NeutronObjects, Port, group_by
+from ..topology.model import NeutronObjects, Port
 from .agent import metadata
 from .agent.software import writes_to_cassandra
 from .bgp.daemons import are_sessions_known, daemons_of, has_peers

@@ -10,7 +10,6 @@ from typing import Any, cast
 
 from ....module_utils._host.collector.command import is_word
 from ....module_utils._host.underlay.probes import PING_HEADERS
-from ..linux.routing import egress
 from ..network.ip import host_of, is_host_local
 from . import probe_failures
 from .agent import metadata
@@ -21,6 +20,7 @@ from .index import Fleet
 from .overlay import pings
 from .overlay.tunnels import Endpoint
 from .underlay import server_pings
+from .underlay.routing import egress
 from .zookeeper.ensemble import election_address, other_voters
 
 

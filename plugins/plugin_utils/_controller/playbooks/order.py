@@ -21,10 +21,16 @@ from ..schema import FileError
 from .analyse import stages as analyse
 from .compare import stages as compare
 from .connectivity import stages as connectivity
+from .gather import stages as gather
 from .incidents import stages as incidents
+from .list_checks import stages as list_checks
+from .locate import stages as locate
+from .merge import stages as merge
 from .repair import stages as repair
 from .roles import stages as roles
 from .smoke import stages as smoke
+from .split import stages as split
+from .trace import host_choice, tools, vm_search
 from .trace import stages as trace
 from .troubleshoot import stages as troubleshoot
 from .watch import stages as watch
@@ -57,14 +63,14 @@ _TROUBLESHOOT: Sequence[Stage] = (*_ROUND_1, *_MEASURE_AND_CHECK, *_REPORT)
 _ATTEMPT: Sequence[Stage] = (smoke.wait_for_round_1, *_MEASURE_AND_CHECK, smoke.end_or_start_over)
 _INSPECT_VMS: Sequence[Stage] = (
     records.create,
-    trace.resolve_names,  # with Nova, or else with libvirt on all compute hosts
+    vm_search.resolve_names,  # with Nova, or else with libvirt on all compute hosts
     collect.topology,  # only the part around the VMs, if that is enough
-    trace.choose_hosts,
+    host_choice.choose_hosts,
     collect.round_1,
-    trace.start_tools,  # with midonet_capture and the other opt-in tools
+    tools.start_tools,  # with midonet_capture and the other opt-in tools
     planning.plan_round_2,
     collect.round_2,  # samples the flows of the VMs
-    trace.undo_tools,
+    tools.undo_tools,
     confirm.check_and_confirm,
     records.close,
 )
@@ -82,33 +88,35 @@ STAGES: dict[str, Sequence[Stage]] = {
         confirm.check_and_confirm,
         roles.show_role,
     ),
-    "locate": (*_INSPECT_VMS, trace.show_status),
+    "locate": (*_INSPECT_VMS, locate.show_status),
     "trace": (*_INSPECT_VMS, trace.show_trace),
     "compare": (records.create, collect.topology, records.close, compare.compare),
     "repair": (records.create, collect.round_1, collect.topology, repair.repair),
     "split": (
+        split.take_servers,
         records.create,
         collect.round_1_and_topology,
         planning.plan_round_2,
         collect.round_2,
         records.close,
-        troubleshoot.summarize_collection,
+        gather.summarize_collection,
         handover.store,
     ),
     "gather": (
         handover.fetch,  # with midonet_handover
+        gather.join_plan,
         *_ROUND_1,
         confirm.start_verifying_intents,
         planning.plan_round_2,
         collect.round_2,
         confirm.check_and_confirm,  # a slice leaves this to merge
         records.close,
-        troubleshoot.summarize_collection,
+        gather.summarize_collection,
         handover.store,
     ),
     "merge": (
         handover.fetch,
-        records.merge,
+        merge.merge,
         collect.nova_states,
         confirm.check_and_confirm,
         records.close,
@@ -120,17 +128,17 @@ STAGES: dict[str, Sequence[Stage]] = {
 # If the options name existing records, no host is contacted.
 OFFLINE_STAGES: dict[str, Sequence[Stage]] = {
     "analyse": (records.reopen, analyse.analyse),
-    "list_checks": (roles.list_checks,),
+    "list_checks": (list_checks.list_checks,),
     "incidents": (incidents.close, incidents.show),
     "report": (records.open_unchanged, troubleshoot.diagnose),  # the role
-    "locate": (records.reopen, trace.show_status),
+    "locate": (records.reopen, locate.show_status),
     "trace": (records.reopen, trace.show_trace),
     "compare": (compare.compare,),
-    "merge": (records.merge, troubleshoot.diagnose),
+    "merge": (merge.merge, troubleshoot.diagnose),
 }
 
 # These also run after an error that ends the run.
-_CLEANUP: Sequence[Stage] = (connectivity.end_test, trace.undo_tools, records.update_latest, records.release)
+_CLEANUP: Sequence[Stage] = (connectivity.end_test, tools.undo_tools, records.update_latest, records.release)
 
 
 def stages_of(invocation: Invocation) -> Sequence[Stage]:

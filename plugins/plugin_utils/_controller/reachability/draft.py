@@ -16,6 +16,7 @@ from ..expectations.connections import ConnectionSets, Demand
 from ..expectations.ends import End, Ends, Member, Undecided
 from ..expectations.file import INTERNET, Expectation, terms
 from ..expectations.verifier import SenderOutcome, configured_cloud, verify, virtual_addresses_of
+from ..grouping import group_by
 from ..network.endpoint import EXTERNAL
 from ..network.ip import PRIVATE_NETWORKS, is_within, networks_between
 from ..network.packet import ICMP, TCP, UDP
@@ -23,7 +24,7 @@ from ..network.service import PROTOCOL_NAMES, protocol_word
 from ..texts import t
 from ..texts.plain import natural_order, plain, shorten, with_short_ids
 from ..topology.explain import names
-from ..topology.model import NotSimulated, Topology, group_by
+from ..topology.model import NotSimulated, Topology
 from ..topology.running_vms import RunningVm
 from ..topology.symbolic import OUTSIDE, Connections
 from ..topology.symbolic.symbolic_cloud import SymbolicCloud

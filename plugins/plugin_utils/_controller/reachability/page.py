@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Render the interactive HTML page of the reachability matrix, embedding the data from which templates/matrix.js builds its views."""
+"""Render the interactive HTML page of the reachability matrix, embedding the data from which matrix.js builds its views."""
 
 from __future__ import annotations
 
@@ -9,22 +9,26 @@ import json
 import zlib
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
+from pathlib import Path
 from typing import Any, TypedDict
 
 from msgspec import to_builtins
 
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.commands import trace_options
-from ..report.html import render
+from ..grouping import group_by
+from ..report.pages import render
 from ..report.project_drawing import Drawing, Drawings, Mark, Node
 from ..texts import count, t
 from ..texts.plain import natural, plain, with_short_ids
-from ..topology.model import Topology, group_by
+from ..topology.model import Topology
 from ..topology.model.gaps import gaps
 from ..topology.symbolic import OUTSIDE
 from ..topology.symbolic.receivers import EXTERNAL_HOSTS
 from . import Matrix
 from .exposure import exposure_of, vm_list
+
+_TEMPLATE = Path(__file__).with_name("page.html.j2")
 
 _SOURCES = ("from_outside", "from_vms", "from_transits")
 
@@ -89,7 +93,7 @@ def matrix_html(topology: Topology, matrix: Matrix, date: str, run_options: Mapp
     }
     values = {"d": matrix, "date": date, "drawings": drawings, "blocks": blocks, "packed": _packed}
     return render(
-        "matrix", CheckDetails(), ("connections.js", "grid.js", "matrix.js"), exposure=exposure_of(matrix), vm_list=vm_list, **values
+        _TEMPLATE, CheckDetails(), ("connections.js", "grid.js", "matrix.js"), exposure=exposure_of(matrix), vm_list=vm_list, **values
     )
 
 

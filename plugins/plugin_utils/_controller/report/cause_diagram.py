@@ -18,11 +18,11 @@ from ..causes.labels import LOCATION_LABELS, Labels, hosts_by_label
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import subject_of, symptoms_of
 from ..diagnosis.impact import is_on_shared_path
+from ..grouping import group_by
 from ..model import Subject
 from ..record.diagnosis import Diagnosis, NumberedCause
 from ..texts import catalogue, count, t
 from ..texts.plain import hosts, natural, with_short_ids
-from ..topology.model import group_by
 from .fabric_drawing import FabricDrawing, draw_fabric
 from .pictures import Node, worst_first
 

@@ -17,11 +17,11 @@ from ..check_files.needed_values import PICTURE_VALUES
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import findings_of, subject_of, symptoms_of, unresponsive_hosts
 from ..diagnosis.impact import hosts_at_fault
+from ..grouping import group_by
 from ..model import STATUSES, Finding, Status
 from ..record.diagnosis import Diagnosis, FindingEntry, NumberedCause
 from ..texts import t, term
 from ..texts.plain import natural
-from ..topology.model import group_by
 
 # States of a host and of a tunnel, worst first.
 HOST_STATES = ("cause", "silent", "affected", "warning", "partial", "unconfirmed", "fine")

@@ -15,10 +15,11 @@ from typing import Literal
 from msgspec import Struct
 from msgspec.structs import replace
 
+from ..grouping import group_by
 from ..texts import t
 from ..texts.plain import natural
 from ..topology.explain import names
-from ..topology.model import Bridge, Device, PoolMember, Port, Router, Topology, Vip, group_by, is_neutron_service_port
+from ..topology.model import Bridge, Device, PoolMember, Port, Router, Topology, Vip, is_neutron_service_port
 
 Kind = Literal["network", "router", "balancer", "vm", "port"]
 Broken = Mapping[str, str]  # a description of each fault, by the UUID of a port, VM, network, router or floating IP

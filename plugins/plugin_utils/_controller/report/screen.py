@@ -19,6 +19,7 @@ from ..diagnosis.check_descriptions import label, not_checked, perhaps_from, why
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import age_of, changes_touching, context_lines, impact_of, is_excluded, unresponsive_hosts
 from ..diagnosis.verdict import HEALTHY, PARTIAL, can_be_accepted, coverage, has_output, headline, witnesses
+from ..grouping import group_by
 from ..host_access import access_problem
 from ..record.diagnosis import (
     Diagnosis,
@@ -38,7 +39,6 @@ from ..record.playbooks import playbook_named
 from ..texts import t
 from ..texts.clauses import split_details, without_names
 from ..texts.plain import hosts, natural_order, plain, shorten, with_short_ids
-from ..topology.model import group_by
 from .terminal_page import TerminalPage
 
 _MAX_FULL_CAUSES = 3  # causes with all their lines

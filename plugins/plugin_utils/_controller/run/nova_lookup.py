@@ -17,7 +17,8 @@ from ..analysis.analysis import Analysis
 from ..analysis.vm_names import directory_of, late_names, owner_of
 from ..expectations.ends import compile_pattern
 from ..expectations.file import names_for_nova
-from ..fleet.agent.vms import vms_not_running
+from ..fleet.vm.guests import vms_not_running
+from ..grouping import group_by
 from ..inventory import nova
 from ..inventory.client import ApiError
 from ..inventory.login import has_openstack_settings
@@ -28,7 +29,7 @@ from ..record.manifest import NovaHosts, QueriedName
 from ..record.record import Record
 from ..texts import plain, t
 from ..topology.endpoints.resolve import host_key
-from ..topology.model import NameDirectory, Topology, group_by
+from ..topology.model import NameDirectory, Topology
 from .errors import one_line
 
 Note = Callable[[str], None]

@@ -15,7 +15,6 @@ from msgspec import Struct, field
 from ..analysis.analysis import Analysis
 from ..analysis.layers import GROUPS
 from ..inventory.client import Client
-from ..playbooks.connectivity.plan import Plan
 from ..record.manifest import Criteria, PlannedHost
 from ..record.playbooks import Playbook
 from ..record.record import Record
@@ -68,13 +67,17 @@ class Invocation(Struct, frozen=True):
         return math.ceil(host_count / self.forks)
 
 
-class ConnectivityTest(Struct):
-    """A connectivity test that has begun, and whose virtual objects may have to be removed."""
+class ConnectivityTest(Struct, kw_only=True):
+    """What other stages need to know about a connectivity test that has begun."""
 
-    plan: Plan
-    expires_s: float  # the Unix time at which the test's objects expire
     params: dict[str, dict[str, Any]] = field(default_factory=dict)  # command parameters for each host with test endpoints
-    is_created_by_controller: bool = False
+
+
+class SliceJob(Struct, frozen=True):
+    """The part of a run in slices that one job collects."""
+
+    hosts: Hosts
+    plan: dict[str, Any]  # stored under "plan" in the manifest
 
 
 class Wait(Struct):
@@ -101,6 +104,7 @@ class RunState(Struct):
     watch: ParamsByHost = field(default_factory=dict)
     step_count: int = 0  # the steps that Ansible has run
     wait: Wait = field(default_factory=Wait)
+    slice_job: SliceJob | None = None
     test: ConnectivityTest | None = None
     verification: Verification | None = None
     incidents: IncidentStore | None = None  # set if the run opens and ends incidents

@@ -11,10 +11,11 @@ from functools import cached_property, lru_cache
 
 from msgspec.structs import replace
 
+from ..grouping import group_by
 from ..texts import t
 from .edits import Edit
 from .explain.events import Event, TransactionDescriber, may_matter
-from .model import Topology, group_by
+from .model import Topology
 from .model.history import Since, Transaction
 from .running_vms import RunningVm, RunningVms
 from .traceroute import NullExplainer, Question, Reachability, round_trips

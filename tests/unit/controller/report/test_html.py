@@ -11,9 +11,10 @@ from html.parser import HTMLParser
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare.comparison import comparison
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare.page import comparison_html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.locate import page
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace import screen
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import comparison_html, html
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.locate.screen import _STAGE_MARKS
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.texts.plain import plain
 
 from tests.support.reports.pages import HOSTILE, LABELS, PROBES, hostile_fleet, quote_full_disk, quote_hostile_text
@@ -157,5 +158,5 @@ def test_the_report_has_causes_fixes_gaps_warnings_waivers_and_assertions(broken
 
 
 def test_every_status_of_locate_that_is_coloured_on_the_screen_has_an_icon_on_the_page():
-    coloured = {status for status, (_mark, style) in screen._STAGE_MARKS.items() if style in ("red", "yellow")}
+    coloured = {status for status, (_mark, style) in _STAGE_MARKS.items() if style in ("red", "yellow")}
     assert coloured <= page._ICON_BY_STATUS.keys()

@@ -10,9 +10,9 @@ from functools import cached_property
 from msgspec.structs import replace
 
 from ...checks import Check
+from ...grouping import group_by
 from ...model import Finding
 from ...record.findings import CheckResults
-from ...topology.model import group_by
 from ..check_config import CheckConfig
 from ..facts import Facts
 

@@ -12,11 +12,12 @@ from typing import Final, Literal
 from msgspec.structs import replace
 
 from ...checks import Check
-from ...fleet.agent.transitional_states import is_newly_bound
+from ...fleet.vm.transitional_states import is_newly_bound
+from ...grouping import group_by
 from ...model import UUID, Finding, FindingState, Vm
 from ...record.record import CONFIRMATION_ROUNDS, Record
 from ...texts import t
-from ...topology.model import Topology, group_by
+from ...topology.model import Topology
 from .. import intent_verification
 from ..check_config import CheckConfig
 from .concurrent_changes import ConcurrentChanges

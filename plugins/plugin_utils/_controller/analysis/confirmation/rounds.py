@@ -21,11 +21,11 @@ from ...diagnosis.entries import FindingKey, finding_key
 from ...fleet.agent.bindings import tap_name
 from ...fleet.agent.flows import FlowReplay, build_replays
 from ...fleet.agent.packet_processing import FLOW_LIFETIME_S
-from ...fleet.agent.transitional_states import has_recent_task, is_newly_bound
 from ...fleet.index import index_hosts
 from ...fleet.overlay.tunnels import is_in_datapath
 from ...fleet.topology.problems import coverage_of
 from ...fleet.topology.vms import all_vms
+from ...fleet.vm.transitional_states import has_recent_task, is_newly_bound
 from ...inventory.nova_vms import PLUG_LIMIT_S, merge_states
 from ...model import AFFECTED_PORTS, Finding, Vm
 from ...record.record import Record

@@ -18,15 +18,14 @@ from ...diagnosis.entries import absent_hosts, cause_titles, entry_key, finding_
 from ...diagnosis.intermittent import is_intermittent, minutes_to_watch
 from ...diagnosis.verdict import is_narrowed
 from ...fleet.topology.problems import coverage_of
-from ...model import EVALUATED, EXPECTATIONS_CHECK, IN_DOUBT, IS_IDLE, PROVISIONAL, UUID, Finding, Subject, Vm
-from ...playbooks.compare.comparison import is_same_subject
+from ...grouping import group_by
+from ...model import EVALUATED, EXPECTATIONS_CHECK, IN_DOUBT, IS_IDLE, PROVISIONAL, UUID, Finding, Subject, Vm, is_same_subject
 from ...record.commands import with_labels
 from ...record.diagnosis import CauseEntry, Diagnosis, FixOutcome
 from ...record.findings import CheckResults
 from ...record.incidents import Baseline, Incident, Root
 from ...record.record import Record
 from ...texts import plain, t
-from ...topology.model import group_by
 from ..check_config import CheckConfig
 from ..findings import Findings
 from ..host_facts import subsystem_of, topology_of

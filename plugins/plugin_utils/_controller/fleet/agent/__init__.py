@@ -1,9 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Fleet facts about the MidoNet agents and the VMs on their hosts.
+"""Fleet facts about the MidoNet agents.
 
-Start with agents.py (registration and settings) and bindings.py (virtual ports and their interfaces). vms.py and transitional_states.py add
-the state of each port's VM, and leftovers.py finds the ports that no VM needs. flows.py, conversations.py and packet_processing.py show
-whether an agent forwards packets correctly. The other modules cover the metadata proxy, flapping ports, software versions and ZooKeeper
-settings.
+Start with agents.py (registration and settings) and bindings.py (virtual ports and their interfaces). flows.py, conversations.py and
+packet_processing.py show whether an agent forwards packets correctly. The other modules cover the metadata proxy, flapping ports, software
+versions and ZooKeeper settings.
 """

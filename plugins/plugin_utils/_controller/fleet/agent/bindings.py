@@ -23,7 +23,7 @@ from ..entry import Built, HostEntry, InNova
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
 from ..overlay.tunnels import is_in_datapath
-from .vms import VmLookup, shows_all_vms
+from ..vm.guests import VmLookup, shows_all_vms
 
 Purpose = Literal["vm", "container", "uplink", "trunk"]
 Purposes = Mapping[NsdbBinding, Purpose]

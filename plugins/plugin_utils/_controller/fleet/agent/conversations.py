@@ -11,8 +11,8 @@ from typing import Annotated
 from msgspec import Struct
 from msgspec.structs import replace
 
+from ...grouping import group_by
 from ...network.packet import TCP, UDP, Packet
-from ...topology.model import group_by
 from ...topology.simulation import Disposition
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry

@@ -17,13 +17,14 @@ from typing import Annotated
 from msgspec import Struct, field
 
 from .....module_utils._host.overlay.flow_sample import COMMAND, Ends, Handshakes, SampledFlow
+from ...grouping import group_by
 from ...network.ip import MalformedAddress
 from ...network.packet import ARP, ARP_REQUEST, ICMP, IPV4, TCP, UDP, Packet, is_multicast_mac
 from ...texts import t
 from ...topology.explain import drops, names
 from ...topology.explain.events import Event
 from ...topology.history_window import HistoryWindow
-from ...topology.model import NotSimulated, Topology, group_by
+from ...topology.model import NotSimulated, Topology
 from ...topology.model.history import Since
 from ...topology.simulation import Disposition, Outcome
 from ...topology.simulation.outcome import StepKind

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Annotated
 
-from ...topology.model import group_by
+from ...grouping import group_by
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry
 from ..hosts import Host

@@ -10,8 +10,9 @@ from __future__ import annotations
 
 from .....module_utils._host.bgp.model import VRF_PREFIX, Peer, Session
 from .....module_utils._host.bgp.model import Router as Daemon
+from ...grouping import group_by
 from ...three_valued import certain
-from ...topology.model import Port, group_by
+from ...topology.model import Port
 from ..hosts import Host
 from ..index import Fleet
 

@@ -13,7 +13,6 @@ from msgspec.structs import replace
 from .....module_utils._host.underlay.routes import Route
 from ...linux.netfilter.matches import FirstPacket
 from ...linux.netfilter.packet_filter import PacketFilter
-from ...linux.routing import egress
 from ...network import ip
 from ...topology.model import Port
 from ..agent.bindings import Binding
@@ -21,6 +20,7 @@ from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host, is_host_internal_address
 from ..index import Fleet
+from ..underlay.routing import egress
 
 
 class HostUplink(HostEntry, kw_only=True):

@@ -9,10 +9,11 @@ from typing import Annotated, Literal
 
 from .....module_utils._host.bgp.model import Peer, RouterLink
 from .....module_utils._host.bgp.model import Router as Daemon
+from ...grouping import group_by
 from ...network import ip
 from ...three_valued import certain
 from ...topology.announcements import is_peer_of
-from ...topology.model import BgpPeer, group_by
+from ...topology.model import BgpPeer
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host

@@ -14,12 +14,13 @@ from typing import Annotated
 from msgspec import Struct
 from msgspec.structs import replace
 
+from ...grouping import group_by
 from ...network.endpoint import OUTSIDE_SAMPLES
 from ...network.ip import MalformedAddress
 from ...network.packet import TCP, Packet
 from ...topology.explain import drops
 from ...topology.explain.drops import DropExplanation
-from ...topology.model import NotSimulated, Port, Topology, group_by
+from ...topology.model import NotSimulated, Port, Topology
 from ...topology.simulation import DropReason, Outcome, simulate
 from ..agent.conversations import Conversation
 from ..agent.flows import FlowReplay, with_sample_provenance

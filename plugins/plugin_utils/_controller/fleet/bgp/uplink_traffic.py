@@ -15,9 +15,10 @@ from typing import Annotated
 
 from msgspec import Struct
 
+from ...grouping import group_by
 from ...topology.announcements import is_peer_of
 from ...topology.flow_state import FlowState
-from ...topology.model import Port, group_by
+from ...topology.model import Port
 from ..agent.conversations import Conversation, EvidenceAge, addresses_of, evidence_age_s, has_conclusive_sample, has_whole_sample
 from ..agent.flows import with_sample_provenance
 from ..builders import fleet_fact, intermediate

@@ -11,9 +11,9 @@ from msgspec.structs import replace
 
 from .....module_utils._host.cassandra.cassandra_yaml import Config
 from .....module_utils._host.cassandra.nodetool import RingMember
+from ...grouping import group_by
 from ...network import ip
 from ...three_valued import certain
-from ...topology.model import group_by
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host

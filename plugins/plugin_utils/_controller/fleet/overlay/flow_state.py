@@ -13,9 +13,10 @@ from typing import Annotated
 
 from msgspec.structs import replace
 
+from ...grouping import group_by
 from ...topology.explain import names
 from ...topology.flow_state import FlowState
-from ...topology.model import Topology, group_by
+from ...topology.model import Topology
 from ...topology.simulation import Disposition, simulate
 from ..agent.conversations import Conversation, addresses_of, has_conclusive_sample
 from ..agent.flows import FlowReplay, with_sample_provenance

@@ -15,7 +15,7 @@ from msgspec.structs import replace
 
 from .....module_utils._host.underlay.ping import PingRun
 from .....module_utils._host.underlay.probes import PING_HEADERS, Path, Ping
-from ...topology.model import group_by
+from ...grouping import group_by
 from ..builders import intermediate
 from ..entry import UNMEASURED, Measured, PairEntry
 from ..hosts import Host

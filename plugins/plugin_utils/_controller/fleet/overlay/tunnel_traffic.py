@@ -18,16 +18,16 @@ from typing import Annotated
 from msgspec import Struct
 
 from .....module_utils._host.overlay.tunnels import Delta, Peer
+from ...grouping import group_by
 from ...three_valued import any_of
-from ...topology.model import group_by
 from ..agent.conversations import Conversation, addresses_of
-from ..agent.leftovers import runs_nowhere
-from ..agent.vms import VmLookup, shows_all_vms, stopped_taps
 from ..builders import fleet_fact, intermediate
 from ..connectivity.paths import ProbedPath
 from ..entry import NO_SECOND_ROUND, Built, Entry, about
 from ..hosts import Host
 from ..index import Fleet
+from ..vm.guests import VmLookup, shows_all_vms, stopped_taps
+from ..vm.leftovers import runs_nowhere
 from .tunnel_timing import Period, Timing, sampling_period
 from .tunnels import Endpoint
 

@@ -15,16 +15,17 @@ from msgspec.structs import replace
 from .....module_utils._host.overlay.mm_dpctl import Port
 from .....module_utils._host.underlay.ip_addr import Address
 from .....module_utils._host.underlay.links import Delta
-from ...linux.routing import RouteTable, lacks_local_route
+from ...grouping import group_by
 from ...network import ip
 from ...three_valued import certain
-from ...topology.model import Zone, ZoneMember, group_by
+from ...topology.model import Zone, ZoneMember
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..majority import most_common
 from ..underlay.hops.link_losses import Loss, count_loss
+from ..underlay.routing import lacks_local_route, route_table_of
 from .tunnel_timing import sampling_period
 from .zones import overlay_zones, tunnel_address_candidates
 
@@ -236,7 +237,7 @@ def _uplinks(host: Host, address: Address, zone: Zone) -> list[str]:
     is_virtual = name == "lo" or (link is not None and link["kind"] == "dummy")
     if not is_virtual and not any(route["multipath"] for route in host.routes):
         return [name]
-    table = RouteTable.of(host)
+    table = route_table_of(host)
     members = zone.members.known
     peers = (member.address for member in members[:: len(members) // _SAMPLED_PEERS + 1])
     paths = [table.links_towards(peer, address["address"]) for peer in peers if peer and peer != address["address"]]
@@ -261,7 +262,7 @@ def _describe_link(endpoint: Endpoint, host: Host, address: Address) -> None:
 
 def _interface_towards_zookeeper(host: Host) -> str | None:
     """Return the outgoing interface for the first of the agent's ZooKeeper servers that has an IPv4 address and a route, or None."""
-    table = RouteTable.of(host)
+    table = route_table_of(host)
     addresses = map(ip.host_of, host.configured_servers("zookeeper"))
     for address in filter(ip.is_ipv4_address, addresses):
         route = table.lookup(address)

@@ -9,17 +9,18 @@ from typing import Annotated
 
 from msgspec import Struct
 
-from ...linux.routing import source_towards
+from ...grouping import group_by
 from ...three_valued import certain
 from ...topology import vteps
 from ...topology.explain import changes, names
-from ...topology.model import Port, Topology, Vtep, group_by
+from ...topology.model import Port, Topology, Vtep
 from ...topology.running_vms import has_running_vm
 from ..agent.conversations import Conversation
 from ..builders import fleet_fact
 from ..entry import Built, Entry, HostEntry, about
 from ..index import Fleet
 from ..log_messages import LogMessage
+from ..underlay.routing import source_towards
 
 _MAX_NAMED_VMS = 5
 _SYNC_FAILED = "vtep_sync_failed"

@@ -14,15 +14,16 @@ from typing import Annotated
 
 from msgspec import Struct
 
-from ...linux.routing import routable_addresses, source_towards
+from ...grouping import group_by
 from ...network import ip
 from ...topology.explain.remedies import midonet_cli
 from ...topology.model import Host as NsdbHost
-from ...topology.model import Zone, ZoneMember, group_by
+from ...topology.model import Zone, ZoneMember
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
+from ..underlay.routing import routable_addresses, source_towards
 
 
 class Overlay(Struct, kw_only=True):

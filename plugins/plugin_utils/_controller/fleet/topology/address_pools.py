@@ -9,9 +9,10 @@ from typing import Annotated
 
 from msgspec import Struct
 
+from ...grouping import group_by
 from ...network import ip
 from ...topology.explain import names
-from ...topology.model import NeutronObjects, group_by
+from ...topology.model import NeutronObjects
 from ..builders import fleet_fact
 from ..entry import Built, about
 from ..index import Fleet

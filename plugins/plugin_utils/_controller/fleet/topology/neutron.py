@@ -16,17 +16,18 @@ from typing import Annotated
 from msgspec import Struct
 from msgspec.structs import replace
 
+from ...grouping import group_by
 from ...model import UUID
 from ...network.ip import is_ipv4, short_name
 from ...topology.explain import names, security_groups
 from ...topology.explain.api_repairs import collecting_offers
 from ...topology.explain.remedies import remedy
-from ...topology.model import NeutronObjects, NeutronPort, NeutronResponse, NeutronRouter, Topology, group_by
+from ...topology.model import NeutronObjects, NeutronPort, NeutronResponse, NeutronRouter, Topology
 from ..agent.bindings import tap_name
-from ..agent.transitional_states import TransitionalStates, has_just_migrated
 from ..builders import fleet_fact
 from ..entry import Built, about
 from ..index import Fleet
+from ..vm.transitional_states import TransitionalStates, has_just_migrated
 from . import neutron_kinds as kinds
 from .neutron_drift_impact import Drift, DriftImpact
 from .neutron_fixes import Fixes

@@ -8,16 +8,17 @@ from collections.abc import Iterable, Iterator
 from typing import Annotated
 
 from .....module_utils._host.underlay.links import Link
+from ...grouping import group_by
 from ...network.ip import short_name
 from ...topology.explain import admin_state, names
 from ...topology.explain.changes import last_write
-from ...topology.model import NeutronPort, Port, group_by
+from ...topology.model import NeutronPort, Port
 from ..agent.bindings import tap_name
-from ..agent.transitional_states import TransitionalStates
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, InNova, about
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
+from ..vm.transitional_states import TransitionalStates
 
 
 class Tap(HostEntry, kw_only=True):

@@ -17,10 +17,10 @@ from ...topology.model.fields import feature_of
 from ...topology.relations import distances_from, floating_ips, vlan_networks
 from ...topology.vm_condition import has_ended, uncollected_hosts
 from ..agent.bindings import carries_own_address, tap_name
-from ..agent.leftovers import find_leftovers
-from ..agent.vms import VmLookup, stopped_taps
 from ..index import Fleet, NsdbBinding
 from ..overlay.tunnels import is_in_datapath
+from ..vm.guests import VmLookup, stopped_taps
+from ..vm.leftovers import find_leftovers
 
 
 def all_vms(fleet: Fleet, idle_hosts: Collection[str] = ()) -> list[Vm]:

@@ -11,12 +11,13 @@ from msgspec.structs import replace
 
 from .....module_utils._host.underlay.routes import Route
 from .....module_utils._host.underlay.routing_rules import RoutingRule
-from ...linux.routing import UNKNOWN_TABLES, UsualRoutes, is_default, matches_ordinary_traffic
+from ...linux.routing import UNKNOWN_TABLES, is_default, matches_ordinary_traffic
 from ...three_valued import certain
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
+from .routing import UsualRoutes
 
 
 class DefaultRoute(HostEntry, kw_only=True):

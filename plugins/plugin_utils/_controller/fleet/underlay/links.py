@@ -12,7 +12,7 @@ from msgspec import Struct
 from msgspec.structs import asdict
 
 from .....module_utils._host.underlay.links import Link
-from ...linux.routing import UsualRoutes, is_default
+from ...linux.routing import is_default
 from ...network.ip import host_of, is_loopback
 from ..agent import metadata
 from ..builders import fleet_fact, intermediate
@@ -25,6 +25,7 @@ from ..overlay.tunnels import Endpoint
 from ..server_ports import DEFAULT_CLIENT_PORTS, split_server
 from .observed_traffic import Traffic
 from .peer_routes import NextHop, RouteFinder, RouteTo, Target, actual_macs, is_unremarkable, metadata_next_hops, next_hops
+from .routing import UsualRoutes
 
 LinkUses = Mapping[str, list[str]]  # the purposes of each interface, such as {"eth0": ["tunnel"]}
 

@@ -13,11 +13,11 @@ from msgspec.structs import replace
 from .....module_utils._host.underlay.ip_neigh import Neighbour
 from .....module_utils._host.underlay.links import Link
 from .....module_utils._host.underlay.routes import Route
+from ...grouping import group_by
 from ...linux.netfilter.matches import FirstPacket
-from ...linux.netfilter.packet_filter import PacketFilter
-from ...linux.routing import UNDECIDED_RULES, RouteTable, route_of_type
+from ...linux.routing import UNDECIDED_RULES, route_of_type
 from ...network import ip
-from ...topology.model import Topology, group_by
+from ...topology.model import Topology
 from ..agent import agents, metadata
 from ..agent.software import MINION_ADDRESS, sends_to_minion
 from ..entry import UNMEASURED, Measured, PairEntry
@@ -25,7 +25,9 @@ from ..hosts import Host, is_host_internal_address
 from ..index import Fleet
 from ..majority import lower
 from ..overlay.tunnels import Endpoint
+from .firewall.host_filter import packet_filter_of
 from .observed_traffic import Traffic
+from .routing import route_table_of
 
 
 class RouteTo(PairEntry, kw_only=True):
@@ -88,9 +90,9 @@ class RouteFinder:
         """
         self._host = host
         self._traffic = traffic
-        self._table = RouteTable.of(host)
+        self._table = route_table_of(host)
         firewall = host.facts["firewall"]
-        self._packet_filter = PacketFilter.of(host, firewall) if firewall and self._table.depends_on_firewall else None
+        self._packet_filter = packet_filter_of(host, firewall) if firewall and self._table.depends_on_firewall else None
         self._own_addresses = {source.address for source in host.source_addresses}
         # If the list of routes was truncated, the best match may be missing from it.
         self._has_all_routes = host.lists_all("routes")

@@ -11,11 +11,10 @@ from msgspec import Struct, field
 from msgspec.structs import replace
 
 from .....module_utils._host.overlay.mm_dpctl import Port
+from ...grouping import group_by
 from ...linux.netfilter.matches import FirstPacket
-from ...linux.netfilter.packet_filter import networks_of
-from ...linux.routing import RouteTable, egress, source_towards
+from ...linux.routing import RouteTable
 from ...network.ip import host_of, is_address
-from ...topology.model import group_by
 from ..agent import agents, metadata
 from ..agent.software import MINION_ADDRESS, minion_port, sends_to_minion
 from ..builders import intermediate
@@ -26,8 +25,10 @@ from ..overlay.tunnels import Endpoint
 from ..overlay.vteps import VtepPeer
 from ..overlay.zones import overlay_zones
 from ..server_ports import DEFAULT_CLIENT_PORTS, api_port, cassandra_port, ensemble_ports, gossip_port, split_server, zookeeper_port
+from .firewall.host_filter import networks_of
 from .firewall.peers import PeerLists, Peers
 from .observed_traffic import Traffic
+from .routing import egress, route_table_of, source_towards
 
 _AGENT_GROUPS = ("compute", "gateway")
 # The lengths of IP packets, in bytes: from a bare TCP segment, in a tunnel or not, to a full Ethernet frame.
@@ -405,7 +406,7 @@ def _agent_traffic(host: Host) -> Iterator[list[RequiredTraffic]]:
     """Yield an agent's connections to its configured NSDB servers, to Nova and to its minion, as one list for each service and port."""
     if not host.is_agent:
         return
-    table = RouteTable.of(host)
+    table = route_table_of(host)
     servers = {name: host.configured_servers(name) for name in DEFAULT_CLIENT_PORTS}
     if host.is_in("compute") and (nova := metadata.nova_server(host)):
         servers["nova"] = [nova]

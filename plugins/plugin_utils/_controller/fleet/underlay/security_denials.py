@@ -10,11 +10,11 @@ from typing import Annotated, Literal
 
 from .....module_utils._host.underlay.security import Denial, Security
 from ...three_valued import certain
-from ..agent.vms import vm_condition_of_tap
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
+from ..vm.guests import vm_condition_of_tap
 from .kernel_messages import possible_programs
 
 System = Literal["selinux", "apparmor"]

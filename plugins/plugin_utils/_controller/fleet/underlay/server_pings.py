@@ -10,7 +10,6 @@ from typing import Annotated
 from msgspec.structs import replace
 
 from .....module_utils._host.underlay.probes import PING_HEADERS, ServerPing
-from ...linux.routing import egress
 from ...network import ip
 from ..builders import fleet_fact
 from ..connectivity.paths import ProbedPath
@@ -21,6 +20,7 @@ from ..overlay.pings import TunnelPair
 from .fabric.ping_verdicts import PingVerdicts
 from .firewall.stopped_pings import Stopped, stopped_pings
 from .observed_traffic import Traffic
+from .routing import egress
 
 
 class ServerPath(PairEntry, kw_only=True):

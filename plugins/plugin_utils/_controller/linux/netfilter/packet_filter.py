@@ -8,9 +8,9 @@ The verdict is only certain if it is the same however the undecidable matches go
 from __future__ import annotations
 
 import copy
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import partial
-from typing import Literal, cast
+from typing import Any, Literal, cast
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -18,8 +18,6 @@ from msgspec.structs import replace
 from .....module_utils._host.underlay.firewall import Firewall
 from .....module_utils._host.underlay.packet_filter import Rule, kernel_name, without_counters
 from .....module_utils._host.underlay.routes import Route
-from ...fleet.entry import Facts
-from ...fleet.hosts import Host
 from ..routing import RouteTable
 from .chains import Chains, Decision, lines_by_chain
 from .hooks import Hooks, Packets, Passage
@@ -31,7 +29,6 @@ Outcome = Literal["accept", "drop", "reject", "redirect", "undecidable"]
 
 _INCOMING_HOOKS = ("bridge prerouting", "bridge input", "ingress", "prerouting", "input", "forward")
 _OUTGOING_HOOKS = ("output", "postrouting", "bridge output", "bridge postrouting")
-_VIRTUAL_PORT_KINDS = ("veth", "tun")
 
 
 class FilterResult(Struct, frozen=True):
@@ -67,21 +64,6 @@ class FilterResult(Struct, frozen=True):
         return self.stopped is not None and self.stopped.is_reply
 
 
-def networks_of(host: Host) -> Iterator[tuple[str, str]]:
-    """Yield ("address/length", interface) for each of the host's IPv4 addresses, except loopback and link-local ones."""
-    for source in host.source_addresses:
-        if not source.address.startswith(("127.", "169.254.")):
-            yield f"{source.address}/{source.prefix_length}", source.link
-
-
-def _bridge_ports(host: Host) -> dict[str, str]:
-    links = host.all_links.values()
-    bridges = (link["name"] for link in links if link["kind"] == "bridge")
-    by_bridge = {bridge: [link for link in links if link["master"] == bridge] for bridge in bridges}
-    outer = {bridge: [port for port in ports if port["kind"] not in _VIRTUAL_PORT_KINDS] or ports for bridge, ports in by_bridge.items()}
-    return {bridge: ports[0]["name"] if len(ports) == 1 else "" for bridge, ports in outer.items()}
-
-
 class PacketFilter:
     """A simulation of one host's iptables and nftables rules."""
 
@@ -91,12 +73,6 @@ class PacketFilter:
         self._routes = routes
         self._hooks = Hooks(firewall)
         self._chains = Chains(lines_by_chain(firewall), self.network)
-
-    @classmethod
-    def of(cls, host: Host, firewall: Firewall) -> PacketFilter:
-        """Build the simulation of a firewall, with what is known about its host's addresses, routes and servers."""
-        network = HostNetwork(list(networks_of(host)), host.sockets("tcp"), _bridge_ports(host))
-        return cls(firewall, network, RouteTable.of(host) if host.lists_all("routes") else None)
 
     def with_first_rule(self, chain: str, rule: Rule) -> PacketFilter:
         """Return a simulation in which a chain begins with one more rule."""
@@ -306,7 +282,7 @@ def _blocked(outcome: Outcome, stop: Decision, passage: Passage) -> FilterResult
 # --- for trace, which has only facts
 
 
-def host_rule(firewall: Facts, packet: Facts) -> tuple[str, bool]:
+def host_rule(firewall: Mapping[str, Any], packet: Mapping[str, Any]) -> tuple[str, bool]:
     """Find the firewall rule that may block a packet to or from a host.
 
     Args:
@@ -319,7 +295,7 @@ def host_rule(firewall: Facts, packet: Facts) -> tuple[str, bool]:
     return _blocking_rule(PacketFilter(cast(Firewall, firewall)).packet_verdict(FirstPacket(**packet)))
 
 
-def link_rule(firewall: Facts, hook: str, packet: Facts) -> tuple[str, bool]:
+def link_rule(firewall: Mapping[str, Any], hook: str, packet: Mapping[str, Any]) -> tuple[str, bool]:
     """Find the nftables rule that may block a packet at an interface's hook "ingress" or "egress", like host_rule."""
     return _blocking_rule(PacketFilter(cast(Firewall, firewall)).hook_verdict(hook, FirstPacket(**packet)))
 

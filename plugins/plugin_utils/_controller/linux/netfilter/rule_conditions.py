@@ -11,8 +11,8 @@ from functools import lru_cache
 from .....module_utils._host.underlay.firewall import Firewall
 from .....module_utils._host.underlay.nft_values import CONCATENATION
 from .....module_utils._host.underlay.packet_filter import Match, Rule
+from ...grouping import group_by
 from ...network import ip
-from ...topology.model import group_by
 from .chains import all_rules
 from .matches import IP_HEADER_BYTES, FirstPacket, fields_of, names_service, number_range
 

@@ -11,6 +11,7 @@ from ...run.errors import UserError
 from ...run.state import RunState
 from ...texts import t
 from ...texts.plain import plain
+from ..locate import stages as locate
 from ..trace import stages as trace
 from ..troubleshoot import stages as troubleshoot
 
@@ -22,7 +23,7 @@ def analyse(run: RunState) -> None:
     if lacks_checks or not _restore_question(run):
         troubleshoot.diagnose(run)
     elif run.options.vm:
-        trace.show_status(run)
+        locate.show_status(run)
     else:
         trace.show_trace(run)
 

@@ -19,7 +19,7 @@ from ...diagnosis.build import finding_dict
 from ...diagnosis.check_details import CheckDetails
 from ...diagnosis.entries import FindingKey, cause_titles, entry_key, finding_key
 from ...diagnosis.verdict import unmet_requirements
-from ...model import EVALUATED, Finding, Subject, Threshold
+from ...model import EVALUATED, Finding, Threshold, is_same_subject
 from ...record.commands import with_labels
 from ...record.diagnosis import ConnectionChanges, Diagnosis
 from ...texts import t
@@ -270,19 +270,6 @@ class _Successors:
             if vanished.check in self._checks_merging_healthy or is_same_subject(vanished.subject, candidate.subject):
                 return candidate
         return None
-
-
-def is_same_subject(earlier: Subject, later: Subject) -> bool:
-    """Return whether two subjects on one host, from different runs, are the same object.
-
-    They are compared by key (such as a port's UUID), or else by name. An earlier subject with neither was the host's only one, so it
-    matches any subject with the same peer.
-    """
-    if earlier.peer != later.peer:
-        return False
-    if earlier.key:
-        return earlier.key == later.key
-    return earlier.name in ("", later.name)
 
 
 def _fingerprint(finding: Finding) -> int:

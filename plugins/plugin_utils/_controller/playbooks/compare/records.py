@@ -13,11 +13,11 @@ from ...analysis.analysis import Analysis
 from ...analysis.gc_tuning import without_garbage_collection
 from ...model import Threshold
 from ...record.record import Record, RecordError
-from ...report.html import comparison_html
 from ...topology.history_window import HistoryWindow
 from ...topology.model.history import as_datetime
 from .comparison import Side, comparison
 from .connection_changes import connection_changes
+from .page import comparison_html
 
 
 @without_garbage_collection()

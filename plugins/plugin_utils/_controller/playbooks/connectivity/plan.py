@@ -18,11 +18,12 @@ from .....module_utils._host.collector.command import is_word
 from ...fleet.hosts import Host
 from ...fleet.index import Fleet
 from ...fleet.overlay.pings import FULL_MESH, ring_peers
+from ...grouping import group_by
 from ...model import UUID
 from ...network import ip
 from ...record.record import COLLECTED
 from ...texts import t
-from ...topology.model import Port, group_by
+from ...topology.model import Port
 
 # Without this limit, the only host of a small rack would be paired with every host of a large rack.
 _MAX_PEERS_PER_RACK = 4

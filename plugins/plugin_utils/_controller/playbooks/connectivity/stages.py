@@ -24,7 +24,7 @@ from ...analysis import layers
 from ...analysis.analysis import Analysis
 from ...analysis.gc_tuning import without_garbage_collection
 from ...analysis.host_facts import subsystem_of
-from ...fleet import coverage
+from ...fleet.report import coverage
 from ...inventory.client import ApiError
 from ...record.record import Record
 from ...run.errors import UserError, one_line
@@ -50,6 +50,14 @@ _API_SECONDS_PER_HOST = 2
 _MAX_WATCHED = 100
 
 
+class _StartedTest(ConnectivityTest):
+    """A test whose virtual objects may have to be removed."""
+
+    plan: Plan
+    expires_s: float  # the Unix time at which the test's objects expire
+    is_created_by_controller: bool = False
+
+
 def begin_test(run: RunState) -> Iterator[Step]:
     """Create the test network, start the endpoints on the agents' hosts, and send the probes. In check mode, only show the plan."""
     if not run.invocation.tests_connectivity:
@@ -70,7 +78,7 @@ def begin_test(run: RunState) -> Iterator[Step]:
     lifetime_s = _api_timeout_s(run, plan) + run.record.run.turns * batch_s
     lifetime_s += _SECONDS_PER_PEER * len(plan.agents)  # a gateway has every host as a peer
     _print_note(run, t("connectivity.expiry", seconds=lifetime_s))
-    test = run.test = ConnectivityTest(plan, time.time() + lifetime_s)
+    test = run.test = _StartedTest(plan, time.time() + lifetime_s)
 
     output = yield from _create_network(run, test, lifetime_s)
     lines = [line.split() for line in output.stdout.splitlines()]
@@ -87,7 +95,7 @@ def end_test(run: RunState) -> Iterator[Step]:
     The network is removed from where it was created: the controller or the API host. Nothing happens if no test has begun.
     """
     test = run.test
-    if test is None:
+    if not isinstance(test, _StartedTest):
         return
     plan = test.plan
     yield Step("Stop the endpoints of the test", _agent_jobs(run, test, STOP, test.params))
@@ -147,7 +155,7 @@ def _refuse_slice(run: RunState) -> None:
         raise UserError(f"this job lacks {plain.hosts(absent)}, {why}; {NO_CONNECTIVITY}")
 
 
-def _create_network(run: RunState, test: ConnectivityTest, lifetime_s: int) -> Generator[Step, None, Output]:
+def _create_network(run: RunState, test: _StartedTest, lifetime_s: int) -> Generator[Step, None, Output]:
     """Create the test's virtual topology by running objects.py on the API host, and return the script's output.
 
     The controller runs it instead if there is no API host, or that host has no access to the API. Once the script has printed "creating",
@@ -169,7 +177,7 @@ def _create_network(run: RunState, test: ConnectivityTest, lifetime_s: int) -> G
     return replace(output, reason=t("connectivity.neither", api_host=api_host_failure, controller=_failure_reason(output)))
 
 
-def _send_probes(run: RunState, test: ConnectivityTest, members: list[Member]) -> Iterator[Step]:
+def _send_probes(run: RunState, test: _StartedTest, members: list[Member]) -> Iterator[Step]:
     """Start the test endpoints on the hosts in `members`, pair the hosts up, and let them probe each other.
 
     Only hosts with a working agent are paired, so that a dead agent does not make its peers' tests fail.
@@ -199,7 +207,7 @@ def _send_probes(run: RunState, test: ConnectivityTest, members: list[Member]) -
     yield Step("Send the probes", _agent_jobs(run, test, PROBE, peers))
 
 
-def _agent_jobs(run: RunState, test: ConnectivityTest, command_id: str, hosts: Iterable[str]) -> dict[str, Job]:
+def _agent_jobs(run: RunState, test: _StartedTest, command_id: str, hosts: Iterable[str]) -> dict[str, Job]:
     """Return a job for each host that runs one command of the connectivity test with the host's parameters."""
 
     def job(params: dict[str, Any]) -> Job:

@@ -11,8 +11,10 @@ from pathlib import Path
 
 from msgspec.structs import replace
 
+from ...analysis.incidents import period
 from ...analysis.incidents.history import cloud_of
 from ...analysis.incidents.matching import RunResults, is_overtaken, updated
+from ...analysis.incidents.period import History
 from ...diagnosis.commands import close_incident
 from ...record import incidents
 from ...record.diagnosis import Diagnosis
@@ -28,7 +30,6 @@ from ...schema import did_you_mean
 from ...texts import t
 from ...texts.plain import plain
 from . import screen
-from .screen import History
 
 
 def update(run: RunState, diagnosis: Diagnosis) -> IncidentLog | None:
@@ -176,7 +177,7 @@ def _start(run: RunState, end: datetime) -> datetime:
     """Return the start of the period that midonet_since asks for."""
     since = run.options.since
     if since is None:
-        return end - screen.DEFAULT_PERIOD
+        return end - period.DEFAULT_PERIOD
     start_s = since.since_s or max(0, end.timestamp() - since.ago_s)
     return datetime.fromtimestamp(round(start_s), UTC)
 

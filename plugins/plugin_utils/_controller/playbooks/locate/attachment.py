@@ -10,7 +10,7 @@ from msgspec.structs import replace
 from .....module_utils._host.facts import HostFacts
 from .....module_utils._host.underlay.links import Link
 from ...diagnosis.check_descriptions import why
-from ...fleet.agent.transitional_states import activity_of
+from ...fleet.vm.transitional_states import activity_of
 from ...inventory.nova_vms import PLUG_LIMIT_S, START_COMMANDS, NovaState
 from ...model import duration
 from ...texts import t

@@ -5,16 +5,20 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from pathlib import Path
 from typing import Any
 
 from msgspec import Struct
 
 from ...diagnosis.check_details import CheckDetails
-from ...report.html import render
+from ...report.pages import render
 from ...report.project_drawing import Drawings
 from ...texts import t
 from ...topology.model import Topology
-from ..trace.screen import Notes, describe_deciding_stage, describe_endpoint, endpoint_heading
+from ..trace.endpoint_screen import Notes, describe_endpoint, endpoint_heading
+from .screen import describe_deciding_stage
+
+_TEMPLATE = Path(__file__).with_name("page.html.j2")
 
 _ICON_BY_STATUS = {
     "broken": "fail",
@@ -57,7 +61,7 @@ def vm_page(topology: Topology, ports: Sequence[Mapping[str, Any]], verdict: Map
         drawing = Drawings(topology, faults).draw_project(first["project"])
         excerpt = drawing.excerpt([*faults, *chosen])
     return render(
-        "locate",
+        _TEMPLATE,
         CheckDetails(),
         title=endpoint_heading(first),
         date=date,

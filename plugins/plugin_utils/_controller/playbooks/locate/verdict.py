@@ -12,13 +12,14 @@ from msgspec import Struct
 from msgspec.structs import asdict, replace
 
 from .....module_utils._host.facts import HostFacts
+from ...grouping import group_by
 from ...network.service import Service
 from ...record.diagnosis import Diagnosis
 from ...texts import t
 from ...texts.plain import with_commands
 from ...topology.endpoints.resolve import ResolvedEndpoint
 from ...topology.endpoints.vm_prerequisites import simulate_prerequisites
-from ...topology.model import Topology, group_by
+from ...topology.model import Topology
 from ...topology.traceroute import DropExplainer
 from ...topology.vm_state import ActionOwner, VmState
 from ..trace.observe.probes import VmProbe
@@ -26,9 +27,9 @@ from .attachment import HostedPort, nova_stage
 from .faults import Faults
 from .liveness import address_stages, with_late_binding_hint
 from .network import Network
-from .vm_stage import Stage, Status
 from .replies import reply_stage
 from .services import service_stages, vip_stages
+from .vm_stage import Stage, Status
 
 Outcome = Literal["healthy", "faults", "incomplete"]
 

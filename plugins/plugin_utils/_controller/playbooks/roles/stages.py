@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""List the checks, and summarise the findings of each layer, or of a role that is used alone."""
+"""Summarise the findings of each layer, or of a role that is used alone."""
 
 from __future__ import annotations
 
@@ -22,11 +22,9 @@ from ...record.commands import with_labels
 from ...record.diagnosis import Diagnosis
 from ...record.findings import CheckResults
 from ...report.screen import screen
-from ...run import selection
 from ...run.jobs import LAYER_PLAYS, Step
 from ...run.state import RunState
 from ...texts import count, plain, t
-from ..list_checks import screen as check_list
 from .guard import Gap, GuardInput, RoleFinding
 
 _STATUSES_SHOWN = ("fail", "warn", "unknown", "error", "pass")
@@ -64,18 +62,6 @@ def _report_selection(run: RunState, diagnosis: Diagnosis) -> None:
         run.note(t("selection.without_result", checks=", ".join(selected["without_result"])))
     for gap in diagnosis["verdict"]["not_checked"]:
         run.note(plain.plain(gap["text"]))
-
-
-def list_checks(run: RunState) -> None:
-    """Print a line for each selected check, or all details if there is only one."""
-    invocation = run.invocation
-    checks = selection.selected_checks(invocation, invocation.criteria)
-    if len(checks) == 1:
-        run.say(check_list.details(checks[0], invocation.criteria.limits, invocation.width, invocation.is_coloured))
-    else:
-        run.say(check_list.table(checks, invocation.width, invocation.is_coloured))
-    run.outcome.result = {"checks": check_list.entries(checks)}
-    run.outcome.fails = False
 
 
 def _guard_input(run: RunState, role: str, diagnosis: Diagnosis) -> GuardInput:

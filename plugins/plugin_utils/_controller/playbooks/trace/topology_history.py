@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 
+from ...grouping import group_by
 from ...network.service import Service
 from ...texts import t
 from ...topology.edits import Edit, TopologyVersions, find_edit
@@ -15,7 +16,6 @@ from ...topology.endpoints.resolve import EndpointNotFound, ResolvedEndpoint, re
 from ...topology.endpoints.vm_prerequisites import simulate_prerequisites
 from ...topology.explain import names
 from ...topology.history_window import HistoryWindow
-from ...topology.model import group_by
 from ...topology.traceroute import Answer, DropExplainer, Reachability, ask
 
 

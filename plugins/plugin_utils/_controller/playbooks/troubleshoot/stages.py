@@ -10,15 +10,14 @@ from typing import Any
 from ...diagnosis.impact import failing_hosts
 from ...diagnosis.verdict import last_line, with_tool_errors
 from ...record.diagnosis import Diagnosis
-from ...record.record import COLLECTED, RecordError
+from ...record.record import RecordError
 from ...report.screen import screen
-from ...run import nova_lookup, retention
-from ...run import options as run_options
+from ...run import nova_lookup
 from ...run.delivery import textfile, unfinished
 from ...run.early_causes import EarlyCauses
 from ...run.record_dir import short_path
+from ...run.stages.records import apply_retention
 from ...run.state import RunState
-from ...texts import plain
 from ..incidents import stages
 
 
@@ -55,34 +54,7 @@ def diagnose(run: RunState) -> None:
     finally:
         # Analysing an existing record must not delete its neighbours, such as other slices.
         if not invocation.playbook.is_offline:
-            _apply_retention(run)
-
-
-def _apply_retention(run: RunState) -> None:
-    """Delete and compress old records if midonet_keep_records asks for it. This comes last, so that it delays no result."""
-    keep = run.options.keep_records
-    if not keep:
-        return
-    directory = run_options.record_dir(run.options.record_dir)
-    retention.prune(directory, keep, run.record.path)
-    retention.compress(directory, run.record.path)
-
-
-def summarize_collection(run: RunState) -> None:
-    """End a run that only collects: prune old records, print the record's path, and set the outcome.
-
-    The run is incomplete if a host did not respond, and fails if none did. For the jobs of a sliced run, merge decides that instead.
-    """
-    record, outcome = run.record, run.outcome
-    run.note(short_path(record.path), "record")
-    if not record.run.left_out and not record.run.plan:  # records that each cover part of a fleet must not delete each other
-        _apply_retention(run)
-    unresponsive = [host for host in record.hosts() if record.host(host).state not in COLLECTED]
-    outcome.fails = False
-    if unresponsive and not record.run.plan:
-        outcome.verdict = "incomplete"
-        outcome.fails = len(unresponsive) == len(record.hosts())
-        outcome.summary = f"incomplete: nothing was collected from {plain.hosts(unresponsive)}"
+            apply_retention(run)
 
 
 def _set_outcome(run: RunState, diagnosis: Diagnosis, shared_report: str) -> None:

@@ -14,14 +14,13 @@ from __future__ import annotations
 
 import hashlib
 import json
-import secrets
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
 from ...model import SERVERS
-from ...record import archive, merge
-from ...record.manifest import MergedSlices, SlicePlan
+from ...record import archive
+from ...record.manifest import SlicePlan
 from ...record.playbooks import Playbook
 from ...record.record import Record, RecordError
 from ..errors import UserError, logged_internal_errors, one_line
@@ -30,7 +29,7 @@ from ..options import Options
 from ..record_dir import UNPACKED
 from ..state import Hosts, Invocation, RunState
 
-_PLAN_ARCHIVE = "plan.tar.gz"
+PLAN_ARCHIVE = "plan.tar.gz"
 
 NO_CONNECTIVITY = (
     "the connectivity test needs all hosts in one job: run midonet.diagnostics.connectivity with job slicing 1, "
@@ -83,25 +82,6 @@ def _transfer_files(job: Fetch | Store) -> Iterator[Step]:
         raise UserError(f"midonet_handover={job.place} cannot be used: {error}")
 
 
-def hosts_and_plan(invocation: Invocation) -> tuple[Hosts, dict[str, Any]]:
-    """Return the hosts that this job of a sliced run collects from, and the "plan" entry of its manifest.
-
-    split takes the servers, and creates a plan with a new "id" and the remaining "hosts". gather takes its slice, and repeats the "id".
-
-    Raises:
-        UserError: split has no server, or gather has no valid plan.
-    """
-    hosts = invocation.hosts
-    if not invocation.playbook.splits:
-        _servers, plan = fetched_plan(invocation)
-        return hosts, {"id": plan.id}
-    agent_hosts = slice_of(hosts, number=1, count=1)  # all hosts except the servers
-    servers = {name: entry for name, entry in hosts.items() if name not in agent_hosts}
-    if not servers:
-        raise UserError("split found no ZooKeeper, Cassandra or API host: run it on the whole inventory, with job slicing 1")
-    return servers, {"id": secrets.token_hex(8), "hosts": list(agent_hosts)}
-
-
 def slice_of(hosts: Hosts, number: int, count: int) -> Hosts:
     """Return the hosts in slice `number` of `count`, counted from 1. ZooKeeper, Cassandra and API hosts are in no slice."""
     agent_hosts = [name for name, entry in hosts.items() if SERVERS.isdisjoint(entry.groups)]
@@ -115,46 +95,15 @@ def fetched_plan(invocation: Invocation) -> tuple[Record, SlicePlan]:
         UserError: The archive is missing, damaged, or not from a split job.
     """
     scratch_dir = invocation.scratch
-    if not (scratch_dir / _PLAN_ARCHIVE).exists():
-        raise UserError(f"midonet_handover has no {_PLAN_ARCHIVE}: run midonet.diagnostics.split first")
+    if not (scratch_dir / PLAN_ARCHIVE).exists():
+        raise UserError(f"midonet_handover has no {PLAN_ARCHIVE}: run midonet.diagnostics.split first")
     try:
-        split_record = archive.open_record(scratch_dir / _PLAN_ARCHIVE, scratch_dir / UNPACKED)
+        split_record = archive.open_record(scratch_dir / PLAN_ARCHIVE, scratch_dir / UNPACKED)
     except RecordError as error:
-        raise UserError(f"{_error_without_directory(error, scratch_dir)}; run midonet.diagnostics.split again") from error
+        raise UserError(f"{error_without_directory(error, scratch_dir)}; run midonet.diagnostics.split again") from error
     if split_record.run.plan is None or split_record.run.is_slice:
-        raise UserError(f"{_PLAN_ARCHIVE} is no plan: run midonet.diagnostics.split again")
+        raise UserError(f"{PLAN_ARCHIVE} is no plan: run midonet.diagnostics.split again")
     return split_record, split_record.run.plan
-
-
-def merge_fetched(run: RunState, target: Path, now: str) -> tuple[Record, list[str]]:
-    """Merge the fetched records of the split job and its slices into a new record at `target`.
-
-    A slice that is damaged or belongs to another plan is skipped with a note. The manifest lists the hosts that no slice covered.
-
-    Args:
-        now: The timestamp to store as the end of the sliced collection.
-
-    Returns:
-        The merged record, and notes about the merge for the user.
-    """
-    scratch_dir = run.invocation.scratch
-    split_record, plan = fetched_plan(run.invocation)
-    records = {_PLAN_ARCHIVE: split_record}
-    for file in sorted(scratch_dir.glob("slice-*")):
-        try:
-            record = archive.open_record(file, scratch_dir / UNPACKED)
-        except RecordError as error:
-            run.note(f"not used: {_error_without_directory(error, scratch_dir)}")
-            continue
-        if record.run.plan and record.run.plan.id == plan.id:
-            records[file.name] = record
-        else:
-            run.note(f"not used: {file.name} belongs to another plan")
-    merged, notes = merge.merge(records, target)
-    missing = set(plan.hosts or ()).difference(merged.hosts())
-    slices = MergedSlices(sorted(missing), started=split_record.run.started, finished=now)
-    merged.update_manifest({"kind": "merge", "left_out": split_record.run.left_out, "slices": slices})
-    return merged, notes
 
 
 def _archive_name(record: Record) -> str:
@@ -165,9 +114,9 @@ def _archive_name(record: Record) -> str:
     if record.run.is_slice:
         digest = hashlib.sha256(json.dumps(record.hosts()).encode()).hexdigest()
         return f"slice-{digest[:12]}.tar.gz"
-    return _PLAN_ARCHIVE if record.run.plan else "record.tar.gz"
+    return PLAN_ARCHIVE if record.run.plan else "record.tar.gz"
 
 
-def _error_without_directory(error: RecordError, scratch_dir: Path) -> str:
+def error_without_directory(error: RecordError, scratch_dir: Path) -> str:
     """Return an error's message in one line, without the temporary directory in its paths."""
     return one_line(str(error).replace(f"{scratch_dir}/", ""))

@@ -14,7 +14,7 @@ from ...analysis.check_config import roles_of
 from ...analysis.confirmation.path_probes import PROBE_FACTS
 from ...analysis.gc_tuning import without_garbage_collection
 from ...fleet.underlay.fabric.path_probe_plan import Prober, among_hosts
-from ...topology.model import group_by
+from ...grouping import group_by
 from ..jobs import Job, RunTestCommand, Step
 from ..state import RunState
 

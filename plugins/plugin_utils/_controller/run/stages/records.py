@@ -6,37 +6,22 @@ from __future__ import annotations
 
 import contextlib
 import fnmatch
-import json
 import os
-import secrets
-import shutil
-import subprocess
-from collections import Counter
-from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
 from msgspec import structs
 
-from .....module_utils._host.collector.command import Command
-from .....module_utils._host.collector.script import compile_script
-from .....module_utils._host.collector.stream import NOT_RUN, decode
-from .....module_utils._host.underlay.watch import COMMAND as WATCH_COMMAND
 from ... import COLLECTION
 from ...analysis import layers
 from ...analysis.check_config import unneeded_commands
 from ...analysis.scope import collection_time
 from ...checks import default_thresholds, override_thresholds
 from ...diagnosis.commands import analyse as analyse_command
-from ...playbooks.watch import stages
 from ...record import archive
 from ...record import merge as merging
-from ...record.anonymous import Aliases
-from ...record.commands import select
-from ...record.files import Directory
-from ...record.leaks import find_leak
-from ...record.manifest import Criteria, PlannedHost, Tool
+from ...record.manifest import Criteria, Tool
 from ...record.names import records_in
 from ...record.original_reports import keep_original_reports, original_name
 from ...record.playbooks import DRY_RUN, playbook_named
@@ -45,10 +30,11 @@ from ...schema import did_you_mean
 from ...texts import count, plain, t
 from ...topology import progress
 from ...yaml_file import read_yaml
-from .. import loaders, nova_lookup, retention, selection, topology_readers
+from .. import loaders, nova_lookup, retention, selection
 from .. import options as run_options
+from ..anonymised_copy import anonymise
 from ..delivery import textfile, unfinished
-from ..errors import NAME, UserError, one_line
+from ..errors import NAME, UserError
 from ..incident_store import IncidentStore
 from ..record_dir import (
     LATEST,
@@ -62,17 +48,15 @@ from ..record_dir import (
     new_fallback_dir,
     newest_record,
     reserve_record_path,
-    reserve_subdirectory,
     short_path,
 )
-from ..state import Hosts, Invocation, RunState
-from . import handover
+from ..scripts import raise_if_collector_is_broken, write_scripts
+from ..state import Hosts, Invocation, RunState, SliceJob
 
 # Servers take longest, and an interrupted run needs them most.
 _SERVERS_FIRST = ("api", "zookeeper", "cassandra", "gateway", "compute")
 _FOR_EVER_S = 1e9
 _LARGE_RECORD_HOSTS = 200  # print a progress message above this size
-_MAX_NOTES = 5  # lines to print about a merge
 
 
 def create(run: RunState) -> None:
@@ -89,12 +73,12 @@ def create(run: RunState) -> None:
     if not commands:
         raise UserError(t("selection.no_command"))
     _make_room(run)
-    manifest = _manifest(invocation)
-    record = Record.create(_new_path(run, len(manifest["hosts"])), manifest)
+    manifest = _manifest(invocation, run.slice_job)
+    record = Record.create(new_record_path(run, len(manifest["hosts"])), manifest)
     run.skipped_commands = unneeded_commands(record) if invocation.playbook.diagnoses else ()
     commands = [command for command in commands if command.id not in run.skipped_commands]
     script_lines = write_scripts(record, commands, record.run.hosts.values(), options.host_deadline)
-    _open_new(run, record)
+    open_new(run, record)
     if options.dry_run:
         run.say("\n".join([*script_lines, t("progress.planned")]))
         run.outcome.fails = False
@@ -109,7 +93,7 @@ def _groups_of(hosts: Hosts) -> set[str]:
     return {group for host in hosts.values() for group in host.groups}
 
 
-def _open_new(run: RunState, record: Record) -> None:
+def open_new(run: RunState, record: Record) -> None:
     """Make a new record the run's own, and prepare for an early end.
 
     If the run is to write a JUnit report, "latest" leads to a failing one from now on, because a killed run cannot move the link.
@@ -137,14 +121,14 @@ def _incident_store(run: RunState, record: Record) -> IncidentStore | None:
     return IncidentStore(run_options.record_dir(run.options.record_dir), Path(textfile_dir) if textfile_dir else None)
 
 
-def _manifest(invocation: Invocation) -> dict[str, Any]:
+def _manifest(invocation: Invocation, slice_job: SliceJob | None) -> dict[str, Any]:
     """Return the initial content of manifest.json for a new record. A job of a sliced run lists only its own hosts."""
     options, criteria = invocation.options, invocation.criteria
     playbook = DRY_RUN if options.dry_run else invocation.playbook
     hosts = invocation.hosts
     plan = None
-    if options.handover:
-        hosts, plan = handover.hosts_and_plan(invocation)
+    if slice_job:
+        hosts, plan = slice_job.hosts, slice_job.plan
         playbook = playbook_named("gather")  # the split job also just collects from its hosts, as gather does
     if options.wait and "wait" in playbook.options:  # waiting collects from hosts at different times, so do not warn about that
         criteria = structs.replace(criteria, limits={**criteria.limits, "report_evidence_apart_s": _FOR_EVER_S})
@@ -165,7 +149,7 @@ def _manifest(invocation: Invocation) -> dict[str, Any]:
         "plan": plan,
         "connectivity": invocation.tests_connectivity and not invocation.is_check_mode,
         "turns": invocation.fork_batches(len(hosts)),
-        "watch_s": stages.seconds_per_host(invocation),
+        "watch_s": _watch_seconds_per_host(invocation),
     }
 
 
@@ -211,7 +195,7 @@ def reopen(run: RunState) -> None:
     can_write_in_place = writable_directory == record.path
     if run.options.anonymise:
         parent_of_copy = record.path.parent if can_write_in_place else writable_directory
-        run.open(_anonymise(run, record, settings, parent_of_copy))
+        run.open(anonymise(run, record, settings, parent_of_copy))
         return
     if not can_write_in_place:
         record = merging.copied(record, reserve_record_path(writable_directory))
@@ -236,27 +220,6 @@ def _save_analysis_settings(record: Record, settings: Criteria) -> None:
     if directory.resolve() != default_directory.resolve():
         stored_settings["record_dir"] = short_path(directory)
     record.update_manifest({"judged_by": stored_settings})
-
-
-def merge(run: RunState) -> None:
-    """Merge records into a new one, and make that the run's record.
-
-    They come from the shared directory (midonet_handover), or from midonet_records as directories, tar archives or directories of records.
-    """
-    if run.options.handover:
-        record, notes = handover.merge_fetched(run, _new_path(run, host_count=0), now())
-        record.update_manifest({"given": run.invocation.given})
-    else:
-        paths = _expand_record_paths(run.options.records)
-        records = {path: archive.open_record(_find(run, path), run.invocation.scratch) for path in paths}
-        record, notes = merging.merge(records, _new_path(run, host_count=0))
-    for note in notes[:_MAX_NOTES]:
-        run.note(one_line(note))
-    if len(notes) > _MAX_NOTES:
-        run.note(f"… and {len(notes) - _MAX_NOTES} more")
-    run.note(_describe(record), "record")
-    record.update_manifest({"judged_by": criteria_for(run, record)})
-    _open_new(run, record)
 
 
 def close(run: RunState) -> None:
@@ -327,51 +290,7 @@ def _describe_differences(recorded: Criteria, current: Criteria) -> str:
     return ", ".join(count(number, noun) for noun, number in differences.items() if number)
 
 
-def _anonymise(run: RunState, record: Record, criteria: Criteria, directory: Path) -> Record:
-    """Create an anonymised copy of the record in `directory`, store the anonymised analysis settings in it, and return it.
-
-    The mapping between real names and aliases is saved next to the copy.
-
-    Raises:
-        UserError: A real name, address or UUID is left in the copy. Neither the copy nor the mapping is kept.
-    """
-    target = reserve_subdirectory(directory, f"{record.path.name}-anonymised")
-    copy, aliases = merging.anonymised(record, target)
-    # Host name patterns would not match the aliases, so expand them to host names first.
-    waivers = []
-    for waiver in criteria.waivers or record.original_run.waivers:
-        hosts = fnmatch.filter(record.hosts(), waiver["host"]) if "host" in waiver else ["*"]
-        waivers += [{**waiver, "host": host} for host in hosts]
-    maintenance = [host for pattern in criteria.maintenance for host in fnmatch.filter(record.hosts(), pattern)]
-    if criteria.expectations or record.original_run.expectations:
-        run.note(t("records.no_expectations"))
-    criteria = structs.replace(criteria, waivers=waivers, maintenance=maintenance, expectations=[])
-    copy.update_manifest({"judged_by": merging.rewrite_json(criteria, aliases.rewrite)})
-    _refuse_leaks(target, aliases)
-
-    aliases_file = f"{target.name}.aliases.json"
-    with contextlib.suppress(OSError):
-        Directory(directory).write(aliases_file, data=json.dumps(aliases.originals_by_alias, indent=1, sort_keys=True).encode())
-    run.note(f"{short_path(target)} contains none of your names or addresses", "record")
-    run.note(f"{short_path(directory / aliases_file)} maps the aliases back: keep it private")
-    return copy
-
-
-def _refuse_leaks(copy: Path, aliases: Aliases) -> None:
-    """Search a finished copy for the values that have aliases. Unless it is free of them, delete it and raise UserError."""
-    is_clean = False
-    try:
-        if leak := find_leak(copy, aliases.hidden_values(), aliases.written_values()):
-            raise UserError(t("records.leak", file=plain.plain(leak.file), kind=leak.kind))
-        is_clean = True
-    except OSError as error:
-        raise UserError(t("records.not_searched", error=one_line(error))) from error
-    finally:
-        if not is_clean:  # also after Ctrl-C, because the copy's name says that it is safe to share
-            shutil.rmtree(copy, ignore_errors=True)
-
-
-def _new_path(run: RunState, host_count: int) -> Path:
+def new_record_path(run: RunState, host_count: int) -> Path:
     """Reserve the directory for a new record of that many hosts, which becomes the latest when the run ends."""
     run.latest_in = run_options.record_dir(run.options.record_dir)
     return reserve_record_path(_usable_directory(run, run.latest_in, host_count))
@@ -410,40 +329,26 @@ def release(run: RunState) -> None:
     run.held_records.close()
 
 
-def _expand_record_paths(paths: Iterable[str]) -> list[str]:
-    """Replace each directory of records with its records. Raises UserError if there is none, or if one is named twice."""
-    expanded: list[str] = []
-    for path in paths:
-        records = [str(record) for record in records_in(Path(path))]
-        expanded += records or [str(path)]
-    if not expanded:
-        raise UserError("no records specified: use -e midonet_records=PATH,PATH,…")
-    for path in expanded:
-        if expanded.count(path) > 1:
-            raise UserError(f"midonet_records: {path} is named twice")
-    return expanded
-
-
 def open_requested(run: RunState, name: str) -> Record:
     """Open the record that an option names, or the latest if `name` is empty, and print which it is and when it was collected.
 
     An archive is unpacked into the record directory, so that its reports outlive the run. Raises UserError or RecordError.
     """
-    path = _find(run, name)
+    path = find_record(run, name)
     directory = run_options.record_dir(run.options.record_dir)
     if path.is_file():
         directory = _usable_directory(run, directory, host_count=0)
     record = archive.open_record(path, directory / UNPACKED)
     run.held_records.enter_context(retention.hold(record.path))
-    run.note(_describe(record), "record")
+    run.note(describe_record(record), "record")
     wants_latest = Path(name or LATEST).name == LATEST
     newest = newest_record(record.path.parent) if wants_latest else None
     if newest and newest.path != record.path:
-        run.note(t("records.newer", record=_describe(newest)))
+        run.note(t("records.newer", record=describe_record(newest)))
     return record
 
 
-def _find(run: RunState, name: str) -> Path:
+def find_record(run: RunState, name: str) -> Path:
     """Return the path of a record that is given as a path, as a name in the record directory, or not at all."""
     directory = run_options.record_dir(run.options.record_dir)
     if not name:
@@ -456,7 +361,7 @@ def _find(run: RunState, name: str) -> Path:
     return Path(name)
 
 
-def _describe(record: Record) -> str:
+def describe_record(record: Record) -> str:
     """Return a record's path with the time of its collection and its age."""
     path = plain.plain(short_path(record.path))
     collected = collection_time(record.run, map(record.host, record.hosts()))
@@ -469,74 +374,9 @@ def _describe(record: Record) -> str:
     return t("records.used", path=path, time=plain.moment(collected), days=hours // 24, hours=hours, minutes=minutes)
 
 
-def raise_if_collector_is_broken(record: Record) -> None:
-    """Raise RuntimeError if the collector script ran on no host and fails on the controller too, so the hosts are not to blame."""
-    entries = map(record.host, record.hosts())
-    ran_nowhere = all(entry.state == "failed" and entry.reason.startswith(NOT_RUN) for entry in entries)
-    if not record.hosts() or not ran_nowhere:
-        return
-    local_error = try_collector()
-    if local_error:
-        raise RuntimeError(f"the collector does not run on the controller either: {local_error}")
-
-
-def try_collector() -> str:
-    """Run the collector script on the controller with no commands, and return a one-line error, or "" if it works."""
-    nonce = secrets.token_hex(16)
-    script = compile_script((), nonce, 5.0, {})
-    try:
-        process = subprocess.run(
-            ["/bin/sh", "-s"], input=script.encode("utf-8", "surrogateescape"), capture_output=True, timeout=10, check=False
-        )
-    except (OSError, subprocess.TimeoutExpired) as error:
-        return one_line(error)
-    if decode(process.stdout, nonce, ()).complete:
-        return ""
-    return one_line(process.stderr.decode("utf-8", "replace")) or f"exit code {process.returncode} and no output"
-
-
 def now() -> str:
     """Return the current UTC time in the manifest's format, such as "2026-11-22T03:00:00+00:00"."""
     return datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%S+00:00")
-
-
-def write_scripts(record: Record, commands: Sequence[Command], hosts: Iterable[PlannedHost], deadline_s: float) -> list[str]:
-    """Save the shell scripts that the hosts will run under plan/ in the record, for auditing.
-
-    There is one for each round and combination of groups, for the watch, and for each source of the topology. Per-host values, such as ping
-    targets, appear as upper-case placeholders.
-
-    Returns:
-        One line per script, with its numbers of hosts and commands and its path.
-    """
-    lines = []
-    placeholders = {name: name.upper() for command in commands for name in command.needs}
-
-    def write(name: str, selected: Sequence[Command], host_count: int) -> None:
-        """Save the selected commands as plan/NAME.sh with a dummy nonce, and add the script's summary to `lines`."""
-        file = f"plan/{name}.sh"
-        record.write_text(file, compile_script(selected, "0" * 32, deadline_s, placeholders))
-        counts = f"{count(host_count, 'host'):>10}  {count(len(selected), 'command'):>12}"
-        lines.append(f"{counts}  {short_path(record.path / file)}")
-
-    hosts_per_combination = Counter(tuple(sorted(host.groups)) for host in hosts)
-    for groups, host_count in sorted(hosts_per_combination.items()):
-        for round_number in (1, 2):
-            selected = topology_readers.without_api_details(select(commands, groups, round_number, params=placeholders))
-            write(f"round-{round_number}-{'-'.join(groups)}", selected, host_count)
-    if record.run.watch_s:
-        write("watch", [command for command in commands if command.id == WATCH_COMMAND], hosts_per_combination.total())
-    by_source = {
-        "nsdb": (topology_readers.NSDB_COMMAND,),
-        "files": (topology_readers.FILES_COMMAND,),
-        "api": topology_readers.API_DETAILS,
-        "neutron": (topology_readers.NEUTRON_COMMAND,),
-    }
-    for source, command_ids in by_source.items():
-        selected = [command for command in commands if command.id in command_ids]
-        if any(loaders.runs_on(command, groups) for command in selected for groups in hosts_per_combination):
-            write(f"topology-{source}", selected, 1)
-    return lines
 
 
 def version() -> str:
@@ -549,3 +389,38 @@ def version() -> str:
                 data = data["collection_info"]
             return str(data["version"])
     return ""
+
+
+_DEFAULT_WATCH_S = 600
+_MIN_WATCH_BATCH_S = 30
+
+
+def _watch_seconds_per_host(invocation: Invocation) -> int:
+    """Return how many seconds each host is watched, or 0 if the run includes no watch.
+
+    With more hosts than forks, Ansible runs the hosts in batches, and the batches have to share the total time.
+
+    Raises:
+        UserError: There are so few forks that a batch would be too short to be useful.
+    """
+    total_s = _DEFAULT_WATCH_S if invocation.playbook.watches else 0
+    if invocation.options.minutes and "minutes" in invocation.playbook.options:
+        total_s = round(invocation.options.minutes * 60)
+    if not total_s:
+        return 0
+    host_count = len(invocation.hosts)
+    fork_batches = invocation.fork_batches(host_count)
+    if fork_batches > 1 and total_s < fork_batches * _MIN_WATCH_BATCH_S:
+        advice = "raise --forks or midonet_minutes, or use --limit"
+        raise UserError(f"{total_s} s is too short to watch {host_count} hosts in {fork_batches} batches: {advice}")
+    return total_s // fork_batches
+
+
+def apply_retention(run: RunState) -> None:
+    """Delete and compress old records if midonet_keep_records asks for it. This comes last, so that it delays no result."""
+    keep = run.options.keep_records
+    if not keep:
+        return
+    directory = run_options.record_dir(run.options.record_dir)
+    retention.prune(directory, keep, run.record.path)
+    retention.compress(directory, run.record.path)

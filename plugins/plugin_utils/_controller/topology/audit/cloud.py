@@ -10,11 +10,12 @@ from functools import cached_property
 
 from msgspec import Struct
 
+from ...grouping import group_by
 from ...model import Function
 from ...network.ip import contains
 from ..explain.drops import DropExplanation
 from ..explain.names import NamedObject
-from ..model import NeutronPort, Port, Topology, group_by
+from ..model import NeutronPort, Port, Topology
 from ..relations import is_from_neutron, ports_in_scope, subnet_of
 from ..running_vms import has_running_vm
 

@@ -9,11 +9,12 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 
+from ...grouping import group_by
 from ...network.ip import is_ipv4
 from ..explain import admin_state, api_repairs, names
 from ..explain.api_repairs import Request, repair
 from ..explain.names import NamedObject
-from ..model import FloatingAddress, NeutronNetwork, NeutronPort, NeutronRouter, Port, Rule, Topology, group_by
+from ..model import FloatingAddress, NeutronNetwork, NeutronPort, NeutronRouter, Port, Rule, Topology
 from ..relations import neighbours
 from ..simulation.nat import is_static
 from .cloud import Cloud, Kind, Problem

@@ -12,11 +12,12 @@ from typing import Any, TypedDict
 
 from msgspec.structs import replace
 
+from ...grouping import group_by
 from ...network.endpoint import ANYWHERE, EXTERNAL, KEYWORDS, EndpointKind, extract_vm_name, split_place
 from ...network.ip import is_address, is_in_network, is_ipv4_address, parse_address, short_name
 from ...texts import t
 from ..explain import names as object_names
-from ..model import Host, Lease, NeutronObjects, NeutronPort, Port, Topology, group_by, is_neutron_service_port
+from ..model import Host, Lease, NeutronObjects, NeutronPort, Port, Topology, is_neutron_service_port
 from ..model.vm_addresses import fits_on
 from ..relations import is_from_neutron, sharing_ports, subnets_of, vlan_link
 from .secondary_addresses import holder_of, likeliest_holder, may_share, translations

@@ -11,6 +11,7 @@ from itertools import product
 
 from msgspec.structs import replace
 
+from ...grouping import group_by
 from ...network.endpoint import outside
 from ...network.ip import MalformedAddress, contains, is_ipv4
 from ...network.packet import REMOTE_MAC, TCP, first_packet
@@ -19,7 +20,7 @@ from ..audit import Kind, Problem
 from ..audit.cloud import Cloud
 from ..explain import drops, names
 from ..explain.remedies import midonet_cli, remedy
-from ..model import NeutronPort, NotSimulated, Port, Router, Topology, Vip, group_by
+from ..model import NeutronPort, NotSimulated, Port, Router, Topology, Vip
 from ..relations import floating_ips, is_from_neutron, nearest_uplinks, sharing_ports, vlan_networks
 from ..running_vms import RunningVms
 from ..service_health import container_trouble

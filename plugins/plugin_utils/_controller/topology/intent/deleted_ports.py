@@ -17,9 +17,10 @@ from itertools import filterfalse, product
 from msgspec import Struct
 from msgspec.structs import replace
 
+from ...grouping import group_by
 from ..audit import Kind, Problem
 from ..explain import api_repairs, names
-from ..model import Group, Topology, group_by, is_neutron_service_port
+from ..model import Group, Topology, is_neutron_service_port
 from ..relations import floating_ips
 from ..running_vms import RunningVms
 from ..symbolic import Disposition, Engine

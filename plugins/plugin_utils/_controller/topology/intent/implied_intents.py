@@ -7,13 +7,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import cache, cached_property
 
+from ...grouping import group_by
 from ...network.endpoint import METADATA, Endpoint, address, outside
 from ...network.ip import is_ipv4, is_private, parse_network
 from ...network.packet import METADATA_ADDRESS, TCP, UDP
 from ...network.service import Service
 from ..audit import Kind
 from ..explain import names
-from ..model import Port, Router, Rule, Topology, group_by
+from ..model import Port, Router, Rule, Topology
 from ..relations import distances_from, floating_ips, nat_rules, neighbours, translated_prefixes
 from ..running_vms import RunningVm, RunningVms
 from ..simulation import balancer, dhcp, nat

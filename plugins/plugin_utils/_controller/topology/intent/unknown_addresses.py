@@ -7,10 +7,11 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator, Sequence
 
+from ...grouping import group_by
 from ...network.ip import is_ipv4, is_within, overlap
 from ...texts import count
 from ..explain import names
-from ..model import Route, Rule, Topology, group_by
+from ..model import Route, Rule, Topology
 from ..model.vm_addresses import may_be_vm_without_neutron
 from ..running_vms import RunningVms
 from ..simulation import Outcome

@@ -10,12 +10,13 @@ from collections.abc import Iterable, Sequence, Set
 from msgspec import Struct
 from msgspec.structs import replace
 
+from ...grouping import group_by
 from ...model import Function
 from ...network.ip import MalformedAddress
 from ..audit import Kind, Problem
 from ..audit.cloud import DEFAULT_FUNCTIONS
 from ..explain.names import NamedObject
-from ..model import NotSimulated, group_by
+from ..model import NotSimulated
 from ..traceroute import Question, trace_command
 
 _SIMULATION = NamedObject("simulation", "simulation", "of the topology")

@@ -43,7 +43,7 @@ from .neutron import (
 )
 from .origin import BrokenObject, Change, Origin, SnapshotInfo
 from .owners import NameDirectory, Owner
-from .partial_collections import NotRead, NotSimulated, PartialCatalog, PartialListing, group_by
+from .partial_collections import NotRead, NotSimulated, PartialCatalog, PartialListing
 from .services import Container, LoadBalancer, Pool, PoolMember, TraceRequest, Vip, Vtep
 from .topology import Topology
 
@@ -100,6 +100,5 @@ __all__ = [
     "Vtep",
     "Zone",
     "ZoneMember",
-    "group_by",
     "is_neutron_service_port",
 ]

@@ -12,9 +12,10 @@ from typing import Annotated, Any
 
 from msgspec import Struct, field
 
+from ...grouping import group_by
 from ...network.ip import contains, is_in_network
 from .fields import NAME, Keys, lower, named, shortest_address
-from .partial_collections import PartialCatalog, catalog, group_by
+from .partial_collections import PartialCatalog, catalog
 
 _ADMIN_STATE = named("admin_state_up")
 _STATUS = named("status", lower, is_text=True)

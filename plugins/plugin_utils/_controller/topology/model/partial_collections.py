@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable
 from typing import Any
 
@@ -201,11 +200,3 @@ def catalog(label: str, make_stub: Callable[[str], Any] | None = None) -> Any:
         make_stub: A function that builds a placeholder from the UUID of an unlisted object. If given, the field is an OwnerCatalog.
     """
     return field(default_factory=lambda: OwnerCatalog(label, make_stub) if make_stub else PartialCatalog(label))
-
-
-def group_by[T, Key](objects: Iterable[T], key: Callable[[T], Key | None]) -> dict[Key, list[T]]:
-    """Group objects by key, preserving their order. Objects whose key is None or otherwise false are grouped under ""."""
-    groups: dict[Any, list[T]] = defaultdict(list)
-    for entry in objects:
-        groups[key(entry) or ""].append(entry)
-    return dict(groups)

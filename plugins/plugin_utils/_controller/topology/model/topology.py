@@ -13,6 +13,7 @@ from typing import Annotated
 from msgspec import field
 from msgspec.structs import replace
 
+from ...grouping import group_by
 from ...inventory.nova_vms import NovaState
 from ...network.ip import PRIVATE_NETWORKS, is_ipv4, is_within
 from .chains import Chain, Group, PortGroup, Rule
@@ -22,7 +23,7 @@ from .hosts import Binding, Host, Zone, ZoneMember
 from .neutron import NeutronObjects, NeutronPort, NeutronResponse, is_neutron_service_port
 from .origin import BrokenObject, Change, Origin
 from .owners import NameDirectory, Owner
-from .partial_collections import NotRead, NotSimulated, OwnerCatalog, PartialCatalog, PartialListing, catalog, concatenate, group_by, unread
+from .partial_collections import NotRead, NotSimulated, OwnerCatalog, PartialCatalog, PartialListing, catalog, concatenate, unread
 from .releases import SINCE_5, AgentBehaviour
 from .services import Services
 from .vm_addresses import VmAddress, find_addresses_by_port, find_macs_by_port, may_be_vm_without_neutron

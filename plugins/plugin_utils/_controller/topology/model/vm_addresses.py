@@ -15,9 +15,9 @@ from typing import TYPE_CHECKING
 
 from msgspec import Struct
 
+from ...grouping import group_by
 from ...network import ip
 from .devices import Bridge, Port
-from .partial_collections import group_by
 
 if TYPE_CHECKING:
     from .topology import Topology

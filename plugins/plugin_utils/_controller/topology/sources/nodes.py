@@ -15,7 +15,8 @@ from typing import Any
 from msgspec import Struct
 
 from .....module_utils._host.topology.nsdb_nodes import Node, Tree
-from ..model import ArpEntry, BrokenObject, Chain, MacEntry, PartialCatalog, PartialListing, RouterArpEntry, Rule, Topology, group_by
+from ...grouping import group_by
+from ..model import ArpEntry, BrokenObject, Chain, MacEntry, PartialCatalog, PartialListing, RouterArpEntry, Rule, Topology
 from ..model.fields import Dialect
 from ..model.kinds import KindCatalog
 from .decoding import Malformed, decode, is_test_object, list_in, require_type

@@ -8,6 +8,7 @@ from functools import partial
 
 from .....module_utils._host.parsing.json_text import get_str
 from .....module_utils._host.topology.nsdb_nodes import Node
+from ...grouping import group_by
 from ..model import (
     BgpNetwork,
     BgpPeer,
@@ -32,7 +33,6 @@ from ..model import (
     Subnet,
     Zone,
     ZoneMember,
-    group_by,
 )
 from .decoding import decode, list_in, require_type
 from .nodes import NodeSource, fill_well_formed, path_part, uuid_of

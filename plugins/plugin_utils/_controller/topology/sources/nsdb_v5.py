@@ -14,6 +14,7 @@ from typing import Any
 
 from .....module_utils._host.parsing.json_text import get_str, get_strings
 from .....module_utils._host.topology.nsdb_nodes import Node, Tree
+from ...grouping import group_by
 from ...network.ip import is_in_network, is_ipv4, parse_network
 from ..model import (
     BgpNetwork,
@@ -44,7 +45,6 @@ from ..model import (
     Vtep,
     Zone,
     ZoneMember,
-    group_by,
 )
 from ..model.fields import ip_address, mac_address
 from ..model.kinds import KindCatalog

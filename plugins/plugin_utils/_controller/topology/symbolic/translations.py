@@ -9,8 +9,9 @@ from collections.abc import Iterable, Iterator
 
 from msgspec import Struct
 
+from ...grouping import group_by
 from ...network.ip import is_ipv4, networks_between, overlap
-from ..model import Rule, Topology, group_by
+from ..model import Rule, Topology
 from ..relations import translated_prefixes
 from ..simulation.conditions import port_range
 from ..simulation.value_sets import Prefix

@@ -13,8 +13,8 @@ from typing import Annotated
 from msgspec import Struct, field
 from msgspec.structs import replace
 
+from ....grouping import group_by
 from ....network import ip
-from ....topology.model import group_by
 from ...agent.agents import tunnel_udp_port
 from ...builders import fleet_fact, intermediate
 from ...entry import Built, about

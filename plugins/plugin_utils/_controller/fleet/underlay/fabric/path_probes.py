@@ -13,7 +13,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from ......module_utils._host.underlay.path_probes import SEND
-from ....topology.model import group_by
+from ....grouping import group_by
 from ...builders import fleet_fact, intermediate
 from ...entry import Built, Entry, about
 from ...hosts import Host

@@ -11,9 +11,9 @@ from msgspec import Struct
 
 from ......module_utils._host.underlay.path_probes import PathProbes, ProbedPeer, RepeatedFlow
 from ....linux.netfilter.matches import FirstPacket
-from ....linux.netfilter.packet_filter import PacketFilter
 from ...agent.agents import tunnel_udp_port
 from ...index import Fleet
+from ..firewall.host_filter import packet_filter_of
 from .path_probe_plan import ProbedZone
 from .paths import End, Flow
 
@@ -139,7 +139,7 @@ def is_lost_on_a_host(fleet: Fleet, zone: ProbedZone, series: Series) -> bool:
     for receiver, sender in (ends, ends[::-1]) if loss == "all" else ():
         firewall = fleet.by_name[receiver.host].facts["firewall"]
         probe = FirstPacket("udp", series.probes["port"], str(sender.address), str(receiver.address), receiver.link or "")
-        if firewall and PacketFilter.of(fleet.by_name[receiver.host], firewall).packet_verdict(probe).outcome in ("drop", "reject"):
+        if firewall and packet_filter_of(fleet.by_name[receiver.host], firewall).packet_verdict(probe).outcome in ("drop", "reject"):
             return True
     return False
 

@@ -15,11 +15,11 @@ from ......module_utils._host.underlay.packet_filter import LEGACY, NF_TABLES, R
 from ....linux.netfilter.chains import all_chains
 from ....linux.netfilter.matches import FirstPacket
 from ....linux.netfilter.packet_filter import FilterResult, PacketFilter
-from ....linux.routing import egress
 from ....network import ip
 from ...agent import metadata
 from ...hosts import Host
 from ..required_traffic import RequiredTraffic
+from ..routing import egress
 from .commands import PLACEHOLDER, Admission, InsertionPoint, command_for
 from .trials import Trials
 

@@ -9,7 +9,7 @@ from itertools import chain
 
 from ......module_utils._host.underlay.firewall import Firewall
 from ......module_utils._host.underlay.packet_filter import Match, Rule
-from ....topology.model import group_by
+from ....grouping import group_by
 from ...hosts import Host
 
 _Senders = Mapping[str, list[str]]

@@ -12,13 +12,13 @@ from functools import cached_property
 
 from msgspec import Struct
 
-from ....linux.routing import routable_addresses, source_towards
+from ....grouping import group_by
 from ....network import ip
 from ....topology.model import Host as NsdbHost
-from ....topology.model import group_by
 from ...hosts import Host
 from ...index import Fleet
 from ...overlay.zones import agents_outside_run, overlay_zones
+from ..routing import routable_addresses, source_towards
 
 _SHOWN_NAMES = 3
 

@@ -10,8 +10,8 @@ from typing import Literal
 from ......module_utils._host.underlay.packet_filter import Rule
 from ....linux.netfilter.chains import all_rules
 from ....linux.netfilter.matches import FirstPacket, meets_conditions
-from ....linux.netfilter.packet_filter import PacketFilter
 from ...hosts import Host
+from .host_filter import packet_filter_of
 
 # How many packets of one kind a firewall blocks. "some" is the effect of a rate limit.
 Stopped = Literal["none", "some", "all"]
@@ -38,7 +38,7 @@ def stopped_pings(host: Host | None, peer: str, address: str, sent_at_s: float |
     ping = received.reversed() if are_own else received
     # Nobody may have pinged the host since its boot, so only a later listing shows what a rule does to our pings.
     has_counted = sent_at_s is not None and (firewall["counted_at_s"] or 0) > sent_at_s
-    outcome = PacketFilter.of(host, firewall).connection_verdict(ping, has_counted).outcome
+    outcome = packet_filter_of(host, firewall).connection_verdict(ping, has_counted).outcome
     if outcome in ("drop", "reject"):
         return "all"
     # Only a rate limit explains a partial loss: an address list treats all packets from one host the same way.

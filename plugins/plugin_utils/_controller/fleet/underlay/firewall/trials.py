@@ -11,10 +11,10 @@ from functools import cached_property
 from msgspec import Struct
 from msgspec.structs import replace
 
+from ....grouping import group_by
 from ....linux.netfilter.matches import FirstPacket
 from ....linux.netfilter.packet_filter import FilterResult, PacketFilter
 from ....linux.netfilter.rule_conditions import Distinctions
-from ....topology.model import group_by
 from ..required_traffic import RequiredTraffic
 
 

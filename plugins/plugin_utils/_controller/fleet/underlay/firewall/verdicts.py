@@ -12,7 +12,7 @@ from msgspec import field
 from msgspec.structs import replace
 
 from ......module_utils._host.underlay.firewall import Firewall
-from ....linux.netfilter.packet_filter import FilterResult, Outcome, PacketFilter
+from ....linux.netfilter.packet_filter import FilterResult, Outcome
 from ....linux.netfilter.rule_conditions import is_aimed_at
 from ...builders import fleet_fact
 from ...entry import UNMEASURED, Built, HostEntry, Measured, about
@@ -22,6 +22,7 @@ from ..observed_traffic import Traffic
 from ..peer_routes import actual_macs
 from ..required_traffic import RequiredTraffic
 from .fixes import fix_for
+from .host_filter import packet_filter_of
 from .mac_rules import with_resolved_macs
 from .trials import Trial, Trials
 
@@ -103,7 +104,7 @@ class _HostFirewall:
         rules = host.facts["firewall"]
         self._rules = with_resolved_macs(rules, host, get_actual_macs) if rules else None
         self._why_rules_unknown = _why_rules_are_unknown(host, self._rules)
-        self._trials = Trials(PacketFilter.of(host, self._rules)) if self._rules else None
+        self._trials = Trials(packet_filter_of(host, self._rules)) if self._rules else None
 
     def evaluate_worst(self, servers: Sequence[RequiredTraffic]) -> FirewallPort:
         """Return the worst verdict on the traffic with the servers on one port, with a command that admits all that may be blocked."""

@@ -18,12 +18,12 @@ from ......module_utils._host.underlay.tc_qdisc import DEFAULT_KINDS, FILTER_KIN
 from ....topology.explain import names
 from ....topology.relations import bandwidth_limit
 from ...agent.packet_processing import has_stopped
-from ...agent.transitional_states import TransitionalStates
-from ...agent.vms import vm_condition_of_tap
 from ...builders import fleet_fact
 from ...entry import Built, HostEntry, about
 from ...hosts import Host
 from ...index import Fleet
+from ...vm.guests import vm_condition_of_tap
+from ...vm.transitional_states import TransitionalStates
 from ..links import LinkUses
 from .interfaces import Hop
 from .link_losses import count_loss

@@ -14,7 +14,7 @@ from typing import Literal
 
 from msgspec import Struct
 
-from ....topology.model import group_by
+from ....grouping import group_by
 from ...agent import metadata
 from ...agent.bindings import Purposes
 from ...builders import intermediate

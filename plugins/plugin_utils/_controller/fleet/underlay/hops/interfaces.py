@@ -16,6 +16,7 @@ from ......module_utils._host.underlay.links import Link
 from ......module_utils._host.underlay.packet_filter import Chain
 from ......module_utils._host.underlay.tc_filter import Filter
 from ......module_utils._host.underlay.tc_qdisc import DEFAULT_KINDS, Queue
+from ....grouping import group_by
 from ....linux.netfilter.matches import FirstPacket, match_link
 from ....linux.netfilter.packet_filter import FilterResult, PacketFilter, bridge_hooks
 from ....linux.routing import RouteTable
@@ -23,14 +24,15 @@ from ....linux.traffic_control import DROPS_SOME, Demand, Obstacle, dropped_pack
 from ....texts import t
 from ....three_valued import certain
 from ....topology.explain import names
-from ....topology.model import group_by
 from ....topology.relations import bandwidth_limit
 from ...builders import fleet_fact
 from ...entry import Built, HostEntry, about
 from ...hosts import Host
 from ...index import Fleet
 from ...overlay.dhcp import USUAL_VM_MTU
+from ..firewall.host_filter import packet_filter_of
 from ..required_traffic import RequiredTraffic
+from ..routing import route_table_of
 from .host_paths import Role, Way
 from .link_losses import Loss, count_loss, count_strays, without_standby_drops
 
@@ -200,7 +202,7 @@ class _HostPath:
 
     @cached_property
     def _packet_filter(self) -> PacketFilter:
-        return PacketFilter.of(self._host, cast(Firewall, self._host.facts["firewall"]))
+        return packet_filter_of(self._host, cast(Firewall, self._host.facts["firewall"]))
 
     def _netfilter_obstacles(self, way: Way, link: str) -> Iterator[Obstacle]:
         demand = self._demand(way, link)
@@ -260,7 +262,7 @@ class _HostPath:
 
     @cached_property
     def _routes(self) -> RouteTable:
-        return RouteTable.of(self._host)
+        return route_table_of(self._host)
 
     def _vm_packets(self, way: Way, link: str) -> Iterator[FirstPacket]:
         """Yield TCP and UDP packets with unknown ports: between any addresses, and from and to each VM that the hop serves."""

@@ -12,9 +12,9 @@ from typing import Literal
 from msgspec import Struct
 from msgspec.structs import replace
 
+from ....grouping import group_by
 from ....network.ip import PRIVATE_NETWORKS
 from ....topology.explain import names
-from ....topology.model import group_by
 from ....topology.running_vms import RunningVm
 from ....topology.simulation.value_sets import Prefix
 from ....topology.symbolic import OUTSIDE, Connections

@@ -10,12 +10,12 @@ from collections.abc import Iterator
 from msgspec import Struct
 from msgspec.structs import replace
 
+from ....grouping import group_by
 from ....network import ip
 from ....network.packet import IPV6, REMOTE_MAC, Packet, first_packet
 from ....network.service import Service
 from ....topology.edits import Edit, LocatedEdit, TopologyVersions, find_edit
 from ....topology.explain import names
-from ....topology.model import group_by
 from ....topology.progress import tracked
 from ....topology.simulation import Disposition, filter_outcome
 from ....topology.simulation.value_sets import Prefix

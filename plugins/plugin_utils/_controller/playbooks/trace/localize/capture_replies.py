@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from msgspec import Struct
 from msgspec.structs import replace
 
-from ....topology.model import group_by
+from ....grouping import group_by
 from ..observe.attachment import TO_VM
 from ..observe.capture import CapturedPacket, Match
 from ..observe.flows import MIN_COUNTED_PACKETS

@@ -15,8 +15,8 @@ from typing import Literal
 from msgspec import Struct, field
 from msgspec.structs import replace
 
+from ....grouping import group_by
 from ....network.packet import ARP, ARP_REPLY, ARP_REQUEST, ECHO_REPLY, ECHO_REQUEST, ICMP, PROTOCOLS_WITH_PORTS, TCP, UDP
-from ....topology.model import group_by
 from .probes import PROBE_ID
 
 UNKNOWN_MAC = "-"  # in a capture without Ethernet headers

@@ -12,9 +12,9 @@ from typing import cast
 
 from msgspec import Struct
 
+from ....grouping import group_by
 from ....network.packet import PROTOCOLS_WITH_PORTS
 from ....network.service import Service
-from ....topology.model import group_by
 from .attachment import Attachment
 from .capture import Capture, CapturedPacket, Match
 from .measurements import Measurements

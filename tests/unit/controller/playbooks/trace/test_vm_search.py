@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.nova_vms import NovaState, NovaVm
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.stages import _search_unplugged
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.vm_search import search_unplugged
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.jobs import Result
 
@@ -39,7 +39,7 @@ def test_all_40_hosts_are_searched_only_if_the_ports_own_host_does_not_settle_it
     manifest = {"kind": "locate", "hosts": {host: {"groups": ["compute"]} for host in HOSTS}, "lookup": {"states": {VM: in_nova}}}
     record = Record.create(tmp_path / "record", manifest)
     asked = []
-    for step in _search_unplugged(record, VM, {bound_to}, {}):
+    for step in search_unplugged(record, VM, {bound_to}, {}):
         asked += step.jobs
         step.results.update({host: result_of(host, runs_on) for host in step.jobs})
     lookup = record.run.lookup

@@ -27,7 +27,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.pl
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.loss_reason import LossReason
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.attachment import find_attachments
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.tool_plan import plan_tools
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import path_html
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.page import path_html
 
 from tests.support import RECORDED
 from tests.support.clouds.topology_sketch import built

@@ -15,12 +15,12 @@ from unittest.mock import Mock
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare import connection_changes, topology_diff
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare.change_tables import change_tables
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare.page import comparison_html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare.records import compare_records
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare.screen import comparison_screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.reachability import Matrix, build_matrix
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.reachability.spreadsheet import matrix_csv
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import comparison_html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import space
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from markupsafe import Markup

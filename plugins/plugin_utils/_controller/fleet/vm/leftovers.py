@@ -17,13 +17,13 @@ from ...topology.explain import names
 from ...topology.explain.remedies import remedy
 from ...topology.vm_condition import has_ended
 from ...topology.vm_state import VmState, start_caution
+from ..agent.bindings import tap_name
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
-from .bindings import tap_name
+from .guests import VmLookup, shows_all_vms
 from .transitional_states import TransitionalStates, activity_of, has_recent_task
-from .vms import VmLookup, shows_all_vms
 
 Kind = Literal["deleted", "stuck", "stopped", "failed"]
 

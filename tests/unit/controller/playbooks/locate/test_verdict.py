@@ -5,8 +5,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.locate.vm_stage import Stage, Status
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.locate.verdict import decide
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.locate.vm_stage import Stage, Status
 
 
 def test_a_working_vm_is_not_healthy_after_an_undo_that_was_not_confirmed() -> None:

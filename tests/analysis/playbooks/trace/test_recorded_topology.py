@@ -23,7 +23,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.pl
     render_result,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.attachment import find_attachments
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import path_html
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.page import path_html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.endpoints.resolve import (
     EndpointNotFound,
     ResolvedEndpoint,

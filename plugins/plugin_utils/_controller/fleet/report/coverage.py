@@ -11,16 +11,16 @@ from typing import Annotated, Literal
 
 from msgspec import Struct
 
-from ..host_access import AccessProblem, access_fix, access_problem
-from ..network.ip import short_name
-from ..record.commands import with_labels
-from ..topology.model import Host as NsdbHost
-from ..topology.model import group_by
-from .builders import fleet_fact
-from .entry import Built, HostEntry, about
-from .hosts import Host
-from .index import Fleet, NsdbBinding
-from .topology.vms import all_vms
+from ...grouping import group_by
+from ...host_access import AccessProblem, access_fix, access_problem
+from ...network.ip import short_name
+from ...record.commands import with_labels
+from ...topology.model import Host as NsdbHost
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
+from ..hosts import Host
+from ..index import Fleet, NsdbBinding
+from ..topology.vms import all_vms
 
 
 class FleetHost(Struct, kw_only=True):

@@ -8,12 +8,12 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, parse_service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.locate.faults import Faults
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.locate.network import Network
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.locate.vm_stage import Status
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.locate.replies import reply_stage
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.locate.verdict import (
     PortEvidence,
     evaluate_vm_status,
 )
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.locate.vm_stage import Status
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.attachment import find_attachments
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.probes import VmProbe
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.tool_plan import plan_vm_probes
