@@ -9,7 +9,7 @@ from typing import Any
 
 import printed_commands
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.firewall.verdicts import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.firewall import (
     fixes as firewall_fixes,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record

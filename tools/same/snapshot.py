@@ -44,7 +44,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.pl
 from run_states import state_of
 
 _REAL_RECORDS = real_records.real_records()
-_TRACE_TESTS = ("tests/unit/controller/playbooks/trace", "tests/analysis/playbooks/trace")
+_TRACE_TESTS = ("tests/unit/controller/playbooks/trace", "tests/analysis/playbooks/trace", "tests/analysis/playbooks/locate")
 _VARIANTS_OF_TEST, _VARIANTS_OF_RECORD = 30, 200
 _TRACED_VMS = 2  # of a real record that is no trace itself
 _MEASURED = ("path_flows", "links", "datapath", "probes")  # the facts that variants change

@@ -8,10 +8,10 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.stream import decode
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.hosts import Host
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.firewall.fixes import fix_for
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.firewall.host_filter import packet_filter_of
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.firewall.verdicts.fixes import fix_for
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.firewall.verdicts.peers import Peers
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.firewall.verdicts.trials import Trials
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.firewall.peers import Peers
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.firewall.trials import Trials
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.required_traffic import (
     RequiredTraffic,
     request_to_server,

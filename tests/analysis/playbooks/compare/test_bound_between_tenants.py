@@ -30,7 +30,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     Vip,
 )
 
-from tests.analysis.topology.test_bound import compared_both_ways
+from tests.analysis.playbooks.compare.test_bound import compared_both_ways
 from tests.support.clouds.known_clouds import editable_topology
 
 ANYWHERE = "0.0.0.0/0"

@@ -28,8 +28,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.neutron import NeutronRoute
 from msgspec.structs import replace
 
-from tests.analysis.topology.test_bound import compared_both_ways
-from tests.analysis.topology.test_bound_between_tenants import (
+from tests.analysis.playbooks.compare.test_bound import compared_both_ways
+from tests.analysis.playbooks.compare.test_bound_between_tenants import (
     ANYWHERE,
     FAR,
     GLOBEX_GATEWAY,

@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import nft
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay.iptables import parse_iptables_list, parse_iptables_save
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.hosts import Host
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.firewall.verdicts.stopped_pings import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.firewall.stopped_pings import (
     stopped_pings,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.linux.netfilter.matches import FirstPacket
