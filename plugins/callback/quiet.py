@@ -33,6 +33,7 @@ from ansible.plugins.loader import callback_loader
 
 from ..plugin_utils._controller.actions.bytecode import cached_bytecode
 from ..plugin_utils._controller.actions.requirements import exit_if_packages_are_missing, missing_packages
+from ..plugin_utils._controller.texts import sentence
 
 if not missing_packages():
     with cached_bytecode():
@@ -150,8 +151,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         for (_task, table), results in self._results_by_table.items():
             self._print(info_tables.render(table, results))
             for directory in sorted(self._output_directories):
-                self._print(t("table.files", directory=directory))
-            self._print(t("table.more"), "dark gray")
+                self._print(f"wrote matrix.html, matrix.csv and matrix.json to {directory}")
+            self._print("-v shows all the data. A dash means none, and ? means not reported.", "dark gray")
         self._results_by_table.clear()
         self._output_directories.clear()
 
@@ -183,7 +184,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         if _runs_module(task, "verdict"):
             self._print_once(data.get("summary") or message, "red")  # the screen has shown the causes
         else:
-            label = t("word.ignored" if ignore_errors else "word.error")
+            label = "ignored" if ignore_errors else "ERROR"
             self._print_once(f"{label}: {host}: {message}", "red")
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
@@ -196,7 +197,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         # Our own errors apply to the whole run, not to the host that happened to run the task.
         if "midonet_error" not in data:
             message = f"{host}: {message}"
-        self._print_once(f"{t('word.error')}: {message}", "bright red")
+        self._print_once(f"{'ERROR'}: {message}", "bright red")
 
     def _count_and_unpack(self, result: Any) -> tuple[dict[str, Any], str, Any]:
         """Count a result towards the current collection round if it belongs to it, and return (result data, host name, task).
@@ -236,7 +237,12 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         is_first_round = round_info["record"] != self._record_directory
         self._record_directory = round_info["record"]
         if is_first_round and not terminal.has_status_line():
-            self._print(t("progress.collecting", n=len(self._pending_hosts), seconds=round(round_info["deadline_s"])))
+            self._print(
+                sentence(
+                    t"collecting from {len(self._pending_hosts):host}, for up to {round(round_info['deadline_s'])} s per host and round "
+                    t"(midonet_host_deadline)"
+                )
+            )
         watch_s = round_info["watch_s"]
         self._progress = Progress(self._round_label, len(self._pending_hosts), watch_s or round_info["deadline_s"], watches=bool(watch_s))
 

@@ -23,7 +23,7 @@ from ansible.utils.display import Display
 from ..analysis.gc_tuning import without_garbage_collection
 from ..run import errors
 from ..run.outcome import Outcome
-from ..texts import t
+from ..texts import sentence, t
 from ..topology import progress
 from . import display as terminal
 from . import dry_run
@@ -116,7 +116,14 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
         strategy = self._task.get_play().strategy
         if is_lockstep(strategy):
             return None
-        return errors.refused(errors.UserError(t("guard.strategy", strategy=strategy)))
+        return errors.refused(
+            errors.UserError(
+                sentence(
+                    t"this role cannot run with the strategy {strategy}, because it checks all of its hosts together: "
+                    t"set `strategy: linear` on its play"
+                )
+            )
+        )
 
     def own_variables_of(self, role_name: str) -> set[str]:
         """Return the names in the `vars` with which the playbook uses this role, to which the task must belong."""

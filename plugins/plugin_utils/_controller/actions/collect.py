@@ -40,7 +40,6 @@ from ..record.playbooks import Playbook, playbook_named
 from ..record.record import COLLECTED, CONFIRMATION_DIR, HostFile, Record, RecordError
 from ..run import jobs, loaders, topology_readers
 from ..run.errors import UserError, one_line
-from ..texts import t
 from ..texts.plain import plain
 from .assignments import Assignment, RunInfo
 from .base import FleetAction
@@ -173,7 +172,12 @@ class ActionModule(FleetAction):
             else:
                 output = Output(job.command, state="not_run", reason=collected.reason or "no response")
         except TooLong:  # the script does not fit into a command line
-            output = Output(job.command, state="not_run", exit_code=os.EX_UNAVAILABLE, reason=t("connectivity.too_long"))
+            output = Output(
+                job.command,
+                state="not_run",
+                exit_code=os.EX_UNAVAILABLE,
+                reason="the list of hosts is too long for a connection without standard input, such as su",
+            )
         self._record.add_evidence(host.name, [output])
         return {"changed": output.state != "not_run" and commands[0].effect == "changes"}
 

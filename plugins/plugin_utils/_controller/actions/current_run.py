@@ -19,7 +19,6 @@ from ansible import constants
 
 from ..run.errors import EarlyEnd, NotBegun, UserError
 from ..run.outcome import Outcome
-from ..texts import t
 
 _KEEP_RESULT = "keep-result"
 _OUTCOME = "outcome.json"
@@ -107,7 +106,7 @@ def forget_latest(variables: Mapping[str, Any], template: Callable[[Any], Any]) 
 def _load_error() -> dict[str, Any] | None:
     try:
         return dict(json.loads(private_file(_ERROR).read_bytes()))
-    except (OSError, ValueError):  # the file is blank until there is an error
+    except OSError, ValueError:  # the file is blank until there is an error
         return None
 
 
@@ -120,7 +119,10 @@ def write_private(file: Path, data: bytes) -> None:
     except OSError as error:
         with contextlib.suppress(OSError):
             draft.unlink()
-        raise EarlyEnd(t("early_end.temporary_disk", directory=draft.parent.parent, why=error.strerror)) from error
+        raise EarlyEnd(
+            f"Ansible's temporary directory {draft.parent.parent} cannot be written: {error.strerror}. "
+            "Free some space, or set ANSIBLE_LOCAL_TEMP to another disk"
+        ) from error
 
 
 def raise_if_unwritable() -> None:

@@ -30,7 +30,7 @@ from ..run import loaders
 from ..run import options as run_options
 from ..run.errors import one_line
 from ..run.options import HostOptions
-from ..texts import t
+from ..texts import sentence
 from . import auth_failures, neutron, nsdb_call
 from .base import BaseAction
 from .current_run import private_file
@@ -139,7 +139,12 @@ class TaskHost(Struct, frozen=True):
 
         if remaining := _commands_to_repeat(commands, collected, _missed_deadline):
             longer_s = _RETRY_DEADLINE_FACTOR * deadline_s
-            self.action.say(t("progress.slow", host=self.name, deadline=round(deadline_s), seconds=round(longer_s), n=len(remaining)))
+            self.action.say(
+                sentence(
+                    t"{self.name} overran midonet_host_deadline ({round(deadline_s)} s); "
+                    t"it gets {round(longer_s)} s more for {len(remaining):command}"
+                )
+            )
             retry = self.with_options(host_deadline=longer_s)._call(remaining, round_number, params or {})
             collected = _merge_retry(collected, retry, remaining)
         elif left_s >= _MIN_RETRY_S and (timed_out := _timed_out_by_chance(commands, collected)):

@@ -78,7 +78,7 @@ def render(table: Table, results: Mapping[str, Result]) -> str:
         summaries = dict.fromkeys("\n".join(_exposure_lines(results[host]["matrix"])) for host in natural_order(results))
         return "\n".join([*summaries, *_gaps(results)])
     columns = table.columns.split()
-    rows = [[t("table.host"), *map(_heading, columns)]]
+    rows = [["queried", *map(_heading, columns)]]
     for host in natural_order(results):
         for entry in _entries_or_parent(results[host], table.rows.split(), unknown_cells=dict.fromkeys(columns)):
             cells = [_cell(_value(entry, column), column) for column in columns]
@@ -98,7 +98,7 @@ def _exposure_lines(matrix: Result) -> Iterator[str]:
     if rows:
         yield from _aligned([[t(f"exposure.{column}") for column in _EXPOSURE.columns.split()], *rows])
     if exposure.service_count > len(rows):
-        yield t("word.more", n=exposure.service_count - len(rows))
+        yield f"… and {exposure.service_count - len(rows):,} more"
 
 
 def _entries_or_parent(result: Result, paths: Sequence[str], unknown_cells: Result) -> list[Result]:

@@ -26,7 +26,6 @@ from ansible import constants
 from ..record.record import Record, RecordError
 from ..run import errors
 from ..run.outcome import Outcome
-from ..texts import t
 from . import early_end, planner
 from .current_run import before_analysis, before_exit, is_running, load_outcome
 
@@ -59,8 +58,8 @@ def _on_exit(main_pid: int) -> None:
     if os.getpid() == main_pid and is_running():
         outcome = load_outcome()
         planner.kill(outcome)
-        message = early_end.conclude(outcome.error or errors.ended_early(t("early_end.ansible_exited")))["msg"]
-        _print(f"{t('word.error')}: {message}")
+        message = early_end.conclude(outcome.error or errors.ended_early("Ansible stopped before the run had ended"))["msg"]
+        _print(f"{'ERROR'}: {message}")
 
 
 def _interrupt(number: signal.Signals) -> NoReturn:
@@ -76,12 +75,13 @@ def _interrupt(number: signal.Signals) -> NoReturn:
     outcome = load_outcome()
     planner.kill(outcome)
     is_ctrl_c = number == signal.SIGINT
-    reason = t("early_end.interrupted", signal="Ctrl-C" if is_ctrl_c else number.name)
+    signal_text = "Ctrl-C" if is_ctrl_c else number.name
+    reason = f"interrupted by {signal_text}"
     message = early_end.conclude(errors.ended_early(reason))["msg"]
     # This comes first, because a CI system sends SIGKILL a few seconds later.
     _print(f"\n{message}")
     if _can_diagnose(outcome):
-        _print(t("early_end.diagnosing_after_ctrl_c" if is_ctrl_c else "early_end.diagnosing"))
+        _print("diagnosing what was collected; press Ctrl-C again to quit" if is_ctrl_c else "diagnosing what was collected")
         _remove_temporary_directory()
         _become_analysis(outcome.record)
     for report in before_exit:

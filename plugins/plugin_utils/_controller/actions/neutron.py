@@ -25,7 +25,6 @@ from ..inventory.client import ApiError
 from ..inventory.login import has_openstack_settings, query_openstack
 from ..record.record import Record
 from ..run.topology_readers import NEUTRON_COMMAND
-from ..texts import t
 from ..topology.sources.neutron import PROJECTS, error_of
 from .current_run import chosen_cloud, private_file, write_private
 
@@ -79,7 +78,7 @@ def list_on_controller(command: Command, names: Sequence[str] = ()) -> Output:
     """
     cloud = chosen_cloud()
     if not has_openstack_settings(cloud):
-        return _failed_listing(t("lookup.no_neutron_credentials"))
+        return _failed_listing("the controller has no OS_* or clouds.yaml")
     began_s = time.monotonic()
     try:
         with warnings.catch_warnings():

@@ -20,7 +20,7 @@ from ....module_utils._host.collector.command import Command, Output
 from ....module_utils._host.collector.stream import CollectorOutput
 from ....module_utils._host.parsing.json_text import get_int
 from ..run.topology_readers import FILES_COMMAND, NSDB_COMMAND
-from ..texts import t
+from ..texts import sentence
 
 # Runs commands on the host within a deadline in seconds.
 Call = Callable[[Sequence[Command], float], CollectorOutput]
@@ -104,9 +104,9 @@ def _showing_progress(object_count: int, say: Callable[[str], None]) -> Iterator
             arrived_mb = round((_bytes_read() - bytes_before) / 1e6)
             seconds = round(time.monotonic() - began)
             total_mb = max(arrived_mb, expected_mb) if object_count else 0
-            say(t("progress.nsdb_so_far", seconds=seconds, arrived=arrived_mb, expected=total_mb))
+            say(sentence(t"reading NSDB: {arrived_mb} of about {total_mb} MB after {seconds} s", t"reading NSDB: {seconds} s so far"))
 
-    say(t("progress.nsdb", n=object_count))
+    say(sentence(t"reading {object_count} objects from NSDB", t"reading ZooKeeper's files"))
     reporter = threading.Thread(target=report, daemon=True)
     reporter.start()
     try:
@@ -123,5 +123,5 @@ def _bytes_read() -> int:
     """
     try:
         return int(Path("/proc/self/io").read_text("ascii").split()[1])  # the file starts with "rchar: <bytes>"
-    except (OSError, ValueError, IndexError):
+    except OSError, ValueError, IndexError:
         return 0

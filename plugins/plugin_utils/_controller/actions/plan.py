@@ -19,7 +19,6 @@ from ..run.delivery import unfinished
 from ..run.errors import EarlyEnd, as_failure, one_line
 from ..run.jobs import Result, Step
 from ..run.outcome import Outcome
-from ..texts import t
 from . import assignments, delegation, early_end, interruption, planner
 from .assignments import Assignment, PlannerReply
 from .base import PlanAction
@@ -47,7 +46,7 @@ class ActionModule(PlanAction):
         if arguments.get("playbook"):
             self._begin(arguments, task_vars)
         if not load_outcome().is_final:
-            self.show_status(t("progress.working"))
+            self.show_status("analysing")
             finished = assignments.take_all()
             results = {assignment.host: assignment.result or _ansible_error(assignment, task_vars) for assignment in finished}
             reply = planner.next_step(results, self.say)

@@ -33,7 +33,7 @@ from ..run.errors import EarlyEnd, ended_early
 from ..run.jobs import Result, Step
 from ..run.outcome import Outcome
 from ..run.state import Invocation, RunState
-from ..texts import t
+from ..texts import sentence
 from ..topology import progress
 from . import assignments, watchdog
 from .current_run import load_outcome, private_file, save_error, save_outcome
@@ -92,7 +92,15 @@ def next_step(results: Mapping[str, Result], say: Callable[[str], None]) -> assi
                 progress.announce(message["progress"])
             elif "wait_s" not in message:
                 return msgspec.convert(message, assignments.PlannerReply)
-    raise EarlyEnd(t("early_end.planner_lost", stage=load_outcome().stage))
+    raise EarlyEnd(
+        sentence(
+            (
+                t"the process that plans the run has ended in the stage {load_outcome().stage}: "
+                t"it was killed, or the controller is out of memory"
+            ),
+            t"the process that plans the run has ended: it was killed, or the controller is out of memory",
+        )
+    )
 
 
 def kill(outcome: Outcome) -> None:
@@ -127,7 +135,12 @@ def _wait_for_data(connection: socket.socket, announced_wait_s: float) -> None:
             observer = observer or watchdog.Watchdog(outcome.planner_pid, announced_wait_s)
             if symptom := observer.poll(outcome.record):
                 kill(outcome)
-                raise EarlyEnd(t("early_end.planner_hung", stage=outcome.stage, symptom=symptom))
+                raise EarlyEnd(
+                    sentence(
+                        t"the process that plans the run hung in the stage {outcome.stage}, and was stopped: {symptom}",
+                        t"the process that plans the run hung, and was stopped: {symptom}",
+                    )
+                )
 
 
 class _Planner:

@@ -9,7 +9,7 @@ import os
 import threading
 import time
 
-from ..texts import t
+from ..texts import sentence
 from ..texts.plain import plain
 from .display import draw_status, is_terminal
 
@@ -69,18 +69,19 @@ class Progress:
             now: The current value of time.monotonic().
         """
         pending_since = dict(self._pending_since)  # a copy, because the main thread changes it
-        parts = [t("progress.watching", n=len(pending_since))] if self._is_watch else self._collection_status(list(pending_since))
+        parts = [sentence(t"watching {len(pending_since):host}")] if self._is_watch else self._collection_status(list(pending_since))
         all_started = self._finished_count + len(pending_since) >= self._host_count
         if pending_since and (all_started or self._is_watch):
             last_deadline = max(pending_since.values()) + self._deadline_s
-            parts.append(t("progress.left", n=max(0, round(last_deadline - now))))
+            parts.append(f"{max(0, round(last_deadline - now)):,} s left")
         return plain(", ".join(parts))
 
     def _collection_status(self, pending_hosts: list[str]) -> list[str]:
         """Return the parts of the progress line that count the hosts that responded and name the first few pending ones."""
-        parts = [t("progress.responded", label=self._label, n=self._responded_count, hosts=self._host_count)]
+        parts = [f"{self._label}: {self._responded_count:,} of {self._host_count:,} responded"]
         if pending_hosts:
-            parts.append(t("progress.waiting", hosts=", ".join(pending_hosts[:_HOSTS_NAMED]), more=len(pending_hosts[_HOSTS_NAMED:])))
+            hosts = ", ".join(pending_hosts[:_HOSTS_NAMED])
+            parts.append(sentence(t"waiting for {hosts} and {len(pending_hosts[_HOSTS_NAMED:])} more", t"waiting for {hosts}"))
         return parts
 
     def stop(self) -> None:

@@ -24,7 +24,6 @@ from ..reachability.spreadsheet import matrix_csv
 from ..run import nova_lookup
 from ..run import options as run_options
 from ..run.errors import UserError, internal_error_result
-from ..texts import t
 from ..texts.plain import plain
 from ..topology import traceroute
 from ..topology.audit.cloud import Cloud
@@ -125,10 +124,10 @@ def _status_from_caveats(caveats: Iterable[str]) -> dict[str, str]:
 def _caveats_of_matrix(matrix: Matrix) -> Iterator[str]:
     """Yield messages about the reachability matrix's limitations: outages that it ignores, and anything that it omits."""
     if matrix["assumed_up"]:
-        yield t("matrix.assumed_up", outages=", ".join(matrix["assumed_up"]))
+        yield f"Computed as if these were up: {', '.join(matrix['assumed_up'])}"
     yield from matrix["left_out"]
     if matrix["not_simulated"] or matrix["unaddressed"]:
-        yield t("matrix.some_unknown")
+        yield "some connections were not simulated"
 
 
 def _caveats_of_answers(topology: Topology) -> Iterator[str]:
@@ -137,9 +136,9 @@ def _caveats_of_answers(topology: Topology) -> Iterator[str]:
     Missing ports are not mentioned if only a part of the topology was read on purpose.
     """
     if current_outages := outages(topology):
-        yield t("matrix.real_state", outages=", ".join(current_outages))
+        yield f"More may pass once these are up: {', '.join(current_outages)}"
     if not topology.is_partial_read and not topology.ports.is_intact:
-        yield t("matrix.unread", names=topology.ports.label)
+        yield f"not read in full: {topology.ports.label}"
 
 
 def _read_topology(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> QueryFacts | str:

@@ -23,7 +23,6 @@ from ..record.record import COLLECTED, Record
 from ..run import nsdb_partial_read, topology_readers
 from ..run import options as run_options
 from ..run.nsdb_files import Accepts, with_shell_prefix
-from ..texts import t
 from ..texts.plain import plain
 from ..topology.model import Topology
 from ..topology.partial_read import UserQuery, needs_whole
@@ -144,7 +143,7 @@ class TopologyReader:
         has_listed = any(output.command_id == topology_readers.LISTING_COMMAND and output.state == "ok" for output in outputs)
         progress.record_attempt(host.name, "api", outputs, succeeded=has_listed)
         if has_listed and progress.nsdb_failure:
-            host.action.note(plain(t("progress.api_stands_in", why=progress.nsdb_failure)))
+            host.action.note(plain(f"the topology comes from the API, because no host could read NSDB: {progress.nsdb_failure}"))
 
     def _read_as_client(
         self, host: TaskHost, source: topology_readers.Source, progress: topology_readers.Progress, listed: dict[str, list[str]] | None
@@ -176,7 +175,9 @@ class TopologyReader:
                 return
         progress.record_attempt(host.name, "nsdb", outputs, succeeded=topology_readers.has_read_nsdb(outputs))
         if progress.source and progress.ensemble.failure:
-            host.action.note(plain(t("progress.client_stands_in", why=progress.ensemble.failure)))
+            host.action.note(
+                plain(f"the topology was read without its past, because ZooKeeper's files could not be used: {progress.ensemble.failure}")
+            )
 
     def _user_queries(self, host: TaskHost, progress: topology_readers.Progress) -> list[UserQuery]:
         """Return the queries that a partial read of NSDB starts from, or an empty list if a partial read is not possible.

@@ -39,7 +39,7 @@ from ..run.record_dir import short_path
 from ..run.stages import handover
 from ..run.state import Hosts, Invocation
 from ..schema import is_typo
-from ..texts import t
+from ..texts import sentence
 from ..texts.plain import listed
 from ..yaml_file import read_yaml
 from . import api_access, display, dry_run
@@ -84,7 +84,7 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
         if reason := inventory_error():
             raise UserError(f"the inventory is incomplete: {reason}")
         if len(inventory.play_hosts) > _LARGE_INVENTORY_HOSTS:
-            action.show_progress(t("progress.inventory", n=len(inventory.play_hosts)))
+            action.show_progress(sentence(t"reading the variables of {len(inventory.play_hosts):host}"))
         hosts = _hosts_to_collect(playbook, settings, criteria, default_groups)
         tests_connectivity = _wants_connectivity(playbook, settings, criteria)
     command_options = command_line_options(settings.extra_vars, task) | settings.command_line_thresholds()
@@ -223,7 +223,7 @@ def _reject_misspelt_tags(task_vars: Mapping[str, Any]) -> None:
     for option, variable in (("--tags", "ansible_run_tags"), ("--skip-tags", "ansible_skip_tags")):
         for tag in sorted(task_vars.get(variable) or ()):
             if intended := _intended_tag(tag):
-                raise UserError(t("selection.no_such_tag", option=option, tag=tag, similar=intended))
+                raise UserError(sentence(t"{option} {tag}: there is no such layer (did you mean {intended}?)"))
 
 
 def _intended_tag(tag: str) -> str:
@@ -311,7 +311,7 @@ class Settings:
         """Raise UserError if -e leaves this record's option empty. A script's unset variable must not select the latest record."""
         name = run_options.variable_of(field)
         if name in self.extra_vars and not getattr(self.options, field):
-            raise UserError(t("records.empty", option=name))
+            raise UserError(f"{name} is empty: name a record, or leave the option out to use the latest")
 
     def command_line_thresholds(self) -> dict[str, Any]:
         """Return the thresholds that -e sets, as written."""

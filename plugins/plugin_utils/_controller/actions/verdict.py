@@ -13,7 +13,6 @@ from typing import Any
 
 from ..run import errors
 from ..run.outcome import Outcome
-from ..texts import t
 from . import early_end
 from .base import BaseAction
 from .current_run import end_run, load_outcome
@@ -68,18 +67,27 @@ class ActionModule(BaseAction):
 
         policy = guard.read_policy(role, task_vars, self.template, self.own_variables_of(role))
         if policy.fail_on == "never":
-            return {"msg": t("guard.never", role=role)}
+            return {"msg": f"the role {role} is not set to fail"}
         if outcome is None:
-            return {"failed": True, "msg": t("guard.skipped", role=role)}
+            return {
+                "failed": True,
+                "msg": (
+                    f"The role {role} is set to fail, but tags have skipped its checks. Give it `tags: [always]`; "
+                    "include_role also needs `apply: {tags: [always]}`."
+                ),
+            }
         host = str(task_vars["inventory_hostname"])
         if self._task.delegate_to not in (None, host):  # the evidence of another machine would be taken for this host's
-            return {"failed": True, "msg": t("guard.delegated", role=role)}
+            return {
+                "failed": True,
+                "msg": f"The role {role} cannot check a host through delegate_to. Put the host into the play's `hosts` instead.",
+            }
         # With run_once, Ansible applies this result to the whole batch.
         hosts = task_vars["ansible_play_batch"] if self._task.run_once else [host]
         if refusal := guard.refusal(outcome.guard, policy, hosts):
             return {"failed": True, "msg": refusal}
         if policy.accept_incomplete and (reason := guard.overridden_refusal(outcome.guard, policy, hosts)):
-            message = t("guard.accepted", host=host, reason=reason)
+            message = f"{host} passes only because midonet_accept_incomplete is set. Without it: {reason}"
             self.note(message)
             return {"msg": message}
         return {"msg": "nothing at or above the threshold"}

@@ -14,7 +14,6 @@ import os
 from pathlib import Path
 
 from ..record.record import EVIDENCE_SUFFIX, GZIP_SUFFIX
-from ..texts import t
 
 POLL_S = 5.0
 # Longer than any wait that the planner does not announce, such as a query of Nova.
@@ -58,9 +57,9 @@ class Watchdog:
             self._work_before_idle_s = self._work_s
             self._idle_s = min(self._idle_s, 0)
         if self._idle_s >= BLOCKED_S:
-            return t("early_end.blocked", seconds=round(BLOCKED_S))
+            return f"it did no work for {round(BLOCKED_S):,} s"
         if self._work_s > LOOP_S and self._work_s > LOOP_S + _LOOP_S_PER_BYTE * _evidence_bytes(record):
-            return t("early_end.loop", seconds=round(self._work_s))
+            return f"it computed for {round(self._work_s):,} s without any progress"
         return ""
 
 

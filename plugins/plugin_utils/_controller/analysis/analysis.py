@@ -16,7 +16,6 @@ from ..record.cache import Cache
 from ..record.diagnosis import Diagnosis
 from ..record.incidents import Baseline
 from ..record.record import Record
-from ..texts import t
 from ..topology.model import Topology
 from . import reports
 from .cache_keys import RecordVersion
@@ -213,7 +212,7 @@ class Analysis:
         try:
             return compute()
         except Exception as error:
-            self._history_errors[t("incidents.not_followed_up", reason=crash_text(error))] = None
+            self._history_errors[f"earlier incidents were not checked again, because of an internal error: {crash_text(error)}"] = None
             return fallback
 
     @cached_property

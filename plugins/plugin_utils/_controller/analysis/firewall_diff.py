@@ -13,7 +13,6 @@ from ....module_utils._host.facts import SUBSYSTEMS
 from ..causes import firewall_rules
 from ..model import Cause
 from ..record.record import Record
-from ..texts import t
 from .host_facts import facts_of
 
 _COMPARED_CAUSES = 3  # as many as the screen shows in full
@@ -37,6 +36,10 @@ def with_firewall_differences(
         suspects = [host for host in firewall_rules.suspected_hosts(cause, effect_checks) if host in groups]
         remarks = firewall_rules.remarks(suspects, groups, firewall_facts)
         is_between_hosts = all(root.subject.peer for root in cause.findings)
-        remedy = t("cause.rule_first", host=remarks[0].host, fix=cause.remedy) if remarks and is_between_hosts else cause.remedy
+        remedy = (
+            f"Check first whether the firewall rules that only {remarks[0].host} has are to blame. {cause.remedy}"
+            if remarks and is_between_hosts
+            else cause.remedy
+        )
         result[position] = replace(cause, differences=remarks, remedy=remedy)
     return tuple(result)

@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from .. import causes
 from ..model import Cause, Finding, Message, PossibleCause, Subject, crash_text
 from ..record.record import Record
-from ..texts import t
+from ..texts import sentence
 from ..texts.plain import listed
 from .check_config import CheckConfig, checks_left_out
 from .findings import FindingIndex, Findings
@@ -78,7 +78,10 @@ def with_unselected_suspect(cause: Cause, edges: causes.Edges, left_out: Mapping
     if not unselected:
         return cause
     layers = sorted({left_out[check] for check in unselected} & set(LAYERS), key=LAYERS.index)
-    reason = t("selection.suspect", n=len(unselected), layers=", ".join(layers))
+    reason = sentence(
+        t"may be a symptom: this partial run leaves out {len(unselected):check} that could explain it ({', '.join(layers)})",
+        t"may be a symptom: this partial run leaves out {len(unselected):check} that could explain it",
+    )
     finding = Finding("", Subject("fleet"), "unknown", cause.findings[0].layer, "", reason=reason, state="no_evidence")
-    suspect = PossibleCause(finding, t("selection.because", checks=listed(unselected)))
+    suspect = PossibleCause(finding, f"The results of {listed(unselected)} could explain it.")
     return replace(cause, certainty="possible", suspects=(*cause.suspects, suspect))

@@ -17,7 +17,6 @@ from itertools import islice
 from ....module_utils._host.facts import HostFacts
 from ....module_utils._host.underlay.packet_filter import Rule, without_counters
 from ..model import Cause, Difference
-from ..texts import t
 
 SUBSYSTEMS = ("firewall", "addresses")
 
@@ -81,7 +80,7 @@ def _unique_rules(
                 rules_of_peers = [rules_of(peer)[tool] for peer in peers if tool in rules_of(peer)]
                 is_unique = not any(normalised in peer_rules for peer_rules in rules_of_peers)
                 if is_unique and len(rules_of_peers) >= _MIN_PEERS:
-                    yield Difference(suspect, t("cause.unique_rule", tool=tool, rule=text, n=len(rules_of_peers)))
+                    yield Difference(suspect, f"an {tool} rule that {len(rules_of_peers):,} other hosts don't have: {text}")
 
 
 def _peers(suspect: str, suspects: Collection[str], groups: Mapping[str, Collection[str]]) -> list[str]:

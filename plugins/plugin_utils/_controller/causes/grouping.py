@@ -36,7 +36,7 @@ from msgspec.structs import replace
 from ..check_files.needed_values import majority_field
 from ..grouping import group_by
 from ..model import CONSEQUENCE, LAYERS, Finding, PossibleCause
-from ..texts import t
+from ..texts import sentence
 from .finding_index import PASSED, FindingIndex
 from .groups import BY_CONFIGURED_VALUE, SEVERAL, FindingGroup, Grouped, findings_of, hosts_of, merge, sorted_union, without
 from .labels import hosts_by_label, label_order
@@ -267,7 +267,7 @@ def _merge_fleet_wide(groups: list[FindingGroup], index: FindingIndex) -> list[F
     hosts = {part.hosts[0] for part in parts}
     if not is_widespread(hosts, index):
         return groups
-    share = t("title.share", n=len(hosts), total=len(index.hosts))
+    share = sentence(t"{len(hosts)} of {len(index.hosts):host}")
     return [*without(groups, parts), merge(parts, grouped_by="fleet", in_common=share)]
 
 

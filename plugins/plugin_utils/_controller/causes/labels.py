@@ -7,8 +7,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from itertools import chain
 
-from ..texts import t
-
 Labels = Mapping[str, Mapping[str, str]]  # {host: {label: value}}
 # Host labels that say where in the network a host is. A group of such hosts can be cut off from the rest.
 LOCATION_LABELS = ("rack", "switch", "subnet", "vlan", "zone")
@@ -33,7 +31,7 @@ def other_side(value: str, all_values: Iterable[str]) -> str:
     others = set(all_values) - {value}
     if len(others) == 1 and "" not in others:
         return others.pop()
-    return t("title.rest")
+    return "the rest"
 
 
 def distinguishing_label(hosts: set[str], among: set[str], labels: Labels) -> str | None:

@@ -13,7 +13,6 @@ from collections.abc import Sequence
 from msgspec.structs import replace
 
 from ..model import Finding
-from ..texts import t
 from .conditions import has_allowed_values
 from .finding_index import PASSED, FindingIndex
 from .groups import SEVERAL, FindingGroup, Pair, findings_of, has_peer, merge, pairs_of, without
@@ -138,12 +137,12 @@ def _describe_location(pairs: set[Pair], index: FindingIndex) -> str:
     """
     common_hosts = sorted(frozenset.intersection(*pairs))
     if len(common_hosts) == 2:
-        return t("title.between", one=common_hosts[0], other=common_hosts[1])
+        return f"between {common_hosts[0]} and {common_hosts[1]}"
     if common_hosts:
-        return t("title.around", host=common_hosts[0])
+        return f"to and from {common_hosts[0]}"
     for label in LOCATION_LABELS:
         members = hosts_by_label(index.hosts, label, index.labels)
         for value, inside in sorted(members.items()):
             if value and all(len(pair & inside) == 1 for pair in pairs):
-                return t("title.between", one=value, other=other_side(value, members))
-    return t("title.in_network")
+                return f"between {value} and {other_side(value, members)}"
+    return "in the network"

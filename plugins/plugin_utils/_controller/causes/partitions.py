@@ -14,7 +14,6 @@ from itertools import product
 from msgspec import Struct
 
 from ..model import EVALUATED, Finding
-from ..texts import t
 from .conditions import has_allowed_values
 from .finding_index import FAILED, FindingIndex
 from .groups import Pair, has_peer, pairs_of, sorted_union, without
@@ -118,7 +117,7 @@ def find_lost_route(pairs: set[Pair], index: FindingIndex) -> str | None:
         all_cross = all(pair & one and pair & other for pair in pairs)
         works_both_ways = not working.isdisjoint(product(one, other)) and not working.isdisjoint(product(other, one))
         if all_cross and not works_both_ways:
-            return t("title.between", one=sides[0], other=sides[1])
+            return f"between {sides[0]} and {sides[1]}"
     return None
 
 
@@ -175,7 +174,7 @@ def _locations(hosts: set[str], labels: Labels) -> Iterator[tuple[str, frozenset
     for label in LOCATION_LABELS:
         members = hosts_by_label(hosts, label, labels)
         for _size, value in sorted((len(inside), value) for value, inside in members.items() if value):
-            yield t("title.between", one=value, other=other_side(value, members)), frozenset(members[value])
+            yield f"between {value} and {other_side(value, members)}", frozenset(members[value])
 
 
 def probing_checks(index: FindingIndex) -> list[str]:

@@ -12,7 +12,6 @@ from msgspec.structs import replace
 
 from ..grouping import group_by
 from ..model import EVALUATED, Finding
-from ..texts import t
 from .finding_index import FAILED, PASSED, FindingIndex
 from .groups import SEVERAL, FindingGroup, Grouped, Pair, ends_of, hosts_of, pairs_of, sorted_union, without
 from .labels import LOCATION_LABELS, Labels, distinguishing_label, hosts_by_label, label_order, other_side
@@ -41,7 +40,9 @@ def group_connections(roots: Sequence[Finding], index: FindingIndex) -> Grouped:
         servers_missed[root.subject.host].add(server_of(root))
     connected_clients = set(chain.from_iterable(reached_by.values()))
     if not connected_clients and len(servers_tried) >= SEVERAL:
-        return [FindingGroup(tuple(roots), grouped_by="fleet", in_common=t("title.no_server"), hosts=tuple(sorted(servers_missed)))], []
+        return [
+            FindingGroup(tuple(roots), grouped_by="fleet", in_common="no client reaches any server", hosts=tuple(sorted(servers_missed)))
+        ], []
 
     # A client that reaches nothing, while others do, is itself the suspect.
     isolated_clients = set()
@@ -68,9 +69,7 @@ def _server_group(server: str, failures: Sequence[Finding], reached_by: set[str]
         clients = hosts_of(failures)
         label_value = distinguishing_label(clients, clients | reached_by, labels)
         if label_value:
-            return FindingGroup(
-                tuple(failures), grouped_by="path", in_common=t("title.between", one=label_value, other=server), hosts=(server,)
-            )
+            return FindingGroup(tuple(failures), grouped_by="path", in_common=f"between {label_value} and {server}", hosts=(server,))
     return FindingGroup(tuple(failures), grouped_by="server", in_common=server, hosts=(server,))
 
 
@@ -93,7 +92,9 @@ def group_pairs(roots: Sequence[Finding], index: FindingIndex) -> Grouped:
     failed_by_pair = _pair_results(check, index)
     all_pairs_fail = len(failed_by_pair) >= SEVERAL and failed_by_pair.keys() == pairs_of(pair_roots)
     if all_pairs_fail and not _have_common_end(failed_by_pair):
-        everywhere = FindingGroup(tuple(pair_roots), grouped_by="path", in_common=t("title.everywhere"), hosts=sorted_union(failed_by_pair))
+        everywhere = FindingGroup(
+            tuple(pair_roots), grouped_by="path", in_common="between all hosts that were tested", hosts=sorted_union(failed_by_pair)
+        )
         return [everywhere], without(roots, pair_roots)
     path_groups, remaining = _group_by_boundary(pair_roots, failed_by_pair, index.labels)
     if index.traits[check].one_way:
@@ -118,7 +119,7 @@ def _pair_group(pair: Pair, findings: Sequence[Finding]) -> FindingGroup:
     first, second = sorted(pair)
     if len(findings) == 1:
         return FindingGroup(tuple(findings), hosts=(first, second))
-    return FindingGroup(tuple(findings), grouped_by="path", in_common=t("title.between", one=first, other=second), hosts=(first, second))
+    return FindingGroup(tuple(findings), grouped_by="path", in_common=f"between {first} and {second}", hosts=(first, second))
 
 
 def _group_by_common_end(roots: list[Finding], failed_by_pair: Mapping[Pair, bool]) -> Grouped:
@@ -172,7 +173,7 @@ def _group_by_boundary(roots: list[Finding], failed_by_pair: Mapping[Pair, bool]
             if label not in LOCATION_LABELS and _have_common_end(map(ends_of, crossing)):
                 continue  # one host is in every failed pair, so suspect that host rather than its kernel or version
             far_side = other_side(value, members)
-            where = t("title.between", one=value, other=far_side)
+            where = f"between {value} and {far_side}"
             groups.append(
                 FindingGroup(tuple(crossing), grouped_by="path", in_common=where, hosts=tuple(sorted(inside)), sides=(value, far_side))
             )
@@ -221,7 +222,7 @@ def _with_direction(path: FindingGroup, index: FindingIndex) -> FindingGroup:
     for finding in index.of_check(path.findings[0].check):
         is_reverse = (finding.subject.host in inside) != fails_outward
         if finding.status in PASSED and is_reverse and ends_of(finding) in failed_pairs:
-            return replace(path, in_common=t("title.one_way", one=source, other=target))
+            return replace(path, in_common=f"from {source} to {target}")
     return path
 
 

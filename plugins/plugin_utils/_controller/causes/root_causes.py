@@ -23,7 +23,6 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from ..model import LAYERS, OTHER_HOST, Cause, Certainty, Finding, Message, PossibleCause, Symptom
-from ..texts import t
 from . import titles
 from .conditions import confirm_host_down, find_witnesses
 from .edges import Edges
@@ -424,7 +423,7 @@ class _Analysis:
         possible_causes = self._suspects_of(group)
         description = titles.description(group, self.traits, self.witnesses_by_check)
         if self.clue_ids.issuperset(map(id, group.findings)):
-            description = t("title.clue", title=description)
+            description = f"{description}; this is not conclusive by itself, but nothing else explains the symptoms"
         return Cause(
             description=description,
             findings=group.findings,

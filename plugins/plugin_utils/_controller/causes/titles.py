@@ -12,7 +12,7 @@ from ..check_files.definition import OutageTexts, Traits
 from ..grouping import group_by
 from ..host_access import REFUSALS
 from ..model import Finding
-from ..texts import catalogue, t
+from ..texts import catalogue, sentence, t
 from ..texts.clauses import mentions, split_details, without_names
 from .groups import FindingGroup, hosts_of, pairs_of
 
@@ -55,29 +55,32 @@ def _title(group: FindingGroup, traits: ByCheck[Traits], witnesses_by_check: _Wi
         case "" if confirmation := traits[first.check].needs_confirmation:  # a single finding
             witnesses = sorted(witnesses_by_check.get(first.check, {}).get(first.subject.host, ()))
             if first.values.get("problem") in REFUSALS:
-                return t("title.up_but_cut_off", host=first.subject.host, witnesses=join_names(witnesses))
+                return f"{first.subject.host} is up, but {join_names(witnesses)} cannot reach it, and this run has no access to it"
             return confirmation.title.format(host=first.subject.host, witnesses=join_names(witnesses))
         case "":  # a single finding
             return _message_with_host(first)
         case "set" if outage_texts := traits[group.in_common].outage:  # the outage of a set of servers
             return _title_of_outage(group, outage_texts)
         case "suspect":  # one unevaluated check could explain them all
-            return t("title.more", title=_message_with_host(first), n=len(group.findings) - 1)
+            title = _message_with_host(first)
+            return sentence(t"{title} (and {len(group.findings) - 1} more)", t"{title}")
         case "all" | "configured_value" | "isolated" | "multipath" | "partition" | "route":
             return _title_of_pattern(group)
         case "server":
-            return t("title.server", server=group.in_common, clients=join_names(sorted(hosts_of(group.findings))), message=message)
+            clients = join_names(sorted(hosts_of(group.findings)))
+            return f"{group.in_common} is unreachable from {clients}; {message}"
         case "path":
             return _path_sentence("path_title", group) or t("title.more", title=f"{group.in_common}: {message}", n=other_message_count)
         case "host":
             return _title_of_host(group, other_message_count)
         case "fleet":
-            example = t("title.more", title=message, n=other_message_count)
-            return t("title.fleet", share=group.in_common, hosts=join_names(group.hosts), message=example)
+            example = sentence(t"{message} (and {other_message_count} more)", t"{message}")
+            return f"{group.in_common}: {example}; they are {join_names(group.hosts)}, so suspect something they share, or the check itself"
         case "object" | "message":
             return _title_of_object(group, message)
         case _:
-            return t("title.more", title=f"{_hosts_and_shared(group)}: {message}", n=other_message_count)
+            title_text = f"{_hosts_and_shared(group)}: {message}"
+            return sentence(t"{title_text} (and {other_message_count} more)", t"{title_text}")
 
 
 def _title_of_object(group: FindingGroup, message: str) -> str:
@@ -87,7 +90,8 @@ def _title_of_object(group: FindingGroup, message: str) -> str:
     """
     if group.grouped_by == "message":
         other_message_count = len({finding.subject.name for finding in group.findings}) - 1
-        return t("title.more", title=f"{join_names(group.hosts)}: {message}", n=other_message_count)
+        title = f"{join_names(group.hosts)}: {message}"
+        return sentence(t"{title} (and {other_message_count} more)", t"{title}")
     if all(mentions(message, host) for host in group.hosts):
         return message
     return f"{_hosts_and_shared(group)}: {message}"
@@ -111,12 +115,12 @@ def _title_of_host(group: FindingGroup, other_message_count: int) -> str:
     far_ends = set().union(*pairs) - {group.in_common}
     hides_the_common_end = len(far_ends) > 1 and not example.startswith(group.in_common)
     if hides_the_common_end:
-        return t("title.common_end", host=group.in_common, n=len(far_ends), example=example)
+        return f"between {group.in_common} and {len(far_ends):,} other hosts: {example}"
     if other_message_count:
         names = _other_names(group.findings)
         if names:
-            return t("title.also", title=example, names=names)
-    return t("title.more", title=example, n=other_message_count)
+            return f"{example} (also {names})"
+    return sentence(t"{example} (and {other_message_count} more)", t"{example}")
 
 
 def _hosts_and_shared(group: FindingGroup) -> str:
@@ -141,7 +145,7 @@ def remedy(group: FindingGroup, traits: ByCheck[Traits]) -> str:
     is_wrong_configured_value = group.grouped_by == "configured_value"
     if is_wrong_configured_value:
         first = group.findings[0]
-        return t("title.fix_configured_value", value=group.in_common, place=traits[first.check].configured_in, fix=first.remedy)
+        return f"Check first that {group.in_common} is right in {traits[first.check].configured_in}. If it is: {first.remedy}"
     if group.grouped_by == "path":  # one pair is enough to find the fault
         return _path_sentence("path_fix", group) or group.findings[0].remedy
     with_remedy = (finding for finding in group.findings if finding.remedy)
@@ -149,7 +153,7 @@ def remedy(group: FindingGroup, traits: ByCheck[Traits]) -> str:
     is_one_of_several = len(by_remedy) > 1
     sentences = [_shared_remedy(findings, is_one_of_several) for findings in list(by_remedy.values())[:_MAX_NAMES]]
     if len(by_remedy) > _MAX_NAMES:
-        sentences.append(t("title.fix_more", n=len(by_remedy) - _MAX_NAMES))
+        sentences.append(f"diagnosis.json lists {len(by_remedy) - _MAX_NAMES:,} more.")
     return " ".join(sentences)
 
 
@@ -180,7 +184,7 @@ def _shared_remedy(findings: Sequence[Finding], is_one_of_several: bool) -> str:
     unmentioned = [host for host in hosts if not mentions(text, host)]
     if all(finding.remedy == first.remedy for finding in findings):
         where = join_names(unmentioned) if is_one_of_several else ""
-        return t("title.fix_on", hosts=where, fix=text)
+        return sentence(t"On {where}: {text}", t"{text}")
     other_hosts = [host for host in unmentioned if host != first.subject.host]
     if len(hosts) > 1 and not other_hosts:  # "Change it on either a or b" already covers b
         return text
@@ -231,9 +235,9 @@ def _without_names(finding: Finding, text: str) -> str:
 def join_names(names: Sequence[str]) -> str:
     """Join names for a sentence: "a", "a and b", "a, b and c" or "a, b, c, d and 5 more"."""
     if len(names) > _MAX_NAMES + 1:
-        return t("title.names", names=", ".join(names[:_MAX_NAMES]), n=len(names) - _MAX_NAMES)
+        return f"{', '.join(names[:_MAX_NAMES])} and {len(names) - _MAX_NAMES:,} more"
     if len(names) > 1:
-        return t("word.and", first=", ".join(names[:-1]), last=names[-1])
+        return f"{', '.join(names[:-1])} and {names[-1]}"
     return "".join(names)
 
 
@@ -250,7 +254,7 @@ def _message_with_host(finding: Finding, host: str = "") -> str:
         return message
     is_pair = not host and subject.peer not in ("", where)
     if is_pair and not mentions(message, subject.peer):
-        return t("title.pair", host=where, peer=subject.peer, message=message)
+        return f"{where} to {subject.peer}: {message}"
     return f"{where}: {message}"
 
 
@@ -263,6 +267,7 @@ def _title_of_outage(group: FindingGroup, outage_texts: OutageTexts) -> str:
     if len(group.findings) == 1:
         return example
     if not group.hosts:
-        return t("title.more", title=f"{outage_texts.title}: {example}", n=len(group.findings) - 1)
+        title = f"{outage_texts.title}: {example}"
+        return sentence(t"{title} (and {len(group.findings) - 1} more)", t"{title}")
     predicate = outage_texts.member if len(group.hosts) == 1 else outage_texts.members
     return f"{outage_texts.title}: {join_names(group.hosts)} {predicate}"

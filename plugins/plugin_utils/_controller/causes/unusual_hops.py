@@ -12,7 +12,7 @@ from operator import attrgetter
 
 from ..grouping import group_by
 from ..model import Finding
-from ..texts import t
+from ..texts import sentence
 from .graph import finding_sort_key
 from .joins import links_of
 
@@ -41,7 +41,11 @@ class UnusualHops:
         settings = sorted(by_id.values(), key=lambda setting: (_WORST_FIRST.index(setting.status), finding_sort_key(setting)))
         worst, *others = map(_describe, settings[:_MAX_SHOWN])
         sentences = filter(None, (worst, settings[0].remedy, *others))
-        return t("title.fix_unusual_hops", settings=" ".join(sentences), remedy=own_remedy)
+        named_settings = " ".join(sentences)
+        return sentence(
+            t"First rule out what is unusual on the packets' way. {named_settings} If the loss remains: {own_remedy}",
+            t"First rule out what is unusual on the packets' way. {named_settings}",
+        )
 
     def _on_way_of(self, loss: Finding) -> Iterator[Finding]:
         traffic = set(loss.values.get("used_for") or self._lost_traffic[loss.check])
@@ -58,4 +62,4 @@ def _is_about_hop(finding: Finding) -> bool:
 
 def _describe(setting: Finding) -> str:
     # Backticks mark commands to paste, and a quoted rule must not be able to pose as one.
-    return t("title.unusual_hop", host=setting.subject.host, message=setting.message.replace("`", "'"))
+    return f"On {setting.subject.host}, {setting.message.replace('`', "'")}."

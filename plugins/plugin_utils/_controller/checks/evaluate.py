@@ -30,7 +30,7 @@ from ..model import (
     ThinSample,
     duration,
 )
-from ..texts import t
+from ..texts import sentence, t
 from ..texts.plain import listed
 from .check import Check
 from .expression import Expression, Frame, field_of
@@ -209,7 +209,7 @@ class Evaluator:
             return
         lost = [source.command_id for source in _evidence(verdict) if source.command_id in self._lost_samples[verdict.host]]
         if lost:
-            verdict.status, verdict.reason = "unknown", t("gap.lost_sample", command=lost[0])
+            verdict.status, verdict.reason = "unknown", f"one of the two samples of {lost[0]} did not finish"
 
     def _doubt_pass(self, verdict: Verdict) -> None:
         """Make a pass unknown if it only found nothing in the output of a command that did not finish. The fault may be in the rest."""
@@ -221,7 +221,7 @@ class Evaluator:
             sections = _sections(verdict.check.subjects_path, *verdict.frame.values_read)
             commands = [command_id for section in sections for command_id in verdict.context.provenance_of(section).get("unfinished", ())]
         if commands:
-            verdict.status, verdict.reason = "unknown", t("gap.not_obtained", command=commands[0])
+            verdict.status, verdict.reason = "unknown", f"{commands[0]} did not run to its end"
 
     def _contexts(self, check: Check) -> list[Context]:
         """Return the facts to evaluate the check against: the fleet's, or those of each host in the check's groups."""
@@ -304,7 +304,7 @@ def _entries(check: Check, context: Context) -> list[Any] | _NoEntries:
     provenance = context.provenance_of(path[0])
     if provenance.get("state") == "not_applicable":
         return _NoEntries("skipped", str(provenance.get("reason") or "does not apply to this host"))
-    return _NoEntries("unknown", str(provenance.get("reason") or t("gap.no_data")))
+    return _NoEntries("unknown", str(provenance.get("reason") or "the necessary data was not collected"))
 
 
 def _variables_for(entry: Any, context: Context) -> Mapping[str, Any]:
@@ -369,7 +369,7 @@ def _why_unknown(check: Check, context: Context, frame: Frame) -> str:
     for section in sections:
         if fact_reason := field_of(context.facts.get(section), "reason"):
             return str(fact_reason)
-    return t("gap.no_value", command=_only_source(context, sections))
+    return sentence(t"{_only_source(context, sections)} did not give a necessary value", t"the collected data lacks a necessary value")
 
 
 def _only_source(context: Context, sections: Iterable[str]) -> str:
@@ -553,7 +553,8 @@ def _add_last_error(finding: Finding, verdict: Verdict) -> None:
     elif finding.values.get("running") is False:
         finding.remedy = f"Fix the error in the log first, if it is why the service stopped. {finding.remedy}"
     age = "" if error.age_s is None else duration(error.age_s)
-    finding.message = t("cause.logged", message=finding.message.rstrip("."), age=age, line=error.message)
+    message = finding.message.rstrip(".")
+    finding.message = sentence(t"{message}; its log says ({age} ago): {error.message}", t"{message}; its log says: {error.message}")
     finding.values[LAST_ERROR] = error.message
     finding.evidence = tuple(dict.fromkeys([*finding.evidence, Evidence(finding.subject.host, error.item)]))
 
@@ -583,7 +584,7 @@ def _add_suspects(finding: Finding, verdict: Verdict) -> None:
     hosts = dict.fromkeys(filter(None, (finding.subject.host, finding.subject.peer)))
     suspects = (suspect for host in hosts for suspect in _entries_of_host(verdict, "suspects", host) if suspect.traffic in wanted.traffic)
     # Backticks mark commands to paste, and a firewall rule must not be able to pose as one.
-    settings = [t("obstacle.on_host", setting=suspect.setting.replace("`", "'"), host=suspect.host) for suspect in suspects]
+    settings = [sentence(t"{suspect.setting.replace('`', "'")} of {suspect.host}") for suspect in suspects]
     if settings:
         text = "obstacle.rule_out_or" if finding.status == "unknown" else "obstacle.rule_out"
         finding.remedy = t(text, settings=listed(list(dict.fromkeys(settings))[:_MAX_SUSPECTS]), remedy=finding.remedy)

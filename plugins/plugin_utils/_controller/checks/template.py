@@ -26,7 +26,7 @@ from msgspec import Struct
 
 from ..check_files.definition import Sentence, Sentences
 from ..model import duration
-from ..texts import t, term
+from ..texts import term
 from .errors import ExpressionError
 from .expression import Expression, Frame, Scope, compile_condition, compile_value
 
@@ -164,9 +164,9 @@ def _validate_format(source: str, spec: str, types: frozenset[str]) -> None:
 def _format_value(value: Any, spec: str) -> str:
     """Format a value for a message. `spec` is the text after the colon in the braces: a Python format, a *_FORMAT, or empty."""
     if value is None:
-        return t("word.unknown")
+        return "unknown"
     if isinstance(value, bool):
-        return t("word.yes" if value else "word.no")
+        return "yes" if value else "no"
     if isinstance(value, (list, tuple)):
         return _format_list(value, spec)
     if spec == WORDS_FORMAT:
@@ -184,8 +184,8 @@ def _format_list(values: Sequence[Any], spec: str) -> str:
     """Format a list as "a, b, c", or as "a, b and c" with the format `words`. An empty list gives "none"."""
     words = [_format_value(value, spec) for value in values]
     if spec == WORDS_FORMAT and len(words) > 1:
-        return t("word.and", first=", ".join(words[:-1]), last=words[-1])
-    return ", ".join(words) or t("word.none")
+        return f"{', '.join(words[:-1])} and {words[-1]}"
+    return ", ".join(words) or "none"
 
 
 def _printable(text: str) -> str:

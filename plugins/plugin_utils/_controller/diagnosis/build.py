@@ -57,7 +57,7 @@ from ..record.diagnosis import (
     VmState,
     WarningGroup,
 )
-from ..texts import t
+from ..texts import sentence
 from ..texts.plain import hosts as host_list
 from ..texts.plain import natural, natural_order
 from . import verdict
@@ -184,7 +184,13 @@ def _notes(infos: Sequence[Finding], inputs: DiagnosisInput) -> list[Note]:
     infos = [info for info in infos if info.state == "definite"]
     without_agent = {info.subject.host for info in infos if info.check == "meta.inventory.agent"}
     if without_agent:
-        notes.append({"check": "meta.inventory.agent", "message": t("gap.no_agent", hosts=host_list(without_agent)), "remedy": ""})
+        notes.append(
+            {
+                "check": "meta.inventory.agent",
+                "message": f"No MidoNet agent is installed on {host_list(without_agent)}, so MidoNet was not checked there",
+                "remedy": "",
+            }
+        )
     fleet_wide = [info for info in infos if info.subject.kind == "fleet"]
     notes += map(_note, fleet_wide)
     for check in dict.fromkeys([*inputs.details.having("note"), *sorted(inputs.selected_checks)]):
@@ -199,7 +205,10 @@ def _note_on_thin_samples(infos: Sequence[Finding]) -> list[Note]:
     if not thin:
         return []
     first = thin[0]
-    message = t("thin_sample.note", host=first.subject.host, message=first.message, more=len(thin) - 1)
+    message = sentence(
+        t"A small loss on {first.subject.host} did not go on when sampled again: {first.message}; and {len(thin) - 1} more",
+        t"A small loss on {first.subject.host} did not go on when sampled again: {first.message}",
+    )
     return [{"check": first.check, "message": message, "remedy": ""}]
 
 
@@ -224,12 +233,22 @@ def _provisional_notes(infos: Sequence[Finding]) -> list[Note]:
     message_by_vm = {info.values.get("server_id") or info.subject.key: info.message for info in transitional}
     vm_messages = list(message_by_vm.values())
     if vm_messages:
-        message = t("confirmation.transitional", vms="; ".join(vm_messages[:_NOTES_PER_CHECK]), more=len(vm_messages[_NOTES_PER_CHECK:]))
+        vms = "; ".join(vm_messages[:_NOTES_PER_CHECK])
+        message = sentence(
+            t"In a transitional state (not a fault): {vms}; and {len(vm_messages[_NOTES_PER_CHECK:])} more",
+            t"In a transitional state (not a fault): {vms}",
+        )
         return [{"check": transitional[0].check, "message": message, "remedy": ""}]
     vanished = [info for info in infos if info.state in ("gone", "overtaken")]
     if not vanished:
         return []
-    return [{"check": vanished[0].check, "message": t("confirmation.changed", n=len(vanished)), "remedy": ""}]
+    return [
+        {
+            "check": vanished[0].check,
+            "message": sentence(t"The cloud changed during the run: {len(vanished):difference} between sources did not last"),
+            "remedy": "",
+        }
+    ]
 
 
 def _note(finding: Finding) -> Note:
@@ -677,7 +696,8 @@ def _warning_summary(warnings: Sequence[Finding], causes: Sequence[Cause]) -> st
         return causes[0].description
     message = warnings[0].message
     if any(warning.message != message for warning in warnings):
-        return t("cause.similar", n=len(warnings), example=causes[0].description if causes else message)
+        example = causes[0].description if causes else message
+        return f"{len(warnings):,} similar warnings, such as: {example}"
     hosts = _host_names(warnings)
     if all(host in message for host in hosts):
         return message
@@ -837,22 +857,25 @@ def _next_steps(
     """
     steps: list[NextStep] = []
     if tool_failed:
-        steps.append({"why": t("next.bug"), "action": t("next.bug_do")})
+        steps.append({"why": "an internal error occurred", "action": "please report the lines under tool_errors"})
     if _needs_all_checks(causes, inputs):
-        steps.append({"why": t("next.all_checks"), "action": rerun(inputs.connection_options, inputs.playbook_options, minutes=0)})
+        steps.append({"why": "to run all checks", "action": rerun(inputs.connection_options, inputs.playbook_options, minutes=0)})
     if causes and not inputs.run.playbook.is_role:
-        steps.append({"why": t("next.after_fix"), "action": _command_after_fix(causes, inputs)})
+        steps.append({"why": "after each fix", "action": _command_after_fix(causes, inputs)})
     excluded = {host.name for host in inputs.hosts if access_problem(host.state, host.reason) == "excluded"}
     for name in natural_order(unresponsive - inputs.hosts_not_awaited - excluded):
         command = on_hosts("uptime", [name], inputs.connection_options)
         if command:
-            steps.append({"why": t("next.silent", host=name), "action": f"{command} -vvv"})
+            steps.append({"why": f"to see why {name} does not respond", "action": f"{command} -vvv"})
             break
     has_idle_tunnels = any(function["name"] == "tunnels" and function["state"] == "not_tested" for function in functions)
     if not causes and has_idle_tunnels:
         steps.append(
-            {"why": t("next.connectivity"), "action": f"ansible-playbook midonet.diagnostics.connectivity {inputs.connection_options}"}
+            {
+                "why": "to test the tunnels with real packets",
+                "action": f"ansible-playbook midonet.diagnostics.connectivity {inputs.connection_options}",
+            }
         )
     if not causes and {"api", "compute"} <= inputs.groups:
-        steps.append({"why": t("next.trace"), "action": trace(inputs.connection_options)})
+        steps.append({"why": "if one VM can't reach another", "action": trace(inputs.connection_options)})
     return steps

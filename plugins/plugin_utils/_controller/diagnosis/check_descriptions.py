@@ -8,7 +8,7 @@ from collections.abc import Collection
 
 from ..record.commands import with_labels
 from ..record.diagnosis import PossibleCause
-from ..texts import count, t
+from ..texts import count, sentence
 from ..texts.plain import hosts, plain
 from .check_details import CheckDetails, assertion_of
 
@@ -35,8 +35,10 @@ def not_checked(checks: Collection[str], host_names: str, reason: str) -> str:
         host_names: The hosts, already formatted as text.
     """
     if len(checks) > 1:
-        return t("gap.not_checked", what=count(len(checks), "check"), hosts=host_names, reason=why(reason))
-    return t("gap.one_not_checked", what=_whether_clause(*checks), hosts=host_names, reason=why(reason))
+        what = count(len(checks), "check")
+        return sentence(t"not checked: {what} on {host_names}: {why(reason)}", t"not checked: {what}: {why(reason)}")
+    what_text = _whether_clause(*checks)
+    return sentence(t"not checked: {what_text} ({host_names}): {why(reason)}", t"not checked: {what_text}: {why(reason)}")
 
 
 def _whether_clause(check: str) -> str:
@@ -49,7 +51,8 @@ def _whether_clause(check: str) -> str:
         return plain(check)
     has_inner_capital = first_word[1:] != first_word[1:].lower()
     is_proper_noun = first_word.startswith(_PROPER_NOUNS) or has_inner_capital
-    return t("gap.whether", assertion=f"{first_word if is_proper_noun else first_word.lower()}{space}{rest}")
+    assertion = f"{first_word if is_proper_noun else first_word.lower()}{space}{rest}"
+    return f"whether {assertion}"
 
 
 def perhaps_from(suspect: PossibleCause, details: CheckDetails) -> str:
@@ -63,5 +66,11 @@ def perhaps_from(suspect: PossibleCause, details: CheckDetails) -> str:
         return plain(suspect["reason"])
     was_evaluated = suspect["checked"]
     if not was_evaluated:
-        return t("cause.unchecked", gap=not_checked([suspect["check"]], hosts(suspect["hosts"]), suspect["reason"]))
-    return t("cause.unlinked", check=label(suspect["check"], details), hosts=hosts(suspect["hosts"]), reason=why(suspect["reason"]))
+        gap = not_checked([suspect["check"]], hosts(suspect["hosts"]), suspect["reason"])
+        return f"may be a symptom of something {gap}"
+    check = label(suspect["check"], details)
+    reason = why(suspect["reason"])
+    return sentence(
+        t"may be a symptom of {check} on {hosts(suspect['hosts'])}, but the evidence to link them is missing: {reason}",
+        t"may be a symptom of {check}, but the evidence to link them is missing: {reason}",
+    )

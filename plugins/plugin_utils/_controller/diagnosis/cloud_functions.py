@@ -16,7 +16,7 @@ from msgspec.structs import replace
 from ....module_utils._host.overlay import flow_sample
 from ..model import FEATURES, FUNCTIONS, SUSPECTED, TOLERABLE_LOSS, UNPROBED_RACKS, UNREPORTED, Finding, Function, Vm
 from ..record.diagnosis import FunctionState, FunctionStatus, NotChecked, NumberedCause
-from ..texts import t
+from ..texts import sentence, t
 from ..texts.plain import hosts, listed, natural_order
 from . import verdict
 from .entries import finding_key
@@ -96,11 +96,11 @@ class Functions:
         seems_to_work = assessment.state in ("seen_working", "not_tested")
         idle_failing_hosts = self._impact.failing_hosts[function] if seems_to_work else set()
         # Both texts leave the detail unchanged if there are no such hosts, or no waived failures.
-        detail = t("function_detail.except_idle", hosts=hosts(idle_failing_hosts, 2), detail=assessment.detail)
+        detail = sentence(t"except on {hosts(idle_failing_hosts, 2)}, where no VM depends on it", t"{assessment.detail}")
         return FunctionStatus(
             name=function,
             state=assessment.state,
-            detail=t("function_detail.waived", detail=detail, n=self._waived_counts[function]),
+            detail=sentence(t"{detail}; {self._waived_counts[function]:failure} waived", t"{detail}"),
             fix=assessment.fix,
             hosts=natural_order(assessment.hosts),
             host_count=len(self._hosts_providing[function]),
@@ -119,14 +119,20 @@ class Functions:
         if not causes:
             return None
         numbers = [cause["number"] for cause in causes]
-        numbers_text = t("title.more", title=listed(list(map(str, numbers[:_MAX_CAUSES]))), n=len(numbers[_MAX_CAUSES:]))
+        title = listed(list(map(str, numbers[:_MAX_CAUSES])))
+        numbers_text = sentence(t"{title} (and {len(numbers[_MAX_CAUSES:])} more)", t"{title}")
         failing = {host for cause in causes for host in cause["impact"]["functions"][function]}
         vms = [self._impact.by_port[port] for cause in causes for port in affected_ports(cause, function)]
-        where = t("function_detail.vms", n=count_vms(vms)) or self._format_host_share(function, failing & self._hosts_providing[function])
-        detail = t("function_detail.causes" if len(numbers) > 1 else "function_detail.cause", where=where, numbers=numbers_text)
+        where = sentence(t"for {count_vms(vms):VM}", t"") or self._format_host_share(function, failing & self._hosts_providing[function])
+        detail = (
+            sentence(t"{where}: causes {numbers_text}", t"causes {numbers_text}")
+            if len(numbers) > 1
+            else sentence(t"{where}: cause {numbers_text}", t"cause {numbers_text}")
+        )
         loss_ratios = [root["values"].get(TOLERABLE_LOSS) or 0 for cause in causes for root in cause["findings"]]
         if all(loss_ratios):
-            slowed = t("function_detail.lossy", share=f"{max(loss_ratios):.0%}", detail=detail)
+            share = f"{max(loss_ratios):.0%}"
+            slowed = f"{share} of the packets on some paths are lost, {detail}"
             return _Assessment("degraded", slowed, failing, causes=numbers)
         return _Assessment("broken", detail, failing, causes=numbers)
 
@@ -150,8 +156,14 @@ class Functions:
             parts = [t(f"function_detail.{condition}", n=number, total=total) for condition, number in sorted(conditions.items())]
             return _Assessment("degraded", ", ".join(parts))
         if undecided := by_status.get("unknown") or by_status.get("error"):
-            return _Assessment("unknown", undecided[0].reason or undecided[0].message, fix=t("function_fix.unknown"))
-        return _Assessment("not_tested", t("function_detail.up", n=total), fix=t("function_fix.services"))
+            return _Assessment(
+                "unknown",
+                undecided[0].reason or undecided[0].message,
+                fix='look up the failed command under "Not checked" in the report, correct it and run again',
+            )
+        return _Assessment(
+            "not_tested", f"{total:,} of {total:,} up by their own state", fix="open a connection through one of them; no run does that"
+        )
 
     # Unknown
 
@@ -189,7 +201,11 @@ class Functions:
         if inputs.run.is_interrupted:
             return _unknown_from(verdict.gap("interrupted"))
         if function == "tunnels" and inputs.run.connectivity and not inputs.tested_pairs:
-            return _Assessment("unknown", t("gap.no_pair"), fix=t("gap.no_pair_fix"))
+            return _Assessment(
+                "unknown",
+                "the connectivity test sent no packet through a tunnel",
+                fix="run it on at least two working agents of one tunnel zone",
+            )
         return self._assess_unaccounted_vms() if function == "connections" else None
 
     def _undecided_findings(self, function: Function) -> list[Finding]:
@@ -216,8 +232,13 @@ class Functions:
         vms = [vm for vm in possibly_running if vm.attachment != "plugged"]
         if not vms or self._assess_not_covered("connections"):
             return None
-        detail = t("gap.unaccounted", vm=vms[0].name, host=vms[0].host or t("gap.other_host"), more=count_vms(vms) - 1)
-        return _Assessment("unknown", detail, {vm.host for vm in vms} - {""}, t("gap.unaccounted_fix", port=vms[0].port))
+        host = vms[0].host or "a host outside this run"
+        detail = sentence(
+            t"nothing shows that {vms[0].name} on {host} has its network, nor {count_vms(vms) - 1:other}",
+            t"nothing shows that {vms[0].name} on {host} has its network",
+        )
+        fix = f"run midonet.diagnostics.locate with -e midonet_vm={vms[0].port}, and without --limit"
+        return _Assessment("unknown", detail, {vm.host for vm in vms} - {""}, fix)
 
     def _leaves_in_doubt(self, function: Function, undecided: Finding) -> bool:
         """Return whether an unknown or crashed finding leaves the cloud function's state in doubt.
@@ -258,19 +279,21 @@ class Functions:
             return None
         if unchecked := self._unchecked_ways_to_break(function):
             gap = verdict.gaps(unchecked, {finding.check for finding in unchecked}, (), self._inputs.hosts)[0]
-            detail = t("function_detail.unchecked", where=self._format_host_share(function, seen_on), gap=gap["text"])
-            return _Assessment("not_tested", detail, gap["hosts"], gap["fix"] or t("function_fix.unknown"))
+            detail = f"traffic showed it {self._format_host_share(function, seen_on)}, but {gap['text']}"
+            return _Assessment(
+                "not_tested",
+                detail,
+                gap["hosts"],
+                gap["fix"] or 'look up the failed command under "Not checked" in the report, correct it and run again',
+            )
         pairs = self._inputs.tested_pairs if function == "tunnels" else 0
-        detail = t(
-            "function_detail.seen",
-            means=listed(sorted(set(evidence_by_check.values()))),
-            where=self._format_host_share(function, seen_on),
-            pairs=pairs,
-        )
+        named_means = listed(sorted(set(evidence_by_check.values())))
+        where = self._format_host_share(function, seen_on)
+        detail = sentence(t"by {named_means}, {where}; {pairs:host pair} tested", t"by {named_means}, {where}", t"by {named_means}")
         if self._has_unprobed_paths(function):
-            detail = t("function_detail.unprobed", detail=detail)
+            detail = f"{detail}; their other paths were not probed"
         age_s = min(self._inputs.evidence_ages_s.get(check, 0) for check in evidence_by_check)
-        return _Assessment("seen_working", t("function_detail.before_run", detail=detail, seconds=age_s), seen_on)
+        return _Assessment("seen_working", sentence(t"{detail}; last {age_s} s before this run", t"{detail}"), seen_on)
 
     def _has_unprobed_paths(self, function: Function) -> bool:
         return function == "tunnels" and any(info.values.get(UNPROBED_RACKS) for info in self._findings_by_status.get("info", ()))
@@ -363,21 +386,23 @@ class Functions:
         if not self._impact.is_offered(function):
             return _Assessment("not_offered", t(f"function_absent.{function}"))
         if inputs.run.options.checks:
-            return _Assessment("left_out", t("function_detail.selection"), fix=t("function_fix.selection"))
+            return _Assessment("left_out", "this run has only some of the checks", fix="run again without midonet_checks")
         checks_in_run = inputs.assertion_by_check.keys()
         skipped_roles = {role for check, role in self._needed_checks(function).items() if check not in checks_in_run} - {_OPTIONAL_ROLE}
         if skipped_roles:
-            return _Assessment("left_out", t("function_detail.layers", layers=", ".join(sorted(skipped_roles))))
+            return _Assessment("left_out", f"it needs more layers: {', '.join(sorted(skipped_roles))}")
         if not self._hosts_providing[function]:
-            return _Assessment("left_out", t("function_detail.no_hosts"))
+            return _Assessment("left_out", "no host of this run provides it")
         if function == "tunnels" and len(self._hosts_providing[function]) == 1:
-            return _Assessment("left_out", t("function_detail.one_host"))
+            return _Assessment("left_out", "this run has only one agent")
         missing_groups = [group for group in _SERVER_GROUPS.get(function, ()) if group not in inputs.groups]
         if not missing_groups:
             return None
         state: FunctionState = "left_out" if inputs.run.is_limited else "unknown"
         return _Assessment(
-            state, t("function_detail.no_servers", group=missing_groups[0]), fix=t("function_fix.no_servers", group=missing_groups[0])
+            state,
+            f"this run has no host of the group {missing_groups[0]}",
+            fix=f"add the hosts of the group {missing_groups[0]} to the inventory and the run",
         )
 
     def _assess_feature(self, function: Function) -> _Assessment | None:
@@ -385,9 +410,10 @@ class Functions:
         if function not in FEATURES:
             return None
         names = natural_order({vm.name for vm in self._impact.users_of(function)})
-        shown = t("title.more", title=listed(names[:_MAX_VMS]), n=len(names[_MAX_VMS:]))
-        detail = t("function_detail.users", vms=shown) if names else t(f"function_idle.{function}")
-        return _Assessment("not_tested", detail, fix=t("function_fix.feature"))
+        title = listed(names[:_MAX_VMS])
+        shown = sentence(t"{title} (and {len(names[_MAX_VMS:])} more)", t"{title}")
+        detail = f"used by {shown}" if names else t(f"function_idle.{function}")
+        return _Assessment("not_tested", detail, fix="open a connection through it; no run does that, and the simulation stops there")
 
     def _assess_configured(self, function: Function) -> _Assessment:
         """Return "not_tested": the cloud function's prerequisites were checked, but no traffic showed it working.
@@ -402,9 +428,14 @@ class Functions:
     def _format_host_share(self, function: Function, names: Iterable[str]) -> str:
         """Format these hosts as a share of the function's providers, such as "on 2 of 40 hosts"; "" for no hosts."""
         number = len(set(names))
-        return t("function_detail.share", n=number, total=len(self._hosts_providing[function])) if number else ""
+        return sentence(t"on {number} of {len(self._hosts_providing[function]):host}") if number else ""
 
 
 def _unknown_from(gap: NotChecked) -> _Assessment:
     """Convert a gap in the run's coverage to an "unknown" assessment."""
-    return _Assessment("unknown", gap["text"], gap["hosts"], gap["fix"] or t("function_fix.unknown"))
+    return _Assessment(
+        "unknown",
+        gap["text"],
+        gap["hosts"],
+        gap["fix"] or 'look up the failed command under "Not checked" in the report, correct it and run again',
+    )

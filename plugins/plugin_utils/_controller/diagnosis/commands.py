@@ -23,7 +23,6 @@ from ..check_files.definition import Proof
 from ..grouping import group_by
 from ..model import PLACEHOLDER, Finding
 from ..record.diagnosis import CauseEntry, FindingEntry
-from ..texts import t
 from .check_details import CheckDetails
 from .containers import command_for
 from .entries import proof_values
@@ -291,4 +290,4 @@ def waiver_for(finding: Finding, today: datetime.date) -> str:
     """
     subject = _UNSAFE_IN_WAIVER.sub("?", finding.subject.name)
     until = min(today, datetime.date.max - _WAIVER_TERM) + _WAIVER_TERM  # min() prevents an overflow
-    return f'- {{check: {finding.check}, subject: "{subject}", status: warn, reason: {t("message.reason")}, until: {until}}}'
+    return f'- {{check: {finding.check}, subject: "{subject}", status: warn, reason: {"harmless here"}, until: {until}}}'

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import re
 
-from ..texts import t
 from .inputs import HostSummary
 
 # By program: (service name, regex for its command-line tools, regex for its file paths).
@@ -49,7 +48,8 @@ def remedy_for(host: HostSummary, remedy: str) -> str:
         # A service restart is still in the text if the container has no Docker or Podman command to replace it with.
         remedy = re.sub(rf"\b([Rr])un `service {service} restart`(?!{on_other_host})", rf"\1estart the container of {service}", remedy)
         if re.search(paths_regex, remedy):
-            remedy = t("cause.in_container", fix=remedy.rstrip("."), host=host.name, root=f"/proc/{pid}/root")
+            root = f"/proc/{pid}/root"
+            remedy = f"{remedy.rstrip('.')}. The files are in a container: while it runs, {host.name} has them under {root}."
     return remedy
 
 

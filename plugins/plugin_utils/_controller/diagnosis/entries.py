@@ -19,7 +19,7 @@ from ..record.diagnosis import (
     OutOfServiceEntry,
     RecentChange,
 )
-from ..texts import t
+from ..texts import sentence
 from ..texts.plain import moment, plain
 from ..topology.explain import names
 from ..topology.explain.events import Event
@@ -126,7 +126,7 @@ def fix_with_former_value(cause: CauseEntry, changes: Sequence[RecentChange]) ->
     with_former_value = [change for change in settings if change["previous_value"] and change["kind"] != "host"]
     sentences = [cause["remedy"]]
     if with_former_value:
-        sentences.append(t("past.fix", time=moment(with_former_value[0]["time"]), former=with_former_value[0]["previous_value"]))
+        sentences.append(f"Until {moment(with_former_value[0]['time'])}, {with_former_value[0]['previous_value']}.")
     return " ".join(sentences)
 
 
@@ -158,8 +158,8 @@ def _text_about_own_objects(finding: FindingEntry) -> str:
 def age_of(cause: NumberedCause) -> str:
     """Describe a cause as new or as seen since a certain time, or return "" if earlier runs show neither."""
     if cause["since"]:
-        return t("history.since", time=moment(cause["since"]))
-    return t("history.new") if cause["is_new"] else ""
+        return f"seen since {moment(cause['since'])}"
+    return "new" if cause["is_new"] else ""
 
 
 def impact_of(cause: NumberedCause) -> str:
@@ -167,14 +167,14 @@ def impact_of(cause: NumberedCause) -> str:
     impact = cause["impact"]
     if impact["only_capacity"]:
         remaining_redundancy = impact["remaining_redundancy"]
-        return "; ".join([t("cause.no_impact"), *remaining_redundancy])
+        return "; ".join(["no VM is affected", *remaining_redundancy])
     expectations = names.listing(f'"{plain(name)}"' for name in broken_expectations(cause))
-    parts = [t("cause.impact_on_expectations", names=expectations)] if expectations else []
+    parts = [f"not as expected: {expectations}"] if expectations else []
     if impact["vm_count"]:
-        parts.insert(0, t("cause.impact", vms=impact["vm_count"], which=plain(_name_affected(impact))))
+        parts.insert(0, sentence(t"affects {impact['vm_count']:VM}: {plain(_name_affected(impact))}", t"affects {impact['vm_count']:VM}"))
     elif impact["functions"]:
-        parts.insert(0, t("cause.impact_unknown"))
-    return "; ".join(parts) or t("cause.no_known_impact")
+        parts.insert(0, "which VMs it affects, if any, is not known")
+    return "; ".join(parts) or "nothing shows that a VM has lost connectivity"
 
 
 def _name_affected(impact: ImpactEntry) -> str:
@@ -185,16 +185,15 @@ def _name_affected(impact: ImpactEntry) -> str:
     listed = names.listing((vm["name"] for vm in vms), _MAX_NAMED)
     if all(vm["vm_name"] for vm in vms):
         return listed
-    return t("cause.impact_port" if len(vms) == 1 else "cause.impact_ports", ports=listed)
+    return f"port {listed}" if len(vms) == 1 else f"ports {listed}"
 
 
 def _name_projects(impact: ImpactEntry) -> str:
     """Name the projects that have most of the affected VMs, or return "" if none is known."""
     projects = impact["projects"]
     if projects and projects[0]["vm_count"] == impact["vm_count"]:
-        return t("cause.impact_one_project", project=names.project(projects[0]["id"], projects[0]["name"]))
-    listed = [
-        t("cause.impact_project", n=project["vm_count"], project=names.project(project["id"], project["name"]))
-        for project in projects[:_MAX_NAMED]
-    ]
-    return t("cause.impact_projects", listed=", ".join(listed), more=len(projects) - len(listed))
+        project_text = names.project(projects[0]["id"], projects[0]["name"])
+        return f"all in {project_text}"
+    listed = [f"{project['vm_count']:,} in {names.project(project['id'], project['name'])}" for project in projects[:_MAX_NAMED]]
+    listed_text = ", ".join(listed)
+    return sentence(t"{listed_text}, and others in {len(projects) - len(listed):more project} (affected.csv)", t"{listed_text}")

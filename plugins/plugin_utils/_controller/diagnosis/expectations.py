@@ -10,7 +10,7 @@ from typing import Any, get_args
 
 from ..model import EXPECTATIONS_CHECK, Finding
 from ..record.diagnosis import ExpectationEntry, ExpectationState, NotChecked
-from ..texts import t
+from ..texts import sentence, t
 
 
 def expectation_entries(written: Sequence[Mapping[str, Any]], findings: Iterable[Finding], is_selected: bool) -> list[ExpectationEntry]:
@@ -54,4 +54,8 @@ def summarise_expectations(entries: Sequence[ExpectationEntry]) -> str:
         return ""
     counts = Counter(entry["state"] for entry in entries)
     states = ", ".join(f"{counts[state]} {t(f'expectation_state.{state}')}" for state in get_args(ExpectationState) if counts[state])
-    return t("expectation.line", states=states, with_ipv6=sum(entry["ipv4_only"] for entry in entries))
+    with_ipv6 = sum(entry["ipv4_only"] for entry in entries)
+    return sentence(
+        t"expectations, simulated without sending packets: {states}; IPv4 only for the {with_ipv6} with an end that has IPv6",
+        t"expectations, simulated without sending packets: {states}",
+    )

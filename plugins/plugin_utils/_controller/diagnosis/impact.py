@@ -17,7 +17,7 @@ from msgspec import Struct, field
 from ..grouping import group_by
 from ..model import AFFECTED_PORTS, FEATURES, FUNCTIONS, Cause, Finding, Function, RedundancyGroup, Subject, Vm
 from ..record.diagnosis import AffectedProject, AffectedVm, CauseEntry, ImpactEntry, NumberedCause
-from ..texts import t
+from ..texts import sentence, t
 from ..texts.plain import natural
 from .check_details import CheckDetails
 from .entries import subject_of
@@ -152,7 +152,11 @@ class Impact(Struct, frozen=True, dict=True):
             if not_serving.intersection(hosts):
                 members = t(f"members.{group.kind}", n=len(group.members))
                 serving = len(group.serving)
-                phrases[group.kind] = t("members.left" if serving > 1 else "members.one_left", n=serving, members=members)
+                phrases[group.kind] = (
+                    f"{serving:,} of {members} are left"
+                    if serving > 1
+                    else sentence(t"{serving} of {members} is left", t"none of {members} is known to work")
+                )
         return list(phrases.values())
 
     def _knows_vms_of(self, host: str) -> bool:

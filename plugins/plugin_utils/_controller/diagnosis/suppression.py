@@ -19,7 +19,8 @@ from msgspec.structs import replace
 
 from ..model import OTHER_HOST, SERVERS, SUSPECTED, Finding, Subject
 from ..record.diagnosis import OutOfServiceEntry
-from ..texts import plain, t
+from ..texts import plain, sentence, t
+from ..texts.shell import advice
 from .impact import FunctionLoss, Impact, blamed_hosts, count_vms
 from .waivers import WaiverRule
 
@@ -316,9 +317,19 @@ class Suppression(Struct, frozen=True, dict=True):
         ]
         if not unused:
             return []
-        message = t("objection.unused", waivers=plain.listed([f"`{waiver}`" for waiver in unused]))
+        waivers = plain.listed([f"`{waiver}`" for waiver in unused])
+        message = f"No finding matches the waiver {waivers}"
         subject = Subject("waiver", name="unused")
-        return [Finding("meta.waiver.unused", subject, "info", "underlay", message, remedy=t("objection.unused_fix"))]
+        return [
+            Finding(
+                "meta.waiver.unused",
+                subject,
+                "info",
+                "underlay",
+                message,
+                remedy="Correct its host and subject, or remove it if the fault is gone.",
+            )
+        ]
 
     def waived_ports(self, findings: Sequence[Finding]) -> set[str]:
         """Return the UUIDs of the VM ports whose possible outage the operator has accepted.
@@ -353,7 +364,8 @@ class Suppression(Struct, frozen=True, dict=True):
             hidden_vm_count = count_vms(vm for host in absent for vm in self.impact.vms_on_host(host))
             parts = [t(f"service.{kind}", hosts=plain.hosts(hosts), vms=hidden_vm_count), *self.impact.describe_redundancy(absent)]
             dispensable = absent - members_still_needed
-            text = t("service.needed", line="; ".join(parts), hosts=plain.hosts(hosts - dispensable))
+            line = "; ".join(parts)
+            text = sentence(t"{line}; the cloud may still depend on {plain.hosts(hosts - dispensable)}", t"{line}")
             yield OutOfServiceEntry(text=text, hosts=plain.natural_order(hosts), suppressed=plain.natural_order(absent))
 
 
@@ -393,7 +405,7 @@ def _mark_suppressed(finding: Finding, waiver_rule: WaiverRule | None) -> Findin
     """Return a copy of the finding marked as waived, or as skipped if it is unknown or there is no waiver (maintenance)."""
     if waiver_rule and finding.status != "unknown":
         return replace(finding, waiver=waiver_rule.waiver)
-    return replace(finding, status="skipped", reason=t("service.skipped"), remedy="", values={}, state="definite", sample=None)
+    return replace(finding, status="skipped", reason="a host is out of service", remedy="", values={}, state="definite", sample=None)
 
 
 def _ignored_waiver_note(rule: WaiverRule, finding: Finding, rejection: str) -> Finding:
@@ -415,6 +427,8 @@ def _ignored_waiver_note(rule: WaiverRule, finding: Finding, rejection: str) -> 
         subject=Subject("waiver", name=f"{rule.check} {rule.host} {rule.subject}", key=rule.check),
         status="info",
         layer=finding.layer,
-        message=t("objection.line", check=finding.check, subject=str(subject), why=why),
-        remedy=t(f"objection.{rejection}_fix") if rejection in ("expired", "vital") else t("objection.accept", keys=suggested_waiver),
+        message=f"The waiver of {finding.check} on {subject} does not apply: {why}",
+        remedy=t(f"objection.{rejection}_fix")
+        if rejection in ("expired", "vital")
+        else advice(t"To accept that, write a waiver with `{suggested_waiver}`."),
     )

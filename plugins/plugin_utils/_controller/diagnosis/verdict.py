@@ -16,7 +16,7 @@ from ..host_access import REFUSALS, access_problem
 from ..model import MAY_BE_OUTAGE, SUSPECTED, Finding, duration
 from ..record.diagnosis import Diagnosis, FunctionStatus, IncompleteHost, NotChecked, Outcome, Scope, Times
 from ..record.manifest import Run
-from ..texts import count, t
+from ..texts import count, sentence, t
 from ..texts.plain import hosts, listed, moment, natural, plain
 from .check_descriptions import not_checked
 from .entries import is_excluded
@@ -195,7 +195,10 @@ def unknown_functions(functions: Iterable[FunctionStatus]) -> list[NotChecked]:
 def unmet_requirements(functions: Iterable[FunctionStatus]) -> list[NotChecked]:
     """Return a coverage gap for each cloud function that midonet_require names and that was not seen working."""
     unmet = (function for function in functions if function["required"] and function["state"] != "seen_working")
-    return [{"text": t("gap.required", function=describe_function(function)), "hosts": [], "fix": function["fix"]} for function in unmet]
+    return [
+        {"text": f"required, but not seen working: {describe_function(function)}", "hosts": [], "fix": function["fix"]}
+        for function in unmet
+    ]
 
 
 def describe_function(function: FunctionStatus) -> str:
@@ -207,17 +210,28 @@ def describe_scope(run: Run, scope: Scope) -> str:
     """Describe what the run skipped on purpose; empty for a full run."""
     parts = []
     if scope["checks"]:
-        parts.append(t("selection.scope", patterns=", ".join(scope["checks"])))
+        parts.append(f"only {', '.join(scope['checks'])}")
     if run.slices:  # the fleet was collected in batches, not all at once
         seconds = times(run.slices.started, run.slices.finished)["seconds"]
-        parts.append(t("gap.sliced", age=duration(seconds) if seconds else ""))
+        age = duration(seconds) if seconds else ""
+        parts.append(
+            sentence(
+                t"in slices, begun {age} before the merge: tunnel counters from different moments were not compared",
+                t"in slices: tunnel counters from different moments were not compared",
+            )
+        )
     if scope["layers"]:
-        parts.append(t("gap.layers", layers=", ".join(scope["layers"])))
+        parts.append(f"only {', '.join(scope['layers'])}")
     if skipped := scope["skipped_commands"]:
-        parts.append(t("gap.skipped", commands=", ".join(skipped[:_MAX_SKIPPED_COMMANDS]), more=len(skipped[_MAX_SKIPPED_COMMANDS:])))
+        commands = ", ".join(skipped[:_MAX_SKIPPED_COMMANDS])
+        parts.append(sentence(t"without {commands} and {len(skipped[_MAX_SKIPPED_COMMANDS:])} more", t"without {commands}"))
     if scope["hosts_left_out"]:
         # A playbook that answers one question, such as a trace, picks its own hosts. Otherwise the operator limited them.
-        parts.append(t("gap.path" if run.playbook.vm_options else "gap.limit", n=scope["hosts_left_out"]))
+        parts.append(
+            sentence(t"{scope['hosts_left_out']:host} not queried by trace or locate")
+            if run.playbook.vm_options
+            else sentence(t"{scope['hosts_left_out']:host} left out by --limit")
+        )
     return "; ".join(parts)
 
 
@@ -250,18 +264,18 @@ def summarise_functions(diagnosis: Diagnosis) -> str:
     for state in states:
         number = sum(function["state"] == state for function in diagnosis["functions"])
         if number:
-            parts.append(
-                t("verdict.further_functions" if parts else "verdict.first_functions", n=number, state=t(f"function_state.{state}"))
-            )
+            state_text = t(f"function_state.{state}")
+            parts.append(f"{number:,} {state_text}" if parts else sentence(t"{number:function} {state_text}"))
     services = _degraded_services(diagnosis["functions"])
-    untested_vms = t("verdict.untested_vms", n=diagnosis["vms"].get("not_tested", 0))
+    untested_vms = sentence(t"{diagnosis['vms'].get('not_tested', 0):VM} not tested", t"")
     return "; ".join(filter(None, (*services, ", ".join(parts), untested_vms, diagnosis["verdict"]["scope"])))
 
 
 def last_line(diagnosis: Diagnosis) -> str:
     """Return the verdict in one line, with the earlier causes that were not checked again, and the time and source of the evidence."""
     unchecked = sum(cause["outcome"] == "unchecked" for cause in diagnosis.get("earlier_causes", ()))
-    return f"{t('history.verdict', verdict=summary(diagnosis), n=unchecked)}; {describe_evidence(diagnosis)}"
+    verdict = summary(diagnosis)
+    return f"{sentence(t'{verdict}; {unchecked:earlier cause} not checked again', t'{verdict}')}; {describe_evidence(diagnosis)}"
 
 
 def summary(diagnosis: Diagnosis) -> str:
@@ -271,7 +285,7 @@ def summary(diagnosis: Diagnosis) -> str:
     if verdict["outcome"] == FAULTS:
         line = _faults_line(diagnosis)
     elif verdict["tool_failed"]:
-        line = t("verdict.line_tool_failed")
+        line = "incomplete: an internal error occurred"
     elif verdict["outcome"] == INCOMPLETE:
         line = _incomplete_line(verdict["not_checked"])
     else:
@@ -284,23 +298,27 @@ def _faults_line(diagnosis: Diagnosis) -> str:
     """Count the affected VMs and the causes, or the warnings if only these fail the run."""
     causes = diagnosis["causes"]
     if not causes:
-        return t("verdict.line_warnings", n=len(diagnosis["warnings"]))
+        return sentence(t"faults: {len(diagnosis['warnings']):warning}")
     has_unknown_impact = any(cause["impact"]["functions"] and not cause["impact"]["vm_count"] for cause in causes)
     costs_only_capacity = all(cause["impact"]["only_capacity"] for cause in causes)
     if not diagnosis["affected_vm_count"] and not costs_only_capacity:  # a cause may have broken an unknown function for all
         has_unknown_impact |= any(function["state"] == "unknown" for function in diagnosis["functions"])
-    vms = t("verdict.some_vms" if has_unknown_impact else "verdict.vms", n=diagnosis["affected_vm_count"])
+    vms = (
+        sentence(t"at least {diagnosis['affected_vm_count']:VM} affected", t"impact on VMs unknown")
+        if has_unknown_impact
+        else sentence(t"{diagnosis['affected_vm_count']:VM} affected", t"no VM known to be affected")
+    )
     if broken := sum(entry["state"] == "broken" for entry in diagnosis.get("expectations", ())):
         has_other_impact = has_unknown_impact or diagnosis["affected_vm_count"]
-        vms = ", ".join([*([vms] if has_other_impact else []), t("expectation.impact", n=broken)])
-    return t("verdict.line_faults", vms=vms, causes=len(causes))
+        vms = ", ".join([*([vms] if has_other_impact else []), sentence(t"{broken:expectation} broken")])
+    return sentence(t"faults: {vms}; {len(causes):cause}")
 
 
 def _incomplete_line(gaps: Sequence[NotChecked]) -> str:
     reason = gaps[0]["text"]
     if len(reason) > _MAX_REASON_WIDTH:
-        return t("verdict.line_gaps", n=len(gaps))
-    return t("verdict.line_incomplete", reason=reason, more=len(gaps) - 1)
+        return sentence(t"incomplete: {len(gaps):gap} in the evidence")
+    return sentence(t"incomplete: {reason}, and {len(gaps) - 1:more reason}", t"incomplete: {reason}")
 
 
 def with_tool_errors(diagnosis: Diagnosis, errors: Sequence[str]) -> Diagnosis:
@@ -342,28 +360,33 @@ def headline(diagnosis: Diagnosis) -> tuple[str, str]:
     """
     result = diagnosis["verdict"]["outcome"]
     if diagnosis["tool_errors"]:
-        return "fail", t("verdict.tool_failed")
+        return "fail", "No verdict because of an internal error; see below."
     if result == FAULTS:
-        return "fail", t("verdict.warnings", n=len(diagnosis["warnings"]))
+        return "fail", sentence(t"Nothing is broken, but midonet_fail_on counts {len(diagnosis['warnings']):warning} as a failure.")
     if checked_nothing(diagnosis):
-        return "unknown", t("verdict.nothing")
+        return "unknown", "Incomplete: nothing could be checked."
     if result == INCOMPLETE:
-        return "unknown", t("verdict.incomplete")
+        return "unknown", "Incomplete: no fault found in what was checked."
     if result == DEGRADED:
-        return "warn", t("verdict.degraded", services="; ".join(_degraded_services(diagnosis["functions"])))
+        services = "; ".join(_degraded_services(diagnosis["functions"]))
+        return "warn", f"Degraded: {services}. No fault of the cloud was found."
     if result == UNEXPLAINED:
-        return "warn", t("verdict.unexplained", n=len(diagnosis["unexplained"]))
+        return "warn", sentence(t"Nothing measured has failed; {len(diagnosis['unexplained']):message is} unexplained.")
     if result == PARTIAL:
         return "warn", _partial_headline(diagnosis)
-    return "pass", t("verdict.healthy")
+    return "pass", "Healthy: no fault found."
 
 
 def _partial_headline(diagnosis: Diagnosis) -> str:
     selection = diagnosis.get("selection")
     if not selection:
-        return t("verdict.partial")
+        return "Partial: no fault found in what this run covered."
     without_result = len(selection["without_result"])
-    return t("selection.partial", n=len(selection["checks"]) - without_result, others=without_result)
+    selected_check_count = len(selection["checks"]) - without_result
+    return sentence(
+        t"Partial: no fault found by {selected_check_count:selected check}; {without_result:other} did not apply.",
+        t"Partial: no fault found by {selected_check_count:selected check}.",
+    )
 
 
 def coverage(diagnosis: Diagnosis) -> list[str]:
@@ -380,12 +403,12 @@ def coverage(diagnosis: Diagnosis) -> list[str]:
         "not_applicable": check_counts["not_applicable"],
     }
     parts = [
-        t("coverage.hosts", n=host_counts["total"], states=_states_text(host_states)),
-        t("coverage.checks", n=check_counts["total"], states=_states_text(check_states)),
+        sentence(t"{host_counts['total']:host}: {_states_text(host_states)}", t"no hosts"),
+        sentence(t"{check_counts['total']:check}: {_states_text(check_states)}", t"{check_counts['total']:check}"),
     ]
     seconds = diagnosis["times"].get("seconds")
     if isinstance(seconds, (int, float)):
-        parts.append(t("word.seconds", n=round(seconds)))
+        parts.append(f"{round(seconds):,} s")
     return parts
 
 
@@ -400,14 +423,15 @@ def witnesses(unresponsive: IncompleteHost) -> str:
     If access to the host was refused, report that instead.
     """
     if access_problem(unresponsive["state"], unresponsive["reason"]) in REFUSALS:
-        return t("coverage.refused")
+        return "the host is up"
     if unresponsive["reached_by"]:
-        return t("coverage.up", hosts=hosts(unresponsive["reached_by"], 2))
+        return f"{hosts(unresponsive['reached_by'], 2)} can reach it: the host is up, check SSH there"
     not_reached_by = unresponsive["not_reached_by"]
     if not not_reached_by:
-        return t("coverage.no_witness")
+        return "no peer could tell whether it is up"
     if len(not_reached_by) == 1:
-        return t("coverage.missed", hosts=plain(not_reached_by[0]))
+        return f"{plain(not_reached_by[0])} cannot reach it either"
     if len(not_reached_by) <= 3:
-        return t("coverage.down", hosts=listed([plain(name) for name in not_reached_by]))
-    return t("coverage.down", hosts=count(len(not_reached_by), "host"))
+        named_hosts = listed([plain(name) for name in not_reached_by])
+        return f"{named_hosts} cannot reach it either: probably down"
+    return f"{count(len(not_reached_by), 'host')} cannot reach it either: probably down"

@@ -12,7 +12,8 @@ from msgspec import Struct
 from ..network.endpoint import Endpoint, address, outside
 from ..network.ip import PRIVATE_NETWORKS, is_within
 from ..network.packet import Packet
-from ..texts import t
+from ..texts import sentence
+from ..texts.shell import advice
 from ..topology import traceroute
 from ..topology.audit import Kind
 from ..topology.explain import changes, names, security_groups
@@ -119,19 +120,29 @@ class Examples:
         steps = _steps_to_receiver(trip)
         destination = question.destination
         opening = self._empty_firewall(steps) or self._deciding_rule(steps, question) or self._missing_filter(steps, destination)
-        text = t(
-            "expectation.open" if trip.verdict is Reachability.REACHES else "expectation.arrives",
-            source=question.source.label,
-            destination=_label_at_address(question.destination),
-            service=describe_service(question.service),
-            reason=opening.text,
-            condition=" and ".join(trip.conditions) if len(arriving) < len(trips) else "",
+        destination_text = _label_at_address(question.destination)
+        service = describe_service(question.service)
+        condition = " and ".join(trip.conditions) if len(arriving) < len(trips) else ""
+        text = (
+            sentence(
+                t"{question.source.label} reaches {destination_text} {service} if {condition}: {opening.text}",
+                t"{question.source.label} reaches {destination_text} {service}: {opening.text}",
+            )
+            if trip.verdict is Reachability.REACHES
+            else (
+                f"requests from {question.source.label} arrive at {destination_text} {service}, although the replies are lost: "
+                f"{opening.text}"
+            )
         )
         changed = changes.last_change(topology, [*opening.nodes, *self._other_suspects(steps, question)])
         is_private = any(
             end.kind == "outside" and is_within(str(end.address), PRIVATE_NETWORKS) for end in (question.source, question.destination)
         )
-        fix = _with_trace(opening.fix, question, witness) + (f" {t('expectation.private')}" if is_private else "")
+        fix = _with_trace(opening.fix, question, witness) + (
+            f" {'If private addresses cannot occur beyond your uplinks, leave them out with an exception such as 10.0.0.0/8@external.'}"
+            if is_private
+            else ""
+        )
         drifted = list(self._drift_behind_arrival(question, steps))
         return Example(
             witness=witness,
@@ -234,7 +245,7 @@ class Examples:
             role, firewall = topology.chain_owner(chain)
             if role and not topology.rules_of(chain).known:
                 fix = remedy("Send its rules again by updating it: see `neutron firewall-show {}`.", firewall)
-                text = t("expectation.no_rules", firewall=names.chain(topology, chain))
+                text = sentence(t"{names.chain(topology, chain)} has no rules, so it drops nothing")
                 return _Opening(text, fix, [chain, firewall], [chain], is_fault=True)
         return None
 
@@ -249,7 +260,8 @@ class Examples:
         step, rule = accepting[-1]
         deciding = topology.reachable_chains(topology.port(destination.port).filters) if destination.port else ()
         others = self._listed(chain for chain in self._own_chains(steps) if chain != rule.chain_id and chain not in deciding)
-        text = t("expectation.accepted", reason=describe_accepting_rule(topology, rule), chains=others)
+        reason = describe_accepting_rule(topology, rule)
+        text = sentence(t"{reason}, and no rule of {others} drops it", t"{reason}")
         return self._grade_rule(rule, _crossing(question, steps[0], step.port or "", step.packet), text)
 
     def _grade_rule(self, rule: Rule, crossing: Crossing, text: str) -> _Opening:
@@ -263,7 +275,7 @@ class Examples:
             group, address = rule.condition.destination_group, crossing.packet.destination
         related = list(filter(None, (rule.id, owner, group, crossing.port)))
         if group and address in topology.leftover_addresses.get(group, ()):
-            text = t("expectation.leftover", reason=text, address=address, group=names.group(topology, group))
+            text = sentence(t"{text}, and a deleted port has left {address} in MidoNet's address list of {names.group(topology, group)}")
             return _Opening(text, DeletedPorts(topology).clean_up_advice(address), related, [group], is_fault=True)
         return _Opening(text, self._removal_of(rule), related, [rule.id], is_fault=role.startswith("OS_SG_"))
 
@@ -274,15 +286,17 @@ class Examples:
         neutron_port = topology.neutron.ports.get(port.id) if port else None
         if port and neutron_port and neutron_port.port_security is False:
             fix = remedy("To filter it, run `openstack port set --enable-port-security --security-group GROUP {}`.", port.id)
-            return _Opening(t("expectation.no_port_security", port=names.port(topology, port.id)), fix, [port.id], port.filters)
+            message = sentence(t"{names.port(topology, port.id)} has no port security, so no security group filters it")
+            return _Opening(message, fix, [port.id], port.filters)
         chains = self._own_chains(steps)
-        text = t("expectation.unfiltered", chains=self._listed(chains))
+        text = sentence(t"no rule of {self._listed(chains)} drops it", t"nothing on the way filters it")
         routes = [step.route for step in steps if step.route]
         if routes:
-            text = t("expectation.routed", router=names.device(topology, routes[-1].router_id), route=names.route(routes[-1]), reason=text)
+            router = names.device(topology, routes[-1].router_id)
+            text = sentence(t"{router} takes the route to {names.route(routes[-1])}, and {text}")
         related = [*reversed(chains), *([port.id] if port else []), *(route.router_id for route in routes), steps[0].device]
         has_groups = bool(port and security_groups.groups_of(topology, port.id))
-        return _Opening(text, t("expectation.add_filter"), related, [], is_fault=has_groups)
+        return _Opening(text, "If it is not wanted, add a rule that drops it.", related, [], is_fault=has_groups)
 
     def _listed(self, chains: Iterable[str]) -> str:
         return names.listing(dict.fromkeys(str(names.chain(self._topology, chain)) for chain in chains))
@@ -359,11 +373,19 @@ def _fix_for_all(explanation: DropExplanation, question: Question) -> str:
     """Return the fix for a lost example, with a caution if it proposes a rule for the one address that stands for external hosts."""
     is_external = "outside" in (question.source.kind, question.destination.kind)
     proposes_rule = explanation.subject.kind == "security group" and not explanation.is_fault
-    return f"{explanation.fix} {t('expectation.widen')}" if is_external and proposes_rule else explanation.fix
+    return (
+        f"{explanation.fix} {'That address is only an example, so give --remote-ip the whole prefix that you mean.'}"
+        if is_external and proposes_rule
+        else explanation.fix
+    )
 
 
 def _with_trace(fix: str, question: Question, witness: Witness) -> str:
-    return t("expectation.fix", fix=fix, trace=trace_command(question, witness.example.snat_port))
+    trace = trace_command(question, witness.example.snat_port)
+    return advice(
+        t"{fix} To see the connection, run `{trace}`. If the cloud is as it should be, change the expectation.",
+        t"To see the connection, run `{trace}`. If the cloud is as it should be, change the expectation.",
+    )
 
 
 def _unconfirmed(question: Question, trip: RoundTrip) -> Undecided:

@@ -18,7 +18,7 @@ from ..network.endpoint import Endpoint, outside
 from ..network.ip import MalformedAddress, is_ipv4
 from ..network.packet import TCP, UDP
 from ..network.service import REQUEST_REPLY_PORTS
-from ..texts import t
+from ..texts import sentence, t
 from ..topology.endpoints.resolve import ResolvedEndpoint
 from ..topology.explain import names
 from ..topology.model import NotSimulated, Topology
@@ -210,7 +210,7 @@ class _Verifier:
     def _result(self, case: _Case) -> ExpectationResult:
         """Conclude a case. One broken connection decides it, whatever else could not be verified."""
         expectation = case.expectation
-        scope = t("expectation.ipv4_only") if case.sources.has_ipv6 or case.destinations.has_ipv6 else ""
+        scope = "IPv4 only" if case.sources.has_ipv6 or case.destinations.has_ipv6 else ""
         if not case.breaches:
             if case.gaps:
                 return _undecided(expectation, case.gaps[0])
@@ -268,7 +268,8 @@ class _Verifier:
         destinations = sorted(names.port(topology, port).name for port in ports)
         if len(sources) == 1 and len(destinations) <= 1:
             return ""
-        return t("expectation.extent", sources=names.listing(sources), destinations=names.listing(destinations))
+        named_sources = names.listing(sources)
+        return sentence(t"it is broken from {named_sources} to {names.listing(destinations)}", t"it is broken from {named_sources}")
 
 
 def _judge(case: _Case, demand: Demand, outcome: SenderOutcome) -> None:
@@ -282,11 +283,11 @@ def _judge(case: _Case, demand: Demand, outcome: SenderOutcome) -> None:
 
 
 def _name_of(sender: Sender) -> str:
-    return sender.name if isinstance(sender, RunningVm) else t("expectation.external_hosts")
+    return sender.name if isinstance(sender, RunningVm) else "external hosts"
 
 
 def _count(end: End) -> str:
     """Describe an end briefly, as in "3 VMs and internet"."""
     vms = sum(member[0]["kind"] == "vm" for member in end.members)
     others = [member[0]["asked"] for member in end.members if member[0]["kind"] != "vm"]
-    return names.listing(filter(None, (t("expectation.vms", n=vms), *others, *(term.written for term in end.external))))
+    return names.listing(filter(None, (sentence(t"{vms:VM}", t""), *others, *(term.written for term in end.external))))

@@ -12,7 +12,6 @@ from msgspec import Struct
 
 from ....module_utils._host.agent.facts import Agent
 from ....module_utils._host.services.log_summary import BURST_S, ERROR_LEVELS, HOUR_S, Log, Message
-from ..texts import t
 from .builders import fleet_fact
 from .entry import Built, about
 from .hosts import Host
@@ -125,8 +124,22 @@ def _remedy(fleet: Fleet, host: Host, service: Service, error_text: str) -> str 
         return None
     is_running = host.process_age_s(*PROGRAMS[service]) is not None
     if is_refuted(fleet, host, known_message):
-        return t("cause.over_running" if is_running else "cause.over", fix=known_message.remedy, host=host.name)
-    return t("cause.recover" if is_running else "cause.restart", fix=known_message.remedy, host=host.name)
+        return (
+            (
+                f"This run no longer finds what the log complains of, so restart the service on {host.name}, which interrupts its work. "
+                f"If the error returns: {known_message.remedy}."
+            )
+            if is_running
+            else (
+                f"This run no longer finds what the log complains of, so start the service on {host.name} again. If the error returns: "
+                f"{known_message.remedy}."
+            )
+        )
+    return (
+        f"{known_message.remedy}. If the service on {host.name} does not recover, restart it, which interrupts its work."
+        if is_running
+        else f"{known_message.remedy}. Then start the service on {host.name} again."
+    )
 
 
 def _logged_errors(host: Host, service: Service) -> list[_LoggedError]:

@@ -17,7 +17,7 @@ from msgspec.structs import replace
 from ....module_utils._host.services.log_summary import Log
 from ....module_utils._host.services.messages import MIN_SILENCE_S, MessageGroup, is_recent
 from ..model import duration
-from ..texts import t
+from ..texts import sentence, t
 from .agent import metadata
 from .agent.software import installed_release
 from .builders import fleet_fact
@@ -102,7 +102,7 @@ def _escalate_metadata_service_failures(fleet: Fleet, entries: list[LogMessage])
         for failure in failures:
             failure.failed_requests = None if failure.weight == "lost" else failed_requests
             failure.weight = "lost"
-            failure.remedy = t("message.until_stale", fix=failure.remedy, seconds=_fresh_for_s(failure))
+            failure.remedy = f"{failure.remedy} Agents log no successes, so wait {_fresh_for_s(failure):,} s before you check again."
 
 
 def _mark_unrefuted_metadata_failures(fleet: Fleet, entries: list[LogMessage]) -> None:
@@ -255,7 +255,7 @@ def _lookup_for_host(fleet: Fleet, host: Host, service: str, group: MessageGroup
     if group["of_minions"] and _have_minions_restarted(host, group):
         known_message = replace(known_message, lasting=False)
     if known_message.lost and is_refuted(fleet, host, known_message):
-        return replace(known_message, lost="", lasting=False, risk=t("message.refuted"))
+        return replace(known_message, lost="", lasting=False, risk="something failed that works in this run")
     if known_message.defect and not known_message.defect.affects(installed_release(host, service)):
         return replace(known_message, defect=None)
     return known_message
@@ -302,7 +302,10 @@ def _summarise(host: Host, service: str, group: MessageGroup, known_message: Kno
     consequence = known_message.lost or known_message.risk
     if defect := known_message.defect:
         release = installed_release(host, service)
-        consequence = t("message.defect", consequence=consequence, defect=defect.name, release=release, fixed_in=defect.fixed_in)
+        consequence = sentence(
+            t"{consequence} (a known defect of MidoNet {release}, fixed in {defect.fixed_in}: {defect.name})",
+            t"{consequence} (a known defect of MidoNet {release} that no release fixes: {defect.name})",
+        )
     if is_periodic:
         return t("message.periodic", consequence=consequence, period=duration(group["period_s"] or 0), **values)
     if not group["ongoing"]:
@@ -316,7 +319,7 @@ def _remedy(group: MessageGroup, known_message: KnownMessage) -> str | None:
     Prefer an upgrade that fixes the bug, then a remedy that matches the error's text, then the known message's own remedy.
     """
     if known_message.defect and known_message.defect.fixed_in:
-        return t("message.upgrade", release=known_message.defect.fixed_in)
+        return f"Upgrade MidoNet to {known_message.defect.fixed_in} or later. Restarting an agent interrupts VM traffic."
     remedy = remedy_for(f"{group['message']} {group['exception']}") or known_message.remedy
     return f"{remedy}." if remedy else None
 

@@ -87,7 +87,8 @@ def correct(hosts: list[Host], topology: Callable[[], Topology]) -> list[Host]:
     corrected = {host.name: _correct_bgp(fleet, host) for host in hosts}
     for service in _SERVICES:
         for host, serves, evidence in _find_false_outages(fleet, service):
-            reason = t("probe.failed", service=t(f"probe.{service.name}"), why=service.probe_failure(host), evidence=evidence)
+            service_text = t(f"probe.{service.name}")
+            reason = f"could not query {service_text}, because {service.probe_failure(host)}, although {evidence}"
             changes = {**dict.fromkeys(service.probed_fields), service.state_field: serves}
             corrected[host.name] = _with_facts(corrected[host.name], service.name, changes, reason)
     return list(corrected.values())
@@ -163,7 +164,7 @@ def _find_false_outages(fleet: Fleet, service: _Service) -> Iterator[tuple[Host,
     without_evidence = []
     working_peer = ""
     for host in filter(service.probe_failure, servers):
-        proof = t("probe.client") if remote_results.get(host.name) else service.proof(fleet, host)
+        proof = "it responds to the same request from another host" if remote_results.get(host.name) else service.proof(fleet, host)
         fails_for_client = probe_works and remote_results.get(host.name) is False
         is_refused = service.probe_failure(host) == NO_RESPONSE_CLAUSES["refused"]
         if proof:
@@ -177,7 +178,7 @@ def _find_false_outages(fleet: Fleet, service: _Service) -> Iterator[tuple[Host,
         else:
             without_evidence.append(host)
     if working_peer:
-        yield from ((host, None, t("probe.also_on", host=working_peer)) for host in without_evidence)
+        yield from ((host, None, f"it may be serving, like {working_peer}, where the same happened") for host in without_evidence)
 
 
 def _remote_results(fleet: Fleet, service: _Service) -> dict[str | None, bool]:
@@ -208,12 +209,12 @@ def _zookeeper_proof(fleet: Fleet, host: Host) -> str:
     Either it responded at the second sample, or the topology snapshot was read from it.
     """
     if host.zookeeper["later_mode"] in ("leader", "follower", "observer") or host.zookeeper["current_latency_ms"] is not None:
-        return t("probe.later")
+        return "it responded to a later request"
     origin = fleet.topology.origin
     if origin.reading is None or not fleet.topology.hosts.was_read:
         return ""
     source = fleet.resolve_host(ip.host_of(origin.reading.server or ""), seen_from=origin.host)
-    return t("probe.topology") if source == host.name else ""
+    return "the topology was read from it" if source == host.name else ""
 
 
 def _zookeeper_indication(fleet: Fleet, host: Host) -> str:
@@ -230,7 +231,7 @@ def _session_evidence(fleet: Fleet, host: Host) -> str:
         registered = fleet.topology.hosts.get(agent.host_id or "")
         used_servers = {fleet.resolve_host(ip.host_of(session["server"]), seen_from=agent.name) for session in agent.nsdb["sessions"] or ()}
         if registered and registered.alive and used_servers == {host.name}:
-            return t("probe.session", host=agent.name)
+            return f"the live agent on {agent.name} is connected to it"
     return ""
 
 
@@ -244,11 +245,11 @@ def _quorum_evidence(fleet: Fleet, host: Host) -> str:
     if is_observer(fleet, host) or any(agent.nsdb["zookeeper"] for agent in fleet.agents):
         return ""
     if _leader_counts_unresponsive_followers(fleet):
-        return t("probe.in_sync")
+        return "the leader has it in sync"
     servers = fleet.in_group("zookeeper")
     modes = [server.zookeeper["mode"] for server in servers]
     may_be_leader = "follower" in modes and "leader" not in modes and len(servers) >= count_voters(fleet, servers)
-    return t("probe.followed") if may_be_leader else ""
+    return "it may be the leader that the others follow" if may_be_leader else ""
 
 
 def _is_lost_by_leader(fleet: Fleet, host: Host) -> bool:
@@ -285,11 +286,11 @@ def _cassandra_indication(fleet: Fleet, host: Host) -> str:
     Use nodetool's report on the native transport (CQL) if there is one. Otherwise all other nodes that list this node must see it as up.
     """
     if host.cassandra["native_transport"] is not None:
-        return t("probe.nodetool") if host.cassandra["native_transport"] else ""
+        return "nodetool shows CQL as enabled" if host.cassandra["native_transport"] else ""
     other_nodes = [node for node in fleet.in_group("cassandra") if node is not host]
     members = (member for node in other_nodes for member in node.cassandra["ring"] or ())
     views = {member["up"] for member in members if fleet.name_by_address(member["address"]) == host.name}
-    return t("probe.ring") if views == {True} else ""
+    return "the other nodes see it as up" if views == {True} else ""
 
 
 # --- the API
@@ -308,7 +309,7 @@ def _api_proof(fleet: Fleet, host: Host) -> str:
 
 def _api_indication(_fleet: Fleet, host: Host) -> str:
     """Return a phrase for the report if authenticated API requests from this host could read NSDB, otherwise ""."""
-    return t("probe.login") if host.api["reads_database"] else ""
+    return "the requests with a login got a response" if host.api["reads_database"] else ""
 
 
 _SERVICES = (
@@ -357,7 +358,15 @@ def _correct_bgp(fleet: Fleet, host: Host) -> Host:
     for daemon in daemons:
         if daemon in doubted:
             clear_daemon_facts(daemon)
-    return _with_facts(host, "bgp", {"routers": daemons}, t("probe.bgpd" if working else "probe.other_bgpd"))
+    text = (
+        (
+            "could not query bgpd, because vtysh reached a daemon without a BGP router, "
+            "although NSDB has routes or sessions of the agent's daemon"
+        )
+        if working
+        else "could not query the agent's bgpd, because vtysh seems to reach the host's own, which needs another directory for its sockets"
+    )
+    return _with_facts(host, "bgp", {"routers": daemons}, text)
 
 
 def _speaks_bgp(fleet: Fleet, host: Host, daemon: Router) -> bool:

@@ -18,7 +18,7 @@ from ....module_utils._host.services.messages import MessageGroup
 from ....module_utils._host.underlay.listening import NamespaceSocket
 from ..model import duration
 from ..network import ip
-from ..texts import t
+from ..texts import sentence, t
 from .builders import fleet_fact
 from .entry import Built, about
 from .hosts import Host
@@ -128,7 +128,7 @@ def _client_port_blocker(host: Host, service: Service) -> Blocker | None:
     age_s = host.process_age_s(*PROGRAMS[service])
     if sockets or age_s is None or _responds(host, service):
         return None
-    reason = t("blocker.listening", port=str(port), age=duration(age_s))
+    reason = f"it has been running for {duration(age_s)}, but does not listen on port {port}"
     return Blocker(reason=reason, host=host.name, item="underlay.sockets")
 
 
@@ -205,8 +205,9 @@ def _blockers_from_logs(fleet: Fleet) -> dict[tuple[str, Service], Blocker]:
         if suspected_host is None:
             continue
         known_message = lookup_signature(group["signature"])
-        remedy = t("blocker.fix_accepted", host=suspected_host.name, fix=known_message.remedy) if known_message.refuses else None
-        reason = t("blocker.accepted", peer=server.name, line=group["message"].rstrip(".:"), exception=group["exception"] or "")
+        remedy = f"For {suspected_host.name}: {known_message.remedy}." if known_message.refuses else None
+        line = group["message"].rstrip(".:")
+        reason = sentence(t"{server.name} logs: {line}; {group['exception'] or ''}", t"{server.name} logs: {line}")
         services: tuple[Service, ...] = ("agent", "api") if known_message.refuses == "client" else (service,)
         for blocked_service in services:
             if remedy or (suspected_host.name, blocked_service) not in blockers:

@@ -19,7 +19,7 @@ from msgspec import Struct
 from ....module_utils._host.collector.command import is_word
 from ....module_utils._host.connectivity.results import FIRST_BATCH, Probe
 from ....module_utils._host.underlay.watch import COMMAND, TUNNEL_COMMAND, BadEpisode, Series
-from ..texts import t
+from ..texts import sentence, t
 from .builders import fleet_fact
 from .entry import Built, PairEntry, about
 from .hosts import Host
@@ -117,7 +117,7 @@ def outages(host: str, all_series: Iterable[Series]) -> list[str]:
     for timeline in timelines:
         beginnings += [(episode["start_s"], timeline.label, episode["state"]) for episode in timeline.outages]
     beginnings.sort()
-    return [t("watch.outage", time=_clock_time(start), thing=label, state=state.replace("_", " ")) for start, label, state in beginnings]
+    return [f"{_clock_time(start)}  {label}: {state.replace('_', ' ')}" for start, label, state in beginnings]
 
 
 def _was_watched(host: Host) -> bool:
@@ -296,6 +296,7 @@ def _summarise_timeline(timeline: _Timeline, possible_causes: Sequence[_Timeline
     coinciding = [cause for cause in possible_causes if cause is not timeline and _coincide(main_episodes, cause.outages)]
     labels = [cause.label for cause in coinciding]
     watched_s = round(series["end_s"] - series["start_s"])
+    things = ", ".join(labels[:_MAX_NAMED])
     return Watched(
         host=timeline.host,
         peer=timeline.peer,
@@ -313,7 +314,7 @@ def _summarise_timeline(timeline: _Timeline, possible_causes: Sequence[_Timeline
         period_s=_period_s(main_episodes, series),
         pattern=_describe_episodes(main_episodes, series, watched_s),
         alongside=sorted({cause.kind for cause in coinciding}),
-        meanwhile=t("watch.meanwhile", things=", ".join(labels[:_MAX_NAMED]), more=len(labels[_MAX_NAMED:])),
+        meanwhile=sentence(t"; at the same moments: {things} and {len(labels[_MAX_NAMED:])} more", t"; at the same moments: {things}", t""),
     )
 
 
@@ -341,7 +342,7 @@ def _describe_episodes(episodes: Sequence[BadEpisode], series: Series, watched_s
         return ""
     seconds = round(statistics.median(map(_duration_s, episodes)))
     values = {
-        "length": t("watch.length", seconds=seconds),
+        "length": sentence(t"for about {seconds} s", t"for less than a second"),
         "period": _period_s(episodes, series),
         "times": len(episodes),
         "watched": watched_s,

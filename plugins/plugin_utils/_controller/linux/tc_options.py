@@ -9,8 +9,6 @@ from __future__ import annotations
 
 import re
 
-from ..texts import t
-
 _HARMFUL_LOSS_PERCENT = 5
 _HARMFUL_DELAY_S = 1  # TCP sends its first packet again after this time
 _HARMFUL_BITS_PER_S = 100_000  # eight full-size packets a second
@@ -39,14 +37,17 @@ def harm_of_options(kind: str, options: str, packet_bytes: int, allows_any_rate:
     if kind == "police" and not _POLICER_THAT_DROPS.search(options):
         return ""
     if _NO_ROOM.search(options):
-        return t("obstacle.drops_all")
+        return "drops every packet"
     if (percent := _loss_percent(options)) >= _HARMFUL_LOSS_PERCENT:
-        return t("obstacle.random_loss", percent=f"{percent:.3g}")
+        percent_text = f"{percent:.3g}"
+        return f"loses or damages {percent_text}% of the packets on purpose"
     if (delay_s := max(map(float, _DELAY.findall(options)), default=0)) >= _HARMFUL_DELAY_S:
-        return t("obstacle.delays", seconds=f"{delay_s:g}")
+        seconds = f"{delay_s:g}"
+        return f"delays packets by {seconds} s"
     rate = _bits_per_s(options)
     if rate and rate < _HARMFUL_BITS_PER_S and not allows_any_rate:
-        return t("obstacle.too_slow", rate=f"{rate / 1000:g}")
+        rate_text = f"{rate / 1000:g}"
+        return f"passes only {rate_text} kbit/s"
     # A class lets a packet overdraw its burst.
     return "" if kind == "class" else _harm_of_size(options, packet_bytes, rate)
 
@@ -83,4 +84,4 @@ def _harm_of_size(options: str, packet_bytes: int, bits_per_s: int | None) -> st
     rounding_bytes = (bits_per_s or 0) / 8 / 10**6
     if byte_limit is None or byte_limit + rounding_bytes >= packet_bytes + _ETHERNET_HEADER_BYTES:
         return ""
-    return t("obstacle.too_large", bytes=str(byte_limit)) if byte_limit else t("obstacle.too_small_a_burst")
+    return f"drops packets of more than {byte_limit} bytes" if byte_limit else "has a burst that is too small for a full-size packet"

@@ -17,7 +17,7 @@ from msgspec.structs import replace
 from ....module_utils._host.underlay.links import Link
 from ....module_utils._host.underlay.tc_filter import Filter
 from ....module_utils._host.underlay.tc_qdisc import DEFAULT_KINDS, FILTER_KINDS, Queue
-from ..texts import t
+from ..texts import sentence, t
 from .netfilter.matches import FirstPacket, meets_conditions, names_service
 from .tc_options import harm_of_options
 
@@ -99,7 +99,7 @@ def _with_effect(obstacle: Obstacle, effect_of_settings: str, loss_in_counters: 
 def tap_queue_obstacles(link: Link) -> Iterator[Obstacle]:
     """Yield the obstacle of a tap that has no room for the packets to its VM."""
     if link["kind"] == "tun" and not link["queue_length"]:
-        yield Obstacle(t("obstacle.no_queue"), t("obstacle.drops_all"), f"ip link set {link['name']} txqueuelen 1000")
+        yield Obstacle("the txqueuelen of 0", "drops every packet", f"ip link set {link['name']} txqueuelen 1000")
 
 
 def _escapes_filters(filters: Sequence[Filter], demand: Demand) -> bool:
@@ -126,9 +126,9 @@ def _gets_our_packets(queue: Queue, root: Queue | None, is_unclassified: bool, d
 def _effect_of_settings(queue: Queue, is_unclassified: bool, demand: Demand) -> str:
     """Describe the packets that a qdisc is set to drop, or return "" if there are none."""
     if queue["kind"] in _KINDS_WITHOUT_DEFAULT_CLASS and is_unclassified:
-        return t("obstacle.unclassified")
+        return "drops the packets for which it has no filter"
     if queue["kind"] == "blackhole":
-        return t("obstacle.drops_all")
+        return "drops every packet"
     return harm_of_options(queue["kind"], queue["options"], demand.packet_bytes, demand.has_bandwidth_limit)
 
 
@@ -136,16 +136,16 @@ def _loss_in_counters(queue: Queue, is_limited: bool) -> str:
     """Describe a qdisc that has dropped all or most of its packets, or return "". Below a rate limit, dropping most is ordinary."""
     sent, dropped = queue["total_sent"], queue["total_dropped"] or 0
     if sent == 0 and (dropped or queue["kind"] == "plug"):
-        return t("obstacle.never_sent", n=dropped)
+        return sentence(t"has dropped {dropped:packet} and has never sent one", t"has never sent a packet")
     has_recovered = queue["passed"] > 0 and queue["dropped"] == 0
     if sent is None or is_limited or has_recovered or dropped < max(sent, _TELLING_DROP_COUNT):
         return ""
-    return t("obstacle.dropped_most", dropped=str(dropped), n=dropped + sent)
+    return sentence(t"has dropped {str(dropped)} of {dropped + sent:packet}")
 
 
 def _queue_obstacle(queue: Queue) -> Obstacle:
     is_class = queue["kind"] == "class"
-    name = t("obstacle.class", id=queue["parent"]) if is_class else t("obstacle.queue", kind=queue["kind"])
+    name = f"the htb class {queue['parent']}" if is_class else f"the queueing discipline {queue['kind']}"
     place = "root" if is_class or queue["parent"] == "root" else f"parent {queue['parent']}"
     return Obstacle(name, removal=f"tc qdisc del dev {queue['link']} {place}")
 
@@ -198,7 +198,7 @@ def _effect_of_filter(tc_filter: Filter, links: Mapping[str, Link], packet: Firs
     if tc_filter["effect"] == "drop":
         return dropped_packets(packet) if packet else DROPS_SOME
     if tc_filter["effect"] == "divert":
-        return "" if _returns_packets(tc_filter, links) else t("obstacle.diverts", action=" ".join(tc_filter["action"].split()))
+        return "" if _returns_packets(tc_filter, links) else f"sends the packets elsewhere: {' '.join(tc_filter['action'].split())}"
     if packet and packet.protocol == "arp":
         return ""
     kind, _space, options = tc_filter["action"].partition(" ")
@@ -220,15 +220,16 @@ def _returns_packets(tc_filter: Filter, links: Mapping[str, Link]) -> bool:
 
 def _filter_obstacle(tc_filter: Filter, effect: str, is_met: bool) -> Obstacle:
     hook, preference = tc_filter["hook"], str(tc_filter["preference"])
-    name = t("obstacle.filter", classifier=tc_filter["classifier"], hook=hook, preference=preference)
+    name = f"the {tc_filter['classifier']} filter {preference} ({hook})"
     place = "" if hook == "root" else f" {hook}"
     obstacle = Obstacle(name, effect, f"tc filter del dev {tc_filter['link']}{place} pref {preference}")
     if is_met or not effect or tc_filter["effect"] != "drop":
         return obstacle
-    return replace(obstacle, counted="it " + t("obstacle.has_dropped", n=tc_filter["packets"], age=str(tc_filter["idle_s"])))
+    text = sentence(t"has dropped {tc_filter['packets']:packet} of the cloud, the last one {str(tc_filter['idle_s'])} s ago")
+    return replace(obstacle, counted="it " + text)
 
 
 def dropped_packets(packet: FirstPacket) -> str:
     """Say that packets of this kind are dropped, as in "drops outgoing udp/6677"."""
     service = f"{packet.protocol}/{packet.port}" if packet.port else packet.protocol
-    return t("obstacle.drops_outgoing" if packet.outgoing else "obstacle.drops_incoming", service=service)
+    return f"drops outgoing {service}" if packet.outgoing else f"drops incoming {service}"

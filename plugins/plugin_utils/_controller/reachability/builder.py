@@ -58,7 +58,7 @@ def _left_out(topology: Topology) -> list[str]:
         "matrix.unbound": names.listing(names.port(topology, port.id).name for port in unbound),
     }
     phrases = [t(key, names=listed) for key, listed in by_kind.items() if listed]
-    return phrases if topology.uplinks else [t("matrix.no_uplink"), *phrases]
+    return phrases if topology.uplinks else ["no router has a bound uplink, so traffic from the internet was not simulated", *phrases]
 
 
 class _MatrixBuilder:

@@ -21,7 +21,7 @@ from ..network.endpoint import EXTERNAL
 from ..network.ip import PRIVATE_NETWORKS, is_within, networks_between
 from ..network.packet import ICMP, TCP, UDP
 from ..network.service import PROTOCOL_NAMES, protocol_word
-from ..texts import t
+from ..texts import sentence
 from ..texts.plain import natural_order, plain, shorten, with_short_ids
 from ..topology.explain import names
 from ..topology.model import NotSimulated, Topology
@@ -77,8 +77,13 @@ def draft(topology: Topology, project: str, date: str) -> str:
     holding = [entry for entry, result in zip(entries, results, strict=True) if result.state == "holds"]
     if not holding:
         raise Undecided("not_simulated", reason=results[0].text) if results else Undecided("no_connection")
-    omissions = [t("draft.left_out", name=result.name, reason=result.text) for result in results if result.state != "holds"]
-    comments = [t("draft.source", project=project, date=date), t("draft.advice"), *dict.fromkeys(drafter.remarks), *omissions]
+    omissions = [f'Left out: "{result.name}", because {result.text}.' for result in results if result.state != "holds"]
+    text = sentence(
+        t"What project {project} allowed at {date}. That need not be what it should allow.",
+        t"What project {project} allowed. That need not be what it should allow.",
+    )
+    message = "Delete what does not matter, rename the rest for your alerts, and pass the file as midonet_expectations."
+    comments = [text, message, *dict.fromkeys(drafter.remarks), *omissions]
     return "".join(["---\n", *(f"# {plain(comment)}\n" for comment in comments), "expectations:\n", "\n".join(map(_as_yaml, holding))])
 
 
@@ -126,28 +131,31 @@ class _Drafter:
         """Yield the entries that forbid the internet whatever it cannot reach now. The first also covers VMs that are added later."""
         exposures = self._exposures()
         by_exposure = group_by(exposures, exposures.__getitem__)
-        entry = _entry(t("draft.closed"), [INTERNET], [self._project], "blocked")
+        entry = _entry("no other VM of the project is open to the internet", [INTERNET], [self._project], "blocked")
         if len(exposures) < len(self._vms.members):
             yield entry | ({"except_to": self._words(exposures, is_exception=True)} if exposures else {})
         for exposure, vms in by_exposure.items():
             words = self._words(vms)
-            entry = _entry(t("draft.nothing_else", vms=self._title(words)), [INTERNET], words, "blocked")
+            entry = _entry(f"nothing else of {self._title(words)} is open to the internet", [INTERNET], words, "blocked")
             open_services = self._service_words(exposure.services)
             if len(self._other_protocols(exposure.services)) > _MAX_LISTED:
                 entry["service"] = _USUAL_SERVICES
                 open_services = [word for word in open_services if word.partition("/")[0] in _USUAL_SERVICES]
             if set(open_services).issuperset(_USUAL_SERVICES):
-                self.remarks.append(t("draft.all_open", vms=", ".join(words)))
+                self.remarks.append(f"The internet gets through to {', '.join(words)} on every service.")
             else:
                 yield entry | ({"except_service": open_services} if open_services else {})
             prefixes = self._prefixes(exposure.clients)
             if len(prefixes) > _MAX_LISTED:
-                self.remarks.append(
-                    t("draft.restricted", vms=", ".join(words), services=", ".join(self._service_words(exposure.restricted)))
-                )
+                services = ", ".join(self._service_words(exposure.restricted))
+                self.remarks.append(f"Only some of the internet reaches {', '.join(words)} on {services}. Add an entry that says who may.")
             elif prefixes:
-                self.remarks += [t("draft.prefixes")] if any("@" in prefix for prefix in prefixes) else []
-                entry = _entry(t("draft.only_some", vms=self._title(words)), [INTERNET], words, "blocked")
+                self.remarks += (
+                    ["PREFIX@external is a private network beyond the uplinks, from which a security group lets more in."]
+                    if any("@" in prefix for prefix in prefixes)
+                    else []
+                )
+                entry = _entry(f"only some of the internet reaches more of {self._title(words)}", [INTERNET], words, "blocked")
                 yield entry | {"service": self._service_words(exposure.restricted), "except_from": prefixes}
 
     def _exposures(self) -> dict[int, _Exposure]:
@@ -185,7 +193,7 @@ class _Drafter:
                 sources[destination, services].add(source)
         for (from_, services), to in sorted(_grouped(sources).items(), key=lambda group: None not in group[0][0]):
             words = self._words(from_), self._words(to)
-            name = t("draft.open", sources=self._title(words[0]), destinations=self._title(words[1]))
+            name = f"{self._title(words[0])} to {self._title(words[1])}"
             yield _entry(name, *words, "reaches") | {"service": self._service_words(services)}
 
     def _services_by_destination(self, demand: Demand, outcome: SenderOutcome) -> Iterator[tuple[_Party, Connections]]:
@@ -235,7 +243,7 @@ class _Drafter:
 
     def _title(self, words: Sequence[str]) -> str:
         """Abbreviate an end for the name of an entry."""
-        short = (t("draft.project") if word == self._project else with_short_ids(word.rpartition("/")[2]) for word in words)
+        short = ("the project's VMs" if word == self._project else with_short_ids(word.rpartition("/")[2]) for word in words)
         return names.listing(short, most=2)
 
     def _name(self, vm: Member) -> list[str]:

@@ -10,7 +10,7 @@ from typing import Any
 
 from msgspec import Struct
 
-from ..texts import count, t
+from ..texts import count, sentence
 from ..texts.plain import natural, plain
 from ..topology.symbolic.receivers import EXTERNAL_HOSTS
 
@@ -35,7 +35,7 @@ class ExposedService(Struct, frozen=True):
     @property
     def label(self) -> str:
         """The service in words."""
-        return t("exposure.all_ports", protocol=self.service) if self.service in ("tcp", "udp", "sctp") else self.service
+        return f"all {self.service} ports" if self.service in ("tcp", "udp", "sctp") else self.service
 
 
 class Exposure(Struct, frozen=True):
@@ -60,7 +60,14 @@ class Exposure(Struct, frozen=True):
     @property
     def headline(self) -> str:
         """The summary in one sentence, which gives no all-clear unless the simulation was complete."""
-        return t("exposure.complete" if self.is_complete else "exposure.incomplete", n=self.exposed, total=self.total)
+        return (
+            sentence(t"The internet can reach {self.exposed} of {self.total:VM}.", t"The internet cannot reach any VM over IPv4.")
+            if self.is_complete
+            else sentence(
+                t"The internet can reach at least {self.exposed} of {self.total:simulated VM}.",
+                t"It is unknown whether the internet can reach any VM.",
+            )
+        )
 
 
 def exposure_of(matrix: Entry) -> Exposure:

@@ -108,7 +108,11 @@ def _packed(data: object) -> str:
 def _unloadable_devices(topology: Topology) -> dict[str, str]:
     """Return an error label, by UUID, for each router or bridge that agents cannot load because a chain or group is missing."""
     devices = (*topology.routers, *topology.bridges)
-    return {device: t("drawing.unloadable") for device in devices if topology.missing_chains(device) or topology.missing_groups(device)}
+    return {
+        device: "a chain or group that it needs is missing"
+        for device in devices
+        if topology.missing_chains(device) or topology.missing_groups(device)
+    }
 
 
 def _members(topology: Topology, matrix: Matrix, endpoints: Sequence[_Endpoint]) -> list[_Member]:

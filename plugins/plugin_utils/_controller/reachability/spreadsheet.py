@@ -17,7 +17,7 @@ from msgspec import Struct
 from msgspec.structs import astuple
 
 from ..report.spreadsheet import as_csv
-from ..texts import t
+from ..texts import sentence
 
 Entry = Mapping[str, Any]
 
@@ -67,7 +67,7 @@ def _transit_rows(matrix: Entry) -> Iterator[_Row]:
     Each sender is written as "vm=address", with the source address that it has in the transit.
     """
     for transit in matrix["transits"]:
-        name = t("matrix.transit", id=transit["id"])
+        name = sentence(t"transit {transit['id']}")
         for entry in transit["senders"]:
             senders = ", ".join(f"{vm}={address}" for vm, address in zip(entry["vms"], entry["seen_as"], strict=True))
             yield _Row(name, transit["id"], _format_addresses(entry), "vms", senders, *_result_and_services(entry))

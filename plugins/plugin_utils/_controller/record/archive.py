@@ -20,7 +20,6 @@ from typing import Any
 
 from msgspec import Struct
 
-from ..texts import t
 from .files import Directory, gunzip
 from .names import is_safe, safe_name
 from .record import (
@@ -62,12 +61,18 @@ class _Budget:
         """
         size = archive.stat().st_size
         limit = min(max(_ALWAYS_ALLOWED, _MAX_RATIO * size), _NEVER_ALLOWED)
-        self._error_message = t("records.archive_too_large", archive=archive, megabytes=limit // _MEGABYTE)
+        self._error_message = (
+            f"{archive} unpacks to more than {limit // _MEGABYTE:,} MB, the limit for its size: "
+            "if you trust it, unpack it and name the directory"
+        )
         if size > _NEVER_ALLOWED:
             raise RecordError(self._error_message)
         self._bytes_left = min(limit, shutil.disk_usage(directory).free // 2)
         if self._bytes_left < limit:
-            self._error_message = t("records.archive_no_space", archive=archive, directory=directory.parent)
+            self._error_message = (
+                f"{archive} needs more than half of the free space in {directory.parent}: "
+                "free some, or unpack it elsewhere and name the directory"
+            )
 
     def charge(self, size: int) -> None:
         """Deduct `size` bytes from the extraction budget, and raise RecordError once it is exceeded."""
@@ -205,7 +210,9 @@ def _extract_record(archive: Path, stream: tarfile.TarFile, target: Directory | 
         file = plain_name(location.path[-1])
         cap = EVIDENCE_CAP if file.endswith(EVIDENCE_SUFFIX) else JSON_CAP
         if member.size > cap:
-            raise RecordError(t("records.archive_large_file", archive=archive, file=file, megabytes=cap // _MEGABYTE))
+            raise RecordError(
+                f"{archive} has a {file} of more than {cap // _MEGABYTE:,} MB, which no run writes: ask for a new archive of the record"
+            )
         if target:
             target.write(*location.path, data=_content_of(member, stream))
         elif file != location.path[-1]:

@@ -31,7 +31,6 @@ from msgspec import Struct, field, structs
 
 from ....module_utils._host.collector.command import Output
 from ..schema import FileError
-from ..texts import t
 from . import text
 from .files import Directory
 from .manifest import FORMAT, Criteria, PlannedHost, Run
@@ -199,7 +198,9 @@ class Record:
             raise RecordError(f"{path} is not a record: it has neither manifest.json nor hosts/")
         record = cls(path)
         if record.run.format > FORMAT:
-            raise RecordError(t("records.newer_format", path=path, format=record.run.format, known=FORMAT))
+            raise RecordError(
+                f"{path} is a record of format {record.run.format:,}, and this version reads up to {FORMAT:,}: upgrade the collection"
+            )
         return record
 
     @classmethod

@@ -25,7 +25,6 @@ from typing import Any
 from ....module_utils._host.collector.command import COMMAND_NOT_FOUND, NOT_FOUND, Output
 from ..check_files.definition import Reporting, Traits
 from ..host_access import NO_OUTPUT
-from ..texts import t
 from .commands import only_in_round_2
 from .manifest import FORMAT, Run
 from .untrusted import as_dict
@@ -206,7 +205,7 @@ def _stand_in(check: Mapping[str, Any], fact: str) -> dict[str, Any]:
         "subjects": "fleet",
         "subject": {"kind": "fleet"},
         "unknown_when": "True",
-        "message": t("records.removed_fact", fact=fact),
+        "message": f"this check came with the record and reads {fact}, which no longer exists: see docs/tasks/upgrade.md",
     }
 
 

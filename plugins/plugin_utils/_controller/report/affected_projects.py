@@ -11,7 +11,6 @@ from msgspec import Struct
 
 from ..diagnosis.impact import affected_ports
 from ..record.diagnosis import NumberedCause
-from ..texts import t
 from ..topology.explain import names
 from ..topology.model import Topology
 from ..topology.relations import shared_filters
@@ -80,9 +79,9 @@ def _marked_drawings(topology: Topology, causes: Sequence[NumberedCause]) -> Dra
     for cause in causes:
         at_fault = set(_objects_at_fault(topology, cause))
         for uuid in at_fault:
-            faults[uuid].append(t("drawing.possible_cause" if cause["certainty"] == "possible" else "drawing.cause", n=cause["number"]))
+            faults[uuid].append(f"possible cause {cause['number']:,}" if cause["certainty"] == "possible" else f"cause {cause['number']:,}")
         for uuid in set(affected_ports(cause)) - at_fault:
-            effects[uuid].append(t("drawing.affected", n=cause["number"]))
+            effects[uuid].append(f"affected by cause {cause['number']:,}")
     return Drawings(
         topology,
         broken={uuid: names.listing(labels) for uuid, labels in faults.items()},

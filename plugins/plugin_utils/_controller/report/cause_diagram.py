@@ -21,7 +21,7 @@ from ..diagnosis.impact import is_on_shared_path
 from ..grouping import group_by
 from ..model import Subject
 from ..record.diagnosis import Diagnosis, NumberedCause
-from ..texts import catalogue, count, t
+from ..texts import catalogue, count, sentence
 from ..texts.plain import hosts, natural, with_short_ids
 from .fabric_drawing import FabricDrawing, draw_fabric
 from .pictures import Node, worst_first
@@ -217,8 +217,8 @@ class DiagramBuilder:
         peers = [peer for host, peers in self._pictures["bgp"] if site == {host} for peer in peers]
         for peer in peers:
             if peer.name not in drawn:
-                end = Box("router", peer.name, t("diagram.bgp_peer"), "neutral")
-                yield Link(t("diagram.bgp_session"), peer.detail, "neutral", "mixed", end)
+                end = Box("router", peer.name, "BGP peer", "neutral")
+                yield Link("BGP session", peer.detail, "neutral", "mixed", end)
 
     # Boxes
 
@@ -234,15 +234,15 @@ class DiagramBuilder:
         """Return a box's icon, name and caption."""
         if members == {""}:
             is_virtual = all(root.role == "topology" for root in self._roots)
-            return "cloud", t("diagram.topology" if is_virtual else "diagram.cloud"), ""
+            return "cloud", ("Virtual topology" if is_virtual else "The cloud as a whole"), ""
         names = hosts(members, _MAX_ITEMS)
         if members <= {failure.target for failure in self._failures if failure.subject.kind == "peer"}:
-            return "router", names, t("diagram.bgp_peer")
+            return "router", names, "BGP peer"
         if not members <= self._labels.keys():
             return "cloud", names, ""
         rack = self._shared_label(members, "rack")
         if len(members) > 1:
-            return "host", t("diagram.hosts", n=len(members), rack=rack), names
+            return "host", sentence(t"{len(members):host} in {rack}", t"{len(members):host}"), names
         roles = [catalogue()["diagram_role"].get(role, role) for role in self._shared_label(members, "role").split("+")]
         return "host", names, ", ".join(filter(None, [*roles, rack]))
 
@@ -261,8 +261,8 @@ class DiagramBuilder:
                 continue
             shown |= objects
             failing = len({host for host, _name in objects})
-            name = t("diagram.names", names=names[0], more=len(names) - 1) if names else ""
-            yield Part(name, text if failing == host_count else t("diagram.on_some", text=text, n=failing), state)
+            name = sentence(t"{names[0]} and {len(names) - 1} more", t"{names[0]}") if names else ""
+            yield Part(name, text if failing == host_count else sentence(t"{text} ({failing:host})"), state)
 
     def _object_name(self, failure: _Failure) -> str:
         """Name the object that has failed, or return "" if it is the host itself. A VM's port is named after the VM."""
@@ -284,7 +284,7 @@ class DiagramBuilder:
                 clusters[role] = servers
         sessions = [peer for host, peers in self._pictures["bgp"] if host not in located for peer in peers]
         if "bgp" in roles and sessions and "" not in located:
-            clusters["bgp"] = [replace(peer, name=t("diagram.session", host=peer.host, peer=peer.name)) for peer in worst_first(sessions)]
+            clusters["bgp"] = [replace(peer, name=f"{peer.host} to {peer.name}") for peer in worst_first(sessions)]
         return clusters
 
     def _servers(self, role: str) -> list[Node]:
@@ -292,9 +292,9 @@ class DiagramBuilder:
         servers = list(self._pictures[role])
         members = {host for host, labels in self._labels.items() if role in labels.get("role", "").split("+")}
         unchecked = members - {server.host for server in servers}
-        servers += [Node(host, host, "unknown", t("status.unknown")) for host in sorted(unchecked)]
+        servers += [Node(host, host, "unknown", "not checked") for host in sorted(unchecked)]
         at_fault = {root.subject.host for root in self._roots if root.role == role} - {""}
-        faulty = [replace(server, status="fail", detail=t("host.cause")) for server in servers if server.host in at_fault]
+        faulty = [replace(server, status="fail", detail="at fault") for server in servers if server.host in at_fault]
         return faulty + worst_first(server for server in servers if server.host not in at_fault)
 
     def _other_hosts(self, sites: Sequence[Site], clusters: Mapping[str, Sequence[Node]]) -> Iterator[Box]:
@@ -307,7 +307,7 @@ class DiagramBuilder:
         in_clusters = {node.host for nodes in clusters.values() for node in nodes}
         rest = self._labels.keys() - drawn - with_symptoms - in_clusters
         if 0 < len(rest) < len(self._labels):
-            caption = t("diagram.rest", names=hosts(rest, 2), incomplete=len(rest & self._incomplete))
+            caption = sentence(t"{len(rest & self._incomplete)} not fully checked", t"{hosts(rest, 2)}")
             yield Box("host", count(len(rest), "other host"), caption, "neutral", rest)
 
 
@@ -346,9 +346,11 @@ def _project_boxes(cause: NumberedCause) -> Iterator[Box]:
     for project in shown:
         vms = {vm["vm_id"] or vm["port"]: vm["vm_name"] or vm["name"] for vm in vms_by_project.get(project["id"], ())}
         names = sorted(vms.values(), key=natural)[: _MAX_ITEMS + 1]
-        listed = t("diagram.names", names=", ".join(names), more=project["vm_count"] - len(names))
-        title = t("diagram.project", name=project["name"] or with_short_ids(project["id"]))
+        named_names = ", ".join(names)
+        listed = sentence(t"{named_names} and {project['vm_count'] - len(names)} more", t"{named_names}")
+        name = project["name"] or with_short_ids(project["id"])
+        title = f"project {name}"
         yield Box("project", title, listed or count(project["vm_count"], "VM"), "effect")
     other_vms = impact["vm_count"] - sum(project["vm_count"] for project in shown)
     if other_vms > 0:
-        yield Box("project", t("diagram.other_projects", n=len(projects) - len(shown)), count(other_vms, "VM"), "effect")
+        yield Box("project", sentence(t"{len(projects) - len(shown):more project}", t"no known project"), count(other_vms, "VM"), "effect")

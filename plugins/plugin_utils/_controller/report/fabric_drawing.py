@@ -12,7 +12,7 @@ from itertools import product
 
 from msgspec import Struct
 
-from ..texts import t
+from ..texts import sentence
 from ..texts.plain import natural
 
 _COLUMN_PX = 120
@@ -58,7 +58,7 @@ def draw_fabric(part: str, place: list[str], lossy_racks: Sequence[str], known_s
     cables = [Cable(spine, rack, part == "link" and place[:2] == [rack.name, spine.name]) for spine, rack in product(upper, lower)]
     if part == "uplink":
         rack = next(rack for rack in lower if rack.name == lossy_racks[0])
-        host = Box(place[0], t("diagram.uplink", link=place[1] or None), rack.x, rack.y + _ROW_PX)
+        host = Box(place[0], sentence(t"uplink {place[1] or None}", t"host"), rack.x, rack.y + _ROW_PX)
         boxes.append(host)
         cables.append(Cable(rack, host, is_faulty=True))
     height = int(max(box.y for box in boxes)) + _ROW_PX // 3
@@ -74,15 +74,15 @@ def _faulty_racks(part: str, place: Sequence[str], racks: Sequence[str], spines:
 
 def _spine_names(known: Sequence[str]) -> list[tuple[str, str]]:
     """Return (name, caption) for the spines that lossy flows cross, and one entry for the rest."""
-    named = [(address, t("diagram.spine")) for address in sorted(known, key=natural)[: _MOST_COLUMNS - 1]]
-    return [*named, (t("diagram.other_spines") if named else t("diagram.spines"), "")]
+    named = [(address, "spine") for address in sorted(known, key=natural)[: _MOST_COLUMNS - 1]]
+    return [*named, ("other spines" if named else "routers", "")]
 
 
 def _rack_names(racks: Sequence[str]) -> list[tuple[str, str]]:
     """Return (name, caption) for the first racks, and one entry for those that there is no room for."""
     shown = racks if len(racks) <= _MOST_COLUMNS else racks[: _MOST_COLUMNS - 1]
-    named = [(rack, t("diagram.rack")) for rack in sorted(shown, key=natural)]
-    return named if shown is racks else [*named, (t("diagram.other_racks", n=len(racks) - len(shown)), "")]
+    named = [(rack, "rack") for rack in sorted(shown, key=natural)]
+    return named if shown is racks else [*named, (f"{len(racks) - len(shown):,} other racks", "")]
 
 
 def _row(number: int, names: Sequence[tuple[str, str]], width: int, faulty: Sequence[str]) -> list[Box]:

@@ -187,7 +187,7 @@ def _function_outcome(function: FunctionStatus) -> str:
 def _expectation_outcome(expectation: ExpectationEntry, symptom_titles: Mapping[FindingKey, str]) -> tuple[str, str]:
     """Return an expectation's test outcome and description. A broken one fails even as a symptom, because the operator asked about it."""
     cause = symptom_titles.get((EXPECTATIONS_CHECK, Subject("expectation", name=expectation["name"])))
-    advice = t("junit.follows", cause=cause) if cause else expectation["remedy"] and f"{t('word.fix')}: {expectation['remedy']}"
+    advice = f"follows from: {cause}" if cause else expectation["remedy"] and f"{'fix'}: {expectation['remedy']}"
     return _OUTCOME_OF_EXPECTATION[expectation["state"]], "; ".join(filter(None, (expectation["message"], advice)))
 
 
@@ -226,7 +226,7 @@ def _outcome_and_description(
     if finding.status == "skipped":
         return "not applicable", finding.reason
     if finding.waiver:
-        return "waived", t("junit.until", where=where, until=finding.waiver.until, reason=finding.waiver.reason)
+        return "waived", f"{where}: until {finding.waiver.until}: {finding.waiver.reason}"
     if finding.status == "info":
         return "pass", ""
     description = f"{where}: {finding.message}"
@@ -234,9 +234,9 @@ def _outcome_and_description(
         return "warned", description
     key = finding_key(finding)
     if key in symptom_titles:
-        return "explained", t("junit.follows", cause=symptom_titles[key])
+        return "explained", f"follows from: {symptom_titles[key]}"
     if finding.remedy:
-        description += f"; {t('word.fix')}: {finding.remedy}"
+        description += f"; {'fix'}: {finding.remedy}"
     if key in caveats:
         description += f"; {caveats[key]}"
     return "failed", description
@@ -256,7 +256,7 @@ def _test_case(check: str, class_name: str, case: _Case) -> TestCase:
     count_prefix = t(f"junit.{outcome}", n=number, total=case.counts.total()) + ": "
     lines = list(map(plain, case.lines[outcome]))
     if case.is_full(outcome) and number > len(lines):
-        lines.append(t("word.more", n=number - len(lines)))
+        lines.append(f"… and {number - len(lines):,} more")
     if element is SystemOut:
         test_case.system_out = "\n".join([count_prefix, *lines])
         return test_case

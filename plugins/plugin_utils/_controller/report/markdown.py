@@ -15,7 +15,7 @@ from ..diagnosis.entries import age_of, context_lines, impact_of, is_excluded, u
 from ..diagnosis.impact import hosts_at_fault
 from ..diagnosis.verdict import describe_evidence, describe_function
 from ..record.diagnosis import Diagnosis, NumberedCause
-from ..texts import count, t
+from ..texts import count, sentence, t
 from ..texts.plain import hosts, plain, with_commands
 from .evidence_quotes import Quote, key_lines
 
@@ -41,22 +41,22 @@ def _lines(diagnosis: Diagnosis, quote: Quote | None) -> Iterator[str]:
     causes = diagnosis["causes"]
     verdict = diagnosis["verdict"]
     result = count(len(causes), "cause") if causes else t(f"outcome.{verdict['outcome']}")
-    yield f"## {t('word.diagnosis')}: {result}\n"
+    yield f"## {'Diagnosis'}: {result}\n"
     yield _subtitle(diagnosis)
     yield from (f"\n{_escaped_line(line)}" for line in context_lines(diagnosis))
     if diagnosis["tool_errors"]:
-        yield f"\n{t('page.tool_failed')}: {_escaped_line(diagnosis['tool_errors'][0])}"
+        yield f"\n{'Internal errors'}: {_escaped_line(diagnosis['tool_errors'][0])}"
     for cause in causes[:_MAX_CAUSES]:
         yield f"\n### {cause['number']}. {_escaped_line(cause['title'])}\n"
         yield from (f"- {line}" for line in _cause_bullets(cause, quote, CheckDetails.of(diagnosis)))
     if len(causes) > _MAX_CAUSES:
-        yield "\n" + t("markdown.more_causes", n=len(causes) - _MAX_CAUSES)
+        yield "\n" + sentence(t"{len(causes) - _MAX_CAUSES:more cause} in report.html.")
     if causes:
-        yield from _section(t("page.changes"), [change["text"] for change in diagnosis["changes"]])
-    yield from _section(t("page.functions"), list(map(describe_function, diagnosis["functions"])))
-    yield from _section(t("page.unexplained"), [message["title"] for message in diagnosis["unexplained"]])
+        yield from _section("Changed in the topology in the last hour", [change["text"] for change in diagnosis["changes"]])
+    yield from _section("What works", list(map(describe_function, diagnosis["functions"])))
+    yield from _section("Unexplained messages", [message["title"] for message in diagnosis["unexplained"]])
     if verdict["not_checked"]:
-        yield f"\n### {t('page.not_checked')}\n"
+        yield f"\n### {'Not checked'}\n"
         for gap in verdict["not_checked"][:_MAX_GAPS]:
             fix = f" {_format_fix(gap['fix'])}" if gap["fix"] else ""
             yield f"- {_escaped_line(gap['text'])}{fix}"
@@ -67,7 +67,7 @@ def _first_access_error(diagnosis: Diagnosis) -> Iterator[str]:
     """Yield a bullet with the error of the first host that did not respond, if there is one."""
     with_errors = [host for host in unresponsive_hosts(diagnosis) if not is_excluded(host)]
     for host in with_errors[:1]:
-        yield f"- {t('markdown.error', host=_escaped_line(host['host']), reason=_escaped_line(host['reason']))}"
+        yield f"- {f'**Error** on {_escaped_line(host["host"])}: {_escaped_line(host["reason"])}'}"
 
 
 def _section(title: str, items: Sequence[str]) -> Iterator[str]:
@@ -77,7 +77,7 @@ def _section(title: str, items: Sequence[str]) -> Iterator[str]:
     for item in items[:_MAX_MESSAGES]:
         yield f"- {_escaped_line(item)}"
     if len(items) > _MAX_MESSAGES:
-        yield f"- {t('word.more', n=len(items) - _MAX_MESSAGES)}"
+        yield f"- {f'… and {len(items) - _MAX_MESSAGES:,} more'}"
 
 
 def _subtitle(diagnosis: Diagnosis) -> str:
@@ -85,7 +85,7 @@ def _subtitle(diagnosis: Diagnosis) -> str:
     coverage = diagnosis["coverage"]["hosts"]
     parts = [
         describe_evidence(diagnosis),
-        t("markdown.coverage", n=coverage["total"], complete=coverage["complete"]),
+        sentence(t"{coverage['total']:host}, {coverage['complete']} with complete output"),
         diagnosis["verdict"]["scope"],
     ]
     return " · ".join(map(_escaped_line, filter(None, parts)))
@@ -94,32 +94,37 @@ def _subtitle(diagnosis: Diagnosis) -> str:
 def _cause_bullets(cause: NumberedCause, quote: Quote | None, details: CheckDetails) -> Iterator[str]:
     """Yield the text of each bullet point under a cause: details, commands, fix, evidence, impact and certainty."""
     yield from map(_escaped_line, cause["details"])
-    yield from (t("markdown.prove", command=_inline_code(command)) for command in cause["proof"])
+    yield from (f"**Prove:** {_inline_code(command)}" for command in cause["proof"])
     if cause["proof"] and cause["look_for"]:
-        yield t("markdown.look_for", what=_escaped_line(cause["look_for"]))
+        yield f"**Look for** {_escaped_line(cause['look_for'])}"
     if cause["remedy"]:
         yield _format_fix(cause["remedy"])
-    yield from (t("markdown.confirm", command=_inline_code(command)) for command in cause["confirm"])
+    yield from (f"**Confirm:** {_inline_code(command)}" for command in cause["confirm"])
     evidence = key_lines(cause, quote, details) if quote else None
     if evidence:
         host, lines = evidence
-        yield t("markdown.evidence", host=_escaped_line(host), line=" ".join(map(_inline_code, lines)))
-    yield from (t("markdown.log", title=_escaped_line(message["title"])) for message in cause["quotes"][:_MAX_MESSAGES])
+        yield f"**Evidence** on {_escaped_line(host)}: {' '.join(map(_inline_code, lines))}"
+    yield from (f"**Log:** {_escaped_line(message['title'])}" for message in cause["quotes"][:_MAX_MESSAGES])
     if age := age_of(cause):
         yield _escaped_line(age)
-    yield t("markdown.impact", impact=_escaped_line(impact_of(cause)))
+    yield f"**Impact:** {_escaped_line(impact_of(cause))}"
     at_fault = hosts_at_fault(cause)
     if at_fault:
-        yield t("markdown.hosts", hosts=_escaped_line(hosts(at_fault, 12)))
+        yield f"**Hosts:** {_escaped_line(hosts(at_fault, 12))}"
     if cause["explains"]["findings"]:
-        yield t("markdown.explains", n=cause["explains"]["findings"], hosts=_escaped_line(hosts(cause["explains"]["hosts"], 12)))
-    yield t("markdown.certainty", certainty=t(f"certainty.{cause['certainty']}"))
+        named_hosts = _escaped_line(hosts(cause["explains"]["hosts"], 12))
+        yield sentence(
+            t"**Explains** {cause['explains']['findings']:failure} on {named_hosts}",
+            t"**Explains** {cause['explains']['findings']:failure}",
+        )
+    certainty = t(f"certainty.{cause['certainty']}")
+    yield f"**Certainty:** {certainty}"
 
 
 def _format_fix(remedy: str) -> str:
     """Format a remedy as Markdown, with its commands as inline code."""
     pieces = [_inline_code(piece) if is_command else _escaped(piece) for piece, is_command in with_commands(remedy)]
-    return t("markdown.fix", fix="".join(pieces))
+    return f"**Fix:** {''.join(pieces)}"
 
 
 def _escaped_line(value: object) -> str:

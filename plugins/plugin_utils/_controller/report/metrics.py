@@ -21,7 +21,7 @@ from prometheus_client.samples import Sample
 
 from ..record.diagnosis import Diagnosis, FunctionState, Outcome
 from ..record.incidents import Incident, IncidentLog
-from ..texts import t
+from ..texts import sentence
 from ..texts.plain import plain, shorten, with_short_ids
 
 METRICS_FILE = "metrics.prom"
@@ -148,7 +148,9 @@ def _bounded(incidents: Sequence[Incident]) -> list[Incident]:
     worst = max(others, key=lambda incident: (incident.critical_since is not None, incident.vm_count))
     newest = max(reversed(others), key=lambda incident: max(_starts(incident).values()))
     newest_title, worst_title = (shorten(_text(incident.title), _MAX_OVERFLOW_TITLE_LENGTH) for incident in (newest, worst))
-    title = t("incidents.overflow", n=len(others), newest=newest_title, worst=worst_title)
+    title = sentence(
+        t"{len(others):more incident}, which the playbook incidents lists. The newest: {newest_title}. The worst: {worst_title}"
+    )
     return [*shown, replace(worst, id=_OVERFLOW, check="", title=title)]
 
 
@@ -173,5 +175,5 @@ def evidence_time(diagnosis: Diagnosis) -> float:
     """Return the Unix time of the evidence. An unknown time is 0, so that the run counts as overdue."""
     try:
         return datetime.fromisoformat(diagnosis["times"].get("collected") or "").timestamp()
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return 0

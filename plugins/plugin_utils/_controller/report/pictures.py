@@ -20,7 +20,7 @@ from ..diagnosis.impact import hosts_at_fault
 from ..grouping import group_by
 from ..model import STATUSES, Finding, Status
 from ..record.diagnosis import Diagnosis, FindingEntry, NumberedCause
-from ..texts import t, term
+from ..texts import sentence, term
 from ..texts.plain import natural
 
 # States of a host and of a tunnel, worst first.
@@ -238,7 +238,7 @@ def matrix(states: Mapping[tuple[str, str], str], labels: Labels) -> Matrix | No
         row_by_host = {host: rack or host for host, rack in racks.items()}
     example_host_by_row = {row: host for host, row in row_by_host.items()}
     shown_rows = {row: example_host_by_row[row] for row in _worst_rows(states, row_by_host)}
-    others_row = t("picture.others", n=len(example_host_by_row) - len(shown_rows))
+    others_row = f"{len(example_host_by_row) - len(shown_rows):,} others"
     for host, row in row_by_host.items():
         if row not in shown_rows:
             row_by_host[host] = others_row
@@ -296,8 +296,8 @@ def tree(cause: NumberedCause) -> list[Branch]:
 def _node_for_finding(finding: Finding, name: str, detail: str) -> Node:
     """Build a picture's box for a finding, replacing the `detail` caption if the check could not be evaluated."""
     if finding.status in ("unknown", "error"):
-        detail = t("status.unknown")
-    return Node(name or t("word.unknown"), finding.subject.host, finding.status, detail)
+        detail = "not checked"
+    return Node(name or "unknown", finding.subject.host, finding.status, detail)
 
 
 def worst_first(nodes: Iterable[Node]) -> list[Node]:
@@ -324,7 +324,7 @@ def _bgp_neighbours_by_gateway(
     for session in sessions:
         node = _bgp_neighbour(session, prefixes_of.get(session.subject, session))
         if node.status == "pass" and session.subject in cause_of:
-            node = replace(node, status="warn", detail=t("picture.contradicted", state=node.detail, n=cause_of[session.subject]))
+            node = replace(node, status="warn", detail=sentence(t"{node.detail}, but see cause {cause_of[session.subject]}"))
         neighbours.setdefault(session.subject.host, []).append(node)
 
     def worst_first_key(host: str) -> tuple[int, str]:
@@ -341,14 +341,15 @@ def _bgp_neighbour(session: Finding, prefixes: Finding) -> Node:
     The box has the session's status, unless the prefix check fails or warns. Without a result for the prefixes, pass `session` twice.
     """
     state = term(session.values.get("session.state", "")).replace("_", " ")
-    detail = t("picture.session", state=state, n=prefixes.values.get("session.prefixes_received"))
+    prefix_count = prefixes.values.get("session.prefixes_received")
+    detail = sentence(t"{state}, {prefix_count:prefix}", t"{state}")
     decisive = prefixes if prefixes.status in ("fail", "warn") else session
     return _node_for_finding(decisive, session.subject.name, detail)
 
 
 def _zookeeper_node(finding: Finding) -> Node:
     """Build the box for a ZooKeeper server, showing its mode (such as leader), or else whether it is serving."""
-    fallback = t("picture.not_serving") if finding.status == "fail" else t("picture.up")
+    fallback = "not serving" if finding.status == "fail" else "up"
     return _node_for_finding(finding, finding.subject.host, finding.values.get("mode") or fallback)
 
 
@@ -356,8 +357,9 @@ def _cassandra_node(finding: Finding) -> Node:
     """Build the box for a Cassandra node, showing that it is up, or how many nodes see it as down."""
     name = finding.subject.host or finding.subject.name
     if finding.status == "pass":
-        return _node_for_finding(finding, name, t("picture.up"))
-    return _node_for_finding(finding, name, t("picture.down", n=finding.values.get("down_views"), total=finding.values.get("viewers")))
+        return _node_for_finding(finding, name, "up")
+    text = sentence(t"seen as down by {finding.values.get('down_views')} of {finding.values.get('viewers')}", t"not normal")
+    return _node_for_finding(finding, name, text)
 
 
 def _clock_histogram(findings: Iterable[Finding]) -> dict[str, Any] | None:
@@ -372,13 +374,14 @@ def _clock_histogram(findings: Iterable[Finding]) -> dict[str, Any] | None:
     for finding in findings:
         skew_s = finding.values.get("apart_s")
         if skew_s is None:
-            bins.setdefault(t("picture.not_measured"), []).append(finding.status)
+            bins.setdefault("not measured", []).append(finding.status)
             continue
         label = _CLOCK_BINS[bisect(_CLOCK_LIMITS_S, skew_s)]
         bins[label].append(finding.status)
         if skew_s and finding.status in ("fail", "warn"):
             offset = skew_s if finding.values.get("ahead") else -skew_s
-            node = _node_for_finding(finding, finding.subject.host, t("word.seconds", n=f"{offset:+,.2f}"))
+            total = f"{offset:+,.2f}"
+            node = _node_for_finding(finding, finding.subject.host, f"{total} s")
             outliers.append((-skew_s, node))
     if not any(bins[label] for label in _CLOCK_BINS):
         return None

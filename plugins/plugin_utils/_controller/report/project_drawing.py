@@ -16,7 +16,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from ..grouping import group_by
-from ..texts import t
+from ..texts import sentence
 from ..texts.plain import natural
 from ..topology.explain import names
 from ..topology.model import Bridge, Device, PoolMember, Port, Router, Topology, Vip, is_neutron_service_port
@@ -148,7 +148,7 @@ class Drawings:
 
     def _title(self, project: str) -> str:
         """Return the project's display name, or a placeholder for the objects without a project."""
-        return names.project(project, self._topology.directory.projects.get(project)) or t("drawing.no_project")
+        return names.project(project, self._topology.directory.projects.get(project)) or "without a project"
 
     def _is_partial(self) -> bool:
         """Return whether ports, devices or Neutron's objects may be missing because the topology was not read completely."""
@@ -246,13 +246,15 @@ class Drawings:
         """Describe a router port by its address and the linked device, or by its name if it has no peer, as with an uplink."""
         if port.peer is None:
             return str(names.port(self._topology, port.id))
-        return t("drawing.interface", address=port.address, device=port.peer.device.name or port.peer.device_id)
+        device = port.peer.device.name or port.peer.device_id
+        return sentence(t"{port.address} on {device}", t"link to {device}")
 
     def _describe_vip(self, vip: Vip) -> str:
         """Describe a load balancer's VIP and its pool members, noting if the VIP is administratively down."""
         members = sorted(map(_describe_member, self._members_by_pool.get(vip.pool_id or "", ())), key=natural)
-        text = t("drawing.vip", address=f"{vip.address}:{vip.port}", members=", ".join(members))
-        return text if vip.admin_up else t("drawing.down", what=text)
+        address = f"{vip.address}:{vip.port}"
+        text = sentence(t"balances {address} to {', '.join(members)}", t"balances {address} to no member")
+        return text if vip.admin_up else f"{text} (down)"
 
     def _floating_of_vips(self, router: Router, vips: Sequence[Vip]) -> list[str]:
         """Return the floating IPs that point to these VIPs of a router.
@@ -273,7 +275,7 @@ class Drawings:
         """Build the node for a VM's port, with its addresses, its faults, and the networks of the VM's other ports."""
         topology = self._topology
         siblings = [other for other in self._ports_by_vm[port.server] if other is not port] if port.server else []
-        details = sorted({t("drawing.also_on", network=names.device(topology, other.device_id).name) for other in siblings})
+        details = sorted({f"also on {names.device(topology, other.device_id).name}" for other in siblings})
         floating = topology.neutron.floating_ips_by_port.get(port.id, ())
         marks = [*self._fault_marks(port.id, port.server, *(address.id for address in floating)), *self._port_state_marks(port)]
         if port.id in self._effect_by_port:
@@ -307,7 +309,7 @@ class Drawings:
 
     def _device_marks(self, device: Device) -> list[Mark]:
         """Return the marks for a router's or bridge's faults, and for being administratively down."""
-        disabled = [Mark("off", t("drawing.disabled"))] if device.admin_up is False else []
+        disabled = [Mark("off", "disabled")] if device.admin_up is False else []
         return [*self._fault_marks(device.id), *disabled]
 
     def _interface_marks(self, port: Port) -> list[Mark]:
@@ -326,13 +328,13 @@ class Drawings:
         """
         host = self._topology.hosts.get(port.host_id or "")
         if host and host.alive is False:
-            return [Mark("fail", t("drawing.agent_down", host=names.host(self._topology, host.id)))]
+            return [Mark("fail", f"agent on {names.host(self._topology, host.id)} is down")]
         if not port.admin_up:
-            return [Mark("off", t("drawing.disabled"))]
+            return [Mark("off", "disabled")]
         if port.is_bound and not port.is_active:
-            return [Mark("off", t("drawing.inactive"))]
+            return [Mark("off", "port inactive")]
         if port.server and not port.is_bound:
-            return [Mark("off", t("drawing.unbound"))]
+            return [Mark("off", "not bound to a host")]
         return []
 
 
@@ -358,7 +360,7 @@ def _project_of(device: Device) -> str:
 def _describe_member(member: PoolMember) -> str:
     """Format a pool member as "address:port", noting if it is disabled or inactive."""
     text = f"{member.address}:{member.port}"
-    return text if member.admin_up and member.status != "inactive" else t("drawing.down", what=text)
+    return text if member.admin_up and member.status != "inactive" else f"{text} (down)"
 
 
 def _sorted_for_display(nodes: Iterable[Node]) -> list[Node]:

@@ -36,7 +36,7 @@ from ..record.diagnosis import (
     WarningGroup,
 )
 from ..record.playbooks import playbook_named
-from ..texts import t
+from ..texts import sentence, t
 from ..texts.clauses import split_details, without_names
 from ..texts.plain import hosts, natural_order, plain, shorten, with_short_ids
 from .terminal_page import TerminalPage
@@ -102,7 +102,7 @@ class _Screen(TerminalPage):
     def draw(self, diagnosis: Diagnosis, report: str) -> str:
         """Add every part of the screen and return its text; `report` is the path of the full report, or ""."""
         host_counts, check_counts, *duration = coverage(diagnosis)
-        self.columns([t("word.diagnosis"), host_counts, check_counts, *(duration if self.is_verbose else ())], "bold")
+        self.columns(["Diagnosis", host_counts, check_counts, *(duration if self.is_verbose else ())], "bold")
         changes = diagnosis["changes"]
         if diagnosis["causes"]:
             self._add_causes(diagnosis["causes"], changes)
@@ -158,7 +158,12 @@ class _Screen(TerminalPage):
                 self._add_short_cause(cause)
         if omitted_symptom_counts:
             self.blank()
-            self.put(" … ", t("screen.more_causes", n=len(omitted_symptom_counts), failures=sum(omitted_symptom_counts)), "red")
+            cause_count = len(omitted_symptom_counts)
+            text = sentence(
+                t"and {cause_count:more cause} in the report, explaining {sum(omitted_symptom_counts):failure}",
+                t"and {cause_count:more cause} in the report",
+            )
+            self.put(" … ", text, "red")
 
     def _add_verdict_without_causes(self, diagnosis: Diagnosis) -> None:
         """Add the headline for a run that found no cause, followed by its scope, its coverage gaps and any unexplained log messages."""
@@ -174,7 +179,7 @@ class _Screen(TerminalPage):
             self.fix(gap["fix"])
         self.more("    ", omitted, text_key="screen.more_facts")
         if can_be_accepted(diagnosis):
-            self.put("    ", t("verdict.accept"), "dim")
+            self.put("    ", "-e midonet_accept_incomplete=true makes this exit code 0.", "dim")
         self._add_unexplained_messages(diagnosis["unexplained"])
 
     def _add_full_cause(self, cause: NumberedCause, changes: Sequence[RecentChange]) -> None:
@@ -215,7 +220,7 @@ class _Screen(TerminalPage):
         if not changes:
             return
         self.blank()
-        self.put("    ", t("page.changes"), "bold")
+        self.put("    ", "Changed in the topology in the last hour", "bold")
         for change in changes[:_MAX_RECENT_CHANGES]:
             self.put("    - ", with_short_ids(plain(change["text"])), max_lines=2)
         self.more("    ", changes[_MAX_RECENT_CHANGES:], text_key="screen.more_facts")
@@ -228,7 +233,7 @@ class _Screen(TerminalPage):
         for state, state_label in labels.items():
             for detail, alike in group_by(by_state[state], lambda function: self._function_detail(function, reasons_shown)).items():
                 names = ", ".join(t(f"function.{function['name']}") for function in alike)
-                text = t("screen.functions", names=names, detail=detail)
+                text = sentence(t"{names} — {detail}", t"{names}")
                 self.put(f"    {state_label:<{label_width}}  ", text, _FUNCTION_STYLES[state], _MAX_DETAIL_LINES)
 
     def _function_detail(self, function: FunctionStatus, reasons_shown: tuple[str, ...]) -> str:
@@ -256,7 +261,7 @@ class _Screen(TerminalPage):
             self.put(self.label("log"), plain(message["title"]))
             self.fix(message["remedy"])
         self.more("    ", omitted, text_key="screen.more_facts")
-        self.put("    ", t("message.accept"), "dim")
+        self.put("    ", "To accept a message, put its line into a file and run with -e midonet_waivers=FILE:", "dim")
         for message in shown:
             self.line("", plain(message["waiver"]))  # not indented, so that it can be pasted into a YAML list of waivers
 
@@ -269,7 +274,7 @@ class _Screen(TerminalPage):
         if cause["proof"]:
             self.line(self.label("prove"), plain(cause["proof"][0]))
             if cause["look_for"]:
-                self.put(self._indent, t("cause.look_for", what=plain(cause["look_for"])), "dim")
+                self.put(self._indent, f"look for: {plain(cause['look_for'])}", "dim")
         self.fix(cause["remedy"])
 
     def _add_title(self, cause: NumberedCause, max_lines: int = _MAX_TITLE_LINES) -> None:
@@ -277,7 +282,8 @@ class _Screen(TerminalPage):
         certainty = cause["certainty"]
         title = plain(cause["title"])
         if certainty != "direct evidence":
-            title = t("screen.uncertain", certainty=t(f"certainty.{certainty}"), title=title)
+            certainty_text = t(f"certainty.{certainty}")
+            title = f"{certainty_text} cause: {title}"
         self.put(f" {cause['number']:<2} ", title, "yellow" if certainty == "possible" else "red", max_lines)
 
     def _add_details(self, cause: NumberedCause, findings: Sequence[_FindingLine]) -> set[str]:
@@ -294,7 +300,7 @@ class _Screen(TerminalPage):
                 named_checks.add(finding.check)
         self.more(self._indent, omitted, text_key="screen.more_facts")
         for difference in cause["differences"]:
-            self.put(lead, t("cause.remark", host=plain(difference["host"]), difference=plain(difference["text"])), max_lines=2)
+            self.put(lead, f"on {plain(difference['host'])}: {plain(difference['text'])}", max_lines=2)
         return named_checks
 
     def _add_suspects(self, cause: NumberedCause, limit: int) -> None:
@@ -322,11 +328,12 @@ class _Screen(TerminalPage):
             subjects = [root["subject"] for root in roots]
             is_all_in_title = _names_hosts(cause["description"], subjects) and all(_has_message(cause, root["message"]) for root in roots)
             if not is_all_in_title:
-                lines.append(_FindingLine(t("screen.found_on", places=_places(subjects)), plain(check)))
+                lines.append(_FindingLine(f"found on {_places(subjects)}", plain(check)))
         for (message, check), roots in group_by(others, itemgetter("message", "check")).items():
             subjects = [root["subject"] for root in roots]
             is_located = len(subjects) == 1 and _names_hosts(message, subjects)
-            text = t("screen.finding", places="" if is_located else _places(subjects), message=plain(message))
+            places = "" if is_located else _places(subjects)
+            text = sentence(t"{places}: {plain(message)}", t"{plain(message)}")
             lines.append(_FindingLine(text, plain(check)))
         return lines
 
@@ -334,9 +341,13 @@ class _Screen(TerminalPage):
         """Add how many symptoms a cause explains, and a line for those of each check."""
         explains = cause["explains"]
         if explains["findings"]:
-            self.put(self._indent, t("cause.explains", n=explains["findings"], hosts=len(explains["hosts"])))
+            message = sentence(
+                t"explains {explains['findings']:failure} on {len(explains['hosts']):host}", t"explains {explains['findings']:failure}"
+            )
+            self.put(self._indent, message)
         for group in cause["symptoms"]:
-            text = t("screen.symptoms", label=label(group["check"], self._check_details), n=group["count"], hosts=hosts(group["hosts"]))
+            label_text = label(group["check"], self._check_details)
+            text = sentence(t"{label_text}: {group['count']} on {hosts(group['hosts'])}", t"{label_text}: {group['count']}")
             self.put(f"{self._indent}- ", text, "dim")
 
     def _add_errors_gaps_and_notes(self, diagnosis: Diagnosis) -> None:
@@ -346,7 +357,7 @@ class _Screen(TerminalPage):
         follow the headline.
         """
         for error in diagnosis["tool_errors"][:_MAX_TOOL_ERRORS]:
-            self.put(" !! ", t("screen.error", error=plain(error)), "magenta", max_lines=2)
+            self.put(" !! ", f"internal error: {plain(error)}", "magenta", max_lines=2)
         self.more(" !! ", diagnosis["tool_errors"][_MAX_TOOL_ERRORS:], "magenta")
         without_output = unresponsive_hosts(diagnosis)
         self._add_unresponsive_hosts([host for host in without_output if not is_excluded(host)], diagnosis)
@@ -354,18 +365,25 @@ class _Screen(TerminalPage):
         self._add_unevaluated_checks(diagnosis)
         unread = diagnosis["coverage"]["unread"]  # the parts of the record that could not be read
         if unread:
-            self.put(" ?  ", t("coverage.unread", problem=plain(unread[0]), more=len(unread) - 1), "yellow", max_lines=2)
+            problem = plain(unread[0])
+            text = sentence(
+                t"the record could not be read completely: {problem} (and {len(unread) - 1} more)",
+                t"the record could not be read completely: {problem}",
+            )
+            self.put(" ?  ", text, "yellow", max_lines=2)
         self._add_warnings(diagnosis["warnings"], with_details=self.is_verbose or not diagnosis["causes"])
         if diagnosis["causes"] and diagnosis["unexplained"]:
             first, *others = diagnosis["unexplained"]
-            self.put(" ~  ", t("screen.unexplained", title=plain(first["title"]), more=len(others)), max_lines=_MAX_WARNING_LINES)
+            title = plain(first["title"])
+            text = sentence(t"unexplained, with {len(others)} more in the report: {title}", t"unexplained: {title}")
+            self.put(" ~  ", text, max_lines=_MAX_WARNING_LINES)
         for line in context_lines(diagnosis):
             self.put(" -  ", plain(line))
         self._add_notes(diagnosis["notes"], is_complete=self.is_verbose or bool(diagnosis.get("selection")))
         waived = diagnosis["waived"]
         if waived:
             until = min(finding["waiver"]["until"] for finding in waived if finding["waiver"])
-            self.put(" -  ", t("screen.waived", n=len(waived), until=plain(until)), "dim", max_lines=1)
+            self.put(" -  ", sentence(t"{len(waived):finding} waived; the first waiver expires on {plain(until)}"), "dim", max_lines=1)
 
     def _add_notes(self, notes: Sequence[Note], is_complete: bool) -> None:
         """Add the first few notes. Their advice, and notes that are only statistics, need `is_complete`: -v or selected checks."""
@@ -400,11 +418,12 @@ class _Screen(TerminalPage):
             else:
                 omitted += [entry["host"] for entry in entries]
         if omitted:
-            self.put(" !  ", t("screen.more_unresponsive", n=len(omitted), hosts=hosts(omitted, 3)), "yellow", max_lines=1)
+            text = sentence(t"… and {len(omitted):more host} did not respond for other reasons: {hosts(omitted, 3)}")
+            self.put(" !  ", text, "yellow", max_lines=1)
 
     def _add_excluded_hosts(self, names: Sequence[str], diagnosis: Diagnosis) -> None:
         """Add the hosts for which midonet_skip_evidence leaves no command, unless a gap under the headline names them."""
-        text = t("gap.excluded", hosts=hosts(names))
+        text = f"midonet_skip_evidence leaves nothing to collect from {hosts(names)}"
         if names and all(gap["text"] != text for gap in _gaps_under_headline(diagnosis)):
             self.put(" ?  ", text, "yellow", max_lines=2)
 
@@ -427,7 +446,11 @@ class _Screen(TerminalPage):
         if omitted:
             names = set().union(*(group["hosts"] for group in omitted))
             checks = set().union(*(group["checks"] for group in omitted))
-            self.put(" ?  ", t("screen.more_unknown", checks=len(checks), hosts=len(names), n=len(omitted)), "yellow", max_lines=1)
+            text = sentence(
+                t"… and {len(checks):check} on {len(names):host}, for {len(omitted):other reason}",
+                t"… and {len(checks):check}, for {len(omitted):other reason}",
+            )
+            self.put(" ?  ", text, "yellow", max_lines=1)
 
     def _add_warnings(self, warnings: Sequence[WarningGroup], with_details: bool) -> None:
         """Add the first few warnings, including their details if `with_details` is set or they cite a topology change."""
@@ -448,9 +471,9 @@ class _Screen(TerminalPage):
         needs_step = diagnosis["tool_errors"] or lacks_hosts or "selection" in diagnosis
         steps, _omitted = self._split(diagnosis["next"], 1 if needs_step else 0)
         for step in steps:
-            self.line(f"{t('word.next'):<7} ", f"{plain(step['why'])}: {plain(step['action'])}")
+            self.line(f"{'next':<7} ", f"{plain(step['why'])}: {plain(step['action'])}")
         if report:
-            self.line(f"{t('word.report'):<7} ", plain(report))
+            self.line(f"{'report':<7} ", plain(report))
 
 
 def _gaps_under_headline(diagnosis: Diagnosis) -> Sequence[NotChecked]:

@@ -9,7 +9,6 @@ from datetime import UTC, datetime
 from typing import Any
 
 from ..record.diagnosis import TimelineRow
-from ..texts import t
 from ..texts.plain import natural
 
 _MAX_ROWS = 40
@@ -63,7 +62,7 @@ def drawing(timeline: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
 
     return {
         "id": "timeline",
-        "title": t("watch.timeline"),
+        "title": "Timeline (UTC)",
         "rows": [
             {
                 **row,

@@ -18,7 +18,7 @@ from ..record.files import Directory
 from ..record.leaks import find_leak
 from ..record.manifest import Criteria
 from ..record.record import Record
-from ..texts import plain, t
+from ..texts import plain
 from .errors import UserError, one_line
 from .record_dir import reserve_subdirectory, short_path
 from .state import RunState
@@ -41,7 +41,7 @@ def anonymise(run: RunState, record: Record, criteria: Criteria, directory: Path
         waivers += [{**waiver, "host": host} for host in hosts]
     maintenance = [host for pattern in criteria.maintenance for host in fnmatch.filter(record.hosts(), pattern)]
     if criteria.expectations or record.original_run.expectations:
-        run.note(t("records.no_expectations"))
+        run.note("the copy has no expectations, because they would reveal names")
     criteria = structs.replace(criteria, waivers=waivers, maintenance=maintenance, expectations=[])
     copy.update_manifest({"judged_by": merging.rewrite_json(criteria, aliases.rewrite)})
     _refuse_leaks(target, aliases)
@@ -59,10 +59,15 @@ def _refuse_leaks(copy: Path, aliases: Aliases) -> None:
     is_clean = False
     try:
         if leak := find_leak(copy, aliases.hidden_values(), aliases.written_values()):
-            raise UserError(t("records.leak", file=plain.plain(leak.file), kind=leak.kind))
+            raise UserError(
+                f"the anonymised copy was deleted, because {plain.plain(leak.file)} still contained {leak.kind} of your cloud. "
+                "Please report this bug"
+            )
         is_clean = True
     except OSError as error:
-        raise UserError(t("records.not_searched", error=one_line(error))) from error
+        raise UserError(
+            f"the anonymised copy was deleted, because it could not be searched for your names and addresses: {one_line(error)}"
+        ) from error
     finally:
         if not is_clean:  # also after Ctrl-C, because the copy's name says that it is safe to share
             shutil.rmtree(copy, ignore_errors=True)

@@ -108,7 +108,7 @@ class EarlyCauses:
             explaining_causes = [explained_by.get(root) for root in early.roots if root not in roots]
             if explaining_causes:
                 outcome = "explained" if all(explaining_causes) else "withdrawn"
-                title = early.title if roots.isdisjoint(early.roots) else t("early.part", title=early.title)
+                title = early.title if roots.isdisjoint(early.roots) else f"in part, {early.title}"
                 self._print_line("revised", t(f"early.{outcome}", title=title, n=explaining_causes[0]))
         self._shown_causes_cache.write([])
 
@@ -135,7 +135,7 @@ class EarlyCauses:
         for early in new_causes[:_MAX_AT_ONCE]:
             self._print_line("found", early.title)
         if len(new_causes) > _MAX_AT_ONCE:
-            self._print_line("found", t("early.more", n=len(new_causes) - _MAX_AT_ONCE))
+            self._print_line("found", f"… and {len(new_causes) - _MAX_AT_ONCE:,} more")
 
     def _print_line(self, label: str, text: str) -> None:
         """Print the text on one line, after the label "found" or "revised"."""

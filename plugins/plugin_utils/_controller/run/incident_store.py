@@ -18,7 +18,6 @@ from ..record import incidents
 from ..record.files import Directory
 from ..record.incidents import Baseline, Cloud, Damage, IncidentLog
 from ..record.names import records_in
-from ..texts import t
 from .record_dir import fallback_dirs, lock, new_fallback_dir, short_path
 
 # Beside the published metrics. It says whose they are, and keeps their alerts if the whole directory of records is lost.
@@ -133,7 +132,12 @@ class IncidentStore(Struct, frozen=True):
 
     def _marked_as_restored(self, log: IncidentLog) -> IncidentLog:
         file = self.record_dir / log.file_name
-        text = t("incidents.restored_damaged" if os.path.lexists(file) else "incidents.restored_missing", file=short_path(file))
+        file_text = short_path(file)
+        text = (
+            f"{file_text} was damaged, so the incidents were restored from the last copy"
+            if os.path.lexists(file)
+            else f"{file_text} was missing, so the incidents were restored from the last copy"
+        )
         return replace(log, damage=Damage(datetime.now(UTC).replace(microsecond=0), text))
 
 
@@ -156,7 +160,7 @@ def _read(file: Path) -> IncidentLog | None:
     """Read a file of incidents, or return None if it is missing, unreadable or damaged."""
     try:
         return incidents.read(Directory(file.parent), file.name, IncidentLog)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
 
 

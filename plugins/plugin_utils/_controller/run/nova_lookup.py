@@ -27,7 +27,7 @@ from ..network.endpoint import extract_vm_name
 from ..record.diagnosis import Diagnosis
 from ..record.manifest import NovaHosts, QueriedName
 from ..record.record import Record
-from ..texts import plain, t
+from ..texts import plain, sentence
 from ..topology.endpoints.resolve import host_key
 from ..topology.model import NameDirectory, Topology
 from .errors import one_line
@@ -105,7 +105,7 @@ def _list_states(statuses: Collection[str], cloud: str, note: Note) -> dict[str,
     try:
         return nova.list_states(cloud, statuses, _LISTING_TIMEOUT_S)
     except ApiError as error:
-        note(plain.plain(t("lookup.no_states", why=error)))
+        note(plain.plain(f"Nova could not be queried for the state of its VMs: {error}"))
         return None
 
 
@@ -132,7 +132,7 @@ def _query_states(uuids: list[str], topology: Topology, cloud: str, note: Note) 
         asked += len(batch)
         counted += len(batch) - sum(state.is_down for state in found.values())
     for why in dict.fromkeys(state.fault for state in states.values() if state.is_unknown):
-        note(plain.plain(t("lookup.no_states", why=why)))
+        note(plain.plain(f"Nova could not be queried for the state of its VMs: {why}"))
     return states | dict.fromkeys(uuids[asked:], NovaState(UNKNOWN, fault=f"only {_MAX_STATES} VMs are looked up one by one"))
 
 
@@ -155,7 +155,7 @@ def fetch_vm_names(record: Record, diagnosis: Diagnosis, cloud: str, note: Note)
     try:
         vms = nova.look_up_names(cloud, uuids, _SEARCH_TIMEOUT_S)
     except ApiError as error:
-        note(plain.plain(t("lookup.no_nova", why=error)))
+        note(plain.plain(sentence(t"Nova could not be queried for names: {error}", t"Nova could not be queried")))
         return False
     if not vms:
         return False
@@ -185,7 +185,7 @@ def fetch_maintenance_state(analysis: Analysis, cloud: str, note: Note) -> None:
     try:
         nova_hosts = nova.compute_hosts(cloud, lambda name: inventory_name(name) in in_maintenance, _SEARCH_TIMEOUT_S)
     except ApiError as error:
-        note(plain.plain(t("service.no_nova", why=error)))
+        note(plain.plain(f"Nova did not report which hosts are disabled: {error}"))
         return
     # A host that is also a gateway or a server stays in service when Nova stops scheduling VMs on it.
     disabled = [host for host in map(inventory_name, nova_hosts.disabled) if record.planned(host).groups == ["compute"]]
@@ -202,7 +202,7 @@ def verify_maintenance_state(analysis: Analysis, cloud: str, note: Note) -> None
     if analysis.record.run.nova == NovaHosts() or not has_openstack_settings(cloud):
         return
     if why := _why_not_trusted(analysis.topology, cloud):
-        note(plain.plain(t("service.no_nova", why=why)))
+        note(plain.plain(f"Nova did not report which hosts are disabled: {why}"))
         analysis.record.update_manifest({"nova": NovaHosts()})
 
 
@@ -233,7 +233,7 @@ def fetch_vms_of_expectations(analysis: Analysis, cloud: str, note: Note) -> Non
     if gaps:
         return
     if why := _why_not_trusted(analysis.topology, cloud, {str(vm["id"]) for vm in vms}):
-        note(plain.plain(t("lookup.no_names_of_expectations", why=why)))
+        note(plain.plain(f"Nova was not used for the names in expectations: {why}"))
         return
     lookup = analysis.record.run.lookup
     distinct = {vm["id"]: vm for vm in vms}.values()
@@ -275,12 +275,12 @@ def fetch_vms(names: Collection[str] | None, cloud: str, note: Note) -> tuple[li
         The VMs, and a list that is empty on success and otherwise holds the reason why Nova could not be queried.
     """
     if not has_openstack_settings(cloud):
-        return [], [t("lookup.no_credentials")]
+        return [], ["the controller has no credentials for Nova"]
     try:
         return nova.find_vms(cloud, names, _LISTING_TIMEOUT_S if names is None else _SEARCH_TIMEOUT_S), []
     except ApiError as error:
-        note(plain.plain(t("lookup.no_nova", why=error)))
-        return [], [t("lookup.no_nova", why="")]
+        note(plain.plain(sentence(t"Nova could not be queried for names: {error}", t"Nova could not be queried")))
+        return [], [sentence(t"Nova could not be queried for names: {''}", t"Nova could not be queried")]
 
 
 def extract_vm_names(endpoints: Iterable[str]) -> list[str]:

@@ -22,7 +22,6 @@ from ..record.files import Directory
 from ..record.names import add_as_newest, records_in, start_of
 from ..record.original_reports import original_name
 from ..record.record import JSON_CAP, Record, RecordError
-from ..texts import t
 from .errors import UserError
 
 LATEST = "latest"  # the link to the record of the last run
@@ -183,7 +182,7 @@ def latest_record(directory: Path) -> Path:
         return link.resolve()
     newest = newest_record(directory)
     if newest is None:
-        raise UserError(t("records.none", directory=short_path(directory)))
+        raise UserError(f"there is no record in {short_path(directory)}: run troubleshoot first, or give the path of a record")
     return newest.path
 
 

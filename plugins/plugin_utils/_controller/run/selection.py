@@ -17,7 +17,7 @@ from ..analysis.scope import evaluated_layers
 from ..checks import Check
 from ..model import RUN_CHECK_PREFIX
 from ..record.manifest import Criteria
-from ..texts import t
+from ..texts import sentence
 from ..texts.plain import listed
 from . import loaders
 from .errors import UserError
@@ -42,7 +42,7 @@ def selected_checks(invocation: Invocation, criteria: Criteria) -> list[Check]:
     for pattern in patterns:
         _validate_pattern(invocation, pattern, known, selected)
     if invocation.tests_connectivity and not any(check.role == "connectivity" for check in selected):
-        raise UserError(t("selection.no_test"))
+        raise UserError("the connectivity test would not be evaluated: add connectivity.* to midonet_checks")
     return selected
 
 
@@ -57,7 +57,7 @@ def validate(invocation: Invocation, criteria: Criteria, groups: Collection[str]
     if playbook.diagnoses and not playbook.is_role:  # a role decides for each of its hosts
         _validate_layers(criteria, groups, has_test)
     if criteria.options.checks and all(map(_is_about_the_run, selected_checks(invocation, criteria))):
-        raise UserError(t("selection.only_the_run"))
+        raise UserError("this run would check nothing of the cloud: midonet_checks selects only checks of the run itself")
 
 
 def _is_about_the_run(check: Check) -> bool:
@@ -70,22 +70,37 @@ def _validate_layers(criteria: Criteria, groups: Collection[str], has_test: bool
     if selected == evaluated_layers(Criteria(), has_test):
         return
     if not selected:
-        raise UserError(t("selection.needs_test" if layers.CONNECTIVITY in criteria.roles else "selection.no_layer"))
+        raise UserError(
+            (
+                "the layer connectivity has nothing to check without its test: "
+                "run the playbook connectivity, or add -e midonet_connectivity=true"
+            )
+            if layers.CONNECTIVITY in criteria.roles
+            else "this run would check nothing: no layer is selected by all of midonet_layers, --tags and --skip-tags"
+        )
     # A layer may get its evidence from more hosts than it reports on: any client of NSDB can read the topology.
     commands = [command for command in loaders.commands() if command.id.partition(".")[0] in selected]
     needed_groups = [group for group in layers.GROUPS if any(group in command.groups for command in commands)]
     if set(groups).isdisjoint(needed_groups):
-        raise UserError(t("selection.no_host", groups=" or ".join(needed_groups)))
+        raise UserError(f"this run would check nothing: the selected layers need a host in {' or '.join(needed_groups)}, and it has none")
 
 
 def _validate_pattern(invocation: Invocation, pattern: str, known: Sequence[Check], selected: Sequence[Check]) -> None:
     """Raise UserError if a pattern matches no check at all, or only checks of layers that the run leaves out."""
     owners = sorted({role_of(check) for check in known if check.matches(pattern)})
     if not owners:
-        raise UserError(t("selection.no_match", pattern=pattern, similar=", ".join(_suggestions(pattern, known))))
+        raise UserError(
+            sentence(
+                (
+                    t"midonet_checks: no check matches {pattern} (did you mean {', '.join(_suggestions(pattern, known))}?). "
+                    t"The playbook midonet.diagnostics.list_checks lists them."
+                ),
+                t"midonet_checks: no check matches {pattern}. The playbook midonet.diagnostics.list_checks lists them.",
+            )
+        )
     is_left_to_other_role = invocation.playbook.is_role and bool(selected)
     if not is_left_to_other_role and not any(check.matches(pattern) for check in selected):
-        raise UserError(t("selection.other_layer", pattern=pattern, layers=listed(owners)))
+        raise UserError(f"midonet_checks: {pattern} belongs to {listed(owners)}, which is not among the layers of this run")
 
 
 def _suggestions(pattern: str, known: Sequence[Check]) -> list[str]:

@@ -17,7 +17,7 @@ from rich.cells import cell_len, set_cell_size
 from rich.console import Console
 from rich.text import Text
 
-from . import t, term
+from . import sentence, t, term
 
 # Everything but letters, marks, numbers, punctuation, symbols and the space: controls, formats, surrogates, private use.
 _UNSAFE_CATEGORIES = frozenset(("Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp"))
@@ -125,7 +125,7 @@ def natural_order(names: Iterable[str]) -> list[str]:
 def listed(names: Sequence[str]) -> str:
     """Join names as in a sentence: "a", "a and b", "a, b and c"."""
     if len(names) > 1:
-        return t("word.and", first=", ".join(names[:-1]), last=names[-1])
+        return f"{', '.join(names[:-1])} and {names[-1]}"
     return "".join(names)
 
 
@@ -149,7 +149,7 @@ def hosts(names: Iterable[str], most: int = 4) -> str:
             entries.append(run)
     shown = ", ".join(map(_format_range, entries[:most]))
     omitted = sum(map(len, entries[most:]))
-    return t("title.names", names=shown, n=omitted) if omitted else shown
+    return f"{shown} and {omitted:,} more" if omitted else shown
 
 
 def _format_range(run: Sequence[str]) -> str:
@@ -194,22 +194,22 @@ def value_text(value: object, path: str = "") -> str:
         path: The fact's key. A float whose key ends in "_ratio" becomes a percentage, and a "state" gets its display form.
     """
     if isinstance(value, list):
-        return ", ".join(value_text(element, path) for element in value) or t("word.none")
+        return ", ".join(value_text(element, path) for element in value) or "none"
     if value is None or isinstance(value, bool):
         return t({None: "word.unknown", True: "word.yes", False: "word.no"}[value])
     if isinstance(value, float) and path.endswith("_ratio"):
         return f"{100 * value:.3g}%"
-    return plain(term(value) if path == "state" else value) or t("word.none")
+    return plain(term(value) if path == "state" else value) or "none"
 
 
 def period(seconds: float) -> str:
     """Format a length of time in its largest whole unit, as in "45 minutes", "3 hours" or "2 days"."""
     minutes = max(0, int(seconds // 60))
-    return t("word.period", days=minutes // 1440, hours=minutes // 60, minutes=minutes)
+    return sentence(t"{minutes // 1440:day}", t"{minutes // 60:hour}", t"{minutes:minute}", t"less than a minute")
 
 
 def moment(timestamp: object) -> str:
     """Format an ISO 8601 time in UTC to the minute, as in "2026-11-22 03:14 UTC". A missing time is shown as unknown."""
     if not timestamp:
-        return t("word.unknown")
+        return "unknown"
     return re.sub(r"T(\d\d:\d\d)[\d:.]*(?:Z|\+00:00)$", r" \1 UTC", plain(timestamp))

@@ -12,7 +12,7 @@ from functools import cached_property, lru_cache
 from msgspec.structs import replace
 
 from ..grouping import group_by
-from ..texts import t
+from ..texts import sentence, t
 from .edits import Edit
 from .explain.events import Event, TransactionDescriber, may_matter
 from .model import Topology
@@ -49,7 +49,15 @@ class HistoryWindow:
             HistoryUnavailable: The topology has no history, or its history does not cover `since`.
         """
         if now.history is None:
-            raise HistoryUnavailable(t("past.no_history", why=failure or now.origin.reason))
+            raise HistoryUnavailable(
+                sentence(
+                    t"the past is not known: {failure or now.origin.reason}",
+                    (
+                        t"the past is not known, because no ZooKeeper server's files were read. "
+                        t"That needs such a host in the run, and usually --become"
+                    ),
+                )
+            )
         self.now = now
         self.history = history = now.history
         self.time_ms = history.to_epoch_ms(since)
@@ -129,7 +137,7 @@ class HistoryWindow:
         events = list(map(self._describer.event, candidates[-_MAX_SHOWN_CANDIDATES:]))
         if len(events) <= 1:
             return events
-        return [replace(event, text=t("past.perhaps", change=event.text, n=len(candidates))) for event in events]
+        return [replace(event, text=f"perhaps (one of {len(candidates):,} writes to that object): {event.text}") for event in events]
 
     def last_event_invalidating(self, holds: Callable[[Topology], bool], uuids: Sequence[str]) -> Event | None:
         """Find the last transaction on the objects in `uuids` that turned the predicate `holds` from true to false.

@@ -16,7 +16,7 @@ from .....module_utils._host.redaction.outputs import REDACTION_TIMED_OUT
 from ...diagnosis.entries import FindingKey, finding_key
 from ...model import Evidence, Finding
 from ...record.record import Record
-from ...texts import t
+from ...texts import sentence
 from ..facts import Facts
 from .first_collection import FirstCollection
 from .mechanism import Mechanism, RoundPlan, SoFar
@@ -98,7 +98,14 @@ class BlindChecks(Mechanism):
         if outputs := [self._failures[source] for source in sources if source in self._failures]:
             return replace(finding, state="no_output" if self._could_show_outage(finding) else finding.state, remedy=_fix(outputs))
         if finding_key(finding) in self._gaps_of_hosts:
-            return replace(finding, state="no_output", remedy=t("gap.unusable_fix", commands=self._commands_to_skip(finding)))
+            return replace(
+                finding,
+                state="no_output",
+                remedy=sentence(
+                    t"correct that on the host, or leave it unchecked with -e midonet_skip_evidence={self._commands_to_skip(finding)}",
+                    t"correct that on the host",
+                ),
+            )
         return finding
 
     def _commands_to_skip(self, finding: Finding) -> str:
@@ -145,10 +152,23 @@ def _fix(outputs: Sequence[Output]) -> str:
     """Say how to get the output of these failed commands, or how to do without."""
     commands = ",".join(sorted({output.command_id for output in outputs}))
     if program := next(filter(None, map(missing_program, outputs)), ""):
-        return t("gap.install_fix", program=program, package=_PACKAGES.get(program, program), commands=commands)
+        return (
+            f"install {program} (package {_PACKAGES.get(program, program)}) on the host, "
+            f"or leave this unchecked with -e midonet_skip_evidence={commands}"
+        )
     if any(map(_ran_out_of_time, outputs)):
-        return t("gap.timed_out_fix", commands=commands)
-    return t("gap.no_memory_fix" if any(map(_lacked_memory, outputs)) else "gap.failed_fix", commands=commands)
+        return (
+            "look for what hangs on the host, or give each command more time with a larger midonet_host_deadline (30 s by default); "
+            f"as a last resort, leave it unchecked with -e midonet_skip_evidence={commands}"
+        )
+    return (
+        f"free some memory on the host and run again; as a last resort, leave it unchecked with -e midonet_skip_evidence={commands}"
+        if any(map(_lacked_memory, outputs))
+        else (
+            "run the command on the host to see why it fails; "
+            f"as a last resort, leave it unchecked with -e midonet_skip_evidence={commands}"
+        )
+    )
 
 
 def _complete_sources(facts: Facts) -> set[Evidence]:

@@ -14,7 +14,6 @@ from .....module_utils._host.facts import build_subsystem
 from ...diagnosis.entries import FindingKey, finding_key
 from ...model import Finding, Subject
 from ...record.record import Record
-from ...texts import t
 from ..facts import Facts
 from .first_collection import FirstCollection
 from .mechanism import Mechanism, RoundPlan, SoFar, with_replacements
@@ -57,7 +56,12 @@ class LostSamples(Mechanism):
         found = {(finding.check, finding.subject.host) for finding in not_passed}
         for finding in _with_new_evidence(unchecked, self._groups, this_round.facts):
             if (finding.check, finding.subject.host) not in found:
-                withdrawn = replace(finding, status="skipped", state="definite", reason=t("confirmation.passed"))
+                withdrawn = replace(
+                    finding,
+                    status="skipped",
+                    state="definite",
+                    reason="its evidence was lost at first, and showed nothing wrong when it was collected again",
+                )
                 self._withdrawn.setdefault(finding_key(finding), withdrawn)
 
     def revise(self, findings: list[Finding], is_final: bool) -> list[Finding]:

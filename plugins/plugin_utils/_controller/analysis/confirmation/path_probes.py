@@ -12,7 +12,6 @@ from ...causes.finding_index import FindingIndex
 from ...causes.multipath import is_per_path
 from ...diagnosis.entries import FindingKey, finding_key
 from ...model import UNPROBED_RACKS, Finding
-from ...texts import t
 from ..check_results import findings_of
 from .first_collection import FirstCollection
 from .mechanism import Mechanism, RoundPlan, SoFar
@@ -106,7 +105,7 @@ class PathProbes(Mechanism):
         if not unexplained:
             return coverage
         warning = unexplained[0]
-        reason = t("confirmation.unprobed_loss", host=warning.subject.host, peer=warning.subject.peer, why=coverage.message)
+        reason = f"packets are lost between {warning.subject.host} and {warning.subject.peer}, and {coverage.message}"
         return replace(coverage, status="unknown", state="unsettled", message=reason, reason=reason)
 
 

@@ -434,7 +434,15 @@ def _is_failure(finding: Finding) -> bool:
 def _downgrade_to_info(finding: Finding, state: Literal["gone", "overtaken"]) -> Finding:
     """Return a finding that no longer holds, with the status "info" and a message that says why."""
     message = t(f"confirmation.{state}", message=finding.reason or finding.message)
-    return replace(finding, status="info", state=state, message=message, reason="", remedy=t("confirmation.again"), values={})
+    return replace(
+        finding,
+        status="info",
+        state=state,
+        message=message,
+        reason="",
+        remedy="Leave its port as it is, and check again in a few minutes.",
+        values={},
+    )
 
 
 def _mark_unconfirmed(finding: Finding, why_open: str, check_config: CheckConfig) -> Finding:
@@ -451,11 +459,15 @@ def _mark_unconfirmed(finding: Finding, why_open: str, check_config: CheckConfig
     # `shows` lists the network functions that a pass of the check would have proved to work.
     is_uncompared_tunnel = is_pair and finding.status == "unknown" and bool(check_config.details[finding.check].shows)
     if is_uncompared_tunnel:
-        return replace(finding, remedy=t("confirmation.tunnel_fix"), values={}, state="unsettled")
+        return replace(finding, remedy="run midonet.diagnostics.connectivity with job slicing 1", values={}, state="unsettled")
     if is_pair or not (is_problem(finding) or needs_watch(finding)):
         return finding
     reason = t(f"confirmation.{why_open}", message=finding.message)
-    remedy = t("confirmation.idle_fix" if why_open == "idle" else "confirmation.fix")
+    remedy = (
+        "run again while that traffic flows, or test the agent with midonet.diagnostics.connectivity"
+        if why_open == "idle"
+        else "run again; if many hosts differ, choose some of them with --limit"
+    )
     return replace(finding, status="unknown", state=_unconfirmed_state(finding), message=reason, reason=reason, remedy=remedy, values={})
 
 

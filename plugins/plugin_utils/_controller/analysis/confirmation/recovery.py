@@ -10,7 +10,6 @@ from ...checks import Check
 from ...diagnosis.entries import FindingKey, finding_key
 from ...fleet.hosts import Host
 from ...model import MAY_BE_OUTAGE, SAMPLE_HOSTS, Finding
-from ...texts import t
 from .mechanism import Mechanism, RoundPlan, SoFar
 from .rounds import ConfirmationRound
 
@@ -73,18 +72,28 @@ class Recovery(Mechanism):
         restarting shows no fault, but nothing has shown that it is over either, so it becomes unknown.
         """
         if host := self._restarting_end(finding):
-            reason = t("confirmation.during_restart", host=host)
-            remedy = t("confirmation.during_restart_fix")
+            reason = f"tunnel packets were lost while the agent on {host} was restarting, and were not counted again afterwards"
+            remedy = "run again"
             return replace(finding, status="unknown", message=reason, reason=reason, remedy=remedy, state="unsettled", sample=None)
         failure = self.over.get(finding_key(finding)) if finding.status == "fail" else self._failure_behind(finding)
         if failure is None:
             return finding
         host = failure.subject.host
         if host in self.restarted:
-            message = t("confirmation.over_restart", host=host, message=finding.message)
-            return replace(finding, status="warn", message=message, remedy=t("confirmation.over_restart_fix", host=host))
-        message = t("confirmation.over", message=finding.message)
-        return replace(finding, status="warn", message=message, remedy=t("confirmation.over_fix", host=host))
+            message = f"over by the end of the run, after a restart of the agent on {host}: {finding.message}"
+            return replace(
+                finding,
+                status="warn",
+                message=message,
+                remedy=f"Nothing needs mending now. If nobody meant to restart the agent, read /var/log/midolman/midolman.log on {host}.",
+            )
+        message = f"over by the end of the run: {finding.message}"
+        return replace(
+            finding,
+            status="warn",
+            message=message,
+            remedy=f"Nothing needs mending now. If nobody was restarting its services, search the logs of {host} for the reason.",
+        )
 
     def _restarting_end(self, finding: Finding) -> str:
         """Return the end of a failed tunnel whose agent failed and came back during the run, or ""."""
@@ -118,7 +127,7 @@ def _ended_doubts(this_round: ConfirmationRound, so_far: SoFar, earlier: set[Fin
 def _as_gone(doubt: Finding) -> Finding:
     if doubt.state != "inconclusive":
         return doubt
-    return replace(doubt, status="info", state="gone", message=t("confirmation.over", message=doubt.message), reason="")
+    return replace(doubt, status="info", state="gone", message=f"over by the end of the run: {doubt.message}", reason="")
 
 
 def _is_shown_to_be_over(failure: Finding, this_round: ConfirmationRound) -> bool:

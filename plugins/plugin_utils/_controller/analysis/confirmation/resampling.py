@@ -10,7 +10,6 @@ from msgspec.structs import replace
 
 from ...diagnosis.entries import FindingKey, finding_key
 from ...model import SAMPLE_ADDRESSES, SAMPLE_HOSTS, Finding
-from ...texts import t
 from .first_collection import FirstCollection
 from .mechanism import Mechanism, RoundPlan, SoFar, with_replacements
 from .rounds import ConfirmationRound
@@ -76,6 +75,6 @@ class Resampling(Mechanism):
 
     def _refute(self, finding: Finding) -> None:
         """Make a finding a note without a remedy. Nothing has changed, so there is no need to check again."""
-        message = t("confirmation.refuted", message=finding.reason)
+        message = f"ruled out by further traffic: {finding.reason}"
         note = replace(finding, status="info", state="definite", message=message, reason="", remedy="", values={})
         self._refuted[finding_key(finding)] = note

@@ -82,7 +82,13 @@ class _Series(Struct):
         if self.is_fault:
             return replace(definite, status="fail", message=t("thin_sample.went_on", **counts))
         if not self.clean:
-            return finding if finding.status == "fail" else replace(finding, message=t("thin_sample.undecided", message=finding.message))
+            return (
+                finding
+                if finding.status == "fail"
+                else replace(
+                    finding, message=f"{finding.message}; this is too little for a fault, and no further sample could rule one out"
+                )
+            )
         if self.lossy > 1:
             return replace(definite, status="warn", message=t("thin_sample.recurred", **counts))
         return self.warning or replace(finding, status="info", remedy="")

@@ -25,7 +25,7 @@ from ...record.diagnosis import CauseEntry, Diagnosis, FixOutcome
 from ...record.findings import CheckResults
 from ...record.incidents import Baseline, Incident, Root
 from ...record.record import Record
-from ...texts import plain, t
+from ...texts import plain, sentence, t
 from ..check_config import CheckConfig
 from ..findings import Findings
 from ..host_facts import subsystem_of, topology_of
@@ -95,13 +95,13 @@ class Recheck:
         if dismissal := self._dismissal(root):
             return dismissal if self._baseline.may_suppress else _Result("unchecked", dismissal.reason)
         if self._may_be_replaced(root):
-            return _Result("replaced", t("unchecked.replaced"))
+            return _Result("replaced", "another check now finds a loss on the same host")
         if reason := next(self._coverage_gaps(root), ""):
             return _Result("unchecked", reason)
         if result := self._result_of_vm(root):
             return result
         if self._is_subject_gone(root):
-            return _Result("gone", t("unchecked.subject_gone", subject=root.subject))
+            return _Result("gone", sentence(t"{root.subject} no longer exists or is no longer in use"))
         return self._result_of_repeated_check(root, incident.watch_s)
 
     def _result_of_vm(self, root: Root) -> _Result | None:
@@ -115,9 +115,9 @@ class Recheck:
             return None
         nova = topology_of(self._record).nova_state(vm.port)
         if nova.is_stopped_on_purpose and not nova.task:  # a task may be stuck, or be Nova's own reaction to a crash
-            return _Result("gone", t("unchecked.vm_stopped"))
+            return _Result("gone", "its owner has stopped or deleted the VM")
         is_down = vm.attachment == "stopped" or (not statuses and vm.attachment != "plugged")
-        return _Result("unchecked", t("unchecked.vm_down")) if is_down else None
+        return _Result("unchecked", "its VM is not seen to run, and Nova does not show that its owner has stopped it") if is_down else None
 
     @cached_property
     def _vms_by_port(self) -> dict[str, Vm]:
@@ -136,11 +136,11 @@ class Recheck:
         if reason := next(self._result_gaps(root), ""):
             return _Result("unchecked", reason)
         if name := self._changed_threshold(root):
-            return _Result("suppressed" if self._baseline.may_suppress else "unchecked", t("unchecked.threshold", name=name))
+            return _Result("suppressed" if self._baseline.may_suppress else "unchecked", f"the threshold {name} has changed")
         if any(finding.status == "warn" for finding in self._current_findings_for(root)):
-            return _Result("improved", t("unchecked.still_warns"))  # many checks only warn while no traffic meets the fault
+            return _Result("improved", "its check still warns")  # many checks only warn while no traffic meets the fault
         if watch_gap and not root.has_passed:
-            return _Result("passed_once", t("unchecked.passed_once"))
+            return _Result("passed_once", "one run has not seen it, and a rate or a loss takes a second run or a watch to end")
         return _Result("unseen" if watch_s else "fixed")
 
     def _is_still_reported(self, root: Root) -> bool:
@@ -166,25 +166,25 @@ class Recheck:
         """Return the result for a root that is waived, or whose host or check the operator has taken out of service; otherwise None."""
         own_hosts = hosts_of(root.subject).intersection(root.hosts)
         if absent := own_hosts & self._absent_hosts:
-            return _Result("suppressed", t("unchecked.out_of_service", hosts=plain.hosts(absent)))
+            return _Result("suppressed", f"out of service: {plain.hosts(absent)}")
         if any(finding.waiver for finding in self._current_findings_for(root)):
-            return _Result("suppressed", t("unchecked.waived"))
+            return _Result("suppressed", "it is waived")
         if removed := [host for host in own_hosts if self._has_left_cloud(host)]:
-            return _Result("gone", t("unchecked.host_gone", hosts=plain.hosts(removed)))
+            return _Result("gone", f"no longer part of the cloud: {plain.hosts(removed)}")
         if root.check == EXPECTATIONS_CHECK:
             return self._edit_of_expectation(root)
         is_removed_check = not self._is_narrowed and not assertion_of(root.check) and root.check not in self._diagnosis["assertions"]
-        return _Result("suppressed", t("unchecked.check_gone", check=root.check)) if is_removed_check else None
+        return _Result("suppressed", f"the check {root.check} no longer exists") if is_removed_check else None
 
     def _edit_of_expectation(self, root: Root) -> _Result | None:
         """Return the result for an expectation that this run's file lacks or defines otherwise. A run without a file says nothing."""
         entries = self._check_config.expectations
         is_listed = any(entry.name == root.subject.name or entry.definition == root.definition for entry in entries)
         if entries and not is_listed:
-            return _Result("gone", t("unchecked.expectation_gone"))
+            return _Result("gone", "this run's file of expectations does not have it")
         verified = (finding for finding in self._current_findings_for(root) if finding.status in EVALUATED)
         is_edited = any(finding.values.get("definition") != root.definition for finding in verified)
-        return _Result("suppressed", t("unchecked.expectation_edited")) if is_edited else None
+        return _Result("suppressed", "this run's file of expectations defines it differently") if is_edited else None
 
     def _has_left_cloud(self, host: str) -> bool:
         """Return whether the inventory no longer has a host, and neither NSDB nor the other servers still count it."""
@@ -205,13 +205,13 @@ class Recheck:
     def _run_gaps(self, incident: Incident) -> Iterator[str]:
         """Yield the reasons why nothing that this run lacks counts as evidence."""
         if self._record.run.is_interrupted:
-            yield t("unchecked.interrupted")
+            yield "the run was interrupted"
         if self._diagnosis["verdict"]["tool_failed"]:
-            yield t("unchecked.tool_failed")
+            yield "the run had an internal error"
         times = self._diagnosis["times"]
         with contextlib.suppress(ValueError, TypeError):  # the record of a run that was cut off may lack a time
             if incident.was_seen_between(datetime.fromisoformat(times["started"] or ""), datetime.fromisoformat(times["finished"] or "")):
-                yield t("unchecked.overtaken")
+                yield "another run has found it since this one began"
 
     def _coverage_gaps(self, root: Root) -> Iterator[str]:
         """Yield the reasons why a root's check was not repeated: its hosts gave no output, or the run left it out."""
@@ -223,11 +223,11 @@ class Recheck:
         }
         yield from (t(f"unchecked.{reason}", hosts=plain.hosts(hosts)) for reason, hosts in by_reason.items() if hosts)
         if root.check.startswith("connectivity.") and not self._record.run.connectivity:
-            yield t("unchecked.no_test")
+            yield "needs -e midonet_connectivity=true"
         if root.check not in self._diagnosis["assertions"]:
-            yield t("unchecked.no_check", check=root.check)
+            yield f"this run leaves out the check {root.check}"
         if self._check_config.details[root.check].compares_hosts and self._lacks_peers_of(root.subject.host):
-            yield t("unchecked.few_peers")
+            yield "too few of the hosts that it is compared with were seen"
 
     def _lacks_peers_of(self, host: str) -> bool:
         """Return whether the run has left out hosts, or too many in one of this host's groups did not respond."""
@@ -242,27 +242,27 @@ class Recheck:
             return
         run = self._record.run
         if run.options.checks:  # a watch may notice the same fault with another check
-            yield t("unchecked.partial_watch")
+            yield "needs a watch with all checks"
         if run.watch_s < watch_s:
-            yield t("unchecked.short_watch", minutes=minutes_to_watch(watch_s, run.turns))
+            yield f"needs a watch with -e midonet_minutes={minutes_to_watch(watch_s, run.turns):,}"
         hosts = hosts_of(root.subject) & self._hosts or self._hosts
         sampled_s = min(map(self._seconds_sampled, hosts), default=0)
         if sampled_s < watch_s * _MIN_SAMPLED_SHARE:
-            yield t("unchecked.broken_watch", seconds=sampled_s)
+            yield f"the watch sampled only {sampled_s:,} s"
 
     def _result_gaps(self, root: Root) -> Iterator[str]:
         """Yield the reasons why this run's results do not prove that a root is fixed."""
         results = self._current_findings_for(root)
         if root.subject.kind == "object":  # a healthy object has no result while other objects have problems
             if not self._has_covered_topology(root.check):
-                yield t("unchecked.partial_topology")
+                yield "only a part of the virtual topology was verified"
         elif not results and root.subject.kind == "pair":
-            yield t("unchecked.idle_path", host=root.subject.host, peer=root.subject.peer or root.subject.name)
+            yield f"no traffic or probe from {root.subject.host} to {root.subject.peer or root.subject.name} was seen"
         elif not results:
-            yield t("unchecked.no_subject", check=root.check, subject=root.subject)
+            yield sentence(t"{root.check} has no result for {root.subject}")
         yield from filter(None, (_why_no_proof(finding, self._check_config.details) for finding in results))
         if not self._may_vanish_when_fixed(root) and any(finding.values.get(IS_IDLE) for finding in results):
-            yield t("unchecked.no_packets")
+            yield "no packet was seen that could have been lost"
 
     def _is_subject_gone(self, root: Root) -> bool:
         """Return whether a root's subject has been removed, like the port of a deleted VM or a BGP peer that is no longer configured.
@@ -362,9 +362,9 @@ def _why_no_proof(finding: Finding, details: CheckDetails) -> str:
     if finding.status not in EVALUATED:
         return finding.reason or finding.status
     if finding.status == "fail" or finding.state in PROVISIONAL:
-        return t("unchecked.unconfirmed")
+        return "its check has an unconfirmed result"
     is_mere_note = finding.status == "info" and not details[finding.check].note_clears
-    return t("unchecked.only_note", note=finding.message) if is_mere_note else ""
+    return f"its check has not passed, but notes: {finding.message}" if is_mere_note else ""
 
 
 def _match_changed_subject(subject: Subject, host_findings: Sequence[Finding]) -> list[Finding]:

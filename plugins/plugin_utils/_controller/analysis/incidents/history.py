@@ -16,7 +16,7 @@ from ...record import incidents
 from ...record.diagnosis import Diagnosis, EarlierCause, FixOutcome
 from ...record.incidents import BASELINE_FILE, Baseline, Cloud, Incident, IncidentLog, KnownHost
 from ...record.record import Record
-from ...texts import t
+from ...texts import sentence, t
 from ...texts.plain import period
 from ..facts import HostOverview
 from .matching import FollowUp, IncidentIndex, with_age
@@ -97,4 +97,5 @@ def _outcome_lines(causes: Sequence[EarlierCause], inputs: DiagnosisInput) -> It
         values = {"title": cause["title"], "reason": cause["reason"], "seconds": inputs.run.watch_s, "period": period(unchecked_s)}
         yield t(f"earlier.{cause['outcome']}", **values)
     if others := causes[_MAX_LINES:]:
-        yield t("earlier.more", n=len(others), gone=sum(cause["outcome"] in _OUTCOMES_OF_GONE_CAUSES for cause in others))
+        gone = sum(cause["outcome"] in _OUTCOMES_OF_GONE_CAUSES for cause in others)
+        yield sentence(t"{len(others):more cause} of earlier runs, {gone} of them gone: see earlier_causes in diagnosis.json")

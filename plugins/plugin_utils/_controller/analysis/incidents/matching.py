@@ -21,7 +21,7 @@ from ...diagnosis.verdict import is_narrowed
 from ...model import UUID, Subject
 from ...record.diagnosis import CauseEntry, Diagnosis, FindingEntry, FixOutcome, NumberedCause
 from ...record.incidents import Ending, Incident, IncidentLog, PastRun, Root
-from ...texts import t
+from ...texts import sentence
 
 # For subjects of these kinds, the key and peer describe the fault, such as a duplicate ID, and change when it spreads or is fixed.
 KINDS_IDENTIFIED_BY_NAME = ("host", "service", "address")
@@ -224,7 +224,7 @@ def _followed_up(incident: Incident, follow_up: FollowUp, run: RunResults) -> In
     roots = [replace(root, has_passed=follow_up.passed.get(root.key, root.has_passed)) for root in open_roots]
     incident = replace(incident, roots=roots, revision=incident.revision + 1)
     if follow_up.outcome == "present":
-        return replace(incident, last_seen=run.finished, reason=t("unchecked.symptom"))  # unless a cause continues it
+        return replace(incident, last_seen=run.finished, reason="it is now a symptom of another cause")  # unless a cause continues it
     # That a narrowed run has left it out says nothing about the incident.
     is_left_out = follow_up.outcome == "unchecked" and run.is_narrowed
     return incident if is_left_out else replace(incident, reason=follow_up.reason)
@@ -286,7 +286,7 @@ def _described(incident: Incident, causes: Sequence[NumberedCause], run: RunResu
     details = CheckDetails.of(run.diagnosis)
     return replace(
         incident,
-        title=t("incidents.changed_title", title=title, first=incident.first_title) if has_changed else title,
+        title=f"{incident.first_title}; later: {title}" if has_changed else title,
         first_title=incident.first_title if has_changed else title,
         impact=impact_of(cause),
         fix=cause["remedy"],
@@ -297,7 +297,8 @@ def _described(incident: Incident, causes: Sequence[NumberedCause], run: RunResu
 
 def _lasting_title(causes: Sequence[NumberedCause], earlier: str) -> str:
     """Return a title that stays the same while the fault does: without its age, and with the figures that were first measured."""
-    title = t("incidents.title", title=_AGE.sub("", causes[0]["title"]), n=len(causes) - 1)
+    title_text = _AGE.sub("", causes[0]["title"])
+    title = sentence(t"{title_text}; and {len(causes) - 1:more cause}", t"{title_text}")
     subjects = [finding["subject"] for cause in causes for finding in cause["findings"]]
     places = {frozenset((subject["host"], subject["peer"])) if subject["peer"] else subject["text"] for subject in subjects}
     # With several places, a figure may count hosts or causes. Both directions between two hosts are one place.

@@ -13,7 +13,7 @@ from typing import Literal
 from msgspec import Struct
 
 from ...record.incidents import Incident, IncidentLog, PastRun
-from ...texts import plain, t
+from ...texts import plain, sentence, t
 
 DEFAULT_PERIOD = timedelta(hours=24)
 # Runs count as missing if a pause is several times as long as the usual one, and always if it is as long as the rules allow.
@@ -77,12 +77,13 @@ class History(Struct, frozen=True):
         is_one_day = _date(start) == _date(end or self.end)
         start_text = _clock(start, has_date=_date(start) != _date(self.end))
         if end is None:
-            return t("incidents.since", start=start_text)
-        return t("incidents.span", start=start_text, end=_clock(end, has_date=not is_one_day))
+            return f"since {start_text}"
+        return f"{start_text} to {_clock(end, has_date=not is_one_day)}"
 
     def line(self, incident: Incident) -> str:
         """Describe an incident in one line, such as "03:12 to 03:57, 3 VMs, the tunnel between compute1 and gw2 is broken"."""
-        impact = t("incidents.vms", n=incident.vm_count, is_critical=bool(incident.critical_since) and t("incidents.vms_unknown"))
+        is_critical = bool(incident.critical_since) and "affected VMs unknown"
+        impact = sentence(t"{incident.vm_count:VM}", t"{is_critical}", t"no VM known to be affected")
         return plain.plain(f"{self.span(incident.first_seen, incident.ended)}, {impact}, {incident.title}")
 
     def state(self, incident: Incident) -> str:
@@ -90,7 +91,7 @@ class History(Struct, frozen=True):
         if incident.ending:
             return plain.plain(t(f"incidents.{incident.ending}", reason=incident.reason))
         unchecked = plain.period((self.end - incident.last_seen).total_seconds())
-        return plain.plain(t("incidents.open", period=unchecked, reason=incident.reason))
+        return plain.plain(sentence(t"open, last seen {unchecked} ago: {incident.reason}", t"open, last seen {unchecked} ago"))
 
 
 def _clock(time: datetime, has_date: bool) -> str:

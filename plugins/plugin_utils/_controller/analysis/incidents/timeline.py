@@ -47,7 +47,7 @@ def drawing(log: IncidentLog | None) -> dict[str, Any]:
     ticks = [history.start + (end - history.start) * share for share in (0, 0.5, 1)]
     return {
         "id": "incidents",
-        "title": t("incidents.timeline"),
+        "title": "Incidents of the last day (UTC)",
         "rows": rows,
         "more": len(incidents) - len(shown),
         "ticks": [f"{tick.astimezone(UTC):%H:%M}" for tick in ticks],

@@ -20,7 +20,7 @@ from .....module_utils._host.overlay.flow_sample import COMMAND, Ends, Handshake
 from ...grouping import group_by
 from ...network.ip import MalformedAddress
 from ...network.packet import ARP, ARP_REQUEST, ICMP, IPV4, TCP, UDP, Packet, is_multicast_mac
-from ...texts import t
+from ...texts import sentence
 from ...topology.explain import drops, names
 from ...topology.explain.events import Event
 from ...topology.history_window import HistoryWindow
@@ -257,7 +257,13 @@ def _agreement_entry(host: Host, replays: Sequence[FlowReplay]) -> RevalidatedFl
         if lacks_data and host.collection_state("flow_sample") != "not_applicable":
             return RevalidatedFlows(host=host.name, confirmed=None, reason=host.why_missing(subsystem))
     if doubtful := next((replay.flow for replay in replays if replay.may_miss_unknown_port), None):
-        return RevalidatedFlows(host=host.name, confirmed=None, reason=t("flows.unknown_port", address=doubtful.received.destination))
+        return RevalidatedFlows(
+            host=host.name,
+            confirmed=None,
+            reason=(
+                f"a flow drops or translates packets for {doubtful.received.destination}, and no MAC table says which port has that address"
+            ),
+        )
     forwarding = (replay for replay in replays if replay.flow.sent and replay.flow.sent.ether_type == IPV4)
     return RevalidatedFlows(host=host.name, confirmed=sum(replay.verdict == "agrees" for replay in forwarding))
 
@@ -376,12 +382,12 @@ def _disagreement_entry(replay: FlowReplay) -> RevalidatedFlows:
 def _describe_actual(revalidator: Revalidator, flow: InstalledFlow) -> str:
     """Describe what the installed flow does with its packet: drop it, or send it to another host or a local interface."""
     if flow.sent is None:
-        return t("flows.drops", packet=names.headers(flow.received))
+        return f"it drops {names.headers(flow.received)}"
     peer = revalidator.tunnel_hosts.get(flow.output)
     place = names.host(revalidator.topology, peer) if peer else flow.output
-    return t(
-        "flows.sends", packet=names.headers(flow.received), place=place or t("flows.nowhere"), nat=_describe_nat(flow.received, flow.sent)
-    )
+    packet = names.headers(flow.received)
+    place_text = place or "a port that is gone"
+    return sentence(t"it sends {packet} to {place_text} as {_describe_nat(flow.received, flow.sent)}", t"it sends {packet} to {place_text}")
 
 
 def _describe_expected(topology: Topology, flow: InstalledFlow, outcome: Outcome) -> str:
@@ -390,11 +396,13 @@ def _describe_expected(topology: Topology, flow: InstalledFlow, outcome: Outcome
     if termination.disposition is Disposition.DELIVERED:
         port = topology.port(termination.port)
         host = names.host(topology, port.host_id)
-        return t("flows.delivered", port=names.port(topology, port.id), host=host, nat=_describe_nat(flow.received, termination.packet))
+        port_text = names.port(topology, port.id)
+        nat = _describe_nat(flow.received, termination.packet)
+        return sentence(t"that should go to {port_text} on {host} as {nat}", t"that should go to {port_text} on {host}")
     if termination.disposition is Disposition.DROPPED:
         with suppress(NotSimulated, MalformedAddress):
             return drops.explain(topology, termination, outcome.steps).text
-    return t("flows.ended", how=termination.disposition.value, device=names.device(topology, termination.device))
+    return sentence(t"that should be {termination.disposition.value} by {names.device(topology, termination.device)}")
 
 
 def _describe_nat(received: Packet, sent: Packet) -> str:

@@ -15,7 +15,6 @@ from msgspec.structs import replace
 
 from .....module_utils._host.agent.metrics_log import Throughput
 from .....module_utils._host.overlay.datapath import Delta
-from ...texts import t
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -94,10 +93,10 @@ def _processing_entry(host: Host) -> PacketProcessing:
 def _why_not_observable(host: Host) -> str:
     """Return which lost evidence might have shown a hung agent, or "" if none was lost."""
     if _DATAPATH in host.lost_samples:
-        return t("gap.lost_sample", command=_DATAPATH)
+        return f"one of the two samples of {_DATAPATH} did not finish"
     if host.is_collected_again and host.datapath["delta"] is None:
         return "its datapath could not be watched"
-    return t("gap.not_obtained", command=_METRICS) if _has_lost_metrics(host) else ""
+    return f"{_METRICS} did not run to its end" if _has_lost_metrics(host) else ""
 
 
 def _has_lost_metrics(host: Host) -> bool:

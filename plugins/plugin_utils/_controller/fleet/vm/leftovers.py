@@ -12,7 +12,7 @@ from typing import Annotated, Literal
 
 from ...inventory.nova_vms import OUTAGE_S, START_COMMANDS, NovaState
 from ...model import duration
-from ...texts import t
+from ...texts import sentence, t
 from ...topology.explain import names
 from ...topology.explain.remedies import remedy
 from ...topology.vm_condition import has_ended
@@ -172,12 +172,17 @@ def _fix(fleet: Fleet, binding: NsdbBinding, kind: Kind, state: VmState | None) 
     if kind == "deleted":
         port = fleet.topology.ports.get(binding.port)
         delete = remedy("`openstack port delete {}`", port.vif if port and port.vif else binding.port)
-        return t("leftover.fix_deleted", delete=delete, unbind=remedy("`mm-ctl --unbind-port {}`", binding.port), host=binding.host)
+        unbind = remedy("`mm-ctl --unbind-port {}`", binding.port)
+        return f"Delete the port, which releases its addresses: {delete}. To keep it, unbind it instead with {unbind} on {binding.host}."
     if kind == "stuck":
-        advice = t("leftover.fix_stuck")
+        advice = "Check that nova-compute is running on its host, and search that log for the VM."
     elif kind == "failed":
-        advice = state.remedy if state else t("leftover.fix_failed", show=remedy("`openstack server show {}`", vm_id))
+        advice = (
+            state.remedy if state else f"Nova's fault, if it has one, is in the output of {remedy('`openstack server show {}`', vm_id)}."
+        )
     else:
         start = remedy("`openstack server {} {}`", START_COMMANDS[fleet.topology.nova_state(binding.port).status], vm_id)
-        advice = t("leftover.fix_stopped", start=start, caution=start_caution(fleet.by_name[binding.host].facts["libvirt"]))
-    return t("leftover.fix_vm", advice=advice.strip(), delete=remedy("`openstack server delete {}`", vm_id))
+        caution = start_caution(fleet.by_name[binding.host].facts["libvirt"])
+        advice = sentence(t"If it should run: {start}. {caution}", t"If it should run: {start}.")
+    delete_text = remedy("`openstack server delete {}`", vm_id)
+    return f"{advice.strip()} If its owner no longer needs it, delete the VM and its local disks: {delete_text}."

@@ -9,7 +9,6 @@ from msgspec.structs import replace
 from ...analysis.scope import scope_of
 from ...run.errors import UserError
 from ...run.state import RunState
-from ...texts import t
 from ...texts.plain import plain
 from ..locate import stages as locate
 from ..trace import stages as trace
@@ -37,12 +36,17 @@ def _restore_question(run: RunState) -> bool:
     try:
         options = run.options.with_question(playbook, recorded.question)
     except UserError:
-        run.note(t("records.no_question", playbook=playbook.name))
+        run.note(
+            f"this record does not say what was asked, so its hosts are diagnosed. To ask again, run {playbook.name} with midonet_record"
+        )
         return False
     run.invocation = replace(run.invocation, playbook=playbook, options=options)
     question = " ".join(f"{name}={value}" for name, value in options.question_variables(playbook).items())
-    run.note(t("records.question", playbook=playbook.name, question=plain(question)))
+    run.note(f"repeating {playbook.name} with {plain(question)}")
     # A record is untrusted, so it must not be able to turn a fault into exit code 0.
     if (recorded.threshold, recorded.accept_incomplete) != (options.fail_on, options.accept_incomplete):
-        run.note(t("records.exit_options", fail_on=recorded.threshold, accept=str(recorded.accept_incomplete).lower()))
+        run.note(
+            "for the exit code of the original run, "
+            f"add -e midonet_fail_on={recorded.threshold} -e midonet_accept_incomplete={str(recorded.accept_incomplete).lower()}"
+        )
     return True

@@ -93,7 +93,7 @@ def _table(changes: Sequence[ConnectionChange]) -> ChangeTable:
     # Each entry covers one direction: inbound, outbound or internal. They take turns, so that the first rows show all directions.
     interleaved = chain.from_iterable(zip_longest(*map(_rows, changes)))
     return ChangeTable(
-        title=first["reason"] if first["object"] else t("connections.unattributed", reason=first["reason"]),
+        title=first["reason"] if first["object"] else f"no changed object was found: {first['reason']}",
         events=list(dict.fromkeys(event["text"] for change in changes for event in change["events"])),
         suppressions=list(dict.fromkeys(filter(None, map(_suppression, changes)))),
         rows=sorted(filter(None, interleaved), key=_row_order),
@@ -106,9 +106,9 @@ def _rows(change: ConnectionChange) -> Iterator[Row]:
     for block in change["blocks"]:
         effect = t(f"connection_effect.{kind}_paths" if change["on_some_paths"] else f"connection_effect.{kind}")
         if not block["uniform"]:
-            effect = t("connection_effect.partly", effect=effect)
+            effect = f"partly {effect}"
         if _suppression(change):
-            effect = t("connection_effect.waived" if change["waiver"] else "connection_effect.accepted", effect=effect)
+            effect = f"{effect}, waived" if change["waiver"] else f"{effect}, accepted"
         yield Row(_status(change), effect, block["sources"], block["destinations"], block["services"])
 
 
@@ -125,7 +125,7 @@ def _suppression(change: ConnectionChange) -> str:
     """Return a note that a changed connection is waived or accepted, or "" if it is neither."""
     if change["waiver"]:
         return t("connections.waived", **change["waiver"])
-    return t("connections.accepted") if change["accepted"] else ""
+    return "accepted: it was changed through Neutron" if change["accepted"] else ""
 
 
 def unsimulated_lines(connections: Mapping[str, Any]) -> list[str]:

@@ -20,7 +20,7 @@ from ...inventory.nova_vms import NovaState, merge_states
 from ...model import Finding, Subject, Waiver
 from ...record.diagnosis import ConnectionBlock, ConnectionChange, ConnectionChanges, ConnectionEnd
 from ...record.record import Record
-from ...texts import t
+from ...texts import sentence, t
 from ...texts.plain import natural
 from ...topology.explain import names
 from ...topology.history_window import HistoryWindow
@@ -62,7 +62,10 @@ def connection_changes(before: Record | HistoryWindow, after: Record, accepts_ne
     states = merge_states(*(record.run.lookup.states for record in (after, *after.confirmation_rounds())))
     context = _Context(Analysis(after).config, accepts_neutron_changes, window, after.path, states)
     if isinstance(before, HistoryWindow):
-        return {**_compare_topologies(before.at_start, before.now, context), "from_log": t("past.compared", reach=before.coverage_note)}
+        return {
+            **_compare_topologies(before.at_start, before.now, context),
+            "from_log": f"Only the virtual topology was compared, not the hosts. {before.coverage_note}.",
+        }
     earlier, later = topology_of(before), topology_of(after)
     has_earlier, has_later = _is_comparable(earlier), _is_comparable(later)
     if has_earlier and has_later:
@@ -82,9 +85,11 @@ def _compare_topologies(earlier: Topology, later: Topology, context: _Context) -
     try:
         difference = topology_diff.changes(earlier, later)
     except NotComputed as error:
-        return not_compared(t("connections.not_computed", reason=str(error)), is_gap=True)
+        return not_compared(f"connections were not compared: {error}", is_gap=True)
     if difference.contradicted:
-        gaps.append(t("connections.contradicted", example=difference.contradicted[0]))
+        gaps.append(
+            f"not all connections were compared: two computations disagree about {difference.contradicted[0]}; please report this as a bug"
+        )
     changes = [_failed_host_change(host, vms, context, earlier) for host, vms in difference.stranded.items()]
     if context.history_window:
         changes += _unbound_vm_changes(context.history_window, context)
@@ -129,7 +134,7 @@ def _incompleteness_reason(topology: Topology) -> str | None:
 def _failed_host_change(host: str, vms: list[NamedEndpoint], context: _Context, topology: Topology) -> ConnectionChange:
     """Build the change that reports a failed host's VMs as having lost all connections, rather than as deleted."""
     host_id = topology.ports[vms[0].id].host_id or ""
-    return _all_connections_lost(vms, Edit(host_id, t("connections.host_failed", host=host)), context, topology)
+    return _all_connections_lost(vms, Edit(host_id, f"the agent on {host} is no longer alive"), context, topology)
 
 
 def _unbound_vm_changes(window: HistoryWindow, context: _Context) -> Iterator[ConnectionChange]:
@@ -144,7 +149,11 @@ def _unbound_vm_changes(window: HistoryWindow, context: _Context) -> Iterator[Co
         if state and state.status.startswith("SHELVED"):
             continue
         may_be_shelved = bool(vm_id) and (state is None or state.is_unknown)
-        reason = t("past.unbound_or_shelved" if may_be_shelved else "past.unbound", vm=vm.name)
+        reason = (
+            f"the port of {vm.name} is no longer bound to a host; without a response from Nova, it is unknown whether it was shelved"
+            if may_be_shelved
+            else f"the port of {vm.name} is no longer bound to a host"
+        )
         change = _all_connections_lost([NamedEndpoint.of_vm(vm)], Edit(vm.port_id, reason), context, window.at_start)
         yield {**change, "events": list(map(change_entry, window.unbinding_of(vm.port_id)))}
 
@@ -154,10 +163,11 @@ def _all_connections_lost(vms: list[NamedEndpoint], edit: Edit, context: _Contex
     anywhere = NamedEndpoint.of_addresses(EVERY_ADDRESS, (ALL,), "anywhere")
     entry = _describe_change(topology_diff.Change("lost", vms, [anywhere], (ALL,), Cause(edit, example="")), context, topology)
     [outbound] = entry["blocks"]
+    sources = _short_list(endpoint["name"] for endpoint in entry["sources"])
     return {
         **entry,
         "blocks": [outbound, {**outbound, "sources": outbound["destinations"], "destinations": outbound["sources"]}],
-        "text": t("connections.all_lost", sources=_short_list(endpoint["name"] for endpoint in entry["sources"]), reason=edit.text),
+        "text": f"all connections of {sources} are lost: {edit.text}",
     }
 
 
@@ -214,7 +224,7 @@ def _statements(change: topology_diff.Change, blocks: list[ConnectionBlock]) -> 
         sources, destinations, services = map(_short_list, (block["sources"], block["destinations"], block["services"]))
         yield t(f"connections.{_text_key(change, block)}", sources=sources, destinations=destinations, services=services)
     if len(blocks) > _MAX_BLOCKS:
-        yield t("connections.others")
+        yield "likewise for other connections"
 
 
 def _text_key(change: topology_diff.Change, block: ConnectionBlock) -> str:
@@ -247,7 +257,8 @@ def _short_list(items: Iterable[object]) -> str:
     """Join the first few distinct items with commas, and count any others."""
     texts = list(dict.fromkeys(map(str, items)))
     more = len(texts) - _MAX_NAMED
-    return t("connections.and_more", some=", ".join(texts[:_MAX_NAMED]), n=max(more, 0))
+    some = ", ".join(texts[:_MAX_NAMED])
+    return sentence(t"{some} and {max(more, 0)} more", t"{some}")
 
 
 def _find_waiver(check: str, change: topology_diff.Change, check_config: CheckConfig, topology: Topology) -> Waiver | None:

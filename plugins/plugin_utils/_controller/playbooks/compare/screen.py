@@ -11,7 +11,7 @@ from typing import Any
 from ...diagnosis.check_descriptions import label
 from ...diagnosis.check_details import CheckDetails
 from ...report.terminal_page import TerminalPage
-from ...texts import count, t
+from ...texts import count, sentence, t
 from ...texts.plain import hosts, listed, moment, plain, shorten, value_text
 from .change_tables import ChangeTable, Row, change_tables, count_by_status, shown_and_omitted, unsimulated_lines
 
@@ -78,7 +78,7 @@ class _Comparison(TerminalPage):
             return self.text()
         has_anything_to_report = any(causes.values()) or any(comparison["findings"].values()) or connections["changes"] or gaps
         if not has_anything_to_report:
-            self.put(" ok ", t("compare.same"), "green")
+            self.put(" ok ", "Nothing new, nothing fixed.", "green")
         return self.text()
 
     def _add_changes(self, tables: Sequence[ChangeTable]) -> None:
@@ -92,16 +92,19 @@ class _Comparison(TerminalPage):
         self.blank()
         shown, omitted = shown_and_omitted(tables[_MAX_TABLES:], _MAX_TITLES)
         if shown:
-            self.put("    ", t("connections.without_tables", n=len(shown) + len(omitted)))
+            self.put("    ", sentence(t"The report shows who is affected by {len(shown) + len(omitted):more change}:"))
         for table in shown:
             prefix, style = _CONNECTION_MARKS[table.status]
             effects = ", ".join(t(f"connection_effect.{status}") for status in count_by_status([table]))
             self.put(prefix, f"{effects}: {plain(table.title)}", style, max_lines=2)
         if omitted:
             prefix, style = _CONNECTION_MARKS[omitted[0].status]
-            self.put(prefix, t("connections.more_changes", n=len(omitted), statuses=_format_counts(count_by_status(omitted))), style)
+            self.put(prefix, f"… and {len(omitted):,} more: {_format_counts(count_by_status(omitted))}", style)
         if any(table.fails for table in tables):
-            self.fix(t("connections.fix"))
+            self.fix(
+                "Undo the changes that were not intended. "
+                "To accept all that were made through Neutron, add `-e midonet_accept_neutron_changes=true`."
+            )
 
     def _add_change(self, table: ChangeTable) -> None:
         """Add one change to the topology, the NSDB writes behind it, and who lost or gained what."""
@@ -115,7 +118,7 @@ class _Comparison(TerminalPage):
         self.table("    ", headings, list(map(_cells, shown)))
         if omitted:
             statuses = _format_counts(Counter(row.status for row in omitted))
-            self.put("    ", t("connections.more_rows", n=len(omitted), statuses=statuses), "dim")
+            self.put("    ", sentence(t"… and {len(omitted):more row} in the report: {statuses}"), "dim")
 
     def _add_connection_coverage(self, connections: Mapping[str, Any], is_otherwise_healthy: bool) -> None:
         """Add lines about the VMs and connections that could not be compared, and a line if no connection changed.
@@ -135,9 +138,9 @@ class _Comparison(TerminalPage):
         if connections["changes"]:
             return
         if is_otherwise_healthy and not gaps:
-            self.put(" ok ", t("connections.same"), "green")
+            self.put(" ok ", "No VM has lost or gained a connection.", "green")
         else:
-            self.put(" -  ", t("connections.same_as_far"))
+            self.put(" -  ", "In the virtual topology, none of the connections that were compared has changed.")
 
     def _add_heading(self, comparison: Mapping[str, Any]) -> None:
         """Add the title and a summary of both sides, worded differently if the earlier side was rebuilt from ZooKeeper's log."""
@@ -146,7 +149,7 @@ class _Comparison(TerminalPage):
         for name in ("before", "after"):
             side = comparison[name]
             sides.append(t(f"{section}.{name}", when=moment(side["started"]), hosts=side["hosts"], causes=side["causes"]))
-        self.columns([t("compare.title"), *sides], "bold")
+        self.columns(["What changed", *sides], "bold")
 
     def _add_causes(self, prefix: str, kind: str, causes: Sequence[Mapping[str, Any]], style: str) -> None:
         """Add the titles of the first few causes of one kind ("new", "still", "gone" or "unsure"), with details for new causes."""
@@ -167,7 +170,7 @@ class _Comparison(TerminalPage):
             self._add_previous_state(finding)
         self.more("      ", cause["findings"][_MAX_FINDINGS:])
         if cause["explains"]:
-            self.put("    ", t("cause.explains", n=cause["explains"], hosts=0), "dim")
+            self.put("    ", sentence(t"explains {cause['explains']:failure} on {0:host}", t"explains {cause['explains']:failure}"), "dim")
         self.fix(cause["remedy"])
 
     def _add_previous_state(self, finding: Mapping[str, Any]) -> None:
@@ -176,7 +179,11 @@ class _Comparison(TerminalPage):
         changed = [_format_change(name, value) for name, value in finding["values"].items()]
         earlier_status = finding["before"]
         status_text = t(f"status.{earlier_status}") if earlier_status else earlier_status
-        text = f"{where}: {', '.join(changed[:_MAX_FINDINGS])}" if changed else t("compare.was", where=where, status=status_text)
+        text = (
+            f"{where}: {', '.join(changed[:_MAX_FINDINGS])}"
+            if changed
+            else sentence(t"{where}: previously {status_text}", t"{where}: not seen before")
+        )
         self.put("      ", text, max_lines=2, right=finding["check"])
 
     def _add_other_problems(self, comparison: Mapping[str, Any]) -> None:
@@ -206,15 +213,16 @@ class _Comparison(TerminalPage):
         for state in _COLLECTION_STATES:
             self._add_hosts_now_in(state, comparison["hosts"]["changed"])
         for name, limit in list(comparison["thresholds"].items())[:_MAX_OTHERS]:
-            self.put(" ~  ", t("compare.threshold", change=_format_change(name, limit)), "yellow", max_lines=1)
-        self.put(" ~  ", t("compare.secrets"), "dim")
+            self.put(" ~  ", f"threshold changed: {_format_change(name, limit)}", "yellow", max_lines=1)
+        self.put(" ~  ", "passwords and other secrets cannot be compared", "dim")
 
     def _add_changed_values(self, changes: Sequence[Mapping[str, Any]]) -> None:
         """Add the values that changed on the most hosts, naming the hosts if their list is complete and counting them otherwise."""
         for change in sorted(changes, key=lambda change: -change["count"])[:_MAX_OTHERS]:
             all_are_named = change["count"] <= len(change["hosts"])
             where = hosts(change["hosts"], 3) if all_are_named else count(change["count"], "host")
-            text = t("compare.value", change=_format_change(change["value"], change), hosts=where)
+            change_text = _format_change(change["value"], change)
+            text = sentence(t"changed: {change_text} on {where}", t"changed: {change_text}")
             self.put(" ~  ", text, "dim", max_lines=1, right=change["check"])
         self.more(" ~  ", changes[_MAX_OTHERS:], text_key="compare.more_values")
 
@@ -226,9 +234,8 @@ class _Comparison(TerminalPage):
         reason = shorten(plain(changes[0]["reason"]), 80) if len(changes) == 1 else ""
         names = hosts(change["host"] for change in changes)
         style = "" if state == "complete" else "yellow"
-        self.put(
-            " ~  ", t("compare.collection_state", state=t(f"collection_state.{state}"), hosts=names, reason=reason), style, max_lines=2
-        )
+        state_text = t(f"collection_state.{state}")
+        self.put(" ~  ", sentence(t"{state_text} this time: {names}: {reason}", t"{state_text} this time: {names}"), style, max_lines=2)
 
 
 def _format_counts(counts: Mapping[str, int]) -> str:
@@ -241,7 +248,8 @@ def _cells(row: Row) -> list[str]:
 
 def _first(names: Sequence[str], most: int) -> str:
     """Join the first `most` names, and count the others."""
-    return t("connections.and_more", some=plain(", ".join(names[:most])), n=len(names[most:]))
+    some = plain(", ".join(names[:most]))
+    return sentence(t"{some} and {len(names[most:])} more", t"{some}")
 
 
 def _format_change(name: str, change: Mapping[str, Any]) -> str:

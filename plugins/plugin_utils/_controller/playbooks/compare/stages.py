@@ -13,7 +13,7 @@ from ...run import errors, loaders, nova_lookup, topology_readers
 from ...run.record_dir import short_path
 from ...run.stages.records import criteria_for, open_requested
 from ...run.state import RunState
-from ...texts import t
+from ...texts import sentence
 from ...texts.plain import moment
 from ...topology.history_window import HistoryWindow
 from ...topology.model.history import LAST_HOUR
@@ -32,7 +32,9 @@ def compare(run: RunState) -> None:
     if options.before and options.since:
         raise errors.UserError("compare takes either midonet_before or midonet_since")
     if not options.before and not options.since:
-        raise errors.UserError(t("records.no_before"))
+        raise errors.UserError(
+            "midonet_before is missing: name the earlier record with -e midonet_before=PATH, or a time with -e midonet_since=2h"
+        )
     before = open_requested(run, options.before) if options.before else None
     has_own_record = bool(run.outcome.record)
     after = run.record if has_own_record else open_requested(run, options.after)
@@ -71,21 +73,24 @@ def _failure_summary(comparison: Mapping[str, Any]) -> str:
     new_causes = comparison["causes"]["new"]
     gaps = comparison["verdict"]["gaps"]
     if not new_causes and comparison["connections"]["has_regression"]:
-        return t("connections.verdict", n=len(change_tables(comparison["connections"]["changes"])), when=when)
+        change_count = len(change_tables(comparison["connections"]["changes"]))
+        return sentence(t"{change_count:change} affected connections since {when}")
     if not new_causes and gaps:
-        return t("verdict.line_incomplete", reason=gaps[0], more=len(gaps) - 1)
-    return t("compare.verdict", n=len(new_causes), when=when)
+        return sentence(t"incomplete: {gaps[0]}, and {len(gaps) - 1:more reason}", t"incomplete: {gaps[0]}")
+    return sentence(t"{len(new_causes):new cause} since {when}", t"new or worse findings since {when}")
 
 
 def _validate_pair(run: RunState, before: Record, after: Record) -> None:
     """Raise UserError if the records are one and the same, or if `after` is the default and cannot show what changed since `before`."""
     path = short_path(after.path)
     if before.path.resolve() == after.path.resolve():
-        raise errors.UserError(t("records.same", path=path))
+        raise errors.UserError(f"{path} would be compared with itself: name two different records with midonet_before and midonet_after")
     is_default = not run.options.after
     if is_default and not after.run.playbook.has_history:
-        raise errors.UserError(t("records.latest_is_partial", path=path, playbook=after.run.kind))
+        raise errors.UserError(
+            f"the latest record, {path}, is from a {after.run.kind} run and does not cover the fleet: use -e midonet_after=PATH"
+        )
     if is_default and (after.run.started or "") <= (before.run.started or ""):
-        raise errors.UserError(t("records.latest_is_not_newer", path=path))
+        raise errors.UserError(f"the latest record, {path}, is not newer than midonet_before: use -e midonet_after=PATH")
     if before.run.started and before.run.started == after.run.started:
-        run.note(t("records.same_time"))
+        run.note("both records were collected at the same time, so they may be copies of one run")

@@ -22,7 +22,6 @@ from ...grouping import group_by
 from ...model import UUID
 from ...network import ip
 from ...record.record import COLLECTED
-from ...texts import t
 from ...topology.model import Port
 
 # Without this limit, the only host of a small rack would be paired with every host of a large rack.
@@ -142,7 +141,7 @@ def plan_test(fleet: Fleet, external_address: str, left_out: Container[str] = ()
     reason_by_excluded_host = {host.name: reason for host in in_service if (reason := _reason_to_exclude(fleet, host))}
     usable = [host for host in in_service if host.name not in reason_by_excluded_host]
     if not usable:
-        raise CannotTest(next(iter(reason_by_excluded_host.values()), t("connectivity.no_agent")))
+        raise CannotTest(next(iter(reason_by_excluded_host.values()), "no host of this run has an agent"))
     agents = {host.name: Agent(str(host.host_id), number, _subnets(host)) for number, host in enumerate(usable, 1)}
     external = _external_port(fleet, usable, external_address) if external_address else None
     run_id = secrets.token_hex(4)[:7]
@@ -169,13 +168,13 @@ def _can_use_api(host: Host) -> bool:
 def _reason_to_exclude(fleet: Fleet, host: Host) -> str:
     """Return the reason why the host cannot take part in the test, or "" if it can."""
     if host.info["answer"] not in COLLECTED:
-        return t("connectivity.silent")
+        return "the host did not respond"
     if host.info["uid"]:  # the commands did not run as root
-        return t("connectivity.needs_root")
+        return "it needs root (--become)"
     if not host.host_id or not UUID.fullmatch(host.host_id):
-        return t("connectivity.no_host_id")
+        return "the host's ID could not be read"
     if fleet.name_by_host_id(host.host_id) != host.name:  # the ID is not unique to this host
-        return t("connectivity.no_identity")
+        return "the host has no ID of its own in NSDB"
     return ""
 
 
@@ -195,7 +194,7 @@ def _external_port(fleet: Fleet, usable: list[Host], address: str) -> ExternalPo
     gateway = _external_gateway(ports, bridge_by_port, address)
     bridge = bridge_by_port[str(gateway.peer_id)]
     if any(port.address == address and bridge_by_port.get(port.peer_id or "") == bridge for port in ports):
-        raise CannotTest(t("connectivity.address_of_router", address=address))
+        raise CannotTest(f"{address} is in use: a router has it")
     # Prefer a running agent, then a host that is not a gateway: from a gateway, packets would not cross a tunnel as those of VMs do.
     host = min(usable, key=lambda host: (not host.agent["running"], host.is_in("gateway")))
     prefix_length = ip.parse_network(str(gateway.network)).prefixlen
@@ -224,7 +223,7 @@ def _external_gateway(ports: list[Port], bridge_ports: Container[str], address: 
     for port in ports:
         if port.device_id in edge_routers and port.peer_id in bridge_ports and _is_gateway_of(port, address):
             return port
-    raise CannotTest(t("connectivity.no_external_network", address=address))
+    raise CannotTest(f"{address} is in no known network behind a router with an uplink")
 
 
 def _is_gateway_of(port: Port, address: str) -> bool:

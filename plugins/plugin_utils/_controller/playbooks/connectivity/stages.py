@@ -31,7 +31,7 @@ from ...run.errors import UserError, one_line
 from ...run.jobs import Job, RunTestCommand, Step
 from ...run.stages.handover import NO_CONNECTIVITY
 from ...run.state import ConnectivityTest, RunState
-from ...texts import plain, t
+from ...texts import plain, sentence, t
 from ...topology import progress
 from .plan import EMPTY_PARAMETER, CannotTest, Member, Plan, choose_peers, plan_test
 
@@ -77,7 +77,7 @@ def begin_test(run: RunState) -> Iterator[Step]:
     batch_s = 2 * _WAITS_PER_COMMAND * _wait_timeout_s(run) + run.record.run.watch_s
     lifetime_s = _api_timeout_s(run, plan) + run.record.run.turns * batch_s
     lifetime_s += _SECONDS_PER_PEER * len(plan.agents)  # a gateway has every host as a peer
-    _print_note(run, t("connectivity.expiry", seconds=lifetime_s))
+    _print_note(run, f"all this is removed at the end; if the run is cut short, it expires in {lifetime_s:,} s")
     test = run.test = _StartedTest(plan, time.time() + lifetime_s)
 
     output = yield from _create_network(run, test, lifetime_s)
@@ -106,10 +106,14 @@ def end_test(run: RunState) -> Iterator[Step]:
     else:
         return
     if output.state != "ok" or output.stderr:
-        _print_note(run, t("connectivity.not_removed", run=plan.run, why=_failure_reason(output)))
+        text = (
+            f"midonet-diagnostics-{plan.run}-… is still in MidoNet: {_failure_reason(output)}; "
+            "once it has expired, its timer or the next test removes it"
+        )
+        _print_note(run, text)
     for host in plan.agents:
         if not run.record.has_output(host, START):
-            _mark_untested(run, host, t("connectivity.not_started"))
+            _mark_untested(run, host, "Ansible did not start it on this host")
 
 
 @without_garbage_collection()
@@ -164,7 +168,7 @@ def _create_network(run: RunState, test: _StartedTest, lifetime_s: int) -> Gener
     plan = test.plan
     external = plan.external_parameter()
     hosts = plan.hosts_parameter()
-    api_host_failure = t("connectivity.no_api_host")
+    api_host_failure = "no API host responded"
     if plan.api_host:
         params = {"test_lifetime": lifetime_s, "test_external_port": external, "test_hosts": hosts}
         output = yield from _run_on_api_host(run, plan, "Create the test network", _CREATE, params)
@@ -174,7 +178,7 @@ def _create_network(run: RunState, test: _StartedTest, lifetime_s: int) -> Gener
     output = _run_on_controller(run, plan, "create", str(lifetime_s), external, *hosts)
     test.is_created_by_controller = "creating" in output.stdout
     # The caller shows this reason only if the controller has failed too.
-    return replace(output, reason=t("connectivity.neither", api_host=api_host_failure, controller=_failure_reason(output)))
+    return replace(output, reason=f"{api_host_failure}; on the controller: {_failure_reason(output)}")
 
 
 def _send_probes(run: RunState, test: _StartedTest, members: list[Member]) -> Iterator[Step]:
@@ -194,7 +198,7 @@ def _send_probes(run: RunState, test: _StartedTest, members: list[Member]) -> It
         }
     hosts_without_tunnel_zone = plan.agents.keys() - test.params.keys()
     for host in hosts_without_tunnel_zone:
-        _mark_untested(run, host, t("connectivity.no_zone"))
+        _mark_untested(run, host, "the host is in no tunnel zone")
     yield Step("Start the endpoints of the test", _agent_jobs(run, test, START, test.params))
 
     working = [member for member in members if _has_working_endpoints(run.record, member.host)]
@@ -203,7 +207,7 @@ def _send_probes(run: RunState, test: _StartedTest, members: list[Member]) -> It
         test.params[host]["test_peers"] = [plan.agents[name].addresses for name in (host, *host_peers)]
         test.params[host]["test_watched"] = [plan.agents[name].address("a") for name in host_peers[:_MAX_WATCHED]]
     pair_count = sum(map(len, peers.values())) // 2
-    _print_note(run, t("connectivity.sending", n=pair_count))
+    _print_note(run, sentence(t"sending packets between {pair_count:host pair}"))
     yield Step("Send the probes", _agent_jobs(run, test, PROBE, peers))
 
 
@@ -238,9 +242,10 @@ def _api_timeout_s(run: RunState, plan: Plan) -> int:
 
 def _announce(run: RunState, plan: Plan) -> None:
     """Print the objects and endpoints that the test will create, or would create in check mode."""
-    verb = t("connectivity.would" if run.invocation.is_check_mode else "connectivity.will")
-    _print_note(run, t("connectivity.objects", verb=verb, run=plan.run, ports=2 * len(plan.agents)))
-    _print_note(run, t("connectivity.endpoints", verb=verb, run=plan.run, hosts=plain.hosts(plan.agents)))
+    verb = "would create" if run.invocation.is_check_mode else "will create"
+    text = f"{verb} in MidoNet: a router, 2 bridges, a chain and {2 * len(plan.agents):,} bound ports (midonet-diagnostics-{plan.run}-…)"
+    _print_note(run, text)
+    _print_note(run, f"{verb} on {plain.hosts(plan.agents)}: 2 network namespaces with a veth each (mdt{plan.run}a, mdt{plan.run}b)")
     if plan.external:
         _print_note(run, t("connectivity.external", verb=verb, **asdict(plan.external)))
 
@@ -250,9 +255,9 @@ def _report_leftovers(run: RunState, lines: list[list[str]]) -> None:
     for words in lines:
         match words:
             case ["expired", test_id]:
-                _print_note(run, t("connectivity.expired", run=test_id))
+                _print_note(run, f"removed the objects of an expired test (midonet-diagnostics-{test_id}-…)")
             case ["kept", test_id, *reason]:
-                _print_note(run, t("connectivity.kept", run=test_id, why=" ".join(reason)))
+                _print_note(run, f"could not remove the objects of an expired test (midonet-diagnostics-{test_id}-…): {' '.join(reason)}")
 
 
 def _parse_members(record: Record, plan: Plan, lines: list[list[str]]) -> Iterator[Member]:
@@ -276,7 +281,7 @@ def _run_on_controller(run: RunState, plan: Plan, action: str, *arguments: str) 
     """
     command_id = f"connectivity.{action}"
     if run.invocation.is_replay:
-        return Output(command_id, state="not_run", reason=t("connectivity.replay"))
+        return Output(command_id, state="not_run", reason="a replayed run creates nothing")
     program = layers.role_file("connectivity", "files", "objects.py")
     try:
         client = run.invocation.log_in()
@@ -298,7 +303,7 @@ def _run_on_controller(run: RunState, plan: Plan, action: str, *arguments: str) 
 
 def _give_up(run: RunState, hosts: list[str], problem: str) -> None:
     """Print why the connectivity test cannot run, and record that reason for each of the hosts."""
-    _print_note(run, t("connectivity.not_run", why=problem))
+    _print_note(run, f"not run: {problem}")
     for host in hosts:
         _mark_untested(run, host, problem)
 
@@ -315,4 +320,4 @@ def _print_note(run: RunState, text: str) -> None:
 def _failure_reason(output: Output) -> str:
     """Return why a test command failed, in one line: its recorded reason, its last line on stderr, or a default text."""
     last_error = output.stderr.strip().rpartition("\n")[2]
-    return one_line(output.reason or last_error or t("connectivity.unfinished"))
+    return one_line(output.reason or last_error or "the API did not finish in time")

@@ -12,7 +12,7 @@ import msgspec
 from ...analysis.incidents.period import Gap, History
 from ...record.incidents import Incident
 from ...report.terminal_page import TerminalPage
-from ...texts import plain, t
+from ...texts import plain, sentence, t
 
 
 def entry(history: History, kept_records: set[str]) -> dict[str, Any]:
@@ -46,10 +46,10 @@ def screen(history: History, kept_records: dict[str, str], close_command: str, w
         close_command: The command that closes an incident, to which its ID is appended.
     """
     page = TerminalPage(width, colour)
-    page.label_width = len(t("word.record"))
+    page.label_width = len("record")
     log = history.log
     period = history.span(history.start, history.end)
-    page.put("", t("incidents.heading", hosts=plain.hosts(log.cloud.hosts), period=period, runs=len(history.runs)), "bold")
+    page.put("", sentence(t"The cloud of {plain.hosts(log.cloud.hosts)}, {period} UTC: {len(history.runs):run}"), "bold")
     if log.damage and log.damage.time >= history.start:
         page.put("", plain.plain(f"{plain.moment(log.damage.time.isoformat())}: {log.damage.text}"), "yellow")
     events: Sequence[Incident | Gap] = [*history.incidents, *history.gaps]
@@ -58,13 +58,13 @@ def screen(history: History, kept_records: dict[str, str], close_command: str, w
         if isinstance(event, Gap):
             page.put("", f"{history.span(event.start, event.end)}, {t(f'incidents.{event.kind}')}", "yellow")
         else:
-            _add_incident(page, history, event, kept_records.get(event.first_record, t("incidents.deleted")), close_command)
+            _add_incident(page, history, event, kept_records.get(event.first_record, "no longer kept"), close_command)
     return page.text()
 
 
 def _add_incident(page: TerminalPage, history: History, incident: Incident, record: str, close_command: str) -> None:
     page.put("", history.line(incident), "" if incident.ended else "red")
-    page.put(page.label("state"), f"{history.state(incident)}; {t('incidents.id', id=incident.id)}")
+    page.put(page.label("state"), f"{history.state(incident)}; {f'incident {incident.id}'}")
     page.line(page.label("record"), plain.plain(record))
     if incident.ended:
         return

@@ -27,7 +27,7 @@ from ...run.incident_store import Contents, IncidentStore, set_aside
 from ...run.record_dir import short_path
 from ...run.state import RunState
 from ...schema import did_you_mean
-from ...texts import t
+from ...texts import sentence
 from ...texts.plain import plain
 from . import screen
 
@@ -43,7 +43,7 @@ def update(run: RunState, diagnosis: Diagnosis) -> IncidentLog | None:
         with run.incidents.locked():
             return _update(run, run.incidents, diagnosis)
     except Exception as error:
-        run.note(t("incidents.not_updated", reason=errors.reason_of(error)))
+        run.note(f"the incidents and their alerts were not updated: {errors.reason_of(error)}")
         return None
 
 
@@ -68,7 +68,7 @@ def _update(run: RunState, store: IncidentStore, diagnosis: Diagnosis) -> Incide
     )
     # A watch and a connectivity test see faults that a later run without them cannot.
     if is_overtaken(log, started, _now()) and not (record.run.watch_s or record.run.connectivity):
-        run.note(t("incidents.overtaken"))
+        run.note("a run that began later has already ended, so this one opens and ends no incident")
     else:
         log = _with_kept_records(updated(log, results), results)
     publishes = store.textfile_dir is not None and not contents.publishes_other_cloud(log)
@@ -80,7 +80,7 @@ def _update(run: RunState, store: IncidentStore, diagnosis: Diagnosis) -> Incide
     try:
         store.save(log)
     except OSError as error:  # the published copy may still take them
-        run.note(t("incidents.not_saved", directory=short_path(store.record_dir), reason=error.strerror))
+        run.note(f"the incidents could not be saved in {short_path(store.record_dir)}: {error.strerror}")
     with contextlib.suppress(OSError):
         incidents.write(record.files, log.file_name, log)
     return log
@@ -102,11 +102,19 @@ def _with_losses(log: IncidentLog, contents: Contents, store: IncidentStore) -> 
     if is_new and contents.unreadable:
         for file in contents.unreadable:
             set_aside(file)
-        return replace(log, damage=Damage(_now(), t("incidents.lost_damaged", file=short_path(contents.unreadable[0]))))
+        text = (
+            f"{short_path(contents.unreadable[0])} was damaged or unreadable, and there is no copy. "
+            "Earlier incidents are lost, and their alerts end without a fix"
+        )
+        return replace(log, damage=Damage(_now(), text))
     if store.textfile_dir is None or contents.publishes_other_cloud(log):
         return log
     if lost := textfile.published_incidents(store.textfile_dir).difference(incident.id for incident in log.incidents):
-        return replace(log, damage=Damage(_now(), t("incidents.lost_missing", n=len(lost), directory=short_path(store.record_dir))))
+        text = sentence(
+            t"the file of incidents in {short_path(store.record_dir)} lacks {len(lost):published incident}, and there is no copy. "
+            t"Their alerts end without a fix"
+        )
+        return replace(log, damage=Damage(_now(), text))
     return log
 
 
@@ -121,14 +129,20 @@ def close(run: RunState) -> None:
         open_ids = [incident.id for log in logs for incident in log.open_incidents]
         for incident_id in wanted:
             if incident_id not in open_ids:
-                raise UserError(t("incidents.not_open", id=plain(incident_id)) + did_you_mean(incident_id, open_ids, lists_known=False))
+                text = f"midonet_close: there is no open incident {plain(incident_id)}"
+                raise UserError(text + did_you_mean(incident_id, open_ids, lists_known=False))
         run.outcome.changed = True
         if run.invocation.is_check_mode:
-            run.note(t("incidents.would_close", n=len(wanted)))
+            run.note(sentence(t"without --check, this closes {len(wanted):incident}"))
             return
         for log in logs:
             _close_in(log, wanted, store)
-    run.note(t("incidents.has_closed", n=len(wanted)))
+    run.note(
+        sentence(
+            t"closed {len(wanted):incident}. Alerts follow with the timer's next run, "
+            t"which opens a new incident if it finds the cause again"
+        )
+    )
 
 
 def _close_in(log: IncidentLog, wanted: list[str], store: IncidentStore) -> None:
@@ -138,16 +152,25 @@ def _close_in(log: IncidentLog, wanted: list[str], store: IncidentStore) -> None
     try:
         store.save(replace(log, incidents=ended))
     except OSError as error:
-        raise UserError(t("incidents.not_saved", directory=short_path(store.record_dir), reason=error.strerror)) from error
+        raise UserError(f"the incidents could not be saved in {short_path(store.record_dir)}: {error.strerror}") from error
 
 
 def show(run: RunState) -> None:
     """Print the incidents of each cloud and the periods without runs. Raises UserError if no run has left any that can be read."""
     store, invocation = _store(run), run.invocation
     contents = store.load()
-    damaged = [t("incidents.unreadable", file=short_path(file)) for file in contents.unreadable]
+    damaged = [
+        f"{short_path(file)} is damaged or unreadable, and there is no copy, so its incidents are not shown" for file in contents.unreadable
+    ]
     if not contents.logs:
-        raise UserError(damaged[0] if damaged else t("incidents.no_file", directory=short_path(store.record_dir)))
+        raise UserError(
+            damaged[0]
+            if damaged
+            else (
+                f"no live run has left a file of incidents in {short_path(store.record_dir)}: "
+                "run troubleshoot first, or set midonet_record_dir"
+            )
+        )
     for line in damaged:
         run.note(line)
 
@@ -169,8 +192,12 @@ def show(run: RunState) -> None:
 def _summary(histories: list[History]) -> str:
     """Count the incidents and the gaps in one line."""
     shown = [incident for history in histories for incident in history.incidents]
-    counts = t("incidents.count", n=len(shown), open=sum(not incident.ended for incident in shown))
-    return t("incidents.summary", counts=counts, gaps=sum(len(history.gaps) for history in histories))
+    open_count = sum(not incident.ended for incident in shown)
+    counts = sentence(
+        t"{len(shown):incident}, {open_count} still open", t"{len(shown):incident}, none still open", t"no incident was recorded"
+    )
+    gaps = sum(len(history.gaps) for history in histories)
+    return sentence(t"{counts}; {gaps:period} with missing or incomplete runs", t"{counts}")
 
 
 def _start(run: RunState, end: datetime) -> datetime:

@@ -13,7 +13,7 @@ from msgspec import Struct
 from ...check_files.definition import Sentence
 from ...checks import Check
 from ...report.terminal_page import TerminalPage
-from ...texts import t
+from ...texts import sentence, t
 from ...texts.plain import plain, wrap_around_commands
 
 _CONDITIONS = ("where", "skip_when", "unknown_when", "fails_when", "warns_when", "info_when")
@@ -50,7 +50,7 @@ def conditions(check: Check) -> Iterator[tuple[str, str]]:
         if expression := getattr(definition, key):
             yield t(f"check_list.{key}"), _one_line(expression)
     if definition.fails_when_all:
-        yield t("check_list.fails_when"), definition.fails_when_all.means
+        yield "fails if", definition.fails_when_all.means
 
 
 def proof(check: Check) -> str:
@@ -72,7 +72,11 @@ def fixes(check: Check) -> Iterator[Fix]:
         for entry in [sentences] if isinstance(sentences, str) else sentences:
             sentence = entry if isinstance(entry, Sentence) else Sentence(when="", text=entry)
             text = _one_line(sentence.text)
-            yield Fix(status, _one_line(sentence.when), t("check_list.computed_fix") if _ONLY_A_VALUE.fullmatch(text) else text)
+            yield Fix(
+                status,
+                _one_line(sentence.when),
+                "The diagnosis gives a fix for the case at hand." if _ONLY_A_VALUE.fullmatch(text) else text,
+            )
 
 
 def entries(checks: Sequence[Check]) -> list[dict[str, str]]:
@@ -92,7 +96,7 @@ def table(checks: Sequence[Check], width: int, colour: bool) -> str:
             lead = "    "
         page.put(lead, entry["assertion"])
     page.blank()
-    page.put("", t("check_list.footer", n=len(checks)), "dim")
+    page.put("", sentence(t"{len(checks):check}, each with its highest severity. For the details of one, use -e midonet_checks=ID."), "dim")
     return page.text()
 
 
@@ -105,18 +109,18 @@ def details(check: Check, overrides: Mapping[str, Any], width: int, colour: bool
     for label, expression in conditions(check):
         page.put(_lead(label), expression)
     for name, default in thresholds(check).items():
-        page.put(_lead(t("check_list.threshold")), plain(f"{name} = {overrides.get(name, default)}"))
-    page.line(_lead(t("word.prove")), plain(proof(check)))
+        page.put(_lead("threshold"), plain(f"{name} = {overrides.get(name, default)}"))
+    page.line(_lead("prove"), plain(proof(check)))
     if look_for := check.definition.report.proof.look_for:
-        page.put(_lead(""), t("cause.look_for", what=plain(look_for)), "dim")
+        page.put(_lead(""), f"look for: {plain(look_for)}", "dim")
     for fix in fixes(check):
-        lead = _lead(t("check_list.fix", status=fix.status))
-        text = t("check_list.conditional", condition=fix.condition, text=fix.text)
+        lead = _lead(sentence(t"fix ({fix.status})", t"fix"))
+        text = sentence(t"If {fix.condition}: {fix.text}", t"{fix.text}")
         for line in wrap_around_commands(text, page.width - len(lead)):
             page.line(lead, line)
             lead = " " * len(lead)
     page.blank()
-    page.put("", t("check_list.braces"), "dim")
+    page.put("", "Names in braces stand for a finding's values. A finding gets the first fix that applies.", "dim")
     return page.text()
 
 

@@ -13,7 +13,7 @@ from ...diagnosis.check_descriptions import why
 from ...fleet.vm.transitional_states import activity_of
 from ...inventory.nova_vms import PLUG_LIMIT_S, START_COMMANDS, NovaState
 from ...model import duration
-from ...texts import t
+from ...texts import sentence, t
 from ...topology.endpoints.resolve import ResolvedEndpoint
 from ...topology.explain import drops
 from ...topology.explain.remedies import remedy
@@ -98,8 +98,9 @@ class HostedPort(Struct, frozen=True):
         if problems or self.facts is None:
             return problems
         if not self.faults.has_remote_gateway:
-            return [Stage("tunnels", Status.SKIPPED, t("stage_text.no_tunnels"))]
-        return self.faults.doubts_or_working(Stage("tunnels", Status.WORKS, t("stage_text.tunnels")), function="tunnels")
+            return [Stage("tunnels", Status.SKIPPED, "not tested, because no gateway on another host was queried")]
+        text = "no fault was found between its host and the others that were queried"
+        return self.faults.doubts_or_working(Stage("tunnels", Status.WORKS, text), function="tunnels")
 
     def _libvirt_stage(self) -> Stage:
         """Return the "guest" stage, which shows the VM's state in libvirt.
@@ -109,7 +110,7 @@ class HostedPort(Struct, frozen=True):
         state = self.vm_state
         if state is None:
             return self._missing_domain_stage()
-        text = t("stage_text.vm_state", state=state.text)
+        text = f"the VM {state.text}"
         if state.outcome == "pass":
             return Stage("guest", Status.WORKS, text)
         if state.outcome == "unknown" and state.owner is None and not state.may_be_outage:
@@ -120,12 +121,18 @@ class HostedPort(Struct, frozen=True):
     def _missing_domain_stage(self) -> Stage:
         """Return the "guest" stage for a port with no known libvirt domain: UNKNOWN if libvirt could not be read, otherwise SKIPPED."""
         if self.facts is None:
-            return Stage("guest", Status.UNKNOWN, t("stage_text.no_host", host=self.vm["host"]), fix=t("stage_fix.no_host"))
+            message = sentence(t"{self.vm['host']} was not queried or did not respond", t"its host was not queried or did not respond")
+            return Stage(
+                "guest",
+                Status.UNKNOWN,
+                message,
+                fix="Make sure that the host is up, in the inventory and reachable by Ansible. Then run locate again.",
+            )
         collection = self.facts["about"]["libvirt"]
         if collection["state"] in ("known", "not_applicable"):
-            return Stage("guest", Status.SKIPPED, t("stage_text.no_domain"))
-        text = t("stage_text.libvirt_unread", reason=why(collection["reason"] or ""))
-        return Stage("guest", Status.UNKNOWN, text, fix=t("stage_fix.become"))
+            return Stage("guest", Status.SKIPPED, "libvirt shows no VM for this port on the host that it is bound to")
+        text = f"libvirt's state could not be read: {why(collection['reason'] or '')}"
+        return Stage("guest", Status.UNKNOWN, text, fix="Run locate again with --become.")
 
     def _agent_stages(self) -> list[Stage]:
         """Return at least one "agent" stage, which shows whether the MidoNet agent on the port's host can set up new connections."""
@@ -134,30 +141,47 @@ class HostedPort(Struct, frozen=True):
         if causes:
             return causes
         if self.vm["alive"] is False:
-            text = t("stage_text.no_session", host=host)
-            return [Stage("agent", Status.BROKEN, text, owner="operator", fix=t("stage_fix.no_session", host=host))]
+            text = f"the agent on {host} has no session with NSDB"
+            return [
+                Stage(
+                    "agent",
+                    Status.BROKEN,
+                    text,
+                    owner="operator",
+                    fix=f"Check whether {host} is up, and whether midolman runs there and can reach ZooKeeper.",
+                )
+            ]
         if self.facts is None:
-            return [Stage("agent", Status.UNKNOWN, t("stage_text.no_host", host=host), fix=t("stage_fix.no_host"))]
-        return self.faults.doubts_or_working(Stage("agent", Status.WORKS, t("stage_text.agent", host=host)), function="connections")
+            message = sentence(t"{host} was not queried or did not respond", t"its host was not queried or did not respond")
+            return [
+                Stage(
+                    "agent",
+                    Status.UNKNOWN,
+                    message,
+                    fix="Make sure that the host is up, in the inventory and reachable by Ansible. Then run locate again.",
+                )
+            ]
+        message = f"the agent on {host} runs and has a session with NSDB"
+        return self.faults.doubts_or_working(Stage("agent", Status.WORKS, message), function="connections")
 
     def _tap_stages(self) -> list[Stage]:
         """Return a "tap" stage for each diagnosed problem, or else a working stage if the host lists the tap."""
         problems = self.faults.port_problem_stages("tap")
         if problems or self.link is None:
             return problems
-        return [Stage("tap", Status.WORKS, t("stage_text.tap", tap=self.vm["interface"]))]
+        return [Stage("tap", Status.WORKS, f"{self.vm['interface']} is up")]
 
     def _binding_stages(self) -> list[Stage]:
         """Return the "binding" stages of a port that is bound to a host.
 
         Problems that were noticed while looking up the port are only added if no broken stage already explains them.
         """
-        fix = t("stage_fix.troubleshoot")
+        fix = "Run troubleshoot, which queries all hosts."
         endpoint_problems = [Stage("binding", Status.BROKEN, problem, owner="operator", fix=fix) for problem in self.vm["troubles"]]
         diagnosed = self._disabled_port_stages() or self.faults.port_problem_stages("binding")
         is_explained = any(stage.status is Status.BROKEN for stage in diagnosed)
         problems = diagnosed if is_explained else [*endpoint_problems, *diagnosed]
-        return problems or [Stage("binding", Status.WORKS, t("stage_text.binding", host=self.vm["host"]))]
+        return problems or [Stage("binding", Status.WORKS, f"the port is bound to {self.vm['host']}")]
 
     def _disabled_port_stages(self) -> list[Stage]:
         """Return a broken "binding" stage if the port is administratively down, or an empty list."""
@@ -187,10 +211,19 @@ class HostedPort(Struct, frozen=True):
         fix = t(f"stage_fix.unbound_{kind}", command=remedy("`openstack {} show {}`", kind, self.vm["server"] or self.vm["port"]))
         nova_state_is_known = bool(self.topology.nova_state(self.vm["port"]).status)
         if nova_state_is_known:  # the VM should be running, since stages() has already dealt with VMs that Nova reports as stopped
-            return [Stage("binding", Status.BROKEN, t("stage_text.unbound"), owner="operator", fix=t("stage_fix.troubleshoot"))]
+            return [
+                Stage(
+                    "binding",
+                    Status.BROKEN,
+                    "the port is not bound to any host",
+                    owner="operator",
+                    fix="Run troubleshoot, which queries all hosts.",
+                )
+            ]
         if self._looks_shelved():
-            return [Stage("binding", Status.SUSPECT, t("stage_text.shelved"), owner="tenant", fix=fix)]
-        return [Stage("binding", Status.BROKEN, t("stage_text.unbound"), fix=fix)]
+            text = "the port is not bound and no host has the VM, so it is probably shelved"
+            return [Stage("binding", Status.SUSPECT, text, owner="tenant", fix=fix)]
+        return [Stage("binding", Status.BROKEN, "the port is not bound to any host", fix=fix)]
 
     def _looks_shelved(self) -> bool:
         """Return whether the VM is probably shelved: no host has it, and its port is not a new one that is still waiting to be bound."""
@@ -207,16 +240,28 @@ def nova_stage(topology: Topology, vm: ResolvedEndpoint) -> Stage | None:
     state = topology.directory.states.get(vm["server"] or "")
     if state is None or (state.is_deleted and not topology.is_owned_by_nova(vm["port"])):
         return None
-    text = t("stage_text.nova", status=state.status, detail=state.task or state.fault)
+    text = sentence(t"Nova shows the VM as {state.status}: {state.task or state.fault}", t"Nova shows the VM as {state.status}")
     if state.is_deleted:
-        return Stage("server", Status.BROKEN, text, owner="operator", fix=t("stage_fix.deleted"))
+        return Stage(
+            "server",
+            Status.BROKEN,
+            text,
+            owner="operator",
+            fix="Its port was left behind. The playbook troubleshoot checks that no host runs the VM, and shows how to remove the port.",
+        )
     if activity_of(state.task) or state.status == "BUILD":
         return _transitional_stage(state, text)
     if state.status == "ERROR":
-        return Stage("server", Status.BROKEN, text, owner="operator", fix=t("stage_fix.error", vm=vm["server"]))
+        return Stage(
+            "server",
+            Status.BROKEN,
+            text,
+            owner="operator",
+            fix=f"Search the logs of nova-conductor and nova-compute for {vm['server']} to see what failed.",
+        )
     if state.status in START_COMMANDS:
         command = remedy("`openstack server {} {}`", START_COMMANDS[state.status], vm["server"])
-        return Stage("server", Status.BROKEN, text, owner="tenant", fix=t("stage_fix.at_rest", command=command))
+        return Stage("server", Status.BROKEN, text, owner="tenant", fix=f"If it should run: {command}.")
     return Stage("server", Status.WORKS, text)
 
 
@@ -228,7 +273,11 @@ def _transitional_stage(state: NovaState, text: str) -> Stage:
     """
     seconds = state.unchanged_s or 0
     if seconds <= PLUG_LIMIT_S:
-        return Stage("server", Status.PROVISIONAL, text, fix=t("confirmation.again"))
+        return Stage("server", Status.PROVISIONAL, text, fix="Leave its port as it is, and check again in a few minutes.")
     return Stage(
-        "server", Status.BROKEN, t("stage_text.stuck", state=text, time=duration(seconds)), owner="operator", fix=t("stage_fix.stuck")
+        "server",
+        Status.BROKEN,
+        f"{text}, without progress for {duration(seconds)}",
+        owner="operator",
+        fix="Search Nova's logs for the VM to see what it is waiting for.",
     )

@@ -13,7 +13,6 @@ from ...diagnosis.entries import symptoms_of
 from ...diagnosis.impact import affected_ports
 from ...model import AFFECTED_PORTS, TRANSITIONAL_STATE, Function
 from ...record.diagnosis import Diagnosis, FindingEntry, NumberedCause, WarningGroup
-from ...texts import t
 from ...topology.endpoints.resolve import ResolvedEndpoint
 from ...topology.model import Topology
 from ...topology.vm_state import ActionOwner
@@ -82,7 +81,7 @@ class Faults:
             needed_checks = [check for check in gap["checks"] if function in self._check_details[check].needed_for]
             if hosts and needed_checks:
                 text = not_checked(needed_checks[:1], ", ".join(hosts), gap["reason"])
-                return [Stage(stage_name, Status.UNKNOWN, text, fix=t("stage_fix.troubleshoot"))]
+                return [Stage(stage_name, Status.UNKNOWN, text, fix="Run troubleshoot, which queries all hosts.")]
         for status in self._diagnosis["functions"]:
             is_unknown = status["name"] == function and status["state"] == "unknown"
             if is_unknown and self._hosts_providing(function).intersection(status["hosts"]):

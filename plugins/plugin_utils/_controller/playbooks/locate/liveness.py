@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from .....module_utils._host.underlay.links import Link
 from ...model import duration
 from ...network.ip import is_ipv4
-from ...texts import t
+from ...texts import sentence
 from ..trace.observe.probes import VmProbe
 from .attachment import HostedPort
 from .vm_stage import Stage, Status
@@ -39,9 +39,9 @@ def address_stages(hosted_port: HostedPort, probes: Sequence[VmProbe]) -> list[S
     """
     vm = hosted_port.vm
     if hosted_port.link is None:
-        return [Stage("address", Status.UNCONFIRMED, t("stage_text.not_sampled"))]
+        return [Stage("address", Status.UNCONFIRMED, "nothing shows whether the VM has its address")]
     if not hosted_port.link["carrier"]:
-        return [Stage("address", Status.BROKEN, t("stage_text.no_carrier"), fix=t("stage_fix.no_carrier", host=vm["host"]))]
+        return [Stage("address", Status.BROKEN, "nothing is attached to its tap", fix=f"Check whether its VM runs on {vm['host']}.")]
     # Our ARP probes have no sender address, unlike the VM's own ARP requests, which are in the same list.
     arp_probes = [probe for probe in probes if (probe.service, probe.source) == ("arp", "0.0.0.0")]
     stages = [_stage_from_arp(hosted_port, probe) for probe in arp_probes if probe.destination in vm["addresses"]]
@@ -60,7 +60,13 @@ def with_late_binding_hint(hosted_port: HostedPort, stage: Stage) -> Stage:
     delay_s = topology.neutron_copy_ages_s.get(port, topology.changes[-1].age_s) - change.age_s
     if delay_s < _LATE_BINDING_S:
         return stage
-    return replace(stage, fix=t("stage_fix.late_binding", age=duration(change.age_s), fix=stage.fix).strip())
+    return replace(
+        stage,
+        fix=(
+            f"Its port was bound {duration(change.age_s)} ago. If the VM booted before that, it may have given up DHCP, "
+            f"and must renew its lease or reboot. {stage.fix}"
+        ).strip(),
+    )
 
 
 def _stage_from_arp(hosted_port: HostedPort, probe: VmProbe) -> Stage:
@@ -70,13 +76,25 @@ def _stage_from_arp(hosted_port: HostedPort, probe: VmProbe) -> Stage:
     """
     vm = hosted_port.vm
     if probe.answer is None and probe.frames_read_by_vm < probe.sent:
-        return _guest_os_failure(hosted_port, t("stage_text.not_reading", tap=probe.tap), t("stage_fix.not_reading"))
+        message = (
+            f"the VM does not read what is sent into {probe.tap}: its interface is down or has no driver, or its system is not running"
+        )
+        return _guest_os_failure(hosted_port, message, "Its owner should look at its console.")
     if probe.answer is None:
-        return _guest_os_failure(hosted_port, t("stage_text.no_arp", address=probe.destination), t("stage_fix.no_arp", mac=vm["mac"]))
+        message = (
+            f"the VM does not answer ARP for {probe.destination}: it does not have that address, its interface is down, or its system hangs"
+        )
+        fix = (
+            "Its owner should log in on the console, and check the state, "
+            f"address and DHCP client of the interface with the MAC address {vm['mac']}."
+        )
+        return _guest_os_failure(hosted_port, message, fix)
     if vm["mac"] not in (None, probe.answer):
-        text = t("stage_text.other_mac", address=probe.destination, answered=probe.answer, mac=vm["mac"])
-        return Stage("address", Status.BROKEN, text, owner="guest", fix=t("stage_fix.other_mac", mac=vm["mac"]))
-    return Stage("address", Status.WORKS, t("stage_text.arp", address=probe.destination))
+        text = f"the VM answers ARP for {probe.destination} with the MAC address {probe.answer}, but its port has {vm['mac']}"
+        return Stage(
+            "address", Status.BROKEN, text, owner="guest", fix=f"Its owner should set the interface's MAC address back to {vm['mac']}."
+        )
+    return Stage("address", Status.WORKS, f"the VM answers ARP for {probe.destination}")
 
 
 def _guest_os_failure(hosted_port: HostedPort, text: str, fix: str) -> Stage:
@@ -97,19 +115,28 @@ def _stage_from_traffic(hosted_port: HostedPort, tap: Link) -> Stage:
     """
     address = _source_address(hosted_port)
     if address:
-        return Stage("address", Status.WORKS, t("stage_text.sends", address=address))
-    fix = t("stage_fix.probe") if any(map(is_ipv4, hosted_port.vm["addresses"])) else ""
+        return Stage("address", Status.WORKS, f"the VM sends packets from {address}")
+    fix = "Run locate with -e midonet_probe=true, which probes the VM by ARP." if any(map(is_ipv4, hosted_port.vm["addresses"])) else ""
     samples = list(_frame_counts(hosted_port, tap))
     if not samples:
-        return Stage("address", Status.UNCONFIRMED, t("stage_text.not_sampled"), fix=fix)
+        return Stage("address", Status.UNCONFIRMED, "nothing shows whether the VM has its address", fix=fix)
     frames = max(samples, key=lambda sample: sample.seconds)
     if frames.to_vm >= _MIN_FRAMES and not frames.from_vm:
         return Stage(
-            "address", Status.SUSPECT, t("stage_text.silent", n=frames.to_vm, seconds=round(frames.seconds)), owner="guest", fix=fix
+            "address",
+            Status.SUSPECT,
+            f"{frames.to_vm:,} frames went to the VM in {round(frames.seconds):,} s, and none came back",
+            owner="guest",
+            fix=fix,
         )
     if tap["rx_packets"] == 0 and not frames.from_vm:
-        return Stage("address", Status.SUSPECT, t("stage_text.never_sent"), owner="guest", fix=fix)
-    return Stage("address", Status.UNCONFIRMED, t("stage_text.idle", n=frames.from_vm, seconds=round(frames.seconds)), fix=fix)
+        return Stage("address", Status.SUSPECT, "the VM has never sent a frame on this tap", owner="guest", fix=fix)
+    seconds = round(frames.seconds)
+    text = sentence(
+        t"the VM sent frames ({frames.from_vm} in {seconds} s), but nothing shows whether it has its address",
+        t"the VM was idle for {seconds} s, so nothing shows whether it has its address",
+    )
+    return Stage("address", Status.UNCONFIRMED, text, fix=fix)
 
 
 def _frame_counts(hosted_port: HostedPort, tap: Link) -> Iterator[_FrameCounts]:

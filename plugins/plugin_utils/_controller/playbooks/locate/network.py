@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from ...model import Function
 from ...network.ip import is_ipv4
 from ...network.service import ANY, Service
-from ...texts import t
+from ...texts import sentence, t
 from ...topology.endpoints.resolve import ResolvedEndpoint
 from ...topology.endpoints.vm_prerequisites import VmPrerequisites, group_rules
 from ...topology.explain import drops, names, security_groups
@@ -47,10 +47,11 @@ class Network(Struct, frozen=True):
             return []
         subnet = self._subnet()
         if subnet and subnet.dhcp is False:
-            fix = t("stage_fix.no_dhcp", command=remedy("`openstack subnet set --dhcp {}`", subnet.id))
-            return [Stage("dhcp", Status.LIMITED, t("stage_text.no_dhcp", subnet=subnet.prefix), self._subnet_owner(subnet), fix)]
+            command = remedy("`openstack subnet set --dhcp {}`", subnet.id)
+            fix = f"Configure the address inside the VM, or enable DHCP: {command}."
+            return [Stage("dhcp", Status.LIMITED, f"DHCP is disabled on the subnet {subnet.prefix}", self._subnet_owner(subnet), fix)]
         failure = self._failure_stage("dhcp", self.prerequisites.dhcp)
-        return self._with_host_faults("dhcp", failure or Stage("dhcp", Status.WORKS, t("stage_text.dhcp")))
+        return self._with_host_faults("dhcp", failure or Stage("dhcp", Status.WORKS, "the topology offers the VM its address"))
 
     def gateway_stages(self) -> list[Stage]:
         """Return the "gateway" stage, which shows whether an enabled router has the VM's gateway address.
@@ -66,7 +67,7 @@ class Network(Struct, frozen=True):
             return [self._no_router_stage(address)]
         if is_disabled(self.topology, router):
             return [self._drop_stage("gateway", drops.disabled_device(self.topology, router))]
-        return [Stage("gateway", Status.WORKS, t("stage_text.gateway", address=address, router=names.device(self.topology, router)))]
+        return [Stage("gateway", Status.WORKS, sentence(t"{address} is {names.device(self.topology, router)}"))]
 
     def egress_stages(self) -> list[Stage]:
         """Return the "egress" stages, which show whether the VM can reach the outside.
@@ -99,11 +100,11 @@ class Network(Struct, frozen=True):
             return []
         rules = group_rules(self.topology, self.vm, "ingress")
         if rules is None:
-            return [Stage("groups", Status.WORKS, t("stage_text.no_port_security"))]
+            return [Stage("groups", Status.WORKS, "port security is off, so everything gets in")]
         allowed = sorted({security_groups.describe(self.topology, rule).removeprefix("ingress ") for rule in rules})
-        text = t("stage_text.groups", allowed="; ".join(allowed))
+        text = sentence(t"its security groups let in {'; '.join(allowed)}", t"its security groups let nothing in")
         if self.service != ANY and not any(security_groups.covers(rule, self.service) for rule in rules):
-            text = t("stage_text.not_allowed", groups=text, service=self.service)
+            text = sentence(t"no rule allows {self.service}: {text}")
             return [Stage("groups", Status.BROKEN, text, owner="tenant", fix=self._fix_to_allow("ingress"))]
         if not rules:
             return [Stage("groups", Status.LIMITED, text, owner="tenant", fix=self._fix_to_allow("ingress"))]
@@ -113,11 +114,13 @@ class Network(Struct, frozen=True):
         """Return the "metadata" stages, which show whether the VM can reach the metadata service."""
         answer = self.prerequisites.metadata
         if answer is None or not self.faults.is_offered("metadata"):
-            return [Stage("metadata", Status.SKIPPED, t("stage_text.no_metadata"))]
+            return [Stage("metadata", Status.SKIPPED, "not tested, because the MidoNet agents do not serve it")]
         # The topology does not show whether agents serve metadata themselves, so any simulated path will do. The host's checks cover that.
         can_reach = any(round_trip.verdict is Reachability.REACHES for round_trip in answer.round_trips)
         failure = None if can_reach else self._failure_stage("metadata", answer)
-        return self._with_host_faults("metadata", failure or Stage("metadata", Status.WORKS, t("stage_text.metadata")))
+        return self._with_host_faults(
+            "metadata", failure or Stage("metadata", Status.WORKS, "the topology lets it reach the metadata service")
+        )
 
     def _with_host_faults(self, function: Function, simulated: Stage) -> list[Stage]:
         """Combine a simulated stage with the diagnosis of the hosts that provide the same cloud function.
@@ -176,7 +179,12 @@ class Network(Struct, frozen=True):
         if explanation is None:
             return None
         if answer.verdict is Reachability.UNKNOWN:
-            return Stage(name, Status.UNCONFIRMED, t("stage_text.not_simulated", why=explanation.text), fix=t("stage_fix.trace"))
+            return Stage(
+                name,
+                Status.UNCONFIRMED,
+                f"not simulated: {explanation.text}",
+                fix="Run trace while traffic flows, which follows the real packets.",
+            )
         stage = self._drop_stage(name, explanation, is_partial)
         return replace(stage, text=answer.summary) if answer.verdict is Reachability.DEPENDS else stage
 
@@ -195,30 +203,37 @@ class Network(Struct, frozen=True):
         If it is the subnet's gateway and no other port has the address either, the subnet lacks a router, and the stage is LIMITED.
         Otherwise the stage is skipped, and egress_stages() shows whether traffic gets out.
         """
-        text = t("stage_text.no_router", address=address)
+        text = f"no router on its network has the gateway address {address}"
         subnet = self._subnet()
         neighbours = (port for port in self.topology.neutron.ports.values() if port.network_id == self.vm["network"])
         if subnet is None or subnet.gateway != address or any(address in (port.addresses or ()) for port in neighbours):
             return Stage("gateway", Status.SKIPPED, text)
-        fix = t("stage_fix.no_router", command=remedy("`openstack router add subnet ROUTER {}`", subnet.id))
+        command = remedy("`openstack router add subnet ROUTER {}`", subnet.id)
+        fix = f"Unless the network is meant to be isolated, attach it to a router: {command}."
         return Stage("gateway", Status.LIMITED, text, self._subnet_owner(subnet), fix)
 
     def _no_public_address_stage(self) -> Stage:
         """Return the "ingress" stage of a VM without a public address. For a Neutron port, its fix suggests a floating IP."""
         if self.vm["port"] not in self.topology.neutron.ports:
-            return Stage("ingress", Status.SKIPPED, t("stage_text.no_elastic_address"))
+            return Stage("ingress", Status.SKIPPED, "the VM has no known public address")
         command = remedy("`openstack floating ip create --port {} {}`", self.vm["port"], external_network(self.topology))
         return Stage(
-            "ingress", Status.LIMITED, t("stage_text.no_floating_ip"), owner="tenant", fix=t("stage_fix.no_floating_ip", command=command)
+            "ingress",
+            Status.LIMITED,
+            "the VM has no floating IP, so it cannot be reached from outside",
+            owner="tenant",
+            fix=f"If it should be public, its tenant can give it one: {command}.",
         )
 
     def _fix_to_allow(self, direction: str) -> str:
         """Return advice on allowing "ingress" or "egress" traffic: add a security group rule, or a group if the port has none."""
         groups = self.vm["security_groups"]
         if not groups:
-            return t("stage_fix.no_group", command=remedy("`openstack port set --security-group GROUP {}`", self.vm["port"]))
+            command = remedy("`openstack port set --security-group GROUP {}`", self.vm["port"])
+            return f"Its tenant can give it a security group: {command}."
         create = f"openstack security group rule create --{direction} --protocol PROTOCOL --dst-port PORT --remote-ip NETWORK"
-        return t("stage_fix.allow", command=remedy(f"`{create} {{}}`", groups[0] if len(groups) == 1 else "GROUP"))
+        command_text = remedy(f"`{create} {{}}`", groups[0] if len(groups) == 1 else "GROUP")
+        return f"Its tenant can add a rule: {command_text}."
 
     def _subnet(self) -> NeutronSubnet | None:
         """Return the Neutron subnet of the VM's first IPv4 address, or None if it is not known."""

@@ -52,7 +52,7 @@ def vm_page(topology: Topology, ports: Sequence[Mapping[str, Any]], verdict: Map
     reasons = [(describe_deciding_stage(stage, is_first=index == 0), stage["fix"]) for index, stage in enumerate(verdict["deciding"])]
     sections = [(", ".join(port["addresses"]), _rows(port)) for port in ports]
     if history:
-        sections.append((t("past.title"), [Row(label=when, status="", text=text) for when, text in history]))
+        sections.append(("Earlier", [Row(label=when, status="", text=text) for when, text in history]))
     first = ports[0]
     chosen = [port["port"] for port in ports]  # highlighted in the drawing
     drawing = excerpt = None
@@ -92,5 +92,6 @@ def _fault_labels(ports: Sequence[Mapping[str, Any]]) -> dict[str, str]:
             if stage["status"] != "broken":
                 continue
             for uuid in filter(None, (port["port"], stage["subject"])):
-                marks.setdefault(uuid, t("stage_text.mark", stage=t(f"stage_name.{stage['name']}")))
+                stage_text = t(f"stage_name.{stage['name']}")
+                marks.setdefault(uuid, f"fails at: {stage_text}")
     return marks

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ...network.service import ANY
-from ...texts import t
+from ...texts import sentence, t
 from ..trace.observe.probes import VmProbe
 from .network import Network
 from .vm_stage import Stage, Status
@@ -35,14 +35,26 @@ def reply_stage(network: Network, probes: Sequence[VmProbe]) -> Stage | None:
         return _services_stage(network, from_outside)
     arp_targets = _unanswered_neighbours(network, probes)
     if network.prerequisites.gateway in arp_targets:
-        text = t("stage_text.gateway_silent", address=network.prerequisites.gateway)
-        return Stage("replies", Status.SUSPECT, text, owner="operator", fix=t("stage_fix.troubleshoot"))
+        text = f"the VM asks for its gateway {network.prerequisites.gateway} by ARP, and MidoNet does not answer"
+        return Stage("replies", Status.SUSPECT, text, owner="operator", fix="Run troubleshoot, which queries all hosts.")
     if any(probe.answer for probe in requests):
         # A port without a public address may be the VM's secondary port, which is not supposed to have a default route.
         has_public_address = bool(network.prerequisites.ingress)
         status = Status.SUSPECT if has_public_address else Status.LIMITED
-        text = t("stage_text.only_local", arp_targets=", ".join(arp_targets[:2]))
-        return Stage("replies", status, text, owner="guest", fix=t("stage_fix.only_local", gateway=network.prerequisites.gateway))
+        text = sentence(
+            (
+                t"the VM answers its gateway but no outside address, and gets no ARP reply for {', '.join(arp_targets[:2])}: "
+                t"its default route looks wrong"
+            ),
+            t"the VM answers its gateway but no outside address: it has no default route on this port, or its firewall admits only some",
+        )
+        return Stage(
+            "replies",
+            status,
+            text,
+            owner="guest",
+            fix=f"Its owner should check that the VM's default route leads to {network.prerequisites.gateway}, and then its firewall.",
+        )
     return _services_stage(network, from_outside)
 
 
@@ -61,7 +73,8 @@ def _services_stage(network: Network, probes: Sequence[VmProbe]) -> Stage:
     Only the services that its security groups open to the outside are expected to answer. The stage is skipped if no probe was
     expected to get an answer and none did.
     """
-    text = t("stage_text.replies", results="; ".join(t(f"vm_answer.{probe.answer or 'none'}", service=probe.service) for probe in probes))
+    results = "; ".join(t(f"vm_answer.{probe.answer or 'none'}", service=probe.service) for probe in probes)
+    text = f"probed on its tap, the VM {results}"
     published = {(address, str(service)) for address, service in network.prerequisites.published}
     expected = [probe for probe in probes if (probe.destination, probe.service) in published]
     # Many VMs ignore pings, so ping only counts if no TCP port is open to the outside.
@@ -69,7 +82,13 @@ def _services_stage(network: Network, probes: Sequence[VmProbe]) -> Stage:
     failing = [probe for probe in expected if probe.answer not in _SUCCESSFUL_ANSWERS]
     if not failing:
         return Stage("replies", Status.WORKS if any(probe.answer for probe in probes) else Status.SKIPPED, text)
-    return Stage("replies", _failure_status(network, failing, expected), text, owner="guest", fix=t("stage_fix.replies"))
+    return Stage(
+        "replies",
+        _failure_status(network, failing, expected),
+        text,
+        owner="guest",
+        fix="Its owner should check that the service runs and listens on this address, and that the VM's firewall lets it in.",
+    )
 
 
 def _failure_status(network: Network, failing: Sequence[VmProbe], expected: Sequence[VmProbe]) -> Status:

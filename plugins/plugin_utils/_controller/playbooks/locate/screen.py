@@ -8,7 +8,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ...report.terminal_page import TerminalPage
-from ...texts import t
+from ...texts import sentence, t
 from ...texts.plain import plain
 from ..trace.endpoint_screen import Notes, add_endpoint, add_notes
 
@@ -75,7 +75,7 @@ def describe_deciding_stage(stage: Mapping[str, Any], is_first: bool) -> str:
     The stage's "owner" is who must act on it. The verdict already names the owner of the first reason, so only further reasons name theirs.
     """
     if is_first:
-        return t("action.because", text=stage["text"])
+        return sentence(t"Reason: {stage['text']}")
     owner = stage["owner"]
     owner_label = t(f"action_owner.{owner}") if owner else owner
-    return t("action.also", text=stage["text"], owner=owner_label)
+    return sentence(t"Also ({owner_label}): {stage['text']}", t"Also: {stage['text']}")

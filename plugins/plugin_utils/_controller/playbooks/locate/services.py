@@ -7,7 +7,6 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ...network.ip import MalformedAddress
-from ...texts import t
 from ...topology.endpoints.resolve import ResolvedEndpoint
 from ...topology.model import NotSimulated, Topology
 from ...topology.service_health import ServiceHealth, balancers_at, services_of
@@ -30,7 +29,7 @@ def _stages(services: Iterable[ServiceHealth]) -> list[Stage]:
     try:
         return list(map(_stage, services))
     except (NotSimulated, MalformedAddress) as error:
-        return [Stage("services", Status.UNCONFIRMED, t("stage_text.not_simulated", why=str(error)), fix=t("stage_fix.troubleshoot"))]
+        return [Stage("services", Status.UNCONFIRMED, f"not simulated: {error}", fix="Run troubleshoot, which queries all hosts.")]
 
 
 def _stage(service: ServiceHealth) -> Stage:
@@ -38,7 +37,7 @@ def _stage(service: ServiceHealth) -> Stage:
     trouble = service.trouble
     text = f"{service.description} {trouble.text}"
     if trouble.condition in ("up", "uneven"):  # an uneven load balancer loses nothing
-        return Stage("services", Status.WORKS, t("stage_text.service_up", service=service.description))
+        return Stage("services", Status.WORKS, f"{service.description} is up")
     if trouble.condition in ("unscheduled", "fault"):
         return Stage("services", Status.BROKEN, text, "operator", trouble.fix)
     if trouble.condition in ("down", "degraded"):

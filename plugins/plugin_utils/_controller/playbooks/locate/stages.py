@@ -11,7 +11,7 @@ from ...analysis.command_line import command_line
 from ...diagnosis.commands import with_login
 from ...fleet.vm.guests import VmLookup
 from ...run.state import RunState
-from ...texts import t
+from ...texts import sentence
 from ...texts.plain import plain
 from ...topology.endpoints.resolve import ResolvedEndpoint
 from ..trace import topology_history
@@ -52,7 +52,8 @@ def show_status(run: RunState) -> None:
 
     run.outcome.result = {"verdict": verdict, "ports": ports, "notes": notes}
     outcome = "faults" if vm_status.has_warning and options.fail_on == "warn" else vm_verdict.outcome
-    last_line = t("trace.with_undo", outcome=plain(vm_verdict.action), hosts=not_undone)
+    outcome_text = plain(vm_verdict.action)
+    last_line = sentence(t"{outcome_text}; undo not confirmed on {not_undone}", t"{outcome_text}")
     set_outcome(run, diagnosis, outcome, last_line, plain(vm_verdict.summary))
 
 

@@ -15,7 +15,7 @@ from .....module_utils._host.facts import HostFacts
 from ...grouping import group_by
 from ...network.service import Service
 from ...record.diagnosis import Diagnosis
-from ...texts import t
+from ...texts import sentence, t
 from ...texts.plain import with_commands
 from ...topology.endpoints.resolve import ResolvedEndpoint
 from ...topology.endpoints.vm_prerequisites import simulate_prerequisites
@@ -84,11 +84,12 @@ class Verdict(Struct, frozen=True):
     def summary(self) -> str:
         """The verdict in one line: who has to act, and the main reason."""
         reason = self.deciding[0].text if self.deciding else ""
-        return t("action.summary", action=self.action, reason=reason)
+        return sentence(t"{self.action}. Reason: {reason}", t"{self.action}")
 
     def with_unconfirmed_undo(self, hosts: str) -> Verdict:
         """Return a copy with the further reason that opt-in tools may be left on these hosts. Such a verdict is never "healthy"."""
-        undo = Stage("", Status.UNKNOWN, t("tool.left", hosts=hosts), owner="operator")
+        text = f"an opt-in tool may still be in place on {hosts}, because its undo was not confirmed"
+        undo = Stage("", Status.UNKNOWN, text, owner="operator")
         if self.outcome == "healthy":
             return _verdict("incomplete", "certain", [undo, *self.deciding])
         return replace(self, deciding=[*self.deciding, undo])
@@ -140,7 +141,7 @@ def _non_vm_status(topology: Topology, endpoint: ResolvedEndpoint) -> VmStatus:
     if any(stage.status is not Status.WORKS for stage in services):
         return VmStatus([services], decide([*endpoint_problems, *services]))
     outcome: Outcome = "faults" if endpoint_problems else "healthy"
-    verdict = Verdict(outcome, None, t("action.not_a_vm", role=endpoint["role"]), endpoint_problems)
+    verdict = Verdict(outcome, None, sentence(t"It is not a VM, but {endpoint['role']}", t"It is outside the cloud"), endpoint_problems)
     return VmStatus([services], verdict)
 
 
@@ -189,7 +190,7 @@ def _attribute_to_dhcp(address: Stage, dhcp: Sequence[Stage]) -> Stage:
     """
     if address.status not in _FAILED or not dhcp or dhcp[0].status in _WORKS_OR_SKIPPED:
         return address
-    return replace(address, text=t("stage_text.after_dhcp", address=address.text, dhcp=dhcp[0].text), owner=dhcp[0].owner, fix=dhcp[0].fix)
+    return replace(address, text=f"{address.text}; {dhcp[0].text}", owner=dhcp[0].owner, fix=dhcp[0].fix)
 
 
 def _first_of_each(stages: Iterable[Stage], key: Callable[[Stage], str | None]) -> list[Stage]:
@@ -221,19 +222,33 @@ def decide(stages: Sequence[Stage]) -> Verdict:
     if suspect:
         return _verdict("incomplete", "probable", [suspect[0], *limited])
     if provisional := by_status[Status.PROVISIONAL]:
-        return Verdict("incomplete", None, t("action.in_flux"), provisional[:1])
+        return Verdict("incomplete", None, "Action: none yet; the VM is in a transitional state", provisional[:1])
     if unknown:
         return _verdict("incomplete", "certain", [unknown[0], *limited])
     outcome: Outcome = "incomplete" if unconfirmed else "healthy"
-    untested = Stage("tunnels", Status.SKIPPED, t("stage_text.paths_untested"), fix=t("stage_fix.paths_untested"))
+    text = "locate does not probe each path between hosts, so it can miss a link or switch that loses some of the VM's packets"
+    untested = Stage(
+        "tunnels",
+        Status.SKIPPED,
+        text,
+        fix="If connections are slow or only some fail, run troubleshoot, which checks the paths between hosts.",
+    )
     if limited:
         return _verdict("incomplete", "limited", [*limited, *warnings, *unconfirmed, untested])
     if warnings:
         return _verdict(outcome, "possible", [*warnings, *unconfirmed, untested])
     if unconfirmed:
-        return Verdict(outcome, None, t("action.unconfirmed"), [*unconfirmed, untested])
-    works = Stage("", Status.WORKS, t("stage_text.works"), fix=t("stage_fix.works"))
-    return Verdict(outcome, None, t("action.nobody"), [works, untested])
+        return Verdict(outcome, None, "Action: not known yet; no fault was found in what was tested", [*unconfirmed, untested])
+    works = Stage(
+        "",
+        Status.WORKS,
+        "the VM has its address, and no fault was found between it and the uplinks",
+        fix=(
+            'If the service that fails is not listed under "groups", the tenant must allow it. '
+            "If it is, look inside the VM or beyond the uplinks: trace with -e midonet_capture=true tells which, while the client tries."
+        ),
+    )
+    return Verdict(outcome, None, "Action: none; no fault was found in what was tested", [works, untested])
 
 
 def _limitations(stages: Sequence[Stage]) -> list[Stage]:
@@ -252,7 +267,7 @@ def _verdict(outcome: Outcome, action_key: str, deciding: list[Stage]) -> Verdic
     `action_key` is a key under "action" in en.yml, such as "certain" or "probable".
     """
     owner = deciding[0].owner
-    action = t(f"action.{action_key}", owner=t(f"action_owner.{owner}")) if owner else t("action.unknown")
+    action = t(f"action.{action_key}", owner=t(f"action_owner.{owner}")) if owner else "Action: not known yet"
     return Verdict(outcome, owner, action, list(_without_repeated_fixes(deciding)))
 
 

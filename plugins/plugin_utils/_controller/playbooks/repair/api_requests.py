@@ -12,7 +12,6 @@ from ...analysis.facts import Facts
 from ...fleet import FleetFacts
 from ...inventory.client import ApiError, Client
 from ...record.record import Record
-from ...texts import t
 from ...topology.explain.api_repairs import Request, collecting_offers
 
 # Sends a request (method, path, body) to Neutron, and returns the decoded response; None if there is no such object.
@@ -55,7 +54,10 @@ def consented(requests: Sequence[Request], named: Collection[str]) -> list[Reque
     """Leave out the requests that need the operator's consent and lack it. Raises ApiError if that leaves none."""
     allowed = [request for request in requests if not request.consent or request.consent in named]
     if requests and not allowed:
-        raise ApiError(t("repair.name_each", addresses=",".join(dict.fromkeys(request.consent for request in requests))))
+        addresses = ",".join(dict.fromkeys(request.consent for request in requests))
+        raise ApiError(
+            f"an address that you added looks like a deleted port's. Give midonet_object those of these that may go: {addresses}"
+        )
     return allowed
 
 

@@ -17,7 +17,7 @@ from ...inventory.client import ApiError
 from ...inventory.login import query_openstack, why_failed
 from ...run.errors import UserError
 from ...run.state import RunState
-from ...texts import t
+from ...texts import sentence
 from ...texts.plain import plain
 from ...topology import progress
 from ...topology.explain.api_repairs import Request
@@ -37,13 +37,13 @@ def repair(run: RunState) -> None:
     facts = run.analysis.facts
     try:
         if run.invocation.is_replay:
-            raise UserError(t("repair.replay"))
+            raise UserError("a repair needs the real hosts, and midonet_replay is set")
         fault, requests = repairs.find(facts, name, uuid)
-        run.note(plain(fault) or t("repair.no_fault", name=name, uuid=uuid), "repair")
+        run.note(plain(fault) or f'Nothing was changed: no fault needs the repair "{name}" of {uuid}.', "repair")
         if requests:
             _send(run, requests, set(facts.topology.zones))
     except ApiError as error:
-        raise UserError(t("repair.refused", why=plain(error))) from None
+        raise UserError(f"nothing was changed: {plain(error)}") from None
     finally:
         shutil.rmtree(run.record.path, ignore_errors=True)
     run.outcome.changed = bool(requests)
@@ -62,7 +62,7 @@ def _send(run: RunState, requests: Sequence[Request], zones: set[str]) -> None:
     """
     midonet = run.invocation.log_in()
     if zones != {zone.get("id") for zone in midonet.objects("/tunnel_zones", "TunnelZone-v1")}:
-        raise ApiError(t("repair.other_cloud", url=midonet.url))
+        raise ApiError(f"{midonet.url} has other tunnel zones than the inventory's cloud: check MIDO_API_URL")
     openstack = query_openstack(run.invocation.cloud, _TIMEOUT_S, "logging in", lambda connection: connection)
     neutron = partial(_call_neutron, openstack)
     for request, body in repairs.prepare(requests, neutron):
@@ -74,8 +74,15 @@ def _send(run: RunState, requests: Sequence[Request], zones: set[str]) -> None:
         try:
             repairs.send(request, body, midonet, neutron)
         except ApiError as error:
-            raise UserError(t("repair.stopped", why=plain(error))) from None
-    run.note(t("repair.checked" if run.invocation.is_check_mode else "repair.done", n=len(requests)), "repair")
+            raise UserError(
+                f"the repair stopped at the last request shown: {plain(error)}. Run troubleshoot for what is left to do"
+            ) from None
+    text = (
+        sentence(t"Nothing was changed. Without --check, it sends {len(requests):request}.")
+        if run.invocation.is_check_mode
+        else sentence(t"Sent {len(requests):request}. Run the diagnosis again to confirm the fix.")
+    )
+    run.note(text, "repair")
 
 
 def _call_neutron(openstack: Any, method: str, path: str, body: object) -> Any:

@@ -21,7 +21,6 @@ from ...model import Threshold
 from ...run.errors import UserError, and_more
 from ...run.options import Template, fail_on_variable, read_one
 from ...schema import is_typo
-from ...texts import t
 
 # For each threshold, the statuses of findings that make a host fail.
 _FAILING_STATUSES = {"fail": ("fail",), "warn": ("fail", "warn")}
@@ -99,7 +98,7 @@ def read_policy(role: str, task_vars: Mapping[str, Any], template: Template, own
         is_near_miss = _misspells_option(name, role, task_vars, template)
         # Once the option is set, a variable with another prefix may well be the user's own source of its value.
         if is_near_miss or (not own_threshold and _misspells_role(name, role, task_vars, template)):
-            raise UserError(t("guard.misspelt", name=name, role=role, option=fail_on_variable(role)))
+            raise UserError(f'{name} is not an option of the role {role} (did you mean "{fail_on_variable(role)}"?)')
     if not own_threshold:
         _reject_thresholds_of_other_roles(role, own_variables, task_vars, template)
     return Policy(
@@ -113,7 +112,7 @@ def _reject_thresholds_of_other_roles(role: str, own_variables: Collection[str],
     """Raise UserError if the role's own variables set another role to fail, as they do in a copied play."""
     for name in map(fail_on_variable, LAYERS):
         if name in own_variables and _holds_threshold(name, task_vars, template):
-            raise UserError(t("guard.misspelt", name=name, role=role, option=fail_on_variable(role)))
+            raise UserError(f'{name} is not an option of the role {role} (did you mean "{fail_on_variable(role)}"?)')
 
 
 def _misspells_option(name: str, role: str, task_vars: Mapping[str, Any], template: Template) -> bool:
@@ -179,7 +178,11 @@ def _refusal_of(host: str, results: GuardInput, policy: Policy) -> str:
     if failures := _failures_of(host, other_members, results, policy):
         return f"{_failure_message(failures[0], host, other_members, policy)}{and_more(failures)}"
 
-    reasons = [t("guard.out_of_service", other=other, host=host) for other in results.out_of_service if other in other_members]
+    reasons = [
+        f"{other} (in the same group as {host}) is out of service, and does not count as a working member."
+        for other in results.out_of_service
+        if other in other_members
+    ]
     if not policy.accept_incomplete:
         reasons += [gap.text for gap in results.gaps if _concerns(gap, host, other_members)]
     if host in results.unchecked:
@@ -222,6 +225,10 @@ def _failure_message(finding: RoleFinding, host: str, other_members: set[str], p
     where = f" on {finding['host']} (in the same group as {host})" if finding["host"] in other_members else ""
     unchecked = " could not be checked" if _is_unknown(finding) else ""
     is_skipped = _is_unknown(finding) and _reads_skipped_evidence(finding, policy)
-    remedy = t("guard.skipped_evidence") if is_skipped else finding["remedy"]
+    remedy = (
+        "Run without midonet_skip_evidence, or set midonet_accept_incomplete=true to go ahead without this check."
+        if is_skipped
+        else finding["remedy"]
+    )
     fix = f"; fix: {remedy}" if remedy else ""
     return f"{finding['check']}{unchecked}{where}: {finding['message']}{fix}"

@@ -57,9 +57,9 @@ def show_role(run: RunState) -> None:
 def _report_selection(run: RunState, diagnosis: Diagnosis) -> None:
     """Print which checks midonet_checks has selected in a role, and which of them have no result."""
     selected = diagnosis["selection"]
-    run.note(t("selection.scope", patterns=", ".join(selected["checks"])))
+    run.note(f"only {', '.join(selected['checks'])}")
     if selected["without_result"]:
-        run.note(t("selection.without_result", checks=", ".join(selected["without_result"])))
+        run.note(f"no result from {', '.join(selected['without_result'])}")
     for gap in diagnosis["verdict"]["not_checked"]:
         run.note(plain.plain(gap["text"]))
 
@@ -81,7 +81,14 @@ def _guard_input(run: RunState, role: str, diagnosis: Diagnosis) -> GuardInput:
     covered = set(map(finding_key, FindingIndex(analysis.findings, check_config).covered_unknowns(check_config)))
     topology_gap = analysis.findings.overview.topology_gap
     if topology_gap:
-        gaps.append(Gap(text=t("guard.no_topology", gap=topology_gap["text"]), hosts=topology_gap["hosts"]))
+        gaps.append(
+            Gap(
+                text=(
+                    f"The role cannot check this host: {topology_gap['text']}. To go ahead without it, set midonet_accept_incomplete=true."
+                ),
+                hosts=topology_gap["hosts"],
+            )
+        )
     if "selection" in diagnosis:
         gaps += [Gap(text=f"{gap['text']}.", hosts=gap["hosts"]) for gap in diagnosis["verdict"]["not_checked"] if gap != topology_gap]
     return GuardInput(
@@ -102,7 +109,13 @@ def _gaps_of_groups(analysis: Analysis, members: Mapping[str, list[str]]) -> Ite
     for group, hosts in members.items():
         unconfirmed = redundancy_groups.unconfirmed_members(collected, group)
         if hosts and unconfirmed:
-            yield Gap(text=t("guard.uncollected", group=group, hosts=plain.hosts(unconfirmed)), hosts=hosts)
+            yield Gap(
+                text=(
+                    f"Not collected: {plain.hosts(unconfirmed)}. Nothing shows that the rest of the group {group} works. "
+                    "Add them to the inventory's group. To go ahead without them, set midonet_accept_incomplete=true."
+                ),
+                hosts=hosts,
+            )
 
 
 def _last_gateways(groups: Iterable[RedundancyGroup], members: Mapping[str, list[str]]) -> Iterator[Gap]:
@@ -111,7 +124,11 @@ def _last_gateways(groups: Iterable[RedundancyGroup], members: Mapping[str, list
     for host, group in lone.items():
         if host in members.get("gateway", ()):
             others = plain.hosts(set(group.members) - {host})
-            yield Gap(text=t("guard.last_member", host=host, group="gateway", others=others), hosts=[host], concerns_group=False)
+            yield Gap(
+                text=f"{host} is the last working member of the group {'gateway'}: nothing shows that {others} would take over.",
+                hosts=[host],
+                concerns_group=False,
+            )
 
 
 def _unchecked_hosts(run: RunState, role: str) -> dict[str, str]:
@@ -125,9 +142,15 @@ def _unchecked_hosts(run: RunState, role: str) -> dict[str, str]:
     for host in analysis.facts.hosts:
         runs_layer = host.name in analysis.facts.overview.responsive and any(map(host.is_in, groups))
         if host.name not in in_groups:
-            reasons[host.name] = t("guard.other_group", role=role, host=host.name, groups=group_names)
+            reasons[host.name] = (
+                f"The role {role} does not check {host.name}, because it is not in the group {group_names}. "
+                "Take it out of the play's `hosts`, or use the role of one of its own layers."
+            )
         elif not (runs_layer and _is_checked(statuses[host.name], statuses[""], has_selection=bool(run.options.checks))):
-            reasons[host.name] = t("guard.nothing_checked", role=role, host=host.name)
+            reasons[host.name] = (
+                f"No check of the role {role} has a result for {host.name}. "
+                "Make sure that the host responds, and that midonet_checks and midonet_skip_evidence leave a check that applies to it."
+            )
     return reasons
 
 
@@ -150,7 +173,7 @@ def _note_checks_of_other_roles(run: RunState, checks: Iterable[Check], role: st
     built_in_ids = {check.id for check in collection_checks()}
     for check in checks:
         if check.id not in built_in_ids and check.role != role:
-            run.note(t("guard.other_check", check=check.id, role=check.role))
+            run.note(f"{check.id} was not run: it belongs to the role {check.role}")
 
 
 def _causes_first(findings: Iterable[Finding], diagnosis: Diagnosis) -> list[Finding]:
@@ -166,7 +189,7 @@ def _progress_line(results: CheckResults) -> str:
     if not phrases and not results.hosts:
         return ""
     host_count = count(results.hosts, "host") if results.hosts else ""
-    return f"{results.role} {host_count:>{20 - len(results.role)}}  {phrases or t('progress.nothing')}"
+    return f"{results.role} {host_count:>{20 - len(results.role)}}  {phrases or 'nothing to check'}"
 
 
 def _as_dict(finding: Finding, needed_for: Sequence[str], covered: Container[FindingKey]) -> RoleFinding:

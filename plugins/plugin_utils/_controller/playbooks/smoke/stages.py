@@ -23,7 +23,7 @@ from ...run.stages.records import now
 from ...run.stages.speakers import collect_bgp
 from ...run.state import RunState
 from ...run.topology_readers import SNAPSHOT_COMMANDS
-from ...texts import plain, t
+from ...texts import plain, sentence, t
 from ...topology import progress
 
 # Steps are limited, because each nests Ansible's includes one level deeper.
@@ -75,14 +75,14 @@ def _hosts_to_wait_for(run: RunState, diagnosis: Diagnosis) -> list[str]:
     run.wait.up_after_s = seconds_until_healthy(run.record, diagnosis, run.wait.up_after_s, elapsed_s)
     if elapsed_s >= (run.options.wait or 0) or _all_refuse_access(run.record, hosts):
         return []
-    run.note(t("wait.line", elapsed=elapsed_s, limit=run.options.wait, hosts=plain.hosts(hosts), reason=reason(diagnosis)), "wait")
+    run.note(sentence(t"{elapsed_s} s of {run.options.wait} s, collecting from {plain.hosts(hosts)} again: {reason(diagnosis)}"), "wait")
     return hosts
 
 
 def _closing_line(run: RunState, diagnosis: Diagnosis) -> str:
     hosts = hosts_to_collect(run.record, diagnosis)
     if hosts and _all_refuse_access(run.record, hosts):
-        return t("wait.refused", hosts=plain.hosts(hosts))
+        return f"not waiting for {plain.hosts(hosts)}, where the login or become was refused"
     outcome = "time_up" if hosts else diagnosis["verdict"]["outcome"]
     return t(f"wait.{outcome}", elapsed=_elapsed_s(run), parts=summary(run.wait.up_after_s))
 
@@ -208,14 +208,15 @@ def reason(diagnosis: Diagnosis) -> str:
     texts = [cause["title"] for cause in diagnosis["causes"]]
     texts += [gap["text"] for gap in diagnosis["verdict"]["not_checked"]]
     texts = texts or [warning["title"] for warning in diagnosis["warnings"]]
-    return t("wait.reason", first=plain.plain(texts[0]) if texts else "", more=len(texts[1:]))
+    first = plain.plain(texts[0]) if texts else ""
+    return sentence(t"{first} (and {len(texts[1:])} more)", t"{first}")
 
 
 def summary(times: Mapping[str, int | None]) -> str:
     """Describe when each group came up, as in "zookeeper after 4 s, api after 21 s; not up: gateway"."""
     up = sorted((seconds, group) for group, seconds in times.items() if seconds is not None)
-    parts = [", ".join(t("wait.up_after", group=group, seconds=seconds) for seconds, group in up)]
+    parts = [", ".join(f"{group} up after {seconds:,} s" for seconds, group in up)]
     down = [group for group, seconds in times.items() if seconds is None]
     if down:
-        parts.append(t("wait.not_up", groups=", ".join(down)))
+        parts.append(f"not up: {', '.join(down)}")
     return "; ".join(filter(None, parts))

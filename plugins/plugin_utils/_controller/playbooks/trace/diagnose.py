@@ -22,7 +22,6 @@ from .observe.attachment import find_attachments, inventory_names_by_host_id
 from .observe.measurements import LinkRule, Measurements, TraceContext
 from .observe.observation import Direction
 from .observe.tool_results import ToolResults
-from .phrases import phrase
 
 
 def diagnose_trace(
@@ -50,7 +49,7 @@ def diagnose_trace(
     destination_endpoint, _destination_host = destination
     sources, destinations = find_attachments(topology, facts, *source), find_attachments(topology, facts, *destination)
     if not sources or not destinations:
-        return unknown_result(phrase("trace_answer.no_uplink"), observations=())
+        return unknown_result("The virtual topology has no uplink: no router port is bound to a host.", observations=())
     simulator = PathSimulator(topology, source_endpoint, destination_endpoint)
     context = TraceContext(topology, simulator, _host_names_by_id(topology, facts), tools or {}, link_rule)
     forward_paths = [Measurements(Direction.FORWARD, *pair, service, context) for pair in product(sources, destinations)]

@@ -13,7 +13,7 @@ from ...record.record import Record, RecordError
 from ...report.terminal_page import TerminalPage
 from ...run.record_dir import short_path
 from ...run.state import Invocation, RunState
-from ...texts import t
+from ...texts import sentence
 from ...texts.plain import hosts as list_hosts
 from .conclude.causes import NEUTRON_SYNC_CHECK
 from .observe.tool_results import ToolResults
@@ -46,10 +46,13 @@ def notes_of(record: Record, tool_results: Mapping[str, ToolResults], diagnosis:
     """
     notes = [(f"{host} {tool}", text) for host, results in tool_results.items() for tool, text in results.lines]
     if unsearched := record.run.lookup.unsearched:
-        notes.append(("libvirt", t("lookup.unsearched", n=unsearched)))
+        message = sentence(
+            t"the VM runs on its port's host, so {unsearched:other host} were not searched for a second copy; troubleshoot does that"
+        )
+        notes.append(("libvirt", message))
     for unknown in diagnosis["unknown"]:
         if unknown["checks"] == [NEUTRON_SYNC_CHECK]:
-            notes.append(("Neutron", t("trace.not_compared", why=with_labels(unknown["reason"]))))
+            notes.append(("Neutron", f"not compared with MidoNet: {with_labels(unknown['reason'])}"))
             break
     return notes
 
@@ -68,10 +71,13 @@ def set_outcome(run: RunState, diagnosis: Diagnosis, verdict: str, last_line: st
     scope["hosts_left_out"] = 0
     if verdict == HEALTHY and is_partial(scope):
         verdict = PARTIAL
-        last_line = f"{t('verdict.line_partial', n=0)}; {describe_scope(run.record.run, scope)}"
+        last_line = (
+            f"{sentence(t'partial: no fault found; {0:message is} unexplained', t'partial: no fault found')}; "
+            f"{describe_scope(run.record.run, scope)}"
+        )
     outcome = run.outcome
     outcome.verdict = verdict
     outcome.fails = exceeded(verdict, run.options.fail_on, run.options.accept_incomplete, has_unexplained=False)
-    outcome.summary = t("trace.last_line", outcome=last_line, evidence=describe_evidence(diagnosis))
+    outcome.summary = f"{last_line} (-v and the report have the details); {describe_evidence(diagnosis)}"
     outcome.message = message
     outcome.tool_errors += diagnosis["tool_errors"]

@@ -9,7 +9,7 @@ from typing import Any
 
 from ...network.ip import is_ipv4_address
 from ...report.terminal_page import TerminalPage
-from ...texts import t
+from ...texts import sentence, t
 from ...texts.plain import plain
 
 _MAIN_ATTRIBUTES = ("owner", "address", "is", "host", "tap")
@@ -44,13 +44,13 @@ def endpoint_heading(endpoint: Mapping[str, Any]) -> str:
     label: str = endpoint["label"]
     asked: str = endpoint["asked"]
     if label and is_ipv4_address(asked):
-        return t("trace.at_address", vm=label, address=asked)
+        return f"{label} at {asked}"
     return label or asked
 
 
 def describe_endpoint(endpoint: Mapping[str, Any]) -> dict[str, str]:
     """Return the known details of a VM port or other endpoint as {display label: text}, leaving out empty ones."""
-    floating = [t("trace.floating", address=address) for address in endpoint["floating"]]
+    floating = [sentence(t"{address} (floating)") for address in endpoint["floating"]]
     attributes = {
         "owner": [endpoint["owner"]],
         "address": [*endpoint["addresses"], *floating],
@@ -75,16 +75,16 @@ def _host_details(endpoint: Mapping[str, Any]) -> list[str]:
     """Return phrases for an endpoint's host: its name and a note if its agent is down, or a note that a VM's port is unbound."""
     host = endpoint["host"] or endpoint["host_id"]
     if not host:
-        return [t("trace.unbound")] if endpoint["kind"] == "vm" else []
+        return ["not bound"] if endpoint["kind"] == "vm" else []
     if endpoint["alive"] is False:
-        return [host, t("trace.dead")]
+        return [host, "its agent is not alive"]
     return [host]
 
 
 def _port_state(endpoint: Mapping[str, Any]) -> str:
     """Return a note that the endpoint's port is disabled or inactive, or "" if it is up or its state is unknown."""
     if endpoint["admin_up"] is False:
-        return t("trace.disabled")
+        return "administratively down"
     if endpoint["active"] is False:
-        return t("trace.inactive")
+        return "inactive"
     return ""

@@ -17,7 +17,6 @@ from ...run import nova_lookup
 from ...run.errors import UserError
 from ...run.jobs import Round, Step
 from ...run.state import RunState
-from ...texts import t
 from ...topology.endpoints.resolve import ResolvedEndpoint, has_attachment
 from ...topology.model import Topology
 from .observe.attachment import Attachment, find_attachments
@@ -84,7 +83,7 @@ def _plan_trace(run: RunState, ends: _Ports, attachments: Sequence[Sequence[Atta
     _narrow_run(run, [[end] for end in ends], list(chain.from_iterable(attachments)), with_gateways)
     are_both_ends_attached = len(ends) == 2  # `ends` lacks an endpoint that has no tap or uplink
     if run.options.probe and are_both_ends_attached:
-        announce(run, ", ".join(run.hosts), t("tool.ping"))
+        announce(run, ", ".join(run.hosts), "ping the other hosts on the path, to measure loss and MTU")
         run.record.update_manifest({"probe": not run.invocation.is_check_mode})
     try:
         return plan_tools(attachments, run.options.service, structs.asdict(run.options))

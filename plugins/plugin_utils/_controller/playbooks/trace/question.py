@@ -13,7 +13,6 @@ from ...record.commands import with_labels
 from ...run import loaders
 from ...run.errors import UserError
 from ...run.state import RunState
-from ...texts import t
 from ...texts.plain import plain
 from ...topology.endpoints.expected import Traffic
 from ...topology.endpoints.pairs import choose_pair
@@ -143,8 +142,8 @@ def _describe_former_endpoints(window: HistoryWindow, names: Sequence[str], serv
 
 def notes_on_history(window: HistoryWindow, clauses: Iterable[str]) -> list[tuple[str, str]]:
     """Label statements about the past with the time of midonet_since, and add a note on how far back ZooKeeper's log reaches."""
-    notes = [(t("past.at", when=window.start_text), clause) for clause in clauses]
-    return [*notes, (t("word.log"), window.coverage_note)]
+    notes = [(f"at {window.start_text}", clause) for clause in clauses]
+    return [*notes, ("log", window.coverage_note)]
 
 
 def require_topology(analysis: Analysis) -> Topology:

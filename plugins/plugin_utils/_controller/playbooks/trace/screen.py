@@ -51,7 +51,7 @@ def path_screen(
     lead, style = _OUTCOME_MARKS[path["outcome"]]
     page.put(lead, plain(path["answer"]), style)
     for cause in causes[:_MAX_CAUSES]:
-        page.put(f"    {t('trace.because')} ", plain("; ".join([cause["title"], *cause["details"]])))
+        page.put(f"    {'because'} ", plain("; ".join([cause["title"], *cause["details"]])))
     fix = next((cause["remedy"] for cause in causes if cause["remedy"]), path["fix"])
     page.fix(fix)
     return page.text()
@@ -81,11 +81,11 @@ def _add_simulation(page: TerminalPage, simulation: Mapping[str, Any], conclusio
     steps = simulation["steps"] if page.is_verbose else _one_step_per_direction(simulation["steps"], conclusion)
     for step in steps:
         lead, style = _SEEN_MARKS[packets_pass_step(simulation, step)]
-        page.put(lead, plain(f"{_ARROWS[step['way']]} {step['device']}: {step['text']}"), style, right=t("trace.simulated"))
+        page.put(lead, plain(f"{_ARROWS[step['way']]} {step['device']}: {step['text']}"), style, right="simulated")
         if step["headers"]:
             page.put("        ", plain(step["headers"]), "dim")
     if simulation["conditions"]:
-        page.put("    ", plain(t("trace.provided", conditions=" and ".join(simulation["conditions"]))))
+        page.put("    ", plain(f"provided that {' and '.join(simulation['conditions'])}"))
 
 
 def _one_step_per_direction(steps: Sequence[Mapping[str, Any]], conclusion: str) -> Iterator[Mapping[str, Any]]:
@@ -99,7 +99,7 @@ def _one_step_per_direction(steps: Sequence[Mapping[str, Any]], conclusion: str)
         devices = ", ".join(device for device, _steps in groupby(in_direction, itemgetter("device")))
         final_step = next((step for step in in_direction if step["stops"]), in_direction[-1])
         repeats_conclusion = final_step["stops"] and final_step["text"] in conclusion
-        yield {**final_step, "device": devices, "headers": "", "text": t("trace.stops") if repeats_conclusion else final_step["text"]}
+        yield {**final_step, "device": devices, "headers": "", "text": "stops there" if repeats_conclusion else final_step["text"]}
 
 
 def packets_pass_step(simulation: Mapping[str, Any], step: Mapping[str, Any]) -> bool | None:

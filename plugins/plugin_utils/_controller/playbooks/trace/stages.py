@@ -18,7 +18,7 @@ from ...model import Finding
 from ...record.record import COLLECTED, Record, evidence_file_of
 from ...run import topology_readers
 from ...run.state import RunState
-from ...texts import t
+from ...texts import sentence, t
 from ...topology.endpoints.expected import Traffic
 from ...topology.endpoints.resolve import (
     labels_by_id,
@@ -84,9 +84,10 @@ def show_trace(run: RunState) -> None:
     run.say("\n" + path_screen(terminal_page(run.invocation), endpoints, trace_result, causes, notes, statistics))
     write_report(run, "trace.html", path_html(endpoints, trace_result, causes, notes + statistics))
     run.outcome.result = {"verdict": trace_result, "endpoints": endpoints, "causes": causes, "notes": notes}
-    summary = t("trace_answer.summary", answer=trace_result["answer"], cause=causes and causes[0]["title"])
+    summary = sentence(t"{trace_result['answer']} Because: {causes and causes[0]['title']}", t"{trace_result['answer']}")
     outcome = _OUTCOME_OF_PATH[trace_result["outcome"]]
-    set_outcome(run, diagnosis, outcome, t("trace.with_undo", outcome=t(f"trace.{outcome}"), hosts=not_undone), summary)
+    outcome_text = t(f"trace.{outcome}")
+    set_outcome(run, diagnosis, outcome, sentence(t"{outcome_text}; undo not confirmed on {not_undone}", t"{outcome_text}"), summary)
 
 
 def _analysis_for_trace(run: RunState) -> Analysis:

@@ -9,13 +9,12 @@ from collections.abc import Iterator
 from ...run.jobs import Round, Step
 from ...run.stages.collect import responsive_hosts
 from ...run.state import RunState
-from ...texts import t
 from ...texts.plain import plain
 
 
 def announce(run: RunState, host: str, action: str) -> None:
     """Print what an opt-in tool will do on a host, or would do in check mode."""
-    run.say(plain(t("tool.would" if run.invocation.is_check_mode else "tool.will", host=host, action=action)))
+    run.say(plain(f"{host}: would {action}" if run.invocation.is_check_mode else f"{host}: will {action}"))
 
 
 def start_tools(run: RunState) -> Iterator[Step]:

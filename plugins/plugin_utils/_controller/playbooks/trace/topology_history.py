@@ -9,7 +9,7 @@ from contextlib import suppress
 
 from ...grouping import group_by
 from ...network.service import Service
-from ...texts import t
+from ...texts import sentence
 from ...topology.edits import Edit, TopologyVersions, find_edit
 from ...topology.endpoints.expected import Traffic, build_question
 from ...topology.endpoints.resolve import EndpointNotFound, ResolvedEndpoint, resolve_endpoint
@@ -35,7 +35,7 @@ def describe_connection_history(window: HistoryWindow, endpoints: Sequence[Resol
     earlier = ask(window.at_start, build_question(window.at_start, source, destination, traffic))
     if earlier.verdict is not Reachability.REACHES:
         return [earlier.summary]
-    return _describe_lost_traffic(window, [earlier]) or [t("past.still", traffic=_describe_connection(earlier))]
+    return _describe_lost_traffic(window, [earlier]) or [f"the topology let {_describe_connection(earlier)} pass, and it still does"]
 
 
 def describe_vm_history(window: HistoryWindow, ports: Sequence[ResolvedEndpoint], service: Service) -> list[str]:
@@ -56,9 +56,14 @@ def describe_vm_history(window: HistoryWindow, ports: Sequence[ResolvedEndpoint]
     passed = [answer for answer in answers if answer.verdict is Reachability.REACHES]
     blocked = [_describe_connection(answer) for answer in answers if answer.verdict is Reachability.BLOCKED]
     clauses = _describe_new_ports(window, ports)
-    clauses += _describe_lost_traffic(window, passed) or [t("past.none_lost", n=len(passed))]
+    clauses += _describe_lost_traffic(window, passed) or [
+        sentence(
+            t"all of this VM's simulated traffic that passed then ({len(passed)}) still passes",
+            t"none of this VM's simulated traffic passed",
+        )
+    ]
     if blocked:
-        clauses.append(t("past.blocked", traffic=names.listing(blocked)))
+        clauses.append(f"the topology did not let {names.listing(blocked)} pass")
     return clauses
 
 
@@ -66,7 +71,7 @@ def _describe_new_ports(window: HistoryWindow, endpoints: Iterable[ResolvedEndpo
     """Return a clause for each VM port among the endpoints that did not exist in the earlier topology."""
     vm_ports = (endpoint["port"] for endpoint in endpoints if endpoint["kind"] == "vm")
     new_ports = (port for port in vm_ports if port and port not in window.at_start.ports)
-    return [t("past.absent", port=names.port(window.now, port)) for port in new_ports]
+    return [sentence(t"{names.port(window.now, port)} did not exist yet") for port in new_ports]
 
 
 def _resolve_in_earlier_topology(window: HistoryWindow, endpoint: ResolvedEndpoint) -> ResolvedEndpoint:
@@ -89,7 +94,7 @@ def _describe_lost_traffic(window: HistoryWindow, passed: Iterable[Answer]) -> l
     clauses = []
     for change, lost_pairs in by_change.items():
         traffic = names.listing(_describe_connection(earlier) for earlier, _later in lost_pairs)
-        clauses.append(t("past.ended", traffic=traffic, change=change))
+        clauses.append(f"the topology let {traffic} pass. Since then, {change}")
     return clauses
 
 

@@ -14,7 +14,7 @@ from ...run import nova_lookup, topology_readers
 from ...run.jobs import ListVms, Result, Step
 from ...run.stages.collect import LARGE_FLEET_HOSTS
 from ...run.state import RunState
-from ...texts import t
+from ...texts import sentence
 from ...texts.plain import hosts as list_hosts
 from ...topology.endpoints.resolve import host_key
 from .question import endpoint_names, named_vm_ids, require_topology
@@ -37,10 +37,10 @@ def resolve_names(run: RunState) -> Iterator[Step]:
         unresponsive = [host for host, result in results.items() if not result.has_all_vms]
         vm_names.resolve_names(lookup, [vm for result in results.values() for vm in result.vms])
         if unresponsive:
-            lookup.gaps.append(t("lookup.unlisted", n=len(unresponsive)))
-            run.note(t("lookup.silent", hosts=list_hosts(unresponsive)))
+            lookup.gaps.append(sentence(t"the VMs of {len(unresponsive):host} could not be listed"))
+            run.note(f"the VMs of {list_hosts(unresponsive)} could not be listed, so they cannot be found by name")
         if record.run.left_out:
-            lookup.gaps.append(t("lookup.limited"))
+            lookup.gaps.append("nothing was collected from hosts outside --limit")
     record.update_manifest({"lookup": lookup})
 
 

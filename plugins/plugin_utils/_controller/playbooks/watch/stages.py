@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from ...run.jobs import Counter, Job, Step, Watch
 from ...run.stages.collect import responsive_hosts
 from ...run.state import RunState
-from ...texts import t
+from ...texts import sentence
 
 
 def watch(run: RunState) -> Iterator[Step]:
@@ -22,9 +22,15 @@ def watch(run: RunState) -> Iterator[Step]:
     seconds = run.record.run.watch_s
     fork_batches = run.record.run.turns
     run.note(
-        t("watch.batches" if fork_batches > 1 else "watch.plan", n=len(run.hosts), seconds=seconds, fork_batches=fork_batches), "watch"
+        sentence(
+            t"{len(run.hosts):host} in {fork_batches} batches of {seconds} s; "
+            t"with --forks {len(run.hosts)} they would all be watched at once"
+        )
+        if fork_batches > 1
+        else sentence(t"{len(run.hosts):host} for {seconds} s; Ctrl-C ends it with what was seen"),
+        "watch",
     )
     test_params = run.test.params if run.test else {}
     hosts = [host for host in responsive_hosts(run) if run.watch.get(host)]
     jobs: dict[str, Job] = {host: Watch(seconds, {**run.watch[host], **test_params.get(host, {})}) for host in hosts}
-    yield Step("Watch", jobs, counter=Counter(t("progress.watched"), hosts, seconds))
+    yield Step("Watch", jobs, counter=Counter("watch", hosts, seconds))

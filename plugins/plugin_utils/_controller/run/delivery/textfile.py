@@ -21,7 +21,6 @@ from ...record.incidents import IncidentLog
 from ...record.manifest import Run
 from ...record.record import JSON_CAP
 from ...report.metrics import evidence_time, evidence_time_in, incidents_in, metrics
-from ...texts import t
 from ..errors import UserError
 from ..incident_store import PUBLISHED_COPY
 from ..state import Invocation, RunState
@@ -37,13 +36,16 @@ def validate(invocation: Invocation) -> None:
     if not directory:
         return
     if invocation.is_replay:
-        raise UserError(t("textfile.replay"))
+        raise UserError("midonet_textfile_dir does not work with midonet_replay: a recording would replace the alerts of the live cloud")
     if is_narrowed(_scope(invocation)):
-        raise UserError(t("textfile.narrowed"))
+        raise UserError(
+            "midonet_textfile_dir needs a run of the whole cloud: with tags, midonet_layers, midonet_checks or --limit, "
+            "its metrics would hide the state of all that it leaves out. To run without it, add -e midonet_textfile_dir="
+        )
     if invocation.is_check_mode:
-        raise UserError(t("textfile.check_mode"))
+        raise UserError("midonet_textfile_dir does not work with --check, because it changes the alerts")
     if not (os.access(directory, os.W_OK | os.X_OK) and Path(directory).is_dir()):
-        raise UserError(t("textfile.not_writable", directory=directory))
+        raise UserError(f"midonet_textfile_dir={directory} is not a directory that this user can write to")
 
 
 def publish(run: RunState, diagnosis: Diagnosis, log: IncidentLog) -> None:
@@ -62,9 +64,12 @@ def publish(run: RunState, diagnosis: Diagnosis, log: IncidentLog) -> None:
     with store.locked():
         contents = store.load()
         if contents.publishes_other_cloud(log):
-            raise UserError(t("textfile.other_cloud", directory=directory, file=FILE, copy=PUBLISHED_COPY))
+            raise UserError(
+                f"the metrics were not published, because those in {directory} belong to another cloud. "
+                f"Give each cloud its own node_exporter, or delete {FILE} and {PUBLISHED_COPY} there if this cloud replaces the other"
+            )
         if _has_later_evidence(directory, diagnosis):
-            run.note(t("textfile.overtaken", directory=directory))
+            run.note(f"the metrics in {directory} are those of a later run, so they were left alone")
             return
         for saved in filter(log.is_same_cloud, contents.logs):
             log = log.merged(saved)
@@ -72,7 +77,7 @@ def publish(run: RunState, diagnosis: Diagnosis, log: IncidentLog) -> None:
         try:
             write(directory, metrics(diagnosis, log))
         except OSError as error:
-            run.note(t("textfile.not_written", directory=directory, reason=error.strerror))
+            run.note(f"the metrics in {directory} were not updated: {error.strerror}")
         with contextlib.suppress(OSError):
             _replace(directory / PUBLISHED_COPY, incidents.encode(log))
 
@@ -81,7 +86,7 @@ def _has_later_evidence(directory: Path, diagnosis: Diagnosis) -> bool:
     """Return whether the published metrics rest on later evidence than a diagnosis. A time in the future only shows a clock set back."""
     try:
         return 0 < evidence_time(diagnosis) < evidence_time_in(_published(directory)) <= time.time()
-    except (OSError, ValueError, LookupError):
+    except OSError, ValueError, LookupError:
         return False
 
 
@@ -112,7 +117,7 @@ def published_incidents(directory: Path) -> set[str]:
     """Return the IDs of the incidents in the published metrics; none if those cannot be read."""
     try:
         return incidents_in(_published(directory))
-    except (OSError, ValueError, LookupError):
+    except OSError, ValueError, LookupError:
         return set()
 
 

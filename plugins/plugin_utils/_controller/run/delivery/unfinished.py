@@ -11,7 +11,6 @@ from junitparser import Error, JUnitXml, JUnitXmlError, TestCase, TestSuite
 
 from ...record.files import Directory
 from ...record.record import JSON_CAP
-from ...texts import t
 from ...texts.plain import plain
 from ..outcome import Outcome
 from ..record_dir import link_latest, unlink_latest
@@ -23,7 +22,7 @@ def with_advice(reason: str, outcome: Outcome) -> str:
     """Add the command that analyses what the run has collected, if there is one, to the reason why the run ended."""
     if not outcome.analyse_command:
         return reason
-    return t("early_end.advice", reason=reason.rstrip("."), command=outcome.analyse_command)
+    return f"{reason.rstrip('.')}. To analyse what was collected, run: {outcome.analyse_command}"
 
 
 def write_placeholder(outcome: Outcome) -> None:
@@ -32,7 +31,8 @@ def write_placeholder(outcome: Outcome) -> None:
         return
     file = Path(outcome.record).absolute() / "junit.xml"
     outcome.junit_file = str(file)
-    _write(file, [_error_suite(with_advice(t("early_end.placeholder"), outcome))], may_be_green=True)
+    text = "the run is still going, was killed, or could not write its reports"
+    _write(file, [_error_suite(with_advice(text, outcome))], may_be_green=True)
 
 
 def mark_failed(outcome: Outcome, message: str) -> None:
@@ -54,7 +54,7 @@ def _finished_suites(file: Path) -> list[TestSuite]:
     try:
         content, _truncated = Directory(file.parent).read(file.name, cap=JSON_CAP)
         return [suite for suite in JUnitXml.fromstring(content) if suite.name != _SUITE]
-    except (OSError, SyntaxError, JUnitXmlError):  # XML parsers raise subclasses of SyntaxError
+    except OSError, SyntaxError, JUnitXmlError:  # XML parsers raise subclasses of SyntaxError
         return []
 
 

@@ -17,7 +17,6 @@ from ...fleet.agent.flows import MAX_FLOWS, sample_size
 from ...model import SERVERS
 from ...network.ip import is_ipv4_address
 from ...record.record import Record, RecordError
-from ...texts import t
 from .. import nova_lookup, topology_readers
 from ..errors import UserError, logged_internal_errors
 from ..jobs import Counter, Job, ReadTopology, Round, Step
@@ -136,7 +135,7 @@ def non_empty_params(params: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _progress_counter(round_number: int, hosts: list[str]) -> Counter:
-    return Counter(t("progress.round", n=round_number), hosts)
+    return Counter(f"round {round_number:,}", hosts)
 
 
 def _flow_search(run: RunState, host: str) -> dict[str, Any]:

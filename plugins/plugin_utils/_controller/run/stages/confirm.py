@@ -20,7 +20,7 @@ from ...fleet.agent.packet_processing import FLOW_LIFETIME_S, WATCH_LIMIT_S
 from ...record.record import CONFIRMATION_DIR, Record
 from ...record.secret_numbering import number_secrets
 from ...schema import FileError
-from ...texts import plain, t
+from ...texts import plain, sentence
 from ...topology import progress
 from .. import nova_lookup, nsdb_partial_read, topology_readers
 from ..early_causes import EarlyCauses
@@ -178,11 +178,17 @@ def _announce(plan: RoundPlan, note: Callable[[str], None]) -> None:
     """Print which hosts a confirmation round is about to collect from, and which possibly hung agents it will watch."""
     only_watches_agents = not plan.reads_topology
     if plan.repeats_path_probes:
-        progress.announce(t("progress.repeating_path_probes", hosts=plain.hosts(plan.hosts)))
+        progress.announce(f"some path probes were lost; probing and collecting from {plain.hosts(plan.hosts)} again")
     elif not only_watches_agents:
-        progress.announce(t("progress.confirming", n=plan.problem_count - len(plan.watched_hosts), hosts=plain.hosts(plan.hosts)))
+        difference_count = plan.problem_count - len(plan.watched_hosts)
+        progress.announce(
+            sentence(
+                t"{difference_count:difference} between sources; collecting from NSDB and {plain.hosts(plan.hosts)} again",
+                t"{difference_count:difference} between sources; reading NSDB again",
+            )
+        )
     if plan.watched_hosts:
-        note(t("progress.watching_agents", hosts=plain.hosts(plan.watched_hosts), seconds=WATCH_LIMIT_S))
+        note(f"watching {plain.hosts(plan.watched_hosts)} for up to {WATCH_LIMIT_S:,} s, until the agent shows that it handles packets")
 
 
 def _pause(run: RunState, plan: RoundPlan, collected_at: float) -> None:
@@ -196,7 +202,7 @@ def _pause(run: RunState, plan: RoundPlan, collected_at: float) -> None:
         first_round_began_s = (run.record.confirmation_rounds()[0].path / "manifest.json").stat().st_mtime
         seconds = round(first_round_began_s + FLOW_LIFETIME_S + _MIN_COLLECTION_INTERVAL_S - time.time())
         if seconds > 0:
-            run.note(t("progress.waiting_for_flow_expiry", seconds=seconds))
+            run.note(f"waiting {seconds:,} s for older flows to expire")
             progress.expect_wait(seconds)
             time.sleep(seconds)
     time.sleep(max(0, collected_at + _MIN_COLLECTION_INTERVAL_S - time.monotonic()))

@@ -27,7 +27,7 @@ from ...record.original_reports import keep_original_reports, original_name
 from ...record.playbooks import DRY_RUN, playbook_named
 from ...record.record import Record, RecordError
 from ...schema import did_you_mean
-from ...texts import count, plain, t
+from ...texts import count, plain, sentence
 from ...topology import progress
 from ...yaml_file import read_yaml
 from .. import loaders, nova_lookup, retention, selection
@@ -66,12 +66,13 @@ def create(run: RunState) -> None:
     """
     invocation, options = run.invocation, run.options
     if invocation.playbook.vm_options:
-        progress.announce(t("progress.looking_up", names=plain.plain(", ".join(options.question(invocation.playbook)))))
+        names = plain.plain(", ".join(options.question(invocation.playbook)))
+        progress.announce(f"looking up {names}")
     selection.validate(invocation, invocation.criteria, _groups_of(invocation.hosts), invocation.tests_connectivity)
     textfile.validate(invocation)
     commands = loaders.commands_of_run(options)
     if not commands:
-        raise UserError(t("selection.no_command"))
+        raise UserError("this run would check nothing: midonet_skip_evidence excludes every command")
     _make_room(run)
     manifest = _manifest(invocation, run.slice_job)
     record = Record.create(new_record_path(run, len(manifest["hosts"])), manifest)
@@ -80,7 +81,8 @@ def create(run: RunState) -> None:
     script_lines = write_scripts(record, commands, record.run.hosts.values(), options.host_deadline)
     open_new(run, record)
     if options.dry_run:
-        run.say("\n".join([*script_lines, t("progress.planned")]))
+        text = "Nothing was run. Each host reads its script from standard input, with its own values filled in."
+        run.say("\n".join([*script_lines, text]))
         run.outcome.fails = False
         return
     if invocation.playbook.collects_from_fleet:
@@ -161,7 +163,8 @@ def _find_maintenance(run: RunState) -> None:
     inventory_hosts = run.invocation.members.get("all", ())
     for pattern in run.record.run.maintenance:
         if not fnmatch.filter(inventory_hosts, pattern):
-            run.note(t("service.no_host", pattern=pattern) + did_you_mean(pattern, inventory_hosts, lists_known=False))
+            text = f"midonet_maintenance: no host of the inventory matches {pattern}"
+            run.note(text + did_you_mean(pattern, inventory_hosts, lists_known=False))
     if run.record.run.playbook.collects_from_fleet and not run.invocation.is_replay:
         nova_lookup.fetch_maintenance_state(run.analysis, run.invocation.cloud, run.note)
         nova_lookup.fetch_vms_of_expectations(run.analysis, run.invocation.cloud, run.note)
@@ -170,7 +173,7 @@ def _find_maintenance(run: RunState) -> None:
 def open_unchanged(run: RunState) -> None:
     """Open an existing record, and keep the thresholds, waivers and other criteria of its last analysis."""
     if not run.options.record:
-        raise UserError(t("records.required"))
+        raise UserError("no record specified: set report_record to a path, or to latest")
     record = open_requested(run, run.options.record)
     with contextlib.suppress(RecordError):  # a read-only record keeps its reports anyway
         _keep_reports(run, record)
@@ -179,7 +182,7 @@ def open_unchanged(run: RunState) -> None:
 
 def _keep_reports(run: RunState, record: Record) -> None:
     if keep_original_reports(record):
-        run.note(t("records.kept", files=original_name("*")))
+        run.note(f"the record's first reports are kept as {original_name('*')}")
 
 
 def reopen(run: RunState) -> None:
@@ -189,7 +192,7 @@ def reopen(run: RunState) -> None:
     """
     record = open_requested(run, run.options.record)
     if len(record.hosts()) > _LARGE_RECORD_HOSTS:
-        progress.announce(t("progress.analysing", n=len(record.hosts())))
+        progress.announce(sentence(t"analysing {len(record.hosts()):host}"))
     settings = criteria_for(run, record)
     writable_directory = _usable_directory(run, record.path, len(record.hosts()))  # the record's own, or else a temporary one
     can_write_in_place = writable_directory == record.path
@@ -236,7 +239,7 @@ def update_latest(run: RunState) -> None:
     link_latest(run.latest_in, run.record.path)
     link = run.latest_in / LATEST
     if os.path.lexists(link) and not link.is_symlink():
-        run.note(t("records.not_a_link", path=short_path(link)))
+        run.note(f"{short_path(link)} is not a link, so it was left alone and does not lead to this run")
 
 
 def criteria_for(run: RunState, record: Record, note_prefix: str = "") -> Criteria:
@@ -317,7 +320,11 @@ def _usable_directory(run: RunState, directory: Path, host_count: int) -> Path:
     fallback = new_fallback_dir(record_dir, host_count)
     if fallback is None:
         return directory
-    run.note(t("records.in_memory" if is_in_memory(fallback) else "records.in_fallback", directory=directory, fallback=fallback))
+    run.note(
+        f"{directory} is full or read-only; the record is kept in {fallback} (in memory) until the next run needs that place"
+        if is_in_memory(fallback)
+        else f"{directory} is full or read-only; the record is kept in {fallback} until the next run needs that place"
+    )
     return fallback
 
 
@@ -344,7 +351,7 @@ def open_requested(run: RunState, name: str) -> Record:
     wants_latest = Path(name or LATEST).name == LATEST
     newest = newest_record(record.path.parent) if wants_latest else None
     if newest and newest.path != record.path:
-        run.note(t("records.newer", record=describe_record(newest)))
+        run.note(f"a later run has its own record: {describe_record(newest)}")
     return record
 
 
@@ -368,10 +375,16 @@ def describe_record(record: Record) -> str:
     try:
         age = datetime.now(UTC) - datetime.fromisoformat(collected or "")
     except ValueError, TypeError:
-        return t("records.undated", path=path)
+        return f"{path}, collected at an unknown time"
     minutes = max(0, int(age.total_seconds() // 60))
     hours = minutes // 60
-    return t("records.used", path=path, time=plain.moment(collected), days=hours // 24, hours=hours, minutes=minutes)
+    time = plain.moment(collected)
+    return sentence(
+        t"{path}, collected {time}, {hours // 24:day} ago",
+        t"{path}, collected {time}, {hours:hour} ago",
+        t"{path}, collected {time}, {minutes:minute} ago",
+        t"{path}, collected {time}",
+    )
 
 
 def now() -> str:

@@ -9,7 +9,6 @@ from itertools import product
 
 from msgspec import Struct
 
-from ...texts import t
 from ..model import Topology
 from .resolve import ResolvedEndpoint, describe_port
 
@@ -59,4 +58,4 @@ def routers_of(topology: Topology, endpoint: ResolvedEndpoint) -> set[str]:
 def _describe_choice(chosen: ResolvedEndpoint, ports: Sequence[ResolvedEndpoint]) -> str:
     """Return a sentence that names the port chosen for the trace, and lists the VM's other ports."""
     others = "; ".join(describe_port(port) for port in ports if port is not chosen)
-    return t("locate.chosen_port", vm=chosen["asked"], n=len(ports), port=describe_port(chosen), others=others)
+    return f"{chosen['asked']} has {len(ports):,} ports, and this is {describe_port(chosen)}. To follow another, give its UUID: {others}"

@@ -15,7 +15,8 @@ from msgspec.structs import replace
 from ...grouping import group_by
 from ...network.endpoint import ANYWHERE, EXTERNAL, KEYWORDS, EndpointKind, extract_vm_name, split_place
 from ...network.ip import is_address, is_in_network, is_ipv4_address, parse_address, short_name
-from ...texts import t
+from ...texts import sentence, t
+from ...texts.shell import advice
 from ..explain import names as object_names
 from ..model import Host, Lease, NeutronObjects, NeutronPort, Port, Topology, is_neutron_service_port
 from ..model.vm_addresses import fits_on
@@ -93,14 +94,17 @@ def resolve_vm(topology: Topology, query: str, vms: VmIndex | None = None) -> li
     if text in KEYWORDS:
         return [_endpoint_without_port(query, KEYWORDS[text], addresses=[])]
     if topology.is_partial_read and text not in topology.searched_names:
-        raise EndpointNotFound(t("locate.not_in_part", vm=query, names=", ".join(sorted(topology.searched_names))))
+        raise EndpointNotFound(
+            f"this record has only the part of the topology for {', '.join(sorted(topology.searched_names))}; "
+            f"for {query}, run against the cloud or use a record of troubleshoot"
+        )
     address, place = split_place(text)
     if not address:
         return _resolve_name(topology, query, vms or VmIndex(topology))
     if place == EXTERNAL:
         return [_endpoint_without_port(address, "outside", [address])]
     if place == ANYWHERE:
-        return [_cloud_address(address, t("locate.role_any"))]
+        return [_cloud_address(address, "whatever has this address, as seen from the source")]
     vms = vms or VmIndex(topology)
     ports = _resolve_name(topology, place, vms)
     ports_with_address = [port for port in ports if address in ipv4_addresses(port)]
@@ -125,13 +129,13 @@ def with_missing_ports(topology: Topology, ports: list[ResolvedEndpoint]) -> lis
     missing = [
         port.id for port in vm_ports if name.matches_neutron_port(port) and port.id not in in_midonet and topology.ports.lacks(port.id)
     ]
-    problems = first["troubles"] + [t("locate.missing_port", port=port) for port in missing]
+    problems = first["troubles"] + [f"The VM also has port {port} in Neutron, but MidoNet has no such port" for port in missing]
     return [{**first, "troubles": problems}, *others]
 
 
 def _only_port(ports: list[ResolvedEndpoint]) -> ResolvedEndpoint:
     if len(ports) > 1:
-        raise AmbiguousName(t("locate.several_ports", vm=ports[0]["asked"], n=len(ports), ports="; ".join(map(describe_port, ports))))
+        raise AmbiguousName(f"{ports[0]['asked']} has {len(ports):,} ports; specify one: {'; '.join(map(describe_port, ports))}")
     return ports[0]
 
 
@@ -147,15 +151,20 @@ def _resolve_address_at_vm(topology: Topology, vm: ResolvedEndpoint, address: st
     if address in ipv4_addresses(vm):
         return vm
     if vm["kind"] != "vm":
-        raise EndpointNotFound(t("locate.no_place", place=vm["asked"]))
+        raise EndpointNotFound(f"{vm['asked']} is not a VM; write ADDRESS@VM, ADDRESS@external or ADDRESS@any")
     for candidate in chain(vms.find_by_name(address), vms.find_by_shared_address(address)):
         if candidate["port"] == vm["port"]:
             return {**candidate, "security_group_names": vm["security_group_names"]}
     port = topology.ports[vm["port"]]
     may_be_its_own = port in topology.unaddressed_vm_ports and fits_on(topology.bridges.resolve(port.device_id), address)
     if (may_be_its_own or may_share(topology, port, address)) and not _describe_translated(topology, address):
-        return _with_shared_address(vm, address, t("locate.role_given" if may_be_its_own else "locate.role_assumed"))
-    role = t("locate.role_leading", port=object_names.port(topology, vm["port"]))
+        text = (
+            "assumed to have this address, which no table shows"
+            if may_be_its_own
+            else "allowed to use this address, and assumed to hold it"
+        )
+        return _with_shared_address(vm, address, text)
+    role = sentence(t"an address that should lead to {object_names.port(topology, vm['port'])}")
     return {**_cloud_address(address, role), "port": vm["port"], "mac": vm["mac"]}
 
 
@@ -173,8 +182,8 @@ def _describe_translated(topology: Topology, address: str) -> str:
     """Describe an address by the router that has a DNAT rule for it, or as a VIP, enabled or not. Return "" for any other address."""
     for router in topology.routers.values():
         if any(translation.public == address for translation in translations(topology, router)):
-            return t("locate.role_translated", device=object_names.device(topology, router.id))
-    return t("locate.role_vip") if any(vip.address == address for vip in topology.vips.values()) else ""
+            return sentence(t"an address that {object_names.device(topology, router.id)} translates")
+    return "the address of a load balancer's VIP" if any(vip.address == address for vip in topology.vips.values()) else ""
 
 
 def _resolve_name(topology: Topology, query: str, vms: VmIndex) -> list[ResolvedEndpoint]:
@@ -189,13 +198,22 @@ def _resolve_name(topology: Topology, query: str, vms: VmIndex) -> list[Resolved
     role = _describe_cloud_address(topology, text) if is_address(text) else ""
     found = vms.find_by_name(text)
     if _is_reserved_for_vip(topology, found, text):
-        return [_cloud_address(text, t("locate.role_vip"))]
+        return [_cloud_address(text, "the address of a load balancer's VIP")]
     if not found and not role and is_ipv4_address(text):
         found = list(vms.find_by_shared_address(text))
     candidates = _describe_candidates(topology, found, _NameMatcher(topology, text).vm_ids)
     if len(candidates) > 1:
         listed, omitted = candidates[:_MAX_CANDIDATES], candidates[_MAX_CANDIDATES:]
-        raise AmbiguousName(t("locate.ambiguous", vm=query, n=len(candidates), candidates="; ".join(listed), more=len(omitted)))
+        named_candidates = "; ".join(listed)
+        raise AmbiguousName(
+            sentence(
+                (
+                    t"{query} matches {len(candidates)} VMs; specify one as PROJECT/NAME or by its UUID: {named_candidates}; "
+                    t"and {len(omitted)} more"
+                ),
+                t"{query} matches {len(candidates)} VMs; specify one as PROJECT/NAME or by its UUID: {named_candidates}",
+            )
+        )
     if found:
         found.sort(key=lambda vm: (vm["addresses"], vm["port"]))
         return [{**vm, "asked": query, "security_group_names": _security_group_names(topology, vm)} for vm in found]
@@ -222,9 +240,9 @@ def _describe_physical_machine(topology: Topology, address: str) -> str:
     subnets = (subnet for subnet in subnets_of(topology) if is_in_network(subnet.network, address))
     for network in (topology.bridges.resolve(str(subnet.bridge)) for subnet in subnets):
         if link := vlan_link(network):
-            return t("locate.role_vlan", vlan=link.vlan)
+            return sentence(t"taken for a physical machine in VLAN {link.vlan}")
         if any(port.kind == "vxlan" for port in network.ports.known):
-            return t("locate.role_vtep")
+            return "taken for a server behind a hardware VTEP"
     return ""
 
 
@@ -270,11 +288,12 @@ def _describe_cloud_address(topology: Topology, address: str) -> str:
     """Describe an address that belongs to a router or lies behind one of its extra routes. Return "" for any other address."""
     for port in topology.ports.values():
         if port.address == address and port.role not in ("container", "monitor"):
-            return t("locate.role_address", device=object_names.device(topology, port.device_id))
+            device = object_names.device(topology, port.device_id)
+            return sentence(t"an address of {device}")
     for router in topology.neutron.routers.values():
         for route in router.routes or ():
             if route.destination != "0.0.0.0/0" and is_in_network(route.destination, address):
-                return t("locate.role_routed", device=object_names.device(topology, router.id), gateway=route.gateway)
+                return sentence(t"behind {route.gateway}, by an extra route of {object_names.device(topology, router.id)}")
     return ""
 
 
@@ -290,14 +309,16 @@ def _describe_candidates(topology: Topology, found: Iterable[ResolvedEndpoint], 
         owner = object_names.vm(topology.owner(vm["port"]))
         if vm["server"]:
             uuid_if_named = vm["server_name"] and vm["server"]  # for a VM without a name, `owner` already shows the UUID
-            candidates[vm["server"]] = t("locate.candidate_vm", owner=owner, uuid=uuid_if_named)
+            candidates[vm["server"]] = sentence(t"{owner} is {uuid_if_named}", t"{owner}")
         else:
-            candidates[vm["port"]] = t("locate.candidate", port=describe_port(vm), owner=owner)
+            port = describe_port(vm)
+            candidates[vm["port"]] = sentence(t"{port} of {owner}", t"{port}")
     return sorted(candidates.values())
 
 
 def _describe_portless(topology: Topology, vm_id: str) -> str:
-    return t("locate.portless", vm=object_names.vm_with_ids(topology.directory.owner(vm_id)))
+    vm = object_names.vm_with_ids(topology.directory.owner(vm_id))
+    return f"{vm} has no port in MidoNet"
 
 
 def _explain_portless(topology: Topology, vm_id: str) -> str:
@@ -306,12 +327,15 @@ def _explain_portless(topology: Topology, vm_id: str) -> str:
     It names any sources that were not read, because only Neutron knows about a port that never reached MidoNet.
     """
     portless = _describe_portless(topology, vm_id) + _describe_unread_sources(topology)
-    return t("locate.attach_port", portless=portless, vm=shlex.quote(vm_id))
+    return advice(
+        t"{portless}, so it has no network. If `openstack port list --device-id {shlex.quote(vm_id)}` shows none either, "
+        t"the tenant has to attach one; otherwise it is the operator's"
+    )
 
 
 def describe_port(vm: ResolvedEndpoint) -> str:
     """Describe an endpoint's port by its UUID and network."""
-    return t("locate.port", port=vm["port"], network=vm["network_name"] or vm["network"])
+    return f"port {vm['port']} in network {vm['network_name'] or vm['network']}"
 
 
 def _security_group_names(topology: Topology, vm: ResolvedEndpoint) -> list[str]:
@@ -327,11 +351,11 @@ def _explain_near_misses(topology: Topology, query: str, text: str) -> Iterator[
     `query` stripped and in lower case.
     """
     if text in topology.ports.malformed:
-        yield t("locate.malformed", vm=query, port=text)
+        yield f"{query} is port {text}, which is cut or malformed in MidoNet; run troubleshoot"
     neutron = _neutron_objects(topology)
     for floating in neutron.floating_ips.values():
         if floating.address == text and not floating.port_id:
-            yield t("locate.not_attached", vm=query)
+            yield f"the floating address {query} is not attached to any port"
     name = _NameMatcher(topology, text)
     for port in neutron.ports.values():
         if name.matches_neutron_port(port):
@@ -339,7 +363,10 @@ def _explain_near_misses(topology: Topology, query: str, text: str) -> Iterator[
             yield t("locate.malformed" if port.id in topology.ports.malformed else key, vm=query, port=port.id, owner=port.kind)
     for lease in topology.leases.known:
         if name.matches(None, [lease.address, lease.mac], [lease.name]):
-            yield t("locate.only_lease", vm=query, mac=lease.mac)
+            yield (
+                f"{query} has a DHCP entry ({lease.mac}), but it is silent and no tap is known to have its MAC address; "
+                "if it is running, name its tap or port"
+            )
 
 
 def _should_exist_in_midonet(topology: Topology, port: NeutronPort) -> bool:
@@ -364,15 +391,26 @@ def _parse_outside_address(topology: Topology, query: str, knows_vms: bool) -> s
     try:
         address = str(parse_address(query.strip()))
     except ValueError:
-        advice = t("locate.ask_for_uuid", gaps="; ".join(topology.directory.gaps)) if extract_vm_name(query) else ""
-        raise EndpointNotFound(t("locate.no_port", vm=query) + _describe_unread_sources(topology) + advice) from None
+        advice = (
+            sentence(
+                t". No VM is known by that name, so give the VM's UUID. The search was incomplete: {'; '.join(topology.directory.gaps)}",
+                t". No VM is known by that name: give the VM's UUID",
+            )
+            if extract_vm_name(query)
+            else ""
+        )
+        text = f"no virtual port has {query} as its name, address, MAC address, tap or UUID, or as its VM"
+        raise EndpointNotFound(text + _describe_unread_sources(topology) + advice) from None
     subnets = [subnet.network for subnet in subnets_of(topology)]
     subnets += [port.network for port in topology.router_ports if port.peer and not is_from_neutron(topology, port.peer.device_id)]
     cloud_subnet = next((subnet for subnet in subnets if is_in_network(subnet, address)), None)
     if cloud_subnet and (taps := _taps_that_may_have(topology, address)):
-        raise EndpointNotFound(t("locate.unknown_holder", address=address, taps=object_names.listing(taps)))
+        raise EndpointNotFound(
+            f"no table shows which VM has {address}; it may be the one on {object_names.listing(taps)}, so name it as {address}@TAP"
+        )
     if cloud_subnet or not knows_vms or not _vm_addresses_were_read(topology):
-        raise EndpointNotFound(t("locate.no_address", vm=query, network=cloud_subnet) + _describe_unread_sources(topology))
+        text = sentence(t"no VM has the address {query} in {cloud_subnet}", t"no VM has the address {query}")
+        raise EndpointNotFound(text + _describe_unread_sources(topology))
     return address
 
 
@@ -395,13 +433,14 @@ def labels_by_id(topology: Topology) -> dict[str, str]:
     names = {**routers, **networks, **_names_by_id(topology.hosts), **_names_by_id(topology.chains)}
     for port in topology.ports.values():
         if port.device_id in routers:
-            names[port.id] = t("owner.router", name=routers[port.device_id], address=port.address)
+            name = routers[port.device_id]
+            names[port.id] = sentence(t"{port.address} of router {name}", t"of router {name}")
         elif port.device_id in networks:
-            names[port.id] = t("owner.network", name=networks[port.device_id])
+            names[port.id] = f"of network {networks[port.device_id]}"
     for port in vms.ports:
         label = vms.label_of(port)
         if label and not port.peer:
-            names[port.id] = t("owner.vm", name=label)
+            names[port.id] = f"of {label}"
     return names
 
 
@@ -551,21 +590,26 @@ class VmIndex:
         if endpoint["host_id"] or is_router_port or is_named_as_vm or not addresses:
             return endpoint
         address = text if text in addresses else addresses[0]
-        role = t("locate.role_failover", port=object_names.port(self._topology, endpoint["port"]))
+        port = object_names.port(self._topology, endpoint["port"])
+        role = sentence(t"the holder of the failover address that {port} reserves")
         holder = self._vm_holding_address(endpoint["network"], address, role)
         if holder:
             return {**holder, "floating": endpoint["floating"]}
         if sharing_ports(self._topology, endpoint["port"], address):
-            return {**endpoint, "kind": "address", "role": t("locate.role_reserved"), "troubles": [t("locate.not_held", address=address)]}
+            message = (
+                f"No VM that may use {address} has announced it. "
+                "Its holder must send a gratuitous ARP reply, because MidoNet ignores such requests"
+            )
+            return {**endpoint, "kind": "address", "role": "a reserved address, such as one for failover", "troubles": [message]}
         return endpoint
 
     def find_by_shared_address(self, address: str) -> Iterator[ResolvedEndpoint]:
         """Yield, for each network, the VM that has announced an address, or else a VM with an allowed address pair for it."""
         for bridge in self._topology.bridges.values():
-            if holder := self._vm_holding_address(bridge.id, address, t("locate.role_announced")):
+            if holder := self._vm_holding_address(bridge.id, address, "the holder of this address, by its network's ARP table"):
                 yield holder
             elif port := likeliest_holder(self._topology, bridge, address):
-                yield _with_shared_address(self.endpoint_of(port), address, t("locate.role_assumed"))
+                yield _with_shared_address(self.endpoint_of(port), address, "allowed to use this address, and assumed to hold it")
 
     def _vm_holding_address(self, bridge_id: str, address: str, role: str) -> ResolvedEndpoint | None:
         """Return the VM that holds a shared address according to the bridge's ARP and MAC tables, or None.
@@ -638,7 +682,7 @@ class VmIndex:
     def _describe_linked_device(self, port: Port) -> str:
         """Describe a port by the router or load balancer that it is linked to. Return "" for a VM's port."""
         peer = port.peer
-        return t("locate.role_address", device=object_names.device(self._topology, peer.device_id)) if peer else ""
+        return sentence(t"an address of {object_names.device(self._topology, peer.device_id)}") if peer else ""
 
     def endpoint_of(self, port: Port) -> ResolvedEndpoint:
         """Build a port's endpoint from MidoNet's and Neutron's data. The caller fills in "asked" and "security_group_names"."""
@@ -702,15 +746,15 @@ def _find_port_problems(port: Port, host: Host | None) -> list[str]:
 
     A port that is linked to another device needs no host, so only its administrative state is checked.
     """
-    problems = [t("locate.port_down")] if port.admin_up is False else []
+    problems = ["The port is administratively down"] if port.admin_up is False else []
     if port.peer_id:
         return problems
     if not port.host_id:
-        problems.append(t("locate.unbound"))
+        problems.append("The port is not bound to any host in MidoNet")
     elif host is not None and host.alive is False:
-        problems.append(t("locate.no_session", host=host.name or host.id))
+        problems.append(f"The agent on {host.name or host.id} has no session with NSDB")
     elif port.active is False:
-        problems.append(t("locate.not_plugged"))
+        problems.append("The agent on its host has not activated the port")
     return problems
 
 
@@ -723,12 +767,12 @@ def _compare_with_neutron(port: Port, neutron_port: NeutronPort, mac: str | None
     """
     problems = []
     if neutron_port.mac not in (None, "", mac):
-        problems.append(t("locate.other_mac", neutron=neutron_port.mac, midonet=mac))
+        problems.append(f"Its MAC address is {neutron_port.mac} in Neutron but {mac} in MidoNet")
     missing = [address for address in neutron_port.addresses or () if ":" not in address and address not in leased]
     if leased and missing:
-        problems.append(t("locate.other_address", neutron=", ".join(missing), midonet=", ".join(leased)))
+        problems.append(f"Its address is {', '.join(missing)} in Neutron but {', '.join(leased)} in MidoNet's DHCP")
     if neutron_port.status == "active" and not (port.host_id or port.peer_id):
-        problems.append(t("locate.active_in_neutron"))
+        problems.append("The port is active in Neutron but unbound in MidoNet")
     return problems
 
 

@@ -10,7 +10,7 @@ from typing import Annotated, get_args
 
 from msgspec import field
 
-from ....texts import t
+from ....texts import sentence
 from ....texts.plain import listed, natural
 from ....topology.running_vms import has_running_vm
 from ...builders import fleet_fact
@@ -56,7 +56,7 @@ def build_fabric_parts(fleet: Fleet, probe_results: ProbeResults, other_packets:
     verdicts = ((results, verdict) for results in probe_results.zones for verdict in results.verdicts)
     parts = [_fabric_part(fleet, results, verdict) for results, verdict in verdicts if not _is_left_to_pairs(verdict, other_packets)]
     if not parts and any(pair.loss for pair in probe_results.pairs):
-        parts = [FabricPart(name=t("fabric.whole"), part="network", loss="none")]
+        parts = [FabricPart(name="the network", part="network", loss="none")]
     # Two zones may cross the same switch, and two losses may both be in the network as a whole.
     worst_last = sorted(parts, key=lambda part: get_args(Standing).index(part.standing), reverse=True)
     return list({part.name: part for part in worst_last}.values()), probe_results.source
@@ -149,15 +149,25 @@ def name_of(fault: Fault) -> str:
     part = fault.part
     match part.kind:
         case "uplink":
-            return t("fabric.uplink", host=part.names[0], link=part.names[1] or None, leaf=part.names[2] or None)
+            link = part.names[1] or None
+            leaf = part.names[2] or None
+            return sentence(
+                t"the uplink {link} of {part.names[0]} to switch {leaf}",
+                t"the uplink {link} of {part.names[0]}",
+                t"the uplink of {part.names[0]} to switch {leaf}",
+            )
         case "host":
-            return t("fabric.host", host=part.names[0])
+            return f"the way to and from {part.names[0]}"
         case "link":
-            return t("fabric.link", rack=part.rack, leaf=part.names[2] or _leaf_in(part.rack, fault), spine=_spine_port(fault))
+            leaf_text = part.names[2] or _leaf_in(part.rack, fault)
+            spine = _spine_port(fault)
+            return sentence(
+                t"the link between the leaf {leaf_text} of {part.rack} and spine {spine}", t"a link between {part.rack} and spine {spine}"
+            )
         case "switch" if not part.rack:
-            return t("fabric.spine_or_link" if _may_be_link(fault) else "fabric.spine", address=part.names[0])
+            return f"spine {part.names[0]} or one of its links" if _may_be_link(fault) else f"spine {part.names[0]}"
         case "racks" if _passes_nothing(fault):
-            return t("fabric.racks", one=part.names[0], other=part.names[1])
+            return f"the route between {part.names[0]} and {part.names[1]}"
         case "switch" | "rack":
             return _name_of_leaf(fault)
     return _name_of_network(fault)
@@ -174,19 +184,24 @@ def _name_of_leaf(fault: Fault) -> str:
     rack = fault.part.rack
     leaf = fault.part.names[0] if fault.part.kind == "switch" else _leaf_in(rack, fault)
     if _passes_nothing(fault):
-        return t("fabric.leaf", rack=rack, leaf=leaf)
+        return sentence(t"the leaf {leaf} of {rack}", t"the leaf of {rack}")
     if _ends_at_leaf(fault) or _may_be_link(fault):
-        return t("fabric.leaf_or_link", rack=rack, leaf=leaf)
-    return t("fabric.leaf", rack=rack, leaf=leaf) if fault.part.kind == "switch" else t("fabric.rack", rack=rack)
+        return sentence(t"the leaf {leaf} of {rack} or its link to a spine", t"a leaf of {rack} or its link to a spine")
+    return (
+        sentence(t"the leaf {leaf} of {rack}", t"the leaf of {rack}")
+        if fault.part.kind == "switch"
+        else f"the network between {rack} and the other racks"
+    )
 
 
 def _name_of_network(fault: Fault) -> str:
     racks = _racks_of(fault)
     if len(racks) == 1:
-        return t("fabric.within", rack=racks[0])
+        return f"the network within {racks[0]}"
     if len(racks) > 2 and (common := _common_racks(fault)):
-        return t("fabric.rack", rack=min(common))
-    return t("fabric.between", racks=listed(racks) if len(racks) <= _MOST_NAMED_RACKS else t("fabric.many_racks", n=len(racks)))
+        return f"the network between {min(common)} and the other racks"
+    named_racks = listed(racks) if len(racks) <= _MOST_NAMED_RACKS else f"{len(racks):,} racks"
+    return f"the network between {named_racks}"
 
 
 def _racks_of(fault: Fault) -> list[str]:
@@ -197,8 +212,8 @@ def _leaves_of(fault: Fault) -> str:
     """Name the leaf of the one rack that all lossy flows touch, or else the leaves of all their racks."""
     rack, *other_racks = sorted(_common_racks(fault)) or [""]
     if not rack or other_racks:
-        return t("fabric.leaves")
-    return t("fabric.leaf", rack=rack, leaf=_leaf_in(rack, fault))
+        return "the leaves of those racks"
+    return sentence(t"the leaf {_leaf_in(rack, fault)} of {rack}", t"the leaf of {rack}")
 
 
 def _leaf_in(rack: str, fault: Fault) -> str | None:

@@ -21,7 +21,7 @@ from ....linux.netfilter.matches import FirstPacket, match_link
 from ....linux.netfilter.packet_filter import FilterResult, PacketFilter, bridge_hooks
 from ....linux.routing import RouteTable
 from ....linux.traffic_control import DROPS_SOME, Demand, Obstacle, dropped_packets, filter_obstacles, queue_obstacles, tap_queue_obstacles
-from ....texts import t
+from ....texts import sentence
 from ....three_valued import certain
 from ....topology.explain import names
 from ....topology.relations import bandwidth_limit
@@ -146,7 +146,7 @@ class _HostPath:
             filter_tool=_tool_to_prove(filters),
             has_tc=self._host.collection_state("filters") != "not_applicable",
             filters_our_packets=certain(bool(filters), self._host.lists_all("filters") and way.name in self._filters),
-            suspects=list(dict.fromkeys(t("obstacle.on_link", name=obstacle.name, link=place["name"]) for obstacle, place in suspects)),
+            suspects=list(dict.fromkeys(f"{obstacle.name} on {place['name']}" for obstacle, place in suspects)),
             reason=why_queue_is_unknown or why_filter_is_unknown or None,
         )
 
@@ -170,7 +170,7 @@ class _HostPath:
     def _why_unlisted(self, link: Link) -> str:
         """Say so if ip shows a qdisc that somebody has added, but tc has not listed its settings."""
         is_unlisted = link["qdisc"] not in (None, *DEFAULT_KINDS) and link["name"] not in self._queues
-        return t("obstacle.unlisted", kind=link["qdisc"], link=link["name"]) if is_unlisted else ""
+        return f"tc has not listed the settings of the queueing discipline {link['qdisc']} on {link['name']}" if is_unlisted else ""
 
     # --- obstacles
 
@@ -182,13 +182,13 @@ class _HostPath:
             filters = self._filters.get(name, []) if self._host.lists_all("filters") else None
             yield from queue_obstacles(self._queues[name], filters, self._demand(way, name))
         elif self._why_unlisted(link):
-            yield Obstacle(t("obstacle.queue", kind=link["qdisc"]))
+            yield Obstacle(f"the queueing discipline {link['qdisc']}")
 
     def _filter_obstacles(self, way: Way, link: Link) -> Iterator[Obstacle]:
         """Yield what an interface's XDP program, tc filters and own netfilter hooks do to the packets of a hop."""
         name = link["name"]
         if link["xdp"] is not None:
-            yield Obstacle(t("obstacle.xdp", program=link["xdp"]))
+            yield Obstacle(sentence(t"the XDP program {link['xdp']}", t"the XDP program"))
         if name in self._filters:
             yield from filter_obstacles(self._filters[name], self._host.all_links, self._demand(way, name))
         if self._has_netfilter_hook(name):
@@ -313,15 +313,15 @@ def _rule_obstacle(verdict: FilterResult, packet: FirstPacket, demand: Demand) -
     is_rewrite = verdict.blocking_action == "redirect" and verdict.is_understood
     counted = ""
     if hits_ours and is_rewrite:
-        effect = t("obstacle.misdirects")
+        effect = "overwrites an address or port of the packets"
     elif is_certain:
         effect = dropped_packets(packet)
     elif hits_ours and verdict.packets:
-        effect, counted = DROPS_SOME, "it " + t("obstacle.has_counted", n=verdict.packets)
+        effect, counted = DROPS_SOME, "it " + sentence(t"has dropped {verdict.packets:packet} of the cloud")
     else:
         is_unread = is_rewrite and packet.protocol == "arp" and has_real_address
-        return Obstacle(t("obstacle.rule", rule=verdict.quoted_rule), is_uncounted=hits_ours, is_unread=is_unread, tool="nft")
-    return Obstacle(t("obstacle.some_rule"), f"{effect}: {verdict.quoted_rule}", counted=counted, tool="nft", rule=verdict.quoted_rule)
+        return Obstacle(f'the firewall rule "{verdict.quoted_rule}"', is_uncounted=hits_ours, is_unread=is_unread, tool="nft")
+    return Obstacle("a firewall rule", f"{effect}: {verdict.quoted_rule}", counted=counted, tool="nft", rule=verdict.quoted_rule)
 
 
 def _first_uncounted(obstacles: Iterable[Obstacle]) -> str:
@@ -347,4 +347,4 @@ def _first_blocker(obstacles: Iterable[Obstacle]) -> Obstacle | None:
     other_rules = dict.fromkeys(other.rule for other in blockers if other.rule not in ("", first.rule))
     if not first.rule or not other_rules:
         return first
-    return replace(first, effect=t("obstacle.other_rules", effect=first.effect, rules="; ".join(other_rules)))
+    return replace(first, effect=f"{first.effect}; such packets are also stopped by: {'; '.join(other_rules)}")

@@ -8,7 +8,6 @@ from collections.abc import Iterable
 from operator import attrgetter
 from typing import Annotated
 
-from ....texts import t
 from ...builders import fleet_fact
 from ...entry import Built, HostEntry, about
 from ...overlay.tunnel_traffic import TunnelTraffic
@@ -34,7 +33,7 @@ def build_suspects(
     """
     fewest_lost = _fewest_lost_by_host(tunnel_traffic or ())
     found = [(hop.host, setting, use) for hop in hops for setting in hop.suspects for use in hop.used_for or ()]
-    found += [(port.host, t("obstacle.rule", rule=port.rule), port.service) for port in firewall_ports if port.verdict == "undecidable"]
+    found += [(port.host, f'the firewall rule "{port.rule}"', port.service) for port in firewall_ports if port.verdict == "undecidable"]
     suspects = [
         Suspect(host=host, setting=setting, traffic=traffic, fewest_lost=fewest_lost.get(host))
         for host, setting, traffic in dict.fromkeys(found)

@@ -12,7 +12,6 @@ from ....model import AFFECTED_PORTS
 from ....record.diagnosis import FindingEntry, NumberedCause, SubjectEntry
 from ....topology.endpoints.resolve import ResolvedEndpoint
 from ..localize.loss_reason import LossReason
-from ..phrases import phrase
 from .broken_tunnels import with_broken_tunnel
 from .result import TraceResult
 
@@ -36,7 +35,7 @@ def match_causes(
             if not _is_flow_between(finding, endpoints):
                 continue
             host = finding["subject"]["host"]
-            answer = phrase("trace_answer.stale_agent", x=host)
+            answer = f"The agent on {host} does not handle the traffic between these two as the virtual topology says."
             return replace(result, outcome="broken", answer=answer, fault=answer, hosts=(host,), fix=""), [cause]
     taps = {endpoint["interface"] for endpoint in endpoints}
     hosts = set(result.hosts)
@@ -44,13 +43,19 @@ def match_causes(
         about_all_hosts = [cause for cause in causes if hosts <= _hosts_of_relevant_findings(cause, result, taps)]
         if not about_all_hosts or len(hosts) < 2:
             return result, []
-        answer = phrase("trace_answer.impaired", x=result.hosts[0], y=result.hosts[1])
+        answer = f"Packets get there and back, but a fault between {result.hosts[0]} and {result.hosts[1]} may affect some of them."
         return replace(result, outcome="broken", reason=LossReason.TUNNEL_IMPAIRED, answer=answer), about_all_hosts
     matching = [cause for cause in causes if hosts & _hosts_of_relevant_findings(cause, result, taps) or _locates_tap(cause, result)]
     if not matching:
         return with_broken_tunnel(result, causes)
     if result.reason is None:  # no loss was seen, but the tunnel could not be checked
-        result = replace(result, answer=phrase("trace_answer.likely_tunnel", x=result.hosts[0], y=result.hosts[1]))
+        result = replace(
+            result,
+            answer=(
+                "Not every hop could be checked, "
+                f"but packets are probably lost in the tunnel between {result.hosts[0]} and {result.hosts[1]}."
+            ),
+        )
     return result, matching
 
 
@@ -100,7 +105,7 @@ def add_neutron_difference(result: TraceResult, endpoints: Iterable[ResolvedEndp
     finding = next((finding for finding in differences if ports.intersection(finding["values"].get(AFFECTED_PORTS, ()))), None)
     if finding is None or result.reason is not LossReason.BLOCKED_BY_TOPOLOGY:
         return result
-    fix = phrase("trace_answer.mend_first", first=finding["remedy"], then=result.fix) if result.fix else finding["remedy"]
+    fix = f"{finding['remedy']} If the traffic is still stopped after that: {result.fix}" if result.fix else finding["remedy"]
     return replace(result.wrapped_in("differs_from_neutron", why=finding["message"]), fix=fix)
 
 

@@ -67,7 +67,7 @@ def _prepend_topology_delivers(result: TraceResult, expected: Expectation) -> Tr
     """
     if result.outcome == "works" or result.reason is LossReason.NO_FLOW_STATE:  # the port groups may not have been read
         return result
-    delivers = phrase("trace_answer.delivers", traffic=str(expected.traffic.simulated))
+    delivers = f"The virtual topology delivers {expected.traffic.simulated} and its replies."
     return replace(result, answer=(delivers, result.answer))
 
 
@@ -115,9 +115,13 @@ def _packets_pass_despite_topology(result: TraceResult, forward: Measurements) -
 def _report_agent_ignores_topology(result: TraceResult, forward: Measurements, explanation: DropExplanation) -> TraceResult:
     """Add to the result that packets pass although the topology blocks them, or may. A result without a loss becomes "unknown"."""
     if forward.expected.is_certain:
-        sentence = phrase("trace_answer.forwards_anyway", x=forward.sender.host_label, reason=explanation.text)
+        sentence = (
+            f"The agent on {forward.sender.host_label} does not follow the virtual topology: "
+            f"it forwards these packets although {explanation.text}. Unless they are replies, it works from stale data, "
+            "and will drop them once it restarts."
+        )
     else:
-        sentence = phrase("trace_answer.may_block", summary=forward.expected.answer.summary)
+        sentence = f"The virtual topology may stop this traffic: {forward.expected.answer.summary}."
     if result.reason:
         return result.with_sentence(sentence)
     return replace(result, outcome="unknown", answer=(sentence, result.answer), fix=explanation.fix, checks=())
@@ -133,7 +137,11 @@ def _conclude_blocked(result: TraceResult, forward: Measurements, explanation: D
     fault: tuple[Text, ...] = (phrase(key, summary=expected.answer.summary),)
     service_is_implied = forward.receiver.endpoint["kind"] in ("dhcp", "metadata")
     if expected.rule_drops_request and expected.traffic.is_assumed and not service_is_implied:
-        fault += (phrase("trace_answer.assumed", traffic=str(expected.traffic.simulated)),)
+        text = (
+            f"{expected.traffic.simulated} was simulated because no other traffic was named or seen; "
+            "name yours, as in -e midonet_service=tcp/22."
+        )
+        fault += (text,)
     suspects = find_suspects(forward, explanation) or Suspects(hosts=(forward.sender.host_label,), checks=())
     return TraceResult(
         outcome="broken" if expected.is_certain or explanation.is_fault else "unknown",
@@ -174,7 +182,7 @@ def _downgrade_if_groups_untested(result: TraceResult, forward: Measurements) ->
     """
     is_filtered = forward.sender.endpoint["filtered"] or forward.receiver.endpoint["filtered"]
     if result.outcome == "works" and forward.context.probes_requested and is_filtered:
-        untested = phrase("trace_answer.filters_untested", summary=forward.expected.answer.summary)
+        untested = f"Probes do not test security groups, and {forward.expected.answer.summary}."
         return replace(result.with_sentence(untested), outcome="unknown", checks=())
     return result
 
@@ -188,7 +196,7 @@ def _add_disabled_port(result: TraceResult, forward: Measurements) -> TraceResul
     if vm is None:
         return result
     loss = Loss(LossReason.PORT_DOWN, at_receiver=vm is forward.receiver)
-    trace = Trace(forward).extend(missed(forward, vm, phrase("hop.enabled", vm=vm.name), API, loss))
+    trace = Trace(forward).extend(missed(forward, vm, f"state of the port of {vm.name}", API, loss))
     port_down = conclude(lost(trace, loss, seen_observations(result.observations) + trace.observations))
     return _merge_with_blocked(result, forward, port_down)
 
@@ -205,7 +213,7 @@ def diagnose_by_topology(forward: Measurements) -> TraceResult:
     elif expected.reaches:
         result = _conclude_reachable_in_topology(trace)
     else:
-        result = unknown_result(phrase("trace_answer.not_simulated", summary=expected.answer.summary), trace.observations)
+        result = unknown_result(f"Nothing is known to be broken, but {expected.answer.summary}.", trace.observations)
     if expected.explanation and not _is_same_fault(result, forward, expected.explanation):
         result = _merge_with_blocked(result, forward, _conclude_blocked(result, forward, expected.explanation))
     return replace(result, expected=expected)
@@ -217,7 +225,7 @@ def _check_sender_tap_and_agent(forward: Measurements) -> Trace:
         return Trace(forward)
     trace = Trace(forward).extend(taps.check_sender_tap(forward))
     if trace.loss is None and forward.sender.has_no_agent:
-        return trace.extend(missed(forward, forward.sender, phrase("hop.agent"), API, Loss(LossReason.SENDER_AGENT_DOWN_UNTRACED)))
+        return trace.extend(missed(forward, forward.sender, "its agent", API, Loss(LossReason.SENDER_AGENT_DOWN_UNTRACED)))
     return trace
 
 

@@ -35,7 +35,7 @@ def _conclude_loss(lost: Lost) -> TraceResult:
     if lost.only_new_connections:
         return result.wrapped_in("only_new")
     if lost.may_be_one_way:
-        return replace(result.with_sentence(phrase("trace_answer.one_way")), outcome="unknown")
+        return replace(result.with_sentence("That is normal if this traffic only goes one way."), outcome="unknown")
     return result
 
 
@@ -65,7 +65,10 @@ def _conclude_partly_checked(delivered: Delivered) -> TraceResult:
     """
     measured, observations = delivered.forward.measured, delivered.observations
     unchecked = unchecked_observations(observations)
-    answer = phrase("trace_answer.unknown", n=len(unchecked), total=len(observations), why=unchecked[0].why_unchecked)
+    answer = (
+        f"Nothing is known to be broken, but {len(unchecked):,} of {len(observations):,} hops could not be checked: "
+        f"{unchecked[0].why_unchecked}."
+    )
     result = unknown_result((answer, *delivered.caveats), observations)
     tunnel_is_unchecked = not measured.is_same_host and None in (measured.sender.flows, measured.receiver.flows)
     if tunnel_is_unchecked:

@@ -18,7 +18,7 @@ from ....model import Finding
 from ..localize.loss_reason import SENDER_SILENT, LossReason
 from ..observe.attachment import Attachment
 from ..observe.observation import Direction
-from ..phrases import Text, phrase
+from ..phrases import Text
 from .result import TraceResult
 
 # (firewall, packet) → the rule that may stop the packet, and whether it certainly does.
@@ -41,7 +41,11 @@ class _FirewallRule(Struct, frozen=True):
 
     @property
     def sentence(self) -> Text:
-        return phrase("trace_answer.rule_drops" if self.certain else "trace_answer.rule_may_drop", host=self.host, rule=self.text)
+        return (
+            f"The firewall of {self.host} stops these tunnel packets: {self.text}"
+            if self.certain
+            else f"The firewall of {self.host} may be stopping these tunnel packets: {self.text}"
+        )
 
     def explains(self, reason: LossReason | None) -> bool:
         """Return whether a rule in this direction, outgoing or incoming, can cause this kind of loss."""
@@ -107,7 +111,7 @@ def _add_rule_as_second_fault(result: TraceResult, rule: _FirewallRule) -> Trace
     """
     if result.reason not in SENDER_SILENT:
         return result.wrapped_in("also", other=rule.sentence)
-    answer = phrase("trace_answer.backed_off", rule=rule.sentence, silence=result.fault)
+    answer = f"{rule.sentence}. No traffic was seen meanwhile, as when a sender has given up: {result.fault}"
     return replace(result, answer=answer, fix=rule.remedy or result.fix, hosts=(rule.host,))
 
 

@@ -107,7 +107,7 @@ def _template_values(lost: Lost) -> dict[str, object]:
     """Return the placeholder values for a loss's message and fix in en.yml. "a" and "b" are endpoints, "x" and "y" their hosts."""
     subject, peer = _subject_and_peer(lost)
     loss = lost.loss
-    default_detail = phrase("drop.unknown") if lost.reason is LossReason.SENDER_AGENT_DROPS else ""
+    default_detail = "the flow does not say why; -e midonet_mm_trace=true does" if lost.reason is LossReason.SENDER_AGENT_DROPS else ""
     return {
         "a": subject.name,
         "b": peer.name,
@@ -122,11 +122,11 @@ def _template_values(lost: Lost) -> dict[str, object]:
         "seconds": round(subject.flow_interval_s),
         "reason": loss.detail or default_detail,
         "address": loss.address,
-        "peers": ", ".join(loss.peers) or phrase("hop.nowhere"),
+        "peers": ", ".join(loss.peers) or "no other host",
         "mtu": str(loss.mtu),
         "percent": str(loss.percent),
         "total": loss.sample,
-        "replies": phrase("trace_answer.replies", n=loss.answered, total=loss.sample),
+        "replies": f"{loss.sample:,} went out and {loss.answered:,} came back",
         "option": _suggest_tool(lost),
         "why": _why_unchecked(lost),
     }
@@ -150,7 +150,11 @@ def _choose_fix(lost: Lost) -> str:
         return "drops_anyway"
     if lost.reason is LossReason.ALL_LOST_IN_TUNNEL and lost.loss.is_large:
         return "maybe_too_large"
-    if lost.reason is LossReason.UNLOCATED and measured.sender.is_external and _why_unchecked(lost) == phrase("unseen.no_flow"):
+    if (
+        lost.reason is LossReason.UNLOCATED
+        and measured.sender.is_external
+        and _why_unchecked(lost) == "pings through security groups or NAT leave no flow; use TCP, or -e midonet_capture=true"
+    ):
         return "hidden_outside"
     if lost.reason is LossReason.NOTHING_FROM_OUTSIDE and not measured.is_forward:
         return "no_reply_from_outside"
@@ -182,11 +186,15 @@ def _describe_how_far_packets_get(lost: Lost) -> Iterator[Text]:
     forward = in_direction(lost.observations, Direction.FORWARD)
     forward_works = lost.forward_works or (bool(forward) and all_seen(forward))
     if not measured.is_forward and forward_works:
-        yield phrase("trace_answer.leaves" if sender.is_external else "trace_answer.reaches", a=receiver.name, b=sender.name)
+        yield (
+            f"Packets from {receiver.name} leave the cloud for {sender.name}."
+            if sender.is_external
+            else f"Packets from {receiver.name} reach {sender.name}."
+        )
         if lost.reason not in _WITHOUT_RETURN_PATH_SENTENCE:
-            yield phrase("trace_answer.way_back")
+            yield "Only the return path is broken."
     if lost.loss.at_receiver and not measured.is_same_host and lost.trace.was_seen_on_host(receiver, FLOWS):
-        yield phrase("trace_answer.reaches", a=sender.name, b=receiver.host_label)
+        yield f"Packets from {sender.name} reach {receiver.host_label}."
 
 
 def _describe_agent_versus_topology(lost: Lost) -> Iterator[Text]:
@@ -197,11 +205,11 @@ def _describe_agent_versus_topology(lost: Lost) -> Iterator[Text]:
         return
     has_drop_flow = len(forwarding_flows(flows)) < len(flows)
     if expected.reaches:
-        yield phrase("trace_answer.drops_anyway", traffic=str(expected.traffic.simulated))
+        yield f"The virtual topology lets {expected.traffic.simulated} through, so the agent does not follow the topology."
     elif has_drop_flow:
-        yield phrase("trace_answer.drop_flow_agrees")
+        yield "This matches the virtual topology, and the datapath has a drop flow."
     else:
-        yield phrase("trace_answer.topology_agrees")
+        yield "This matches the virtual topology."
 
 
 def _describe_hints(lost: Lost) -> Iterator[Text]:
@@ -211,14 +219,17 @@ def _describe_hints(lost: Lost) -> Iterator[Text]:
     sender, receiver = measured.sender, measured.receiver
     has_better_evidence = sender.sent_full_size_pings or lost.trace.caveats
     if reason in (LossReason.ALL_LOST_IN_TUNNEL, LossReason.SOME_LOST_IN_TUNNEL) and lost.loss.is_large and not has_better_evidence:
-        yield phrase("trace_answer.large")
+        yield "The lost packets are large, so the path MTU may be too low; -e midonet_probe=true tests that."
     nothing_was_seen = reason in (LossReason.NOTHING_SENT_TO_RECEIVER, LossReason.NOTHING_FROM_OUTSIDE)
     if nothing_was_seen and measured.service.protocol and measured.is_forward:
-        yield phrase("trace_answer.only_service", traffic=str(measured.service))
+        yield f"Only {measured.service} was followed."
     if reason in (LossReason.ALL_LOST_IN_TUNNEL, LossReason.NOT_ON_WIRE):
         yield from _describe_underlay_hints(sender, receiver)
     if reason in (LossReason.ALL_LOST_IN_TUNNEL, LossReason.LOST_IN_RECEIVER_HOST) and receiver.drops_by_reverse_path:
-        yield phrase("trace_answer.rp_filter", x=sender.host_label, y=receiver.host_label)
+        yield (
+            f"The reverse path filter (rp_filter) of {receiver.host_label} is dropping packets; "
+            f"check its route back to {sender.host_label}."
+        )
     if reason in (LossReason.SENDER_AGENT_DROPS, LossReason.LOST_IN_SENDER_HOST):
         yield from _describe_nat_hint(lost)
 
@@ -226,12 +237,15 @@ def _describe_hints(lost: Lost) -> Iterator[Text]:
 def _describe_underlay_hints(sender: Attachment, receiver: Attachment) -> Iterator[Text]:
     """Yield hints about a permanent ARP entry for the receiver's host, and about a route that is on-link in only one direction."""
     if address := sender.permanent_arp_entry_for(receiver):
-        yield phrase("trace_answer.static_arp", x=sender.host_label, address=address)
+        yield f"{sender.host_label} has a permanent ARP entry for {address}, which may be out of date."
     route, return_route = sender.route_to(receiver), receiver.route_to(sender)
     if route is None or return_route is None:
         return
     if return_route["gateway"] and not route["gateway"]:
-        yield phrase("trace_answer.on_link", x=sender.host_label, y=receiver.host_label, network=route["destination"], link=route["link"])
+        yield (
+            f"{sender.host_label} treats {receiver.host_label} as directly connected ({route['destination']} dev {route['link']}), "
+            f"but {receiver.host_label} reaches {sender.host_label} through a router; check that route and the netmask."
+        )
 
 
 def _describe_nat_hint(lost: Lost) -> Iterator[Text]:
@@ -244,7 +258,10 @@ def _describe_nat_hint(lost: Lost) -> Iterator[Text]:
     forward = in_direction(lost.observations, Direction.FORWARD)
     are_replies_to_snat = not measured.is_forward and gateway.is_external and not vm.endpoint["floating"]
     if are_replies_to_snat and forward and forward[-1].host != gateway.host_label:
-        yield phrase("trace_answer.nat_state", x=gateway.host_label, y=forward[-1].host)
+        yield (
+            f"They are replies to source NAT, and the requests left through {forward[-1].host}; "
+            f"{gateway.host_label} may lack the NAT state. Check that both uplinks are in one stateful port group."
+        )
 
 
 def _checks_that_can_explain(lost: Lost) -> tuple[str, ...]:

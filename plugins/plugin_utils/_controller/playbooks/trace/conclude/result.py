@@ -43,7 +43,7 @@ class TraceResult(Struct, frozen=True):
 
     def with_unconfirmed_undo(self, hosts: str) -> TraceResult:
         """Return a copy that says that opt-in tools may be left on these hosts. Such a result is never "works"."""
-        result = self.with_sentence(phrase("trace_answer.not_undone", hosts=hosts))
+        result = self.with_sentence(f"An opt-in tool may still be in place on {hosts}, because its undo was not confirmed.")
         return replace(result, outcome="unknown") if self.outcome == "works" else result
 
     def with_second_fault(self, other: TraceResult) -> TraceResult:

@@ -7,12 +7,13 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from ....network import ip
+from ....texts.shell import advice
 from ....topology.explain.drops import fix_for_existing_pair
 from ....topology.explain.remedies import Command
 from ..observe.attachment import Attachment
 from ..observe.measurements import Measurements
 from ..observe.observation import Direction
-from ..phrases import Text, phrase
+from ..phrases import Text
 from .loss_reason import Loss, LossReason
 
 
@@ -83,7 +84,12 @@ def _explain_by_disabled_port(measured: Measurements) -> Loss | None:
     vm = find_disabled_vm(measured)
     if vm is None:
         return None
-    return _agent_drop(phrase("drop.port_down", vm=vm.name), phrase("trace_fix.port_down", port=Command.of(vm.endpoint["port"])))
+    port = Command.of(vm.endpoint["port"])
+    fix = advice(
+        t"Unless it was disabled on purpose, enable the port. If Neutron has it disabled, run `openstack port set --enable {port}`, "
+        t"otherwise `midonet-cli -e port {port} set state up` on an API host."
+    )
+    return _agent_drop(f"the port of {vm.name} is administratively down", fix)
 
 
 def _explain_by_missing_tunnel_zone(measured: Measurements) -> Loss | None:
@@ -101,8 +107,12 @@ def _explain_by_missing_tunnel_zone(measured: Measurements) -> Loss | None:
         host_id = attachment.endpoint["host_id"]
         if host_id and not attachment.tunnel_addresses:
             address = _guess_tunnel_address(attachment, {member.address for member in members}) or "ADDRESS"
-            fix = phrase("trace_fix.no_zone", x=host, host_id=Command.of(host_id), zone=Command.of(zone), address=Command.of(address))
-            return _agent_drop(phrase("drop.no_zone", host=host), fix)
+            fix = advice(
+                t"Add {host} to the tunnel zone, with the address that its peers reach: "
+                t"`midonet-cli -e tunnel-zone {Command.of(zone)} add member host {Command.of(host_id)} address {Command.of(address)}` on "
+                t"an API host."
+            )
+            return _agent_drop(f"{host} is in no tunnel zone", fix)
     return None
 
 
@@ -125,9 +135,10 @@ def _explain_by_foreign_mac(measured: Measurements) -> Loss | None:
         return None
     address = next(iter(sender.endpoint["addresses"]), "ADDRESS")
     options = Command.of("--allowed-address", f"ip-address={address},mac-address={mac}", sender.endpoint["port"])
-    add_pair = phrase("trace_fix.foreign_mac", vm=sender.name, options=options)
+    add_pair = advice(t"Give {sender.name} the MAC address of its port, or allow the other one: `openstack port set {options}`.")
     fix = fix_for_existing_pair(measured.context.topology, sender.endpoint["port"], address) or add_pair
-    return _agent_drop(phrase("drop.foreign_mac", mac=mac), fix if sender.endpoint["filtered"] else "")
+    text = f"probably because it sends from the MAC address {mac}, which does not belong to its port"
+    return _agent_drop(text, fix if sender.endpoint["filtered"] else "")
 
 
 def _explain_by_unknown_router_mac(measured: Measurements) -> Loss | None:
@@ -138,5 +149,8 @@ def _explain_by_unknown_router_mac(measured: Measurements) -> Loss | None:
     if destination_macs <= {measured.receiver.endpoint["mac"]}:  # unknown, or addressed to the receiver rather than to a router
         return None
     if destination_macs.isdisjoint(port.mac for port in measured.context.topology.ports.values()):
-        return _agent_drop(phrase("drop.no_router_mac", vm=measured.sender.name, mac=min(destination_macs)))
+        return _agent_drop(
+            f"probably because {measured.sender.name} sends them to the MAC address {min(destination_macs)}, which no router port has; "
+            "check its ARP entry for the gateway"
+        )
     return None

@@ -19,7 +19,7 @@ from ..observe.capture import UNKNOWN_MAC, Capture, CapturedPacket
 from ..observe.flows import MIN_COUNTED_PACKETS
 from ..observe.measurements import Measurements
 from ..observe.packet_traces import PacketTrace, Point, captured_at_sender, delivered_packets, is_traced_packet, packets_at, trace_packets
-from ..phrases import Text, phrase
+from ..phrases import Text
 from .capture_losses import MIN_CAPTURED_PACKETS, PacketSample, find_captured_losses, summarize_packet_traces
 from .capture_replies import check_tap_queue_drops, find_unanswered
 from .empty_captures import explain_missing_replies, explain_missing_requests
@@ -215,7 +215,9 @@ def _small_loss_caveat(packet_traces: Sequence[PacketTrace]) -> Iterator[Text]:
     passed = [traced.packet for traced in packet_traces if not traced.is_lost]
     measured = packet_traces[0].measured
     if PacketSample(measured, failed, passed).failure_share(min_failures=1) >= _NOTABLE_SHARE:
-        yield phrase("trace_answer.few_lost", n=len(failed), total=len(packet_traces), a=measured.sender.name)
+        yield (
+            f"{len(failed):,} of {len(packet_traces):,} packets from {measured.sender.name} did not arrive; trace again with more traffic."
+        )
 
 
 def _one_way_udp_caveat(requests: Sequence[PacketTrace], replies: Sequence[PacketTrace]) -> Iterator[Text]:
@@ -225,7 +227,7 @@ def _one_way_udp_caveat(requests: Sequence[PacketTrace], replies: Sequence[Packe
     unanswered = Counter(datagram.service for datagram in datagrams if datagram.service not in answered_services)
     for service, count in unanswered.most_common(1):
         if count >= MIN_COUNTED_PACKETS:
-            yield phrase("trace_answer.maybe_one_way", traffic=str(service))
+            yield f"{service} gets no answer, which is normal if it only goes one way."
 
 
 def _only_echo_replies_caveat(forward: Measurements, vm_packets: Sequence[CapturedPacket]) -> Iterator[Text]:
@@ -235,4 +237,7 @@ def _only_echo_replies_caveat(forward: Measurements, vm_packets: Sequence[Captur
         vm_packets: The sender's captured packets, without its replies to injected probes.
     """
     if vm_packets and all(packet.is_echo_reply for packet in vm_packets):
-        yield phrase("trace_answer.only_replies", a=forward.sender.name, b=forward.receiver.name)
+        yield (
+            f"{forward.sender.name} only replies to the pings of {forward.receiver.name}. "
+            "If it was sending traffic of its own, that never left the VM."
+        )

@@ -175,7 +175,7 @@ def _find_dropped_connections(forward: Trace) -> Lost | None:
     measured = replace(measured, service=Service(TCP, dropped[0]["to_port"]))
     loss = agent_drops.explain_agent_drop(measured)
     up_to_tap = Trace(measured, forward.observations[:SENDER_TAP_OBSERVATION_COUNT])
-    trace = up_to_tap.extend(missed(measured, measured.sender, phrase("hop.new_connections"), FLOWS, loss))
+    trace = up_to_tap.extend(missed(measured, measured.sender, "new connections out of the datapath", FLOWS, loss))
     return replace(lost(trace, loss), only_new_connections=True)
 
 
@@ -223,9 +223,9 @@ def _caveat_for_uncertain_loss(service: Service, reason: LossReason | None) -> T
     That is the case if replies are missing but the service may not need any, or if the loss could not be located.
     """
     if service.may_be_one_way and reason in _MISSING_REPLY_REASONS:
-        return phrase("trace_answer.maybe_one_way", traffic=str(service))
+        return f"{service} gets no answer, which is normal if it only goes one way."
     if reason is LossReason.UNLOCATED:
-        return phrase("trace_answer.maybe_service", traffic=str(service))
+        return f"{service} could not be followed there and back; -e midonet_capture=true does that."
     return ""
 
 
@@ -401,7 +401,10 @@ def _report_delivery(traces: _TracePair) -> Delivered:
     caveats = [*traces.forward.caveats, *_icmp_caveats(requests, replies)]
     reply_flows_match_any_port = {flow["from_port"] for flow in replies.sent_flows} == {None}
     if requests.service.port and reply_flows_match_any_port and not only_probes:
-        caveats.append(phrase("trace_answer.any_port", traffic=str(requests.service)))
+        caveats.append(
+            f"The flows match any port, so other connections may hide that {requests.service} fails; "
+            "-e midonet_capture=true tells them apart."
+        )
     if requests.context.probes_requested:
         return delivered(traces.forward, back, caveats, answer_key="works_probes_only" if only_probes else "works_probed")
     return delivered(traces.forward, back, caveats, answer_key="works" if replies.tap_confirms_delivery else "works_busy")

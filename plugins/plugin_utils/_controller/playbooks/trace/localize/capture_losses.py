@@ -131,11 +131,14 @@ class PacketSample(Struct, frozen=True, dict=True):
     def describe_affected(self) -> tuple[Text, ...]:
         """Return one caveat that says which packets fail (large ones, SYNs, or n of m), or none if the whole service fails."""
         if self.only_large_fail:
-            return (phrase("trace_answer.sizes", lost=str(self._smallest_failed_size), passed=str(self._largest_passed_size)),)
+            text = (
+                f"Packets of {self._smallest_failed_size} bytes and more are affected; those of up to {self._largest_passed_size} are not."
+            )
+            return (text,)
         if self.only_syns_fail:
-            return (phrase("trace_answer.only_openings"),)
+            return ("Only new connections are affected.",)
         if self.is_partial_loss:
-            return (phrase("trace_answer.share", n=len(self.failed), total=self.failing_services_packet_count),)
+            return (f"This affects {len(self.failed):,} of {self.failing_services_packet_count:,} packets.",)
         return ()
 
     def limit_to_failing_service(self, located: Localization) -> Localization:
@@ -189,7 +192,9 @@ def summarize_packet_traces(
         if point == missed_at:
             return Trace(measured, (*observations, replace(observation, seen=False)))
         if point > last_seen:
-            observation = replace(observation, seen=None, packets=None, why_unchecked=phrase("unseen.capture", host=attachment.host_label))
+            observation = replace(
+                observation, seen=None, packets=None, why_unchecked=f"the capture on {attachment.host_label} is missing or was full"
+            )
         observations.append(observation)
     return Trace(measured, tuple(observations))
 
@@ -197,10 +202,10 @@ def summarize_packet_traces(
 def _describe_point(point: Point, measured: Measurements) -> Text:
     """Return the label of a capture point in the report's list of hops."""
     names = {
-        Point.SENDER_TAP: phrase("hop.datapath_for", vm=measured.receiver.name),
-        Point.TUNNEL_ENTRY: phrase("hop.tunnel_in", host=measured.receiver.host_label),
-        Point.TUNNEL_EXIT: phrase("hop.wire", host=measured.sender.host_label),
-        Point.RECEIVER_TAP: phrase("hop.to", vm=measured.receiver.name),
+        Point.SENDER_TAP: f"for {measured.receiver.name} into the datapath",
+        Point.TUNNEL_ENTRY: f"into the tunnel to {measured.receiver.host_label}",
+        Point.TUNNEL_EXIT: f"tunnel packets from {measured.sender.host_label}",
+        Point.RECEIVER_TAP: f"to {measured.receiver.name}",
     }
     return names[point]
 
@@ -441,5 +446,5 @@ def describe_icmp_error(replies: Iterable[Match]) -> tuple[Text, ...]:
         if reply.is_icmp_error:
             error_key = _ICMP_ERRORS.get(reply.icmp_type_and_code, "other")
             error = phrase(f"icmp_error.{error_key}", mtu=str(reply.next_hop_mtu))
-            return (phrase("trace_answer.icmp_error", sender=reply.source, error=error),)
+            return (f'{reply.source} answers "{error}".',)
     return ()

@@ -24,7 +24,6 @@ from ..observe.packet_traces import (
     tap_capture_or_empty,
     traces_via,
 )
-from ..phrases import phrase
 from . import taps
 from .capture_losses import MIN_CAPTURED_PACKETS, MIN_CAPTURED_SHARE, PacketSample, describe_icmp_error, summarize_packet_traces
 from .empty_captures import explain_missing_replies
@@ -204,7 +203,7 @@ def check_tap_queue_drops(measured: Measurements, unanswered: int) -> HopResult:
     tap_delivered_packets = counters[TO_VM] >= _count_offered_to_tap(measured) - MIN_COUNTED_PACKETS
     if tap_delivered_packets:
         return NOT_APPLICABLE
-    detail = phrase("drop.counted", n=counters["dropped_out"], total=counters["dropped_out"] + counters[TO_VM])
+    detail = f"it dropped {counters['dropped_out']:,} of {counters['dropped_out'] + counters[TO_VM]:,} packets"
     return taps.missed_at_tap(measured, measured.receiver, Loss(LossReason.RECEIVER_TAP_DROPS, detail=detail))
 
 

@@ -13,7 +13,6 @@ from ....network.service import Service
 from ..observe.capture import CapturedPacket
 from ..observe.measurements import Measurements
 from ..observe.packet_traces import captured_at_sender, is_traced_packet, tap_capture, tap_capture_or_empty
-from ..phrases import phrase
 from .capture_losses import MIN_CAPTURED_PACKETS
 from .hops import trace_by_flows
 from .localization import Inconclusive, Localization
@@ -42,7 +41,10 @@ def explain_missing_requests(forward_paths: Sequence[Measurements]) -> Localizat
     if any(sender.is_in_window(packet.time) for sender, packet in sent):
         return None
     if sent:  # packets were sent, but only while some captures were not running
-        return Inconclusive(why=phrase("trace_answer.sparse", a=first_path.sender.name, b=first_path.receiver.name), observations=())
+        return Inconclusive(
+            why=f"{first_path.sender.name} sent too few packets to {first_path.receiver.name} to follow them; send at least one a second.",
+            observations=(),
+        )
     trace = _trace_silent_direction(forward_paths, first_path.service)
     return localize_forward_loss(trace, trace.loss) if trace.loss else None
 

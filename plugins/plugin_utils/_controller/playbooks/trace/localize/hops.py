@@ -6,11 +6,12 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from ....texts import sentence
 from ..observe.attachment import FROM_VM
 from ..observe.flows import MIN_COUNTED_PACKETS, MIN_LOST_PACKETS, count_packets, forwarding_flows
 from ..observe.measurements import Measurements
 from ..observe.observation import DATAPATH, FLOWS, TOOL_OUTPUT
-from ..phrases import Text, phrase
+from ..phrases import Text
 from . import agent_drops, taps, tunnels
 from .loss_reason import Loss, LossReason
 from .trace import NOT_APPLICABLE, HopResult, Trace, missed, passed, unchecked
@@ -40,7 +41,7 @@ def _check_vm_sends(measured: Measurements) -> HopResult:
     sender = measured.sender
     if sender.datapath_port is None or sender.is_external:
         return NOT_APPLICABLE
-    component = phrase("hop.from", vm=sender.name)
+    component = f"from {sender.name}"
     if sender.counters is None:
         # Fall back on the datapath port's counter in the two collection rounds. They can be just a second apart, so 0 proves nothing.
         delta = sender.datapath_port["delta"]
@@ -59,10 +60,10 @@ def _check_datapath_entry(measured: Measurements) -> HopResult:
     """
     sender = measured.sender
     if measured.flowless_pings_all_arrive:
-        return passed(measured, sender, phrase("hop.datapath_in"), FLOWS, measured.arrived_packets)
+        return passed(measured, sender, "into the datapath", FLOWS, measured.arrived_packets)
     if measured.sender_flows_prove_nothing:
-        return unchecked(measured, sender, phrase("hop.datapath_in"), FLOWS, _explain_unchecked_entry(measured))
-    component = phrase("hop.datapath_for", vm=measured.receiver.name)
+        return unchecked(measured, sender, "into the datapath", FLOWS, _explain_unchecked_entry(measured))
+    component = f"for {measured.receiver.name} into the datapath"
     if measured.entering_flows:
         return passed(measured, sender, component, FLOWS, count_packets(measured.entering_flows))
     return missed(measured, sender, component, FLOWS, _explain_missing_flow(measured), packets=0)
@@ -72,7 +73,11 @@ def _explain_unchecked_entry(measured: Measurements) -> Text:
     """Explain why the sender's flows cannot show the packets: the flows were not read, or the traffic may be pings that create none."""
     if not measured.may_be_flowless_pings:
         return measured.sender.why_no_flows()
-    return phrase("unseen.no_flow_or_capture" if measured.context.capture_requested else "unseen.no_flow")
+    return (
+        "pings through security groups or NAT leave no flow, and a capture is missing or was full"
+        if measured.context.capture_requested
+        else "pings through security groups or NAT leave no flow; use TCP, or -e midonet_capture=true"
+    )
 
 
 def _explain_missing_flow(measured: Measurements) -> Loss:
@@ -89,7 +94,7 @@ def _explain_missing_flow(measured: Measurements) -> Loss:
 def _check_agent_trace(measured: Measurements) -> HopResult:
     """Check whether mm-trace saw the sender's agent drop the packets, in cases where datapath flows cannot show it."""
     if measured.sender_flows_prove_nothing and measured.mm_trace_results.drop_reason:
-        return missed(measured, measured.sender, phrase("hop.through_agent"), TOOL_OUTPUT, agent_drops.explain_agent_drop(measured))
+        return missed(measured, measured.sender, "through the agent", TOOL_OUTPUT, agent_drops.explain_agent_drop(measured))
     return NOT_APPLICABLE
 
 
@@ -97,7 +102,7 @@ def _check_sender_forwards(measured: Measurements) -> HopResult:
     """Check that the flows on the sender's host forward the packets rather than drop them; skip the hop if no flow has them."""
     if not measured.entering_flows:
         return NOT_APPLICABLE
-    component = phrase("hop.datapath_out")
+    component = "out of the datapath"
     if measured.sent_flows:
         return passed(measured, measured.sender, component, FLOWS, measured.sent_packets)
     # The agent also drops packets for a port that is not active.
@@ -110,7 +115,7 @@ def _check_receiver_forwards(measured: Measurements) -> HopResult:
     """Check that the flows on the receiver's host forward the packets rather than drop them; skip the hop if no flow has them."""
     if not measured.arrived_flows:
         return NOT_APPLICABLE
-    component = phrase("hop.datapath_out")
+    component = "out of the datapath"
     if flows := forwarding_flows(measured.arrived_flows):
         return passed(measured, measured.receiver, component, FLOWS, count_packets(flows))
     return missed(measured, measured.receiver, component, FLOWS, Loss(LossReason.RECEIVER_AGENT_DROPS), packets=0)
@@ -121,7 +126,7 @@ def _check_output_port(measured: Measurements) -> HopResult:
     receiver = measured.receiver
     if not measured.arrived_flows or receiver.datapath_port is None:
         return NOT_APPLICABLE
-    component = phrase("hop.to", vm=receiver.name)
+    component = f"to {receiver.name}"
     if flows := receiver.flows_to_tap(measured.arrived_flows):
         return passed(measured, receiver, component, FLOWS, count_packets(flows))
     return missed(measured, receiver, component, FLOWS, Loss(LossReason.OUTPUT_TO_WRONG_PORT), packets=0)
@@ -191,5 +196,11 @@ def _check_uplink_drops(trace: Trace) -> Trace:
     if uplink.link is None or uplink.counters is None or uplink.counters["refused"] < MIN_LOST_PACKETS:
         return trace
     mtu = str(uplink.link["mtu"] or "")
-    caveat = phrase("trace_answer.maybe_uplink", tap=uplink.interface, x=uplink.host_label, n=uplink.counters["refused"], mtu=mtu)
+    caveat = sentence(
+        (
+            t"{uplink.interface} of {uplink.host_label} dropped {uplink.counters['refused']} incoming packets meanwhile, perhaps these; "
+            t"its MTU is {mtu}."
+        ),
+        t"{uplink.interface} of {uplink.host_label} dropped {uplink.counters['refused']} incoming packets meanwhile, perhaps these.",
+    )
     return trace.with_caveats(caveat).with_loss(Loss(LossReason.UPLINK_DROPS_INCOMING))

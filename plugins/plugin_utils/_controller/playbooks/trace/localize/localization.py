@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from ....network.service import Service
 from ..observe.observation import Observations, all_checked
-from ..phrases import Text, phrase
+from ..phrases import Text
 from .loss_reason import Loss, LossReason
 from .trace import Trace
 from .uplinks import refine_reason_at_uplink
@@ -91,6 +91,6 @@ def delivered(forward: Trace, back: Trace, caveats: list[Text], answer_key: str)
     attachments = (forward.measured.sender, forward.measured.receiver)
     without_agent = [attachment for attachment in attachments if attachment.has_no_agent]
     if without_agent:
-        caveats = [*caveats, phrase("trace_answer.old_flows", x=without_agent[0].host_label)]
+        caveats = [*caveats, f"The agent on {without_agent[0].host_label} has no session with NSDB, so new connections may fail."]
     observations = forward.observations + back.observations
     return Delivered(forward=forward, back=back, caveats=tuple(caveats), answer_key=answer_key, observations=observations)

@@ -9,11 +9,12 @@ from msgspec.structs import replace
 
 from ....network.packet import TCP
 from ....network.service import PROTOCOL_NAMES
+from ....texts.shell import advice
 from ..observe.attachment import FROM_VM, TO_VM, Attachment
 from ..observe.flows import MIN_COUNTED_PACKETS, MIN_LOSS_SHARE, MIN_PING_LOSS_SHARE, count_packets, largest_frame_size
 from ..observe.measurements import Measurements
 from ..observe.observation import API, DATAPATH, FLOWS, LIBVIRT, LINKS
-from ..phrases import Text, phrase
+from ..phrases import Text
 from .loss_reason import Loss, LossReason
 from .trace import NOT_APPLICABLE, HopResult, missed, passed, suspected, unchecked
 
@@ -65,7 +66,7 @@ def find_vm_down(measured: Measurements, attachment: Attachment) -> HopResult | 
         return None
     reason = LossReason.VM_BROKEN if vm_state.owner == "operator" else LossReason.VM_IDLE
     loss = Loss(reason, at_receiver=attachment is measured.receiver, detail=vm_state.text, fix=vm_state.remedy)
-    return missed(measured, attachment, phrase("hop.vm", tap=attachment.interface), LIBVIRT, loss)
+    return missed(measured, attachment, f"the VM on {attachment.interface}", LIBVIRT, loss)
 
 
 def check_tap(measured: Measurements, attachment: Attachment) -> HopResult:
@@ -92,10 +93,10 @@ def _check_bound_up_and_plugged(measured: Measurements, attachment: Attachment) 
     If the host's interfaces are unknown, the port's "active" flag in MidoNet is used instead, provided that the agent is alive.
     """
     if not attachment.endpoint["host_id"]:
-        return missed(measured, attachment, phrase("hop.binding", vm=attachment.name), API, Loss(LossReason.PORT_UNBOUND))
+        return missed(measured, attachment, f"binding of {attachment.name}", API, Loss(LossReason.PORT_UNBOUND))
     if attachment.links is None:
         if attachment.endpoint["alive"] and attachment.endpoint["active"] is False:
-            return missed(measured, attachment, phrase("hop.plugged", tap=attachment.interface), API, Loss(LossReason.PORT_INACTIVE))
+            return missed(measured, attachment, f"{attachment.interface} in the datapath", API, Loss(LossReason.PORT_INACTIVE))
         return unchecked(measured, attachment, attachment.interface, LINKS, attachment.why_unknown("links"))
     if attachment.link is None:
         return missed(measured, attachment, attachment.interface, LINKS, Loss(LossReason.TAP_MISSING))
@@ -108,7 +109,7 @@ def _check_bound_up_and_plugged(measured: Measurements, attachment: Attachment) 
 
 def _check_datapath_port(measured: Measurements, attachment: Attachment) -> HopResult:
     """Check that the tap or uplink is a port of the kernel datapath; leave the hop unchecked if the ports are unknown."""
-    component = phrase("hop.plugged", tap=attachment.interface)
+    component = f"{attachment.interface} in the datapath"
     datapath = attachment.facts["datapath"] if attachment.facts else None
     if not datapath or (datapath["exists"] and datapath["ports"] is None):
         return unchecked(measured, attachment, component, DATAPATH, attachment.why_unknown("datapath"))
@@ -119,7 +120,7 @@ def _check_datapath_port(measured: Measurements, attachment: Attachment) -> HopR
 
 def missed_at_tap(measured: Measurements, attachment: Attachment, loss: Loss, packets: int | None = None) -> HopResult:
     """Build the failed hop for packets that do not get through a tap; `packets` is how many did, if that is known."""
-    return missed(measured, attachment, phrase("hop.through", tap=attachment.interface), FLOWS, loss, packets)
+    return missed(measured, attachment, f"through {attachment.interface}", FLOWS, loss, packets)
 
 
 def check_ingress_filter(measured: Measurements, all_missing: bool) -> HopResult:
@@ -166,7 +167,7 @@ def _loss_or_caveat(measured: Measurements, attachment: Attachment, drops: _Drop
 
 def _possible_tap_drops(attachment: Attachment, detail: Text) -> HopResult:
     """Build a hop result that only warns that the tap may drop packets, quoting `detail` as the evidence."""
-    return suspected(phrase("trace_answer.maybe_tap", tap=attachment.interface, x=attachment.host_label, reason=detail))
+    return suspected(f"{attachment.interface} on {attachment.host_label} may be dropping them: {detail}.")
 
 
 def _find_tap_rule(measured: Measurements, attachment: Attachment, hook: str) -> _DropEvidence:
@@ -195,7 +196,7 @@ def _find_tap_rule(measured: Measurements, attachment: Attachment, hook: str) ->
     first_rule = next((rule for rule, _certain in matches if rule), None)
     if first_rule is None:
         return _NO_EVIDENCE
-    return _DropEvidence(phrase("drop.rule", rule=first_rule), proven=all(certain for _rule, certain in matches))
+    return _DropEvidence(advice(t"nftables has `{first_rule}`"), proven=all(certain for _rule, certain in matches))
 
 
 def _address_seen_on_tap(measured: Measurements, address_owner: Attachment, tap: Attachment) -> str:
@@ -249,7 +250,7 @@ def _evidence_from_drop_count(measured: Measurements, dropped: int, offered: int
     """
     if dropped < max(MIN_COUNTED_PACKETS, MIN_PING_LOSS_SHARE * measured.sent_packets):
         return _NO_EVIDENCE
-    return _DropEvidence(phrase("drop.counted", n=dropped, total=offered), proven=dropped >= MIN_LOSS_SHARE * offered)
+    return _DropEvidence(f"it dropped {dropped:,} of {offered:,} packets", proven=dropped >= MIN_LOSS_SHARE * offered)
 
 
 def count_undelivered(measured: Measurements) -> int:
@@ -266,7 +267,8 @@ def count_undelivered(measured: Measurements) -> int:
 
 def describe_undelivered(measured: Measurements) -> Text:
     """Describe how many of the packets for the receiver's tap were not passed to the VM, as the `detail` of a loss."""
-    return phrase("drop.counted", n=count_undelivered(measured), total=measured.receiver.tap_packets_in_flows(TO_VM))
+    total = measured.receiver.tap_packets_in_flows(TO_VM)
+    return f"it dropped {count_undelivered(measured):,} of {total:,} packets"
 
 
 def check_delivery(measured: Measurements, answered: bool) -> HopResult:

@@ -70,15 +70,25 @@ def _why_not_followed(measured: Measurements, loss: Loss) -> Text:
     """Explain why the trace lost sight of packets that may well arrive, or return "" if the loss is a fault."""
     sender, receiver = measured.sender, measured.receiver
     if loss.reason is LossReason.DETOUR_VIA_GATEWAY:
-        return phrase("trace_answer.detour", a=sender.name, b=receiver.name, x=sender.host_label, gateway=loss.peers[0])
+        return (
+            f"{sender.host_label} sends the packets for {receiver.name} to the gateway {loss.peers[0]}, where trace does not follow them. "
+            f"Trace from {sender.name} to external, and from external to {receiver.name}. "
+            f"If they should stay inside the cloud, a router lacks a route to {receiver.name}."
+        )
     if loss.reason is LossReason.WRONG_SOURCE_IP and has_address_pair(measured.context.topology, sender.endpoint["port"], loss.address):
-        return phrase("trace_answer.allowed_address", a=sender.name, b=receiver.name, address=loss.address)
+        return (
+            f"{sender.name} sends packets for {receiver.name} from {loss.address}, which is in an allowed address pair. "
+            "To follow them, trace that address."
+        )
     return ""
 
 
 def _inconclusive_without_probe_replies(trace: Trace, observations: Observations) -> Inconclusive:
     """Build the result for a direction that has no packets to follow, because its sender ignores the injected probes."""
-    why = phrase("trace_answer.maybe_no_reply", a=trace.measured.sender.name)
+    why = (
+        f"{trace.measured.sender.name} does not reply to probes: it is down, has lost its address or filters them, "
+        "or they did not get through its tap."
+    )
     return Inconclusive(why=(why, *trace.caveats), observations=observations)
 
 

@@ -51,16 +51,16 @@ def check_tunnel_destination(measured: Measurements, destinations: set[str], evi
         evidence: The ID of the command whose output shows these addresses.
     """
     sender, receiver = measured.sender, measured.receiver
-    component = phrase("hop.tunnel_in", host=receiver.host_label)
+    component = f"into the tunnel to {receiver.host_label}"
     if destinations & receiver.tunnel_addresses:
         return passed(measured, sender, component, evidence)
     if hop := taps.find_receiver_fault(measured):
         return hop
     if gateway := _find_detour_gateway(measured, destinations):
-        hop = passed(measured, sender, phrase("hop.tunnel_in", host=gateway), evidence)
+        hop = passed(measured, sender, f"into the tunnel to {gateway}", evidence)
         return replace(hop, loss=Loss(LossReason.DETOUR_VIA_GATEWAY, peers=(gateway,)))
     if not receiver.tunnel_addresses:
-        return unchecked(measured, sender, component, evidence, phrase("unseen.zone", host=receiver.host_label))
+        return unchecked(measured, sender, component, evidence, f"{receiver.host_label} has no address in a tunnel zone")
     hosts = sorted(map(measured.context.host_with_address, destinations))
     return missed(measured, sender, component, evidence, Loss(LossReason.TUNNELLED_TO_WRONG_HOST, peers=tuple(hosts)))
 
@@ -89,7 +89,7 @@ def check_tunnel_exit(measured: Measurements) -> HopResult:
     if not receiver.endpoint["host_id"]:
         return NOT_APPLICABLE
     if receiver.flows is None:
-        return unchecked(measured, receiver, phrase("hop.tunnel_out"), FLOWS, receiver.why_no_flows())
+        return unchecked(measured, receiver, "out of the tunnel", FLOWS, receiver.why_no_flows())
     if measured.is_same_host:
         return NOT_APPLICABLE
     if not measured.arrived_flows:
@@ -107,17 +107,18 @@ def _check_tunnel_exit_without_flow(measured: Measurements) -> HopResult:
     sender, receiver = measured.sender, measured.receiver
     # Without a floating IP, SNAT hides which of the gateway's flows belong to this VM.
     if receiver.is_external and not sender.endpoint["floating"]:
-        return unchecked(measured, receiver, phrase("hop.tunnel_out"), FLOWS, phrase("unseen.nat", vm=sender.name))
+        return unchecked(measured, receiver, "out of the tunnel", FLOWS, f"{sender.name} is behind source NAT")
     # Unless packets were seen to leave, a broken tap is the better explanation.
     if not measured.entering_flows and taps.check_receiver_tap(measured).loss:
         return NOT_APPLICABLE
-    component = phrase("hop.tunnel_from", host=sender.host_label)
+    component = f"out of the tunnel from {sender.host_label}"
     if measured.sent_flows and sender.was_sampled_apart_from(receiver):
-        return unchecked(measured, receiver, component, FLOWS, phrase("unseen.apart", host=receiver.host_label))
+        why = f"{receiver.host_label} was sampled at a different time; run again with more forks"
+        return unchecked(measured, receiver, component, FLOWS, why)
     # The hosts don't sample at the same instant: the receiver may have counted these packets earlier, or just after.
     # The lifetime totals of the two hosts' flows then agree to within one packet.
     if measured.sent_flows and abs(count_lifetime_packets(measured.sent_flows) - count_lifetime_packets(measured.receiver_flows)) <= 1:
-        return unchecked(measured, receiver, component, FLOWS, phrase("unseen.sparse"))
+        return unchecked(measured, receiver, component, FLOWS, "too few packets were sent to tell; send at least one a second")
     loss = replace(_explain_tunnel_loss(measured), is_large=measured.sends_only_large)
     return missed(measured, receiver, component, FLOWS, loss, packets=0)
 
@@ -149,7 +150,10 @@ def check_underlay_mtu(measured: Measurements, frame_size: int) -> Loss | None:
     mtu = sender.mtu_of(route["link"])
     if not 0 < mtu < frame_size + _MIN_TUNNEL_OVERHEAD:
         return None
-    fix = phrase("trace_fix.own_mtu", x=sender.host_label, link=route["link"], mtu=str(mtu), size=str(frame_size))
+    fix = (
+        f"Frames of {frame_size} bytes plus the tunnel's headers exceed the MTU of {route['link']} on {sender.host_label} ({mtu}). "
+        "Lower the MTU inside the VMs, or raise it in the whole underlay."
+    )
     return Loss(LossReason.PATH_MTU_EXCEEDED, fix=fix)
 
 
@@ -166,9 +170,12 @@ def check_tunnel_mtu_loss(measured: Measurements) -> HopResult:
     is_confirmed = is_likely and (sender.underlay_drops_large_pings_to(receiver) or _missing_packets_are_large(measured))
     if is_confirmed or _frame_sizes_show_mtu_loss(measured):
         loss = Loss(LossReason.PATH_MTU_EXCEEDED, is_large=measured.sends_only_large)
-        return missed(measured, receiver, phrase("hop.large", host=sender.host_label), FLOWS, loss)
+        return missed(measured, receiver, f"large ones out of the tunnel from {sender.host_label}", FLOWS, loss)
     if is_likely:
-        return suspected(phrase("trace_answer.maybe_large", x=sender.host_label, y=receiver.host_label))
+        return suspected(
+            f"{sender.host_label} sends larger packets than {receiver.host_label} receives, so the path MTU may be too low; "
+            "-e midonet_probe=true tests that."
+        )
     return NOT_APPLICABLE
 
 
@@ -218,7 +225,11 @@ def mark_shared_flows_unchecked(trace: Trace) -> Trace:
         """Return the observation marked as unchecked if it comes from the flows on the receiver's host, else unchanged."""
         if (observation.host, observation.evidence) != (host, FLOWS):
             return observation
-        return replace(observation, seen=None, why_unchecked=phrase("unseen.shared", host=host))
+        return replace(
+            observation,
+            seen=None,
+            why_unchecked=f"{host} counts them together with other traffic; -e midonet_capture=true tells them apart",
+        )
 
     return replace(trace, observations=tuple(map(as_unchecked, trace.observations)))
 

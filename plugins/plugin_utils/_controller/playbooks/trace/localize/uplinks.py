@@ -11,11 +11,12 @@ from msgspec.structs import replace
 
 from ......module_utils._host.bgp.model import Router
 from ....network.ip import is_in_network
+from ....texts.shell import advice
 from ....three_valued import any_of
 from ....topology.model import Route
 from ..observe.attachment import Attachment
 from ..observe.observation import BGP, FLOWS, TOOL_OUTPUT, unchecked_observations
-from ..phrases import Phrase, phrase
+from ..phrases import Phrase
 from .loss_reason import Loss, LossReason
 from .trace import Trace, missed, passed
 
@@ -93,7 +94,10 @@ def _add_inbound_evidence(trace: Trace, traces: Sequence[Trace]) -> Trace:
     if nothing_enters:
         down_uplinks = [other.measured.sender for other in traces if other.reason is LossReason.UPLINK_DOWN and other is not trace]
         trace = trace.with_caveats(
-            *(phrase("trace_answer.other_uplink", tap=uplink.interface, x=uplink.host_label) for uplink in down_uplinks)
+            *(
+                f"The uplink {uplink.interface} of {uplink.host_label} is down, and the upstream router may still be sending there."
+                for uplink in down_uplinks
+            )
         )
     return _check_announcement(trace, gateways, nothing_enters) if measured.receiver.endpoint["floating"] else trace
 
@@ -109,7 +113,7 @@ def _check_announcement(trace: Trace, gateways: Sequence[Attachment], nothing_en
     """
     measured = trace.measured
     address = measured.receiver.endpoint["floating"][0]
-    component = phrase("hop.announced", address=address)
+    component = f"{address} announced by BGP"
     announced = {_gateway_announces(gateway, address) for gateway in gateways}  # None: unknown
     some_gateway_announces = True in announced
     certainly_unannounced = announced == {False}
@@ -179,6 +183,8 @@ def _describe_bgp_blockers(gateways: Sequence[Attachment]) -> Iterator[Phrase]:
         for router in gateway.bgp_routers:
             for peer in router["peers"] or ():
                 if peer["state"] == "idle_admin":
-                    yield phrase("trace_answer.bgp_shutdown", x=host, peer=peer["address"])
+                    yield f"The BGP session of {host} with {peer['address']} is administratively shut down."
                 elif peer["state"] == "established" and router["filters_out"]:
-                    yield phrase("trace_answer.bgp_filter", x=host, peer=peer["address"])
+                    yield advice(
+                        t"{host} filters its announcements; `show ip bgp neighbors {peer['address']} advertised-routes` shows what is left."
+                    )

@@ -21,12 +21,11 @@ from ......module_utils._host.underlay.routes import Route
 from ....network.endpoint import EXTERNAL
 from ....network.ip import is_in_network
 from ....record.commands import with_labels
-from ....texts import t
 from ....topology.endpoints.resolve import ResolvedEndpoint
 from ....topology.model import Host, Port, Topology
 from ....topology.vm_condition import HostAges, PortOnHost, is_live, traffic_of, uncollected_hosts
 from ....topology.vm_state import VmState, find_vm_state
-from ..phrases import Text, phrase
+from ..phrases import Text
 from .flows import Flows, count_packets
 
 # The counters are those of the host's side of a tap: it receives what the VM sends. On an uplink, the outside is the "VM".
@@ -55,14 +54,14 @@ class Attachment(Struct, frozen=True, eq=False, dict=True):
         endpoint = self.endpoint
         typed = endpoint["asked"]
         if typed == EXTERNAL:
-            return t("hop.outside")
+            return "an external host"
         is_about_address = endpoint["role"] or typed in (*endpoint["floating"], *endpoint["addresses"][1:])
         return typed if is_about_address else endpoint["label"] or typed
 
     @property
     def host_label(self) -> str:
         """The host's name in the report: its inventory name, else its name in NSDB, else a placeholder."""
-        return self.host or self.endpoint["host"] or t("hop.unknown_host")
+        return self.host or self.endpoint["host"] or "an unknown host"
 
     @property
     def is_external(self) -> bool:
@@ -358,11 +357,13 @@ class Attachment(Struct, frozen=True, eq=False, dict=True):
         """
         if self.facts is None:
             should_have_responded = bool(self.host) or self.is_external
-            return phrase("unseen.silent" if should_have_responded else "unseen.inventory", host=self.host_label)
+            return (
+                f"{self.host_label} did not respond" if should_have_responded else f"{self.host_label} is not among the hosts of this run"
+            )
         collection_status = self.facts["about"].get(subsystem)
         if collection_status and collection_status["reason"]:
             return f"{self.host_label}: {with_labels(collection_status['reason'])}"
-        return phrase("unseen.other", host=self.host_label)
+        return f"{self.host_label} did not report this"
 
     def why_no_flows(self) -> Text:
         """Explain to the user why the host's datapath flows are unknown.
@@ -375,12 +376,15 @@ class Attachment(Struct, frozen=True, eq=False, dict=True):
         if read_error := self.flow_sample["unread"]:
             return f"{self.host_label}: {with_labels(read_error)}"
         if not (self.endpoint["addresses"] or self.endpoint["mac"]):
-            return phrase("unseen.no_address")
+            return "no table has the VM's address, so give it as ADDRESS@VM"
         collection_status = self.facts["about"].get("path_flows")
         was_skipped = collection_status is not None and collection_status["state"] == "not_applicable"
         was_sampled_without_flows = self.flow_sample is not _UNSAMPLED
         if was_skipped or was_sampled_without_flows:
-            return phrase("unseen.flows", n=self.facts["datapath"]["flows"] or 0, host=self.host_label)
+            return (
+                f"the flows of {self.host_label} ({self.facts['datapath']['flows'] or 0:,}) were not read: "
+                "too many, skipped, or not a trace record"
+            )
         return self.why_unknown("path_flows")
 
 

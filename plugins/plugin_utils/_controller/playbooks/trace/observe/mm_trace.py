@@ -11,6 +11,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from msgspec import Struct
 
 from ....texts import t
+from ....texts.shell import advice
 
 
 class AgentTrace(Struct, frozen=True):
@@ -86,12 +87,13 @@ def parse_agent_trace(log: str, addresses: Sequence[Sequence[str]], names: Mappi
         by_cookie[cookie].append(message)
     packets = [messages for messages in by_cookie.values() if _matches_endpoints(messages, addresses)]
     if not packets:
-        return AgentTrace([t("tool.none_traced")])
+        text = "the agent traced no packet: packets that match an installed flow don't reach the agent, so open a new connection"
+        return AgentTrace([text])
 
     steps_by_packet = [list(_parse_steps(messages, names)) for messages in packets[:_MAX_PACKETS]]
     most_detailed_steps = max(steps_by_packet, key=len)
     step_lines = dict.fromkeys(f"{t(f'stage.{step.stage}')}: {step.text}" for step in most_detailed_steps)
-    lines = [t("tool.traced", n=len(packets)), *step_lines]
+    lines = [f"packets traced by the agent: {len(packets):,}", *step_lines]
     first_drop, *other_drops = {_dropping_step(steps) for steps in steps_by_packet}
     if first_drop is None or other_drops:
         return AgentTrace(lines)
@@ -154,8 +156,14 @@ def _describe_rule(chain_id: str, chain_name: str, rule: str, names: Mapping[str
     """
     neutron_match = _NEUTRON_CHAIN.fullmatch(chain_name)
     if neutron_match is None:
-        fix = t("trace_fix.firewall_chain") if chain_name.startswith("OS_FW_") else t("trace_fix.chain", chain=chain_id)
-        return _LogStep("filter", t("agent_trace.rule", chain=chain_name, rule=rule), drops=True, fix=fix)
+        fix = (
+            "If this traffic should pass, enable the router's firewall in Neutron, or add a rule to its policy there."
+            if chain_name.startswith("OS_FW_")
+            else advice(
+                t"If this traffic should pass, change or delete that rule: see `midonet-cli -e chain {chain_id} list rule` on an API host."
+            )
+        )
+        return _LogStep("filter", f"chain {chain_name} stops it by the rule {rule}", drops=True, fix=fix)
     port, kind = neutron_match[1], neutron_match[2].lower()
     text = t(f"agent_trace.neutron_{kind}", what=names.get(port, port))
     return _LogStep("filter", text, drops=True, fix=t(f"trace_fix.neutron_{kind}", port=port))

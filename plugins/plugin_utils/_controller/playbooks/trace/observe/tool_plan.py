@@ -15,7 +15,7 @@ from msgspec import Struct
 from ......module_utils._host.collector.command import is_word
 from ....network.packet import TCP
 from ....network.service import Service
-from ....texts import t
+from ....texts import sentence
 from ....topology.endpoints.resolve import ResolvedEndpoint, ipv4_addresses
 from ....topology.endpoints.vm_prerequisites import simulate_prerequisites
 from ....topology.model import Topology
@@ -58,12 +58,13 @@ def plan_tools(endpoints: Sequence[Sequence[Attachment]], service: Service, opti
     tasks = []
     minutes = options["debug_minutes"]
     if minutes and vms:
-        tasks.append(ToolTask(vms[0].host, "vm.debug", {"debug_minutes": minutes}, t("tool.debug", n=minutes)))
+        text = sentence(t"set the agent's log level to DEBUG for {minutes} min")
+        tasks.append(ToolTask(vms[0].host, "vm.debug", {"debug_minutes": minutes}, text))
     is_trace = len(endpoints) == 2 and all(endpoints)
     for name, planner in (("mm_trace", _plan_mm_trace), ("capture", _plan_captures), ("probe", _plan_probe_injection)):
         if options[name] and is_trace:
             if not all(ipv4_addresses(attachment.endpoint) for attachment in vms):
-                raise ValueError(t("tool.needs_ipv4", tool=name))
+                raise ValueError(f"midonet_{name} needs the IPv4 addresses of the VMs, and the topology has none")
             senders, receivers = endpoints
             tasks += planner(senders, receivers, service)
     return [task for task in tasks if task.host]
@@ -85,7 +86,7 @@ def plan_vm_probes(topology: Topology, ports: Sequence[Attachment], service: Ser
                 probes_by_host[port.host].append((port.interface, frame))
     for host, probes in probes_by_host.items():
         distinct_taps = dict.fromkeys(tap for tap, _frame in probes)
-        description = t("tool.ask", n=len(probes), taps=", ".join(distinct_taps))
+        description = f"write {len(probes):,} requests (ARP, ping, TCP SYN) into {', '.join(distinct_taps)}, each at most six times"
         yield ToolTask(host, "vm.ask", {"probe_packets": list(chain.from_iterable(probes))}, description)
 
 
@@ -107,7 +108,8 @@ def _plan_mm_trace(senders: Sequence[Attachment], receivers: Sequence[Attachment
         if value:
             match_arguments += [name, str(value)]
     for host in dict.fromkeys(attachment.host for attachment in senders):
-        yield ToolTask(host, "vm.mm_trace", {"tracer_match": match_arguments}, t("tool.tracer", match=" ".join(match_arguments)))
+        text = f"add a tracer for 20 packets ({' '.join(match_arguments)}), then remove it"
+        yield ToolTask(host, "vm.mm_trace", {"tracer_match": match_arguments}, text)
 
 
 def _likely_destinations(sender: ResolvedEndpoint, receiver: ResolvedEndpoint) -> list[str]:
@@ -128,7 +130,8 @@ def _plan_captures(senders: Sequence[Attachment], receivers: Sequence[Attachment
             points_by_host.setdefault(attachment.host, set()).update(_capture_points(role, attachment, peers))
     params = _capture_filter(senders[0].endpoint, receivers[0].endpoint, service)
     for host, host_points in points_by_host.items():
-        description = t("tool.capture", points=", ".join(map(label_capture_point, sorted(host_points))), n=_MAX_PACKETS)
+        points = ", ".join(map(label_capture_point, sorted(host_points)))
+        description = f"run tcpdump on {points} (at most {_MAX_PACKETS:,} packets and 60 s), then delete the output"
         yield ToolTask(host, "vm.capture", {**params, "capture_points": sorted(filter(is_word, host_points))}, description)
 
 
@@ -177,7 +180,7 @@ def label_capture_point(point: str) -> str:
     """Return the display name of a capture point: "from:tap0" gives "tap0", and "bgp:eth1" gives "eth1 (BGP)"."""
     kind, _colon, link = point.partition(":")
     if kind == "tunnel":
-        return t("tool.tunnel")
+        return "the tunnel interface"
     return f"{link} (BGP)" if kind == "bgp" else link
 
 
@@ -201,5 +204,7 @@ def _plan_probe_injection(senders: Sequence[Attachment], receivers: Sequence[Att
             frame = build_probe_frame(mac, ipv4_addresses(peer.endpoint)[0], ipv4_addresses(vm.endpoint)[0], tcp_ports)
             probes_by_host[vm.host].append((vm.interface, frame))
     for host, probes in probes_by_host.items():
-        description = t("tool.probe", protocol="TCP" if port else "ICMP", taps=", ".join(tap for tap, _frame in probes))
+        protocol = "TCP" if port else "ICMP"
+        taps = ", ".join(tap for tap, _frame in probes)
+        description = f"send two {protocol} probes a second into {taps}, for at most 60 s"
         yield ToolTask(host, "vm.probe", {"probe_packets": list(chain.from_iterable(probes))}, description)

@@ -11,7 +11,7 @@ from collections.abc import Collection, Mapping, Sequence
 from msgspec import Struct, field
 
 from ......module_utils._host.collector.command import Output
-from ....texts import t
+from ....texts.shell import advice
 from ....topology.endpoints.resolve import ResolvedEndpoint, ipv4_addresses
 from . import mm_trace
 from .capture import Capture, CapturedPacket, parse_captures
@@ -70,14 +70,14 @@ def read_tool_results(
     leftovers = _parse_leftovers(sections, started_tools)
     for tool, output in started_tools.items():
         if output.state != "ok":
-            lines = [t("tool.not_started", why=_first_error(output))]
+            lines = [f"failed to start: {_first_error(output)}"]
         elif tool == "debug":
             lines = [_describe_debug_logging(leftovers)]
         elif tool == "ask":  # probes whether VMs respond; it prints its results at once and leaves nothing to undo
             results.vm_probes = parse_vm_probes(output.stdout)
             lines = []
         elif tool not in sections:
-            lines = [t("tool.no_result")]
+            lines = ["no result: the host did not respond, or the 60 s had passed"]
         elif tool == "capture":
             results.captures, lines = _read_captures(sections[tool])
         elif tool == "mm_trace":
@@ -124,10 +124,14 @@ def _describe_debug_logging(leftovers: Mapping[str, _Leftover] | None) -> str:
         leftovers: The tools that were still in place after the cleanup, by name, or None if that is unknown.
     """
     if leftovers is None:
-        return t("tool.debug_set")
+        return "the log level was set to DEBUG"
     if "debug" not in leftovers:
-        return t("tool.debug_ended")
-    return t("tool.debugging" if leftovers["debug"].has_timer else "tool.debug_set")
+        return "the log level is already restored: the time was up, or the timer had been killed"
+    return (
+        "the agent logs at DEBUG to /var/log/midolman/midolman.log; to end that early: touch /var/run/midonet-undo.debug/stop"
+        if leftovers["debug"].has_timer
+        else "the log level was set to DEBUG"
+    )
 
 
 def _describe_cleanup(leftovers: Mapping[str, _Leftover] | None, started_tools: Collection[str]) -> list[str]:
@@ -139,15 +143,15 @@ def _describe_cleanup(leftovers: Mapping[str, _Leftover] | None, started_tools: 
         leftovers: The tools that were still in place after the cleanup, by name, or None if that is unknown.
     """
     if leftovers is None:
-        return [t("tool.not_undone")] if started_tools else []
+        return ["not confirmed, and no timer was seen: run troubleshoot, which names whatever is left"] if started_tools else []
     lines = []
     for tool, leftover in leftovers.items():
         if not leftover.has_timer:
-            lines.append(t("tool.abandoned", tool=tool, directory=leftover.directory))
+            lines.append(advice(t"{tool} could not be undone: run `sh {leftover.directory}/undo` on this host"))
         elif tool != "debug":
-            lines.append(t("tool.undoing", tool=tool))
+            lines.append(f"{tool} is not undone yet; its timer is running and will finish that")
     if not lines and set(started_tools) - {"debug"}:
-        return [t("tool.undone")]
+        return ["done"]
     return lines
 
 
@@ -159,7 +163,7 @@ def _first_error(output: Output) -> str:
 
 def _describe_probe(error: str) -> str:
     """Return the report line for probe injection, which succeeded if `error` is empty."""
-    return t("tool.failed", why=error) if error else t("tool.sent")
+    return f"failed: {error}" if error else "sent"
 
 
 def _read_captures(text: str) -> tuple[dict[str, Capture], list[str]]:
@@ -172,11 +176,11 @@ def _read_captures(text: str) -> tuple[dict[str, Capture], list[str]]:
 def _summarize_capture(capture: Capture) -> str:
     """Summarise a capture in one line: the packet counts of the four busiest address pairs, and whether it stopped early."""
     pairs = Counter(_outer_addresses(packet) for packet in capture.packets if not packet.is_arp)
-    parts = [t("tool.packets", n=count, a=source, b=destination) for (source, destination), count in pairs.most_common(4)]
+    parts = [f"{count:,} from {source} to {destination}" for (source, destination), count in pairs.most_common(4)]
     if not parts:
-        parts.append(t("tool.no_packets"))
+        parts.append("no packets")
     if capture.hit_limit:
-        parts.append(t("tool.full"))
+        parts.append("then it was full")
     return ", ".join(parts)
 
 
