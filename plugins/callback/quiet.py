@@ -42,8 +42,9 @@ if not missing_packages():
         from ..plugin_utils._controller.actions.current_run import is_lockstep
         from ..plugin_utils._controller.actions.progress import Progress
         from ..plugin_utils._controller.record.playbooks import playbook_named
-        from ..plugin_utils._controller.texts import count, t
+        from ..plugin_utils._controller.texts import count
         from ..plugin_utils._controller.texts.plain import plain
+        from ..plugin_utils._controller.texts.terms import COVERAGE_NAMES
 
 _STATES = ("complete", "partial", "failed", "not_reached")
 
@@ -261,7 +262,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         is_complete = set(self._state_counts) == {"complete"}
         if self._state_counts and (self._display.verbosity or not is_complete):
             host_count = sum(self._state_counts.values())
-            coverage = ", ".join(t(f"coverage.{state}", n=self._state_counts[state]) for state in _STATES if self._state_counts[state])
+            coverage = ", ".join(f"{self._state_counts[state]:,} {COVERAGE_NAMES[state]}" for state in _STATES if self._state_counts[state])
             self._display.display(_progress_line(self._round_label, host_count, coverage))
         self._state_counts.clear()
 

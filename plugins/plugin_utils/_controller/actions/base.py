@@ -23,7 +23,7 @@ from ansible.utils.display import Display
 from ..analysis.gc_tuning import without_garbage_collection
 from ..run import errors
 from ..run.outcome import Outcome
-from ..texts import sentence, t
+from ..texts import sentence
 from ..topology import progress
 from . import display as terminal
 from . import dry_run
@@ -172,8 +172,8 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
             self.say(text)
 
     def note(self, text: str, label: str = "note") -> None:
-        """Print a line with a label in front. `label` is a key under `word` in texts/en.yml."""
-        self.say(f"{t(f'word.{label}'):<7} {text}")
+        """Print a line with a label in front."""
+        self.say(f"{label:<7} {text}")
 
     @property
     def loader(self) -> Any:

@@ -15,7 +15,6 @@ from msgspec import Struct
 from rich.cells import cell_len, set_cell_size
 
 from ..model import duration
-from ..texts import t
 from ..texts.plain import hosts, natural_order, plain, value_text
 
 Result = Mapping[str, Any]
@@ -96,7 +95,7 @@ def _exposure_lines(matrix: Result) -> Iterator[str]:
     empty = "-" if exposure.is_complete else "?"
     rows = [[row.label, vm_list(row.public) or empty, vm_list(row.restricted) or empty] for row in exposure.services[:_MAX_SERVICES]]
     if rows:
-        yield from _aligned([[t(f"exposure.{column}") for column in _EXPOSURE.columns.split()], *rows])
+        yield from _aligned([["service", "open to anyone", "restricted"], *rows])
     if exposure.service_count > len(rows):
         yield f"… and {exposure.service_count - len(rows):,} more"
 

@@ -15,8 +15,8 @@ from msgspec import Struct
 from msgspec.structs import asdict
 
 from ..analysis.gc_tuning import without_garbage_collection
-from ..expectations.ends import Undecided
 from ..expectations.file import ALL
+from ..expectations.undecided import Undecided
 from ..reachability import Matrix, build_matrix
 from ..reachability.draft import draft
 from ..reachability.page import matrix_html

@@ -15,7 +15,7 @@ from pathlib import Path
 from msgspec import Struct
 from msgspec.structs import asdict
 
-from .. import COLLECTION, texts
+from .. import COLLECTION
 from ..check_files import mechanisms, role_files
 from ..fleet.known_messages import known_messages
 from ..record.record import ERROR_LOG, Record, to_json
@@ -55,9 +55,9 @@ class RecordVersion(Struct, frozen=True):
 
     @property
     def findings_key(self) -> str:
-        """The cache key of the findings, which also changes with the collection's checks, thresholds and texts."""
+        """The cache key of the findings, which also changes with the collection's checks and thresholds."""
         role_texts = [path.read_text("utf-8") for path in _files_of_checks()]
-        definitions = [role_texts, str(mechanisms()), known_messages(), str(texts.catalogue())]
+        definitions = [role_texts, str(mechanisms()), known_messages()]
         return findings_key([self.first_collection, self.confirmation_rounds, *definitions])
 
 

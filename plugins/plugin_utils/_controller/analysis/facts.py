@@ -32,7 +32,6 @@ from ..record.diagnosis import NotChecked, RecentChange, TimelineRow
 from ..record.incidents import Baseline, saved_baseline
 from ..record.record import Record
 from ..report import timeline
-from ..texts import t
 from ..topology.model import Topology
 from ..topology.model.history import as_datetime
 from .gc_tuning import without_garbage_collection
@@ -217,8 +216,8 @@ class Facts:
             groups=groups or [],
             unknown_hosts=None if self.errors else unknown_hosts,
             zones=sorted(self.topology.zones),
-            changes_source=_describe_log_period("past.source", self.topology.last_known or self.topology),
-            last_known=_describe_log_period("past.last_known", self.topology.last_known),
+            changes_source=_describe_source_of_changes(self.topology.last_known or self.topology),
+            last_known=_describe_last_known(self.topology.last_known),
             agent_ids={host.name: host.host_id for host in self.hosts if host.host_id},
             topology_gap=self._topology_gap(),
         )
@@ -278,12 +277,30 @@ def _slow_probes(hosts: Iterable[fleet.Host]) -> Iterator[tuple[str, list[PathPr
             yield host.name, slow
 
 
-def _describe_log_period(key: str, topology: Topology | None) -> str:
-    """Fill in the catalogue text `key` with the host and period of a topology's ZooKeeper history, or return "" if it has none."""
+def _describe_source_of_changes(topology: Topology) -> str:
+    """Say which period of a topology's changes comes from ZooKeeper's log, or return "" if none does."""
+    if topology.history is None:
+        return ""
+    since, until = _utc(topology.history.since_ms), _utc(topology.history.until_ms)
+    return (
+        f"From {since} to {until}, the changes come from ZooKeeper's log on {topology.origin.host}. "
+        "Before that, only each object's last write is known."
+    )
+
+
+def _describe_last_known(topology: Topology | None) -> str:
+    """Say where the last known topology comes from, or return "" if there is none."""
     if topology is None or topology.history is None:
         return ""
-    since, until = (f"{as_datetime(time_ms):%F %T} UTC" for time_ms in (topology.history.since_ms, topology.history.until_ms))
-    return t(key, host=topology.origin.host, since=since, until=until)
+    until = _utc(topology.history.until_ms)
+    return (
+        f"NSDB could not be read, so the affected VMs are taken from ZooKeeper's files on {topology.origin.host}, as of {until}. "
+        "That state is unconfirmed"
+    )
+
+
+def _utc(time_ms: int) -> str:
+    return f"{as_datetime(time_ms):%F %T} UTC"
 
 
 def _describe_host(record: Record, name: str, info: Mapping[str, Any], processes: Iterable[Mapping[str, Any]]) -> HostSummary:

@@ -12,7 +12,7 @@ from ..check_files.definition import OutageTexts, Traits
 from ..grouping import group_by
 from ..host_access import REFUSALS
 from ..model import Finding
-from ..texts import catalogue, sentence, t
+from ..texts import sentence
 from ..texts.clauses import mentions, split_details, without_names
 from .groups import FindingGroup, hosts_of, pairs_of
 
@@ -62,25 +62,27 @@ def _title(group: FindingGroup, traits: ByCheck[Traits], witnesses_by_check: _Wi
         case "set" if outage_texts := traits[group.in_common].outage:  # the outage of a set of servers
             return _title_of_outage(group, outage_texts)
         case "suspect":  # one unevaluated check could explain them all
-            title = _message_with_host(first)
-            return sentence(t"{title} (and {len(group.findings) - 1} more)", t"{title}")
+            return _and_more(_message_with_host(first), len(group.findings) - 1)
         case "all" | "configured_value" | "isolated" | "multipath" | "partition" | "route":
             return _title_of_pattern(group)
         case "server":
             clients = join_names(sorted(hosts_of(group.findings)))
             return f"{group.in_common} is unreachable from {clients}; {message}"
         case "path":
-            return _path_sentence("path_title", group) or t("title.more", title=f"{group.in_common}: {message}", n=other_message_count)
+            return _title_of_path(group) or _and_more(f"{group.in_common}: {message}", other_message_count)
         case "host":
             return _title_of_host(group, other_message_count)
         case "fleet":
-            example = sentence(t"{message} (and {other_message_count} more)", t"{message}")
+            example = _and_more(message, other_message_count)
             return f"{group.in_common}: {example}; they are {join_names(group.hosts)}, so suspect something they share, or the check itself"
         case "object" | "message":
             return _title_of_object(group, message)
         case _:
-            title_text = f"{_hosts_and_shared(group)}: {message}"
-            return sentence(t"{title_text} (and {other_message_count} more)", t"{title_text}")
+            return _and_more(f"{_hosts_and_shared(group)}: {message}", other_message_count)
+
+
+def _and_more(title: str, others: int) -> str:
+    return f"{title} (and {others:,} more)" if others else title
 
 
 def _title_of_object(group: FindingGroup, message: str) -> str:
@@ -98,10 +100,22 @@ def _title_of_object(group: FindingGroup, message: str) -> str:
 
 
 def _title_of_pattern(group: FindingGroup) -> str:
-    """Fill in the text title.<rule> from en.yml for the rule that grouped the findings. Most of these texts quote the first finding."""
-    pairs = pairs_of(finding for finding in group.findings if finding.subject.peer)
-    counts = {"hosts": len(group.hosts), "pairs": len(pairs), "n": len(group.findings) - 1}
-    return t(f"title.{group.grouped_by}", shared=group.in_common, example=_message_with_host(group.findings[0]), **counts)
+    """Return the title of findings that were grouped by which pairs of hosts fail. Most of these titles quote the first finding."""
+    shared, example = group.in_common, _message_with_host(group.findings[0])
+    match group.grouped_by:
+        case "configured_value":
+            return f"{shared} fails on all {len(group.hosts):,} hosts that tried it, so suspect it rather than them; {example}"
+        case "isolated":
+            return f"{shared} is cut off: it reaches no other host, and none reaches it; {example}"
+        case "multipath":
+            pairs = pairs_of(finding for finding in group.findings if finding.subject.peer)
+            return sentence(t"one of several paths {shared} is bad: {len(pairs):host pair} affected, while other traffic passes; {example}")
+        case "partition":
+            return f"nothing passes {shared}"
+        case "route":
+            return f"the route {shared} is lost, while both reach other hosts; {example}"
+        case _:
+            return sentence(t"{shared}; {example} (and {len(group.findings) - 1} more)", t"{shared}; {example}")
 
 
 def _title_of_host(group: FindingGroup, other_message_count: int) -> str:
@@ -137,9 +151,8 @@ def remedy(group: FindingGroup, traits: ByCheck[Traits]) -> str:
     Network faults and a wrong configured value have texts of their own. Otherwise the findings' remedies are listed.
     Remedies that differ only in names are merged, and if several remain, they are prefixed with their hosts.
     """
-    is_network_fault = group.grouped_by in ("isolated", "multipath", "partition", "route")
-    if is_network_fault:
-        return t(f"title.fix_{group.grouped_by}", shared=group.in_common)
+    if fix := _remedy_for_network(group):
+        return fix
     if group.grouped_by == "rack" and (rack_texts := traits[group.findings[0].check].in_whole_rack):
         return rack_texts.remedy.format(rack=group.in_common, n=len(group.hosts))
     is_wrong_configured_value = group.grouped_by == "configured_value"
@@ -147,7 +160,7 @@ def remedy(group: FindingGroup, traits: ByCheck[Traits]) -> str:
         first = group.findings[0]
         return f"Check first that {group.in_common} is right in {traits[first.check].configured_in}. If it is: {first.remedy}"
     if group.grouped_by == "path":  # one pair is enough to find the fault
-        return _path_sentence("path_fix", group) or group.findings[0].remedy
+        return _remedy_for_path(group) or group.findings[0].remedy
     with_remedy = (finding for finding in group.findings if finding.remedy)
     by_remedy = group_by(with_remedy, lambda finding: _without_names(finding, finding.remedy))
     is_one_of_several = len(by_remedy) > 1
@@ -157,17 +170,47 @@ def remedy(group: FindingGroup, traits: ByCheck[Traits]) -> str:
     return " ".join(sentences)
 
 
-def _path_sentence(section: str, group: FindingGroup) -> str:
-    """Return the check's own title or remedy for a failed network path, or "" if it has none or only warns.
+def _remedy_for_network(group: FindingGroup) -> str:
+    """Return the remedy for a fault in the network between hosts, or "" if the group shows none."""
+    shared = group.in_common
+    match group.grouped_by:
+        case "isolated":
+            return f"Check the switch port of {shared} (VLAN, port security, port channel), then its cable, addresses and firewall."
+        case "multipath":
+            return (
+                f"Look for one bad member of a bond, port channel or ECMP group {shared}: "
+                "it has a link, but loses the flows that are hashed to it. Take the members out of service one at a time, and run again."
+            )
+        case "partition":
+            return f"Check the switches, links, routes and firewalls {shared}."
+        case "route":
+            return f"Look for a missing or discarding route, or a filter, on the routers {shared}."
+    return ""
 
-    Args:
-        section: The section of en.yml to use: "path_title" or "path_fix".
-    """
-    first = group.findings[0]
-    if first.status != "fail" or first.check not in catalogue()[section]:
+
+def _title_of_path(group: FindingGroup) -> str:
+    """Return the title for a path that loses large packets, or "" for any other group."""
+    first, where, pairs = group.findings[0], group.in_common, len(pairs_of(group.findings))
+    if first.status != "fail":
         return ""
-    sizes = {name: str(first.values.get(name) or "") for name in ("path_mtu", "full_size_bytes")}
-    return t(f"{section}.{first.check}", where=group.in_common, n=len(pairs_of(group.findings)), **sizes)
+    if first.check == "underlay.mtu.path":
+        path_mtu, full_size_bytes = (str(first.values.get(name) or "") for name in ("path_mtu", "full_size_bytes"))
+        return sentence(
+            t"traffic {where} is limited to {path_mtu} bytes; tunnels need {full_size_bytes} ({pairs:host pair})",
+            t"full-size packets {where} are lost, while small ones get through ({pairs:host pair})",
+        )
+    return sentence(t"large tunnel packets {where} are lost ({pairs:host pair})") if first.check == "overlay.tunnel.large" else ""
+
+
+def _remedy_for_path(group: FindingGroup) -> str:
+    """Return the remedy for a path that loses large packets, or "" for any other group."""
+    first, where = group.findings[0], group.in_common
+    match first.check, first.status:
+        case "underlay.mtu.path", "fail":
+            return f"Raise the MTU on the switches and routers {where} until full-size packets pass."
+        case "overlay.tunnel.large", "fail":
+            return f"Check the MTU and any size limits for tunnel packets on the switches, routers and firewalls {where}."
+    return ""
 
 
 def _shared_remedy(findings: Sequence[Finding], is_one_of_several: bool) -> str:
@@ -188,13 +231,14 @@ def _shared_remedy(findings: Sequence[Finding], is_one_of_several: bool) -> str:
     other_hosts = [host for host in unmentioned if host != first.subject.host]
     if len(hosts) > 1 and not other_hosts:  # "Change it on either a or b" already covers b
         return text
-    placeholders = {
-        "hosts": join_names(other_hosts),
-        "commands": _other_commands(findings),
-        "names": _other_names(findings),
-        "n": len(findings) - 1,
-    }
-    return t("title.fix_likewise", fix=text, **placeholders)
+    others = len(findings) - 1
+    return sentence(
+        t"{text} Do the same on {join_names(other_hosts)}.",
+        t"{text} Do the same for {others:other}: {_other_commands(findings)}.",
+        t"{text} Do the same for {_other_names(findings)}.",
+        t"{text} Do the same for {others:other}.",
+        t"{text}",
+    )
 
 
 def _other_commands(findings: Sequence[Finding]) -> str:

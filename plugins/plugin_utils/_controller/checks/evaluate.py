@@ -30,8 +30,9 @@ from ..model import (
     ThinSample,
     duration,
 )
-from ..texts import sentence, t
+from ..texts import sentence
 from ..texts.plain import listed
+from ..texts.shell import advice
 from .check import Check
 from .expression import Expression, Frame, field_of
 
@@ -583,11 +584,14 @@ def _add_suspects(finding: Finding, verdict: Verdict) -> None:
         return
     hosts = dict.fromkeys(filter(None, (finding.subject.host, finding.subject.peer)))
     suspects = (suspect for host in hosts for suspect in _entries_of_host(verdict, "suspects", host) if suspect.traffic in wanted.traffic)
-    # Backticks mark commands to paste, and a firewall rule must not be able to pose as one.
-    settings = [sentence(t"{suspect.setting.replace('`', "'")} of {suspect.host}") for suspect in suspects]
-    if settings:
-        text = "obstacle.rule_out_or" if finding.status == "unknown" else "obstacle.rule_out"
-        finding.remedy = t(text, settings=listed(list(dict.fromkeys(settings))[:_MAX_SUSPECTS]), remedy=finding.remedy)
+    settings = list(dict.fromkeys(f"{suspect.setting} of {suspect.host}" for suspect in suspects))
+    if not settings:
+        return
+    named = listed(settings[:_MAX_SUSPECTS])
+    if finding.status == "unknown":
+        finding.remedy = advice(t"first rule out {named}, which may drop these packets, or {finding.remedy:remedy}")
+    else:
+        finding.remedy = advice(t"First rule out {named}, which may drop these packets. {finding.remedy:remedy}")
 
 
 def _entries_of_host(verdict: Verdict, fact: str, host: str) -> Sequence[Any]:

@@ -16,7 +16,7 @@ from msgspec.structs import replace
 from ....module_utils._host.overlay import flow_sample
 from ..model import FEATURES, FUNCTIONS, SUSPECTED, TOLERABLE_LOSS, UNPROBED_RACKS, UNREPORTED, Finding, Function, Vm
 from ..record.diagnosis import FunctionState, FunctionStatus, NotChecked, NumberedCause
-from ..texts import sentence, t
+from ..texts import sentence
 from ..texts.plain import hosts, listed, natural_order
 from . import verdict
 from .entries import finding_key
@@ -31,6 +31,31 @@ _MAX_CAUSES = 4
 _MAX_VMS = 5
 # The functions that consist of tenants' services. The checks that break them have one subject for each service.
 _SERVICE_FUNCTIONS: Sequence[Function] = ("balancers", "vpns")
+_SERVICE_CONDITIONS = {"down": "down", "degraded": "partly down", "silent": "without a status"}
+_WHY_NOT_OFFERED = {
+    "tunnels": "the cloud has a single agent",
+    "outside": "no virtual router has an uplink",
+    "dhcp": "no network has a DHCP subnet",
+    "metadata": "the agents do not serve it; other proxies were not tested",
+}
+WHY_IDLE: dict[str, str] = {
+    "tunnels": "no tunnel traffic was observed in both directions",
+    "connections": "no TCP handshake was observed",
+    "outside": "traffic was not observed in both directions on every gateway",
+    "dhcp": "no request was sent",
+    "metadata": "no request was sent",
+    "changes": "no test port was created",
+    "balancers": "no connection was made",
+    "vpns": "no connection was made",
+    **dict.fromkeys(FEATURES, "no running VM is known to use it"),
+}
+_HOW_TO_TEST = {
+    **dict.fromkeys(
+        ("tunnels", "connections", "dhcp", "changes"), "run midonet.diagnostics.connectivity, or add -e midonet_connectivity=true"
+    ),
+    "outside": "run midonet.diagnostics.connectivity with midonet_external_address and midonet_external_target",
+    "metadata": "request http://169.254.169.254/latest/meta-data/ from a VM; no run does that",
+}
 
 
 class _Assessment(Struct, frozen=True):
@@ -153,7 +178,7 @@ class Functions:
         }
         if warnings := by_status.get("warn"):
             conditions = Counter(str(warning.values.get("condition")) for warning in warnings)
-            parts = [t(f"function_detail.{condition}", n=number, total=total) for condition, number in sorted(conditions.items())]
+            parts = [f"{number:,} of {total:,} {_SERVICE_CONDITIONS[condition]}" for condition, number in sorted(conditions.items())]
             return _Assessment("degraded", ", ".join(parts))
         if undecided := by_status.get("unknown") or by_status.get("error"):
             return _Assessment(
@@ -384,7 +409,7 @@ class Functions:
         """
         inputs = self._inputs
         if not self._impact.is_offered(function):
-            return _Assessment("not_offered", t(f"function_absent.{function}"))
+            return _Assessment("not_offered", _WHY_NOT_OFFERED[function])
         if inputs.run.options.checks:
             return _Assessment("left_out", "this run has only some of the checks", fix="run again without midonet_checks")
         checks_in_run = inputs.assertion_by_check.keys()
@@ -412,7 +437,7 @@ class Functions:
         names = natural_order({vm.name for vm in self._impact.users_of(function)})
         title = listed(names[:_MAX_VMS])
         shown = sentence(t"{title} (and {len(names[_MAX_VMS:])} more)", t"{title}")
-        detail = f"used by {shown}" if names else t(f"function_idle.{function}")
+        detail = f"used by {shown}" if names else WHY_IDLE[function]
         return _Assessment("not_tested", detail, fix="open a connection through it; no run does that, and the simulation stops there")
 
     def _assess_configured(self, function: Function) -> _Assessment:
@@ -423,7 +448,7 @@ class Functions:
         traffic_checks = self._checks_observing_traffic(function)
         infos = [info for info in self._findings_by_status.get("info", ()) if info.check in traffic_checks]
         measurement = next((finding.message for finding in self._undecided_losses(function) + infos), "")
-        return _Assessment("not_tested", measurement or t(f"function_idle.{function}"), fix=t(f"function_fix.{function}"))
+        return _Assessment("not_tested", measurement or WHY_IDLE[function], fix=_HOW_TO_TEST[function])
 
     def _format_host_share(self, function: Function, names: Iterable[str]) -> str:
         """Format these hosts as a share of the function's providers, such as "on 2 of 40 hosts"; "" for no hosts."""

@@ -10,7 +10,15 @@ from typing import Any, get_args
 
 from ..model import EXPECTATIONS_CHECK, Finding
 from ..record.diagnosis import ExpectationEntry, ExpectationState, NotChecked
-from ..texts import sentence, t
+from ..texts import sentence
+
+STATE_NAMES = {
+    "met": "met",
+    "broken": "broken",
+    "waived": "broken but waived",
+    "unknown": "not verified",
+    "left_out": "left out",
+}
 
 
 def expectation_entries(written: Sequence[Mapping[str, Any]], findings: Iterable[Finding], is_selected: bool) -> list[ExpectationEntry]:
@@ -29,9 +37,8 @@ def _entry(name: str, finding: Finding | None, is_selected: bool) -> Expectation
     """Build the entry of one expectation from its finding."""
     if finding is None:
         state: ExpectationState = "unknown" if is_selected else "left_out"
-        return ExpectationEntry(
-            name=name, state=state, message=t(f"expectation.without_result_{state}", name=name), remedy="", ipv4_only=False
-        )
+        message = f'expectation "{name}" was not verified' if is_selected else "this run's layers or checks leave out topology.expectations"
+        return ExpectationEntry(name=name, state=state, message=message, remedy="", ipv4_only=False)
     has_ipv6 = bool(finding.values.get("scope"))
     return ExpectationEntry(name=name, state=_state_of(finding), message=finding.message, remedy=finding.remedy, ipv4_only=has_ipv6)
 
@@ -53,7 +60,7 @@ def summarise_expectations(entries: Sequence[ExpectationEntry]) -> str:
     if not entries:
         return ""
     counts = Counter(entry["state"] for entry in entries)
-    states = ", ".join(f"{counts[state]} {t(f'expectation_state.{state}')}" for state in get_args(ExpectationState) if counts[state])
+    states = ", ".join(f"{counts[state]} {STATE_NAMES[state]}" for state in get_args(ExpectationState) if counts[state])
     with_ipv6 = sum(entry["ipv4_only"] for entry in entries)
     return sentence(
         t"expectations, simulated without sending packets: {states}; IPv4 only for the {with_ipv6} with an end that has IPv6",

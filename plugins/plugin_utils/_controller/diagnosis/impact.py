@@ -17,7 +17,7 @@ from msgspec import Struct, field
 from ..grouping import group_by
 from ..model import AFFECTED_PORTS, FEATURES, FUNCTIONS, Cause, Finding, Function, RedundancyGroup, Subject, Vm
 from ..record.diagnosis import AffectedProject, AffectedVm, CauseEntry, ImpactEntry, NumberedCause
-from ..texts import sentence, t
+from ..texts import sentence
 from ..texts.plain import natural
 from .check_details import CheckDetails
 from .entries import subject_of
@@ -28,6 +28,12 @@ _PAIR_KINDS = ("pair", "neighbour")  # kinds of subject
 _FAULTS_BETWEEN_HOSTS = ("partition", "path", "route")
 # A gateway needs all of these to carry external traffic.
 _FORWARDING_FUNCTIONS: frozenset[Function] = frozenset({"tunnels", "connections", "outside"})
+_MEMBERS = {
+    "zookeeper": "ZooKeeper servers",
+    "cassandra": "Cassandra nodes",
+    "api": "API servers",
+    "gateway": "gateways",
+}
 
 
 class FunctionLoss(Struct, frozen=True):
@@ -150,7 +156,7 @@ class Impact(Struct, frozen=True, dict=True):
         for group in self.redundancy_groups:
             not_serving = set(group.members).difference(group.serving)
             if not_serving.intersection(hosts):
-                members = t(f"members.{group.kind}", n=len(group.members))
+                members = f"{len(group.members):,} {_MEMBERS[group.kind]}"
                 serving = len(group.serving)
                 phrases[group.kind] = (
                     f"{serving:,} of {members} are left"

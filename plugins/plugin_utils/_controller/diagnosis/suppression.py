@@ -19,8 +19,7 @@ from msgspec.structs import replace
 
 from ..model import OTHER_HOST, SERVERS, SUSPECTED, Finding, Subject
 from ..record.diagnosis import OutOfServiceEntry
-from ..texts import plain, sentence, t
-from ..texts.shell import advice
+from ..texts import plain, sentence
 from .impact import FunctionLoss, Impact, blamed_hosts, count_vms
 from .waivers import WaiverRule
 
@@ -28,6 +27,14 @@ SymptomLookup = Callable[[Iterable[Finding]], list[Finding]]  # returns the find
 
 _WORD = re.compile(r"[\w.-]+")
 _HOST_RESPONDED = "meta.host.answered"
+# Why a waiver does not apply.
+_OBJECTIONS = {
+    "vital": "the whole cloud depends on what has failed",
+    "vms": "it would hide affected VMs",
+    "function": "it would hide a broken function",
+    "service": "it would hide a service that is down",
+    "clients": "the server still serves clients",
+}
 
 
 class _SuppressionScope(Struct, frozen=True):
@@ -214,7 +221,7 @@ class Suppression(Struct, frozen=True, dict=True):
             findings: The finding, followed by its symptoms.
 
         Returns:
-            A key under "objection" in en.yml: "vital", "vms", "function", "service" or "clients".
+            A key of _OBJECTIONS: "vital", "vms", "function", "service" or "clients".
         """
         host = scope.host
         subject = findings[0].subject
@@ -362,7 +369,12 @@ class Suppression(Struct, frozen=True, dict=True):
                 continue
             absent = hosts & self._hosts_allowed_down
             hidden_vm_count = count_vms(vm for host in absent for vm in self.impact.vms_on_host(host))
-            parts = [t(f"service.{kind}", hosts=plain.hosts(hosts), vms=hidden_vm_count), *self.impact.describe_redundancy(absent)]
+            names = plain.hosts(hosts)
+            if kind == "planned":
+                heading = f"in maintenance: {names}"
+            else:
+                heading = sentence(t"waived: everything on {names}, which hides {hidden_vm_count:VM}", t"waived: everything on {names}")
+            parts = [heading, *self.impact.describe_redundancy(absent)]
             dispensable = absent - members_still_needed
             line = "; ".join(parts)
             text = sentence(t"{line}; the cloud may still depend on {plain.hosts(hosts - dispensable)}", t"{line}")
@@ -414,21 +426,20 @@ def _ignored_waiver_note(rule: WaiverRule, finding: Finding, rejection: str) -> 
     Unless the waiver has expired or the failure is vital, the remedy suggests a waiver that would apply.
 
     Args:
-        rejection: The reason, as a key under "objection" in en.yml.
+        rejection: "expired", or a key of _OBJECTIONS.
     """
     subject = finding.subject
     keys = {"check": finding.check, "host": subject.host, "subject": subject.name if subject.host else str(subject), "accept_impact": True}
     if finding.check == _HOST_RESPONDED:  # nothing on an unresponsive host was checked
         keys = {"check": "*", "host": subject.host}
     suggested_waiver = ", ".join(f"{key}: {json.dumps(value)}" for key, value in keys.items() if value)
-    why = t(f"objection.{rejection}", until=rule.waiver.until)
+    why = f"it ended on {rule.waiver.until}" if rejection == "expired" else _OBJECTIONS[rejection]
+    remedies = {"expired": "Fix the finding, or extend the waiver.", "vital": "The last gateway and the quorum cannot be waived."}
     return Finding(
         check="meta.waiver.expired" if rejection == "expired" else "meta.waiver.exceeded",
         subject=Subject("waiver", name=f"{rule.check} {rule.host} {rule.subject}", key=rule.check),
         status="info",
         layer=finding.layer,
         message=f"The waiver of {finding.check} on {subject} does not apply: {why}",
-        remedy=t(f"objection.{rejection}_fix")
-        if rejection in ("expired", "vital")
-        else advice(t"To accept that, write a waiver with `{suggested_waiver}`."),
+        remedy=remedies.get(rejection, f"To accept that, write a waiver with `{suggested_waiver}`."),
     )

@@ -18,6 +18,7 @@ from ..record.diagnosis import Diagnosis, FunctionStatus, IncompleteHost, NotChe
 from ..record.manifest import Run
 from ..texts import count, sentence, t
 from ..texts.plain import hosts, listed, moment, natural, plain
+from ..texts.terms import COVERAGE_NAMES, FUNCTION_NAMES, FUNCTION_STATE_NAMES
 from .check_descriptions import not_checked
 from .entries import is_excluded
 from .inputs import HostSummary
@@ -59,7 +60,7 @@ def outcome(
 def _degraded_services(functions: Iterable[FunctionStatus]) -> list[str]:
     """Describe each function that is degraded without a cause, such as "VPNs: 2 of 2 down"."""
     degraded = (function for function in functions if function["state"] == "degraded" and not function["causes"])
-    return [f"{t('function.' + function['name'])}: {function['detail']}" for function in degraded]
+    return [f"{FUNCTION_NAMES[function['name']]}: {function['detail']}" for function in degraded]
 
 
 def is_partial(scope: Scope) -> bool:
@@ -203,7 +204,7 @@ def unmet_requirements(functions: Iterable[FunctionStatus]) -> list[NotChecked]:
 
 def describe_function(function: FunctionStatus) -> str:
     """Format a cloud function's status, such as "DHCP: seen working; by test packets, on 3 of 3 hosts"."""
-    return f"{t('function.' + function['name'])}: {t('function_state.' + function['state'])}; {function['detail']}"
+    return f"{FUNCTION_NAMES[function['name']]}: {FUNCTION_STATE_NAMES[function['state']]}; {function['detail']}"
 
 
 def describe_scope(run: Run, scope: Scope) -> str:
@@ -238,7 +239,10 @@ def describe_scope(run: Run, scope: Scope) -> str:
 def describe_evidence(diagnosis: Diagnosis) -> str:
     """Describe the time and source of the evidence, as in "replay of 2026-11-22 03:14 UTC"."""
     collected = diagnosis["times"].get("collected")
-    return t(f"evidence.{diagnosis['verdict']['source']}", time=moment(collected) if collected else "")
+    time = moment(collected) if collected else ""
+    if diagnosis["verdict"]["source"] == "replay":
+        return sentence(t"replay of {time}", t"replay of an undated record")
+    return sentence(t"collected {time}", t"collected at an unknown time")
 
 
 def times(started: str | None, finished: str | None) -> Times:
@@ -264,7 +268,7 @@ def summarise_functions(diagnosis: Diagnosis) -> str:
     for state in states:
         number = sum(function["state"] == state for function in diagnosis["functions"])
         if number:
-            state_text = t(f"function_state.{state}")
+            state_text = FUNCTION_STATE_NAMES[state]
             parts.append(f"{number:,} {state_text}" if parts else sentence(t"{number:function} {state_text}"))
     services = _degraded_services(diagnosis["functions"])
     untested_vms = sentence(t"{diagnosis['vms'].get('not_tested', 0):VM} not tested", t"")
@@ -289,9 +293,21 @@ def summary(diagnosis: Diagnosis) -> str:
     elif verdict["outcome"] == INCOMPLETE:
         line = _incomplete_line(verdict["not_checked"])
     else:
-        line = t(f"verdict.line_{verdict['outcome']}", n=len(diagnosis["unexplained"]))
+        line = _line_without_fault(verdict["outcome"], len(diagnosis["unexplained"]))
     separator = ": " if verdict["outcome"] == DEGRADED else "; "  # the degraded services come first in `extent`
     return f"{line}{separator}{extent}" if extent else line
+
+
+def _line_without_fault(outcome: str, unexplained: int) -> str:
+    match outcome:
+        case "degraded":
+            return "degraded"
+        case "partial":
+            return sentence(t"partial: no fault found; {unexplained:message is} unexplained", t"partial: no fault found")
+        case "unexplained":
+            return sentence(t"nothing measured has failed; {unexplained:message is} unexplained")
+        case _:
+            return "healthy: no fault found"
 
 
 def _faults_line(diagnosis: Diagnosis) -> str:
@@ -414,7 +430,7 @@ def coverage(diagnosis: Diagnosis) -> list[str]:
 
 def _states_text(counts: Mapping[str, int]) -> str:
     """Format the non-zero counts by state, such as "103 evaluated, 4 not checked"."""
-    return ", ".join(t(f"coverage.{state}", n=number) for state, number in counts.items() if number)
+    return ", ".join(f"{number:,} {COVERAGE_NAMES[state]}" for state, number in counts.items() if number)
 
 
 def witnesses(unresponsive: IncompleteHost) -> str:

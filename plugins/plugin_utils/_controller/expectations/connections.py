@@ -27,8 +27,9 @@ from ..topology.symbolic.sets import AddressVariable
 from ..topology.symbolic.symbolic_cloud import SymbolicCloud
 from ..topology.symbolic.translations import Translations
 from ..topology.traceroute.question import destination_address
-from .ends import End, Member, Undecided
+from .ends import End, Member
 from .file import Expectation, ServiceRange, Term, services
+from .undecided import Undecided
 
 # The receiver of a connection to an address that no VM has, such as a VIP. Whoever answers it counts.
 ANYBODY = "anybody"
@@ -69,9 +70,15 @@ class ConnectionSets:
         """
         for port in (*sources.vm_ports, *destinations.vm_ports):
             if not self.senders_on(port):
-                yield Undecided("no_address", vm=names.port(self._topology, port["port"]).name)
+                yield Undecided(
+                    f"the IPv4 or MAC address of {names.port(self._topology, port['port']).name} is unknown",
+                    fix=(
+                        "Leave it out with except_from or except_to if it has none. "
+                        "Without Neutron or DHCP, an address shows once its VM sends."
+                    ),
+                )
         for address in _other_addresses(sources.members):
-            yield Undecided("no_sender", address=address)
+            yield Undecided(f"{address} belongs to no VM, so it cannot be a source", fix="Name the VMs that send.")
         vms = self._addressed_vms(sources.members)
         wanted = self._services_of(expectation)
         if expectation.must_reach:
@@ -131,7 +138,10 @@ class ConnectionSets:
         for vm in vms:  # the choice of ports and addresses depends on nothing else
             by_position[tuple((port["network"], bool(port["floating"])) for port in vm)].append(vm)
         if len(by_position) * len(destinations.members) > _MAX_PAIRS:
-            raise Undecided("too_many", sources=len(vms), destinations=len(destinations.members))
+            raise Undecided(
+                f"{len(vms):,} sources and {len(destinations.members):,} destinations are too many to verify pair by pair",
+                fix="Split the expectation, for example by project.",
+            )
         reachable = self._simulable(destinations.members)
         for alike in by_position.values():
             for index, connections in self._required_by_port(alike[0], reachable, destinations).items():
@@ -273,14 +283,23 @@ class ConnectionSets:
         """Yield a reason if external hosts may enter other than by an uplink, which is the only way that is simulated."""
         topology = self._topology
         if not topology.uplinks:
-            yield Undecided("no_uplink")
+            yield Undecided(
+                "no virtual router has an uplink, so it is unknown where external hosts enter",
+                fix="Test these connections with real packets.",
+            )
         segments = [port for port in topology.ports.values() if port.role == "segment" and port.is_bound]
         prefixes = [term.value for term in sources.external if term.kind == "prefix" and not term.value.endswith("/0")]
         nearby = cache(lambda: self._networks_near(destinations))
         for port in segments:
             is_named = is_ipv4(port.network) and any(overlap(prefix, str(port.network)) for prefix in prefixes)
             if is_named or (port.device_id in topology.neutron.external_networks and port.device_id in nearby()):
-                yield Undecided("physical", port=names.port(topology, port.id), device=names.device(topology, port.device_id))
+                yield Undecided(
+                    (
+                        f"external hosts can also enter by {names.port(topology, port.id)} of {names.device(topology, port.device_id)}, "
+                        "which is not simulated"
+                    ),
+                    fix="Test these connections with real packets.",
+                )
 
     def _gaps_of_way_out(self) -> Iterator[Undecided]:
         """Yield a reason if an outage closes the way out, and so hides whether it is allowed: an edge router has learned no route."""
@@ -291,7 +310,10 @@ class ConnectionSets:
             has_way_out = any(route.learned or is_default_route(route) for route in router.routes.known)
             is_unbound = not uplinks and router.id in topology.neutron.edge_routers
             if is_unbound or (has_peers and not has_way_out):
-                yield Undecided("no_way_out", router=names.device(topology, router.id))
+                yield Undecided(
+                    f"{names.device(topology, router.id)} has no way out at present, which hides what would get through",
+                    fix="Restore its uplinks and BGP sessions first.",
+                )
 
     def _networks_near(self, destinations: End) -> set[str]:
         """Return the UUIDs of the networks that the destinations or their routers are on."""

@@ -14,24 +14,16 @@ from msgspec import Struct, field
 from ..grouping import group_by
 from ..network.endpoint import EXTERNAL
 from ..network.ip import is_ipv4, is_ipv6, overlap, parse_network
-from ..texts import t
+from ..texts import sentence
 from ..topology.endpoints.resolve import EndpointNotFound, ResolvedEndpoint, VmIndex, resolve_vm
 from ..topology.explain import names
 from ..topology.model import Topology
 from ..topology.relations import subnets_of
 from .file import Term
+from .undecided import Undecided
 
 # The ports of one VM, or a single address in the cloud that no VM has, such as a VIP.
 Member = list[ResolvedEndpoint]
-
-
-class Undecided(Exception):
-    """An expectation cannot be verified. The message is a clause that says why."""
-
-    def __init__(self, key: str, **values: object) -> None:
-        """Build the reason and its `fix` from the texts expectation_gap.KEY and expectation_gap.KEY_fix."""
-        super().__init__(t(f"expectation_gap.{key}", **values))
-        self.fix = t(f"expectation_gap.{key}_fix")
 
 
 class End(Struct):
@@ -82,7 +74,7 @@ class Ends:
             doubt=next(filter(None, (part.doubt for part in parts)), None),
         )
         if not end.members and not end.external:
-            raise Undecided("nothing_left")
+            raise Undecided("its exceptions leave no source or no destination", fix="Correct the exceptions.")
         return end
 
     @cached_property
@@ -115,7 +107,7 @@ class Ends:
         try:
             ports = resolve_vm(self._topology, term.written, self._index)
         except EndpointNotFound as error:
-            raise Undecided("not_found", reason=str(error).rstrip(".")) from None
+            raise Undecided(str(error).rstrip("."), fix="Correct the name in the file of expectations.") from None
         if ports[0]["outside"]:
             return End(external=[Term(term.written, "prefix", f"{ports[0]['addresses'][0]}/32")])
         return End([ports])
@@ -124,7 +116,12 @@ class Ends:
         """Group the ports that a term matches by VM, in the order of their names. Raises Undecided if there are none."""
         in_order = sorted(ports, key=lambda port: (port["label"], port["names"], port["addresses"], port["port"]))
         if not in_order:
-            raise Undecided("no_match", term=term.written)
+            raise Undecided(
+                f"{term.written} matches no VM",
+                fix=(
+                    "Correct it in the file of expectations. The names of VMs and projects come from libvirt or Nova, and IDs need neither."
+                ),
+            )
         return list(group_by(in_order, lambda port: port["server"] or port["port"]).values())
 
     def _matching(self, pattern: str) -> list[ResolvedEndpoint]:
@@ -154,7 +151,14 @@ class Ends:
             for port in self._nameless_ports
             if not port["project_name"] or is_in_project(port["project_name"]) or is_in_project(port["project"] or "")
         }
-        return Undecided("unnamed", term=term.written, n=len(unnamed)) if unnamed else None
+        return (
+            Undecided(
+                sentence(t"{term.written} may miss {len(unnamed):VM} whose name is unknown"),
+                fix="Give the controller credentials for Nova, or use project:NAME or network:NAME.",
+            )
+            if unnamed
+            else None
+        )
 
     @cached_property
     def _nameless_ports(self) -> list[ResolvedEndpoint]:
@@ -184,7 +188,10 @@ class Ends:
         linked = (port.network for port in self._topology.router_ports if port.peer_id)
         for subnet in (*(subnet.network for subnet in subnets_of(self._topology)), *linked):
             if is_ipv4(subnet) and overlap(term.value, str(subnet)):
-                raise Undecided("cloud_prefix", term=term.written, subnet=subnet)
+                raise Undecided(
+                    f"{term.written} overlaps the cloud's subnet {subnet}",
+                    fix="Write network:NAME for the VMs of a network, or PREFIX@external for external hosts.",
+                )
 
 
 def compile_pattern(pattern: str) -> re.Pattern[str]:
@@ -203,4 +210,4 @@ def _project_aliases(project: str | None, name: str | None) -> list[str]:
 
 def _reject_ambiguous(term: Term, ids: set[str]) -> None:
     if len(ids) > 1:
-        raise Undecided("ambiguous", term=term.written, ids=names.listing(sorted(ids)))
+        raise Undecided(f"{term.written} is ambiguous: it fits {names.listing(sorted(ids))}", fix="Use the ID, or network:PROJECT/NAME.")

@@ -32,7 +32,7 @@ from ..topology.traceroute.round_trip import describe_service
 from ..topology.witness import Witness, pick_witness
 from .connections import ANYBODY, Demand
 from .drift import Crossing, Drift, admitting_rules
-from .ends import Undecided
+from .undecided import Undecided, sender_not_simulated
 
 
 class Example(Struct, frozen=True, kw_only=True):
@@ -391,5 +391,7 @@ def _with_trace(fix: str, question: Question, witness: Witness) -> str:
 def _unconfirmed(question: Question, trip: RoundTrip) -> Undecided:
     """Build the gap for an example whose packets the simulator cannot follow, or follows to another end than the sets."""
     if trip.verdict is Reachability.UNKNOWN and trip.explanation:
-        return Undecided("sender_not_simulated", sender=question.source.label, reason=trip.explanation.text)
-    return Undecided("mismatch", trace=trace_command(question))
+        return sender_not_simulated(question.source.label, trip.explanation.text)
+    return Undecided(
+        f"the sets and the simulator disagree on {trace_command(question)}", fix="Please report this as a bug, with the record."
+    )

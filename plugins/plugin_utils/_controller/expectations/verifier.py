@@ -18,7 +18,7 @@ from ..network.endpoint import Endpoint, outside
 from ..network.ip import MalformedAddress, is_ipv4
 from ..network.packet import TCP, UDP
 from ..network.service import REQUEST_REPLY_PORTS
-from ..texts import sentence, t
+from ..texts import sentence
 from ..topology.endpoints.resolve import ResolvedEndpoint
 from ..topology.explain import names
 from ..topology.model import NotSimulated, Topology
@@ -30,9 +30,10 @@ from ..topology.symbolic.symbolic_cloud import SymbolicCloud
 from ..topology.traceroute import Question
 from ..topology.traceroute.given_addresses import has_given_address, with_given_addresses
 from .connections import ANYBODY, ConnectionSets, Demand, Sender
-from .ends import End, Ends, Undecided
+from .ends import End, Ends
 from .examples import Example, Examples
 from .file import Expectation, terms
+from .undecided import Undecided, no_connection, not_simulated, sender_not_simulated
 
 _MAX_EXAMPLES = 50  # of one expectation, in the search for a reason that no fault explains
 
@@ -64,7 +65,9 @@ def verify(topology: Topology, expectations: Sequence[Expectation]) -> list[Expe
     They are judged on the configuration, as if all VMs, agents, links and BGP sessions were up.
     """
     if topology.is_partial_read or not topology.ports.is_intact:
-        gap = Undecided("no_topology", reason=topology.origin.reason)
+        gap = Undecided(
+            sentence(t"the virtual topology was not read in full: {topology.origin.reason}", t"the virtual topology was not read in full")
+        )
         return [_undecided(expectation, gap) for expectation in expectations]
     ends = Ends(topology)
     cases = [_resolve(ends, expectation) for expectation in expectations]
@@ -75,7 +78,7 @@ def verify(topology: Topology, expectations: Sequence[Expectation]) -> list[Expe
         with configured_cloud(topology, {port["port"] for case in cases for port in case.vm_ports}) as cloud:
             return _Verifier(cloud).results(cases)
     except NotComputed as error:
-        return [_undecided(expectation, Undecided("not_simulated", reason=error)) for expectation in expectations]
+        return [_undecided(expectation, not_simulated(error)) for expectation in expectations]
 
 
 @contextmanager
@@ -203,9 +206,9 @@ class _Verifier:
         except Undecided as gap:
             case.gaps.append(gap)
         except (NotSimulated, MalformedAddress) as error:
-            case.gaps.append(Undecided("not_simulated", reason=error))
+            case.gaps.append(not_simulated(error))
         if not case.senders:
-            case.gaps.append(Undecided("no_connection"))
+            case.gaps.append(no_connection())
 
     def _result(self, case: _Case) -> ExpectationResult:
         """Conclude a case. One broken connection decides it, whatever else could not be verified."""
@@ -214,7 +217,11 @@ class _Verifier:
         if not case.breaches:
             if case.gaps:
                 return _undecided(expectation, case.gaps[0])
-            text = t(f"expectation.holds_{expectation.expect}", sources=_count(case.sources), destinations=_count(case.destinations))
+            sources, destinations = _count(case.sources), _count(case.destinations)
+            if expectation.expect == "reaches":
+                text = f"in the simulation, every connection from {sources} to {destinations} works"
+            else:
+                text = f"in the simulation, no connection from {sources} to {destinations} gets through"
             return _result_of(expectation, state="holds", text=text, scope=scope)
         breaches = sorted(case.breaches, key=lambda breach: (isinstance(breach.sender, RunningVm), _name_of(breach.sender)))
         try:
@@ -279,7 +286,7 @@ def _judge(case: _Case, demand: Demand, outcome: SenderOutcome) -> None:
     if broken:
         case.breaches.append(Demand(demand.sender, broken))
     elif not case.gaps and (unknown := demand.connections & outcome.unknown):
-        case.gaps.append(Undecided("sender_not_simulated", sender=_name_of(demand.sender), reason=outcome.reason_for(unknown)))
+        case.gaps.append(sender_not_simulated(_name_of(demand.sender), outcome.reason_for(unknown)))
 
 
 def _name_of(sender: Sender) -> str:

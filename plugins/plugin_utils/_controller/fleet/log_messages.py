@@ -17,7 +17,7 @@ from msgspec.structs import replace
 from ....module_utils._host.services.log_summary import Log
 from ....module_utils._host.services.messages import MIN_SILENCE_S, MessageGroup, is_recent
 from ..model import duration
-from ..texts import sentence, t
+from ..texts import sentence
 from .agent import metadata
 from .agent.software import installed_release
 from .builders import fleet_fact
@@ -298,7 +298,7 @@ def _weight(group: MessageGroup, known_message: KnownMessage) -> Weight:
 
 def _summarise(host: Host, service: str, group: MessageGroup, known_message: KnownMessage, is_periodic: bool) -> str:
     """Describe a log message's known consequence and MidoNet bug, if any, and which service logged it how often."""
-    values = {"writer": _SOURCES[service].writer, "n": group["count"], "age": duration(group["age_s"] or 0)}
+    writer, times, age = _SOURCES[service].writer, group["count"], duration(group["age_s"] or 0)
     consequence = known_message.lost or known_message.risk
     if defect := known_message.defect:
         release = installed_release(host, service)
@@ -307,10 +307,17 @@ def _summarise(host: Host, service: str, group: MessageGroup, known_message: Kno
             t"{consequence} (a known defect of MidoNet {release} that no release fixes: {defect.name})",
         )
     if is_periodic:
-        return t("message.periodic", consequence=consequence, period=duration(group["period_s"] or 0), **values)
+        period = duration(group["period_s"] or 0)
+        return f"{consequence}; {writer} logs this about every {period}, last {age} ago"
     if not group["ongoing"]:
-        return t("message.stopped", consequence=consequence, **values)
-    return t("message.ongoing", consequence=consequence, span=duration(max(1, group["span_s"])), **values)
+        return sentence(
+            t"{writer} logged ({times:time}, last {age} ago) a sign that {consequence}", t"{writer} logged ({times:time}, last {age} ago)"
+        )
+    span = duration(max(1, group["span_s"]))
+    return sentence(
+        t"{consequence}; {writer} keeps logging ({times:time} in {span}, last {age} ago)",
+        t"{writer} keeps logging ({times:time} in {span}, last {age} ago)",
+    )
 
 
 def _remedy(group: MessageGroup, known_message: KnownMessage) -> str | None:

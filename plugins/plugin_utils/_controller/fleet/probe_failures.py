@@ -26,7 +26,6 @@ from ....module_utils._host.bgp.routers import clear_daemon_facts
 from ....module_utils._host.facts import HostFacts
 from ....module_utils._host.services.daemons import NO_RESPONSE_CLAUSES
 from ..network import ip
-from ..texts import t
 from ..topology.model import Topology
 from .bgp.daemons import works_in_nsdb
 from .hosts import Host
@@ -37,6 +36,7 @@ from .zookeeper.config import count_voters, is_observer
 
 _BGP_PORT = 179
 _URL_HOST = re.compile(r"//(?:[^/@]*@)?\[?([^/\]]*?)\]?(?::[0-9]+)?(?:/|$)")
+_SERVICE_NAMES = {"zookeeper": "ZooKeeper", "cassandra": "Cassandra", "api": "the API"}
 
 
 class _Service(Struct, frozen=True):
@@ -87,8 +87,7 @@ def correct(hosts: list[Host], topology: Callable[[], Topology]) -> list[Host]:
     corrected = {host.name: _correct_bgp(fleet, host) for host in hosts}
     for service in _SERVICES:
         for host, serves, evidence in _find_false_outages(fleet, service):
-            service_text = t(f"probe.{service.name}")
-            reason = f"could not query {service_text}, because {service.probe_failure(host)}, although {evidence}"
+            reason = f"could not query {_SERVICE_NAMES[service.name]}, because {service.probe_failure(host)}, although {evidence}"
             changes = {**dict.fromkeys(service.probed_fields), service.state_field: serves}
             corrected[host.name] = _with_facts(corrected[host.name], service.name, changes, reason)
     return list(corrected.values())

@@ -18,7 +18,7 @@ from ....module_utils._host.services.messages import MessageGroup
 from ....module_utils._host.underlay.listening import NamespaceSocket
 from ..model import duration
 from ..network import ip
-from ..texts import sentence, t
+from ..texts import sentence
 from .builders import fleet_fact
 from .entry import Built, about
 from .hosts import Host
@@ -103,7 +103,8 @@ def _missing_package_blocker(fleet: Fleet, host: Host, service: Service) -> Bloc
     other_hosts = fleet.agents[:_COMPARED_AGENTS] if service == "agent" else fleet.hosts
     for other in other_hosts:
         if package := _installed_package(other, service):
-            return _blocker(text_key="installed", host=host, command_id="agent.packages", package=package)
+            fix = f"Install {package} on {host.name}, in the version that the other hosts have, then start it."
+            return Blocker(reason=f"the package {package} is not installed", remedy=fix, host=host.name, item="agent.packages")
     return None
 
 
@@ -124,7 +125,8 @@ def _client_port_blocker(host: Host, service: Service) -> Blocker | None:
     port = _CLIENT_PORTS[service](host)
     sockets = _sockets_on_port(host, port)
     if listener := _conflicting_listener(host, service, sockets):
-        return _blocker(text_key="has_port", host=host, command_id="underlay.sockets", port=str(port), program=listener)
+        fix = f"Stop {listener} on {host.name}, or move it off port {port}. Then restart the service."
+        return Blocker(reason=f"{listener} has taken its port {port}", remedy=fix, host=host.name, item="underlay.sockets")
     age_s = host.process_age_s(*PROGRAMS[service])
     if sockets or age_s is None or _responds(host, service):
         return None
@@ -163,12 +165,6 @@ def _conflicting_listener(host: Host, service: Service, sockets: list[NamespaceS
         if owner["pid"] not in service_pids and owner["name"] not in _MAYBE_THE_SERVER:
             return f"{owner['name']} (PID {owner['pid']})"
     return None
-
-
-def _blocker(text_key: str, host: Host, command_id: str, **values: object) -> Blocker:
-    """Build a blocker from the texts blocker.<text_key> and blocker.fix_<text_key>, filling their placeholders with `values`."""
-    remedy = t(f"blocker.fix_{text_key}", host=host.name, **values)
-    return Blocker(reason=t(f"blocker.{text_key}", **values), remedy=remedy, host=host.name, item=command_id)
 
 
 def listens_elsewhere(host: Host, service: Service, address: str, port: str) -> str | None:

@@ -19,7 +19,7 @@ from msgspec import Struct
 from ....module_utils._host.collector.command import is_word
 from ....module_utils._host.connectivity.results import FIRST_BATCH, Probe
 from ....module_utils._host.underlay.watch import COMMAND, TUNNEL_COMMAND, BadEpisode, Series
-from ..texts import sentence, t
+from ..texts import sentence
 from .builders import fleet_fact
 from .entry import Built, PairEntry, about
 from .hosts import Host
@@ -72,7 +72,19 @@ class _Timeline(Struct):
     @property
     def label(self) -> str:
         """The name of the watched target in messages."""
-        return t(f"watched.{self.kind}", host=self.host, name=self.peer or self.series["name"])
+        host, name = self.host, self.peer or self.series["name"]
+        return {
+            "host": f"all pings of {host}",
+            "path": f"pings from {host} to {name}",
+            "tunnel": f"tunnel packets between {host} and {name}",
+            "full_size": f"full-size tunnel packets from {host} to {name}",
+            "link": f"link {name} on {host}",
+            "process": f"{name} on {host}",
+            "zookeeper": f"ZooKeeper on {host}",
+            "quorum": f"ZooKeeper's quorum on {host}",
+            "session": f"ZooKeeper connection of {host}",
+            "bgp": f"BGP session of {host} with {name}",
+        }[self.kind]
 
 
 _TUNNEL_KINDS = ("tunnel", "full_size")
@@ -341,17 +353,19 @@ def _describe_episodes(episodes: Sequence[BadEpisode], series: Series, watched_s
     if not episodes:
         return ""
     seconds = round(statistics.median(map(_duration_s, episodes)))
-    values = {
-        "length": sentence(t"for about {seconds} s", t"for less than a second"),
-        "period": _period_s(episodes, series),
-        "times": len(episodes),
-        "watched": watched_s,
-        "first": _clock_time(episodes[0]["start_s"]),
-    }
-    if len(episodes) > 1:
-        return t("watch.repeated" if len(episodes) > 2 else "watch.twice", **values)
+    length = sentence(t"for about {seconds} s", t"for less than a second")
+    period, first = _period_s(episodes, series), _clock_time(episodes[0]["start_s"])
+    if len(episodes) > 2:
+        return sentence(
+            t"{length} every {period} s ({len(episodes)} times in {watched_s} s, first at {first})",
+            t"{length} at irregular intervals ({len(episodes)} times in {watched_s} s, first at {first})",
+        )
+    if len(episodes) == 2:
+        return sentence(
+            t"{length}, {period} s apart (twice in {watched_s} s, first at {first})", t"{length} (twice in {watched_s} s, first at {first})"
+        )
     is_ongoing = episodes[0]["end_s"] >= series["end_s"]
-    return t("watch.lasting" if is_ongoing else "watch.once", **values)
+    return f"from {first} to the end of the watch" if is_ongoing else f"{length} at {first} (once in {watched_s:,} s)"
 
 
 def _clock_time(epoch_s: float) -> str:

@@ -17,9 +17,20 @@ from msgspec.structs import replace
 from ....module_utils._host.underlay.links import Link
 from ....module_utils._host.underlay.tc_filter import Filter
 from ....module_utils._host.underlay.tc_qdisc import DEFAULT_KINDS, FILTER_KINDS, Queue
-from ..texts import sentence, t
+from ..texts import sentence
 from .netfilter.matches import FirstPacket, meets_conditions, names_service
 from .tc_options import harm_of_options
+
+_EFFECT_OF_REWRITE = {
+    "source": "overwrites the source address of the packets",
+    "source_port": "overwrites the source port of the packets",
+    "destination": "overwrites the destination address of the packets",
+    "port": "overwrites the destination port of the packets",
+    "source_mac": "overwrites the source MAC address of the packets, which port security then drops",
+    "destination_mac": "overwrites the destination MAC address of the packets",
+    "checksum": "changes the IP header of the packets without correcting its checksum",
+    "tunnel": "replaces the tunnel key and addresses of the packets",
+}
 
 
 class Obstacle(Struct, frozen=True):
@@ -208,7 +219,7 @@ def _effect_of_filter(tc_filter: Filter, links: Mapping[str, Link], packet: Firs
 def _effect_of_rewrites(tc_filter: Filter, packet: FirstPacket) -> str:
     """Describe the first field that a filter overwrites although the packet needs it, or return "" if there is none."""
     needed = (field for field in tc_filter["rewrites"] if packet.survives_rewrite(field) is False)
-    return next((t(f"rewrite.{field}") for field in needed), "")
+    return next((_EFFECT_OF_REWRITE[field] for field in needed), "")
 
 
 def _returns_packets(tc_filter: Filter, links: Mapping[str, Link]) -> bool:

@@ -14,7 +14,6 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from msgspec import Struct
 
-from ..texts import t
 from ..topology.explain import names
 from ..topology.model import Topology
 from ..topology.model.gaps import gaps
@@ -53,11 +52,11 @@ def _left_out(topology: Topology) -> list[str]:
     """Describe what the matrix cannot cover, because it was not read or is not bound to a host."""
     unbound = [port for port in topology.ports.values() if port.server and not port.is_bound and not port.peer_id]
     by_kind = {
-        "matrix.unread": "; ".join(gaps(topology)),
-        "matrix.malformed": names.listing(f"{entry.kind} {entry.id}" for entry in topology.all_broken()),
-        "matrix.unbound": names.listing(names.port(topology, port.id).name for port in unbound),
+        "not read in full": "; ".join(gaps(topology)),
+        "malformed objects": names.listing(f"{entry.kind} {entry.id}" for entry in topology.all_broken()),
+        "not bound to a host, and so left out": names.listing(names.port(topology, port.id).name for port in unbound),
     }
-    phrases = [t(key, names=listed) for key, listed in by_kind.items() if listed]
+    phrases = [f"{kind}: {listed}" for kind, listed in by_kind.items() if listed]
     return phrases if topology.uplinks else ["no router has a bound uplink, so traffic from the internet was not simulated", *phrases]
 
 

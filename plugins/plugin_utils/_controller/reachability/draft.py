@@ -13,8 +13,9 @@ import yaml
 from msgspec import Struct
 
 from ..expectations.connections import ConnectionSets, Demand
-from ..expectations.ends import End, Ends, Member, Undecided
+from ..expectations.ends import End, Ends, Member
 from ..expectations.file import INTERNET, Expectation, terms
+from ..expectations.undecided import Undecided, no_connection, not_simulated
 from ..expectations.verifier import SenderOutcome, configured_cloud, verify, virtual_addresses_of
 from ..grouping import group_by
 from ..network.endpoint import EXTERNAL
@@ -72,11 +73,11 @@ def draft(topology: Topology, project: str, date: str) -> str:
             drafter = _Drafter(cloud, ends, word, vms)
             entries = _with_distinct_names(drafter.entries())
     except NotSimulated as error:
-        raise Undecided("not_simulated", reason=error) from None
+        raise not_simulated(error) from None
     results = verify(topology, [msgspec.convert(entry, Expectation) for entry in entries])
     holding = [entry for entry, result in zip(entries, results, strict=True) if result.state == "holds"]
     if not holding:
-        raise Undecided("not_simulated", reason=results[0].text) if results else Undecided("no_connection")
+        raise not_simulated(results[0].text) if results else no_connection()
     omissions = [f'Left out: "{result.name}", because {result.text}.' for result in results if result.state != "holds"]
     text = sentence(
         t"What project {project} allowed at {date}. That need not be what it should allow.",

@@ -7,9 +7,66 @@ const MAX_UNFOLDED = 3;
 const MAX_CELL_LINES = 5;
 const view = document.getElementById("view");
 const finder = document.getElementById("find");
-const texts = JSON.parse(document.getElementById("texts").textContent);
+const texts = {
+  grid: "Allowed connections",
+  from: "from ↓",
+  to: "to →",
+  internet: "Internet",
+  vms: "{n} VMs",
+  of_vms: "of {n}",
+  other_vms: "{n} other VMs",
+  other_projects: "{n} other projects",
+  more_services: "+{n} more",
+  short_services: {
+    tcp: "all tcp",
+    udp: "all udp",
+    sctp: "all sctp",
+    "other protocols": "others",
+  },
+  closed: "blocked",
+  unknown: "unknown",
+  states: {
+    exposed: "open to the internet",
+    direct: "open at a fixed IP",
+    indirect: "open only at a public or virtual IP",
+    closed: "blocked",
+    unknown: "not fully simulated, so it may be open",
+  },
+  counts: "A number counts the column's VMs that can be reached or, under Internet, the row's VMs that can get out.",
+  groups: "A row of several VMs shows what at least one of them reaches.",
+  limited: "A service with * works only for some addresses, client ports or paths, or gets no reply.",
+  uncertain: "A cell with +? was not fully simulated, so more may be open.",
+  swipe: "Scroll sideways for more columns.",
+  choose_cell: "Choose a cell for details.",
+  between: "Connections ({n})",
+  open: "Open to the internet ({n})",
+  incoming: "Who reaches it ({n})",
+  outgoing: "Whom it reaches ({n})",
+  projects: "Projects ({n})",
+  found: "VMs, networks and routers ({n})",
+  more: "and {n} more",
+  alike: "and {n} more with the same services",
+  unlike: "and {n} more that differ",
+  broken: "{n} broken",
+  nothing: "None found.",
+  nothing_known: "None in what could be read and simulated; see the note at the top.",
+  filter: "Filter by name, address or tcp/22",
+  choose_service: "Choose a service for its trace command. A plain tcp or udp means all ports.",
+  any_address: "any address",
+  on_some_paths: "on some paths:",
+  without_reply: "arrives without a reply:",
+  not_simulated: "Not simulated from here:",
+  no_sender: "This port is not bound or has no known IPv4 address, so what it reaches was not computed.",
+  failed: "This view could not be shown; matrix.csv has the same connections.",
+  owner: "owner",
+  vm_id: "VM ID",
+  port: "port ID",
+  other_port: "other port",
+  addresses: "addresses",
+  state: "state",
+};
 const unpacked = {};
-let projects, ends; // by ID; matrix_page.py has their fields
+let projects, ends; // by ID; page.py has their fields
 let traceOptions, grid;
 let wholeCloud; // the first grid, which takes seconds for a large cloud
 

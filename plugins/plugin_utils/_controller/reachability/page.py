@@ -18,8 +18,8 @@ from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.commands import trace_options
 from ..grouping import group_by
 from ..report.pages import render
-from ..report.project_drawing import Drawing, Drawings, Mark, Node
-from ..texts import count, t
+from ..report.project_drawing import KIND_NAMES, Drawing, Drawings, Mark, Node
+from ..texts import count
 from ..texts.plain import natural, plain, with_short_ids
 from ..topology.model import Topology
 from ..topology.model.gaps import gaps
@@ -205,7 +205,7 @@ def _drawn_endpoint(topology: Topology, project: str, node: Node) -> _Endpoint:
     addresses = list(map(plain, (*node.addresses, *node.floating)))
     return _Endpoint(
         id=node.id,
-        name=plain(node.name if is_port else f"{t('drawing.' + node.kind)} {node.name}"),
+        name=plain(node.name if is_port else f"{KIND_NAMES[node.kind]} {node.name}"),
         project=project,
         vm_id=plain(topology.owner(node.id).server or ""),
         is_port=is_port,

@@ -21,7 +21,7 @@ from ..diagnosis.impact import is_on_shared_path
 from ..grouping import group_by
 from ..model import Subject
 from ..record.diagnosis import Diagnosis, NumberedCause
-from ..texts import catalogue, count, sentence
+from ..texts import count, sentence
 from ..texts.plain import hosts, natural, with_short_ids
 from .fabric_drawing import FabricDrawing, draw_fabric
 from .pictures import Node, worst_first
@@ -35,6 +35,7 @@ _PATH_KINDS = ("pair", "connection", "neighbour", "peer")
 _KINDS_WITH_INTERNAL_NAMES = ("program", "server")  # such as the ID of a log message
 # The most sites in a diagram, links of a site, parts in a box, and projects.
 _MAX_ITEMS = 3
+_ROLE_NAMES = {"zookeeper": "ZooKeeper", "cassandra": "Cassandra", "api": "API"}
 
 
 class Part(Struct, frozen=True):
@@ -243,7 +244,7 @@ class DiagramBuilder:
         rack = self._shared_label(members, "rack")
         if len(members) > 1:
             return "host", sentence(t"{len(members):host} in {rack}", t"{len(members):host}"), names
-        roles = [catalogue()["diagram_role"].get(role, role) for role in self._shared_label(members, "role").split("+")]
+        roles = [_ROLE_NAMES.get(role, role) for role in self._shared_label(members, "role").split("+")]
         return "host", names, ", ".join(filter(None, [*roles, rack]))
 
     def _shared_label(self, members: set[str], label: str) -> str:

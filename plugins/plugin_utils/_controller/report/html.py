@@ -11,6 +11,7 @@ from typing import Any
 
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import entry_key, symptoms_of
+from ..diagnosis.expectations import STATE_NAMES
 from ..model import STATUSES, Finding
 from ..record.diagnosis import Diagnosis, FindingEntry
 from . import pictures, timeline
@@ -84,6 +85,7 @@ def html(
         timelines=[timeline.drawing(diagnosis["timeline"]), incident_timeline],
         projects=projects,
         link=link,
+        expectation_state_names=STATE_NAMES,
         manual=os.environ.get("MIDONET_MANUAL_URL", "").rstrip("/"),
         most=max_lines_per_list,
     )

@@ -20,7 +20,6 @@ from ..diagnosis.entries import FindingKey, cause_titles, entry_key, finding_key
 from ..diagnosis.verdict import HEALTHY, INCOMPLETE, describe_function, last_line
 from ..model import EXPECTATIONS_CHECK, LAYERS, Finding, Subject, UnreportedCount
 from ..record.diagnosis import Diagnosis, ExpectationEntry, FunctionStatus
-from ..texts import t
 from ..texts.plain import plain
 
 # The JUnit element for each outcome, in order of precedence. "broke" is an internal error, and "explained" is a symptom of a cause.
@@ -253,7 +252,7 @@ def _test_case(check: str, class_name: str, case: _Case) -> TestCase:
     if element is None:
         return test_case
     number = case.counts[outcome]
-    count_prefix = t(f"junit.{outcome}", n=number, total=case.counts.total()) + ": "
+    count_prefix = _count_prefix(outcome, number, case.counts.total())
     lines = list(map(plain, case.lines[outcome]))
     if case.is_full(outcome) and number > len(lines):
         lines.append(f"… and {number - len(lines):,} more")
@@ -265,3 +264,11 @@ def _test_case(check: str, class_name: str, case: _Case) -> TestCase:
     result.text = "\n".join(lines)
     test_case.append(result)
     return test_case
+
+
+def _count_prefix(outcome: str, number: int, total: int) -> str:
+    if outcome == "noted":
+        return "passed: "
+    if outcome == "not applicable":
+        return "not applicable: "
+    return f"{number:,} of {total:,} {'crashed' if outcome == 'broke' else outcome}: "

@@ -15,7 +15,7 @@ from ..diagnosis.entries import age_of, context_lines, impact_of, is_excluded, u
 from ..diagnosis.impact import hosts_at_fault
 from ..diagnosis.verdict import describe_evidence, describe_function
 from ..record.diagnosis import Diagnosis, NumberedCause
-from ..texts import count, sentence, t
+from ..texts import count, sentence
 from ..texts.plain import hosts, plain, with_commands
 from .evidence_quotes import Quote, key_lines
 
@@ -40,7 +40,7 @@ def _lines(diagnosis: Diagnosis, quote: Quote | None) -> Iterator[str]:
     """Yield the lines of the Markdown report: verdict, causes, recent changes, cloud functions, log messages and coverage gaps."""
     causes = diagnosis["causes"]
     verdict = diagnosis["verdict"]
-    result = count(len(causes), "cause") if causes else t(f"outcome.{verdict['outcome']}")
+    result = count(len(causes), "cause") if causes else verdict["outcome"]
     yield f"## {'Diagnosis'}: {result}\n"
     yield _subtitle(diagnosis)
     yield from (f"\n{_escaped_line(line)}" for line in context_lines(diagnosis))
@@ -117,8 +117,7 @@ def _cause_bullets(cause: NumberedCause, quote: Quote | None, details: CheckDeta
             t"**Explains** {cause['explains']['findings']:failure} on {named_hosts}",
             t"**Explains** {cause['explains']['findings']:failure}",
         )
-    certainty = t(f"certainty.{cause['certainty']}")
-    yield f"**Certainty:** {certainty}"
+    yield f"**Certainty:** {cause['certainty']}"
 
 
 def _format_fix(remedy: str) -> str:

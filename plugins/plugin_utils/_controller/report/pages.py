@@ -22,9 +22,11 @@ from ..diagnosis.entries import age_of, context_lines, impact_of, is_excluded
 from ..diagnosis.impact import hosts_at_fault
 from ..model import STATUSES
 from ..record.names import safe_name
-from ..texts import catalogue, count, t
+from ..texts import count
 from ..texts.plain import hosts, moment, plain, value_text, with_commands, with_short_ids
+from ..texts.terms import COLLECTION_STATE_NAMES, FUNCTION_NAMES, FUNCTION_STATE_NAMES, STATUS_NAMES
 from . import pictures
+from .project_drawing import KIND_NAMES
 
 TEMPLATES = Path(__file__).parent / "templates"
 MAX_LIST_LENGTH = 100  # lines per list
@@ -64,8 +66,10 @@ def _environment(folder: Path, own_checks: str) -> jinja2.Environment:
     environment.filters.update(age_of=age_of, context_lines=context_lines, impact_of=impact_of, with_short_ids=with_short_ids)
     environment.filters.update(number=lambda value: f"{value:,}", hosts=lambda names, most=12: hosts(names, most))
     environment.tests.update(excluded=is_excluded)
-    environment.globals.update(t=lambda key, **values: plain(t(key, **values)), count=count, most=MAX_LIST_LENGTH, statuses=STATUSES)
-    environment.globals.update(host_states=pictures.HOST_STATES, tunnel_states=pictures.TUNNEL_STATES, verdict=verdict, texts=catalogue())
+    environment.globals.update(count=count, most=MAX_LIST_LENGTH, statuses=STATUSES)
+    environment.globals.update(host_states=pictures.HOST_STATES, tunnel_states=pictures.TUNNEL_STATES, verdict=verdict)
+    environment.globals.update(status_names=STATUS_NAMES, collection_state_names=COLLECTION_STATE_NAMES, kind_names=KIND_NAMES)
+    environment.globals.update(function_names=FUNCTION_NAMES, function_state_names=FUNCTION_STATE_NAMES)
     return environment
 
 

@@ -26,6 +26,7 @@ Broken = Mapping[str, str]  # a description of each fault, by the UUID of a port
 
 _MAX_DEPTH = 8  # levels of devices in one tree; a deeper device starts a new tree
 _MAX_EXCERPT_NODES = 4  # not counting the devices that lead to them
+KIND_NAMES = {"network": "network", "router": "router", "balancer": "load balancer", "vm": "VM", "port": "port without a VM"}
 
 
 class Mark(Struct, frozen=True, array_like=True):

@@ -9,7 +9,7 @@ no list of causes or warnings, and adds symptoms, statistics, unrelated changes 
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Sequence, Sized
 from operator import itemgetter
 
 from msgspec import Struct
@@ -17,6 +17,7 @@ from rich.cells import cell_len
 
 from ..diagnosis.check_descriptions import label, not_checked, perhaps_from, why
 from ..diagnosis.check_details import CheckDetails
+from ..diagnosis.cloud_functions import WHY_IDLE
 from ..diagnosis.entries import age_of, changes_touching, context_lines, impact_of, is_excluded, unresponsive_hosts
 from ..diagnosis.verdict import HEALTHY, PARTIAL, can_be_accepted, coverage, has_output, headline, witnesses
 from ..grouping import group_by
@@ -39,6 +40,7 @@ from ..record.playbooks import playbook_named
 from ..texts import sentence, t
 from ..texts.clauses import split_details, without_names
 from ..texts.plain import hosts, natural_order, plain, shorten, with_short_ids
+from ..texts.terms import COLLECTION_STATE_NAMES, FUNCTION_NAMES, FUNCTION_STATE_NAMES
 from .terminal_page import TerminalPage
 
 _MAX_FULL_CAUSES = 3  # causes with all their lines
@@ -177,7 +179,7 @@ class _Screen(TerminalPage):
         for gap in gaps:
             self.put("    ", plain(gap["text"]), max_lines=_MAX_DETAIL_LINES)
             self.fix(gap["fix"])
-        self.more("    ", omitted, text_key="screen.more_facts")
+        self._more_in_report("    ", omitted)
         if can_be_accepted(diagnosis):
             self.put("    ", "-e midonet_accept_incomplete=true makes this exit code 0.", "dim")
         self._add_unexplained_messages(diagnosis["unexplained"])
@@ -223,23 +225,23 @@ class _Screen(TerminalPage):
         self.put("    ", "Changed in the topology in the last hour", "bold")
         for change in changes[:_MAX_RECENT_CHANGES]:
             self.put("    - ", with_short_ids(plain(change["text"])), max_lines=2)
-        self.more("    ", changes[_MAX_RECENT_CHANGES:], text_key="screen.more_facts")
+        self._more_in_report("    ", changes[_MAX_RECENT_CHANGES:])
 
     def _add_functions(self, functions: Sequence[FunctionStatus], reasons_shown: tuple[str, ...]) -> None:
         """Add the network functions, such as DHCP, the worst first. Those with the same state and detail share a line."""
         by_state = group_by(functions, itemgetter("state"))
-        labels = {state: t(f"function_state.{state}") for state in _FUNCTION_STYLES if state in by_state}
+        labels = {state: FUNCTION_STATE_NAMES[state] for state in _FUNCTION_STYLES if state in by_state}
         label_width = max([self.label_width - 1, *map(cell_len, labels.values())])
         for state, state_label in labels.items():
             for detail, alike in group_by(by_state[state], lambda function: self._function_detail(function, reasons_shown)).items():
-                names = ", ".join(t(f"function.{function['name']}") for function in alike)
+                names = ", ".join(FUNCTION_NAMES[function["name"]] for function in alike)
                 text = sentence(t"{names} — {detail}", t"{names}")
                 self.put(f"    {state_label:<{label_width}}  ", text, _FUNCTION_STYLES[state], _MAX_DETAIL_LINES)
 
     def _function_detail(self, function: FunctionStatus, reasons_shown: tuple[str, ...]) -> str:
         """Return a function's detail, unless it only says that there was no traffic, or gives a reason that the screen has elsewhere."""
         detail = function["detail"]
-        is_merely_idle = detail == t(f"function_idle.{function['name']}")
+        is_merely_idle = detail == WHY_IDLE[function["name"]]
         is_repeated = function["state"] == "unknown" and detail.endswith(reasons_shown)
         return "" if (is_merely_idle or is_repeated) and not self.is_verbose else plain(detail)
 
@@ -260,7 +262,7 @@ class _Screen(TerminalPage):
         for message in shown:
             self.put(self.label("log"), plain(message["title"]))
             self.fix(message["remedy"])
-        self.more("    ", omitted, text_key="screen.more_facts")
+        self._more_in_report("    ", omitted)
         self.put("    ", "To accept a message, put its line into a file and run with -e midonet_waivers=FILE:", "dim")
         for message in shown:
             self.line("", plain(message["waiver"]))  # not indented, so that it can be pasted into a YAML list of waivers
@@ -277,13 +279,16 @@ class _Screen(TerminalPage):
                 self.put(self._indent, f"look for: {plain(cause['look_for'])}", "dim")
         self.fix(cause["remedy"])
 
+    def _more_in_report(self, lead: str, omitted: Sized) -> None:
+        if len(omitted):
+            self.put(lead, f"… and {len(omitted):,} more in the report", "dim")
+
     def _add_title(self, cause: NumberedCause, max_lines: int = _MAX_TITLE_LINES) -> None:
         """Add a cause's number and title, with its certainty in front unless it was observed directly."""
         certainty = cause["certainty"]
         title = plain(cause["title"])
         if certainty != "direct evidence":
-            certainty_text = t(f"certainty.{certainty}")
-            title = f"{certainty_text} cause: {title}"
+            title = f"{certainty} cause: {title}"
         self.put(f" {cause['number']:<2} ", title, "yellow" if certainty == "possible" else "red", max_lines)
 
     def _add_details(self, cause: NumberedCause, findings: Sequence[_FindingLine]) -> set[str]:
@@ -298,7 +303,7 @@ class _Screen(TerminalPage):
             self.put(lead, finding.text, max_lines=2)
             if finding.check not in named_checks and self.annotate(start, finding.check):
                 named_checks.add(finding.check)
-        self.more(self._indent, omitted, text_key="screen.more_facts")
+        self._more_in_report(self._indent, omitted)
         for difference in cause["differences"]:
             self.put(lead, f"on {plain(difference['host'])}: {plain(difference['text'])}", max_lines=2)
         return named_checks
@@ -392,7 +397,7 @@ class _Screen(TerminalPage):
         for note in shown:
             advice = plain(note["remedy"]) if is_complete else ""
             self.put(" -  ", f"{plain(note['message'])}. {advice}", "dim", max_lines=_MAX_DETAIL_LINES)
-        self.more(" -  ", omitted, text_key="screen.more_facts")
+        self._more_in_report(" -  ", omitted)
 
     def _add_unresponsive_hosts(self, unresponsive: Sequence[IncompleteHost], diagnosis: Diagnosis) -> None:
         """Add the hosts that did not respond, grouped by their error with host names and addresses masked.
@@ -463,7 +468,8 @@ class _Screen(TerminalPage):
             self._add_check_ids(warning, start)
             if self.is_verbose:
                 self.fix(warning["remedy"])
-        self.more(" ~  ", omitted, text_key="screen.more_warnings")
+        if omitted:
+            self.put(" ~  ", sentence(t"… and {len(omitted):more warning} in the report"), "dim")
 
     def _add_footer(self, diagnosis: Diagnosis, report: str) -> None:
         """Add the next step if the run went wrong or is partial, or all steps on the verbose screen, and then any report's path."""
@@ -545,7 +551,7 @@ def _unresponsive_text(state: str, masked_reason: str, entries: Sequence[Incompl
     without host names and addresses.
     """
     is_single = len(entries) == 1
-    text = f"{t(f'collection_state.{state}')}: {hosts(entry['host'] for entry in entries)}"
+    text = f"{COLLECTION_STATE_NAMES[state]}: {hosts(entry['host'] for entry in entries)}"
     reason = entries[0]["reason"] if is_single else masked_reason
     if reason:
         text += f": {shorten(plain(reason), 100)}"

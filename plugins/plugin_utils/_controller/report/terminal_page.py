@@ -11,7 +11,6 @@ from rich.cells import cell_len, set_cell_size
 from rich.style import Style
 from rich.text import Text
 
-from ..texts import t
 from ..texts.plain import plain, with_short_ids, wrap, wrap_around_commands
 
 _MIN_WIDTH = 40
@@ -94,14 +93,14 @@ class TerminalPage:
             for cells in zip_longest(*map(wrap, row, widths, strict=False), fillvalue=""):
                 self.line(lead, gap.join(map(set_cell_size, cells, widths, strict=False)).rstrip(), "dim" if row is headings else "")
 
-    def more(self, lead: str, omitted: Sized, style: str = "dim", text_key: str = "word.more") -> None:
-        """Add a line that counts the omitted entries, if there are any, worded by the catalogue entry `text_key`."""
+    def more(self, lead: str, omitted: Sized, style: str = "dim") -> None:
+        """Add a line that counts the omitted entries, if there are any."""
         if len(omitted):
-            self.put(lead, t(text_key, n=len(omitted)), style)
+            self.put(lead, f"… and {len(omitted):,} more", style)
 
     def label(self, word: str) -> str:
-        """Return the lead of a labelled line. `word` is a key under "word" in texts/en.yml."""
-        return f"    {t(f'word.{word}'):<{self.label_width}} "
+        """Return the lead of a labelled line."""
+        return f"    {word:<{self.label_width}} "
 
     def annotate(self, start: int, note: str) -> bool:
         """Put a dimmed note at the right edge of the first line from index `start` that has room, and return whether one had."""

@@ -24,7 +24,6 @@ from ..model import Cause, Finding, Vm
 from ..record.cache import Cache
 from ..record.diagnosis import Diagnosis
 from ..record.record import Record
-from ..texts import t
 from ..texts.plain import plain
 
 _MAX_AT_ONCE = 5
@@ -107,9 +106,11 @@ class EarlyCauses:
         for early in shown:
             explaining_causes = [explained_by.get(root) for root in early.roots if root not in roots]
             if explaining_causes:
-                outcome = "explained" if all(explaining_causes) else "withdrawn"
                 title = early.title if roots.isdisjoint(early.roots) else f"in part, {early.title}"
-                self._print_line("revised", t(f"early.{outcome}", title=title, n=explaining_causes[0]))
+                if all(explaining_causes):
+                    self._print_line("revised", f"follows from cause {explaining_causes[0]}: {title}")
+                else:
+                    self._print_line("revised", f"withdrawn, because the full diagnosis does not confirm it: {title}")
         self._shown_causes_cache.write([])
 
     def _show_new_causes(self, candidates: Iterable[Cause], vms: Mapping[str, Vm]) -> None:
@@ -139,4 +140,4 @@ class EarlyCauses:
 
     def _print_line(self, label: str, text: str) -> None:
         """Print the text on one line, after the label "found" or "revised"."""
-        self._print(f"{t(f'early.{label}'):<7} {plain(' '.join(text.split()))}")
+        self._print(f"{label:<7} {plain(' '.join(text.split()))}")

@@ -19,7 +19,6 @@ from ..record.manifest import Criteria, PlannedHost
 from ..record.playbooks import Playbook
 from ..record.record import Record
 from ..schema import SET_LATER
-from ..texts import t
 from .incident_store import IncidentStore
 from .jobs import Round
 from .options import Options
@@ -133,5 +132,5 @@ class RunState(Struct):
         self.outcome.record = str(record.path)
 
     def note(self, text: str, label: str = "note") -> None:
-        """Print a line with a label in the left margin. `label` is a key under "word" in texts/en.yml."""
-        self.say(f"{t(f'word.{label}'):<7} {text}")
+        """Print a line with a label in the left margin."""
+        self.say(f"{label:<7} {text}")

@@ -17,7 +17,7 @@ from rich.cells import cell_len, set_cell_size
 from rich.console import Console
 from rich.text import Text
 
-from . import sentence, t, term
+from . import sentence, term
 
 # Everything but letters, marks, numbers, punctuation, symbols and the space: controls, formats, surrogates, private use.
 _UNSAFE_CATEGORIES = frozenset(("Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp"))
@@ -196,7 +196,7 @@ def value_text(value: object, path: str = "") -> str:
     if isinstance(value, list):
         return ", ".join(value_text(element, path) for element in value) or "none"
     if value is None or isinstance(value, bool):
-        return t({None: "word.unknown", True: "word.yes", False: "word.no"}[value])
+        return {None: "unknown", True: "yes", False: "no"}[value]
     if isinstance(value, float) and path.endswith("_ratio"):
         return f"{100 * value:.3g}%"
     return plain(term(value) if path == "state" else value) or "none"

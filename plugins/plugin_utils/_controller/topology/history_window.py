@@ -12,7 +12,7 @@ from functools import cached_property, lru_cache
 from msgspec.structs import replace
 
 from ..grouping import group_by
-from ..texts import sentence, t
+from ..texts import sentence
 from .edits import Edit
 from .explain.events import Event, TransactionDescriber, may_matter
 from .model import Topology
@@ -62,10 +62,15 @@ class HistoryWindow:
         self.history = history = now.history
         self.time_ms = history.to_epoch_ms(since)
         if not history.since_ms <= self.time_ms <= history.until_ms:
-            key = "past.beyond_files" if history.since_ms == history.reach_ms else "past.beyond_snapshot"
             oldest = history.format_time(history.since_ms + 999)  # rounded up to a whole second
+            newest = history.format_time(history.until_ms)
+            if history.since_ms == history.reach_ms:
+                raise HistoryUnavailable(
+                    f"the topology at {self.start_text} is not known. The oldest possible time is {oldest}, and the newest {newest}"
+                )
             raise HistoryUnavailable(
-                t(key, when=self.start_text, oldest=oldest, newest=history.format_time(history.until_ms), reach=self.coverage_note)
+                f"the topology at {self.start_text} is not known. "
+                f"{self.coverage_note}, but this topology snapshot holds only the changes from {oldest} to {newest}"
             )
         self._first_zxid = next((transaction.zxid for transaction in history.transactions if transaction.time_ms > self.time_ms), math.inf)
         self.transactions = [transaction for transaction in history.transactions if transaction.zxid >= self._first_zxid]
@@ -85,9 +90,10 @@ class HistoryWindow:
     @property
     def coverage_note(self) -> str:
         """A message that states how far back ZooKeeper's files go."""
-        key = "past.reach" if self.history.is_reach_exact else "past.reach_at_least"
         oldest = self.history.format_time(self.history.reach_ms + 999)  # rounded up to a whole second
-        return t(key, oldest=oldest, host=self.now.origin.host)
+        if self.history.is_reach_exact:
+            return f"ZooKeeper's files on {self.now.origin.host} reach back to {oldest}"
+        return f"ZooKeeper's files on {self.now.origin.host} reach back at least to {oldest}"
 
     def unbound_vms(self) -> list[RunningVm]:
         """Return the VMs that ran at the start of the window, and whose port still exists but has lost its binding.

@@ -16,7 +16,6 @@ from ...fleet.vm.transitional_states import is_newly_bound
 from ...grouping import group_by
 from ...model import UUID, Finding, FindingState, Vm
 from ...record.record import CONFIRMATION_ROUNDS, Record
-from ...texts import t
 from ...topology.model import Topology
 from .. import intent_verification
 from ..check_config import CheckConfig
@@ -29,6 +28,14 @@ from .unconfirmed import UnconfirmedProblem, find_unconfirmed, is_problem, needs
 
 MAX_HOSTS = 100  # per confirmation round
 _EXPLAINED_BY_CHANGE: Final = "overtaken"  # a change during the run explains the finding
+_WHY_UNCONFIRMED = {
+    "changing": "it kept changing",
+    "unread": "it could not be read again",
+    "idle": "its traffic has stopped",
+    "new": "it appeared at the end of the run",
+    "unasked": "it involves too many hosts to collect again, or hosts outside this run",
+    "unselected": "the record was collected for other checks",
+}
 
 
 class OpenProblems(Mechanism):
@@ -433,7 +440,8 @@ def _is_failure(finding: Finding) -> bool:
 
 def _downgrade_to_info(finding: Finding, state: Literal["gone", "overtaken"]) -> Finding:
     """Return a finding that no longer holds, with the status "info" and a message that says why."""
-    message = t(f"confirmation.{state}", message=finding.reason or finding.message)
+    why = "gone when checked again" if state == "gone" else "changed after collection from its host"
+    message = f"{why}: {finding.reason or finding.message}"
     return replace(
         finding,
         status="info",
@@ -462,7 +470,7 @@ def _mark_unconfirmed(finding: Finding, why_open: str, check_config: CheckConfig
         return replace(finding, remedy="run midonet.diagnostics.connectivity with job slicing 1", values={}, state="unsettled")
     if is_pair or not (is_problem(finding) or needs_watch(finding)):
         return finding
-    reason = t(f"confirmation.{why_open}", message=finding.message)
+    reason = f"not confirmed, because {_WHY_UNCONFIRMED[why_open]}: {finding.message}"
     remedy = (
         "run again while that traffic flows, or test the agent with midonet.diagnostics.connectivity"
         if why_open == "idle"

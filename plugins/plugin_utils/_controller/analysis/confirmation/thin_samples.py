@@ -13,7 +13,6 @@ from msgspec.structs import replace
 from ...diagnosis.entries import FindingKey, finding_key
 from ...model import Finding
 from ...record.record import CONFIRMATION_ROUNDS
-from ...texts import t
 from .first_collection import FirstCollection
 from .mechanism import Mechanism, RoundPlan, SoFar, with_replacements
 from .rounds import ConfirmationRound
@@ -78,19 +77,18 @@ class _Series(Struct):
         if finding.state != "thin":
             return finding
         definite = replace(finding, state="definite", sample=None)
-        counts = {"message": finding.message, "lost": self.lost, "lossy": self.lossy, "samples": self.lossy + self.clean}
+        samples = self.lossy + self.clean
         if self.is_fault:
-            return replace(definite, status="fail", message=t("thin_sample.went_on", **counts))
+            message = f"{finding.message}; the loss went on, with {self.lost:,} packets in {self.lossy:,} of {samples:,} samples"
+            return replace(definite, status="fail", message=message)
         if not self.clean:
-            return (
-                finding
-                if finding.status == "fail"
-                else replace(
-                    finding, message=f"{finding.message}; this is too little for a fault, and no further sample could rule one out"
-                )
-            )
+            message = f"{finding.message}; this is too little for a fault, and no further sample could rule one out"
+            return finding if finding.status == "fail" else replace(finding, message=message)
         if self.lossy > 1:
-            return replace(definite, status="warn", message=t("thin_sample.recurred", **counts))
+            message = (
+                f"{finding.message}; {self.lossy:,} of {samples:,} samples lost {self.lost:,} packets in all, which are too few for a fault"
+            )
+            return replace(definite, status="warn", message=message)
         return self.warning or replace(finding, status="info", remedy="")
 
 

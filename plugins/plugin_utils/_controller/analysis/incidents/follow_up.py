@@ -25,7 +25,7 @@ from ...record.diagnosis import CauseEntry, Diagnosis, FixOutcome
 from ...record.findings import CheckResults
 from ...record.incidents import Baseline, Incident, Root
 from ...record.record import Record
-from ...texts import plain, sentence, t
+from ...texts import plain, sentence
 from ..check_config import CheckConfig
 from ..findings import Findings
 from ..host_facts import subsystem_of, topology_of
@@ -216,12 +216,12 @@ class Recheck:
     def _coverage_gaps(self, root: Root) -> Iterator[str]:
         """Yield the reasons why a root's check was not repeated: its hosts gave no output, or the run left it out."""
         needed = {host for host in root.hosts if not self._has_left_cloud(host)}
-        by_reason = {
-            "left_out": needed - self._hosts,
-            "out_of_service": needed & self._absent_hosts,
-            "silent": needed & self._unresponsive_hosts,
-        }
-        yield from (t(f"unchecked.{reason}", hosts=plain.hosts(hosts)) for reason, hosts in by_reason.items() if hosts)
+        if left_out := needed - self._hosts:
+            yield f"this run leaves out {plain.hosts(left_out)}"
+        if out_of_service := needed & self._absent_hosts:
+            yield f"out of service: {plain.hosts(out_of_service)}"
+        if silent := needed & self._unresponsive_hosts:
+            yield f"{plain.hosts(silent)} did not respond"
         if root.check.startswith("connectivity.") and not self._record.run.connectivity:
             yield "needs -e midonet_connectivity=true"
         if root.check not in self._diagnosis["assertions"]:

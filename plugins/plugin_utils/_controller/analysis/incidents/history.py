@@ -16,7 +16,7 @@ from ...record import incidents
 from ...record.diagnosis import Diagnosis, EarlierCause, FixOutcome
 from ...record.incidents import BASELINE_FILE, Baseline, Cloud, Incident, IncidentLog, KnownHost
 from ...record.record import Record
-from ...texts import sentence, t
+from ...texts import sentence
 from ...texts.plain import period
 from ..facts import HostOverview
 from .matching import FollowUp, IncidentIndex, with_age
@@ -93,9 +93,29 @@ def _earlier_causes(open_incidents: Sequence[Incident], follow_ups: Mapping[str,
 def _outcome_lines(causes: Sequence[EarlierCause], inputs: DiagnosisInput) -> Iterator[str]:
     """Yield a line for the outcome of each of the first few earlier causes, and one line that counts the rest."""
     for cause in causes[:_MAX_LINES]:
-        unchecked_s = times(cause["last_seen"], inputs.run.started)["seconds"] or 0
-        values = {"title": cause["title"], "reason": cause["reason"], "seconds": inputs.run.watch_s, "period": period(unchecked_s)}
-        yield t(f"earlier.{cause['outcome']}", **values)
+        yield _outcome_line(cause, inputs)
     if others := causes[_MAX_LINES:]:
         gone = sum(cause["outcome"] in _OUTCOMES_OF_GONE_CAUSES for cause in others)
         yield sentence(t"{len(others):more cause} of earlier runs, {gone} of them gone: see earlier_causes in diagnosis.json")
+
+
+def _outcome_line(cause: EarlierCause, inputs: DiagnosisInput) -> str:
+    title, reason = cause["title"], cause["reason"]
+    match cause["outcome"]:
+        case "fixed":
+            return f"fixed: {title}"
+        case "unseen":
+            return sentence(t"not seen in {inputs.run.watch_s} s: {title}", t"not seen in two runs: {title}")
+        case "passed_once":
+            return f"not seen this time: {title}; {reason}"
+        case "gone":
+            return f"gone: {title}; {reason}"
+        case "suppressed":
+            return f"suppressed: {title}; {reason}"
+        case "improved":
+            return f"now only a warning: {title}"
+        case "replaced":
+            return f"may persist as a new cause on the same host: {title}"
+        case _:
+            unchecked_s = times(cause["last_seen"], inputs.run.started)["seconds"] or 0
+            return f"not checked again: {title}; {reason}; last seen {period(unchecked_s)} ago"

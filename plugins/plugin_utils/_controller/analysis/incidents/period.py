@@ -12,8 +12,8 @@ from typing import Literal
 
 from msgspec import Struct
 
-from ...record.incidents import Incident, IncidentLog, PastRun
-from ...texts import plain, sentence, t
+from ...record.incidents import Ending, Incident, IncidentLog, PastRun
+from ...texts import plain, sentence
 
 DEFAULT_PERIOD = timedelta(hours=24)
 # Runs count as missing if a pause is several times as long as the usual one, and always if it is as long as the rules allow.
@@ -28,6 +28,10 @@ class Gap(Struct, frozen=True):
     start: datetime
     end: datetime
     kind: Literal["no_runs", "incomplete"]
+
+    @property
+    def label(self) -> str:
+        return "no runs" if self.kind == "no_runs" else "runs could not check everything"
 
 
 class History(Struct, frozen=True):
@@ -89,7 +93,7 @@ class History(Struct, frozen=True):
     def state(self, incident: Incident) -> str:
         """Say how an incident ended, or for how long it has gone unchecked."""
         if incident.ending:
-            return plain.plain(t(f"incidents.{incident.ending}", reason=incident.reason))
+            return plain.plain(_describe_ending(incident.ending, incident.reason))
         unchecked = plain.period((self.end - incident.last_seen).total_seconds())
         return plain.plain(sentence(t"open, last seen {unchecked} ago: {incident.reason}", t"open, last seen {unchecked} ago"))
 
@@ -100,3 +104,17 @@ def _clock(time: datetime, has_date: bool) -> str:
 
 def _date(time: datetime) -> str:
     return f"{time.astimezone(UTC):%F}"
+
+
+def _describe_ending(ending: Ending, reason: str) -> str:
+    match ending:
+        case "fixed":
+            return "fixed"
+        case "unseen":
+            return "no longer seen"
+        case "suppressed":
+            return f"suppressed: {reason}"
+        case "gone":
+            return sentence(t"ended: {reason}", t"ended")
+        case "closed":
+            return "closed by hand"

@@ -10,7 +10,6 @@ from typing import Any
 from ...grouping import group_by
 from ...record.incidents import IncidentLog
 from ...report.timeline import extent
-from ...texts import t
 from .period import DEFAULT_PERIOD, History
 
 _MAX_ROWS = 40
@@ -41,9 +40,9 @@ def drawing(log: IncidentLog | None) -> dict[str, Any]:
         for incident in incidents
         if incident in shown
     ]
-    for kind, gaps in group_by(history.gaps, lambda gap: gap.kind).items():
+    for gaps in group_by(history.gaps, lambda gap: gap.kind).values():
         bars = [bar_of(gap.start, gap.end) for gap in gaps]
-        rows.append(row(t(f"incidents.{kind}"), ", ".join(text for _x, _width, text in bars[-_MAX_NAMED_GAPS:]), bars, "unseen"))
+        rows.append(row(gaps[0].label, ", ".join(text for _x, _width, text in bars[-_MAX_NAMED_GAPS:]), bars, "unseen"))
     ticks = [history.start + (end - history.start) * share for share in (0, 0.5, 1)]
     return {
         "id": "incidents",

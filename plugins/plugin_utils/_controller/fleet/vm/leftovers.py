@@ -12,7 +12,7 @@ from typing import Annotated, Literal
 
 from ...inventory.nova_vms import OUTAGE_S, START_COMMANDS, NovaState
 from ...model import duration
-from ...texts import sentence, t
+from ...texts import sentence
 from ...topology.explain import names
 from ...topology.explain.remedies import remedy
 from ...topology.vm_condition import has_ended
@@ -99,15 +99,7 @@ def _as_leftover(fleet: Fleet, vm_lookup: VmLookup, binding: NsdbBinding) -> Nov
     kind = _classify(nova, state)
     if kind is None:
         return None
-    text = t(
-        f"leftover.{kind}",
-        vm=names.port(fleet.topology, binding.port).name,
-        host=binding.host,
-        status=nova.status,
-        activity=activity_of(nova.task) or "",
-        time=duration(nova.unchanged_s or 0),
-        in_libvirt=state.text if state else "",
-    )
+    text = _describe(fleet, binding, kind, state.text if state else "")
     return _entry(binding, text, _fix(fleet, binding, kind, state))
 
 
@@ -164,6 +156,23 @@ def _has_failed(nova: NovaState, state: VmState | None) -> bool:
     has_crashed = state.outcome == "fail" if state else nova.was_found_stopped
     is_starting = activity_of(nova.task) is not None and not nova.is_stopping
     return has_crashed or is_starting or nova.status in ("ERROR", "BUILD")
+
+
+def _describe(fleet: Fleet, binding: NsdbBinding, kind: str, in_libvirt: str) -> str:
+    nova = fleet.topology.nova_state(binding.port)
+    vm, time = names.port(fleet.topology, binding.port).name, duration(nova.unchanged_s or 0)
+    match kind:
+        case "deleted":
+            return f"{vm} was deleted in Nova; its port is still bound to {binding.host}"
+        case "stopped":
+            return f"{vm} is {nova.status} in Nova; its port is still bound to {binding.host}"
+        case "failed":
+            return sentence(
+                t"{vm} {in_libvirt}; Nova has shown it as {nova.status} for {time}",
+                t"{vm} does not run on {binding.host}; Nova has shown it as {nova.status} for {time}",
+            )
+        case _:
+            return f"{vm} does not run; it has been {activity_of(nova.task) or ''} in Nova for {time}"
 
 
 def _fix(fleet: Fleet, binding: NsdbBinding, kind: Kind, state: VmState | None) -> str:

@@ -12,10 +12,12 @@ from typing import Any
 from msgspec import Struct
 
 from ...record.diagnosis import ConnectionChange
-from ...texts import t
+from ...texts import sentence
 
 # Worst first. A connection that is waived or accepted has the status "suppressed", and any other has its kind.
 _STATUSES = ("lost", "opened", "unknown", "gained", "suppressed")
+EFFECTS = {"lost": "lost", "opened": "exposed", "unknown": "unknown", "gained": "gained", "suppressed": "accepted"}
+_EFFECTS_ON_SOME_PATHS = {"lost": "lost on some paths", "opened": "exposed on all paths", "gained": "gained on all paths"}
 
 
 class Row(Struct, frozen=True):
@@ -104,7 +106,7 @@ def _table(changes: Sequence[ConnectionChange]) -> ChangeTable:
 def _rows(change: ConnectionChange) -> Iterator[Row]:
     kind = change["kind"]
     for block in change["blocks"]:
-        effect = t(f"connection_effect.{kind}_paths" if change["on_some_paths"] else f"connection_effect.{kind}")
+        effect = (_EFFECTS_ON_SOME_PATHS if change["on_some_paths"] else EFFECTS)[kind]
         if not block["uniform"]:
             effect = f"partly {effect}"
         if _suppression(change):
@@ -124,12 +126,20 @@ def _status(change: ConnectionChange) -> str:
 def _suppression(change: ConnectionChange) -> str:
     """Return a note that a changed connection is waived or accepted, or "" if it is neither."""
     if change["waiver"]:
-        return t("connections.waived", **change["waiver"])
+        return f"waived until {change['waiver']['until']}: {change['waiver']['reason']}"
     return "accepted: it was changed through Neutron" if change["accepted"] else ""
 
 
 def unsimulated_lines(connections: Mapping[str, Any]) -> list[str]:
     """Return a line for the senders and one for the VMs that a comparison could not simulate, if there are any."""
-    not_simulated = "not_simulated_in_bound" if connections.get("is_bounded") else "not_simulated"
-    counts = {not_simulated: connections["not_simulated"], "unaddressed": connections["unaddressed"]}
-    return [t(f"connections.{key}", n=count) for key, count in counts.items() if count]
+    senders, vms = connections["not_simulated"], connections["unaddressed"]
+    lines = []
+    if senders and connections.get("is_bounded"):
+        lines.append(
+            sentence(t"not simulated: some connections of {senders:sender} that the changes can affect; reachability_info lists all")
+        )
+    elif senders:
+        lines.append(sentence(t"not simulated: some connections of {senders:sender}; reachability_info lists them"))
+    if vms:
+        lines.append(sentence(t"not simulated: {vms:VM} without a known IPv4 address"))
+    return lines

@@ -22,8 +22,8 @@ from ...diagnosis.verdict import unmet_requirements
 from ...model import EVALUATED, Finding, Threshold, is_same_subject
 from ...record.commands import with_labels
 from ...record.diagnosis import ConnectionChanges, Diagnosis
-from ...texts import t
 from ...texts.plain import natural
+from ...texts.terms import FUNCTION_NAMES, FUNCTION_STATE_NAMES
 
 FORMAT = 3
 
@@ -120,12 +120,12 @@ def without_topology(has_earlier: bool, has_later: bool, is_expected: bool) -> C
         is_expected: Whether the fleet runs MidoNet and the topology layer was included. If so, the comparison is incomplete.
     """
     if has_earlier:
-        lacking = "after"
+        why = "the later run did not read"
     elif has_later:
-        lacking = "before"
+        why = "the earlier run did not read"
     else:
-        lacking = "at_all"
-    return not_compared(t(f"connections.no_topology_{lacking}"), is_gap=is_expected)
+        why = "neither run read"
+    return not_compared(f"connections were not compared: {why} the rules of the virtual topology", is_gap=is_expected)
 
 
 def not_compared(reason: str, is_gap: bool) -> ConnectionChanges:
@@ -158,8 +158,8 @@ def _functions_no_longer_verified(before: Side, after: Side) -> Iterator[str]:
     for function in after.diagnosis["functions"]:
         name, state = function["name"], function["state"]
         if earlier.get(name) in ("seen_working", "not_tested") and state in ("unknown", "left_out", "not_offered"):
-            states = {"before": t(f"function_state.{earlier[name]}"), "after": t(f"function_state.{state}")}
-            yield t("compare.function", name=t(f"function.{name}"), detail=function["detail"], **states)
+            before_state, after_state = FUNCTION_STATE_NAMES[earlier[name]], FUNCTION_STATE_NAMES[state]
+            yield f"{FUNCTION_NAMES[name]}: {before_state} before, {after_state} now; {function['detail']}"
 
 
 # ---- matching the findings of both records

@@ -20,7 +20,7 @@ from ...inventory.nova_vms import NovaState, merge_states
 from ...model import Finding, Subject, Waiver
 from ...record.diagnosis import ConnectionBlock, ConnectionChange, ConnectionChanges, ConnectionEnd
 from ...record.record import Record
-from ...texts import sentence, t
+from ...texts import sentence
 from ...texts.plain import natural
 from ...topology.explain import names
 from ...topology.history_window import HistoryWindow
@@ -80,8 +80,8 @@ def _compare_topologies(earlier: Topology, later: Topology, context: _Context) -
     VMs on failed hosts come first, then VMs that lost their binding. The result's `has_regression` is true if any change is a problem
     that is neither waived nor accepted.
     """
-    gap_reasons = {"connections.cut_before": _incompleteness_reason(earlier), "connections.cut_after": _incompleteness_reason(later)}
-    gaps = [t(key, reason=reason) for key, reason in gap_reasons.items() if reason]
+    gap_reasons = {"earlier": _incompleteness_reason(earlier), "later": _incompleteness_reason(later)}
+    gaps = [f"not all connections were compared: in the {side} run, {reason}" for side, reason in gap_reasons.items() if reason]
     try:
         difference = topology_diff.changes(earlier, later)
     except NotComputed as error:
@@ -221,24 +221,24 @@ def _labels(endpoints: Iterable[NamedEndpoint]) -> list[str]:
 def _statements(change: topology_diff.Change, blocks: list[ConnectionBlock]) -> Iterator[str]:
     """Yield a clause for each of the first few blocks. It holds for everything that it names, unless it says "some"."""
     for block in blocks[:_MAX_BLOCKS]:
-        sources, destinations, services = map(_short_list, (block["sources"], block["destinations"], block["services"]))
-        yield t(f"connections.{_text_key(change, block)}", sources=sources, destinations=destinations, services=services)
+        yield _statement(change, block)
     if len(blocks) > _MAX_BLOCKS:
         yield "likewise for other connections"
 
 
-def _text_key(change: topology_diff.Change, block: ConnectionBlock) -> str:
-    """Return the key under `connections` in en.yml for the sentence that describes a block of a change.
-
-    The suffix "_paths" means that only some uplinks, routes or pool members are affected, and "_some" that only some combinations of
-    source, destination and service are.
-    """
+def _statement(change: topology_diff.Change, block: ConnectionBlock) -> str:
+    """Describe a block of a change. A path is an uplink, a route or a pool member, and "some" are combinations of the three lists."""
+    sources, destinations, services = map(_short_list, (block["sources"], block["destinations"], block["services"]))
     if change.kind == "unknown":
-        return "unknown"
-    verb = "lost" if change.kind == "lost" else "gained"
+        return f"whether {sources} can reach {destinations} on {services} can no longer be simulated"
+    is_lost = change.kind == "lost"
     if change.on_some_paths:
-        return f"{verb}_paths"
-    return verb if block["uniform"] else f"{verb}_some"
+        return f"connections from {sources} to {destinations} on {services} now {'fail on some' if is_lost else 'pass on all'} paths"
+    if block["uniform"]:
+        return f"{sources} can {'no longer' if is_lost else 'now'} reach {destinations} on {services}"
+    if is_lost:
+        return f"some of the connections from {sources} to {destinations} on {services} are lost"
+    return f"some connections from {sources} to {destinations} on {services} are new"
 
 
 def _sorted_endpoints(endpoints: Iterable[NamedEndpoint]) -> list[NamedEndpoint]:

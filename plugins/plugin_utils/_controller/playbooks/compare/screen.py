@@ -11,9 +11,10 @@ from typing import Any
 from ...diagnosis.check_descriptions import label
 from ...diagnosis.check_details import CheckDetails
 from ...report.terminal_page import TerminalPage
-from ...texts import count, sentence, t
+from ...texts import count, sentence
 from ...texts.plain import hosts, listed, moment, plain, shorten, value_text
-from .change_tables import ChangeTable, Row, change_tables, count_by_status, shown_and_omitted, unsimulated_lines
+from ...texts.terms import COLLECTION_STATE_NAMES, STATUS_NAMES
+from .change_tables import EFFECTS, ChangeTable, Row, change_tables, count_by_status, shown_and_omitted, unsimulated_lines
 
 _MAX_TABLES = 3
 _MAX_TITLES = 10  # of further changes
@@ -39,6 +40,14 @@ _FINDING_MARKS = {
     "cleared": (" -  ", ""),
     "not_checked": (" ?  ", "yellow"),
 }
+_FINDING_LABELS = {
+    "appeared": "also new",
+    "worse": "worse than before",
+    "better": "better than before",
+    "cleared": "also fixed",
+    "not_checked": "failed before and can no longer be checked",
+}
+_CAUSE_LABELS = {"new": "new", "still": "still", "gone": "gone", "unsure": "no longer seen, but not fully checked"}
 
 
 def comparison_screen(comparison: Mapping[str, Any], width: int = 100, colour: bool = False) -> str:
@@ -95,7 +104,7 @@ class _Comparison(TerminalPage):
             self.put("    ", sentence(t"The report shows who is affected by {len(shown) + len(omitted):more change}:"))
         for table in shown:
             prefix, style = _CONNECTION_MARKS[table.status]
-            effects = ", ".join(t(f"connection_effect.{status}") for status in count_by_status([table]))
+            effects = ", ".join(EFFECTS[status] for status in count_by_status([table]))
             self.put(prefix, f"{effects}: {plain(table.title)}", style, max_lines=2)
         if omitted:
             prefix, style = _CONNECTION_MARKS[omitted[0].status]
@@ -114,7 +123,7 @@ class _Comparison(TerminalPage):
         for note in (*table.events, *table.suppressions):
             self.put("    ", plain(note), max_lines=4)
         shown, omitted = shown_and_omitted(table.rows, _MAX_ROWS)
-        headings = [t(f"column.{name}") for name in ("effect", "from", "to", "services")]
+        headings = ["effect", "from", "to", "services"]
         self.table("    ", headings, list(map(_cells, shown)))
         if omitted:
             statuses = _format_counts(Counter(row.status for row in omitted))
@@ -129,9 +138,9 @@ class _Comparison(TerminalPage):
             if not connections["gaps"]:
                 self.put(" ?  ", connections["not_compared"], "yellow")
             return
-        for side in ("added_vms", "removed_vms"):
+        for side, happened in (("added_vms", "has become active"), ("removed_vms", "is gone or no longer active")):
             if connections[side]:
-                self.put(" ~  ", t(f"connections.{side}", vms=hosts(connections[side])), "dim", max_lines=1)
+                self.put(" ~  ", f"VMs whose port {happened}: {hosts(connections[side])}", "dim", max_lines=1)
         gaps = unsimulated_lines(connections)
         for gap in gaps:
             self.put(" ?  ", gap, "yellow")
@@ -144,11 +153,11 @@ class _Comparison(TerminalPage):
 
     def _add_heading(self, comparison: Mapping[str, Any]) -> None:
         """Add the title and a summary of both sides, worded differently if the earlier side was rebuilt from ZooKeeper's log."""
-        sides = []
-        section = "past" if comparison["connections"]["from_log"] else "compare"
-        for name in ("before", "after"):
-            side = comparison[name]
-            sides.append(t(f"{section}.{name}", when=moment(side["started"]), hosts=side["hosts"], causes=side["causes"]))
+        before, after = comparison["before"], comparison["after"]
+        if comparison["connections"]["from_log"]:
+            sides = [f"from {moment(before['started'])}", f"to {moment(after['started'])}"]
+        else:
+            sides = [f"before {_describe_side(before)}", f"after {_describe_side(after)}"]
         self.columns(["What changed", *sides], "bold")
 
     def _add_causes(self, prefix: str, kind: str, causes: Sequence[Mapping[str, Any]], style: str) -> None:
@@ -157,7 +166,7 @@ class _Comparison(TerminalPage):
             return
         self.blank()
         for cause in causes[:_MAX_CAUSES]:
-            self.put(prefix, t(f"compare.{kind}", title=plain(cause["title"])), style, max_lines=2)
+            self.put(prefix, f"{_CAUSE_LABELS[kind]}: {plain(cause['title'])}", style, max_lines=2)
             if kind == "new":
                 self._add_cause_details(cause)
         self.more(prefix, causes[_MAX_CAUSES:], style)
@@ -178,7 +187,7 @@ class _Comparison(TerminalPage):
         where = plain(finding["subject"]["text"])
         changed = [_format_change(name, value) for name, value in finding["values"].items()]
         earlier_status = finding["before"]
-        status_text = t(f"status.{earlier_status}") if earlier_status else earlier_status
+        status_text = STATUS_NAMES[earlier_status] if earlier_status else earlier_status
         text = (
             f"{where}: {', '.join(changed[:_MAX_FINDINGS])}"
             if changed
@@ -197,19 +206,19 @@ class _Comparison(TerminalPage):
             if len(checks) > _MAX_OTHERS:
                 names.append(count(len(checks) - _MAX_OTHERS, "other kind"))
             if names:
-                self.put(prefix, t(f"compare.{kind}", kinds=listed(names)), style, max_lines=2)
+                self.put(prefix, f"{_FINDING_LABELS[kind]}: {listed(names)}", style, max_lines=2)
 
     def _add_context(self, comparison: Mapping[str, Any]) -> None:
         """Add the changes that are not problems in themselves: values, hosts, checks and thresholds."""
         self.blank()
         self._add_changed_values(comparison["values"])
-        for kind in ("added", "removed"):
+        for kind, side in (("added", "later"), ("removed", "earlier")):
             host_names = comparison["hosts"][kind]
             if host_names:
-                self.put(" ~  ", t(f"compare.hosts_{kind}", hosts=hosts(host_names)), "dim", max_lines=1)
+                self.put(" ~  ", f"only in the {side} run: {hosts(host_names)}", "dim", max_lines=1)
             checks = comparison["checks"][kind]
             if checks:
-                self.put(" ~  ", t(f"compare.checks_{kind}", n=len(checks), checks=listed(checks)), "dim", max_lines=1)
+                self.put(" ~  ", sentence(t"{len(checks):check} only in the {side} run: {listed(checks)}"), "dim", max_lines=1)
         for state in _COLLECTION_STATES:
             self._add_hosts_now_in(state, comparison["hosts"]["changed"])
         for name, limit in list(comparison["thresholds"].items())[:_MAX_OTHERS]:
@@ -224,7 +233,8 @@ class _Comparison(TerminalPage):
             change_text = _format_change(change["value"], change)
             text = sentence(t"changed: {change_text} on {where}", t"changed: {change_text}")
             self.put(" ~  ", text, "dim", max_lines=1, right=change["check"])
-        self.more(" ~  ", changes[_MAX_OTHERS:], text_key="compare.more_values")
+        if omitted := len(changes[_MAX_OTHERS:]):
+            self.put(" ~  ", sentence(t"… and {omitted:more value} in comparison.json"), "dim")
 
     def _add_hosts_now_in(self, state: str, changed_hosts: Sequence[Mapping[str, Any]]) -> None:
         """Add a line for the hosts whose collection state changed to `state`, with the reason if there is only one such host."""
@@ -234,12 +244,12 @@ class _Comparison(TerminalPage):
         reason = shorten(plain(changes[0]["reason"]), 80) if len(changes) == 1 else ""
         names = hosts(change["host"] for change in changes)
         style = "" if state == "complete" else "yellow"
-        state_text = t(f"collection_state.{state}")
+        state_text = COLLECTION_STATE_NAMES[state]
         self.put(" ~  ", sentence(t"{state_text} this time: {names}: {reason}", t"{state_text} this time: {names}"), style, max_lines=2)
 
 
 def _format_counts(counts: Mapping[str, int]) -> str:
-    return ", ".join(f"{number:,} {t(f'connection_effect.{status}')}" for status, number in counts.items())
+    return ", ".join(f"{number:,} {EFFECTS[status]}" for status, number in counts.items())
 
 
 def _cells(row: Row) -> list[str]:
@@ -256,3 +266,7 @@ def _format_change(name: str, change: Mapping[str, Any]) -> str:
     """Format a value's {"before", "after"} pair as "name before → after"."""
     before, after = (shorten(value_text(change[side], name), 60) for side in ("before", "after"))
     return f"{plain(name)} {before} → {after}"
+
+
+def _describe_side(side: Mapping[str, Any]) -> str:
+    return sentence(t"{moment(side['started'])}: {side['hosts']:host}, {side['causes']:cause}")

@@ -16,8 +16,6 @@ from collections.abc import Generator, Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
-from msgspec.structs import asdict
-
 from .....module_utils._host.collector.command import COMMAND_NOT_FOUND, Output
 from .....module_utils._host.connectivity.results import PROBE, START, STOP, is_answered
 from ...analysis import layers
@@ -31,7 +29,7 @@ from ...run.errors import UserError, one_line
 from ...run.jobs import Job, RunTestCommand, Step
 from ...run.stages.handover import NO_CONNECTIVITY
 from ...run.state import ConnectivityTest, RunState
-from ...texts import plain, sentence, t
+from ...texts import plain, sentence
 from ...topology import progress
 from .plan import EMPTY_PARAMETER, CannotTest, Member, Plan, choose_peers, plan_test
 
@@ -246,8 +244,14 @@ def _announce(run: RunState, plan: Plan) -> None:
     text = f"{verb} in MidoNet: a router, 2 bridges, a chain and {2 * len(plan.agents):,} bound ports (midonet-diagnostics-{plan.run}-…)"
     _print_note(run, text)
     _print_note(run, f"{verb} on {plain.hosts(plan.agents)}: 2 network namespaces with a veth each (mdt{plan.run}a, mdt{plan.run}b)")
-    if plan.external:
-        _print_note(run, t("connectivity.external", verb=verb, **asdict(plan.external)))
+    if external := plan.external:
+        _print_note(
+            run,
+            (
+                f"{verb} on the external network {external.bridge}: a port with a chain for {external.address}, "
+                f"bound to a third namespace on {external.host}"
+            ),
+        )
 
 
 def _report_leftovers(run: RunState, lines: list[list[str]]) -> None:

@@ -12,7 +12,7 @@ import msgspec
 from ...analysis.incidents.period import Gap, History
 from ...record.incidents import Incident
 from ...report.terminal_page import TerminalPage
-from ...texts import plain, sentence, t
+from ...texts import plain, sentence
 
 
 def entry(history: History, kept_records: set[str]) -> dict[str, Any]:
@@ -56,7 +56,7 @@ def screen(history: History, kept_records: dict[str, str], close_command: str, w
     for event in sorted(events, key=lambda event: event.start if isinstance(event, Gap) else event.first_seen):
         page.blank()
         if isinstance(event, Gap):
-            page.put("", f"{history.span(event.start, event.end)}, {t(f'incidents.{event.kind}')}", "yellow")
+            page.put("", f"{history.span(event.start, event.end)}, {event.label}", "yellow")
         else:
             _add_incident(page, history, event, kept_records.get(event.first_record, "no longer kept"), close_command)
     return page.text()

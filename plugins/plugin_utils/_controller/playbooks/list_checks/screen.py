@@ -13,10 +13,17 @@ from msgspec import Struct
 from ...check_files.definition import Sentence
 from ...checks import Check
 from ...report.terminal_page import TerminalPage
-from ...texts import sentence, t
+from ...texts import sentence
 from ...texts.plain import plain, wrap_around_commands
 
-_CONDITIONS = ("where", "skip_when", "unknown_when", "fails_when", "warns_when", "info_when")
+_CONDITIONS = {
+    "where": "applies if",
+    "skip_when": "skipped if",
+    "unknown_when": "unknown if",
+    "fails_when": "fails if",
+    "warns_when": "warns if",
+    "info_when": "info if",
+}
 _ONLY_A_VALUE = re.compile(r"\{[^{}]+\}\.?")
 _MIN_ASSERTION_WIDTH = 30
 _LABEL_WIDTH = 12
@@ -46,9 +53,9 @@ def thresholds(check: Check) -> dict[str, Any]:
 def conditions(check: Check) -> Iterator[tuple[str, str]]:
     """Yield the label and the text of each condition of the check."""
     definition = check.definition
-    for key in _CONDITIONS:
+    for key, label in _CONDITIONS.items():
         if expression := getattr(definition, key):
-            yield t(f"check_list.{key}"), _one_line(expression)
+            yield label, _one_line(expression)
     if definition.fails_when_all:
         yield "fails if", definition.fails_when_all.means
 

@@ -13,7 +13,8 @@ from ...diagnosis.check_descriptions import why
 from ...fleet.vm.transitional_states import activity_of
 from ...inventory.nova_vms import PLUG_LIMIT_S, START_COMMANDS, NovaState
 from ...model import duration
-from ...texts import sentence, t
+from ...texts import sentence
+from ...texts.shell import advice
 from ...topology.endpoints.resolve import ResolvedEndpoint
 from ...topology.explain import drops
 from ...topology.explain.remedies import remedy
@@ -207,8 +208,13 @@ class HostedPort(Struct, frozen=True):
         faults = [stage for stage in self.faults.port_problem_stages("binding") if stage.status is Status.BROKEN]
         if faults:
             return faults
-        kind = "server" if self.vm["server"] else "port"
-        fix = t(f"stage_fix.unbound_{kind}", command=remedy("`openstack {} show {}`", kind, self.vm["server"] or self.vm["port"]))
+        if server := self.vm["server"]:
+            fix = advice(
+                t"Run `openstack server show {server}`. If the VM is ACTIVE and has no task, the operator must bind its port. "
+                t"If it is shelved, its tenant must unshelve it."
+            )
+        else:
+            fix = advice(t"Run `openstack port show {self.vm['port']}` to see what should use it.")
         nova_state_is_known = bool(self.topology.nova_state(self.vm["port"]).status)
         if nova_state_is_known:  # the VM should be running, since stages() has already dealt with VMs that Nova reports as stopped
             return [

@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from ...model import Function
 from ...network.ip import is_ipv4
 from ...network.service import ANY, Service
-from ...texts import sentence, t
+from ...texts import sentence
 from ...topology.endpoints.resolve import ResolvedEndpoint
 from ...topology.endpoints.vm_prerequisites import VmPrerequisites, group_rules
 from ...topology.explain import drops, names, security_groups
@@ -151,13 +151,13 @@ class Network(Struct, frozen=True):
         stages = [self._failure_stage(name, answer, is_partial) for answer in answers.values()]
         failures = [stage for stage in stages if stage is not None]
         if not failures:
-            return Stage(name, Status.WORKS, t(f"stage_text.{name}", address=address, services=", ".join(passing_services)))
+            services = ", ".join(passing_services)
+            if name == "egress":
+                return Stage(name, Status.WORKS, f"the topology lets {services} out, and the replies back")
+            return Stage(name, Status.WORKS, f"the topology lets {services} in through {address}, and the replies out")
         worst = min(failures, key=lambda stage: list(Status).index(stage.status))  # Status is ordered from worst to best
         if worst.owner == "tenant" and all(map(self._is_denied_by_groups, answers.values())):
-            service = "" if self.service == ANY else self.service
-            return replace(
-                worst, text=t(f"stage_text.{name}_closed", address=address, service=service), fix=self._fix_to_allow(direction=name)
-            )
+            return replace(worst, text=self._describe_closed(name, address), fix=self._fix_to_allow(direction=name))
         return worst
 
     def _is_denied_by_groups(self, answer: Answer) -> bool:
@@ -223,6 +223,15 @@ class Network(Struct, frozen=True):
             "the VM has no floating IP, so it cannot be reached from outside",
             owner="tenant",
             fix=f"If it should be public, its tenant can give it one: {command}.",
+        )
+
+    def _describe_closed(self, direction: str, address: str) -> str:
+        if direction == "egress":
+            return "no egress rule of its security groups is open to the whole internet"
+        service = "" if self.service == ANY else self.service
+        return sentence(
+            t"the VM has {address}, but no rule of its security groups lets {service} in from the whole internet",
+            t"the VM has {address}, but its security groups let no TCP, UDP or ping in from the whole internet",
         )
 
     def _fix_to_allow(self, direction: str) -> str:

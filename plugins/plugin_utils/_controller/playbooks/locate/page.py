@@ -13,10 +13,10 @@ from msgspec import Struct
 from ...diagnosis.check_details import CheckDetails
 from ...report.pages import render
 from ...report.project_drawing import Drawings
-from ...texts import t
 from ...topology.model import Topology
 from ..trace.endpoint_screen import Notes, describe_endpoint, endpoint_heading
 from .screen import describe_deciding_stage
+from .vm_stage import STAGE_NAMES
 
 _TEMPLATE = Path(__file__).with_name("page.html.j2")
 
@@ -77,7 +77,7 @@ def vm_page(topology: Topology, ports: Sequence[Mapping[str, Any]], verdict: Map
 
 def _rows(port: Mapping[str, Any]) -> list[Row]:
     """Return a port's rows: the status of each stage of its connectivity, followed by details such as its addresses and host."""
-    stages = [Row(t(f"stage_name.{stage['name']}"), _ICON_BY_STATUS.get(stage["status"], ""), stage["text"]) for stage in port["stages"]]
+    stages = [Row(STAGE_NAMES[stage["name"]], _ICON_BY_STATUS.get(stage["status"], ""), stage["text"]) for stage in port["stages"]]
     return [*stages, *(Row(label, status="", text=text) for label, text in describe_endpoint(port).items())]
 
 
@@ -92,6 +92,5 @@ def _fault_labels(ports: Sequence[Mapping[str, Any]]) -> dict[str, str]:
             if stage["status"] != "broken":
                 continue
             for uuid in filter(None, (port["port"], stage["subject"])):
-                stage_text = t(f"stage_name.{stage['name']}")
-                marks.setdefault(uuid, f"fails at: {stage_text}")
+                marks.setdefault(uuid, f"fails at: {STAGE_NAMES[stage['name']]}")
     return marks

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ...network.service import ANY
-from ...texts import sentence, t
+from ...texts import sentence
 from ..trace.observe.probes import VmProbe
 from .network import Network
 from .vm_stage import Stage, Status
@@ -73,7 +73,7 @@ def _services_stage(network: Network, probes: Sequence[VmProbe]) -> Stage:
     Only the services that its security groups open to the outside are expected to answer. The stage is skipped if no probe was
     expected to get an answer and none did.
     """
-    results = "; ".join(t(f"vm_answer.{probe.answer or 'none'}", service=probe.service) for probe in probes)
+    results = "; ".join(map(_describe_answer, probes))
     text = f"probed on its tap, the VM {results}"
     published = {(address, str(service)) for address, service in network.prerequisites.published}
     expected = [probe for probe in probes if (probe.destination, probe.service) in published]
@@ -101,3 +101,17 @@ def _failure_status(network: Network, failing: Sequence[VmProbe], expected: Sequ
         return Status.WARNING
     is_only_ping = network.service == ANY and failing[0].service == "icmp"
     return Status.LIMITED if is_only_ping else Status.SUSPECT
+
+
+def _describe_answer(probe: VmProbe) -> str:
+    match probe.answer:
+        case "accepted":
+            return f"answers {probe.service}"
+        case "forwarded":
+            return f"passes {probe.service} on"
+        case "refused":
+            return f"refuses {probe.service} (nothing listens there)"
+        case "rejected":
+            return f"rejects {probe.service} (its firewall)"
+        case _:
+            return f"does not answer {probe.service} (usually its firewall)"

@@ -8,9 +8,10 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ...report.terminal_page import TerminalPage
-from ...texts import sentence, t
+from ...texts import sentence
 from ...texts.plain import plain
 from ..trace.endpoint_screen import Notes, add_endpoint, add_notes
+from .vm_stage import OWNER_NAMES, STAGE_NAMES
 
 _STAGE_MARKS = {
     "broken": (" !! ", "red"),
@@ -24,6 +25,15 @@ _STAGE_MARKS = {
     "skipped": ("    ", "dim"),
 }
 _VERDICT_STYLES = {"healthy": "green", "faults": "red", "incomplete": "yellow"}
+_STATUS_NAMES = {
+    "broken": "at fault",
+    "suspect": "probably at fault",
+    "in_flux": "changing",
+    "unknown": "unknown",
+    "limited": "restricted",
+    "unconfirmed": "not confirmed",
+    "warning": "warning",
+}
 
 
 def vm_screen(page: TerminalPage, ports: Sequence[Mapping[str, Any]], verdict: Mapping[str, Any], notes: Notes, statistics: Notes) -> str:
@@ -61,12 +71,12 @@ def _add_stages(page: TerminalPage, stages: Sequence[Mapping[str, Any]], verdict
     reasons = {stage["text"] for stage in verdict["deciding"]}
     for stage in stages:
         mark, style = _STAGE_MARKS[stage["status"]]
-        text = t(f"stage_status.{stage['status']}") if stage["text"] in reasons else stage["text"]
+        text = f"{_STATUS_NAMES[stage['status']]}; see the reason below" if stage["text"] in reasons else stage["text"]
         page.put(f"{mark}{_stage_name(stage):<14}", plain(text), style)
 
 
 def _stage_name(stage: Mapping[str, Any]) -> str:
-    return t(f"stage_name.{stage['name']}")
+    return STAGE_NAMES[stage["name"]]
 
 
 def describe_deciding_stage(stage: Mapping[str, Any], is_first: bool) -> str:
@@ -77,5 +87,5 @@ def describe_deciding_stage(stage: Mapping[str, Any], is_first: bool) -> str:
     if is_first:
         return sentence(t"Reason: {stage['text']}")
     owner = stage["owner"]
-    owner_label = t(f"action_owner.{owner}") if owner else owner
+    owner_label = OWNER_NAMES[owner] if owner else owner
     return sentence(t"Also ({owner_label}): {stage['text']}", t"Also: {stage['text']}")

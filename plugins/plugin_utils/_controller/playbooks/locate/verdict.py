@@ -15,7 +15,7 @@ from .....module_utils._host.facts import HostFacts
 from ...grouping import group_by
 from ...network.service import Service
 from ...record.diagnosis import Diagnosis
-from ...texts import sentence, t
+from ...texts import sentence
 from ...texts.plain import with_commands
 from ...topology.endpoints.resolve import ResolvedEndpoint
 from ...topology.endpoints.vm_prerequisites import simulate_prerequisites
@@ -29,7 +29,7 @@ from .liveness import address_stages, with_late_binding_hint
 from .network import Network
 from .replies import reply_stage
 from .services import service_stages, vip_stages
-from .vm_stage import Stage, Status
+from .vm_stage import OWNER_NAMES, Stage, Status
 
 Outcome = Literal["healthy", "faults", "incomplete"]
 
@@ -261,13 +261,17 @@ def _limitations(stages: Sequence[Stage]) -> list[Stage]:
     return sorted(_without_repeats(limitations), key=lambda stage: stage.name == "ingress")
 
 
-def _verdict(outcome: Outcome, action_key: str, deciding: list[Stage]) -> Verdict:
-    """Build a verdict that asks the owner of the first deciding stage to act.
-
-    `action_key` is a key under "action" in en.yml, such as "certain" or "probable".
-    """
+def _verdict(outcome: Outcome, certainty: Literal["certain", "probable", "possible", "limited"], deciding: list[Stage]) -> Verdict:
+    """Build a verdict that asks the owner of the first deciding stage to act."""
     owner = deciding[0].owner
-    action = t(f"action.{action_key}", owner=t(f"action_owner.{owner}")) if owner else "Action: not known yet"
+    who = OWNER_NAMES[owner] if owner else ""
+    actions = {
+        "certain": f"Action: {who}",
+        "probable": f"Action: probably {who}",
+        "possible": f"Action: not known yet, but possibly {who}",
+        "limited": f"Action: {who}, unless this is intended",
+    }
+    action = actions[certainty] if owner else "Action: not known yet"
     return Verdict(outcome, owner, action, list(_without_repeated_fixes(deciding)))
 
 

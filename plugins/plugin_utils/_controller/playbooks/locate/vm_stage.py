@@ -11,6 +11,27 @@ from msgspec.structs import asdict
 
 from ...topology.vm_state import ActionOwner
 
+STAGE_NAMES = {
+    "server": "VM",
+    "guest": "libvirt",
+    "agent": "agent",
+    "tap": "tap",
+    "binding": "port binding",
+    "dhcp": "DHCP",
+    "address": "address",
+    "gateway": "gateway",
+    "tunnels": "tunnels",
+    "egress": "egress",
+    "ingress": "floating IP",
+    "groups": "groups",
+    "metadata": "metadata",
+    "services": "services",
+    "replies": "replies",
+    "topology": "topology",
+    "host": "host",
+}
+OWNER_NAMES = {"operator": "operator", "tenant": "tenant", "guest": "inside the VM"}
+
 
 class Status(Enum):
     """The status of a stage. The members are ordered from worst to best."""
@@ -30,7 +51,7 @@ class Stage(Struct, frozen=True):
     """One prerequisite of a VM's connectivity, shown as one line of the VM's status.
 
     Attributes:
-        name: A key under "stage_name" in en.yml.
+        name: A key of STAGE_NAMES.
         text: What was found, as a clause without a full stop.
         owner: Who can fix the problem. None if nobody has to act, or if it is not known who.
         fix: Whole sentences on what to do, or on how to find out more.

@@ -24,10 +24,8 @@ from ...record.findings import CheckResults
 from ...report.screen import screen
 from ...run.jobs import LAYER_PLAYS, Step
 from ...run.state import RunState
-from ...texts import count, plain, t
+from ...texts import count, plain, sentence
 from .guard import Gap, GuardInput, RoleFinding
-
-_STATUSES_SHOWN = ("fail", "warn", "unknown", "error", "pass")
 
 
 def show_layers(run: RunState) -> Iterator[Step]:
@@ -185,7 +183,14 @@ def _causes_first(findings: Iterable[Finding], diagnosis: Diagnosis) -> list[Fin
 def _progress_line(results: CheckResults) -> str:
     """Format a role's name, host count and number of results per status as one line; "" if it has neither hosts nor results."""
     counts: Counter[str] = sum(map(Counter, results.counts.values()), Counter())
-    phrases = ", ".join(t(f"progress.{status}", n=counts[status]) for status in _STATUSES_SHOWN if counts[status])
+    by_status = {
+        "fail": f"{counts['fail']:,} failed",
+        "warn": sentence(t"{counts['warn']:warning}"),
+        "unknown": f"{counts['unknown']:,} not checked",
+        "error": sentence(t"{counts['error']:check} crashed"),
+        "pass": f"{counts['pass']:,} passed",
+    }
+    phrases = ", ".join(phrase for status, phrase in by_status.items() if counts[status])
     if not phrases and not results.hosts:
         return ""
     host_count = count(results.hosts, "host") if results.hosts else ""

@@ -23,7 +23,7 @@ from ...run.stages.records import now
 from ...run.stages.speakers import collect_bgp
 from ...run.state import RunState
 from ...run.topology_readers import SNAPSHOT_COMMANDS
-from ...texts import plain, sentence, t
+from ...texts import plain, sentence
 from ...topology import progress
 
 # Steps are limited, because each nests Ansible's includes one level deeper.
@@ -83,8 +83,16 @@ def _closing_line(run: RunState, diagnosis: Diagnosis) -> str:
     hosts = hosts_to_collect(run.record, diagnosis)
     if hosts and _all_refuse_access(run.record, hosts):
         return f"not waiting for {plain.hosts(hosts)}, where the login or become was refused"
-    outcome = "time_up" if hosts else diagnosis["verdict"]["outcome"]
-    return t(f"wait.{outcome}", elapsed=_elapsed_s(run), parts=summary(run.wait.up_after_s))
+    elapsed, parts = _elapsed_s(run), summary(run.wait.up_after_s)
+    if hosts:
+        return f"time is up after {elapsed:,} s: {parts}"
+    match diagnosis["verdict"]["outcome"]:
+        case "healthy":
+            return f"healthy after {elapsed:,} s: {parts}"
+        case "unexplained" | "partial" | "degraded":
+            return f"up after {elapsed:,} s: {parts}"
+        case _:
+            return f"stopped waiting after {elapsed:,} s because of an internal error"
 
 
 def _elapsed_s(run: RunState) -> int:

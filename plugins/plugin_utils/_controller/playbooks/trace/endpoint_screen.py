@@ -9,7 +9,7 @@ from typing import Any
 
 from ...network.ip import is_ipv4_address
 from ...report.terminal_page import TerminalPage
-from ...texts import sentence, t
+from ...texts import sentence
 from ...texts.plain import plain
 
 _MAIN_ATTRIBUTES = ("owner", "address", "is", "host", "tap")
@@ -54,7 +54,7 @@ def describe_endpoint(endpoint: Mapping[str, Any]) -> dict[str, str]:
     attributes = {
         "owner": [endpoint["owner"]],
         "address": [*endpoint["addresses"], *floating],
-        "role": [endpoint["role"]],
+        "is": [endpoint["role"]],
         "MAC": [endpoint["mac"]],
         "name": endpoint["names"],
         "host": _host_details(endpoint),
@@ -64,11 +64,7 @@ def describe_endpoint(endpoint: Mapping[str, Any]) -> dict[str, str]:
         "router": endpoint["routers"],
         "groups": endpoint["security_group_names"],
     }
-    details = {}
-    for name, values in attributes.items():
-        if any(values):
-            details[t(f"vm.{name}")] = ", ".join(str(value) for value in values if value)
-    return details
+    return {label: ", ".join(str(value) for value in values if value) for label, values in attributes.items() if any(values)}
 
 
 def _host_details(endpoint: Mapping[str, Any]) -> list[str]:

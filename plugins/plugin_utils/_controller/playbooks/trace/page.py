@@ -14,7 +14,7 @@ from ...diagnosis.check_details import CheckDetails
 from ...record.diagnosis import NumberedCause
 from ...report.pages import render
 from .endpoint_screen import Notes, describe_endpoint, endpoint_heading
-from .screen import packets_pass_step
+from .screen import SOURCE_NAMES, packets_pass_step
 
 _TEMPLATE = Path(__file__).with_name("page.html.j2")
 
@@ -37,7 +37,9 @@ def path_html(ends: Iterable[Mapping[str, Any]], path: Mapping[str, Any], causes
     directions = ("there",) if only_request_fails else ("there", "back")
     ways = {direction: (_boxes(steps, direction, "device"), _boxes(path["hops"], direction, "host")) for direction in directions}
     described_ends = [(endpoint_heading(end), describe_endpoint(end)) for end in ends]
-    return render(_TEMPLATE, CheckDetails(), ends=described_ends, path=path, ways=ways, causes=list(causes), notes=notes)
+    return render(
+        _TEMPLATE, CheckDetails(), ends=described_ends, path=path, ways=ways, causes=list(causes), notes=notes, source_names=SOURCE_NAMES
+    )
 
 
 def _boxes(steps: Iterable[Mapping[str, Any]], direction: str, group_key: str) -> list[tuple[str, list[Mapping[str, Any]]]]:

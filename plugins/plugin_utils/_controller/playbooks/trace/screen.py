@@ -10,7 +10,7 @@ from operator import itemgetter
 from typing import Any
 
 from ...report.terminal_page import TerminalPage
-from ...texts import catalogue, count, t
+from ...texts import count, sentence
 from ...texts.plain import hosts, plain
 from .endpoint_screen import Notes, add_endpoint, add_notes, describe_endpoint
 
@@ -19,6 +19,15 @@ _SEEN_MARKS = {True: (" ok ", ""), False: (" !! ", "red"), None: (" ?  ", "yello
 _OUTCOME_MARKS = {"works": (" ok ", "green"), "broken": (" !! ", "red"), "unknown": (" ?  ", "yellow")}
 _ARROWS = {"there": "→", "back": "←"}
 _MAX_CAUSES = 2
+# Where a hop was seen, by command.
+SOURCE_NAMES = {
+    "overlay.datapath": "port counters",
+    "overlay.path": "flows",
+    "underlay.ip_link": "link counters",
+    "vm.undo": "capture",
+    "topology.rest": "virtual topology",
+    "bgp.routes": "BGP table",
+}
 
 
 def path_screen(
@@ -63,14 +72,15 @@ def _add_hops(page: TerminalPage, hops: Sequence[Mapping[str, Any]]) -> None:
     A hop's "seen" is None if it is unknown whether packets passed there.
     """
     if not page.is_verbose:
-        for seen, key in ((True, "trace.hops_seen"), (None, "trace.hops_unknown")):
+        for seen in (True, None):
             if names := [hop["host"] for hop in hops if hop["seen"] is seen]:
                 lead, style = _SEEN_MARKS[seen]
-                page.put(lead, t(key, n=len(names), hosts=hosts(set(names))), style)
+                which = sentence(t"{len(names):hop} on {hosts(set(names))}")
+                page.put(lead, f"no fault at {which}" if seen else f"{which} could not be checked", style)
     for hop in hops:
         if page.is_verbose or hop["seen"] is False:
             lead, style = _SEEN_MARKS[hop["seen"]]
-            page.put(lead, _hop_text(hop), style, max_lines=2, right=catalogue()["source"].get(hop["evidence"], hop["evidence"]))
+            page.put(lead, _hop_text(hop), style, max_lines=2, right=SOURCE_NAMES.get(hop["evidence"], hop["evidence"]))
 
 
 def _add_simulation(page: TerminalPage, simulation: Mapping[str, Any], conclusion: str) -> None:

@@ -18,7 +18,7 @@ from ...model import Finding
 from ...record.record import COLLECTED, Record, evidence_file_of
 from ...run import topology_readers
 from ...run.state import RunState
-from ...texts import sentence, t
+from ...texts import sentence
 from ...topology.endpoints.expected import Traffic
 from ...topology.endpoints.resolve import (
     labels_by_id,
@@ -42,6 +42,7 @@ from .screen import path_screen
 _TOPOLOGY_FILE = evidence_file_of(topology_readers.NSDB_COMMAND)
 _FIREWALL_CHECK = "underlay.firewall.ports"
 _OUTCOME_OF_PATH = {"works": "healthy", "broken": "faults", "unknown": "incomplete"}
+_LAST_LINES = {"healthy": "no fault found", "faults": "problem found", "incomplete": "not everything could be checked"}
 
 
 def show_trace(run: RunState) -> None:
@@ -86,7 +87,7 @@ def show_trace(run: RunState) -> None:
     run.outcome.result = {"verdict": trace_result, "endpoints": endpoints, "causes": causes, "notes": notes}
     summary = sentence(t"{trace_result['answer']} Because: {causes and causes[0]['title']}", t"{trace_result['answer']}")
     outcome = _OUTCOME_OF_PATH[trace_result["outcome"]]
-    outcome_text = t(f"trace.{outcome}")
+    outcome_text = _LAST_LINES[outcome]
     set_outcome(run, diagnosis, outcome, sentence(t"{outcome_text}; undo not confirmed on {not_undone}", t"{outcome_text}"), summary)
 
 

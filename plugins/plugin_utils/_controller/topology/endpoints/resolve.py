@@ -15,7 +15,7 @@ from msgspec.structs import replace
 from ...grouping import group_by
 from ...network.endpoint import ANYWHERE, EXTERNAL, KEYWORDS, EndpointKind, extract_vm_name, split_place
 from ...network.ip import is_address, is_in_network, is_ipv4_address, parse_address, short_name
-from ...texts import sentence, t
+from ...texts import sentence
 from ...texts.shell import advice
 from ..explain import names as object_names
 from ..model import Host, Lease, NeutronObjects, NeutronPort, Port, Topology, is_neutron_service_port
@@ -358,9 +358,14 @@ def _explain_near_misses(topology: Topology, query: str, text: str) -> Iterator[
             yield f"the floating address {query} is not attached to any port"
     name = _NameMatcher(topology, text)
     for port in neutron.ports.values():
-        if name.matches_neutron_port(port):
-            key = "locate.only_neutron" if _should_exist_in_midonet(topology, port) else "locate.no_vm"
-            yield t("locate.malformed" if port.id in topology.ports.malformed else key, vm=query, port=port.id, owner=port.kind)
+        if not name.matches_neutron_port(port):
+            continue
+        if port.id in topology.ports.malformed:
+            yield f"{query} is port {port.id}, which is cut or malformed in MidoNet; run troubleshoot"
+        elif _should_exist_in_midonet(topology, port):
+            yield f"{query} is port {port.id} in Neutron, but MidoNet has no such port"
+        else:
+            yield f"{query} is port {port.id} of Neutron, which belongs to no VM ({port.kind})"
     for lease in topology.leases.known:
         if name.matches(None, [lease.address, lease.mac], [lease.name]):
             yield (
@@ -794,11 +799,11 @@ def _lowercase_set(names: Iterable[str | None]) -> set[str]:
 def _describe_unread_sources(topology: Topology) -> str:
     """Return a remark in parentheses, for a "not found" message, that lists the sources that were not read; "" if all were."""
     is_missing = {
-        "no_ports": not topology.ports.was_read,
-        "no_leases": not _vm_addresses_were_read(topology),
-        "no_neutron": not _neutron_objects(topology).was_read,
+        "no ports were read": not topology.ports.was_read,
+        "addresses of VMs are not in this record": not _vm_addresses_were_read(topology),
+        "Neutron, which knows names and floating addresses, was not queried": not _neutron_objects(topology).was_read,
     }
-    missing = [t(f"locate.{key}") for key in is_missing if is_missing[key]]
+    missing = [remark for remark, applies in is_missing.items() if applies]
     return f" ({'; '.join(missing)})" if missing else ""
 
 

@@ -10,7 +10,6 @@ from contextlib import ExitStack, contextmanager
 
 from msgspec.structs import replace
 
-from ...texts import t
 from ..announcements import is_established, is_peer_of
 from ..explain import names
 from ..model import BgpPeer, Bridge, Container, Port, Route, Topology
@@ -25,13 +24,13 @@ def outages(topology: Topology) -> list[str]:
     ports = _inactive_ports(topology)
     dead_hosts = {host.id for host in topology.hosts.values() if host.alive is False}
     by_kind = {
-        "matrix.uplinks_down": [names.port(topology, port.id).name for port in ports if port.is_uplink],
-        "matrix.agents_down": [names.host(topology, host) for host in {port.host_id for port in ports} & dead_hosts],
-        "matrix.sessions_down": [peer.address for uplink, peer in _sessions_down(topology) if uplink.is_active],
-        "matrix.vpns_down": [names.port(topology, str(container.port_id)).name for container in _vpns_down(topology)],
-        "matrix.ports_down": [names.port(topology, port.id).name for port in ports if not port.is_uplink],
+        "uplinks": [names.port(topology, port.id).name for port in ports if port.is_uplink],
+        "agents": [names.host(topology, host) for host in {port.host_id for port in ports} & dead_hosts],
+        "BGP sessions": [peer.address for uplink, peer in _sessions_down(topology) if uplink.is_active],
+        "VPNs": [names.port(topology, str(container.port_id)).name for container in _vpns_down(topology)],
+        "inactive ports": [names.port(topology, port.id).name for port in ports if not port.is_uplink],
     }
-    return [t(key, names=names.listing(sorted(down), most=10)) for key, down in by_kind.items() if down]
+    return [f"{kind} ({names.listing(sorted(down), most=10)})" for kind, down in by_kind.items() if down]
 
 
 @contextmanager

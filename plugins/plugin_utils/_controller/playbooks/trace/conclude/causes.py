@@ -92,7 +92,8 @@ def add_provisional_caveat(result: TraceResult, endpoints: Iterable[ResolvedEndp
     finding = next((finding for finding in provisional if finding["subject"]["key"] in ports), None)
     if finding is None or result.outcome == "works":
         return result
-    return replace(result.wrapped_in("in_flux", why=finding["message"]), fix=finding["remedy"], checks=())
+    answer = f"{result.answer} This may not last: {finding['message']}."
+    return replace(result, answer=answer, fix=finding["remedy"], checks=())
 
 
 def add_neutron_difference(result: TraceResult, endpoints: Iterable[ResolvedEndpoint], causes: Iterable[NumberedCause]) -> TraceResult:
@@ -106,7 +107,8 @@ def add_neutron_difference(result: TraceResult, endpoints: Iterable[ResolvedEndp
     if finding is None or result.reason is not LossReason.BLOCKED_BY_TOPOLOGY:
         return result
     fix = f"{finding['remedy']} If the traffic is still stopped after that: {result.fix}" if result.fix else finding["remedy"]
-    return replace(result.wrapped_in("differs_from_neutron", why=finding["message"]), fix=fix)
+    answer = f"{result.answer} A difference from Neutron may be the reason: {finding['message']}."
+    return replace(result, answer=answer, fix=fix)
 
 
 def _hosts_of_relevant_findings(cause: NumberedCause, result: TraceResult, taps: set[str | None]) -> set[str]:

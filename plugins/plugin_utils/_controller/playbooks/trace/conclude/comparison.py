@@ -14,7 +14,6 @@ from ..localize.loss_reason import TAP_FAULTS, Loss, LossReason
 from ..localize.trace import Trace, missed
 from ..observe.measurements import Measurements
 from ..observe.observation import API, Direction, Observations, all_checked, all_seen, ends_on_forward_path, in_direction, seen_observations
-from ..phrases import Text, phrase
 from .conclusion import conclude
 from .loss import Suspects, find_suspects
 from .result import TraceResult, unknown_result
@@ -133,15 +132,13 @@ def _conclude_blocked(result: TraceResult, forward: Measurements, explanation: D
     If a rule drops a protocol or port that had to be guessed, the text points that out.
     """
     expected = forward.expected
-    key = "trace_answer.blocked" if expected.is_certain else "trace_answer.may_block"
-    fault: tuple[Text, ...] = (phrase(key, summary=expected.answer.summary),)
+    fault = f"The virtual topology {'stops' if expected.is_certain else 'may stop'} this traffic: {expected.answer.summary}."
     service_is_implied = forward.receiver.endpoint["kind"] in ("dhcp", "metadata")
     if expected.rule_drops_request and expected.traffic.is_assumed and not service_is_implied:
-        text = (
-            f"{expected.traffic.simulated} was simulated because no other traffic was named or seen; "
+        fault += (
+            f" {expected.traffic.simulated} was simulated because no other traffic was named or seen; "
             "name yours, as in -e midonet_service=tcp/22."
         )
-        fault += (text,)
     suspects = find_suspects(forward, explanation) or Suspects(hosts=(forward.sender.host_label,), checks=())
     return TraceResult(
         outcome="broken" if expected.is_certain or explanation.is_fault else "unknown",
@@ -236,12 +233,33 @@ def _conclude_reachable_in_topology(trace: Trace) -> TraceResult:
     """
     sender, receiver, expected = trace.measured.sender, trace.measured.receiver, trace.measured.expected
     kind = receiver.endpoint["kind"]
-    values = {"a": sender.name, "x": sender.host_label, "b": receiver.name, "traffic": str(expected.traffic.simulated)}
+    traffic = expected.traffic.simulated
     if kind == "dhcp" and all_checked(trace.observations):
-        return TraceResult("works", phrase("trace_answer.dhcp_works", **values), trace.observations, (sender.host_label,))
+        answer = (
+            f"The virtual topology gives {sender.name} its address by DHCP, and the agent on {sender.host_label}, which answers, "
+            f"has its tap. If {sender.name} gets no address, check its DHCP client."
+        )
+        return TraceResult("works", answer, trace.observations, (sender.host_label,))
     if kind in ("vm", "outside") or expected.traffic.service.is_one_way:
-        return unknown_result(phrase("trace_answer.only_simulated", **values), trace.observations)
-    result = unknown_result(phrase(f"trace_answer.only_{kind}", **values), trace.observations)
-    # The fix tells the user to check the destination, and a virtual router has nothing to check.
-    router_answers_itself = kind == "address" and expected.is_answered_by_midonet
-    return result if router_answers_itself else replace(result, fix=phrase(f"trace_fix.only_{kind}", **values))
+        answer = (
+            f"The virtual topology delivers {traffic} from {sender.name} to {receiver.name}. "
+            "No traffic was followed, because counters cannot single it out."
+        )
+        fix = ""
+    elif kind == "dhcp":
+        answer = f"The virtual topology gives {sender.name} its address by DHCP, but its tap on {sender.host_label} could not be checked."
+        fix = f"Run again with {sender.host_label} in the inventory, and with --become."
+    elif kind == "metadata":
+        answer = f"The virtual topology lets {sender.name} reach the metadata service. Whether the service answers was not tested."
+        fix = (
+            f"If it does not answer, check the metadata proxy (MidoNet's agent on {sender.host_label}, "
+            "or Neutron's DHCP and metadata agents) and Nova's metadata API."
+        )
+    else:
+        answer = (
+            f"The virtual topology delivers {traffic} from {sender.name} to {receiver.name}, and its replies. "
+            f"No traffic was followed, because {receiver.name} is not a VM."
+        )
+        # A virtual router that answers by itself has nothing to check.
+        fix = "" if expected.is_answered_by_midonet else "If it does not answer, trace to the VM that gets the packets."
+    return replace(unknown_result(answer, trace.observations), fix=fix)

@@ -9,7 +9,6 @@ from msgspec.structs import replace
 from ..localize.localization import Delivered, Localization, Lost
 from ..localize.loss_reason import MTU_CHECKS, SENDER_SILENT, TUNNEL_CHECKS, LossReason
 from ..observe.observation import ends_on_forward_path, unchecked_observations
-from ..phrases import phrase
 from .loss import describe_loss
 from .result import TraceResult, unknown_result
 
@@ -23,7 +22,7 @@ def conclude(localization: Localization) -> TraceResult:
     else:
         result = unknown_result(localization.why, localization.observations)
     if localization.only_service is not None:
-        result = result.wrapped_in("one_service", traffic=str(localization.only_service))
+        result = replace(result, answer=f"Other traffic gets through, but {localization.only_service} does not. {result.answer}")
     for further_fault in localization.further_faults:
         result = result.with_second_fault(conclude(further_fault))
     return result
@@ -33,7 +32,7 @@ def _conclude_loss(lost: Lost) -> TraceResult:
     """Build the result for lost packets: "broken", or "unknown" if only a reply is missing that the protocol does not require."""
     result = describe_loss(lost)
     if lost.only_new_connections:
-        return result.wrapped_in("only_new")
+        return replace(result, answer=f"Established connections work, but new ones do not. {result.answer}")
     if lost.may_be_one_way:
         return replace(result.with_sentence("That is normal if this traffic only goes one way."), outcome="unknown")
     return result
@@ -44,18 +43,49 @@ def _conclude_delivery(delivered: Delivered) -> TraceResult:
     if unchecked_observations(delivered.observations):
         return _conclude_partly_checked(delivered)
     sender, receiver = delivered.forward.measured.sender, delivered.forward.measured.receiver
-    last_seen_at = delivered.back.measured.receiver
-    values = {"a": sender.name, "b": receiver.name, "tap": last_seen_at.interface, "x": last_seen_at.host_label}
     if delivered.caveats:
-        return unknown_result((phrase("trace_answer.some_work", **values), *delivered.caveats), delivered.observations)
+        answer = f"Some packets get from {sender.name} to {receiver.name} and back, but possibly not all."
+        return unknown_result(" ".join([answer, *delivered.caveats]), delivered.observations)
     return TraceResult(
         outcome="works",
-        answer=phrase("trace_answer.works_inside" if sender.is_external else f"trace_answer.{delivered.answer_key}", **values),
+        answer=_describe_delivery(delivered),
         observations=delivered.observations,
         hosts=tuple(dict.fromkeys(observation.host for observation in delivered.observations)),
         # If the tunnel works and no ping between the hosts does, the network only filters pings.
         checks=tuple(check for check in TUNNEL_CHECKS + MTU_CHECKS if check != "underlay.ping.peer"),
     )
+
+
+def _describe_delivery(delivered: Delivered) -> str:
+    sender, receiver = delivered.forward.measured.sender, delivered.forward.measured.receiver
+    last_seen_at = delivered.back.measured.receiver
+    if sender.is_external:
+        return (
+            f"Packets from {sender.name} reach {receiver.name}, and the replies leave the cloud through {last_seen_at.interface} of "
+            f"{last_seen_at.host_label}. If they don't arrive, they are lost outside the cloud; start at the upstream router."
+        )
+    match delivered.evidence:
+        case "own_traffic":
+            return (
+                f"Packets get from {sender.name} to {receiver.name} and back. "
+                f"If {sender.name} still sees no replies, check its own firewall."
+            )
+        case "busy_tap":
+            return (
+                f"Packets get from {sender.name} to {receiver.name} and back as far as {last_seen_at.interface} on "
+                f"{last_seen_at.host_label}, which also carries other traffic. "
+                f"If {sender.name} still sees no replies, check for a filter on that tap (-e midonet_capture=true), then its own firewall."
+            )
+        case "with_probes":
+            return (
+                f"Packets get from {sender.name} to {receiver.name} and back. This includes probes; "
+                "if your own traffic still fails, check the firewalls inside the VMs, or trace it without probes."
+            )
+        case "only_probes":
+            return (
+                f"Packets get from {sender.name} to {receiver.name} and back, but only probes were seen. "
+                f"If {sender.name} was sending traffic of its own, that never left the VM; check its firewall and routes."
+            )
 
 
 def _conclude_partly_checked(delivered: Delivered) -> TraceResult:
@@ -69,7 +99,7 @@ def _conclude_partly_checked(delivered: Delivered) -> TraceResult:
         f"Nothing is known to be broken, but {len(unchecked):,} of {len(observations):,} hops could not be checked: "
         f"{unchecked[0].why_unchecked}."
     )
-    result = unknown_result((answer, *delivered.caveats), observations)
+    result = unknown_result(" ".join([answer, *delivered.caveats]), observations)
     tunnel_is_unchecked = not measured.is_same_host and None in (measured.sender.flows, measured.receiver.flows)
     if tunnel_is_unchecked:
         return replace(result, hosts=(measured.sender.host_label, measured.receiver.host_label), checks=("underlay.firewall",))
@@ -82,5 +112,6 @@ def downgrade_silence_without_probes(result: TraceResult) -> TraceResult:
     The user may have relied on the probes to generate traffic, so its absence proves nothing.
     """
     if result.reason in (*SENDER_SILENT, LossReason.NOTHING_FROM_OUTSIDE) and ends_on_forward_path(result.observations):
-        return replace(result.wrapped_in("no_probes"), outcome="unknown", checks=())
+        answer = f"There is no traffic to follow, and probes can only be pings or TCP between fixed addresses. {result.answer}"
+        return replace(result, answer=answer, outcome="unknown", checks=())
     return result

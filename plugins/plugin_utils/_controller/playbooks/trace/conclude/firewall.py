@@ -18,7 +18,6 @@ from ....model import Finding
 from ..localize.loss_reason import SENDER_SILENT, LossReason
 from ..observe.attachment import Attachment
 from ..observe.observation import Direction
-from ..phrases import Text
 from .result import TraceResult
 
 # (firewall, packet) → the rule that may stop the packet, and whether it certainly does.
@@ -40,7 +39,7 @@ class _FirewallRule(Struct, frozen=True):
     remedy: str
 
     @property
-    def sentence(self) -> Text:
+    def sentence(self) -> str:
         return (
             f"The firewall of {self.host} stops these tunnel packets: {self.text}"
             if self.certain
@@ -110,7 +109,7 @@ def _add_rule_as_second_fault(result: TraceResult, rule: _FirewallRule) -> Trace
     If the result blames a silent sender, the rule becomes the main fault, because senders back off when all packets are lost.
     """
     if result.reason not in SENDER_SILENT:
-        return result.wrapped_in("also", other=rule.sentence)
+        return result.with_sentence(f"There is a second fault: {rule.sentence}")
     answer = f"{rule.sentence}. No traffic was seen meanwhile, as when a sender has given up: {result.fault}"
     return replace(result, answer=answer, fix=rule.remedy or result.fix, hosts=(rule.host,))
 

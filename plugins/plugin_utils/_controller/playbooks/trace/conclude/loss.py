@@ -10,13 +10,12 @@ from msgspec import Struct
 
 from ....topology.explain.drops import DropExplanation
 from ..localize.localization import Lost
-from ..localize.loss_reason import AGENT_CHECKS, MTU_CHECKS, ROUTING_CHECKS, SENDER_SILENT, LossReason
+from ..localize.loss_reason import AGENT_CHECKS, MTU_CHECKS, ROUTING_CHECKS, LossReason
 from ..observe.attachment import Attachment
 from ..observe.flows import SMALL_BYTES, forwarding_flows, largest_frame_size
 from ..observe.measurements import Measurements
-from ..observe.observation import BGP, FLOWS, Direction, all_seen, in_direction, seen_observations, unchecked_observations
-from ..observe.probes import can_probe
-from ..phrases import Text, phrase
+from ..observe.observation import BGP, FLOWS, Direction, all_seen, in_direction, seen_observations
+from .loss_wording import answer_and_fix, subject_and_peer
 from .result import TraceResult
 
 # Losses that get no extra sentence about a broken return path: they do not prove that it is broken, or their own text already
@@ -56,21 +55,16 @@ def find_suspects(measured: Measurements, explanation: DropExplanation | None) -
 
 def describe_loss(lost: Lost) -> TraceResult:
     """Build the "broken" result for a loss, with its explanation, its fix, and the hosts and checks to look at."""
-    values = _template_values(lost)
-    fault = (
-        phrase(f"trace_answer.{lost.reason.key}", **values),
-        *_describe_agent_versus_topology(lost),
-        *_describe_hints(lost),
-        *lost.trace.caveats,
-    )
+    answer, usual_fix = answer_and_fix(lost)
+    fault = " ".join([answer, *_describe_agent_versus_topology(lost), *_describe_hints(lost), *lost.trace.caveats])
     return TraceResult(
         outcome="broken",
-        answer=(*_describe_how_far_packets_get(lost), *fault),
+        answer=" ".join([*_describe_how_far_packets_get(lost), fault]),
         observations=lost.observations,
         hosts=_hosts_to_inspect(lost),
         reason=lost.reason,
         fault=fault,
-        fix=lost.loss.fix or phrase(f"trace_fix.{_choose_fix(lost)}", **values),
+        fix=lost.loss.fix or usual_fix,
         checks=_checks_that_can_explain(lost),
         expected=lost.loss.expected,
         port_without_tap=_port_without_tap(lost),
@@ -79,17 +73,8 @@ def describe_loss(lost: Lost) -> TraceResult:
 
 def _port_without_tap(lost: Lost) -> str:
     """Return the UUID of the port at fault if it is unbound or its host lacks the tap, otherwise ""."""
-    subject, _peer = _subject_and_peer(lost)
+    subject, _peer = subject_and_peer(lost)
     return subject.endpoint["port"] if lost.reason in (LossReason.PORT_UNBOUND, LossReason.TAP_MISSING) else ""
-
-
-def _subject_and_peer(lost: Lost) -> tuple[Attachment, Attachment]:
-    """Return (the endpoint that the messages are about, the other endpoint).
-
-    The first is the sender, unless the receiver's tap or port is at fault.
-    """
-    sender, receiver = lost.trace.measured.sender, lost.trace.measured.receiver
-    return (receiver, sender) if lost.loss.at_receiver else (sender, receiver)
 
 
 def _topology_suspects(lost: Lost) -> Suspects | None:
@@ -98,72 +83,9 @@ def _topology_suspects(lost: Lost) -> Suspects | None:
     return find_suspects(lost.trace.measured, expected.explanation) if expected else None
 
 
-def _why_unchecked(lost: Lost) -> Text:
-    """Return the reason why the first unchecked hop could not be checked, or "" if all hops were checked."""
-    return next((observation.why_unchecked for observation in unchecked_observations(lost.observations)), "")
-
-
-def _template_values(lost: Lost) -> dict[str, object]:
-    """Return the placeholder values for a loss's message and fix in en.yml. "a" and "b" are endpoints, "x" and "y" their hosts."""
-    subject, peer = _subject_and_peer(lost)
-    loss = lost.loss
-    default_detail = "the flow does not say why; -e midonet_mm_trace=true does" if lost.reason is LossReason.SENDER_AGENT_DROPS else ""
-    return {
-        "a": subject.name,
-        "b": peer.name,
-        "x": subject.host_label,
-        "y": peer.host_label,
-        "tap": subject.interface,
-        "other_tap": peer.interface,
-        "port": subject.endpoint["port"],
-        "in_nova": lost.trace.measured.context.topology.nova_state(subject.endpoint["port"]).summary,
-        "other_port": peer.endpoint["port"],
-        "last": lost.observations[-1].host,
-        "seconds": round(subject.flow_interval_s),
-        "reason": loss.detail or default_detail,
-        "address": loss.address,
-        "peers": ", ".join(loss.peers) or "no other host",
-        "mtu": str(loss.mtu),
-        "percent": str(loss.percent),
-        "total": loss.sample,
-        "replies": f"{loss.sample:,} went out and {loss.answered:,} came back",
-        "option": _suggest_tool(lost),
-        "why": _why_unchecked(lost),
-    }
-
-
-def _suggest_tool(lost: Lost) -> str:
-    """Return the command-line option that enables probes or captures if they would reveal more about this loss, otherwise ""."""
-    measured = lost.trace.measured
-    if lost.reason in SENDER_SILENT and can_probe(measured.sender.endpoint, measured.receiver.endpoint, measured.service):
-        return "-e midonet_probe=true"
-    if lost.reason is LossReason.UNLOCATED and not measured.context.capture_requested:
-        return "-e midonet_capture=true"
-    return ""
-
-
-def _choose_fix(lost: Lost) -> str:
-    """Return the key of the fix under trace_fix in en.yml: the loss reason's own key, unless a more specific fix applies."""
-    measured = lost.trace.measured
-    expected = lost.loss.expected
-    if lost.reason is LossReason.SENDER_AGENT_DROPS and expected and expected.reaches:
-        return "drops_anyway"
-    if lost.reason is LossReason.ALL_LOST_IN_TUNNEL and lost.loss.is_large:
-        return "maybe_too_large"
-    if (
-        lost.reason is LossReason.UNLOCATED
-        and measured.sender.is_external
-        and _why_unchecked(lost) == "pings through security groups or NAT leave no flow; use TCP, or -e midonet_capture=true"
-    ):
-        return "hidden_outside"
-    if lost.reason is LossReason.NOTHING_FROM_OUTSIDE and not measured.is_forward:
-        return "no_reply_from_outside"
-    return lost.reason.key
-
-
 def _hosts_to_inspect(lost: Lost) -> tuple[str, ...]:
     """Return the hosts on which, or between which, the fault lies. Usually that is the host of the last observation."""
-    subject, peer = _subject_and_peer(lost)
+    subject, peer = subject_and_peer(lost)
     if lost.reason.is_between_hosts:
         return tuple(dict.fromkeys([subject.host_label, peer.host_label]))
     if suspects := _topology_suspects(lost):
@@ -176,7 +98,7 @@ def _hosts_to_inspect(lost: Lost) -> tuple[str, ...]:
     return (lost.observations[-1].host,)
 
 
-def _describe_how_far_packets_get(lost: Lost) -> Iterator[Text]:
+def _describe_how_far_packets_get(lost: Lost) -> Iterator[str]:
     """Yield sentences about the part of the path that works: the forward direction, or the path up to the receiver's host.
 
     For a loss on the return path, `sender` is the endpoint that sends the replies.
@@ -197,7 +119,7 @@ def _describe_how_far_packets_get(lost: Lost) -> Iterator[Text]:
         yield f"Packets from {sender.name} reach {receiver.host_label}."
 
 
-def _describe_agent_versus_topology(lost: Lost) -> Iterator[Text]:
+def _describe_agent_versus_topology(lost: Lost) -> Iterator[str]:
     """Yield a sentence on whether the simulation agrees with the drop, if the sender's agent drops the packets."""
     expected = lost.loss.expected
     flows = lost.trace.measured.entering_flows
@@ -212,7 +134,7 @@ def _describe_agent_versus_topology(lost: Lost) -> Iterator[Text]:
         yield "This matches the virtual topology."
 
 
-def _describe_hints(lost: Lost) -> Iterator[Text]:
+def _describe_hints(lost: Lost) -> Iterator[str]:
     """Yield hints at possible causes of this kind of loss, such as packet size, underlay routes, rp_filter or NAT state."""
     measured = lost.trace.measured
     reason = lost.reason
@@ -234,7 +156,7 @@ def _describe_hints(lost: Lost) -> Iterator[Text]:
         yield from _describe_nat_hint(lost)
 
 
-def _describe_underlay_hints(sender: Attachment, receiver: Attachment) -> Iterator[Text]:
+def _describe_underlay_hints(sender: Attachment, receiver: Attachment) -> Iterator[str]:
     """Yield hints about a permanent ARP entry for the receiver's host, and about a route that is on-link in only one direction."""
     if address := sender.permanent_arp_entry_for(receiver):
         yield f"{sender.host_label} has a permanent ARP entry for {address}, which may be out of date."
@@ -248,7 +170,7 @@ def _describe_underlay_hints(sender: Attachment, receiver: Attachment) -> Iterat
         )
 
 
-def _describe_nat_hint(lost: Lost) -> Iterator[Text]:
+def _describe_nat_hint(lost: Lost) -> Iterator[str]:
     """Yield a hint if replies to SNAT traffic enter by a different gateway than the requests left by.
 
     That gateway can translate them back only if it has received the NAT state.

@@ -13,7 +13,6 @@ from ....topology.endpoints.expected import Expectation
 from ....topology.traceroute import Line
 from ..localize.loss_reason import LossReason
 from ..observe.observation import Direction, Observation, Observations
-from ..phrases import Text, phrase, render
 
 TraceOutcome = Literal["works", "broken", "unknown"]
 
@@ -22,24 +21,20 @@ class TraceResult(Struct, frozen=True):
     """The result of a trace before rendering. `answer` is the text for the user, and `expected` the simulation, if any."""
 
     outcome: TraceOutcome
-    answer: Text
+    answer: str
     observations: Observations
     hosts: tuple[str, ...]  # the host on which packets are lost, or the hosts between which they are lost
     reason: LossReason | None = None
-    fault: Text = ""  # the part of the answer that is about the fault
-    fix: Text = ""
+    fault: str = ""  # the part of the answer that is about the fault
+    fix: str = ""
     checks: tuple[str, ...] = ()  # ID prefixes of the checks whose failures can explain the result
     expected: Expectation | None = None
     port_without_tap: str = ""  # the UUID of the port at fault, if it is unbound or its host lacks the tap
     host_pairs: tuple[tuple[str, str], ...] = ()  # the hosts of sender and receiver, on each path that the packets may take
 
-    def with_sentence(self, sentence: Text) -> TraceResult:
+    def with_sentence(self, sentence: str) -> TraceResult:
         """Return a copy with a sentence appended to its answer."""
-        return replace(self, answer=(self.answer, sentence))
-
-    def wrapped_in(self, key: str, **values: object) -> TraceResult:
-        """Return a copy whose answer is the message trace_answer.<key> from en.yml, with the old answer as its {answer}."""
-        return replace(self, answer=phrase(f"trace_answer.{key}", answer=self.answer, **values))
+        return replace(self, answer=f"{self.answer} {sentence}")
 
     def with_unconfirmed_undo(self, hosts: str) -> TraceResult:
         """Return a copy that says that opt-in tools may be left on these hosts. Such a result is never "works"."""
@@ -50,10 +45,11 @@ class TraceResult(Struct, frozen=True):
         """Return a copy whose answer also mentions the fault in `other`, which lies further along the path."""
         # One link that loses packets usually loses them in both directions.
         is_same_link = len(self.hosts) > 1 and (other.reason, other.hosts) == (self.reason, self.hosts[::-1])
-        return self.wrapped_in("also_back" if is_same_link else "also", other=other.fault)
+        lead = "The return path is affected too" if is_same_link else "There is a second fault"
+        return self.with_sentence(f"{lead}: {other.fault}")
 
 
-def unknown_result(answer: Text, observations: Observations) -> TraceResult:
+def unknown_result(answer: str, observations: Observations) -> TraceResult:
     """Build a result that neither names a fault nor rules one out. It points to the host of the first unseen or unchecked hop."""
     hosts = tuple(observation.host for observation in observations if not observation.seen)
     return TraceResult("unknown", answer, observations, hosts[:1])
@@ -112,9 +108,9 @@ def render_result(result: TraceResult) -> RenderedResult:
     return RenderedResult(
         outcome=result.outcome,
         kind=result.reason.key if result.reason else "",
-        answer=render(result.answer),
-        fault=render(result.fault),
-        fix=render(result.fix),
+        answer=result.answer,
+        fault=result.fault,
+        fix=result.fix,
         hosts=list(result.hosts),
         hops=list(map(_render_observation, result.observations)),
         checks=list(result.checks),
@@ -147,9 +143,9 @@ def _render_observation(observation: Observation) -> RenderedObservation:
     return RenderedObservation(
         way=observation.direction.value,
         host=observation.host,
-        place=render(observation.component),
+        place=observation.component,
         seen=observation.seen,
         packets=observation.packets,
-        why=render(observation.why_unchecked),
+        why=observation.why_unchecked,
         evidence=observation.evidence,
     )

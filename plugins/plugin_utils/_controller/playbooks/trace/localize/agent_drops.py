@@ -13,7 +13,6 @@ from ....topology.explain.remedies import Command
 from ..observe.attachment import Attachment
 from ..observe.measurements import Measurements
 from ..observe.observation import Direction
-from ..phrases import Text
 from .loss_reason import Loss, LossReason
 
 
@@ -38,7 +37,7 @@ def explain_agent_drop(measured: Measurements) -> Loss:
     return _attach_contradicting_simulation(measured, Loss(LossReason.SENDER_AGENT_DROPS))
 
 
-def _agent_drop(detail: Text, fix: Text = "") -> Loss:
+def _agent_drop(detail: str, fix: str = "") -> Loss:
     """Build a loss for packets that the sender's agent drops, with the specific cause (`detail`) and its remedy, if known."""
     return Loss(LossReason.SENDER_AGENT_DROPS, detail=detail, fix=fix)
 

@@ -19,7 +19,6 @@ from ..observe.capture import UNKNOWN_MAC, Capture, CapturedPacket
 from ..observe.flows import MIN_COUNTED_PACKETS
 from ..observe.measurements import Measurements
 from ..observe.packet_traces import PacketTrace, Point, captured_at_sender, delivered_packets, is_traced_packet, packets_at, trace_packets
-from ..phrases import Text
 from .capture_losses import MIN_CAPTURED_PACKETS, PacketSample, find_captured_losses, summarize_packet_traces
 from .capture_replies import check_tap_queue_drops, find_unanswered
 from .empty_captures import explain_missing_replies, explain_missing_requests
@@ -143,7 +142,7 @@ def _check_sender_accepts_replies(requests: Sequence[PacketTrace], replies: Sequ
         *_one_way_udp_caveat(requests, replies),
         *_only_echo_replies_caveat(forward.measured, vm_packets),
     ]
-    return delivered(forward, back, caveats, answer_key="works" if vm_packets else "works_probes_only")
+    return delivered(forward, back, caveats, evidence="own_traffic" if vm_packets else "only_probes")
 
 
 def _find_discarded_replies(
@@ -209,7 +208,7 @@ def _retransmits_acknowledged_data(segments: Sequence[CapturedPacket], received:
     return sum(delay > _RETRANSMISSION_S for delay in delays) >= MIN_CAPTURED_PACKETS
 
 
-def _small_loss_caveat(packet_traces: Sequence[PacketTrace]) -> Iterator[Text]:
+def _small_loss_caveat(packet_traces: Sequence[PacketTrace]) -> Iterator[str]:
     """Yield a caveat if too few packets were lost to count as a fault, but they are a notable share of their service."""
     failed = [traced.packet for traced in packet_traces if traced.is_lost]
     passed = [traced.packet for traced in packet_traces if not traced.is_lost]
@@ -220,7 +219,7 @@ def _small_loss_caveat(packet_traces: Sequence[PacketTrace]) -> Iterator[Text]:
         )
 
 
-def _one_way_udp_caveat(requests: Sequence[PacketTrace], replies: Sequence[PacketTrace]) -> Iterator[Text]:
+def _one_way_udp_caveat(requests: Sequence[PacketTrace], replies: Sequence[PacketTrace]) -> Iterator[str]:
     """Yield a caveat about the busiest UDP service that gets no replies, if any. This is not a fault, as UDP may be one-way."""
     answered_services = {reply.service for reply in replies}
     datagrams = (request for request in requests if request.packet.protocol == UDP and request.packet.expects_reply)
@@ -230,7 +229,7 @@ def _one_way_udp_caveat(requests: Sequence[PacketTrace], replies: Sequence[Packe
             yield f"{service} gets no answer, which is normal if it only goes one way."
 
 
-def _only_echo_replies_caveat(forward: Measurements, vm_packets: Sequence[CapturedPacket]) -> Iterator[Text]:
+def _only_echo_replies_caveat(forward: Measurements, vm_packets: Sequence[CapturedPacket]) -> Iterator[str]:
     """Yield a caveat if the sender only answers the receiver's pings, which does not prove that it can open connections.
 
     Args:

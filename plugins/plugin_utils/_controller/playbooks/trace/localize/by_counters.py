@@ -32,7 +32,6 @@ from ..observe.flows import (
 )
 from ..observe.measurements import Measurements
 from ..observe.observation import FLOWS, Observations, all_seen
-from ..phrases import Text, phrase
 from . import agent_drops, taps
 from .hops import SENDER_TAP_OBSERVATION_COUNT, check_drops_at_sender_tap, trace_by_flows
 from .localization import Delivered, Localization, Lost, delivered, lost
@@ -71,7 +70,7 @@ class _TracePair(Struct, frozen=True):
     def observations(self) -> Observations:
         return self.forward.observations + self.back.observations
 
-    def with_caveats(self, *caveats: Text) -> _TracePair:
+    def with_caveats(self, *caveats: str) -> _TracePair:
         """Return a copy with the caveats (warnings about unproven losses) added to both traces."""
         return _TracePair(self.forward.with_caveats(*caveats), self.back.with_caveats(*caveats))
 
@@ -217,7 +216,7 @@ def _busiest_services(traces: _TracePair) -> list[Service]:
     return [service for service, count in packets.most_common(_MAX_SERVICES) if count >= MIN_COUNTED_PACKETS]
 
 
-def _caveat_for_uncertain_loss(service: Service, reason: LossReason | None) -> Text:
+def _caveat_for_uncertain_loss(service: Service, reason: LossReason | None) -> str:
     """Return a caveat if the apparent loss of one service is too uncertain to count as a fault, else an empty string.
 
     That is the case if replies are missing but the service may not need any, or if the loss could not be located.
@@ -406,30 +405,30 @@ def _report_delivery(traces: _TracePair) -> Delivered:
             "-e midonet_capture=true tells them apart."
         )
     if requests.context.probes_requested:
-        return delivered(traces.forward, back, caveats, answer_key="works_probes_only" if only_probes else "works_probed")
-    return delivered(traces.forward, back, caveats, answer_key="works" if replies.tap_confirms_delivery else "works_busy")
+        return delivered(traces.forward, back, caveats, evidence="only_probes" if only_probes else "with_probes")
+    return delivered(traces.forward, back, caveats, evidence="own_traffic" if replies.tap_confirms_delivery else "busy_tap")
 
 
-def _icmp_caveats(requests: Measurements, replies: Measurements) -> Iterator[Text]:
+def _icmp_caveats(requests: Measurements, replies: Measurements) -> Iterator[str]:
     """Yield a caveat for each mismatch between the ICMP traffic of the two directions.
 
     The mismatches are pings without replies, returning ICMP that was not requested and so may be errors, and a sender that receives more
     ICMP than it sends. "Flowless" pings are forwarded by the agent itself, without a kernel flow.
     """
-    names = {"a": requests.sender.name, "b": requests.receiver.name}
+    sender, receiver = requests.sender.name, requests.receiver.name
     sends_icmp = bool(frame_sizes.icmp_sizes(requests))
     gets_icmp = bool(frame_sizes.icmp_sizes(replies))
     if requests.some_flowless_pings_arrive and replies.sent_flows and not gets_icmp:
-        yield phrase("trace_answer.maybe_no_replies", **names)
+        yield f"Other traffic from {receiver} to {sender} hides whether it answers the pings; -e midonet_capture=true shows that."
     if requests.sent_flows and gets_icmp and not sends_icmp:
-        yield phrase("trace_answer.maybe_rejected", **names)
+        yield f"ICMP packets also come from {receiver}. Unless they are ping replies, a firewall may be rejecting some of the traffic."
     if _flowless_pings_seem_unanswered(requests, replies):
-        yield phrase("trace_answer.maybe_pings_fail", **names)
+        yield f"{sender} also seems to send pings, which leave no flow, and fewer replies come back; -e midonet_capture=true follows them."
     # Both VMs reply to probes and every ping has one reply, so as many ICMP packets should leave the sender as reach it.
     icmp_out = count_packets(flows_of_protocol(requests.sent_flows, ICMP))
     icmp_in = count_packets(flows_of_protocol(replies.arrived_flows, ICMP))
     if requests.context.probes_requested and 0 < icmp_out <= icmp_in - MIN_LOST_PACKETS:
-        yield phrase("trace_answer.deaf_sender", **names)
+        yield f"{sender} does not reply to probes, so its own firewall may be dropping the replies from {receiver} too."
 
 
 def _flowless_pings_seem_unanswered(requests: Measurements, replies: Measurements) -> bool:

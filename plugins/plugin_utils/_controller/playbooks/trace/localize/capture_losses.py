@@ -18,7 +18,6 @@ from ..observe.flows import MIN_LOSS_SHARE, SMALL_BYTES, any_wildcard_source
 from ..observe.measurements import Measurements
 from ..observe.observation import TOOL_OUTPUT, Observation, Observations, seen_observations
 from ..observe.packet_traces import PacketTrace, Point, packets_at, service_of, tap_capture_or_empty, traces_via, tunnel_capture
-from ..phrases import Text, phrase
 from . import agent_drops, taps, tunnels
 from .hops import trace_by_flows
 from .localization import Localization, lost
@@ -50,16 +49,17 @@ _REASONS_AT_RECEIVER = (
 )
 _REASONS_IN_TUNNEL = (LossReason.ALL_LOST_IN_TUNNEL, LossReason.PATH_MTU_EXCEEDED, LossReason.RECEIVER_AGENT_DOWN)
 
-# Maps (ICMP type, code) to a key under icmp_error in en.yml (RFC 792, RFC 1812).
+_FRAGMENTATION_NEEDED = (3, 4)
+# By ICMP type and code (RFC 792, RFC 1812).
 _ICMP_ERRORS = {
-    (3, 0): "network",
-    (3, 1): "host",
-    (3, 3): "port",
-    (3, 4): "size",
-    (3, 9): "banned",
-    (3, 10): "banned",
-    (3, 13): "banned",
-    (11, 0): "ttl",
+    (3, 0): "network unreachable",
+    (3, 1): "host unreachable",
+    (3, 3): "port unreachable",
+    _FRAGMENTATION_NEEDED: "fragmentation needed",
+    (3, 9): "administratively prohibited",
+    (3, 10): "administratively prohibited",
+    (3, 13): "administratively prohibited",
+    (11, 0): "time to live exceeded",
 }
 
 
@@ -128,7 +128,7 @@ class PacketSample(Struct, frozen=True, dict=True):
         all_failed_are_syns = all(packet.is_syn for packet in self.failed)
         return self.is_partial_loss and all_failed_are_syns and not any(packet.is_syn for packet in self.passed_of_same_service)
 
-    def describe_affected(self) -> tuple[Text, ...]:
+    def describe_affected(self) -> tuple[str, ...]:
         """Return one caveat that says which packets fail (large ones, SYNs, or n of m), or none if the whole service fails."""
         if self.only_large_fail:
             text = (
@@ -199,7 +199,7 @@ def summarize_packet_traces(
     return Trace(measured, tuple(observations))
 
 
-def _describe_point(point: Point, measured: Measurements) -> Text:
+def _describe_point(point: Point, measured: Measurements) -> str:
     """Return the label of a capture point in the report's list of hops."""
     names = {
         Point.SENDER_TAP: f"for {measured.receiver.name} into the datapath",
@@ -440,11 +440,12 @@ def _find_fault_at_receiver(trace: Trace, segment: _LossySegment) -> Trace:
     return trace
 
 
-def describe_icmp_error(replies: Iterable[Match]) -> tuple[Text, ...]:
+def describe_icmp_error(replies: Iterable[Match]) -> tuple[str, ...]:
     """Return one caveat that describes the first ICMP error among the replies, or an empty tuple if there is no error."""
     for reply in found_packets(replies):
         if reply.is_icmp_error:
-            error_key = _ICMP_ERRORS.get(reply.icmp_type_and_code, "other")
-            error = phrase(f"icmp_error.{error_key}", mtu=str(reply.next_hop_mtu))
+            error = _ICMP_ERRORS.get(reply.icmp_type_and_code, "destination unreachable")
+            if reply.icmp_type_and_code == _FRAGMENTATION_NEEDED:
+                error += f", MTU {reply.next_hop_mtu}"
             return (f'{reply.source} answers "{error}".',)
     return ()

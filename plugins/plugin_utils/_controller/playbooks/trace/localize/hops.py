@@ -11,7 +11,6 @@ from ..observe.attachment import FROM_VM
 from ..observe.flows import MIN_COUNTED_PACKETS, MIN_LOST_PACKETS, count_packets, forwarding_flows
 from ..observe.measurements import Measurements
 from ..observe.observation import DATAPATH, FLOWS, TOOL_OUTPUT
-from ..phrases import Text
 from . import agent_drops, taps, tunnels
 from .loss_reason import Loss, LossReason
 from .trace import NOT_APPLICABLE, HopResult, Trace, missed, passed, unchecked
@@ -31,6 +30,7 @@ _TAP_FILTER_SYMPTOMS = (
     LossReason.ALL_LOST_IN_TUNNEL,
 )
 SENDER_TAP_OBSERVATION_COUNT = 2  # a trace begins with two observations of the sender's tap: the interface, and its datapath port
+PINGS_LEAVE_NO_FLOW = "pings through security groups or NAT leave no flow; use TCP, or -e midonet_capture=true"
 
 
 def _check_vm_sends(measured: Measurements) -> HopResult:
@@ -69,14 +69,14 @@ def _check_datapath_entry(measured: Measurements) -> HopResult:
     return missed(measured, sender, component, FLOWS, _explain_missing_flow(measured), packets=0)
 
 
-def _explain_unchecked_entry(measured: Measurements) -> Text:
+def _explain_unchecked_entry(measured: Measurements) -> str:
     """Explain why the sender's flows cannot show the packets: the flows were not read, or the traffic may be pings that create none."""
     if not measured.may_be_flowless_pings:
         return measured.sender.why_no_flows()
     return (
         "pings through security groups or NAT leave no flow, and a capture is missing or was full"
         if measured.context.capture_requested
-        else "pings through security groups or NAT leave no flow; use TCP, or -e midonet_capture=true"
+        else PINGS_LEAVE_NO_FLOW
     )
 
 

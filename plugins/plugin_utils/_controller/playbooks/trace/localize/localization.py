@@ -4,15 +4,19 @@
 
 from __future__ import annotations
 
+from typing import Literal
+
 from msgspec import Struct
 from msgspec.structs import replace
 
 from ....network.service import Service
 from ..observe.observation import Observations, all_checked
-from ..phrases import Text
 from .loss_reason import Loss, LossReason
 from .trace import Trace
 from .uplinks import refine_reason_at_uplink
+
+# What the delivered packets were. On a busy tap, other traffic hides whether the replies passed it.
+DeliveryEvidence = Literal["own_traffic", "busy_tap", "with_probes", "only_probes"]
 
 
 class _Located(Struct, frozen=True, kw_only=True):
@@ -47,8 +51,8 @@ class Delivered(_Located, frozen=True, kw_only=True):
 
     forward: Trace
     back: Trace
-    caveats: tuple[Text, ...]
-    answer_key: str  # the key under trace_answer in en.yml whose message says how much was proven
+    caveats: tuple[str, ...]
+    evidence: DeliveryEvidence
 
     @property
     def is_proven(self) -> bool:
@@ -59,7 +63,7 @@ class Delivered(_Located, frozen=True, kw_only=True):
 class Inconclusive(_Located, frozen=True, kw_only=True):
     """The result when the measurements show neither a loss nor a delivery; `why` explains this to the user."""
 
-    why: Text
+    why: str
 
 
 Localization = Lost | Delivered | Inconclusive
@@ -79,18 +83,17 @@ def lost(trace: Trace, loss: Loss, observations: Observations = (), forward_work
     return Lost(trace=trace, loss=refined, observations=observations or trace.observations, forward_works=forward_works)
 
 
-def delivered(forward: Trace, back: Trace, caveats: list[Text], answer_key: str) -> Delivered:
+def delivered(forward: Trace, back: Trace, caveats: list[str], evidence: DeliveryEvidence) -> Delivered:
     """Build the result for packets that are delivered in both directions.
 
     A caveat is added if either host has no agent, because only the existing flows then carry traffic.
 
     Args:
         caveats: Warnings about losses that could not be ruled out.
-        answer_key: The key of the result's message under trace_answer in en.yml, such as "works".
     """
     attachments = (forward.measured.sender, forward.measured.receiver)
     without_agent = [attachment for attachment in attachments if attachment.has_no_agent]
     if without_agent:
         caveats = [*caveats, f"The agent on {without_agent[0].host_label} has no session with NSDB, so new connections may fail."]
     observations = forward.observations + back.observations
-    return Delivered(forward=forward, back=back, caveats=tuple(caveats), answer_key=answer_key, observations=observations)
+    return Delivered(forward=forward, back=back, caveats=tuple(caveats), evidence=evidence, observations=observations)

@@ -9,7 +9,6 @@ from enum import Enum
 from msgspec import Struct
 
 from ....topology.endpoints.expected import Expectation
-from ..phrases import Text
 
 # These tuples hold prefixes of check IDs. AGENT_CHECKS covers what a VM's traffic needs on its own host.
 AGENT_CHECKS = ("agent.", "nsdb.", "topology.", "vm.", "overlay.datapath", "overlay.flow")
@@ -39,7 +38,7 @@ class LossReason(Enum):
     """The place and cause of a packet loss.
 
     Attributes:
-        key: The key of its messages under trace_answer and trace_fix in en.yml.
+        key: Its name in the result, as "kind".
         checks: The ID prefixes of the checks whose findings can explain such a loss.
     """
 
@@ -115,7 +114,7 @@ class LossReason(Enum):
     UNLOCATED_EITHER_DIRECTION = "no_replies", TUNNEL_CHECKS
 
     def __init__(self, key: str, checks: tuple[str, ...]) -> None:
-        """Unpack an enum member's value: its message key in en.yml, and the ID prefixes of the checks that can explain the loss."""
+        """Unpack an enum member's value: its key, and the ID prefixes of the checks that can explain the loss."""
         self.key = key
         self.checks = checks
 
@@ -147,8 +146,8 @@ class Loss(Struct, frozen=True):
 
     reason: LossReason
     at_receiver: bool = False  # the faulty tap or port is the receiver's, not the sender's
-    detail: Text = ""  # the specific cause, such as the rule that drops the packets
-    fix: Text = ""  # replaces the reason's generic remedy; set only if the cause is certain
+    detail: str = ""  # the specific cause, such as the rule that drops the packets
+    fix: str = ""  # replaces the reason's generic remedy; set only if the cause is certain
     expected: Expectation | None = None  # the simulation result, if it explains or contradicts the loss
     is_large: bool = False  # the lost packets could exceed an MTU
     address: str = ""  # the IP or MAC address that is wrong, unanswered or not announced

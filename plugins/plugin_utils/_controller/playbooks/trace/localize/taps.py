@@ -14,7 +14,6 @@ from ..observe.attachment import FROM_VM, TO_VM, Attachment
 from ..observe.flows import MIN_COUNTED_PACKETS, MIN_LOSS_SHARE, MIN_PING_LOSS_SHARE, count_packets, largest_frame_size
 from ..observe.measurements import Measurements
 from ..observe.observation import API, DATAPATH, FLOWS, LIBVIRT, LINKS
-from ..phrases import Text
 from .loss_reason import Loss, LossReason
 from .trace import NOT_APPLICABLE, HopResult, missed, passed, suspected, unchecked
 
@@ -24,7 +23,7 @@ _ETHERNET_OVERHEAD = 18  # bytes of a frame that the MTU does not count, with a 
 class _DropEvidence(Struct, frozen=True):
     """Evidence that a tap drops the traced packets. An empty `detail` means that there is no evidence."""
 
-    detail: Text = ""
+    detail: str = ""
     proven: bool = False
 
     @property
@@ -165,7 +164,7 @@ def _loss_or_caveat(measured: Measurements, attachment: Attachment, drops: _Drop
     return _possible_tap_drops(attachment, drops.detail) if drops.exists else NOT_APPLICABLE
 
 
-def _possible_tap_drops(attachment: Attachment, detail: Text) -> HopResult:
+def _possible_tap_drops(attachment: Attachment, detail: str) -> HopResult:
     """Build a hop result that only warns that the tap may drop packets, quoting `detail` as the evidence."""
     return suspected(f"{attachment.interface} on {attachment.host_label} may be dropping them: {detail}.")
 
@@ -265,7 +264,7 @@ def count_undelivered(measured: Measurements) -> int:
     return undelivered if undelivered >= max(MIN_COUNTED_PACKETS, MIN_LOSS_SHARE * measured.arrived_packets) else 0
 
 
-def describe_undelivered(measured: Measurements) -> Text:
+def describe_undelivered(measured: Measurements) -> str:
     """Describe how many of the packets for the receiver's tap were not passed to the VM, as the `detail` of a loss."""
     total = measured.receiver.tap_packets_in_flows(TO_VM)
     return f"it dropped {count_undelivered(measured):,} of {total:,} packets"

@@ -11,7 +11,6 @@ from ..observe.attachment import FROM_VM, TO_VM
 from ..observe.flows import MIN_LOSS_SHARE, MIN_LOST_PACKETS, flows_with_specific_source, narrow_service
 from ..observe.measurements import Measurements
 from ..observe.observation import LINKS, Observations, all_seen, unchecked_observations
-from ..phrases import Text, phrase
 from .localization import Inconclusive, Localization, Lost, lost
 from .loss_reason import SENDER_SILENT, Loss, LossReason
 from .trace import Trace
@@ -66,7 +65,7 @@ def localize_return_loss(forward: Trace, back: Trace, loss: Loss) -> Localizatio
     return replace(lost(back, loss, observations), may_be_one_way=may_be_one_way)
 
 
-def _why_not_followed(measured: Measurements, loss: Loss) -> Text:
+def _why_not_followed(measured: Measurements, loss: Loss) -> str:
     """Explain why the trace lost sight of packets that may well arrive, or return "" if the loss is a fault."""
     sender, receiver = measured.sender, measured.receiver
     if loss.reason is LossReason.DETOUR_VIA_GATEWAY:
@@ -89,7 +88,7 @@ def _inconclusive_without_probe_replies(trace: Trace, observations: Observations
         f"{trace.measured.sender.name} does not reply to probes: it is down, has lost its address or filters them, "
         "or they did not get through its tap."
     )
-    return Inconclusive(why=(why, *trace.caveats), observations=observations)
+    return Inconclusive(why=" ".join([why, *trace.caveats]), observations=observations)
 
 
 def _may_be_lost_at_unchecked_hop(trace: Trace, observations: Observations) -> bool:
@@ -152,8 +151,10 @@ def _blame_silent_receiver(forward: Trace, observations: Observations) -> Lost:
     """Build the result for requests that reach the receiver's host but get no reply, blaming the VM or possibly its tap."""
     requests = forward.measured
     if _some_seem_lost_in_tunnel(requests):
-        hosts = {"x": requests.sender.host_label, "y": requests.receiver.host_label}
-        forward = forward.with_caveats(phrase("trace_answer.maybe_lossy", **hosts, n=requests.arrived_packets, total=requests.sent_packets))
+        forward = forward.with_caveats(
+            f"The tunnel may be losing packets: {requests.sender.host_label} sent {requests.sent_packets:,}, "
+            f"and {requests.receiver.host_label} received {requests.arrived_packets:,} in about the same time."
+        )
     # The VM is blamed only if its tap proves that the requests went in and that no replies came out.
     vm_sends_too_little = requests.receiver.tap_count_minus_flows(FROM_VM) <= requests.arrived_packets / 2
     reason = LossReason.VM_DOES_NOT_REPLY if requests.tap_confirms_delivery and vm_sends_too_little else LossReason.VM_OR_TAP_SILENT

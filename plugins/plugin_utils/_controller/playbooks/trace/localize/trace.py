@@ -14,7 +14,6 @@ from msgspec.structs import replace
 from ..observe.attachment import Attachment
 from ..observe.measurements import Measurements
 from ..observe.observation import Observation, Observations
-from ..phrases import Text
 from .loss_reason import Loss, LossReason
 
 
@@ -23,13 +22,13 @@ class HopResult(Struct, frozen=True):
 
     observations: Observations = ()
     loss: Loss | None = None
-    caveats: tuple[Text, ...] = ()  # sentences about losses that are possible, but not proven
+    caveats: tuple[str, ...] = ()  # sentences about losses that are possible, but not proven
 
 
 NOT_APPLICABLE = HopResult()
 
 
-def passed(measured: Measurements, attachment: Attachment, component: Text, evidence: str, packets: int | None = None) -> HopResult:
+def passed(measured: Measurements, attachment: Attachment, component: str, evidence: str, packets: int | None = None) -> HopResult:
     """Build the result for a hop on the attachment's host that saw the packets.
 
     Args:
@@ -41,7 +40,7 @@ def passed(measured: Measurements, attachment: Attachment, component: Text, evid
 
 
 def missed(
-    measured: Measurements, attachment: Attachment, component: Text, evidence: str, loss: Loss, packets: int | None = None
+    measured: Measurements, attachment: Attachment, component: str, evidence: str, loss: Loss, packets: int | None = None
 ) -> HopResult:
     """Build the result for a hop on the attachment's host that provably missed the packets.
 
@@ -55,7 +54,7 @@ def missed(
     )
 
 
-def unchecked(measured: Measurements, attachment: Attachment, component: Text, evidence: str, why: Text) -> HopResult:
+def unchecked(measured: Measurements, attachment: Attachment, component: str, evidence: str, why: str) -> HopResult:
     """Build the result for a hop on the attachment's host that could not be checked.
 
     Args:
@@ -66,7 +65,7 @@ def unchecked(measured: Measurements, attachment: Attachment, component: Text, e
     return HopResult((Observation(measured.direction, attachment.host_label, component, seen=None, evidence=evidence, why_unchecked=why),))
 
 
-def suspected(caveat: Text) -> HopResult:
+def suspected(caveat: str) -> HopResult:
     """Build the result for a hop that may lose packets: it has a warning for the user, but no observation and no loss."""
     return HopResult(caveats=(caveat,))
 
@@ -77,7 +76,7 @@ class Trace(Struct, frozen=True):
     measured: Measurements
     observations: Observations = ()
     loss: Loss | None = None
-    caveats: tuple[Text, ...] = ()
+    caveats: tuple[str, ...] = ()
 
     @property
     def reason(self) -> LossReason | None:
@@ -92,7 +91,7 @@ class Trace(Struct, frozen=True):
         """Return a copy with the loss set or replaced."""
         return replace(self, loss=loss)
 
-    def with_caveats(self, *caveats: Text) -> Trace:
+    def with_caveats(self, *caveats: str) -> Trace:
         """Return a copy with additional caveats, which warn the user of losses that are possible but not proven."""
         return replace(self, caveats=self.caveats + caveats)
 

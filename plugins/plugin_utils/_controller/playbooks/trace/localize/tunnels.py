@@ -20,7 +20,6 @@ from ..observe.flows import (
 )
 from ..observe.measurements import Measurements
 from ..observe.observation import FLOWS, Observation
-from ..phrases import phrase
 from . import taps
 from .loss_reason import Loss, LossReason
 from .trace import NOT_APPLICABLE, HopResult, Trace, missed, passed, suspected, unchecked
@@ -94,8 +93,10 @@ def check_tunnel_exit(measured: Measurements) -> HopResult:
         return NOT_APPLICABLE
     if not measured.arrived_flows:
         return _check_tunnel_exit_without_flow(measured)
-    key = "hop.tunnel_shared" if any_wildcard_source(measured.arrived_flows) else "hop.tunnel_from"
-    return passed(measured, receiver, phrase(key, host=sender.host_label), FLOWS, measured.arrived_packets)
+    place = f"out of the tunnel from {sender.host_label}"
+    if any_wildcard_source(measured.arrived_flows):
+        place += ", with all its other traffic for this port"
+    return passed(measured, receiver, place, FLOWS, measured.arrived_packets)
 
 
 def _check_tunnel_exit_without_flow(measured: Measurements) -> HopResult:

@@ -16,7 +16,6 @@ from ....three_valued import any_of
 from ....topology.model import Route
 from ..observe.attachment import Attachment
 from ..observe.observation import BGP, FLOWS, TOOL_OUTPUT, unchecked_observations
-from ..phrases import Phrase
 from .loss_reason import Loss, LossReason
 from .trace import Trace, missed, passed
 
@@ -175,7 +174,7 @@ def _router_announces(router: Router, address: str) -> bool | None:
     return None if router["filters_out"] else True
 
 
-def _describe_bgp_blockers(gateways: Sequence[Attachment]) -> Iterator[Phrase]:
+def _describe_bgp_blockers(gateways: Sequence[Attachment]) -> Iterator[str]:
     """Yield a caveat for each BGP session that may hold back announcements, because it is shut down or has an outbound filter."""
     # A gateway with several uplinks is in the list once for each.
     gateways_by_host = {gateway.host_label: gateway for gateway in gateways}

@@ -25,7 +25,6 @@ from ....topology.endpoints.resolve import ResolvedEndpoint
 from ....topology.model import Host, Port, Topology
 from ....topology.vm_condition import HostAges, PortOnHost, is_live, traffic_of, uncollected_hosts
 from ....topology.vm_state import VmState, find_vm_state
-from ..phrases import Text
 from .flows import Flows, count_packets
 
 # The counters are those of the host's side of a tap: it receives what the VM sends. On an uplink, the outside is the "VM".
@@ -350,7 +349,7 @@ class Attachment(Struct, frozen=True, eq=False, dict=True):
 
     # Missing evidence
 
-    def why_unknown(self, subsystem: str) -> Text:
+    def why_unknown(self, subsystem: str) -> str:
         """Explain to the user why one of the host's facts, such as "links" or "datapath", is missing.
 
         The host may not have responded or may not be in the inventory, or the fact's collection status may give a reason.
@@ -365,7 +364,7 @@ class Attachment(Struct, frozen=True, eq=False, dict=True):
             return f"{self.host_label}: {with_labels(collection_status['reason'])}"
         return f"{self.host_label} did not report this"
 
-    def why_no_flows(self) -> Text:
+    def why_no_flows(self) -> str:
         """Explain to the user why the host's datapath flows are unknown.
 
         Either the datapath or its flows could not be read, or the flow dump was skipped. In the last case the message gives the number of

@@ -10,7 +10,6 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from msgspec import Struct
 
-from ....texts import t
 from ....texts.shell import advice
 
 
@@ -27,7 +26,7 @@ class _LogPattern(Struct, frozen=True):
 
     stage: str
     pattern: str  # a regular expression for the message; its group, if any, captures the object concerned
-    text_key: str  # the key of the explanation under agent_trace in en.yml
+    explanation: str  # {} stands for that object
     drops: bool
 
 
@@ -41,25 +40,26 @@ class _LogStep(Struct, frozen=True):
 
 
 _MAX_PACKETS = 50
+_REFUSED = "a security group or other rule refuses it"
 _UUID = r"([0-9a-f-]{36})"
 # The messages are those in the sources of MidoNet 2015.06 and 5.6: Coordinator,
 # Port, Filters, Bridge, RouterBase, FlowTranslator, PacketWorkflow.
 _LOG_PATTERNS = (
-    _LogPattern("port", rf"(?:ingresses port: |ingressing \w*Port \[id=){_UUID}", "enters", drops=False),
-    _LogPattern("port", rf"gressing \w*Port \[id={_UUID} active=\w+ adminStateUp=false", "port_down", drops=True),
+    _LogPattern("port", rf"(?:ingresses port: |ingressing \w*Port \[id=){_UUID}", "enters at port {}", drops=False),
+    _LogPattern("port", rf"gressing \w*Port \[id={_UUID} active=\w+ adminStateUp=false", "port {} is administratively down", drops=True),
     _LogPattern("filter", r"(?:Filters|chain|on port \S+) returned:? ACCEPT", "accepted", drops=False),
-    _LogPattern("filter", r"returned:? (?:DROP|REJECT)|due to egress filter|PostRouting (?:DROP|REJECT)", "refused", drops=True),
-    _LogPattern("bridge", rf"Bridge {_UUID} is (?:administratively )?down", "bridge_down", drops=True),
-    _LogPattern("bridge", r"MAC (\S+), VLAN \S+ is not learned", "flooded", drops=False),
-    _LogPattern("bridge", rf"on port {_UUID}: [Ff]orward", "forwarded", drops=False),
-    _LogPattern("router", rf"Router {_UUID} (?:state is|is administratively) down", "router_down", drops=True),
-    _LogPattern("router", r"No route to network\D+([0-9.]+)", "no_route", drops=True),
-    _LogPattern("router", r"(BLACKHOLE|REJECT) route", "dead_route", drops=True),
-    _LogPattern("router", r"(?:mac|MAC) unknown|ARP timeout at router", "no_arp", drops=True),
-    _LogPattern("router", r"(?:routing packet to|Forwarding packet to MAC) (\S+)", "routed", drops=False),
-    _LogPattern("output", r"towards local dp port (\d+)", "local", drops=False),
-    _LogPattern("output", r"towards remote host (\S+)", "remote", drops=False),
-    _LogPattern("flow", r"skipping flow creation", "no_flow", drops=False),
+    _LogPattern("filter", r"returned:? (?:DROP|REJECT)|due to egress filter|PostRouting (?:DROP|REJECT)", _REFUSED, drops=True),
+    _LogPattern("bridge", rf"Bridge {_UUID} is (?:administratively )?down", "network {} is administratively down", drops=True),
+    _LogPattern("bridge", r"MAC (\S+), VLAN \S+ is not learned", "MAC address {} is unknown, so it is flooded", drops=False),
+    _LogPattern("bridge", rf"on port {_UUID}: [Ff]orward", "forwarded to port {}", drops=False),
+    _LogPattern("router", rf"Router {_UUID} (?:state is|is administratively) down", "router {} is administratively down", drops=True),
+    _LogPattern("router", r"No route to network\D+([0-9.]+)", "there is no route to {}", drops=True),
+    _LogPattern("router", r"(BLACKHOLE|REJECT) route", "a {} route matches", drops=True),
+    _LogPattern("router", r"(?:mac|MAC) unknown|ARP timeout at router", "the next hop does not answer ARP", drops=True),
+    _LogPattern("router", r"(?:routing packet to|Forwarding packet to MAC) (\S+)", "routed to {}", drops=False),
+    _LogPattern("output", r"towards local dp port (\d+)", "to local port {}", drops=False),
+    _LogPattern("output", r"towards remote host (\S+)", "into the tunnel to host {}", drops=False),
+    _LogPattern("flow", r"skipping flow creation", "none is installed: the agent handles each packet itself", drops=False),
 )
 # In these two patterns, the first wording is that of MidoNet 5.x and the second that of 2015.06.
 _CHAIN = re.compile(rf"(?:Testing against Chain \[name=|Processing chain with name )(.{{1,200}}?) (?:id=|and ID ){_UUID}")
@@ -92,7 +92,7 @@ def parse_agent_trace(log: str, addresses: Sequence[Sequence[str]], names: Mappi
 
     steps_by_packet = [list(_parse_steps(messages, names)) for messages in packets[:_MAX_PACKETS]]
     most_detailed_steps = max(steps_by_packet, key=len)
-    step_lines = dict.fromkeys(f"{t(f'stage.{step.stage}')}: {step.text}" for step in most_detailed_steps)
+    step_lines = dict.fromkeys(f"{step.stage}: {step.text}" for step in most_detailed_steps)
     lines = [f"packets traced by the agent: {len(packets):,}", *step_lines]
     first_drop, *other_drops = {_dropping_step(steps) for steps in steps_by_packet}
     if first_drop is None or other_drops:
@@ -137,12 +137,10 @@ def _parse_steps(messages: list[str], names: Mapping[str, str]) -> Iterator[_Log
             rule_is_known = True
         for log_pattern in _LOG_PATTERNS:
             match = re.search(log_pattern.pattern, message)
-            repeats_rule = log_pattern.text_key == "refused" and rule_is_known
+            repeats_rule = log_pattern.explanation is _REFUSED and rule_is_known
             if match and not repeats_rule:
                 subject = "".join(match.groups())
-                yield _LogStep(
-                    log_pattern.stage, t(f"agent_trace.{log_pattern.text_key}", what=names.get(subject, subject)), log_pattern.drops
-                )
+                yield _LogStep(log_pattern.stage, log_pattern.explanation.format(names.get(subject, subject)), log_pattern.drops)
 
 
 def _describe_rule(chain_id: str, chain_name: str, rule: str, names: Mapping[str, str]) -> _LogStep:
@@ -164,9 +162,18 @@ def _describe_rule(chain_id: str, chain_name: str, rule: str, names: Mapping[str
             )
         )
         return _LogStep("filter", f"chain {chain_name} stops it by the rule {rule}", drops=True, fix=fix)
-    port, kind = neutron_match[1], neutron_match[2].lower()
-    text = t(f"agent_trace.neutron_{kind}", what=names.get(port, port))
-    return _LogStep("filter", text, drops=True, fix=t(f"trace_fix.neutron_{kind}", port=port))
+    port, chain_kind = neutron_match.groups()
+    name = names.get(port, port)
+    if chain_kind == "INBOUND":
+        text = f"no security group rule lets it out of port {name}"
+        fix = f"If this traffic should pass, add an egress rule to a security group of port {port}."
+    elif chain_kind == "OUTBOUND":
+        text = f"no security group rule lets it into port {name}"
+        fix = f"If this traffic should pass, add an ingress rule to a security group of port {port}."
+    else:
+        text = f"anti-spoofing on port {name} refuses its source address"
+        fix = f"Give the VM the addresses of its port, or add the others to the allowed address pairs of port {port}."
+    return _LogStep("filter", text, drops=True, fix=fix)
 
 
 def _dropping_step(steps: list[_LogStep]) -> _LogStep | None:

@@ -9,8 +9,6 @@ from enum import Enum
 
 from msgspec import Struct
 
-from ..phrases import Text
-
 # The commands whose output is the evidence of an observation.
 DATAPATH = "overlay.datapath"
 FLOWS = "overlay.path"
@@ -33,11 +31,11 @@ class Observation(Struct, frozen=True):
 
     direction: Direction
     host: str
-    component: Text
+    component: str
     seen: bool | None  # None if the component could not be checked
     evidence: str  # the ID of the command whose output shows this
     packets: int | None = None  # a lower bound on the packets between the two samples; None if not counted
-    why_unchecked: Text = ""
+    why_unchecked: str = ""
 
 
 Observations = tuple[Observation, ...]
