@@ -12,8 +12,8 @@ from random import Random
 import msgspec
 import pytest
 import yaml
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.expectations.undecided import Undecided
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.expectations.file import Expectation
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.expectations.undecided import Undecided
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.expectations.verifier import verify
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.reachability.draft import draft
 

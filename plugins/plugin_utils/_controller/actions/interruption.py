@@ -59,7 +59,7 @@ def _on_exit(main_pid: int) -> None:
         outcome = load_outcome()
         planner.kill(outcome)
         message = early_end.conclude(outcome.error or errors.ended_early("Ansible stopped before the run had ended"))["msg"]
-        _print(f"{'ERROR'}: {message}")
+        _print(f"ERROR: {message}")
 
 
 def _interrupt(number: signal.Signals) -> NoReturn:

@@ -17,7 +17,6 @@ last one is the fallback. In a remedy, backticks mark a command to paste.
 from __future__ import annotations
 
 import re
-import shlex
 from collections.abc import Sequence
 from string import Formatter
 from typing import Any
@@ -27,12 +26,12 @@ from msgspec import Struct
 from ..check_files.definition import Sentence, Sentences
 from ..model import duration
 from ..texts import term
+from ..texts.shell import REMEDY_FORMAT, with_value
 from .errors import ExpressionError
 from .expression import Expression, Frame, Scope, compile_condition, compile_value
 
 WORDS_FORMAT = "words"
 DURATION_FORMAT = "duration"
-REMEDY_FORMAT = "remedy"
 ASIDE_FORMAT = "aside"
 
 
@@ -87,19 +86,9 @@ class Template(Struct, frozen=True):
             if piece.expression is None:
                 continue
             formatted = _format_value(value, piece.spec)
-            if self.has_commands and formatted and piece.spec != REMEDY_FORMAT:
-                formatted = _safe_to_paste(formatted, in_command=text.count("`") % 2 == 1)
-            text += formatted
+            needs_quoting = self.has_commands and formatted and piece.spec != REMEDY_FORMAT
+            text = with_value(text, formatted) if needs_quoting else text + formatted
         return text
-
-
-def _safe_to_paste(value: str, in_command: bool) -> str:
-    """Escape a value for a remedy: replace its backticks, which would mark a command, and shell-quote it if it is inside one.
-
-    Values come from hosts and tenants, so they cannot be trusted.
-    """
-    value = value.replace("`", "'")
-    return shlex.quote(value) if in_command else value
 
 
 def compile_template(source: Sentences, scope: Scope, has_commands: bool = False) -> Template:

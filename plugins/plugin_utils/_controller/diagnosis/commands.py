@@ -290,4 +290,4 @@ def waiver_for(finding: Finding, today: datetime.date) -> str:
     """
     subject = _UNSAFE_IN_WAIVER.sub("?", finding.subject.name)
     until = min(today, datetime.date.max - _WAIVER_TERM) + _WAIVER_TERM  # min() prevents an overflow
-    return f'- {{check: {finding.check}, subject: "{subject}", status: warn, reason: {"harmless here"}, until: {until}}}'
+    return f'- {{check: {finding.check}, subject: "{subject}", status: warn, reason: harmless here, until: {until}}}'

@@ -20,6 +20,7 @@ from msgspec.structs import replace
 from ..model import OTHER_HOST, SERVERS, SUSPECTED, Finding, Subject
 from ..record.diagnosis import OutOfServiceEntry
 from ..texts import plain, sentence
+from ..texts.shell import advice
 from .impact import FunctionLoss, Impact, blamed_hosts, count_vms
 from .waivers import WaiverRule
 
@@ -324,7 +325,7 @@ class Suppression(Struct, frozen=True, dict=True):
         ]
         if not unused:
             return []
-        waivers = plain.listed([f"`{waiver}`" for waiver in unused])
+        waivers = plain.listed([advice(t"`{waiver:verbatim}`") for waiver in unused])
         message = f"No finding matches the waiver {waivers}"
         subject = Subject("waiver", name="unused")
         return [
@@ -441,5 +442,5 @@ def _ignored_waiver_note(rule: WaiverRule, finding: Finding, rejection: str) -> 
         status="info",
         layer=finding.layer,
         message=f"The waiver of {finding.check} on {subject} does not apply: {why}",
-        remedy=remedies.get(rejection, f"To accept that, write a waiver with `{suggested_waiver}`."),
+        remedy=remedies.get(rejection, advice(t"To accept that, write a waiver with `{suggested_waiver:verbatim}`.")),
     )

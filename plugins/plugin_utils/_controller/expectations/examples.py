@@ -13,12 +13,12 @@ from ..network.endpoint import Endpoint, address, outside
 from ..network.ip import PRIVATE_NETWORKS, is_within
 from ..network.packet import Packet
 from ..texts import sentence
-from ..texts.shell import advice
+from ..texts.shell import Command, advice
 from ..topology import traceroute
 from ..topology.audit import Kind
 from ..topology.explain import changes, names, security_groups
 from ..topology.explain.drops import DropExplanation
-from ..topology.explain.remedies import delete_rule, remedy
+from ..topology.explain.remedies import delete_rule
 from ..topology.intent.deleted_ports import DeletedPorts
 from ..topology.model import Rule
 from ..topology.running_vms import RunningVm
@@ -139,7 +139,7 @@ class Examples:
             end.kind == "outside" and is_within(str(end.address), PRIVATE_NETWORKS) for end in (question.source, question.destination)
         )
         fix = _with_trace(opening.fix, question, witness) + (
-            f" {'If private addresses cannot occur beyond your uplinks, leave them out with an exception such as 10.0.0.0/8@external.'}"
+            " If private addresses cannot occur beyond your uplinks, leave them out with an exception such as 10.0.0.0/8@external."
             if is_private
             else ""
         )
@@ -244,7 +244,7 @@ class Examples:
         for chain in self._own_chains(steps):
             role, firewall = topology.chain_owner(chain)
             if role and not topology.rules_of(chain).known:
-                fix = remedy("Send its rules again by updating it: see `neutron firewall-show {}`.", firewall)
+                fix = advice(t"Send its rules again by updating it: see `neutron firewall-show {firewall}`.")
                 text = sentence(t"{names.chain(topology, chain)} has no rules, so it drops nothing")
                 return _Opening(text, fix, [chain, firewall], [chain], is_fault=True)
         return None
@@ -285,7 +285,7 @@ class Examples:
         port = topology.ports.get((steps[0].port if destination.kind == "outside" else destination.port) or "")
         neutron_port = topology.neutron.ports.get(port.id) if port else None
         if port and neutron_port and neutron_port.port_security is False:
-            fix = remedy("To filter it, run `openstack port set --enable-port-security --security-group GROUP {}`.", port.id)
+            fix = advice(t"To filter it, run `openstack port set --enable-port-security --security-group GROUP {port.id}`.")
             message = sentence(t"{names.port(topology, port.id)} has no port security, so no security group filters it")
             return _Opening(message, fix, [port.id], port.filters)
         chains = self._own_chains(steps)
@@ -305,10 +305,10 @@ class Examples:
         """Write the fix that removes an accepting rule, in Neutron if it comes from there."""
         topology = self._topology
         if rule.id in topology.neutron.security_group_rules:
-            return remedy("If it is not wanted, delete it: `openstack security group rule delete {}`.", rule.id)
+            return advice(t"If it is not wanted, delete it: `openstack security group rule delete {rule.id}`.")
         role, owner = topology.chain_owner(rule.chain_id)
         if role.startswith("OS_FW_"):
-            return remedy("If it is not wanted, remove it from the firewall's policy: see `neutron firewall-show {}`.", owner)
+            return advice(t"If it is not wanted, remove it from the firewall's policy: see `neutron firewall-show {owner}`.")
         return delete_rule(rule, "If it is not wanted, delete it")
 
     def _filters_on(self, steps: Sequence[Step]) -> Iterator[str]:
@@ -374,18 +374,15 @@ def _fix_for_all(explanation: DropExplanation, question: Question) -> str:
     is_external = "outside" in (question.source.kind, question.destination.kind)
     proposes_rule = explanation.subject.kind == "security group" and not explanation.is_fault
     return (
-        f"{explanation.fix} {'That address is only an example, so give --remote-ip the whole prefix that you mean.'}"
+        f"{explanation.fix} That address is only an example, so give --remote-ip the whole prefix that you mean."
         if is_external and proposes_rule
         else explanation.fix
     )
 
 
 def _with_trace(fix: str, question: Question, witness: Witness) -> str:
-    trace = trace_command(question, witness.example.snat_port)
-    return advice(
-        t"{fix} To see the connection, run `{trace}`. If the cloud is as it should be, change the expectation.",
-        t"To see the connection, run `{trace}`. If the cloud is as it should be, change the expectation.",
-    )
+    trace = Command(trace_command(question, witness.example.snat_port))
+    return advice(t"{fix:remedy} To see the connection, run `{trace}`. If the cloud is as it should be, change the expectation.").lstrip()
 
 
 def _unconfirmed(question: Question, trip: RoundTrip) -> Undecided:

@@ -18,6 +18,7 @@ from ....module_utils._host.underlay.links import Link
 from ....module_utils._host.underlay.tc_filter import Filter
 from ....module_utils._host.underlay.tc_qdisc import DEFAULT_KINDS, FILTER_KINDS, Queue
 from ..texts import sentence
+from ..texts.shell import quoted
 from .netfilter.matches import FirstPacket, meets_conditions, names_service
 from .tc_options import harm_of_options
 
@@ -110,7 +111,7 @@ def _with_effect(obstacle: Obstacle, effect_of_settings: str, loss_in_counters: 
 def tap_queue_obstacles(link: Link) -> Iterator[Obstacle]:
     """Yield the obstacle of a tap that has no room for the packets to its VM."""
     if link["kind"] == "tun" and not link["queue_length"]:
-        yield Obstacle("the txqueuelen of 0", "drops every packet", f"ip link set {link['name']} txqueuelen 1000")
+        yield Obstacle("the txqueuelen of 0", "drops every packet", f"ip link set {quoted(link['name'])} txqueuelen 1000")
 
 
 def _escapes_filters(filters: Sequence[Filter], demand: Demand) -> bool:
@@ -157,8 +158,8 @@ def _loss_in_counters(queue: Queue, is_limited: bool) -> str:
 def _queue_obstacle(queue: Queue) -> Obstacle:
     is_class = queue["kind"] == "class"
     name = f"the htb class {queue['parent']}" if is_class else f"the queueing discipline {queue['kind']}"
-    place = "root" if is_class or queue["parent"] == "root" else f"parent {queue['parent']}"
-    return Obstacle(name, removal=f"tc qdisc del dev {queue['link']} {place}")
+    place = "root" if is_class or queue["parent"] == "root" else f"parent {quoted(queue['parent'])}"
+    return Obstacle(name, removal=f"tc qdisc del dev {quoted(queue['link'])} {place}")
 
 
 # --- filters
@@ -233,7 +234,7 @@ def _filter_obstacle(tc_filter: Filter, effect: str, is_met: bool) -> Obstacle:
     hook, preference = tc_filter["hook"], str(tc_filter["preference"])
     name = f"the {tc_filter['classifier']} filter {preference} ({hook})"
     place = "" if hook == "root" else f" {hook}"
-    obstacle = Obstacle(name, effect, f"tc filter del dev {tc_filter['link']}{place} pref {preference}")
+    obstacle = Obstacle(name, effect, f"tc filter del dev {quoted(tc_filter['link'])}{place} pref {preference}")
     if is_met or not effect or tc_filter["effect"] != "drop":
         return obstacle
     text = sentence(t"has dropped {tc_filter['packets']:packet} of the cloud, the last one {str(tc_filter['idle_s'])} s ago")

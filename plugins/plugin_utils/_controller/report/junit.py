@@ -186,7 +186,7 @@ def _function_outcome(function: FunctionStatus) -> str:
 def _expectation_outcome(expectation: ExpectationEntry, symptom_titles: Mapping[FindingKey, str]) -> tuple[str, str]:
     """Return an expectation's test outcome and description. A broken one fails even as a symptom, because the operator asked about it."""
     cause = symptom_titles.get((EXPECTATIONS_CHECK, Subject("expectation", name=expectation["name"])))
-    advice = f"follows from: {cause}" if cause else expectation["remedy"] and f"{'fix'}: {expectation['remedy']}"
+    advice = f"follows from: {cause}" if cause else expectation["remedy"] and f"fix: {expectation['remedy']}"
     return _OUTCOME_OF_EXPECTATION[expectation["state"]], "; ".join(filter(None, (expectation["message"], advice)))
 
 
@@ -235,7 +235,7 @@ def _outcome_and_description(
     if key in symptom_titles:
         return "explained", f"follows from: {symptom_titles[key]}"
     if finding.remedy:
-        description += f"; {'fix'}: {finding.remedy}"
+        description += f"; fix: {finding.remedy}"
     if key in caveats:
         description += f"; {caveats[key]}"
     return "failed", description

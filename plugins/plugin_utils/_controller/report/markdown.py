@@ -41,11 +41,11 @@ def _lines(diagnosis: Diagnosis, quote: Quote | None) -> Iterator[str]:
     causes = diagnosis["causes"]
     verdict = diagnosis["verdict"]
     result = count(len(causes), "cause") if causes else verdict["outcome"]
-    yield f"## {'Diagnosis'}: {result}\n"
+    yield f"## Diagnosis: {result}\n"
     yield _subtitle(diagnosis)
     yield from (f"\n{_escaped_line(line)}" for line in context_lines(diagnosis))
     if diagnosis["tool_errors"]:
-        yield f"\n{'Internal errors'}: {_escaped_line(diagnosis['tool_errors'][0])}"
+        yield f"\nInternal errors: {_escaped_line(diagnosis['tool_errors'][0])}"
     for cause in causes[:_MAX_CAUSES]:
         yield f"\n### {cause['number']}. {_escaped_line(cause['title'])}\n"
         yield from (f"- {line}" for line in _cause_bullets(cause, quote, CheckDetails.of(diagnosis)))
@@ -56,7 +56,7 @@ def _lines(diagnosis: Diagnosis, quote: Quote | None) -> Iterator[str]:
     yield from _section("What works", list(map(describe_function, diagnosis["functions"])))
     yield from _section("Unexplained messages", [message["title"] for message in diagnosis["unexplained"]])
     if verdict["not_checked"]:
-        yield f"\n### {'Not checked'}\n"
+        yield "\n### Not checked\n"
         for gap in verdict["not_checked"][:_MAX_GAPS]:
             fix = f" {_format_fix(gap['fix'])}" if gap["fix"] else ""
             yield f"- {_escaped_line(gap['text'])}{fix}"

@@ -477,9 +477,9 @@ class _Screen(TerminalPage):
         needs_step = diagnosis["tool_errors"] or lacks_hosts or "selection" in diagnosis
         steps, _omitted = self._split(diagnosis["next"], 1 if needs_step else 0)
         for step in steps:
-            self.line(f"{'next':<7} ", f"{plain(step['why'])}: {plain(step['action'])}")
+            self.line("next    ", f"{plain(step['why'])}: {plain(step['action'])}")
         if report:
-            self.line(f"{'report':<7} ", plain(report))
+            self.line("report  ", plain(report))
 
 
 def _gaps_under_headline(diagnosis: Diagnosis) -> Sequence[NotChecked]:

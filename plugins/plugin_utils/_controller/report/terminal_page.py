@@ -69,7 +69,7 @@ class TerminalPage:
             right: A note for the right edge of the first line. It is dropped if it would leave the text too narrow.
         """
         if lead == " ok ":
-            lead = f" {'ok'} "
+            lead = " ok "
         text_width = self.width - cell_len(lead)
         width_beside_right = text_width - cell_len(right) - 2
         if right and width_beside_right >= _MIN_TEXT_WIDTH:

@@ -280,7 +280,7 @@ def fetch_vms(names: Collection[str] | None, cloud: str, note: Note) -> tuple[li
         return nova.find_vms(cloud, names, _LISTING_TIMEOUT_S if names is None else _SEARCH_TIMEOUT_S), []
     except ApiError as error:
         note(plain.plain(sentence(t"Nova could not be queried for names: {error}", t"Nova could not be queried")))
-        return [], [sentence(t"Nova could not be queried for names: {''}", t"Nova could not be queried")]
+        return [], [sentence(t"Nova could not be queried for names: ", t"Nova could not be queried")]
 
 
 def extract_vm_names(endpoints: Iterable[str]) -> list[str]:

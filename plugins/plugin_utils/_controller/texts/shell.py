@@ -13,6 +13,7 @@ from string.templatelib import Template
 from . import first_complete, value_in_words
 
 REMEDY_FORMAT = "remedy"
+_VERBATIM_FORMAT = "verbatim"
 
 
 class Command(str):
@@ -27,7 +28,8 @@ class Command(str):
 def advice(*alternatives: Template) -> str:
     """Render a template like sentence(), but shell-quote each value that stands between backticks.
 
-    A value with the format `remedy`, as in t"{fix:remedy}", is advice already and keeps its commands.
+    A value with the format `remedy`, as in t"{fix:remedy}", is advice already and keeps its commands. The format `verbatim` is for
+    code that no shell reads, such as a firewall rule.
     """
     text = ""
     for part in first_complete(alternatives):
@@ -35,6 +37,8 @@ def advice(*alternatives: Template) -> str:
             text += part
         elif part.format_spec == REMEDY_FORMAT:
             text += str(part.value)
+        elif part.format_spec == _VERBATIM_FORMAT:
+            text += _without_backticks(part.value)
         else:
             text = with_value(text, part.value if _ends_in_command(text) else value_in_words(part))
     return text

@@ -14,9 +14,10 @@ from ..network.endpoint import outside
 from ..network.ip import contains
 from ..network.packet import REMOTE_MAC, UDP, first_packet
 from ..network.service import Service
+from ..texts.shell import advice
 from .explain import drops, names
 from .explain.drops import DropExplanation
-from .explain.remedies import add_extra_route, add_route, remedy
+from .explain.remedies import add_extra_route, add_route
 from .features import STOPS_AT
 from .model import NeutronPort, NotSimulated, Port, Topology
 from .simulation import Disposition, DropReason, Outcome, StepKind, Termination, simulate
@@ -52,11 +53,10 @@ def _explain_missing_macs(topology: Topology, port: Port, missing: Sequence[Neut
     addresses = names.listing(address for remote in missing for address in remote.addresses or ())
     macs = names.listing(str(remote.mac) for remote in missing)
     text = f"{router} has no remote MAC entry for {macs}, so it drops all frames to {addresses} at the peered site"
-    fix = remedy(
-        "Add one for each, with the far site's tunnel ADDRESS and the DEVICE from `neutron gateway-device-list`: "
-        "`neutron gateway-device-remote-mac-entry-create DEVICE --mac-address {} --vtep-address ADDRESS --segmentation-id {}`.",
-        missing[0].mac,
-        port.vni,
+    fix = advice(
+        t"Add one for each, with the far site's tunnel ADDRESS and the DEVICE from `neutron gateway-device-list`: "
+        t"`neutron gateway-device-remote-mac-entry-create DEVICE --mac-address {missing[0].mac} --vtep-address ADDRESS --segmentation-id "
+        t"{port.vni}`."
     )
     return DropExplanation(router, text, fix, is_fault=True, nodes=[port.id])
 

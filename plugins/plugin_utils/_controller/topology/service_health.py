@@ -14,10 +14,11 @@ from typing import Literal
 from msgspec import Struct
 
 from ..network.ip import is_in_network
+from ..texts.shell import advice
 from .explain import drops, names
 from .explain.drops import DropExplanation
 from .explain.names import NamedObject
-from .explain.remedies import midonet_cli, remedy
+from .explain.remedies import midonet_cli
 from .model import Container, Device, Pool, PoolMember, Port, Route, Router, Topology, Vip
 from .model.services import VpnTunnel
 from .relations import is_from_neutron
@@ -209,7 +210,7 @@ def advise_scheduling(topology: Topology) -> str:
     """Return the fix for containers that have no host."""
     live = min((host for host in topology.hosts.values() if host.alive), key=lambda host: host.name or "", default=None)
     command = midonet_cli(("host", live.id if live else "HOST", "set", "container-weight", "1"))
-    return remedy("Give a live host a container weight above 0: `{}` on an API host. Check the hosts' container limits too.", command)
+    return advice(t"Give a live host a container weight above 0: `{command}` on an API host. Check the hosts' container limits too.")
 
 
 def container_trouble(topology: Topology, container: Container, effect: str) -> Trouble | None:
@@ -298,10 +299,10 @@ def _disagreements(topology: Topology, member: PoolMember) -> Iterator[Trouble]:
 
 
 def _advise_disabling(topology: Topology, member: PoolMember) -> str:
-    advice = "An agent sees only the reports of a monitor on its own host. Bring the member back, or disable it"
+    what_to_do = "An agent sees only the reports of a monitor on its own host. Bring the member back, or disable it"
     if not is_from_neutron(topology, topology.pool_routers.get(member.pool_id)):
-        return f"{advice}."
-    return remedy(advice + ": `neutron lbaas-member-update --admin-state-up False {} {}`.", member.id, member.pool_id)
+        return f"{what_to_do}."
+    return advice(t"{what_to_do}: `neutron lbaas-member-update --admin-state-up False {member.id} {member.pool_id}`.")
 
 
 def _floating_addresses(topology: Topology, router: Router, vips: list[Vip]) -> list[str]:

@@ -4,13 +4,13 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Sequence
 from typing import Literal
 
 from msgspec import Struct
 
 from ....module_utils._host.vm.libvirt import Domain, Interface, Libvirt
+from ..texts.shell import Command, advice, quoted
 from .vm_condition import (
     PortOnHost,
     cannot_start_through_nova,
@@ -220,11 +220,11 @@ def _template_values(libvirt: Libvirt, domain: Domain, interface: Interface | No
     """Return the values for the placeholders in _CONDITIONS. Values that appear in commands are quoted for the shell."""
     return {
         "host": port.host,
-        "tap": shlex.quote(port.tap),
-        "name": shlex.quote(domain["name"]),
-        "uuid": shlex.quote(domain["uuid"] or ""),
+        "tap": quoted(port.tap),
+        "name": quoted(domain["name"]),
+        "uuid": quoted(domain["uuid"] or ""),
         "log": f"/var/log/libvirt/qemu/{domain['name']}.log",
-        "pid_file": shlex.quote(f"/var/run/libvirt/qemu/{domain['name']}.pid"),
+        "pid_file": quoted(f"/var/run/libvirt/qemu/{domain['name']}.pid"),
         "reason": domain["reason"],
         "version": libvirt["version"],
         "loss": "deleted and created again" if port.tap_exists else "deleted",
@@ -265,7 +265,7 @@ def _state_in_nova(domain: Domain, port: PortOnHost) -> str:
     """Write a sentence with the VM's state in Nova, or with the command that shows it if Nova did not report it."""
     if port.nova.summary:
         return f"Nova shows it as {port.nova.summary}."
-    return f"Check it in Nova first: `openstack server show {shlex.quote(domain['uuid'] or '')}`."
+    return advice(t"Check it in Nova first: `openstack server show {domain['uuid'] or ''}`.")
 
 
 def _how_it_went_down(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> str:
@@ -287,20 +287,22 @@ def _how_it_went_down(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> str
 
 def _how_to_restore(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> str:
     """Write the advice for a VM that should run and does not. Nova starts only a VM that it knows to be stopped."""
-    name, uuid = shlex.quote(domain["name"]), shlex.quote(domain["uuid"] or "")
+    name, uuid = domain["name"], domain["uuid"] or ""
     if is_live(domain):
-        return f"Run `virsh resume {name}` on {port.host}, unless a backup or another job is still working on it."
+        return advice(t"Run `virsh resume {name}` on {port.host}, unless a backup or another job is still working on it.")
     if cannot_start_through_nova(libvirt, domain):
-        return f"Run `virsh start {name}` on {port.host}: this libvirt refuses a start through Nova. Nova stops it again if it is SHUTOFF."
+        return advice(
+            t"Run `virsh start {name}` on {port.host}: this libvirt refuses a start through Nova. Nova stops it again if it is SHUTOFF."
+        )
     if not port.nova.status:
         return f"Start it, unless its owner has stopped it since: {_how_to_start(libvirt, domain, port)}".strip()
     # Nova refuses a reboot in the other states, and would discard the memory of a saved VM.
     can_reboot = (port.nova.is_active_and_idle or port.nova.status == "ERROR") and domain["reason"] != "saved"
     if port.nova.status != "SHUTOFF" and not can_reboot:
-        return f"Run `virsh start {name}` on {port.host}."
+        return advice(t"Run `virsh start {name}` on {port.host}.")
     caution = start_caution(libvirt) if has_managed_tap(domain) else ""
     action = "reboot --hard" if can_reboot else "start"
-    return f"Run `openstack server {action} {uuid}`, which needs nova-compute on {port.host}. {caution}".strip()
+    return advice(t"Run `openstack server {action} {uuid}`, which needs nova-compute on {port.host}. {caution}").strip()
 
 
 def _how_to_find_out_why(domain: Domain, port: PortOnHost) -> str:
@@ -308,7 +310,7 @@ def _how_to_find_out_why(domain: Domain, port: PortOnHost) -> str:
     if went_down_with_host(domain, port):
         return "To have VMs start with their host, set resume_guests_state_on_host_boot in nova.conf."
     if port.nova.status == "ERROR":
-        return f"Nova's fault is in the output of `openstack server show {shlex.quote(domain['uuid'] or '')}`."
+        return advice(t"Nova's fault is in the output of `openstack server show {domain['uuid'] or ''}`.")
     if port.nova.task:
         return f"Search nova-compute's log on {port.host} for what its task is waiting for."
     if not domain["reason"] and has_ended(domain):
@@ -318,8 +320,8 @@ def _how_to_find_out_why(domain: Domain, port: PortOnHost) -> str:
 
 def _how_to_unpause(domain: Domain, port: PortOnHost) -> str:
     """Write the advice for a paused VM. Nova unpauses only a VM that it knows to be paused."""
-    through_nova = f"`openstack server unpause {shlex.quote(domain['uuid'] or '')}`"
-    through_libvirt = f"`virsh resume {shlex.quote(domain['name'])}` on {port.host}"
+    through_nova = advice(t"`openstack server unpause {domain['uuid'] or ''}`")
+    through_libvirt = advice(t"`virsh resume {domain['name']}` on {port.host}")
     if port.nova.task:
         return "wait until Nova has finished working on it, and check again."
     if port.nova.status == "PAUSED":
@@ -335,14 +337,13 @@ def _how_to_start(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> str:
     If libvirt manages the tap, release 9.0 and later refuse the tap that Nova creates beforehand.
     """
     if cannot_start_through_nova(libvirt, domain):
-        return (
-            "this libvirt refuses a start through Nova, so the tenant cannot do that. "
-            f"The operator can, with `virsh start {shlex.quote(domain['name'])}` on {port.host}. "
-            "Nova stops it again unless it has the VM as active."
+        return advice(
+            t"this libvirt refuses a start through Nova, so the tenant cannot do that. "
+            t"The operator can, with `virsh start {domain['name']}` on {port.host}. Nova stops it again unless it has the VM as active."
         )
     verb = "resume" if domain["reason"] == "saved" else "start"
     caution = start_caution(libvirt) if has_managed_tap(domain) else ""
-    return f"`openstack server {verb} {shlex.quote(domain['uuid'] or '')}`. {caution}"
+    return advice(t"`openstack server {verb} {domain['uuid'] or ''}`. {caution}")
 
 
 def _how_to_restart(domain: Domain, interface: Interface | None, port: PortOnHost) -> str:
@@ -353,9 +354,9 @@ def _how_to_restart(domain: Domain, interface: Interface | None, port: PortOnHos
     """
     if not domain["defined"]:
         return "Restart it with the program that created it: libvirt has no definition of it."
-    name = shlex.quote(domain["name"])
-    tap = shlex.quote(port.tap)
+    name = quoted(domain["name"])
+    tap = quoted(port.tap)
     command = f"virsh destroy {name} && virsh start {name}"
     if interface and not interface["managed"] and not port.tap_exists:
         command = f"ip tuntap add {tap} mode tap && ip link set {tap} up && {command}"
-    return f"Run `{command}` on {port.host}. This is a power cut for the VM, so ask its owner first."
+    return advice(t"Run `{Command(command)}` on {port.host}. This is a power cut for the VM, so ask its owner first.")

@@ -4,10 +4,11 @@
 
 from __future__ import annotations
 
+from ..texts.shell import advice
 from .explain import names
 from .explain.drops import DropExplanation
 from .explain.names import NamedObject
-from .explain.remedies import midonet_cli, remedy
+from .explain.remedies import midonet_cli
 from .model import Port, Topology, Vtep, Zone, ZoneMember
 
 _NO_ELECTION = "Check that the cluster runs, and that its VXLAN gateway service is enabled (cluster.vxgw.enabled in mn-conf)."
@@ -72,7 +73,7 @@ def explain_missing_proxy(topology: Topology, vtep: Vtep) -> DropExplanation | N
     elif all(host.flooding_proxy_weight == 0 for host in live):
         why = f"each live member of tunnel zone {zone.name} has the flooding proxy weight 0"
         command = midonet_cli(("host", live[0].id, "set", "flooding-proxy-weight", 1))
-        fix = f"Let {names.host(topology, live[0].id)} take that role: " + remedy("`{}` on an API host.", command)
+        fix = f"Let {names.host(topology, live[0].id)} take that role: " + advice(t"`{command}` on an API host.")
         fix += " The midonet-cli of 5.0.0 cannot do that: set the host's floodingProxyWeight through the API."
     else:
         why, fix = f"the cluster has chosen no live member of tunnel zone {zone.name}", _NO_ELECTION
@@ -89,7 +90,7 @@ def explain_unreachable(topology: Topology, port: Port, host_id: str | None) -> 
         return explain_missing_proxy(topology, vtep)
     text = f"{names.host(topology, host_id)} is not in tunnel zone {zone.name} of {vtep}"
     command = midonet_cli(("tunnel-zone", zone.id, "add", "member", "host", host_id, "address", "ADDRESS"))
-    fix = remedy("Add it, with the ADDRESS that the switch reaches: `{}` on an API host.", command)
+    fix = advice(t"Add it, with the ADDRESS that the switch reaches: `{command}` on an API host.")
     return DropExplanation(_named(vtep), text, fix, is_fault=True, nodes=[zone.id])
 
 

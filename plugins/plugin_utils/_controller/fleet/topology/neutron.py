@@ -19,9 +19,9 @@ from msgspec.structs import replace
 from ...grouping import group_by
 from ...model import UUID
 from ...network.ip import is_ipv4, short_name
+from ...texts.shell import advice
 from ...topology.explain import names, security_groups
 from ...topology.explain.api_repairs import collecting_offers
-from ...topology.explain.remedies import remedy
 from ...topology.model import NeutronObjects, NeutronPort, NeutronResponse, NeutronRouter, Topology
 from ..agent.bindings import tap_name
 from ..builders import fleet_fact
@@ -303,7 +303,7 @@ class _Comparison:
             dhcp_mtus = {subnet.mtu for subnet in subnets.get(network.id, ()) if subnet.mtu and subnet.enabled is not False}
             if network.mtu and dhcp_mtus - {network.mtu}:
                 text = f"has the MTU {network.mtu} in Neutron, but MidoNet's DHCP gives {names.listing(sorted(dhcp_mtus))}"
-                fix = remedy("If DHCP is right, run `openstack network set --mtu {} {}`.", min(dhcp_mtus), network.id)
+                fix = advice(t"If DHCP is right, run `openstack network set --mtu {min(dhcp_mtus)} {network.id}`.")
                 yield _difference_entry(f"network {network.name or network.id}", network.id, text, fix)
 
     def _vm_host(self, port_id: str) -> str:

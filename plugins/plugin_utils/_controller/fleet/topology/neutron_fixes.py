@@ -13,12 +13,13 @@ from contextlib import suppress
 from msgspec.structs import replace
 
 from ...network.ip import contains, is_ipv4
+from ...texts.shell import Command, advice
 from ...topology.audit.groups import restore_rule
 from ...topology.audit.networks import advice_after_subnet_update
 from ...topology.explain import api_repairs, security_groups
 from ...topology.explain.admin_state import enable_in_neutron, keep_or_cut
 from ...topology.explain.api_repairs import Request, create_network, rebuild, repair, resend
-from ...topology.explain.remedies import Command, associate_again, remedy
+from ...topology.explain.remedies import associate_again
 from ...topology.model import GroupRule, NeutronObjects, NeutronPort, NotSimulated, Topology
 from ..agent.bindings import tap_name
 from ..index import Fleet
@@ -237,8 +238,8 @@ class Fixes:
         name = self._nsdb_host_by_name[vm_host].name if vm_host in self._nsdb_host_by_name else None
         command = Command.of("openstack", "port", "set", "--host", name or vm_host, port_id)
         if in_nova := self._topology.nova_state(port_id).summary:
-            return f"Nova shows its VM as {in_nova}. " + remedy("Only while it is on {} with no task, run `{}`.", vm_host, command)
-        return remedy("If Nova has its VM on {} too, and it is not migrating, run `{}`.", vm_host, command)
+            return advice(t"Nova shows its VM as {in_nova}. Only while it is on {vm_host} with no task, run `{command}`.")
+        return advice(t"If Nova has its VM on {vm_host} too, and it is not migrating, run `{command}`.")
 
 
 def _lost_its_protocol(in_neutron: NeutronObject, in_midonet: NeutronObject) -> bool:
@@ -253,12 +254,11 @@ def _lost_its_protocol(in_neutron: NeutronObject, in_midonet: NeutronObject) -> 
 
 def _delete_widened_rule(rule: NeutronObject) -> str:
     """Return the fix for a security group rule that allows every protocol, because MidoNet discarded the one it names."""
-    return remedy(
-        "This MidoNet does not know the protocol {0} and allows every protocol instead, so sending the rule again changes nothing. "
-        "Delete it, which also stops protocol {0}: `openstack security group rule delete {1}`. "
-        "If VMs need that protocol, add a rule without a protocol, for trusted addresses only.",
-        rule.protocol,
-        rule.id,
+    return advice(
+        t"This MidoNet does not know the protocol {rule.protocol} and allows every protocol instead, "
+        t"so sending the rule again changes nothing. Delete it, which also stops protocol {rule.protocol}: "
+        t"`openstack security group rule delete {rule.id}`. If VMs need that protocol, add a rule without a protocol, "
+        t"for trusted addresses only."
     )
 
 
@@ -268,10 +268,8 @@ def _replace_refused_rule(rule: GroupRule) -> str:
     The old rule is deleted first, because Neutron may otherwise see the new one as a duplicate.
     """
     by_number = replace(rule, protocol=str(security_groups.REFUSED_PROTOCOLS[str(rule.protocol)]))
-    return remedy(
-        "MidoNet refuses the protocol name {}. Delete the rule, which has no effect, and create it with the protocol's number: "
-        "`openstack security group rule delete {} && {}`.",
-        rule.protocol,
-        rule.id,
-        security_groups.create_command(by_number),
+    return advice(
+        t"MidoNet refuses the protocol name {rule.protocol}. Delete the rule, which has no effect, "
+        t"and create it with the protocol's number: "
+        t"`openstack security group rule delete {rule.id} && {security_groups.create_command(by_number)}`."
     )

@@ -10,6 +10,7 @@ from typing import Annotated, Literal
 from msgspec import Struct
 from msgspec.structs import replace
 
+from ...texts.shell import Command, advice
 from ...topology import audit, intent
 from ...topology.explain import changes, names
 from ...topology.explain.events import Event
@@ -232,7 +233,7 @@ def _problem_entry(topology: Topology, problem: audit.Problem) -> TopologyProble
         problem=problem.text,
         functions=functions,
         function=next(iter(functions), ""),
-        fix=f"{problem.fix} To trace an example, run `{problem.example}`.".lstrip() if problem.example else problem.fix,
+        fix=_fix_with_trace(problem),
         vm_ports=vms,
         vms=names.listing((names.port(topology, vm).name for vm in vms), _MAX_NAMED_VMS),
         sender=problem.sender,
@@ -267,3 +268,9 @@ def _why_incomplete(topology: Topology) -> str | None:
         why = f": {origin.nsdb_failure}" if origin.nsdb_failure else ""
         return f"{names.listing(missing, len(missing))} could not be read{where}{why}"
     return origin.reason if was_read_from_nsdb and origin.cut_command_ids else None
+
+
+def _fix_with_trace(problem: intent.Problem) -> str:
+    if not problem.example:
+        return problem.fix
+    return advice(t"{problem.fix:remedy} To trace an example, run `{Command(problem.example)}`.").lstrip()

@@ -13,8 +13,8 @@ from typing import Annotated, Literal
 from ...inventory.nova_vms import OUTAGE_S, START_COMMANDS, NovaState
 from ...model import duration
 from ...texts import sentence
+from ...texts.shell import advice
 from ...topology.explain import names
-from ...topology.explain.remedies import remedy
 from ...topology.vm_condition import has_ended
 from ...topology.vm_state import VmState, start_caution
 from ..agent.bindings import tap_name
@@ -180,18 +180,18 @@ def _fix(fleet: Fleet, binding: NsdbBinding, kind: Kind, state: VmState | None) 
     vm_id = fleet.topology.owner(binding.port).server
     if kind == "deleted":
         port = fleet.topology.ports.get(binding.port)
-        delete = remedy("`openstack port delete {}`", port.vif if port and port.vif else binding.port)
-        unbind = remedy("`mm-ctl --unbind-port {}`", binding.port)
+        delete = advice(t"`openstack port delete {port.vif if port and port.vif else binding.port}`")
+        unbind = advice(t"`mm-ctl --unbind-port {binding.port}`")
         return f"Delete the port, which releases its addresses: {delete}. To keep it, unbind it instead with {unbind} on {binding.host}."
     if kind == "stuck":
-        advice = "Check that nova-compute is running on its host, and search that log for the VM."
+        next_step = "Check that nova-compute is running on its host, and search that log for the VM."
     elif kind == "failed":
-        advice = (
-            state.remedy if state else f"Nova's fault, if it has one, is in the output of {remedy('`openstack server show {}`', vm_id)}."
+        next_step = (
+            state.remedy if state else f"Nova's fault, if it has one, is in the output of {advice(t'`openstack server show {vm_id}`')}."
         )
     else:
-        start = remedy("`openstack server {} {}`", START_COMMANDS[fleet.topology.nova_state(binding.port).status], vm_id)
+        start = advice(t"`openstack server {START_COMMANDS[fleet.topology.nova_state(binding.port).status]} {vm_id}`")
         caution = start_caution(fleet.by_name[binding.host].facts["libvirt"])
-        advice = sentence(t"If it should run: {start}. {caution}", t"If it should run: {start}.")
-    delete_text = remedy("`openstack server delete {}`", vm_id)
-    return f"{advice.strip()} If its owner no longer needs it, delete the VM and its local disks: {delete_text}."
+        next_step = sentence(t"If it should run: {start}. {caution}", t"If it should run: {start}.")
+    delete_text = advice(t"`openstack server delete {vm_id}`")
+    return f"{next_step.strip()} If its owner no longer needs it, delete the VM and its local disks: {delete_text}."

@@ -17,7 +17,6 @@ from ...texts import sentence
 from ...texts.shell import advice
 from ...topology.endpoints.resolve import ResolvedEndpoint
 from ...topology.explain import drops
-from ...topology.explain.remedies import remedy
 from ...topology.model import Topology
 from ...topology.vm_condition import uncollected_hosts
 from ...topology.vm_state import VmState
@@ -266,7 +265,7 @@ def nova_stage(topology: Topology, vm: ResolvedEndpoint) -> Stage | None:
             fix=f"Search the logs of nova-conductor and nova-compute for {vm['server']} to see what failed.",
         )
     if state.status in START_COMMANDS:
-        command = remedy("`openstack server {} {}`", START_COMMANDS[state.status], vm["server"])
+        command = advice(t"`openstack server {START_COMMANDS[state.status]} {vm['server']}`")
         return Stage("server", Status.BROKEN, text, owner="tenant", fix=f"If it should run: {command}.")
     return Stage("server", Status.WORKS, text)
 

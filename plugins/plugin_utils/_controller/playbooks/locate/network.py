@@ -13,11 +13,11 @@ from ...model import Function
 from ...network.ip import is_ipv4
 from ...network.service import ANY, Service
 from ...texts import sentence
+from ...texts.shell import advice
 from ...topology.endpoints.resolve import ResolvedEndpoint
 from ...topology.endpoints.vm_prerequisites import VmPrerequisites, group_rules
 from ...topology.explain import drops, names, security_groups
 from ...topology.explain.drops import DropExplanation
-from ...topology.explain.remedies import remedy
 from ...topology.model import NeutronSubnet, Topology
 from ...topology.relations import external_network, subnet_of
 from ...topology.traceroute import Answer, Reachability
@@ -47,7 +47,7 @@ class Network(Struct, frozen=True):
             return []
         subnet = self._subnet()
         if subnet and subnet.dhcp is False:
-            command = remedy("`openstack subnet set --dhcp {}`", subnet.id)
+            command = advice(t"`openstack subnet set --dhcp {subnet.id}`")
             fix = f"Configure the address inside the VM, or enable DHCP: {command}."
             return [Stage("dhcp", Status.LIMITED, f"DHCP is disabled on the subnet {subnet.prefix}", self._subnet_owner(subnet), fix)]
         failure = self._failure_stage("dhcp", self.prerequisites.dhcp)
@@ -208,7 +208,7 @@ class Network(Struct, frozen=True):
         neighbours = (port for port in self.topology.neutron.ports.values() if port.network_id == self.vm["network"])
         if subnet is None or subnet.gateway != address or any(address in (port.addresses or ()) for port in neighbours):
             return Stage("gateway", Status.SKIPPED, text)
-        command = remedy("`openstack router add subnet ROUTER {}`", subnet.id)
+        command = advice(t"`openstack router add subnet ROUTER {subnet.id}`")
         fix = f"Unless the network is meant to be isolated, attach it to a router: {command}."
         return Stage("gateway", Status.LIMITED, text, self._subnet_owner(subnet), fix)
 
@@ -216,7 +216,7 @@ class Network(Struct, frozen=True):
         """Return the "ingress" stage of a VM without a public address. For a Neutron port, its fix suggests a floating IP."""
         if self.vm["port"] not in self.topology.neutron.ports:
             return Stage("ingress", Status.SKIPPED, "the VM has no known public address")
-        command = remedy("`openstack floating ip create --port {} {}`", self.vm["port"], external_network(self.topology))
+        command = advice(t"`openstack floating ip create --port {self.vm['port']} {external_network(self.topology)}`")
         return Stage(
             "ingress",
             Status.LIMITED,
@@ -238,11 +238,12 @@ class Network(Struct, frozen=True):
         """Return advice on allowing "ingress" or "egress" traffic: add a security group rule, or a group if the port has none."""
         groups = self.vm["security_groups"]
         if not groups:
-            command = remedy("`openstack port set --security-group GROUP {}`", self.vm["port"])
-            return f"Its tenant can give it a security group: {command}."
-        create = f"openstack security group rule create --{direction} --protocol PROTOCOL --dst-port PORT --remote-ip NETWORK"
-        command_text = remedy(f"`{create} {{}}`", groups[0] if len(groups) == 1 else "GROUP")
-        return f"Its tenant can add a rule: {command_text}."
+            return advice(t"Its tenant can give it a security group: `openstack port set --security-group GROUP {self.vm['port']}`.")
+        group = groups[0] if len(groups) == 1 else "GROUP"
+        return advice(
+            t"Its tenant can add a rule: "
+            t"`openstack security group rule create --{direction} --protocol PROTOCOL --dst-port PORT --remote-ip NETWORK {group}`."
+        )
 
     def _subnet(self) -> NeutronSubnet | None:
         """Return the Neutron subnet of the VM's first IPv4 address, or None if it is not known."""

@@ -60,7 +60,7 @@ def path_screen(
     lead, style = _OUTCOME_MARKS[path["outcome"]]
     page.put(lead, plain(path["answer"]), style)
     for cause in causes[:_MAX_CAUSES]:
-        page.put(f"    {'because'} ", plain("; ".join([cause["title"], *cause["details"]])))
+        page.put("    because ", plain("; ".join([cause["title"], *cause["details"]])))
     fix = next((cause["remedy"] for cause in causes if cause["remedy"]), path["fix"])
     page.fix(fix)
     return page.text()

@@ -7,11 +7,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Literal
 
+from ...texts.shell import advice
 from ..explain import api_repairs, drops, names, security_groups
 from ..explain.api_repairs import SECURITY_GROUP_RULES, rebuild, resend
 from ..explain.changes import nodes_dating_loss
 from ..explain.names import NamedObject
-from ..explain.remedies import delete_rule, midonet_cli, remedy
+from ..explain.remedies import delete_rule, midonet_cli
 from ..model import Port, Rule, Topology
 from ..relations import floating_ips
 from .cloud import Cloud, Kind, Problem
@@ -190,10 +191,10 @@ def correct_rule(topology: Topology, rule: str) -> str:
     is_as_translated = change is not None and change.created and change.writer == "neutron"
     if not is_as_translated:
         return restore_rule(topology, rule)
-    return remedy(
-        "MidoNet itself translated the rule this way, so sending it again changes nothing. Delete it, which stops the traffic that "
-        "it allows: `openstack security group rule delete {}`. Then allow what VMs need with different rules.",
-        rule,
+    return advice(
+        t"MidoNet itself translated the rule this way, so sending it again changes nothing. "
+        t"Delete it, which stops the traffic that it allows: `openstack security group rule delete {rule}`. "
+        t"Then allow what VMs need with different rules."
     )
 
 
@@ -291,7 +292,7 @@ def _missing_filter_fix(topology: Topology, port: Port, direction: str) -> str:
     chain = topology.chain_for(role, port.id)
     if chain:
         command = midonet_cli(("port", port.id, "set", option, chain))
-        return remedy("Attach its chain again, which stops the traffic that its groups do not allow: `{}` on an API host.", command)
+        return advice(t"Attach its chain again, which stops the traffic that its groups do not allow: `{command}` on an API host.")
     requests = api_repairs.recreate_port(port.id, [floating.id for floating in floating_ips(topology, port.id)])
     requests.append(api_repairs.bind(port.id, str(port.host_id), str(port.interface)))
     return rebuild(topology, port.id, "Delete the port in MidoNet and copy it from Neutron. This briefly interrupts it.", requests)

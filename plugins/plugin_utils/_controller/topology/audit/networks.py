@@ -8,10 +8,11 @@ from collections.abc import Iterator, Sequence
 
 from ...network.ip import contains, is_ipv4, parse_network
 from ...network.packet import METADATA_ADDRESS
+from ...texts.shell import advice
 from ..explain import api_repairs, drops, names
 from ..explain.api_repairs import Request, rebuild, repair, resend
 from ..explain.names import NamedObject
-from ..explain.remedies import midonet_cli, remedy, route_addition
+from ..explain.remedies import midonet_cli, route_addition
 from ..model import Bridge, NeutronPort, NeutronSubnet, Port, Subnet, Topology, is_neutron_service_port
 from ..relations import subnet_of
 from ..simulation.dhcp import settings_for
@@ -143,7 +144,7 @@ def advice_after_subnet_update(topology: Topology, bridge: str, is_damaged: bool
             additions.append(route_addition(balancer, "0.0.0.0/0", port.id, subnet.gateway))
     if not additions:
         return ""
-    return remedy(" This deletes routes of the network's load balancers, so add them again: `{}` on an API host.", midonet_cli(*additions))
+    return advice(t" This deletes routes of the network's load balancers, so add them again: `{midonet_cli(*additions)}` on an API host.")
 
 
 def restore_leases(topology: Topology, port_ids: Sequence[str]) -> str:
@@ -183,7 +184,7 @@ def _disabled_dhcp_problem(cloud: Cloud, subject: NamedObject, neutron_subnet: N
     dhcp_addresses = [address for port in neighbours if port.kind == "network:dhcp" for address in port.addresses or ()]
     had_dhcp = any(contains(neutron_subnet.prefix, address) for address in dhcp_addresses)
     text = f"DHCP is disabled on {subject}, so its VMs get no address"
-    fix = remedy("Unless they are configured by other means, run `openstack subnet set --dhcp {}`.", subject.id)
+    fix = advice(t"Unless they are configured by other means, run `openstack subnet set --dhcp {subject.id}`.")
     fix += advice_after_subnet_update(cloud.topology, bridge)
     return Problem(Kind.DISABLED if had_dhcp else Kind.CHOICE, subject, text, fix, _port_ids(vms), place=bridge, prefixes=_DHCP_CLIENTS)
 
@@ -259,16 +260,16 @@ def _dead_route_problem(cloud: Cloud, subnet: Subnet, destination: str, next_hop
     subject = names.device(cloud.topology, bridge)
     if destination == _METADATA:
         text = f"VMs on {subject} are told to fetch their metadata via {next_hop}"
-        fix = remedy("Check Neutron's DHCP agent: `openstack network agent list --network {}`.", bridge)
+        fix = advice(t"Check Neutron's DHCP agent: `openstack network agent list --network {bridge}`.")
         return Problem(Kind.DEAD_END, subject, text, fix, vms, place=bridge, prefixes=[destination])
     if destination == "0.0.0.0/0" and not cloud.topology.bridges.resolve(bridge).router_ports.all():
         text = f"{subject} has no router, and its VMs are given the gateway {next_hop}"
         neutron_subnet = subnet_of(cloud.topology, bridge, subnet.gateway)
-        fix = remedy("If it needs one, run `openstack router add subnet ROUTER {}`.", neutron_subnet.id if neutron_subnet else "SUBNET")
+        fix = advice(t"If it needs one, run `openstack router add subnet ROUTER {neutron_subnet.id if neutron_subnet else 'SUBNET'}`.")
         return Problem(Kind.CHOICE, subject, text, fix, vms, place=bridge, prefixes=[destination])
     text = f"DHCP on {subject} announces a route to {destination} via {next_hop}"
-    fix = remedy(
-        "Correct the subnet's gateway or host routes, or the ports' DHCP options: `openstack subnet list --long --network {}`.", bridge
+    fix = advice(
+        t"Correct the subnet's gateway or host routes, or the ports' DHCP options: `openstack subnet list --long --network {bridge}`."
     )
     return Problem(Kind.DEAD_END, subject, text, fix, vms, place=bridge, prefixes=[destination])
 

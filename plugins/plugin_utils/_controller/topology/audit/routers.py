@@ -9,12 +9,13 @@ from uuid import UUID
 
 from ...network.ip import contains, is_in_network, is_ipv4, parse_network
 from ...network.packet import METADATA_ADDRESS
+from ...texts.shell import Command, advice
 from ..explain import api_repairs, drops, names
 from ..explain.api_repairs import rebuild
 from ..explain.changes import nodes_dating_loss
 from ..explain.drops import DropExplanation
 from ..explain.names import NamedObject
-from ..explain.remedies import Command, add_extra_route, add_route, associate_again, delete_route, midonet_cli, remedy
+from ..explain.remedies import add_extra_route, add_route, associate_again, delete_route, midonet_cli
 from ..explain.wrong_routes import replace_route
 from ..model import Bridge, FloatingAddress, NeutronPort, NeutronRouter, Port, Route, Router, Rule, Topology, Vip
 from ..model.vm_addresses import ports_with_any_of
@@ -125,7 +126,7 @@ def _relink_fix(topology: Topology, neutron_port: NeutronPort, router: str) -> s
     candidate_ids = [port.id for port in unplugged if port.address in (neutron_port.addresses or ())]
     if not candidate_ids or neutron_port.id not in topology.ports:
         return ""
-    return remedy("Link its ports again: `midonet-cli -e port {} set peer {}` on an API host.", neutron_port.id, candidate_ids[0])
+    return advice(t"Link its ports again: `midonet-cli -e port {neutron_port.id} set peer {candidate_ids[0]}` on an API host.")
 
 
 def _missing_interface_fix(topology: Topology, neutron_port: NeutronPort, address: str) -> str:
@@ -233,7 +234,7 @@ def _disabled_snat(cloud: Cloud, router: str, port: Port, neutron_port: NeutronP
     text = f"SNAT is disabled on {subject}, so VMs without a floating IP leave with their private addresses"
     external = neutron_port.network_id if neutron_port else "NETWORK"
     command = Command.of("openstack", "router", "set", "--external-gateway", external, "--enable-snat", router)
-    fix = remedy("Unless these are routed outside, run `{}`.", command)
+    fix = advice(t"Unless these are routed outside, run `{command}`.")
     return Problem(Kind.CHOICE, subject, text, fix, cloud.vms_using_snat(router), place=router, prefixes=[_ANYWHERE])
 
 
@@ -275,7 +276,7 @@ def _missing_snat_fix_before_5(topology: Topology, router: str, port: Port) -> s
         additions.append(_nat_addition(topology, outbound, *conditions, "type", "snat", "target", f"{port.address}:{_SNAT_PORTS_BEFORE_5}"))
     if not _has_reverse_snat(_reachable_rules(topology, midonet_router.in_filters), port):
         additions.append(_nat_addition(topology, inbound, "dst", f"{port.address}/32", "in-ports", port.id, "type", "rev_snat"))
-    return remedy("Add what is missing: `{}` on an API host.", midonet_cli(*additions))
+    return advice(t"Add what is missing: `{midonet_cli(*additions)}` on an API host.")
 
 
 def _nat_addition(topology: Topology, chain: str, *fields: str) -> tuple[object, ...]:
@@ -368,7 +369,7 @@ def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
         yield Problem(Kind.NOT_MADE, subject, f"{label} {defect}", fix, vms, place=place, prefixes=prefixes, nodes=chains)
     elif not _has_subnet_or_route_for(topology, router, str(floating.fixed_address)) and not _has_lost_interface(cloud, floating):
         text = f"{label} leads nowhere: {names.device(topology, router)} has no interface on the network of {floating.fixed_address}"
-        fix = remedy("See whether Neutron has that interface, which MidoNet has then lost: `openstack port list --router {}`.", router)
+        fix = advice(t"See whether Neutron has that interface, which MidoNet has then lost: `openstack port list --router {router}`.")
         port = topology.ports.get(floating.port_id or "")
         yield Problem(Kind.NOT_MADE, subject, text, fix, vms, place=router, prefixes=[address], far_side=port.device_id if port else "")
 
@@ -477,7 +478,7 @@ def _dead_route_fix(cloud: Cloud, route: Route) -> str:
     """
     neutron_router = cloud.topology.neutron.routers.get(route.router_id)
     if neutron_router and any(extra.gateway == route.gateway for extra in neutron_router.routes or ()):
-        return remedy("Bring the next hop back, or correct the route: `openstack router show -c routes {}`.", neutron_router.id)
+        return advice(t"Bring the next hop back, or correct the route: `openstack router show -c routes {neutron_router.id}`.")
     port = cloud.topology.port(route.port_id)
     if port.network and parse_network(port.network) == parse_network(route.destination):
         return replace_route(route, port, None)
@@ -485,7 +486,7 @@ def _dead_route_fix(cloud: Cloud, route: Route) -> str:
     if is_default_route(route) and upstream not in (None, route.gateway, port.address):
         return replace_route(route, port, upstream)
     deletion = midonet_cli(("router", route.router_id, "delete", "route", route.id))
-    return remedy("Bring the next hop back. If the route is not wanted, delete it: `{}` on an API host.", deletion)
+    return advice(t"Bring the next hop back. If the route is not wanted, delete it: `{deletion}` on an API host.")
 
 
 def _leads_inwards(topology: Topology, route: Route) -> bool:

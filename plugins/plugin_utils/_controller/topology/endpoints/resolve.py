@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cached_property
 from itertools import chain, product
@@ -328,7 +327,7 @@ def _explain_portless(topology: Topology, vm_id: str) -> str:
     """
     portless = _describe_portless(topology, vm_id) + _describe_unread_sources(topology)
     return advice(
-        t"{portless}, so it has no network. If `openstack port list --device-id {shlex.quote(vm_id)}` shows none either, "
+        t"{portless}, so it has no network. If `openstack port list --device-id {vm_id}` shows none either, "
         t"the tenant has to attach one; otherwise it is the operator's"
     )
 
@@ -396,7 +395,7 @@ def _parse_outside_address(topology: Topology, query: str, knows_vms: bool) -> s
     try:
         address = str(parse_address(query.strip()))
     except ValueError:
-        advice = (
+        hint = (
             sentence(
                 t". No VM is known by that name, so give the VM's UUID. The search was incomplete: {'; '.join(topology.directory.gaps)}",
                 t". No VM is known by that name: give the VM's UUID",
@@ -405,7 +404,7 @@ def _parse_outside_address(topology: Topology, query: str, knows_vms: bool) -> s
             else ""
         )
         text = f"no virtual port has {query} as its name, address, MAC address, tap or UUID, or as its VM"
-        raise EndpointNotFound(text + _describe_unread_sources(topology) + advice) from None
+        raise EndpointNotFound(text + _describe_unread_sources(topology) + hint) from None
     subnets = [subnet.network for subnet in subnets_of(topology)]
     subnets += [port.network for port in topology.router_ports if port.peer and not is_from_neutron(topology, port.peer.device_id)]
     cloud_subnet = next((subnet for subnet in subnets if is_in_network(subnet, address)), None)

@@ -10,9 +10,10 @@ from __future__ import annotations
 
 from typing import Literal
 
+from ...texts.shell import Command, advice
 from ..model import NeutronObjects, Topology
 from .api_repairs import resend
-from .remedies import Command, midonet_cli, remedy
+from .remedies import midonet_cli
 
 Noun = Literal["port", "network", "router"]
 
@@ -27,19 +28,18 @@ def enable(topology: Topology, noun: Noun, uuid: str) -> str:
     """
     up_in_neutron, up_in_copy = _admin_states(topology, noun, uuid)
     if up_in_neutron is False:
-        return remedy("Unless it was disabled on purpose, run `{}`.", enable_in_neutron(noun, uuid))
+        return advice(t"Unless it was disabled on purpose, run `{enable_in_neutron(noun, uuid)}`.")
     if up_in_copy is False:
         # The client sends nothing for --enable if Neutron already has it enabled.
         return resend(noun, [uuid])
     midonet_command = _set_in_midonet(noun, uuid, "up")
     is_neutron_state_unknown = up_in_neutron is None and (not topology.ports.was_read or topology.neutron_copy_failed)
     if is_neutron_state_unknown:
-        return remedy(
-            "Unless it was disabled on purpose, enable it. If Neutron has it disabled, run `{}`, otherwise `{}` on an API host.",
-            enable_in_neutron(noun, uuid),
-            midonet_command,
+        return advice(
+            t"Unless it was disabled on purpose, enable it. "
+            t"If Neutron has it disabled, run `{enable_in_neutron(noun, uuid)}`, otherwise `{midonet_command}` on an API host."
         )
-    return remedy("Unless it was disabled on purpose, run `{}` on an API host.", midonet_command)
+    return advice(t"Unless it was disabled on purpose, run `{midonet_command}` on an API host.")
 
 
 def reconcile(topology: Topology, noun: Noun, uuid: str) -> str:
@@ -50,7 +50,7 @@ def reconcile(topology: Topology, noun: Noun, uuid: str) -> str:
     up_in_neutron, _up_in_copy = _admin_states(topology, noun, uuid)
     if up_in_neutron:
         return resend(noun, [uuid])
-    disable = remedy("Disable it in MidoNet too: `{}` on an API host.", _set_in_midonet(noun, uuid, "down"))
+    disable = advice(t"Disable it in MidoNet too: `{_set_in_midonet(noun, uuid, 'down')}` on an API host.")
     return keep_or_cut(enable_in_neutron(noun, uuid), f"all traffic through the {noun}", disable)
 
 
@@ -62,7 +62,7 @@ def keep_or_cut(keep_command: Command, traffic: str, cut_advice: str) -> str:
         traffic: The traffic that the alternative stops, such as "all traffic through the port".
         cut_advice: The alternative, in whole sentences.
     """
-    keep_advice = remedy("To keep traffic flowing, run `{}`.", keep_command)
+    keep_advice = advice(t"To keep traffic flowing, run `{keep_command}`.")
     return f"{keep_advice} Only if you want to cut {traffic}, {cut_advice[0].lower()}{cut_advice[1:]}"
 
 

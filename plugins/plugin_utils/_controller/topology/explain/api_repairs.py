@@ -17,8 +17,8 @@ from typing import Literal
 from msgspec import Struct
 from msgspec.structs import replace
 
+from ...texts.shell import Command, advice
 from ..model import Rule, Subnet, Topology
-from .remedies import Command, remedy
 
 Name = Literal["copy", "update", "rebuild", "delete", "dhcp", "arp", "nat", "addresses"]
 
@@ -105,7 +105,7 @@ def repair(name: Name, ids: Sequence[str], purpose: str, requests: Iterable[Requ
     binds_port = any(request.path.startswith("hosts/") for request in requests)
     if binds_port:
         purpose += " This binds the port, so its VM must not be starting, stopping or migrating."
-    return purpose + remedy(" Run `{}`; add --check --diff to see the change first.", command)
+    return purpose + advice(t" Run `{command}`; add --check --diff to see the change first.")
 
 
 def _safe_extra_var(uuid: str) -> str:

@@ -10,6 +10,7 @@ from msgspec import Struct
 
 from ...network.ip import is_in_network, parse_network
 from ...network.packet import ARP
+from ...texts.shell import Command, advice
 from ..model import NeutronPort, Port, Rule, Subnet, Topology, Vip
 from ..relations import external_network, has_static_uplinks, is_from_neutron, sharing_ports
 from ..simulation import DropReason, Step, StepKind, Termination, dhcp
@@ -18,7 +19,7 @@ from . import admin_state, names, security_groups
 from .api_repairs import resend
 from .changes import nodes_dating_loss, nodes_dating_lost_group, nodes_dating_missing_rule
 from .names import NamedObject
-from .remedies import Command, delete_route, delete_rule, midonet_cli, remedy, route_addition
+from .remedies import delete_route, delete_rule, midonet_cli, route_addition
 
 
 class DropExplanation(Struct, frozen=True):
@@ -106,7 +107,7 @@ def _explain_unbound_port(topology: Topology, termination: Termination) -> DropE
     text = f"packets for {address} go to {port}, which is not bound to any host"
     if not is_from_neutron(topology, termination.device):
         return DropExplanation(port, text, "Bind it to its VM's interface, or link it to a router.")
-    return DropExplanation(port, text, remedy("Check its VM and binding: `openstack port show {}`.", port.id))
+    return DropExplanation(port, text, advice(t"Check its VM and binding: `openstack port show {port.id}`."))
 
 
 def unclaimed_address(topology: Topology, reserving: str, address: str, holders: Sequence[str]) -> DropExplanation:
@@ -159,7 +160,7 @@ def _missing_route_fix(topology: Topology, router: str) -> str:
     if not is_from_neutron(topology, router):
         return "Add a route through the port that leads there. A route counts only while its port is linked, or bound and active."
     command = Command.of("openstack", "router", "set", "--external-gateway", external_network(topology), router)
-    return remedy("Attach the destination's subnet, or set a gateway: `{}`.", command)
+    return advice(t"Attach the destination's subnet, or set a gateway: `{command}`.")
 
 
 def _explain_missing_static_route(topology: Topology, termination: Termination) -> DropExplanation:
@@ -180,8 +181,9 @@ def _default_route_fix(topology: Topology, router: str, uplink: str) -> str:
     is_neutron_uplink = any(port.device_id == router and address in (port.addresses or ()) for port in topology.neutron.ports.values())
     purpose = "Make sure that the upstream router has a route back. Add a default route, with the upstream router's address"
     if is_neutron_uplink:
-        return purpose + remedy(": `openstack router set --route destination=0.0.0.0/0,gateway=ADDRESS {}`.", router)
-    return purpose + remedy(": `{}` on an API host.", midonet_cli(route_addition(router, "0.0.0.0/0", uplink, "ADDRESS")))
+        return purpose + advice(t": `openstack router set --route destination=0.0.0.0/0,gateway=ADDRESS {router}`.")
+    command = midonet_cli(route_addition(router, "0.0.0.0/0", uplink, "ADDRESS"))
+    return purpose + advice(t": `{command}` on an API host.")
 
 
 def disabled_device(topology: Topology, device_id: str) -> DropExplanation:
@@ -256,7 +258,7 @@ def empty_pool(topology: Topology, pool: str, vip: str) -> DropExplanation:
     else:
         problem, fix = "has no member that is up", "Enable a member, with a weight above 0."
     if is_from_neutron(topology, topology.pool_routers.get(pool)):
-        fix = remedy(fix + " See `neutron lbaas-member-list {}`.", pool)
+        fix += advice(t" See `neutron lbaas-member-list {pool}`.")
     return DropExplanation(subject, f"{subject} behind {vip} {problem}", fix)
 
 
@@ -297,7 +299,7 @@ def disabled_firewall(topology: Topology, chain: str, router: str) -> DropExplan
     firewall = names.chain(topology, chain)
     text = f"{firewall} of {names.device(topology, router)} is administratively down, and drops everything"
     command = Command.of("neutron", "firewall-update", "--admin-state-up", "True", firewall.id)
-    return DropExplanation(firewall, text, remedy("Unless it was disabled on purpose, run `{}`.", command), nodes=[chain])
+    return DropExplanation(firewall, text, advice(t"Unless it was disabled on purpose, run `{command}`."), nodes=[chain])
 
 
 def _explain_rule_drop(topology: Topology, termination: Termination, rule: Rule) -> DropExplanation:
@@ -341,7 +343,7 @@ def _explain_filtered_interface(topology: Topology, interface: NeutronPort) -> D
     network = names.device(topology, str(interface.network_id))
     text = f"{port} of {router} on {network} has the filters of a VM's port, which drop routed traffic"
     command = midonet_cli(("port", port.id, "clear", "infilter"), ("port", port.id, "clear", "outfilter"))
-    fix = remedy("Detach them: `{}` on an API host.", command)
+    fix = advice(t"Detach them: `{command}` on an API host.")
     return DropExplanation(port, text, fix, is_fault=True, nodes=[port.id])
 
 
@@ -420,7 +422,7 @@ def _explain_anti_spoofing_drop(topology: Topology, termination: Termination, po
         fix = resend("port", [port_id])
         chain = topology.chain_for("OS_PORT_ANTI_SPOOF", port_id)
         return DropExplanation(port, f"{text}, although these are its own", fix, is_fault=True, nodes=[chain])
-    add_pair = remedy("To allow it, run `openstack port set --allowed-address ip-address={} {}`.", packet.source, port_id)
+    add_pair = advice(t"To allow it, run `openstack port set --allowed-address ip-address={packet.source} {port_id}`.")
     return DropExplanation(port, text, fix_for_existing_pair(topology, port_id, packet.source) or add_pair)
 
 
@@ -438,11 +440,10 @@ def fix_for_existing_pair(topology: Topology, port_id: str, address: str) -> str
     """Write the fix for a source address that is dropped despite an allowed address pair, or return "" if the port has no such pair."""
     if not has_address_pair(topology, port_id, address):
         return ""
-    text = (
-        "The port already has an allowed address pair for {}. Check that the VM sends from that pair's MAC address: "
-        "`openstack port show {}`. If it does, run troubleshoot, which compares the port in Neutron and MidoNet."
+    return advice(
+        t"The port already has an allowed address pair for {address}. Check that the VM sends from that pair's MAC address: "
+        t"`openstack port show {port_id}`. If it does, run troubleshoot, which compares the port in Neutron and MidoNet."
     )
-    return remedy(text, address, port_id)
 
 
 def _explain_security_group_drop(topology: Topology, termination: Termination, rule: Rule) -> DropExplanation:
@@ -457,7 +458,7 @@ def _explain_security_group_drop(topology: Topology, termination: Termination, r
         traffic = f"{names.service(packet)} out to {packet.destination}"
     if not groups:
         return DropExplanation(
-            port, f"no security group of {port} lets {traffic}", remedy("Run `openstack port set --security-group GROUP {}`.", port_id)
+            port, f"no security group of {port} lets {traffic}", advice(t"Run `openstack port set --security-group GROUP {port_id}`.")
         )
     # The default group is shared by most of a tenant's VMs, so another is the better place for a new rule.
     group = min(groups, key=lambda group: group.name == "default")
@@ -466,7 +467,7 @@ def _explain_security_group_drop(topology: Topology, termination: Termination, r
     text = f"no rule in the security groups of {port} ({listed}) lets {traffic}"
     chains = [topology.chain_for(f"OS_SG_{direction.upper()}", group.id) for group in groups]
     nodes = [*nodes_dating_missing_rule(topology, chains, packet), *nodes_dating_lost_group(topology, rule.chain_id, direction, packet)]
-    return DropExplanation(group, text, remedy("To allow it, run `{}`.", command), nodes=nodes)
+    return DropExplanation(group, text, advice(t"To allow it, run `{command}`."), nodes=nodes)
 
 
 def _explain_firewall_drop(topology: Topology, termination: Termination, rule: Rule) -> DropExplanation:
@@ -476,7 +477,7 @@ def _explain_firewall_drop(topology: Topology, termination: Termination, rule: R
         return disabled_firewall(topology, chain, termination.device)
     firewall = names.chain(topology, chain)
     firewall_name = f"{firewall} of {names.device(topology, termination.device)}"
-    fix = remedy("To allow it, add a rule to the firewall's policy: see `neutron firewall-show {}`.", firewall.id)
+    fix = advice(t"To allow it, add a rule to the firewall's policy: see `neutron firewall-show {firewall.id}`.")
     if rule == topology.rules_of(chain).all()[-1]:
         return DropExplanation(firewall, f"no rule of {firewall_name} allows {names.headers(termination.packet)}", fix, nodes=[chain])
     return DropExplanation(firewall, f"{firewall_name} denies {names.conditions(topology, rule)} (rule {rule.id})", fix, nodes=[rule.id])

@@ -8,10 +8,11 @@ from collections.abc import Sequence
 from contextlib import suppress
 from uuid import UUID
 
+from ...texts.shell import Command, advice
 from ..model import Port, PortGroup, Topology
 from . import names
 from .drops import DropExplanation
-from .remedies import Command, midonet_cli, remedy
+from .remedies import midonet_cli
 
 _NEUTRON_MASK = 0x3FB30E769F5001F1250C3C4FB09A6A18  # XOR with a Neutron router's UUID gives the UUID of its stateful port group
 
@@ -29,12 +30,12 @@ def unshared_state(topology: Topology, edge_id: str) -> DropExplanation:
     named_uplinks = [names.port(topology, port.id) for port in non_members]
     if group:
         text = f"the stateful port group of {router} lacks {names.listing(named_uplinks)}"
-        fix = remedy("Complete the group: `{}` on an API host.", _add_members_command(group.id, non_members))
+        fix = advice(t"Complete the group: `{_add_members_command(group.id, non_members)}` on an API host.")
         return DropExplanation(named_uplinks[0], text, fix, is_fault=True, nodes=[group.id])
     # Create a group even if a stateless one exists, because 2015.06 cannot change the flag. That release also requires a tenant.
     create = ("port-group", "create", "name", "uplinks", "stateful", "true", "tenant", uplinks[0].device.project or "admin")
     script = str(_add_members_command(Command("$0"), non_members))  # xargs passes the new group's UUID as $0
-    fix = remedy("Create one: `{} | xargs -r sh -c {}` on an API host.", midonet_cli(create), script)
+    fix = advice(t"Create one: `{midonet_cli(create)} | xargs -r sh -c {script}` on an API host.")
     return DropExplanation(named_uplinks[0], f"{router} has no stateful port group for {names.listing(named_uplinks)}", fix, is_fault=True)
 
 

@@ -1,27 +1,15 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Build repair advice with commands that are safe to paste into a shell.
-
-Values come from tenants and from other people's records. They are quoted so that none can start a command or span several arguments.
-"""
+"""Advice on repairing the virtual topology, with the commands of midonet-cli and openstack."""
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Iterable
 
+from ...texts.shell import Command, advice
 from ..model import Route, Rule
 
 _ROUTE_WEIGHT = 100  # as for the routes that MidoNet makes for Neutron; midonet-cli's default of 0 would outrank them
-
-
-class Command(str):
-    """A command line, or part of one, that is already shell-quoted and must not be quoted again."""
-
-    @classmethod
-    def of(cls, *words: object) -> Command:
-        """Shell-quote each word, and join the words with spaces."""
-        return cls(" ".join(map(_quoted, words)))
 
 
 def rules_query(chain: object) -> tuple[str, ...]:
@@ -29,25 +17,21 @@ def rules_query(chain: object) -> tuple[str, ...]:
     return ("chain", str(chain), "list", "rule")
 
 
-def remedy(template: str, *values: object) -> str:
-    """Fill each {} of the template with a shell-quoted value. The template is whole sentences, with commands in backticks."""
-    return template.format(*map(_quoted, values))
-
-
 def add_route(router: str, destination: str, port: str, next_hop: str | None = None) -> str:
     """Return advice on adding a route with midonet-cli, which leaves the router's other traffic undisturbed.
 
     `router` and `port` are UUIDs, and `destination` is a prefix. `next_hop` is None for a directly connected network.
     """
-    return remedy("Add the route: `{}` on an API host.", midonet_cli(route_addition(router, destination, port, next_hop)))
+    command = midonet_cli(route_addition(router, destination, port, next_hop))
+    return advice(t"Add the route: `{command}` on an API host.")
 
 
 def add_extra_route(router: str, destination: str, next_hop: str | None, *, is_in_neutron: bool) -> str:
     """Return advice on adding a route through Neutron, which translates one that it already has only if that is made again."""
     option = Command.of("--route", f"destination={destination},gateway={next_hop}", router)
     if is_in_neutron:
-        return remedy("Delete it in Neutron, and add it again: `openstack router unset {} && openstack router set {}`.", option, option)
-    return remedy("Add the route: `openstack router set {}`.", option)
+        return advice(t"Delete it in Neutron, and add it again: `openstack router unset {option} && openstack router set {option}`.")
+    return advice(t"Add the route: `openstack router set {option}`.")
 
 
 def route_addition(router: str, destination: str, port: str, next_hop: str | None = None, source: str = "0.0.0.0/0") -> tuple[object, ...]:
@@ -66,12 +50,12 @@ def route_addition(router: str, destination: str, port: str, next_hop: str | Non
 
 def delete_route(route: Route) -> str:
     """Return advice on deleting an unwanted route with midonet-cli."""
-    return remedy("If it is not wanted, delete it: `midonet-cli -e router {} delete route {}` on an API host.", route.router_id, route.id)
+    return advice(t"If it is not wanted, delete it: `midonet-cli -e router {route.router_id} delete route {route.id}` on an API host.")
 
 
 def delete_rule(rule: Rule, purpose: str) -> str:
     """Return advice on deleting a rule with midonet-cli. It opens with `purpose`, a sentence without its full stop."""
-    return purpose + remedy(": `{}` on an API host.", midonet_cli(("chain", rule.chain_id, "delete", "rule", rule.id)))
+    return advice(t"{purpose:remedy}: `midonet-cli -e chain {rule.chain_id} delete rule {rule.id}` on an API host.")
 
 
 def associate_again(floating_ip: str, port: str | None, fixed_address: str | None) -> str:
@@ -81,20 +65,12 @@ def associate_again(floating_ip: str, port: str | None, fixed_address: str | Non
     """
     address_option = ("--fixed-ip-address", fixed_address) if fixed_address else ()
     target = Command.of("--port", port, *address_option, floating_ip)
-    return remedy(
-        "Associate it again, which interrupts its traffic: `openstack floating ip unset --port {} && openstack floating ip set {}`.",
-        floating_ip,
-        target,
+    return advice(
+        t"Associate it again, which interrupts its traffic: "
+        t"`openstack floating ip unset --port {floating_ip} && openstack floating ip set {target}`."
     )
 
 
 def midonet_cli(*commands: Iterable[object]) -> Command:
     """Return one shell line that runs midonet-cli once for each list of arguments."""
     return Command("; ".join(Command.of("midonet-cli", "-e", *words) for words in commands))
-
-
-def _quoted(value: object) -> str:
-    """Shell-quote a value unless it is already a Command. Backticks are replaced, because they delimit commands in the advice."""
-    if isinstance(value, Command):
-        return value
-    return shlex.quote(str(value).replace("`", "'"))

@@ -7,9 +7,9 @@ from __future__ import annotations
 from ...network.ip import MalformedAddress, contains
 from ...network.packet import ICMP, SCTP, TCP, UDP, Packet, first_packet
 from ...network.service import Service
+from ...texts.shell import Command
 from ..model import GroupRule, Topology
 from . import names
-from .remedies import Command
 
 # Neutron's names for IP protocols that MidoNet 5.6.0 refuses, with the numbers that it accepts for them.
 REFUSED_PROTOCOLS = {"ipv6-encap": 41, "ipv6-route": 43, "ipv6-frag": 44, "ipv6-icmp": 58, "ipv6-nonxt": 59, "ipv6-opts": 60}

@@ -12,12 +12,13 @@ from msgspec.structs import replace
 from ...network.endpoint import Endpoint
 from ...network.ip import contains, is_private
 from ...network.packet import ARP, TCP, UDP, Packet
+from ...texts.shell import advice
 from ..model import Rule, Topology
 from ..relations import device_of, is_from_neutron, nat_rules, neighbours, shared_filters, translated_prefixes
 from ..simulation import Outcome, Step, StepKind, nat
 from . import names
 from .drops import DropExplanation, guards_snat
-from .remedies import midonet_cli, remedy, rules_query
+from .remedies import midonet_cli, rules_query
 
 # The rule types that undo each translation in the reply: (for static NAT, for dynamic NAT).
 _INVERSE_TYPES = {"snat": ("dnat", "rev_snat"), "dnat": ("snat", "rev_dnat")}
@@ -272,7 +273,7 @@ class _RouterNat:
         if not chain or is_from_neutron(self._topology, router.id):
             return ""
         words = f"add rule pos 1 fragment-policy unfragmented type {rule_type} action accept".split()
-        return remedy("Add the rule: `{}` on an API host.", midonet_cli(("chain", chain, *words)))
+        return advice(t"Add the rule: `{midonet_cli(('chain', chain, *words))}` on an API host.")
 
     def _describe_rule(self, rule: Rule) -> str:
         return f"rule {rule.position} of {names.chain(self._topology, rule.chain_id)}"
@@ -282,10 +283,9 @@ class _RouterNat:
         router = names.device(self._topology, self._router_id)
         text = f"{router} {complaint} ({names.listing(map(self._describe_rule, rules))})"
         list_command = midonet_cli(*map(rules_query, shared_filters(self._topology, self._router_id)))
-        fix = remedy(
-            "Compare its NAT rules, their order and the chains that they jump to with those of a router that works: `{}` on an API host. "
-            "Add the right rule before you delete a wrong one.",
-            list_command,
+        fix = advice(
+            t"Compare its NAT rules, their order and the chains that they jump to with those of a router that works: "
+            t"`{list_command}` on an API host. Add the right rule before you delete a wrong one."
         )
         nodes = [node for rule in rules for node in (rule.id, rule.chain_id)]
         return DropExplanation(router, text, fix, nodes=nodes)

@@ -10,13 +10,14 @@ from math import inf
 
 from ...network.endpoint import Endpoint
 from ...network.ip import contains, is_private, parse_network
+from ...texts.shell import advice
 from ..model import NotRead, Port, Route, Topology
 from ..relations import device_of, distances_from, is_default_route, neighbours_in_scope, ports_in_scope
 from ..simulation import DropReason, Outcome, Step, StepKind
 from . import names
 from .changes import nodes_dating_loss
 from .drops import DropExplanation
-from .remedies import add_route, midonet_cli, remedy, route_addition
+from .remedies import add_route, midonet_cli, route_addition
 
 _DISTANCE_CACHE_SIZE = 16
 _DEAD_NEXT_HOP_REASONS = (DropReason.NO_ARP_ANSWER, DropReason.NEXT_HOP_OFF_LINK)
@@ -69,7 +70,7 @@ def replace_route(route: Route, port: Port, next_hop: str | None) -> str:
     """Return advice on replacing a route with one for the same prefixes that uses the given port and next hop."""
     addition = route_addition(route.router_id, str(parse_network(route.destination)), port.id, next_hop, route.source)
     command = midonet_cli(addition, ("router", route.router_id, "delete", "route", route.id))
-    return remedy("Replace the route: `{}` on an API host.", command)
+    return advice(t"Replace the route: `{command}` on an API host.")
 
 
 class _Leg:

@@ -16,10 +16,11 @@ from ...network.endpoint import outside
 from ...network.ip import MalformedAddress, contains, is_ipv4
 from ...network.packet import REMOTE_MAC, TCP, first_packet
 from ...network.service import Service
+from ...texts.shell import advice
 from ..audit import Kind, Problem
 from ..audit.cloud import Cloud
 from ..explain import drops, names
-from ..explain.remedies import midonet_cli, remedy
+from ..explain.remedies import midonet_cli
 from ..model import NeutronPort, NotSimulated, Port, Router, Topology, Vip
 from ..relations import floating_ips, is_from_neutron, nearest_uplinks, sharing_ports, vlan_networks
 from ..running_vms import RunningVms
@@ -148,7 +149,7 @@ def _dead_member_problem(cloud: Cloud, router: Router, vip: Vip, address: str, r
     text = f"the connections to {vip.address}:{vip.port} that go to member {address} are lost: {reason}"
     fix = "Bring the member back, or take it out of the pool."
     if is_from_neutron(cloud.topology, router.id):
-        fix = remedy("Bring the member back, or take it out of the pool: see `neutron lbaas-member-list {}`.", pool)
+        fix = advice(t"Bring the member back, or take it out of the pool: see `neutron lbaas-member-list {pool}`.")
     subject = names.NamedObject("pool member", member.id, address)
     return Problem(Kind.DEAD_END, subject, text, fix, cloud.vms_behind(router.id), nodes=[member.id])
 
@@ -191,7 +192,7 @@ def _unbound_trunks(cloud: Cloud) -> Iterator[Problem]:
         text = f"the trunk of {subject} is not bound, so VLAN {names.listing(sorted(networks))} reaches no physical machine"
         command = midonet_cli(("host", "HOST", "add", "binding", "port", "bridge", bridge, "port", ports[0].id, "interface", "INTERFACE"))
         vms = [vm for network in networks.values() for vm in cloud.vms_on(network)]
-        yield Problem(Kind.DEAD_END, subject, text, remedy("Bind it: `{}` on an API host.", command), vms, nodes=[ports[0].id])
+        yield Problem(Kind.DEAD_END, subject, text, advice(t"Bind it: `{command}` on an API host."), vms, nodes=[ports[0].id])
 
 
 def _unannounced_networks(cloud: Cloud, vms: RunningVms, explainer: DropExplainer) -> Iterator[Problem]:

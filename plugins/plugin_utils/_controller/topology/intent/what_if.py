@@ -15,9 +15,10 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from ...network.ip import contains
+from ...texts.shell import advice
 from ..explain import drops, names
 from ..explain.drops import DropExplanation
-from ..explain.remedies import delete_rule, midonet_cli, remedy, rules_query
+from ..explain.remedies import delete_rule, midonet_cli, rules_query
 from ..model import Condition, Route, Rule, Topology
 from ..relations import nat_rules, translated_prefixes
 from ..simulation import Assumptions, Step
@@ -143,7 +144,7 @@ class Experiments:
     def _explain_stray_route(self, route: Route) -> DropExplanation:
         """Build the explanation to report if the connection works without this route."""
         command = midonet_cli(("router", route.router_id, "delete", "route", route.id))
-        fix = remedy("In the simulation it works without this route. If it is not wanted, delete it: `{}` on an API host.", command)
+        fix = advice(t"In the simulation it works without this route. If it is not wanted, delete it: `{command}` on an API host.")
         subject = names.of_route(route)
         text = f"{names.device(self._topology, route.router_id)} routes {subject.name}, which sends packets the wrong way"
         return DropExplanation(subject, text, fix, nodes=[route.id])
@@ -165,10 +166,9 @@ class Experiments:
         """Build the explanation for a NAT rule that misses the packet. `unmet` holds only the match field that the packet fails."""
         condition = names.conditions(self._topology, replace(rule, condition=unmet))
         complaint = f"would translate the packet ({rule.type}), but matches only: {condition}"
-        fix = remedy(
-            "In the simulation it works without that condition. Correct it, or the group that it names, or add a rule for what it "
-            "leaves out. To see the rules, run `{}` on an API host.",
-            midonet_cli(rules_query(rule.chain_id)),
+        fix = advice(
+            t"In the simulation it works without that condition. Correct it, or the group that it names, "
+            t"or add a rule for what it leaves out. To see the rules, run `{midonet_cli(rules_query(rule.chain_id))}` on an API host."
         )
         return self._blame_rule(router, rule, complaint, fix)
 

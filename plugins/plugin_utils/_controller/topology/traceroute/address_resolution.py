@@ -12,10 +12,11 @@ from functools import cache
 
 from ...network.ip import contains, is_in_network
 from ...network.packet import ARP, ARP_REQUEST, BROADCAST_MAC, IPV4, REMOTE_MAC, Packet
+from ...texts.shell import advice
 from ..explain import drops, names
 from ..explain.drops import DropExplanation
 from ..explain.names import NamedObject
-from ..explain.remedies import midonet_cli, remedy
+from ..explain.remedies import midonet_cli
 from ..model import Bridge, Port, RouterArpEntry, Rule, Topology
 from ..simulation import Assumptions, Disposition, Outcome, simulate
 from ..simulation.bridge import arp_listeners, claimed_addresses, fixed_addresses
@@ -147,7 +148,7 @@ class AddressResolution:
 def _advise_accepting_arp(dropping: Rule) -> str:
     words = f"add rule pos {dropping.position} ethertype {ARP} type accept".split()
     command = midonet_cli(("chain", dropping.chain_id, *words))
-    return remedy("ARP is never return flow, so accept it in front of that rule: `{}` on an API host.", command)
+    return advice(t"ARP is never return flow, so accept it in front of that rule: `{command}` on an API host.")
 
 
 def _bridge_of(port: Port) -> Bridge | None:

@@ -13,13 +13,14 @@ from functools import cache, cached_property, partial
 
 from ...network.endpoint import Endpoint
 from ...network.ip import MalformedAddress, contains
+from ...texts.shell import Command, advice
 from .. import audit
 from ..announcements import Announcements
 from ..audit import Kind, Problem
 from ..audit.groups import correct_rule, lost_chain, lost_group, lost_reply_rule
 from ..explain import changes, drops, names, port_groups, security_groups, wrong_nat, wrong_routes
 from ..explain.drops import DropExplanation
-from ..explain.remedies import Command, midonet_cli, remedy
+from ..explain.remedies import midonet_cli
 from ..flow_state import FlowState
 from ..model import Rule, Topology
 from ..relations import device_of, external_network, floating_ips, neighbours, subnet_of
@@ -85,7 +86,7 @@ class DropExplainer:
             text = f"{router} does not announce {network} to its BGP peers, so nothing from outside reaches the addresses in it"
         else:
             text = f"{router} announces no network to its BGP peers, so nothing from outside reaches the cloud"
-        commands = " and ".join(remedy("`{}`", midonet_cli((*owner, "add", noun, "net", network or "NETWORK"))) for owner in cli_paths)
+        commands = " and ".join(advice(t"`{midonet_cli((*owner, 'add', noun, 'net', network or 'NETWORK'))}`") for owner in cli_paths)
         fix = f"Unless the upstream routers have a static route to the public network, announce it: {commands} on an API host."
         return DropExplanation(router, text, fix, is_fault=True, nodes=[edge])
 
@@ -282,7 +283,7 @@ class DropExplainer:
             return DropExplanation(port, f"{goal.address} is private: from outside, {port} is {floating[0].address}")
         text = f"{port} has no floating IP, and its private address {goal.address} is not routed to it from outside"
         options = Command.of("--port", port.id, "--fixed-ip-address", goal.address, external_network(topology))
-        fix = remedy("To give it one, run `openstack floating ip create {}`.", options)
+        fix = advice(t"To give it one, run `openstack floating ip create {options}`.")
         return DropExplanation(port, text, fix, nodes=changes.nodes_dating_lost_floating_ip(topology, port.id))
 
     def _explain_unrouted_public_subnet(self, outcome: Outcome) -> DropExplanation | None:
@@ -301,7 +302,7 @@ class DropExplainer:
             return None
         router = names.device(topology, termination.device)
         text = f"{router} has no interface on the subnet {subnet.prefix} of {names.device(topology, subnet.network_id)}"
-        return DropExplanation(router, text, remedy("Give it one: `openstack router add subnet {} {}`.", router.id, subnet.id))
+        return DropExplanation(router, text, advice(t"Give it one: `openstack router add subnet {router.id} {subnet.id}`."))
 
     def _explain_missing_interface(self, outcome: Outcome, goal: Endpoint, symptom: DropExplanation) -> DropExplanation | None:
         """Blame the first router on the path if it has no interface on the network of `goal`, or return None.
@@ -326,7 +327,7 @@ class DropExplainer:
         if topology.bridges.resolve(bridge).router_port_with(subnet.gateway):
             fix = "That network has another router. Use a floating IP, connect the two routers, or make it the peer's subnet of a VPN."
             return DropExplanation(router, text, fix)
-        return DropExplanation(router, text, remedy("To connect them, run `openstack router add subnet {} {}`.", router.id, subnet.id))
+        return DropExplanation(router, text, advice(t"To connect them, run `openstack router add subnet {router.id} {subnet.id}`."))
 
 
 class NullExplainer(DropExplainer):

@@ -13,6 +13,7 @@ from ...network.endpoint import ANYWHERE, EXTERNAL, Endpoint, outside
 from ...network.ip import is_ipv4
 from ...network.packet import CLIENT_PORT
 from ...network.service import PING, Service
+from ...texts.shell import quoted
 from ..explain import names
 from ..model import Topology
 from ..relations import device_of, floating_ips, neighbours
@@ -97,7 +98,7 @@ def trace_command(question: Question, snat_port: int | None = None) -> str:
     service_is_implied = question.destination.kind in ("dhcp", "metadata") and service.client_port in (None, CLIENT_PORT)
     if service.protocol is not None and not service_is_implied:
         options["service"] = str(replace(service, snat_port=snat_port or service.snat_port))
-    return "ansible-playbook midonet.diagnostics.trace " + " ".join(f"-e midonet_{name}={value}" for name, value in options.items())
+    return "ansible-playbook midonet.diagnostics.trace " + " ".join(f"-e midonet_{name}={quoted(value)}" for name, value in options.items())
 
 
 def _format_endpoint(endpoint: Endpoint, vm_address: str | None) -> str:

@@ -19,12 +19,12 @@ from ...network.endpoint import Endpoint
 from ...network.ip import MalformedAddress, contains, is_in_network
 from ...network.packet import ARP, ARP_REQUEST, BROADCAST_ADDRESS, BROADCAST_MAC, ICMP, REMOTE_MAC, TCP, UDP, Packet, first_packet
 from ...network.service import Service
+from ...texts.shell import advice
 from .. import vteps
 from ..audit.networks import advice_after_subnet_update, restore_leases
 from ..explain import changes, drops, names
 from ..explain.drops import DropExplanation
 from ..explain.names import NamedObject
-from ..explain.remedies import remedy
 from ..flow_state import ReturnPath
 from ..model import NotSimulated, Port, Topology
 from ..model.vm_addresses import is_one_known_vm
@@ -296,7 +296,7 @@ class _Conversation(Struct, frozen=True, dict=True):
             subnet = subnet_of(self.topology, network.id, address)
             fix = ""
             if subnet:
-                fix = remedy("Choose one outside its allocation pools: `openstack subnet set --gateway ADDRESS {}`.", subnet.id)
+                fix = advice(t"Choose one outside its allocation pools: `openstack subnet set --gateway ADDRESS {subnet.id}`.")
                 fix += advice_after_subnet_update(self.topology, network.id)
             yield RoundTrip(Reachability.BLOCKED, explanation=DropExplanation(network, f"{network} gives its VMs no gateway", fix))
             return

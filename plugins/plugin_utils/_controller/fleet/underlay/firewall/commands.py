@@ -9,6 +9,7 @@ from typing import Literal
 
 from msgspec import Struct
 
+from ....texts.shell import Command, quoted
 from ...agent import metadata
 
 PLACEHOLDER = "ADDRESSES"
@@ -68,8 +69,8 @@ def _iptables_command(rule: Admission, peers: Sequence[str]) -> str:
     if rule.is_of_own_client:
         words += ["--dport" if rule.is_reply else "--sport", "1024:65535"]
     if rule.port:
-        words.append(f"--sport {rule.port} --tcp-flags ACK ACK" if rule.is_reply else f"--dport {rule.port}")
-    return " ".join([*words, "-j", "ACCEPT"])
+        words += ["--sport", str(rule.port), "--tcp-flags", "ACK", "ACK"] if rule.is_reply else ["--dport", str(rule.port)]
+    return str(Command.of(*words, "-j", "ACCEPT"))
 
 
 def _nft_command(rule: Admission, peers: Sequence[str]) -> str:
@@ -88,7 +89,7 @@ def _nft_command(rule: Admission, peers: Sequence[str]) -> str:
         words.append(f"tcp sport {rule.port} tcp flags ack" if rule.is_reply else f"{rule.protocol} dport {rule.port}")
     else:
         words.append(f"ip protocol {rule.protocol}")
-    return _for_each(peers if avoids_sets else (), f"nft '{' '.join(words)} accept'")
+    return _for_each(peers if avoids_sets else (), f"nft {quoted(' '.join([*words, 'accept']))}")
 
 
 def _firewalld_command(rule: Admission, peers: Sequence[str]) -> str:
@@ -102,7 +103,7 @@ def _firewalld_command(rule: Admission, peers: Sequence[str]) -> str:
     # A rich rule cannot name an interface.
     origin = "source address=PEER" if peers else f"source address={metadata.NETWORK} destination address={metadata.ADDRESS}"
     rich_rule = f"rule{priority} family=ipv4 {origin} {traffic} accept"
-    at_runtime = _for_each(peers, f"firewall-cmd --zone={rule.point.chain_or_zone} --add-rich-rule='{rich_rule}'")
+    at_runtime = _for_each(peers, f"firewall-cmd --zone={quoted(rule.point.chain_or_zone)} --add-rich-rule={quoted(rich_rule)}")
     return f"{at_runtime} && {at_runtime} --permanent"
 
 
@@ -112,7 +113,7 @@ def _ufw_command(rule: Admission, peers: Sequence[str]) -> str:
     A rule is inserted at the top only if it must override a deny rule, and is otherwise appended: `insert 1` fails if there is no rule yet,
     and `prepend` needs ufw 0.36.
     """
-    incoming = "from PEER to any" if peers else f"in on {rule.link} to any"
+    incoming = "from PEER to any" if peers else f"in on {quoted(rule.link)} to any"
     outgoing = "out to PEER" if peers else "out to any"
     port = f" port {rule.port}" if rule.port else ""
     allow = f"allow {incoming if rule.is_from_peer else outgoing}{port} proto {rule.protocol}"
@@ -124,7 +125,7 @@ def _ufw_command(rule: Admission, peers: Sequence[str]) -> str:
 
 def _for_each(peers: Sequence[str], command: str) -> str:
     """Wrap a shell command so that it runs once per peer, with the peer in place of PEER; unchanged if there are no peers."""
-    return f"printf '%s\\n' {' '.join(peers)} | xargs -I PEER {command}" if peers else command
+    return f"printf '%s\\n' {Command.of(*peers)} | xargs -I PEER {command}" if peers else command
 
 
 _WRITERS = {

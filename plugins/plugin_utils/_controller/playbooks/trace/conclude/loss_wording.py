@@ -18,7 +18,7 @@ _AnswerAndFix = tuple[str, str]
 
 def answer_and_fix(lost: Lost) -> _AnswerAndFix:
     """Return the sentence that describes a loss, and the fix to suggest unless its cause is known."""
-    places = (_at_port, _at_sender, _between_hosts, _at_receiver, _in_vm, _at_edge, _unlocated)
+    places = (_at_port, _at_sender, _at_senders_agent, _between_hosts, _at_receiver, _in_vm, _at_edge, _unlocated)
     return next(filter(None, (describe(lost) for describe in places)))
 
 
@@ -55,11 +55,11 @@ def _at_port(lost: Lost) -> _AnswerAndFix | None:
             return answer, sentence(
                 (
                     t"Nova shows the VM as {in_nova}. Bind its port only while it is ACTIVE with no task: "
-                    t"mm-ctl --bind-port {quoted(port)} {tap} on its host."
+                    t"mm-ctl --bind-port {quoted(port)} {quoted(tap)} on its host."
                 ),
                 (
                     t"Check in Nova where the VM is (openstack server show). Unless it is starting, stopping or migrating, "
-                    t"bind its port there: mm-ctl --bind-port {quoted(port)} {tap} on that host."
+                    t"bind its port there: mm-ctl --bind-port {quoted(port)} {quoted(tap)} on that host."
                 ),
             )
         case LossReason.TAP_DOWN:
@@ -74,13 +74,11 @@ def _at_port(lost: Lost) -> _AnswerAndFix | None:
             )
         case LossReason.PORT_INACTIVE:
             answer = f"The agent on {host} reports the port of {vm} as inactive: {tap} is missing, down or not in the datapath."
-            return (
-                answer,
-                (
-                    f"Check on {host} that the VM is running and that {tap} is up (ip link show {quoted(tap)}), "
-                    "then search the agent log for it."
-                ),
+            fix = (
+                f"Check on {host} that the VM is running and that {tap} is up (ip link show {quoted(tap)}), "
+                "then search the agent log for it."
             )
+            return answer, fix
         case LossReason.UPLINK_DOWN:
             answer = f"The uplink {tap} of {host} is down, missing, or not in the datapath."
             return answer, f"Check {tap} on {host} (ip link show {quoted(tap)}), its cable, and its binding to the port {port}."
@@ -94,12 +92,12 @@ def _at_port(lost: Lost) -> _AnswerAndFix | None:
 
 
 def _at_sender(lost: Lost) -> _AnswerAndFix | None:
-    """Word a loss in the sender, or on its host."""
+    """Word a loss in the sender, or at its tap."""
     subject, peer = subject_and_peer(lost)
     sender, receiver = subject.name, peer.name
-    host, other_host = subject.host_label, peer.host_label
+    host = subject.host_label
     tap = subject.interface
-    port, other_port = subject.endpoint["port"], peer.endpoint["port"]
+    port = subject.endpoint["port"]
     loss = lost.loss
     match lost.reason:
         case LossReason.VM_SENDS_NOTHING:
@@ -128,10 +126,8 @@ def _at_sender(lost: Lost) -> _AnswerAndFix | None:
             )
         case LossReason.SENDER_TAP_DROPS:
             answer = f"Packets from {sender} are dropped at {tap} on {host}, before they enter the datapath: {loss.detail}."
-            return (
-                answer,
-                f"Look for a rate limit or filter on {host} (tc -s filter show dev {quoted(tap)} ingress; nft list ruleset netdev).",
-            )
+            fix = f"Look for a rate limit or filter on {host} (tc -s filter show dev {quoted(tap)} ingress; nft list ruleset netdev)."
+            return answer, fix
         case LossReason.WRONG_SOURCE_IP:
             answer = f"{sender} sends packets for {receiver} with the address {loss.address}, which does not belong to its port."
             return answer, advice(
@@ -140,13 +136,23 @@ def _at_sender(lost: Lost) -> _AnswerAndFix | None:
             )
         case LossReason.WRONG_DESTINATION_MAC:
             answer = f"{sender} sends the packets for {receiver} to the MAC address {loss.address}, which does not belong to its port."
-            return (
-                answer,
-                (
-                    f"Remove the stale ARP entry or wrong route in {sender} (ip neigh, ip route), "
-                    f"and check that no other VM uses the address of {receiver}."
-                ),
+            fix = (
+                f"Remove the stale ARP entry or wrong route in {sender} (ip neigh, ip route), "
+                f"and check that no other VM uses the address of {receiver}."
             )
+            return answer, fix
+    return None
+
+
+def _at_senders_agent(lost: Lost) -> _AnswerAndFix | None:
+    """Word a loss on the sender's host, after the tap."""
+    subject, peer = subject_and_peer(lost)
+    sender, receiver = subject.name, peer.name
+    host, other_host = subject.host_label, peer.host_label
+    tap = subject.interface
+    port, other_port = subject.endpoint["port"], peer.endpoint["port"]
+    loss = lost.loss
+    match lost.reason:
         case LossReason.SENDER_AGENT_DOWN:
             answer = f"{sender} sends packets, but the agent on {host} cannot forward them: it has no session with NSDB."
             return answer, f"Start the agent on {host}, and check its log for why it exited or lost its session."
@@ -158,56 +164,44 @@ def _at_sender(lost: Lost) -> _AnswerAndFix | None:
                 t"{sender} sends ARP requests for {loss.address}, but gets no reply.",
                 t"{sender} sends ARP requests for {receiver}, but gets no reply.",
             )
-            return (
-                answer,
-                (
-                    f"Check the address of the port of {receiver} (openstack port show {quoted(other_port)}), "
-                    "and that both VMs are on the same network."
-                ),
+            fix = (
+                f"Check the address of the port of {receiver} (openstack port show {quoted(other_port)}), "
+                "and that both VMs are on the same network."
             )
+            return answer, fix
         case LossReason.SENDER_AGENT_DROPS:
             why = loss.detail or "the flow does not say why; -e midonet_mm_trace=true does"
             answer = f"The agent on {host} drops packets from {sender} to {receiver}: {why}."
             if loss.expected and loss.expected.reaches:
-                return (
-                    answer,
-                    (
-                        f"Add -e midonet_mm_trace=true to see what the agent on {host} decides. "
-                        "If it works from stale data, restart it, which interrupts VM traffic."
-                    ),
+                fix = (
+                    f"Add -e midonet_mm_trace=true to see what the agent on {host} decides. "
+                    "If it works from stale data, restart it, which interrupts VM traffic."
                 )
-            return (
-                answer,
-                (
-                    f"Compare the ports (openstack port show {quoted(port)} and {other_port}): "
-                    "security groups, addresses, admin state, and the routes of the routers between them."
-                ),
+                return answer, fix
+            fix = (
+                f"Compare the ports (openstack port show {quoted(port)} and {quoted(other_port)}): "
+                "security groups, addresses, admin state, and the routes of the routers between them."
             )
+            return answer, fix
         case LossReason.TUNNELLED_TO_WRONG_HOST:
             peers = ", ".join(loss.peers) or "no other host"
             answer = f"{host} sends the packets for {receiver} to {peers}, but {receiver} is on {other_host}."
-            return (
-                answer,
-                (
-                    f"Correct the binding of port {other_port} or the tunnel address of {other_host} in NSDB, "
-                    f"then restart the agent on {host}, which interrupts VM traffic."
-                ),
+            fix = (
+                f"Correct the binding of port {other_port} or the tunnel address of {other_host} in NSDB, "
+                f"then restart the agent on {host}, which interrupts VM traffic."
             )
+            return answer, fix
         case LossReason.NO_FLOW_STATE:
             answer = f"{host} drops the replies to connections that left through another gateway, so it lacks their flow state."
-            return (
-                answer,
-                f"Run troubleshoot. It checks that all uplinks are in one stateful port group, and that flow state reaches {host}.",
-            )
+            fix = f"Run troubleshoot. It checks that all uplinks are in one stateful port group, and that flow state reaches {host}."
+            return answer, fix
         case LossReason.LOST_IN_SENDER_HOST:
             answer = f"Packets from {sender} to {receiver} are lost inside {host}, after they pass {tap}."
-            return (
-                answer,
-                (
-                    f"Add -e midonet_mm_trace=true to see what the agent on {host} decides. "
-                    f"If it forwards them, check the routes, firewall and filters of {host}."
-                ),
+            fix = (
+                f"Add -e midonet_mm_trace=true to see what the agent on {host} decides. "
+                f"If it forwards them, check the routes, firewall and filters of {host}."
             )
+            return answer, fix
     return None
 
 
@@ -220,36 +214,30 @@ def _between_hosts(lost: Lost) -> _AnswerAndFix | None:
     match lost.reason:
         case LossReason.NOT_ON_WIRE:
             answer = f"The agent on {host} sends packets from {sender} to {receiver} into the tunnel, but they never leave that host."
-            return (
-                answer,
-                (
-                    f"Check the route from {host} to {other_host}, its ARP entry, the interface's queue, "
-                    f"and the firewall rules for outgoing tunnel packets on {host}."
-                ),
+            fix = (
+                f"Check the route from {host} to {other_host}, its ARP entry, the interface's queue, "
+                f"and the firewall rules for outgoing tunnel packets on {host}."
             )
+            return answer, fix
         case LossReason.ALL_LOST_IN_TUNNEL:
             answer = f"{host} sends packets from {sender} to {receiver} into the tunnel, and none comes out at {other_host}."
             if loss.is_large:
-                return (
-                    answer,
-                    (
-                        f"Check the MTU along the whole path between {host} and {other_host}, then the routes, "
-                        "and that firewalls allow the tunnel port."
-                    ),
+                fix = (
+                    f"Check the MTU along the whole path between {host} and {other_host}, then the routes, "
+                    "and that firewalls allow the tunnel port."
                 )
+                return answer, fix
             return answer, f"Check the routes between {host} and {other_host}, and that firewalls allow the tunnel port."
         case LossReason.SOME_LOST_IN_TUNNEL:
             answer = (
                 f"About {loss.percent}% of the packets from {sender} to {receiver} are lost in the tunnel between {host} and {other_host}, "
                 f"in a sample of {loss.sample:,}."
             )
-            return (
-                answer,
-                (
-                    f"Look for errors, congestion, a rate limit or one bad path of several between {host} and {other_host}. "
-                    "With -e midonet_probe=true the hosts also test loss and MTU."
-                ),
+            fix = (
+                f"Look for errors, congestion, a rate limit or one bad path of several between {host} and {other_host}. "
+                "With -e midonet_probe=true the hosts also test loss and MTU."
             )
+            return answer, fix
         case LossReason.PATH_MTU_EXCEEDED:
             answer = (
                 f"Small packets get from {host} to {other_host}, but large ones from {sender} to {receiver} do not: "
@@ -258,13 +246,11 @@ def _between_hosts(lost: Lost) -> _AnswerAndFix | None:
             return answer, f"Use the same MTU along the whole path between {host} and {other_host}, or lower the MTU of the VMs' networks."
         case LossReason.SOME_PINGS_LOST:
             answer = f"Some pings are lost after they leave {host} for {other_host}, in one direction or the other: {_count_replies(loss)}."
-            return (
-                answer,
-                (
-                    f"Add -e midonet_probe=true to test for loss between {host} and {other_host}, "
-                    "and -e midonet_capture=true to count packets at each hop."
-                ),
+            fix = (
+                f"Add -e midonet_probe=true to test for loss between {host} and {other_host}, "
+                "and -e midonet_capture=true to count packets at each hop."
             )
+            return answer, fix
     return None
 
 
@@ -285,34 +271,26 @@ def _at_receiver(lost: Lost) -> _AnswerAndFix | None:
                 f"Tunnel packets from {sender} are fragmented on the path to {other_host}, and are not delivered to {receiver}: "
                 "they are too large for the path."
             )
-            return (
-                answer,
-                f"Raise the MTU between {host} and {other_host} so that tunnel packets fit, or lower the MTU of the VMs' networks.",
-            )
+            fix = f"Raise the MTU between {host} and {other_host} so that tunnel packets fit, or lower the MTU of the VMs' networks."
+            return answer, fix
         case LossReason.LOST_IN_RECEIVER_HOST:
             answer = f"Tunnel packets from {sender} reach the interface of {other_host}, but are not delivered to {receiver}."
-            return (
-                answer,
-                (
-                    f"Check that the firewall of {other_host} accepts tunnel packets, then the MTU and filters of {other_tap}, "
-                    "then the agent log."
-                ),
+            fix = (
+                f"Check that the firewall of {other_host} accepts tunnel packets, then the MTU and filters of {other_tap}, "
+                "then the agent log."
             )
+            return answer, fix
         case LossReason.RECEIVER_AGENT_DROPS:
             answer = f"Packets from {sender} reach {other_host}, whose agent drops them before {receiver}."
-            return (
-                answer,
-                f"Check the security groups of {receiver} (openstack port show {quoted(other_port)}) and the agent log on {other_host}.",
-            )
+            fix = f"Check the security groups of {receiver} (openstack port show {quoted(other_port)}) and the agent log on {other_host}."
+            return answer, fix
         case LossReason.OUTPUT_TO_WRONG_PORT:
             answer = f"Packets from {sender} reach {other_host}, which delivers them to another port instead of {receiver}."
-            return (
-                answer,
-                (
-                    "Compare the MAC addresses of the port and the VM. "
-                    f"If they match, restart the agent on {other_host}, which interrupts VM traffic."
-                ),
+            fix = (
+                "Compare the MAC addresses of the port and the VM. "
+                f"If they match, restart the agent on {other_host}, which interrupts VM traffic."
             )
+            return answer, fix
         case LossReason.RECEIVER_TAP_DROPS:
             answer = sentence(
                 (
@@ -321,13 +299,11 @@ def _at_receiver(lost: Lost) -> _AnswerAndFix | None:
                 ),
                 t"Packets from {sender} reach {other_host}, but are not delivered through {other_tap} to {receiver}.",
             )
-            return (
-                answer,
-                (
-                    f"Look for a rate limit or filter on {other_host} (tc -s qdisc show dev {quoted(other_tap)}; nft list ruleset netdev). "
-                    "The VM may also be paused or overloaded, or have a lower MTU."
-                ),
+            fix = (
+                f"Look for a rate limit or filter on {other_host} (tc -s qdisc show dev {quoted(other_tap)}; nft list ruleset netdev). "
+                "The VM may also be paused or overloaded, or have a lower MTU."
             )
+            return answer, fix
         case LossReason.TAP_MTU_EXCEEDED:
             answer = f"Packets from {sender} to {receiver} reach {other_host}, but are too large for {other_tap}, whose MTU is {loss.mtu}."
             return answer, f"Give {other_tap} on {other_host} the MTU of its network: ip link set {quoted(other_tap)} mtu BYTES."
@@ -344,37 +320,31 @@ def _in_vm(lost: Lost) -> _AnswerAndFix | None:
     match lost.reason:
         case LossReason.VM_DOES_NOT_REPLY:
             answer = f"Packets from {sender} are handed to {receiver}, which does not answer."
-            return (
-                answer,
-                (
-                    f"Check that {receiver} is running and has its address, that the service is listening, "
-                    f"that its firewall allows {sender}, and that it has a route back."
-                ),
+            fix = (
+                f"Check that {receiver} is running and has its address, that the service is listening, "
+                f"that its firewall allows {sender}, and that it has a route back."
             )
+            return answer, fix
         case LossReason.VM_OR_TAP_SILENT:
             answer = (
                 f"Packets from {sender} are forwarded to {other_tap} on {other_host}, but no answer comes back. "
                 f"Most likely {receiver} is not answering, though the tap's counters cannot rule out a filter on the tap."
             )
-            return (
-                answer,
-                (
-                    f"Check the service, firewall and routes inside {receiver}. "
-                    "With -e midonet_capture=true, trace sees what really passes the tap."
-                ),
+            fix = (
+                f"Check the service, firewall and routes inside {receiver}. "
+                "With -e midonet_capture=true, trace sees what really passes the tap."
             )
+            return answer, fix
         case LossReason.PROBES_UNANSWERED:
             answer = f"{sender} does not answer: probes pass its tap, and it sends no replies."
-            return (
-                answer,
-                f"Check that {sender} is running and has its address, that its firewall allows {receiver}, and that it has a route back.",
-            )
+            fix = f"Check that {sender} is running and has its address, that its firewall allows {receiver}, and that it has a route back."
+            return answer, fix
         case LossReason.VM_REPLIES_TO_SOME:
             answer = f"Packets from {sender} are forwarded to {receiver}, but some or all go unanswered: {_count_replies(loss)}."
-            return (
-                answer,
-                f"Look for a firewall rule, a rate limit or high load inside {receiver}, then for a filter on {other_tap} of {other_host}.",
+            fix = (
+                f"Look for a firewall rule, a rate limit or high load inside {receiver}, then for a filter on {other_tap} of {other_host}."
             )
+            return answer, fix
         case LossReason.REJECTED_BY_ICMP:
             answer = f"Packets from {sender} are forwarded to {receiver}, which rejects them with ICMP errors."
             return answer, f"Check that the firewall of {receiver} lets this traffic in, and that the service is listening."
@@ -407,13 +377,11 @@ def _at_edge(lost: Lost) -> _AnswerAndFix | None:
     match lost.reason:
         case LossReason.NOT_ANNOUNCED:
             answer = f"No packet from {sender} for {receiver} arrives at a gateway, and no gateway announces {loss.address} by BGP."
-            return (
-                answer,
-                (
-                    f"Check that the BGP sessions are up, that the edge router announces the network of {loss.address}, "
-                    "and that no filter holds it back."
-                ),
+            fix = (
+                f"Check that the BGP sessions are up, that the edge router announces the network of {loss.address}, "
+                "and that no filter holds it back."
             )
+            return answer, fix
         case LossReason.NO_BGP_ROUTES:
             answer = (
                 f"Packets from {sender} to {receiver} are dropped on {lost.observations[-1].host}, most likely because a route is missing: "
@@ -422,56 +390,44 @@ def _at_edge(lost: Lost) -> _AnswerAndFix | None:
             return answer, f"Check the BGP sessions of {other_host}, and that the upstream router sends it a default route."
         case LossReason.NOT_SENT_BY_UPLINK:
             answer = f"Packets from {sender} reach {other_host}, but do not leave through its uplink {other_tap}."
-            return (
-                answer,
-                (
-                    "Check the routes of the edge router and its ARP entry for the upstream router, "
-                    f"then filters on {other_tap} of {other_host}."
-                ),
+            fix = (
+                "Check the routes of the edge router and its ARP entry for the upstream router, "
+                f"then filters on {other_tap} of {other_host}."
             )
+            return answer, fix
         case LossReason.UPLINK_DROPS_OUTGOING:
             answer = f"Packets from {sender} reach {other_host}, but are dropped at its uplink {other_tap}: {loss.detail}."
-            return (
-                answer,
-                (
-                    f"Look for a rate limit, a filter or congestion on {other_host} (tc -s qdisc show dev {quoted(other_tap)}; "
-                    "nft list ruleset netdev)."
-                ),
+            fix = (
+                f"Look for a rate limit, a filter or congestion on {other_host} (tc -s qdisc show dev {quoted(other_tap)}; "
+                "nft list ruleset netdev)."
             )
+            return answer, fix
         case LossReason.NOTHING_FROM_OUTSIDE:
             answer = f"No packet from {sender} for {receiver} arrives at the uplink of a gateway."
             if not measured.is_forward:
-                return (
-                    answer,
-                    (
-                        "Check routes and firewalls outside the cloud in both directions, starting at the upstream router, "
-                        "and that the destination answers."
-                    ),
+                fix = (
+                    "Check routes and firewalls outside the cloud in both directions, starting at the upstream router, "
+                    "and that the destination answers."
                 )
-            return (
-                answer,
-                (
-                    "Keep traffic running during the trace. If it was: "
-                    "check routes and firewalls outside the cloud, starting at the upstream router."
-                ),
+                return answer, fix
+            fix = (
+                "Keep traffic running during the trace. If it was: "
+                "check routes and firewalls outside the cloud, starting at the upstream router."
             )
+            return answer, fix
         case LossReason.UPLINK_DROPS_INCOMING:
             answer = f"No packet from {sender} for {receiver} enters the datapath of a gateway."
-            return (
-                answer,
-                (
-                    f"Check the MTU and the receive errors of {tap} on {host} (ip -s -s link show {quoted(tap)}), "
-                    "then routes and firewalls outside the cloud."
-                ),
+            fix = (
+                f"Check the MTU and the receive errors of {tap} on {host} (ip -s -s link show {quoted(tap)}), "
+                "then routes and firewalls outside the cloud."
             )
+            return answer, fix
         case LossReason.LOST_OUTSIDE:
             answer = (
                 f"Packets from {sender} leave the cloud through {other_host}, but some or all are lost outside: {_count_replies(loss)}."
             )
-            return (
-                answer,
-                f"Check the link behind {other_tap} of {other_host} and the upstream router. The destination may also limit pings.",
-            )
+            fix = f"Check the link behind {other_tap} of {other_host} and the upstream router. The destination may also limit pings."
+            return answer, fix
         case LossReason.REJECTED_OUTSIDE:
             answer = f"Packets from {sender} leave the cloud through {other_host}, and are turned back outside."
             return answer, "Check the routes, filters and MTU of the router or host that answers."
@@ -490,14 +446,12 @@ def _unlocated(lost: Lost) -> _AnswerAndFix | None:
                 f"but the exact point of loss is unknown: {_why_unchecked(lost)}."
             )
             if measured.sender.is_external and _why_unchecked(lost) == PINGS_LEAVE_NO_FLOW:
-                return (
-                    answer,
-                    (
-                        "Run again with -e midonet_capture=true while the traffic is running, "
-                        f"to see whether packets for {receiver} arrive at the uplink. "
-                        "If none do, check routes and firewalls outside the cloud, starting at the upstream router."
-                    ),
+                fix = (
+                    "Run again with -e midonet_capture=true while the traffic is running, "
+                    f"to see whether packets for {receiver} arrive at the uplink. "
+                    "If none do, check routes and firewalls outside the cloud, starting at the upstream router."
                 )
+                return answer, fix
             return answer, sentence(
                 (
                     t"Run again while the traffic is running, with {_suggest_tool(lost)}, "
@@ -510,13 +464,11 @@ def _unlocated(lost: Lost) -> _AnswerAndFix | None:
                 f"No replies from {sender} are seen on {lost.observations[-1].host}. "
                 f"It is unknown whether the packets from {receiver} arrive: {_why_unchecked(lost)}."
             )
-            return (
-                answer,
-                (
-                    "Run again to collect the missing data (--become, hosts that did not respond, "
-                    f"-e midonet_capture=true) while {receiver} sends to {sender}."
-                ),
+            fix = (
+                "Run again to collect the missing data (--become, hosts that did not respond, "
+                f"-e midonet_capture=true) while {receiver} sends to {sender}."
             )
+            return answer, fix
     return None
 
 

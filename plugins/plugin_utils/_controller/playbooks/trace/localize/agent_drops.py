@@ -7,9 +7,8 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from ....network import ip
-from ....texts.shell import advice
+from ....texts.shell import Command, advice
 from ....topology.explain.drops import fix_for_existing_pair
-from ....topology.explain.remedies import Command
 from ..observe.attachment import Attachment
 from ..observe.measurements import Measurements
 from ..observe.observation import Direction
@@ -108,7 +107,7 @@ def _explain_by_missing_tunnel_zone(measured: Measurements) -> Loss | None:
             address = _guess_tunnel_address(attachment, {member.address for member in members}) or "ADDRESS"
             fix = advice(
                 t"Add {host} to the tunnel zone, with the address that its peers reach: "
-                t"`midonet-cli -e tunnel-zone {Command.of(zone)} add member host {Command.of(host_id)} address {Command.of(address)}` on "
+                t"`midonet-cli -e tunnel-zone {zone} add member host {host_id} address {address}` on "
                 t"an API host."
             )
             return _agent_drop(f"{host} is in no tunnel zone", fix)

@@ -195,7 +195,7 @@ def _find_tap_rule(measured: Measurements, attachment: Attachment, hook: str) ->
     first_rule = next((rule for rule, _certain in matches if rule), None)
     if first_rule is None:
         return _NO_EVIDENCE
-    return _DropEvidence(advice(t"nftables has `{first_rule}`"), proven=all(certain for _rule, certain in matches))
+    return _DropEvidence(advice(t"nftables has `{first_rule:verbatim}`"), proven=all(certain for _rule, certain in matches))
 
 
 def _address_seen_on_tap(measured: Measurements, address_owner: Attachment, tap: Attachment) -> str:
