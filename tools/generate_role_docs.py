@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Generate each role's meta/argument_specs.yml and README.md.
 
-Thresholds and their comments come from defaults/main.yml, commands from commands.yml, checks from checks.yml, the sentence about
+Thresholds and their comments come from defaults/main.yml, commands from commands.yml, checks from checks/*.yml, the sentence about
 the role from meta/main.yml.
 """
 
@@ -59,7 +59,7 @@ def load_role(path: Path) -> Role:
         name=path.name,
         describes=load_yaml(path / "meta" / "main.yml")["galaxy_info"]["description"],
         commands=load_yaml(path / "commands.yml").get("commands") or [],
-        checks=(load_yaml(path / "checks.yml") or {}).get("checks") or [],
+        checks=[check for file in sorted(path.glob("checks/*.yml")) for check in load_yaml(file)["checks"]],
         thresholds=parse_thresholds(defaults.read_text(encoding="utf-8")) if defaults.exists() else [],
     )
 
@@ -172,7 +172,7 @@ def render_readme(role: Role) -> str:
         parts += [
             "## What it checks",
             _table(("check", "passes when"), [(f"`{one['id']}`", " ".join(one["asserts"].split())) for one in role.checks]),
-            "[checks.yml](checks.yml) has each check's conditions, its remedy, and the failures that it explains.",
+            "The folder [checks](checks) has each check's conditions, its remedy, and the failures that it explains.",
         ]
     if role.thresholds:
         parts += [

@@ -4,7 +4,7 @@
 usage: quick.py BASE [PYTEST_ARGUMENT…]
 
 A file has changed if it differs from the commit at which this branch left BASE, or if git does not know it yet. Its tests are found by
-name, in all tiers. For _controller/causes/edges.py they are test_edges.py and the tests in the folders causes; for roles/bgp/checks.yml,
+name, in all tiers. For _controller/causes/edges.py they are test_edges.py and the tests in the folders causes; for roles/bgp/checks/*,
 those in the folders checks. A module also selects the tests that import it, a scenario file its scenarios, and a pin its scenario.
 This finds the nearest tests, not all that a change can break: `make test-all` runs those.
 """

@@ -224,5 +224,5 @@ def collection_commands() -> dict[str, Command]:
 @cache
 def checks() -> frozenset[str]:
     """Return the IDs of all checks."""
-    files = sorted((ROOT / "roles").glob("*/checks.yml"))
+    files = sorted((ROOT / "roles").glob("*/checks/*.yml"))
     return frozenset(check["id"] for path in files for check in yaml.safe_load(path.read_text("utf-8"))["checks"])

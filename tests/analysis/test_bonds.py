@@ -14,8 +14,8 @@ from tests.support import RECORDED, ROOT
 from tests.support.checks.collected_hosts import CollectedHost, fleet_views
 
 BONDS = RECORDED / "kernel-6.1" / "bond"
-UNDERLAY = ROOT / "roles" / "underlay" / "checks.yml"
-BOND_CHECKS = [check for check in checks.load_checks([UNDERLAY]) if check.definition.subject.kind == "bond"]
+UNDERLAY = sorted(ROOT.glob("roles/underlay/checks/*.yml"))
+BOND_CHECKS = [check for check in checks.load_checks(UNDERLAY) if check.definition.subject.kind == "bond"]
 
 DEGRADED = {"underlay.link.bond": "warn"}
 UNBUNDLED = {"underlay.link.aggregation": "warn"}

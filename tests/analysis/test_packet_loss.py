@@ -42,7 +42,7 @@ def is_about_a_rate(check: dict[str, Any]) -> bool:
 
 
 def test_every_check_of_a_loss_rate_has_a_scale_or_a_reason_for_having_none() -> None:
-    checks = [check for path in ROOT.glob("roles/*/checks.yml") for check in yaml.safe_load(path.read_text("utf-8"))["checks"]]
+    checks = [check for path in ROOT.glob("roles/*/checks/*.yml") for check in yaml.safe_load(path.read_text("utf-8"))["checks"]]
     about_a_rate = {check["id"] for check in checks if is_about_a_rate(check)}
     sampled_again = {check["id"] for check in checks if "sample" in check}
     with_scale = {check for scale in SCALES.values() for check in scale.checks}

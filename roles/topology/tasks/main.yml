@@ -3,6 +3,6 @@
 #
 # README.md lists the commands and the checks. The fleet playbooks collect for all roles at once, and then only run check.yml.
 
-- name: Run commands.yml, evaluate checks.yml, set topology_findings, and fail hosts as topology_fail_on says
+- name: Run commands.yml, evaluate the checks, set topology_findings, and fail hosts as topology_fail_on says
   ansible.builtin.import_role: {name: midonet.diagnostics._common}
   vars: {_common_layer: topology}

@@ -14,7 +14,7 @@ from lab.advice import fixes_in
 from tests.support import ROOT
 
 ROLES = ROOT / "roles"
-CHECKS = [check for path in sorted(ROLES.glob("*/checks.yml")) for check in yaml.safe_load(path.read_text("utf-8"))["checks"]]
+CHECKS = [check for path in sorted(ROLES.glob("*/checks/*.yml")) for check in yaml.safe_load(path.read_text("utf-8"))["checks"]]
 
 # Commands that change a host, those of them that interrupt or delete, words that warn of it, and commands that wait for a key.
 CHANGES = re.compile(

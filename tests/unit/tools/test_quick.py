@@ -54,7 +54,7 @@ def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
         pytest.param("plugins/module_utils/_host/collector/shell/core.sh", {TIMEOUTS}, id="an integration test"),
         pytest.param("tests/support/edits.py", {BONDS}, id="a helper"),
         pytest.param("tests/unit/controller/checks/cases.yml", {CASES}, id="a table"),
-        pytest.param("roles/bgp/checks.yml", {CASES}, id="checks"),
+        pytest.param("roles/bgp/checks/30-sessions.yml", {CASES}, id="checks"),
         pytest.param("testbed/faults/S01.yml", {FAULTS}, id="a fault"),
         pytest.param("README.md", {DOCS}, id="a page"),
         pytest.param("Makefile", set(), id="no test"),

@@ -62,9 +62,8 @@ class RecordVersion(Struct, frozen=True):
 
 
 def _files_of_checks() -> list[Path]:
-    """Return each role's checks.yml, and the file with its default thresholds."""
-    paths = [path for checks in role_files() for path in (checks, checks.parent / "defaults/main.yml")]
-    return [path for path in paths if path.exists()]
+    """Return the roles' check files, and the files with their default thresholds."""
+    return [*role_files(), *sorted(COLLECTION.glob("roles/*/defaults/main.yml"))]
 
 
 def _collection_key(record: Record) -> str:

@@ -16,7 +16,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from .. import causes
-from ..check_files import role_files
+from ..check_files import role_files, role_of_file
 from ..checks import Check, CheckError, compile_checks, load_checks
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.waivers import WaiverRule, load_waivers
@@ -138,7 +138,7 @@ class CheckConfig(Struct, frozen=True, dict=True):
 @lru_cache(maxsize=1)
 def roles() -> tuple[str, ...]:
     """Return the names of the Ansible roles that have checks, with the report role last."""
-    return tuple(path.parent.name for path in _check_files())
+    return tuple(dict.fromkeys(map(role_of_file, _check_files())))
 
 
 def roles_of(record: Record) -> list[str]:
@@ -279,5 +279,5 @@ def _assigned_to_roles(checks: Sequence[Check], record: Record) -> Sequence[Chec
 
 @lru_cache(maxsize=1)
 def _check_files() -> list[Path]:
-    """Return the paths of the roles' checks.yml files, sorted, with the report role's last."""
-    return sorted(role_files(), key=lambda path: (path.parent.name == _REPORT_ROLE, path))
+    """Return the paths of the roles' check files, sorted, with the report role's last."""
+    return sorted(role_files(), key=lambda path: (role_of_file(path) == _REPORT_ROLE, path))

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read and validate check files: roles/*/checks.yml and the operator's custom checks.
+"""Read and validate check files: roles/*/checks/*.yml and the operator's custom checks.
 
 Start with definition.py, which declares every key. parse_check_file() returns the definitions, from which the `checks` package, the
 `causes` package and the report each use their own keys. needed_values.py says which values of a finding they read.
@@ -45,8 +45,25 @@ class Content(Struct, frozen=True):
 
 @cache
 def role_files() -> dict[Path, Any]:
-    """Return the parsed checks.yml of every role, by path. Raise FileError if one cannot be read."""
-    return {path: read_yaml(path) for path in sorted(COLLECTION.glob("roles/*/checks.yml"))}
+    """Return the parsed check files of all roles, by path. Raise FileError if one cannot be read.
+
+    They are sorted by role and name. The number in a file's name thus sets the order in which its checks are evaluated and listed.
+    """
+    return {path: read_yaml(path) for path in sorted(COLLECTION.glob("roles/*/checks/*.yml"))}
+
+
+def role_of_file(path: Path) -> str:
+    """Return the name of the role that one of role_files() belongs to."""
+    return path.parents[1].name
+
+
+@cache
+def _report_defaults_by_role() -> dict[str, Any]:
+    """Return the `report` section at the top of each role's first file."""
+    defaults: dict[str, Any] = {}
+    for path, content in role_files().items():
+        defaults.setdefault(role_of_file(path), content.get("report", {}))
+    return defaults
 
 
 @cache
@@ -67,12 +84,11 @@ def parse_check_file(path: Path, document: Any, error_type: type[FileError] = Fi
     if not isinstance(document, dict) or "checks" not in document:
         raise error_type(f'{path}: has no list "checks"')
     file = convert_at_line(document, CheckFile, path, error_type=error_type)
-    defaults_by_role = {role_file.parent.name: content.get("report", {}) for role_file, content in role_files().items()}
     checks = []
     for number, entry in enumerate(file.checks, 1):
         place = f"{path}:{entry.line}" if isinstance(entry, LocatedMapping) else str(path)
         name = name_of_entry(entry, f"check {number}")
-        defaults = _deep_merge(defaults_by_role.get(name.partition(".")[0]), document.get("report", {}))
+        defaults = _deep_merge(_report_defaults_by_role().get(name.partition(".")[0]), document.get("report", {}))
         complete = _deep_merge({"report": defaults}, entry)
         checks.append((place, convert(complete, Definition, f"{place}: {name}", error_type)))
     return Content(file.limits, checks)

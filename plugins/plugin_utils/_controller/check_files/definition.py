@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The keys of a check file: roles/<role>/checks.yml, or an operator's own.
+"""The keys of a check file: roles/<role>/checks/*.yml, or an operator's own.
 
 docs/reference/check-keys.md and docs/reference/cause-edges.md explain them with examples.
 """

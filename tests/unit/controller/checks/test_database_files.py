@@ -12,7 +12,7 @@ import pytest
 import yaml
 
 ROOT = Path(__file__).resolve().parents[4]
-SOURCES = [*ROOT.glob("roles/*/checks.yml"), *ROOT.glob("roles/*/log_messages.yml"), *ROOT.glob("plugins/**/*.yml")]
+SOURCES = [*ROOT.glob("roles/*/checks/*.yml"), *ROOT.glob("roles/*/log_messages.yml"), *ROOT.glob("plugins/**/*.yml")]
 
 FILES = r"version-2|data(?:Log)?Dir|data director|snapshot|(?:commit|transaction) ?log|sstable|/var/lib/(?:zookeeper|cassandra)"
 IN_ONE_CLAUSE = r"(?:(?![.;:] ).)*?"

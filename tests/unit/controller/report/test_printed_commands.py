@@ -25,7 +25,7 @@ from printed_commands import LOGIN, flaws_of_fix, flaws_of_proof, nests_quotes
 from tests.support import RECORDED, ROOT
 
 FILES = [
-    yaml.load(path.read_bytes(), yaml.CSafeLoader) for path in (*ROOT.glob("roles/*/checks.yml"), *ROOT.glob("roles/*/log_messages.yml"))
+    yaml.load(path.read_bytes(), yaml.CSafeLoader) for path in (*ROOT.glob("roles/*/checks/*.yml"), *ROOT.glob("roles/*/log_messages.yml"))
 ]
 CHECKS = [check["id"] for file in FILES for check in file.get("checks", ())]
 CONTROLLER = ROOT / "plugins/plugin_utils/_controller"

@@ -42,7 +42,7 @@ def test_every_noun_that_is_counted_has_its_plural_in_the_catalogue() -> None:
 
 def test_no_template_puts_free_text_in_brackets() -> None:
     """Such a text may have brackets of its own."""
-    files = [*COLLECTION.glob("roles/*/checks.yml"), *COLLECTION.glob("plugins/**/en.yml")]
+    files = [*COLLECTION.glob("roles/*/checks/*.yml"), *COLLECTION.glob("plugins/**/en.yml")]
     bracketed = re.compile(r"\([^()\n]*\{\w*(?:why|reason|detail|failure|gaps|message|title)\}")
     assert [found for path in files for found in bracketed.findall(path.read_text())] == []
 
