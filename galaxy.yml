@@ -28,7 +28,6 @@ build_ignore:
   - benchmarks
   - changelogs/config.yaml
   - changelogs/fragments
-  - findings
   - ansible.cfg
   - inventories/healthy.yml
   - inventories/real.yml

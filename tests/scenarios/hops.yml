@@ -327,7 +327,7 @@ bridge-port-has-a-leftover-address:
 a-local-route-covers-a-peer:
   about: >-
     compute1 has a local route that covers gw1's tunnel address. Without a policy rule, the longer prefix in the main table still wins
-    (findings/linux-local-table-merged-until-a-rule.sh), but the first rule would cut the tunnel
+    (testbed/upstream_quirks/linux-local-table-merged-until-a-rule.sh), but the first rule would cut the tunnel
   base: drawn-tap-rewrites-a-port
   edits:
     - {hosts: [compute1], command: underlay.firewall, regex: [['(?s)table netdev.*\}\n', '']]}

@@ -20,7 +20,7 @@ WARNING = re.compile(r"\bnever runs?\b", re.IGNORECASE)
 # Places that may name the tools. None of them is released or runs on a MidoNet host.
 EXEMPT = (
     "tests/",  # saved output, and the control experiment in a throwaway kernel
-    "findings/",  # experiments in a throwaway kernel or on saved output
+    "testbed/upstream_quirks/",  # experiments in a throwaway kernel or on saved output
     "testbed/lab/host/standin/openvswitch.py",  # queries the lab's userspace switch, which has no kernel datapath
 )
 
