@@ -1,5 +1,5 @@
 ---
-# Router peerings with other sites.
+# Router peerings.
 checks:
   - id: topology.peering.route
     asserts: The packets of each router peering are routed to the far site, and from there to its tunnel address.
