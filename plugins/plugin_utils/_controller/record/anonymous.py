@@ -465,6 +465,7 @@ def _unescaped(text: str) -> str:
 def _reserved_words() -> frozenset[str]:
     """Return the words in the collection's host code and roles, which must not be replaced because parsers may depend on them."""
     files = [*(COLLECTION / "plugins/module_utils/_host").rglob("*.*"), *(COLLECTION / "roles").glob("*/*.yml")]
+    files += (COLLECTION / "roles").glob("*/checks/*.yml")
     files += (COLLECTION / "roles").glob("*/files/*.*")
     words = set(_RECORD_WORDS.split())
     for file in files:

@@ -14,6 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.an
     with_own_checks,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files import role_files
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import anonymous
 
 from tests.support import ROOT
 
@@ -51,3 +52,7 @@ def test_the_cache_key_of_findings_covers_all_check_files_and_thresholds() -> No
     files = cache_keys._files_of_checks()
     assert set(role_files()) <= set(files)
     assert {path.resolve() for path in files} >= set(ROOT.glob("roles/*/defaults/main.yml"))
+
+
+def test_anonymising_keeps_the_words_of_the_checks() -> None:
+    assert "none_reason" in anonymous._reserved_words()

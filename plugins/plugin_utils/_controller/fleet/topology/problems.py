@@ -270,7 +270,7 @@ def _why_incomplete(topology: Topology) -> str | None:
     return origin.reason if was_read_from_nsdb and origin.cut_command_ids else None
 
 
-def _fix_with_trace(problem: intent.Problem) -> str:
+def _fix_with_trace(problem: Problem) -> str:
     if not problem.example:
         return problem.fix
     return advice(t"{problem.fix:remedy} To trace an example, run `{Command(problem.example)}`.").lstrip()
