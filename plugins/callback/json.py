@@ -34,7 +34,7 @@ from typing import Any
 from ..plugin_utils._controller.actions.current_run import before_analysis, before_exit, keep_result, load_outcome
 from ..plugin_utils._controller.actions.requirements import missing_packages
 from ..plugin_utils._controller.run.errors import UserError
-from ..plugin_utils._controller.run.outcome import Outcome
+from ..plugin_utils._controller.run.outcome import RunOutcome
 from . import quiet
 
 _STDOUT = 1
@@ -104,7 +104,7 @@ class CallbackModule(quiet.CallbackModule):
 
     def _print_document(self) -> None:
         """Write the document to the original standard output. A reader that has gone must not change the exit code."""
-        outcome = Outcome()
+        outcome = RunOutcome()
         with contextlib.suppress(UserError):  # no run has begun
             outcome = load_outcome()
         error = self._error()

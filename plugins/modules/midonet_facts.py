@@ -1261,6 +1261,7 @@ ansible_facts:
           host:
             state: known
             reason: ''
+            gaps: []
             evidence: [underlay.system]
             cut: []
             unfinished: []
@@ -1269,6 +1270,7 @@ ansible_facts:
           datapath:
             state: known
             reason: ''
+            gaps: []
             evidence: [overlay.datapath]
             cut: []
             unfinished: []

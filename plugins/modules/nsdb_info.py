@@ -113,6 +113,15 @@ about:
     state: {description: 'known: everything was collected; partial: something is missing or was not understood; unknown:
         the facts are null; not_applicable: this host has no such subsystem.', type: str}
     reason: {description: Why it is not fully known; empty when it is., type: str}
+    gaps:
+      description: The parts of the reason that say which data is missing, each with its command.
+      type: list
+      elements: dict
+      contains:
+        kind: {description: 'What became of the command. incomplete: its output lacks something, or no single command
+            is to blame. One of V(not_collected), V(failed), V(truncated), V(not_understood), V(incomplete).', type: str}
+        command_id: {description: The command that did not give the data; empty if there is no single one., type: str}
+        text: {description: Its part of the reason., type: str}
     evidence: {description: IDs of the commands that were read., type: list, elements: str}
     cut: {description: IDs of commands whose output was truncated or only partly understood. Lists built from them may
         be incomplete., type: list, elements: str}

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Annotated, Any, Literal
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.diagnosis import Outcome
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.diagnosis import DiagnosisOutcome
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import OneOrMore, Strict, Text
 from msgspec import UNSET, Meta, UnsetType
 
@@ -16,7 +16,7 @@ Finding = Annotated[str, Meta(pattern=rf"^{_ID}@[^>#]+(>[^#]+)?(#.+)?$", descrip
 
 
 class Expect(Strict):
-    outcome: Outcome | UnsetType = UNSET  # for generated fleets, which need it
+    outcome: DiagnosisOutcome | UnsetType = UNSET  # for generated fleets, which need it
     causes: list[Finding] = []
     warnings: list[Finding] = []
     never: list[Annotated[str, Meta(pattern=f"^{_ID}$", description="the id of a check")]] = []

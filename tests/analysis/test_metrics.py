@@ -12,7 +12,7 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import reports
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.diagnosis import Outcome
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.diagnosis import DiagnosisOutcome
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.metrics import MAX_INCIDENT_SERIES, metrics
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.delivery import textfile
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.state import RunState
@@ -43,7 +43,7 @@ def test_the_metrics_give_the_causes_outcome_functions_and_time_of_a_run(demo: A
     assert sorted(values_of("incident_affected_vms", text).values()) == [1, 6]
     assert values_of("causes", text) == {(): 2}
     assert values_of("gaps", text) == {(): 0}
-    assert values_of("outcome", text) == {(outcome,): outcome == "faults" for outcome in (*get_args(Outcome), "error")}
+    assert values_of("outcome", text) == {(outcome,): outcome == "faults" for outcome in (*get_args(DiagnosisOutcome), "error")}
 
     current_states = {labels for labels, value in values_of("function_state", text).items() if value}
     assert current_states == {(function["name"], function["state"]) for function in demo.diagnosis["functions"]}

@@ -14,7 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.an
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.files import Directory
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.delivery import unfinished
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.outcome import Outcome
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.outcome import RunOutcome
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.stages import collect
 from junitparser import JUnitXml
 
@@ -119,7 +119,7 @@ def test_a_crash_after_the_junit_report_is_added_to_it(in_process, latest, monke
 
 @pytest.mark.parametrize(("has_results", "is_kept"), [(False, True), (True, False)], ids=["the failing placeholder", "a finished report"])
 def test_a_junit_report_that_cannot_be_marked_as_failed_is_kept_only_if_it_fails_already(tmp_path, monkeypatch, has_results, is_kept):
-    outcome = Outcome(record=str(tmp_path))
+    outcome = RunOutcome(record=str(tmp_path))
     unfinished.write_placeholder(outcome)
     if has_results:
         (tmp_path / "junit.xml").write_text('<testsuites><testsuite name="functions"/></testsuites>')

@@ -11,8 +11,9 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass, replace
 from datetime import datetime
-from typing import Any, Callable, Collection, Iterable, Literal, Mapping, Optional, Sequence, Tuple, TypeVar
+from typing import Any, Callable, Collection, Iterable, Literal, Mapping, Optional, Sequence, Tuple, TypedDict, TypeVar
 
+from .annotated import Annotated
 from .collector.command import COMMAND_NOT_FOUND, DEADLINE_PASSED, NOT_EXECUTABLE, NOT_FOUND
 from .parsing.lines import strip_ansi
 from .parsing.memo import memoised
@@ -33,6 +34,7 @@ Outputs = Mapping[Tuple[str, int], Output]
 ExitCodes = Optional[Collection[int]]
 Parser = Callable[[str], Parsed[T]]
 Generation = Literal["legacy", "v5"]
+GapKind = Literal["not_collected", "failed", "truncated", "not_understood", "incomplete"]
 
 # The states of a command that ran to its end.
 FINISHED = ("ok", "failed")
@@ -58,8 +60,32 @@ _MAX_LINE_LENGTH = 160
 _MAX_SEARCHED = 1000  # characters
 
 
+class Gap(TypedDict):
+    """One reason why facts are missing or incomplete."""
+
+    kind: Annotated[GapKind, "What became of the command. incomplete: its output lacks something, or no single command is to blame."]
+    command_id: Annotated[str, "The command that did not give the data; empty if there is no single one."]
+    text: Annotated[str, "Its part of the reason."]
+
+
 class Missing(Exception):
     """Raised by a builder when the subsystem's facts are unavailable. The message is a short reason for the operator."""
+
+    def __init__(self, reason: str, command_id: str = "", kind: GapKind = "incomplete") -> None:
+        super().__init__(reason)
+        self.gaps = [Gap(kind=kind, command_id=command_id, text=reason)]
+
+    @classmethod
+    def because_of(cls, gaps: Sequence[Gap], default_reason: str = "", command_id: str = "") -> Missing:
+        """Return the exception for gaps that have been noted. The other arguments apply if there are none."""
+        missing = cls(describe(gaps) or default_reason, command_id)
+        missing.gaps = list(gaps) or missing.gaps
+        return missing
+
+
+def describe(gaps: Iterable[Gap]) -> str:
+    """Return the reasons in one line, or "" if there are none."""
+    return "; ".join(gap["text"] for gap in gaps)
 
 
 class NotApplicable(Exception):
@@ -86,7 +112,7 @@ class Evidence:
         self.host = host
         self.command_ids: set[str] = set()
         self.unparsed_line_count = 0
-        self.gaps: list[str] = []
+        self.gaps: list[Gap] = []
         self.incomplete_commands: set[str] = set()
         self._interpreted_timeouts: set[str] = set()
         self.blank_facts: dict[str, object] | None = None
@@ -244,19 +270,23 @@ class Evidence:
         output = self.output(command_id, round_number)
         if output is None:
             reason = not_collected(command_id)
-            raise Missing(reason if round_number == 1 else f"{reason} in round {round_number}")
+            if round_number != 1:
+                raise Missing(f"{reason} in round {round_number}", command_id)
+            raise Missing(reason, command_id, "not_collected")
         text = _stdout(output)
         if was_stopped_silently(output):
-            raise Missing(_describe_failure(command_id, output, accept) or f"{command_id}: {first_line(output.stderr)}")
+            raise Missing(
+                _describe_failure(command_id, output, accept) or f"{command_id}: {first_line(output.stderr)}", command_id, "failed"
+            )
         if output.state == "ok" and output.exit_code == 0 and not output.truncated:
             return text
         failure = _describe_failure(command_id, output, accept)
         if failure:
             if not text.strip():
-                raise Missing(failure)
-            self.note_gap(failure)
+                raise Missing(failure, command_id, "failed")
+            self.note_gap(failure, command_id, "failed")
         if output.truncated:
-            self.note_gap(f"{command_id} was truncated at its size limit")
+            self.note_gap(f"{command_id} was truncated at its size limit", command_id, "truncated")
         if round_number == 1 and self.ended_early(command_id):
             self.incomplete_commands.add(command_id)
         return text
@@ -292,13 +322,13 @@ class Evidence:
         if parsed.state == OK:
             return parsed.data
         if parsed.state == TOOL_ERROR:
-            raise Missing(f"{command_id}: {parsed.error or 'the command printed an error'}")
+            raise Missing(f"{command_id}: {parsed.error or 'the command printed an error'}", command_id, "failed")
         if parsed.state == NOT_UNDERSTOOD:
-            raise Missing(f"{command_id} was not understood{_describe_first_unparsed(parsed)}")
+            raise Missing(f"{command_id} was not understood{_describe_first_unparsed(parsed)}", command_id, "not_understood")
         if parsed.state == EMPTY and not allow_empty:
-            raise Missing(with_detail(f"{command_id} printed nothing", self.error_line(command_id)))
+            raise Missing(with_detail(f"{command_id} printed nothing", self.error_line(command_id)), command_id)
         if parsed.state == PARTIAL:
-            self.note_gap(f"{command_id} was only partly understood{_describe_first_unparsed(parsed)}")
+            self.note_gap(f"{command_id} was only partly understood{_describe_first_unparsed(parsed)}", command_id, "not_understood")
             self.incomplete_commands.add(command_id)
         return parsed.data
 
@@ -373,27 +403,32 @@ class Evidence:
         try:
             return read()
         except Missing as missing:
-            self.note_gap(str(missing))
+            self.note_missing(missing)
             return None
 
     def untracked_copy(self) -> Evidence:
         """Return a fresh Evidence for the same output, for reads whose failure should not mark this subsystem as incomplete."""
         return Evidence(self._outputs, self.host)
 
-    def note_gap(self, reason: str) -> None:
-        """Note that the facts are incomplete, and why."""
-        if reason not in self.gaps:
-            self.gaps.append(reason)
+    def note_gap(self, reason: str, command_id: str = "", kind: GapKind = "incomplete") -> None:
+        """Note that the facts are incomplete, why, and which command is to blame, if any."""
+        if all(gap["text"] != reason for gap in self.gaps):
+            self.gaps.append(Gap(kind=kind, command_id=command_id, text=reason))
+
+    def note_missing(self, missing: Missing) -> None:
+        """Note that the facts are incomplete because a part of them could not be built."""
+        for gap in missing.gaps:
+            self.note_gap(gap["text"], gap["command_id"], gap["kind"])
 
     def note_error_line(self, command_id: str) -> None:
         """Mark the facts as incomplete if the command printed to standard error, with the first line as the reason."""
         error = self.error_line(command_id)
         if error:
-            self.note_gap(f"{command_id}: {error}")
+            self.note_gap(f"{command_id}: {error}", command_id)
 
     def describe_gaps(self) -> str:
         """Return the reasons why the facts are incomplete in one line, or "" if there are none."""
-        return "; ".join(self.gaps)
+        return describe(self.gaps)
 
     def require_any(self, facts: Mapping[str, object], default_reason: str, ignored_field: str = "") -> None:
         """Raise Missing if every field of a subsystem's facts, apart from `ignored_field`, is None.
@@ -403,7 +438,7 @@ class Evidence:
         """
         if not has_any_value(facts, ignored_field):
             self.blank_facts = dict(facts)
-            raise Missing(self.describe_gaps() or default_reason)
+            raise Missing.because_of(self.gaps, default_reason)
 
 
 @dataclass

@@ -28,7 +28,18 @@ from .bgp.routers import Bgp
 from .cassandra.facts import Cassandra
 from .collector.command import ALL_COMMANDS_EXCLUDED
 from .connectivity.results import Connectivity
-from .evidence import DECLARED_SUBSYSTEMS, Evidence, Missing, NotApplicable, Outputs, Subsystem, with_finished_samples_first, without_stdout
+from .evidence import (
+    DECLARED_SUBSYSTEMS,
+    Evidence,
+    Gap,
+    Missing,
+    NotApplicable,
+    Outputs,
+    Subsystem,
+    describe,
+    with_finished_samples_first,
+    without_stdout,
+)
 from .nsdb.connections import Nsdb
 from .overlay.datapath import Datapath, Upcalls
 from .overlay.flow_sample import FlowSample
@@ -74,6 +85,7 @@ class CollectionStatus(TypedDict):
         "not_applicable: this host has no such subsystem.",
     ]
     reason: Annotated[str, "Why it is not fully known; empty when it is."]
+    gaps: Annotated[list[Gap], "The parts of the reason that say which data is missing, each with its command."]
     evidence: Annotated[list[str], "IDs of the commands that were read."]
     cut: Annotated[
         list[str],
@@ -224,12 +236,14 @@ def _run_builder(subsystem: Subsystem, evidence: Evidence, outputs: Outputs) -> 
         facts = subsystem.build(evidence)
     except NotApplicable as reason:
         return None, _collection_status(evidence, "not_applicable", str(reason))
-    except Missing as reason:
-        return None, _collection_status(evidence, "unknown", _collection_failure(host) or str(reason))
+    except Missing as missing:
+        if failure := _collection_failure(host):
+            return None, _collection_status(evidence, "unknown", failure)
+        return None, _status_with_gaps(evidence, "unknown", missing.gaps)
     except Exception as crash:  # our bug: don't blame the host or lose the other subsystems
         return None, _collection_status(evidence, "unknown", "internal error", _describe_crash(crash))
     if evidence.gaps or evidence.unparsed_line_count:
-        return facts, _collection_status(evidence, "partial", evidence.describe_gaps())
+        return facts, _status_with_gaps(evidence, "partial", evidence.gaps)
     return facts, _collection_status(evidence, "known", "")
 
 
@@ -256,6 +270,10 @@ def _collection_status(evidence: Evidence, state: State, reason: str, crash: str
     )
 
 
+def _status_with_gaps(evidence: Evidence, state: State, gaps: list[Gap]) -> CollectionStatus:
+    return {**_collection_status(evidence, state, describe(gaps)), "gaps": gaps}
+
+
 @lru_cache(maxsize=512)
 def _cached_status(
     state: State, reason: str, command_ids: frozenset[str], incomplete_commands: frozenset[str], unparsed_line_count: int, crash: str | None
@@ -267,6 +285,7 @@ def _cached_status(
     return CollectionStatus(
         state=state,
         reason=reason,
+        gaps=[],
         evidence=sorted(command_ids),
         cut=sorted(incomplete_commands),
         unfinished=[],

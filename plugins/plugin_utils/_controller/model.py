@@ -72,8 +72,6 @@ OTHER_HOST = "other_host"
 LAST_ERROR = "log"
 BLOCKER = "obstacle"
 
-# Key in the values of a pass that follows up an incident: its check measures a loss, and had no packets.
-IS_IDLE = "is_idle"
 
 # Key in Finding.values for a VM's transitional state, such as "migrating" (fleet/vm/transitional_states.py).
 TRANSITIONAL_STATE = "transit"
@@ -183,6 +181,80 @@ class Finding(Struct):
     waiver: Waiver | None = None
     state: FindingState = "definite"
     sample: ThinSample | None = None  # only in the state "thin"
+    failed_command: str = ""  # the command that should have given the missing value, unless a gap in the facts names it
+    has_no_subjects: bool = False  # it is skipped because its host, or the fleet, has nothing to check
+    is_idle: bool = False  # it has passed a check for lost packets without any packets; only known when an incident is followed up
+
+    # The values that decide something whichever check has them. They stay among `values`, because diagnosis.json shows them there.
+    @property
+    def affected_ports(self) -> Sequence[str]:
+        """The UUIDs of the ports of the VMs that it affects, if the check knows them."""
+        return self.values.get(AFFECTED_PORTS) or ()
+
+    @property
+    def used_for(self) -> Sequence[str]:
+        """What its interface is used for, such as "tunnel"."""
+        return self.values.get("used_for") or ()
+
+    @property
+    def nodes(self) -> Sequence[str]:
+        """The UUIDs of the further virtual objects that it is about."""
+        return str(self.values.get("nodes") or "").split()
+
+    @property
+    def sender(self) -> str:
+        """The UUID of the port whose simulated packet shows the fault."""
+        return self.values.get("sender") or ""
+
+    @property
+    def other_host(self) -> str:
+        """The other host that its log message mentions."""
+        return self.values.get(OTHER_HOST) or ""
+
+    @property
+    def definition(self) -> str | None:
+        """What identifies the content of its expectation."""
+        return self.values.get("definition")
+
+    @property
+    def unprobed_racks(self) -> Sequence[str]:
+        """For each rack whose paths to another were not probed, its hosts, separated by spaces."""
+        return self.values.get(UNPROBED_RACKS) or ()
+
+    @property
+    def may_be_outage(self) -> bool:
+        """Whether its doubt fits an outage."""
+        return bool(self.values.get(MAY_BE_OUTAGE))
+
+    @property
+    def is_historic(self) -> bool:
+        """Whether it is about something that has ended."""
+        return bool(self.values.get("historic"))
+
+    @property
+    def is_leftover(self) -> bool:
+        """Whether it is about a port that no VM needs."""
+        return bool(self.values.get("leftover"))
+
+    @property
+    def is_presumed(self) -> bool:
+        """Whether it rests on a presumption that confirmation has to test."""
+        return bool(self.values.get("is_presumed"))
+
+    @property
+    def may_linger(self) -> bool:
+        """Whether it may outlast its cause for a while."""
+        return bool(self.values.get("may_linger"))
+
+    @property
+    def needs_watch(self) -> bool:
+        """Whether only a longer observation of the agent can decide it."""
+        return bool(self.values.get("needs_watch"))
+
+    @property
+    def needs_counters(self) -> bool:
+        """Whether confirming it takes two samples of the counters."""
+        return bool(self.values.get("needs_counters"))
 
 
 class UnreportedCount(Struct, frozen=True, array_like=True):

@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import (
     Assumptions,
     Disposition,
-    Outcome,
+    SimulatedPath,
     State,
     simulate,
 )
@@ -163,11 +163,11 @@ class Cloud:
     def topology(self) -> Topology:
         return built(self.sketch(), self.unread, is_whole=True)
 
-    def outcomes(self, port: str, packet: Packet, state: State | None = None, **assumptions: Any) -> list[Outcome]:
+    def outcomes(self, port: str, packet: Packet, state: State | None = None, **assumptions: Any) -> list[SimulatedPath]:
         """Simulate a packet that enters at a port, and return all its possible outcomes."""
         return simulate(self.topology(), port, packet, state, Assumptions(**assumptions))
 
-    def send(self, port: str, packet: Packet, state: State | None = None, **assumptions: Any) -> Outcome:
+    def send(self, port: str, packet: Packet, state: State | None = None, **assumptions: Any) -> SimulatedPath:
         """Simulate a packet that must have exactly one outcome, and return that outcome."""
         [outcome] = self.outcomes(port, packet, state, **assumptions)
         return outcome
@@ -200,38 +200,38 @@ def arp(target: str, **headers: Any) -> Packet:
     return switched(destination=target, **usual | headers)
 
 
-def receivers(outcome: Outcome) -> list[str | None]:
+def receivers(outcome: SimulatedPath) -> list[str | None]:
     """Return the ports to which the packet is delivered."""
     return [termination.port for termination in outcome.deliveries]
 
 
-def delivered(outcome: Outcome, port: str) -> Packet:
+def delivered(outcome: SimulatedPath, port: str) -> Packet:
     """Assert that the port is the only receiver, and return the packet as it arrives there."""
     assert receivers(outcome) == [port], outcome.terminations
     return outcome.deliveries[0].packet
 
 
-def drop_reason(outcome: Outcome) -> str:
+def drop_reason(outcome: SimulatedPath) -> str:
     """Assert that the packet is dropped, and return the reason."""
     [termination] = outcome.terminations
     assert termination.disposition is Disposition.DROPPED, termination
     return termination.reason.value
 
 
-def dropping_rule(outcome: Outcome) -> str:
+def dropping_rule(outcome: SimulatedPath) -> str:
     """Assert that a rule drops the packet, and return its ID: "r-out/2" is the second rule of the outbound chain of r."""
     assert drop_reason(outcome) == "rule"
     return outcome.terminations[0].rule.id
 
 
-def why_not_simulated(outcome: Outcome) -> str:
+def why_not_simulated(outcome: SimulatedPath) -> str:
     """Assert that the simulation gave up, and return its explanation."""
     [termination] = outcome.terminations
     assert termination.disposition is Disposition.NOT_SIMULATED, termination
     return termination.detail
 
 
-def icmp_error(outcome: Outcome, port: str = "web") -> tuple[int, int] | None:
+def icmp_error(outcome: SimulatedPath, port: str = "web") -> tuple[int, int] | None:
     """Return the type and code of the ICMP error that reaches a port; None if MidoNet sends none."""
     if outcome.answer is None:
         return None

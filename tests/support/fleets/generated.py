@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any, Literal
 
 import yaml
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.diagnosis import Outcome
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.diagnosis import DiagnosisOutcome
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import Strict
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from simulated_runs import SimulatedRun
@@ -86,7 +86,7 @@ class ReportedFault(Strict, frozen=True):
     source: str
     says: str
     first_try: Grade
-    outcome: Outcome
+    outcome: DiagnosisOutcome
     hosts: dict[str, str]
     simulator: tuple[dict[str, Any], ...]
     now: Grade = "named"

@@ -10,7 +10,11 @@ from pathlib import Path
 from typing import Any, Literal
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Function
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.diagnosis import FunctionState, Outcome, VmState
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.diagnosis import (
+    DiagnosisOutcome,
+    FunctionState,
+    VmState,
+)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import Strict
 from msgspec import UNSET, UnsetType
 from simulator import healthy_variants, inject
@@ -29,7 +33,7 @@ Findings = list[str | list[str]]
 class Truth(Strict, frozen=True, kw_only=True):
     """What a person says must come out. Only the outcome is required; a key that is left out asserts nothing."""
 
-    outcome: Outcome
+    outcome: DiagnosisOutcome
     exit_code: Literal[0, 2] | UnsetType = UNSET  # by default 2 for faults and incomplete, and otherwise 0
     causes: Findings | UnsetType = UNSET
     first_cause: str = ""  # one of its findings

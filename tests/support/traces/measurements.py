@@ -32,7 +32,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import (
     Disposition,
-    Outcome,
+    SimulatedPath,
     State,
     Termination,
 )
@@ -297,7 +297,7 @@ def simulation(verdict: str, *, by_rule: bool = False, has_reply: bool = False, 
         is_fault: Whether the drop is a fault rather than the tenant's intention.
     """
     termination = Termination(Disposition.DROPPED, Packet(MAC_A, MAC_B, IP_A, IP_B, ICMP), "net", rule={"id": "rule"} if by_rule else None)
-    outcome = Outcome((), (termination,), None, (), State())
+    outcome = SimulatedPath((), (termination,), None, (), State())
     drop = DropExplanation(NamedObject("port", blames, blames), "the reason", "the fix", is_fault=is_fault)
     reply, arrival = (outcome, termination) if has_reply else (None, None)
     trip = RoundTrip(Reachability(verdict), outcome, reply, arrival, None if verdict == "reaches" else drop)

@@ -94,7 +94,7 @@ def read_config(evidence: Evidence) -> Config | None:
             file_values = evidence.parse_section(CONFIG, file, midolman_conf.parse) or {}
             values = {**file_values, **values}  # midolman.conf comes first and takes precedence
     if not has_main_file:
-        evidence.note_gap(f"{CONFIG}: midolman.conf and midonet.conf are both missing")
+        evidence.note_gap(f"{CONFIG}: midolman.conf and midonet.conf are both missing", CONFIG)
     if not files:
         return None
     return _build_config(values, environment, log_level)
@@ -145,7 +145,7 @@ def read_settings(evidence: Evidence) -> Settings | None:
     if dump is None or values is None:
         if not evidence.ended_early(SETTINGS):  # text_optional() has already reported output that was cut short
             reason = evidence.error_line(SETTINGS) or "the tool printed nothing"
-            evidence.note_gap(f"{SETTINGS}: {reason}")
+            evidence.note_gap(f"{SETTINGS}: {reason}", SETTINGS)
         return None
     return Settings(
         of_host=dump.name == "local",

@@ -102,7 +102,7 @@ def build(evidence: Evidence) -> Files:
     errors = evidence.stderr(_LIST_FILES)
     for line in errors.splitlines():
         if line.strip():
-            evidence.note_gap(f"{_LIST_FILES}: {first_line(line.strip())}")
+            evidence.note_gap(f"{_LIST_FILES}: {first_line(line.strip())}", _LIST_FILES)
     files = [file for file in listed_files if not _UNDO_PATH.fullmatch(file["path"])]
     # A file may still exist in an unreadable directory, or in the truncated part of the list.
     list_is_complete = "Permission denied" not in errors and _LIST_FILES not in evidence.incomplete_commands

@@ -60,7 +60,7 @@ def build(evidence: Evidence) -> list[Process]:
     """
     listing = daemons.read_processes(evidence)
     if listing is None:
-        raise Missing(evidence.describe_gaps())
+        raise Missing.because_of(evidence.gaps)
     halted_states = _read_halted_states(evidence)
     container_commands = {int(pid): command for pid, command in _CONTAINER_LINE.findall(evidence.stdout(RESOURCES))}
     processes = []

@@ -136,7 +136,7 @@ def _restarts_last_hour(evidence: Evidence, log: WatchdogLog) -> tuple[int | Non
     """
     events = log["events"]
     if log["now_s"] is None or any(event["time_s"] is None for event in events):
-        evidence.note_gap(f"{WATCHDOG_LOG}: restart times could not be read")
+        evidence.note_gap(f"{WATCHDOG_LOG}: restart times could not be read", WATCHDOG_LOG)
         return None, None
     if log_summary.lacks_end(evidence, WATCHDOG_LOG):
         return None, None

@@ -111,7 +111,7 @@ class Responses:
         detail_count = sum(response.command_id == DETAILS for response in responses_by_id.values())
         if detail_count >= _MAX_DETAILS:
             collection = template.split("/")[1]  # such as "routers"
-            self._evidence.note_gap(f"{DETAILS} is limited to {_MAX_DETAILS} {collection}")
+            self._evidence.note_gap(f"{DETAILS} is limited to {_MAX_DETAILS} {collection}", DETAILS)
         return {uuid: response.path for uuid, response in responses_by_id.items()}
 
     def is_absent(self, path: str) -> bool:
@@ -132,7 +132,7 @@ class Responses:
         body = response.body
         parsed = parse(body.text)
         if response.status != OK:
-            self._evidence.note_gap(f"{response.command_id}: {path}: {_describe_failure(response.status, parsed)}")
+            self._evidence.note_gap(f"{response.command_id}: {path}: {_describe_failure(response.status, parsed)}", response.command_id)
             return None
         if parsed.state == PARSED_OK:
             self.complete_paths.add(path)
@@ -161,7 +161,7 @@ class Responses:
             )
         login = self.get("login")
         if login is not None and login.status != OK:
-            self._evidence.note_gap(f"{command_id}: API login failed ({login.status or 'no response'})")
+            self._evidence.note_gap(f"{command_id}: API login failed ({login.status or 'no response'})", command_id)
 
 
 def _is_request(header: str) -> bool:

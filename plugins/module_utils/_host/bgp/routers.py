@@ -116,14 +116,14 @@ class _NamespaceOutput:
         section = self.section(command_id)
         if section is None:
             if self._expects_section(command_id):
-                self.evidence.note_gap(f"{command_id}: no output for {self.name}")
+                self.evidence.note_gap(f"{command_id}: no output for {self.name}", command_id)
             return None
         if self.reports_no_router(command_id):
             return None
         parsed = with_absolute_lines(parse(section.text), section)
         if parsed.state == EMPTY and not allow_empty:
             if command_id not in _OPTIONAL_COMMANDS:
-                self.evidence.note_gap(f"{command_id}: no output for {self.name}{_error_suffix(self.evidence, command_id)}")
+                self.evidence.note_gap(f"{command_id}: no output for {self.name}{_error_suffix(self.evidence, command_id)}", command_id)
             return None
         return self.evidence.unwrap_optional(command_id, parsed)
 
@@ -146,10 +146,10 @@ def build(evidence: Evidence) -> Bgp:
     """
     process_lists = _read_sections(evidence, _NAMESPACES)
     if process_lists is None:
-        raise Missing(evidence.describe_gaps())
+        raise Missing.because_of(evidence.gaps)
     error = _error_suffix(evidence, _NAMESPACES)
     if process_lists and error:
-        evidence.note_gap(f"{_NAMESPACES}{error}")
+        evidence.note_gap(f"{_NAMESPACES}{error}", _NAMESPACES)
     command_ids = [command_id for command_id in _NAMESPACE_COMMANDS if _should_read(evidence, command_id)]
     sections_by_command = {}
     if process_lists:
@@ -231,7 +231,7 @@ def _all_namespaces(evidence: Evidence) -> list[str] | None:
     listing = sections_by_name(evidence.stdout(_NAMESPACES), is_name=_is_namespace).get("")
     parsed = parse_ip_netns(listing.text if listing else "")
     if parsed.state == PARTIAL:
-        evidence.note_gap(f"{_NAMESPACES}: the list of namespaces was only partly understood")
+        evidence.note_gap(f"{_NAMESPACES}: the list of namespaces was only partly understood", _NAMESPACES)
     elif parsed.state != OK:
         return None
     return sorted(parsed.data)
@@ -330,7 +330,7 @@ def _daemon_pids(evidence: Evidence, process_list: Section) -> list[int] | None:
         return pids or None
     if not all(line.split(" ", 1)[0].isdigit() for line in lines):
         # An unparsable line may have been the daemon's.
-        evidence.note_gap(f"{_NAMESPACES}: a line of {process_list.name} is not a process")
+        evidence.note_gap(f"{_NAMESPACES}: a line of {process_list.name} is not a process", _NAMESPACES)
         return pids or None
     return pids
 
@@ -438,7 +438,7 @@ def _discard_output_of_other_namespaces(evidence: Evidence, routers: list[Router
         if len(owners) == 1:
             duplicates.remove(owners[0])
         for duplicate in duplicates:
-            evidence.note_gap(f"{_SUMMARY}: {duplicate['namespace']} got its output from another namespace's daemon")
+            evidence.note_gap(f"{_SUMMARY}: {duplicate['namespace']} got its output from another namespace's daemon", _SUMMARY)
             clear_daemon_facts(duplicate)
 
 

@@ -67,14 +67,14 @@ def build(evidence: Evidence) -> Datapath:
         # A starting agent recreates the datapath, so it may only exist in the second sample.
         recreated = _second_sample(evidence)
         if _printed_error(evidence, _NO_MODULE, round_number=1):
-            evidence.note_gap(f"{_DATAPATH_COMMAND}: the openvswitch kernel module is not loaded")
+            evidence.note_gap(f"{_DATAPATH_COMMAND}: the openvswitch kernel module is not loaded", _DATAPATH_COMMAND)
         if recreated is None or _is_empty(recreated):
             return {**blank(Datapath), **read_other_switches(evidence), "exists": False, "samples": _sample_times(evidence)}
         return _build_datapath(evidence, recreated, second=None)
 
     first = evidence.read(_DATAPATH_COMMAND, _parse_listing, allow_empty=False)
     if _is_empty(first):
-        raise Missing(f"{_DATAPATH_COMMAND} was truncated before any usable output")
+        raise Missing(f"{_DATAPATH_COMMAND} was truncated before any usable output", _DATAPATH_COMMAND)
     second = _second_sample(evidence)
     if second is not None and (second["name"], second["index"]) != (first["name"], first["index"]):
         second = None  # the datapath was recreated between samples
@@ -233,7 +233,7 @@ def build_upcalls(evidence: Evidence) -> Upcalls:
         if entry["name"] == _DATAPATH_NAME:
             return _upcall_mode(entry)
     if evidence.gaps or evidence.unparsed_line_count:
-        raise Missing(f"{_UPCALLS_COMMAND} is incomplete")
+        raise Missing(f"{_UPCALLS_COMMAND} is incomplete", _UPCALLS_COMMAND)
     if any(entry["missing"] == "module" for entry in entries):
         raise NotApplicable("the openvswitch module is not loaded")
     raise NotApplicable("the kernel has no datapath named midonet")

@@ -134,7 +134,7 @@ def build(evidence: Evidence) -> PathFlows:
         raise NotApplicable("the flows between the VMs were not requested")
     all_sections = sections(evidence.text(_COMMAND, round_number=2))
     if output.truncated or output.state != "ok":
-        raise Missing(f"{_COMMAND}: the list of flows is incomplete")
+        raise Missing(f"{_COMMAND}: the list of flows is incomplete", _COMMAND)
     path_flows = _counters_only([section for section in all_sections if section.name.startswith("counters")])
 
     dumps = [section for section in all_sections if section.name.startswith(_DUMP_HEADER)]
@@ -226,11 +226,11 @@ def _read_dumps(dumps: list[Section], is_truncated: bool) -> list[_Dump]:
     """
     # A failed dump does not even have a flow count.
     if len(dumps) != 2 or not all(dump.text.strip() for dump in dumps):
-        raise Missing(f"{_COMMAND}: the flows could not be read twice")
+        raise Missing(f"{_COMMAND}: the flows could not be read twice", _COMMAND)
     if not all(map(_is_flow_list, dumps)):
-        raise Missing(f"{_COMMAND}: mm-dpctl printed no list of flows")
+        raise Missing(f"{_COMMAND}: mm-dpctl printed no list of flows", _COMMAND)
     if is_truncated:
-        raise Missing(f"{_COMMAND}: a dump of the flows was cut off")
+        raise Missing(f"{_COMMAND}: a dump of the flows was cut off", _COMMAND)
     return [_read_dump(dump) for dump in dumps]
 
 
@@ -250,7 +250,7 @@ def _read_dump(dump: Section) -> _Dump:
     totals_by_traffic: dict[tuple[str, ...], _FlowTotals] = {}
     for flow in flow_parser.flows(flow_lines):  # type: ignore[no-untyped-call]
         if flow["unknown"] or flow["actions"] is None:
-            raise Missing(f"{_COMMAND}: a flow was not understood")
+            raise Missing(f"{_COMMAND}: a flow was not understood", _COMMAND)
         traffic = traffic_of(flow)
         traffic_key = tuple(map(str, traffic.values()))  # strings, because lists are not hashable
         totals = totals_by_traffic.setdefault(traffic_key, _FlowTotals(traffic))

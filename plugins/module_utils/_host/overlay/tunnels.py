@@ -139,7 +139,7 @@ def _require_complete_output(evidence: Evidence, round_number: int) -> str:
     text = evidence.text(_COMMAND, round_number)
     output = evidence.output(_COMMAND, round_number)
     if output and (output.truncated or output.state not in FINISHED):
-        raise Missing(evidence.describe_gaps())
+        raise Missing.because_of(evidence.gaps)
     return text
 
 
@@ -153,20 +153,20 @@ def _read_sample(evidence: Evidence, round_number: int) -> _Sample:
     text = _require_complete_output(evidence, round_number)
     section = next((section for section in sections(text) if section.name == "tunnels"), None)
     if section is None and evidence.gaps:
-        raise Missing(evidence.describe_gaps())
+        raise Missing.because_of(evidence.gaps)
     if section is None:
         raise NotApplicable("there is no datapath, or its flows were not summed")
     totals = evidence.parse_nonblank_section(_COMMAND, section, parse_tunnel_flows)
     if totals is None or totals["seen"] is None:
-        raise Missing(f"{_COMMAND}: the flows could not be read")
+        raise Missing(f"{_COMMAND}: the flows could not be read", _COMMAND)
     seen = totals["seen"]
     announced = totals["announced"]
     if announced is None:
-        raise Missing(f"{_COMMAND}: {seen} of ? flows were read")
+        raise Missing(f"{_COMMAND}: {seen} of ? flows were read", _COMMAND)
     if seen == 0 and announced > 0:  # the collector does not sum a very large flow table
         raise Missing(f"there are {announced} flows, too many to count")
     if seen < announced:
-        raise Missing(f"{_COMMAND}: {seen} of {announced} flows were read")
+        raise Missing(f"{_COMMAND}: {seen} of {announced} flows were read", _COMMAND)
     peers = {(peer["address"], peer["direction"]): peer for peer in totals["peers"]}
     return _Sample(flows=seen, at_ms=totals["at_ms"], peers=peers, losses=totals["losses"], drops_by_tunnel_key=_dropped_by_key(totals))
 

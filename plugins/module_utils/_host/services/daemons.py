@@ -72,7 +72,7 @@ def hides_processes(evidence: Evidence, command_id: str) -> bool:
     warning = _HIDEPID_WARNING.search(evidence.stderr(command_id))
     if warning is None:
         return False
-    evidence.note_gap(f"{command_id}: {first_line(warning.group())}")
+    evidence.note_gap(f"{command_id}: {first_line(warning.group())}", command_id)
     return True
 
 
@@ -136,7 +136,9 @@ def refusal_is_conclusive(
     listeners = _tcp_listeners(evidence)
     for listener in listeners or ():
         if listener["port"] in (configured_port, *default_ports):
-            evidence.note_gap(f"{command_id} was refused, but something is listening on {listener['address']} port {listener['port']}")
+            evidence.note_gap(
+                f"{command_id} was refused, but something is listening on {listener['address']} port {listener['port']}", command_id
+            )
             return False
     if running is False:
         return True
@@ -145,7 +147,7 @@ def refusal_is_conclusive(
         may_use_other_port = not configured_port and any(map(_may_be_java, listeners))
         if not may_use_other_port:
             return True
-    evidence.note_gap(f"{command_id} was refused, and the service's listen address is unknown")
+    evidence.note_gap(f"{command_id} was refused, and the service's listen address is unknown", command_id)
     return False
 
 

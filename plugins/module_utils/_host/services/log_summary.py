@@ -106,7 +106,7 @@ def read(evidence: Evidence, command_id: str) -> logs.Log | None:
     evidence.note_error_line(command_id)
     covered_s = _covered_period_s(log)
     if covered_s is not None and covered_s < HOUR_S:
-        evidence.note_gap(f"{command_id} covers only the last {covered_s / 60:.0f} minutes")
+        evidence.note_gap(f"{command_id} covers only the last {covered_s / 60:.0f} minutes", command_id)
     is_empty = not log["records"] and not log["files"]
     if is_empty and evidence.error_line(command_id):
         return None

@@ -187,11 +187,11 @@ def build(evidence: Evidence) -> Clock:
     try:
         status, listed_sources = _read_daemon_status(evidence)
     except Missing as missing:
-        evidence.note_gap(str(missing))
+        evidence.note_missing(missing)
         status, listed_sources = blank(SyncStatus), None
     measurement: Mapping[str, Any] = evidence.host.get("clock") or {}
     if wall_clock is None and status["synced"] is None and measurement.get("skew_s") is None:
-        raise Missing(evidence.describe_gaps() or "no command reported the time")
+        raise Missing.because_of(evidence.gaps, "no command reported the time")
     wall_clock = wall_clock or blank(WallClock)
     sources = convert_each(_build_source, listed_sources)
     # A conflict only counts if it stops the daemon from selecting a source.
@@ -276,7 +276,7 @@ def _read_daemon_status(evidence: Evidence) -> tuple[SyncStatus, list[ListedSour
     if daemon_is_down:
         # A client is installed but its daemon is not running, so nothing disciplines the clock.
         return _status_without_source(None, synced=False), None
-    raise Missing(f"{_TIME_DAEMON}: no time daemon responded")
+    raise Missing(f"{_TIME_DAEMON}: no time daemon responded", _TIME_DAEMON)
 
 
 def _runs_no_daemon(evidence: Evidence) -> bool:
@@ -355,7 +355,7 @@ def _systemd_status(evidence: Evidence, sections: Mapping[str, Section], other_d
     other_daemons = [name for name in running_daemons if name != _TIMESYNCD]
     # systemd reports a kernel flag that not every daemon sets, and that ntpd-rs ("ntp-daemon") does not clear.
     if other_daemons and (not systemd["synchronized"] or "ntp-daemon" in other_daemons):
-        raise Missing(f"{_TIME_DAEMON}: {other_daemons[0]} is running, but its sync status is unknown")
+        raise Missing(f"{_TIME_DAEMON}: {other_daemons[0]} is running, but its sync status is unknown", _TIME_DAEMON)
     timesyncd_runs = systemd["timesyncd_active"]
     if timesyncd_runs is None:
         # This timedatectl does not name the daemon. Assume timesyncd if NTP is on and there is no sign of chronyd or ntpd.

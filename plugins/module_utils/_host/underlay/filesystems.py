@@ -44,7 +44,7 @@ def build(evidence: Evidence) -> list[Filesystem]:
     tables = sections_by_name(evidence.text(_COMMAND))
     space_table = tables.get("")  # printed first, without a section header
     if space_table is None:
-        raise Missing(f"{_COMMAND} printed no disk usage table")
+        raise Missing(f"{_COMMAND} printed no disk usage table", _COMMAND)
     space_rows = evidence.unwrap(_COMMAND, with_absolute_lines(parse_df(space_table.text), space_table), allow_empty=False)
     inode_rows = evidence.parse_section(_COMMAND, tables.get("inodes"), parse_df, allow_empty=False) or []
     inodes_by_mount = {inodes["mount"]: inodes for inodes in inode_rows}

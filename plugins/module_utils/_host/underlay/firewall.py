@@ -212,8 +212,8 @@ def _read_rules(evidence: Evidence, round_number: int) -> Firewall:
     if unlisted:
         unlisted = with_detail(unlisted, evidence.error_line(_RULES_COMMAND))
         if not iptables["chains"] and not iptables["rules"] and not (nftables and nftables["chains"]):
-            raise Missing(unlisted)
-        evidence.note_gap(unlisted)
+            raise Missing(unlisted, _RULES_COMMAND)
+        evidence.note_gap(unlisted, _RULES_COMMAND)
     if nftables:
         iptables, nftables = _with_each_chain_once(iptables, nftables)
     uses_nftables = bool(NF_TABLES_HEADING.search(iptables_listing.text))

@@ -148,9 +148,9 @@ def build(evidence: Evidence) -> Kernel:
 
     ovs_is_known = ovs_file is not None or built_in is not None or _ovs_file_is_missing(evidence)
     if modules is None and not ovs_is_known:
-        raise Missing(f"{_COMMAND} has no module information")
+        raise Missing(f"{_COMMAND} has no module information", _COMMAND)
     if modules is None:
-        evidence.note_gap(f"{_COMMAND} has no list of loaded modules")
+        evidence.note_gap(f"{_COMMAND} has no list of loaded modules", _COMMAND)
     return Kernel(
         ovs_loaded=None if modules is None else any(module["name"] in _OVS_MODULES for module in modules),
         ovs_built_in=built_in,

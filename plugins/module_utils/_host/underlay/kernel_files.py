@@ -55,8 +55,8 @@ def _contents_by_path(evidence: Evidence, command_id: str, text: str) -> dict[st
     A line without a path may belong to any file, so the facts are then marked as incomplete.
     """
     if _LINE_WITHOUT_PATH.search("\n" + text):
-        evidence.note_gap(f"{command_id}: a line has no file name")
+        evidence.note_gap(f"{command_id}: a line has no file name", command_id)
     contents = files(text)
     if not contents:
-        raise Missing(f"{command_id} contains no kernel files")
+        raise Missing(f"{command_id} contains no kernel files", command_id)
     return contents

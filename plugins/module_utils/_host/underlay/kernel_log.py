@@ -340,7 +340,7 @@ def build(evidence: Evidence) -> KernelLog:
     error = evidence.error_line(_COMMAND)
     if error and not log["lines"]:
         # The pipeline succeeds on empty input, so only stderr shows that the log is unreadable.
-        raise Missing(f"{_COMMAND}: {error}")
+        raise Missing(f"{_COMMAND}: {error}", _COMMAND)
     datapath_events = [event for event in log["events"] if event["signature"] in _DATAPATH_SIGNATURES]
     host_events = [event for event in log["events"] if event["signature"] not in _DATAPATH_SIGNATURES and event["epoch_s"] is not None]
     return KernelLog(

@@ -210,12 +210,12 @@ def build(evidence: Evidence) -> list[NamespaceSocket]:
     has_output = False
     for namespace, listing in listings.items():
         if not listing.text.strip():
-            evidence.note_gap(f"{_COMMAND}: no output for {namespace}")
+            evidence.note_gap(f"{_COMMAND}: no output for {namespace}", _COMMAND)
             continue
         listeners = evidence.parse_section(_COMMAND, listing, parse)
         if listeners is not None:
             has_output = True
             sockets.extend(NamespaceSocket(namespace=namespace or None, **listener) for listener in listeners)
     if not has_output:
-        raise Missing(f"{_COMMAND}: neither ss nor netstat gave any output")
+        raise Missing(f"{_COMMAND}: neither ss nor netstat gave any output", _COMMAND)
     return sockets

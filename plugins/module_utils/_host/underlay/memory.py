@@ -56,7 +56,7 @@ def build(evidence: Evidence) -> Memory:
     """
     text = read_resources(evidence).get("/proc/meminfo")
     if text is None:
-        raise Missing(f"{RESOURCES} does not include /proc/meminfo")
+        raise Missing(f"{RESOURCES} does not include /proc/meminfo", RESOURCES)
     memory = evidence.unwrap(RESOURCES, parse_meminfo(text), allow_empty=False)
     available = _available_bytes(memory)
     swapped = _swapped_processes(evidence)

@@ -42,12 +42,12 @@ def build(evidence: Evidence) -> list[Name]:
     lookups = list(evidence.sections(_COMMAND).values())
     output = evidence.output(_COMMAND)
     if not lookups or output is None or output.exit_code == COMMAND_NOT_FOUND:
-        raise Missing(f"{_COMMAND}: getent did not respond")
+        raise Missing(f"{_COMMAND}: getent did not respond", _COMMAND)
     if output.truncated:
         # The output ends before the last result, possibly in the middle of the name.
         lookups.pop()
     if not lookups:
-        raise Missing(f"{_COMMAND}: cut off before the first result")
+        raise Missing(f"{_COMMAND}: cut off before the first result", _COMMAND)
     names = [_lookup_result(evidence, lookup, is_own_hostname=index == 0) for index, lookup in enumerate(lookups)]
     if output.state not in FINISHED and not output.truncated and not names[-1]["resolves"]:
         # The last lookup was still running, so its result is unknown.

@@ -133,7 +133,7 @@ def build_stack(evidence: Evidence) -> Stack:
     resources = evidence.optional(lambda: read_resources(evidence)) or {}
     first_sample = evidence.optional(lambda: read_activity(evidence)) or {}
     if not resources and not first_sample:
-        raise Missing(evidence.describe_gaps())
+        raise Missing.because_of(evidence.gaps)
     second_sample = read_second_activity(evidence) or {}
     before = _kernel_counters(evidence, first_sample)
     after = _kernel_counters(evidence, second_sample)

@@ -72,7 +72,7 @@ def build(evidence: Evidence) -> list[PathProbes]:
         raise NotApplicable("this host sent no path probes")
     zones = evidence.read(SEND, parse)
     if zones is None:
-        raise Missing(f"{SEND}: its summary is missing")
+        raise Missing(f"{SEND}: its summary is missing", SEND)
     return zones
 
 

@@ -100,11 +100,11 @@ def build_probes(evidence: Evidence) -> Probes:
     """
     output = evidence.output(_SMALL_PING, round_number=2)
     if output is not None and missing_program(output) == "ping":
-        raise Missing(f"{_SMALL_PING}: {NOT_FOUND}ping")
+        raise Missing(f"{_SMALL_PING}: {NOT_FOUND}ping", _SMALL_PING)
     small = evidence.read_optional(_SMALL_PING, ping.parse, round_number=2, accept=None)
     full_size = evidence.read_optional(_FULL_SIZE_PING, ping.parse, round_number=2, accept=None)
     if small is None and full_size is None:
-        raise Missing(evidence.describe_gaps())
+        raise Missing.because_of(evidence.gaps)
     retries = _parse_follow_ups(evidence, _SMALL_PING, program="again", parse=ping.parse_one)
     answered_again = {peer for peer, retry in retries if retry["received"]}
     return Probes(

@@ -63,7 +63,7 @@ def build(evidence: Evidence) -> Processors:
     """
     first = _read_stat(evidence, read_activity(evidence))
     if first is None:
-        raise Missing(f"{ACTIVITY} does not include /proc/stat")
+        raise Missing(f"{ACTIVITY} does not include /proc/stat", ACTIVITY)
     second = _read_stat(evidence, read_second_activity(evidence) or {})
     return {**first["processors"], "delta": _delta(first, second, evidence.seconds_between(ACTIVITY))}
 

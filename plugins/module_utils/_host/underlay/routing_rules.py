@@ -116,7 +116,7 @@ def build(evidence: Evidence) -> list[RoutingRule]:
     listings = evidence.sections(_COMMAND)
     rules = evidence.parse_nonblank_section(_COMMAND, listings.get("rules"), parse_ip_rule)
     if rules is None:
-        raise Missing(f"{_COMMAND} does not list the rules")
+        raise Missing(f"{_COMMAND} does not list the rules", _COMMAND)
     routing_rules = []
     for rule in rules:
         table = listings.get(f"table {rule['table']}")

@@ -74,7 +74,7 @@ def build(evidence: Evidence) -> Security:
     selinux_status = evidence.parse_nonblank_section(_STATUS_COMMAND, listings.get("selinux"), parse_selinux)
     apparmor_status = evidence.parse_nonblank_section(_STATUS_COMMAND, listings.get("apparmor"), parse_apparmor)
     if selinux_status is None and apparmor_status is None:
-        raise Missing(f"{_STATUS_COMMAND} mentions neither SELinux nor AppArmor")
+        raise Missing(f"{_STATUS_COMMAND} mentions neither SELinux nor AppArmor", _STATUS_COMMAND)
     # An unreadable log may contain denials, so an error message marks the facts as incomplete.
     evidence.note_error_line(_STATUS_COMMAND)
     evidence.note_error_line(_KERNEL_LOG)

@@ -272,5 +272,5 @@ def build(evidence: Evidence) -> list[Filter]:
     if evidence.exit_code(_COMMAND) == COMMAND_NOT_FOUND and has_tc_filters(evidence.untracked_copy()) is False:
         return []
     if _FAILED_DUMP in evidence.stderr(_COMMAND):  # the other interfaces may have been listed
-        raise Missing(f"{_COMMAND}: {evidence.error_line(_COMMAND)}")
+        raise Missing(f"{_COMMAND}: {evidence.error_line(_COMMAND)}", _COMMAND)
     return evidence.read(_COMMAND, parse_tc_filter)

@@ -109,7 +109,7 @@ def build(evidence: Evidence) -> list[Series]:
         for run in evidence.read_optional(command_id, parse, round_number, allow_empty=False) or ():
             runs.setdefault((run.kind, run.name), []).append(run)
     if not runs:
-        raise Missing(evidence.describe_gaps() or f"{COMMAND} took no samples")
+        raise Missing.because_of(evidence.gaps, f"{COMMAND} took no samples", COMMAND)
 
     skew_s = (evidence.host.get("clock") or {}).get("skew_s") or 0
     all_series: list[Series] = []

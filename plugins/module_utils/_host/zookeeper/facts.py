@@ -161,16 +161,16 @@ def _read_config(evidence: Evidence) -> Config | None:
     zoo_cfg_file = files.get("")  # printed first, without a section header
     config = evidence.parse_section(_CONFIG, zoo_cfg_file, lambda zoo_text: zoo_cfg.parse_config(zoo_text, my_id))
     if config is None:
-        evidence.note_gap(f"{_CONFIG}: zoo.cfg was not read")
+        evidence.note_gap(f"{_CONFIG}: zoo.cfg was not read", _CONFIG)
         return None
     if truncated and my_id_file is None:
         # The output ended inside zoo.cfg, which comes before myid, so the list of servers may be incomplete.
         config["servers"] = None
         return config
     if config["servers"] is None:
-        evidence.note_gap(f"{_CONFIG}: the file with the list of servers (dynamicConfigFile) was not read")
+        evidence.note_gap(f"{_CONFIG}: the file with the list of servers (dynamicConfigFile) was not read", _CONFIG)
     if my_id is None and config["servers"]:  # a standalone server needs no ID
-        evidence.note_gap(f"{_CONFIG}: the myid file was not read")
+        evidence.note_gap(f"{_CONFIG}: the myid file was not read", _CONFIG)
     return config
 
 
@@ -327,5 +327,5 @@ def _read_tree(evidence: Evidence) -> list[Node] | None:
     nodes = evidence.read_optional(_TREE, zookeeper_tree.parse)
     for node in nodes or ():
         if node["exists"] is None:
-            evidence.note_gap(f"{_TREE}: the server returned error {node['error']} for {node['path']}")
+            evidence.note_gap(f"{_TREE}: the server returned error {node['error']} for {node['path']}", _TREE)
     return nodes

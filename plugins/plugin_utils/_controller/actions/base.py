@@ -22,7 +22,7 @@ from ansible.utils.display import Display
 
 from ..analysis.gc_tuning import without_garbage_collection
 from ..run import errors
-from ..run.outcome import Outcome
+from ..run.outcome import RunOutcome
 from ..texts import sentence
 from ..topology import progress
 from . import display as terminal
@@ -190,7 +190,7 @@ class PlanAction(BaseAction):
     def on_error(self, result: dict[str, Any]) -> dict[str, Any]:
         """Save the error as the run's final outcome, and return the task result that ends the run."""
         save_error(result)
-        outcome = Outcome(is_final=True, error=result)
+        outcome = RunOutcome(is_final=True, error=result)
         with contextlib.suppress(errors.UserError):  # the error could not be saved
             outcome.error = load_outcome().error or result  # an earlier error is the cause of this one
         return self.end_of_run(outcome)
@@ -203,7 +203,7 @@ class PlanAction(BaseAction):
             return self.on_early_end(errors.ended_early(full_disk))
         return super().on_crash(error, task_vars)
 
-    def end_of_run(self, outcome: Outcome) -> dict[str, Any]:
+    def end_of_run(self, outcome: RunOutcome) -> dict[str, Any]:
         """Return the task result for a run that has no further step.
 
         The result sets midonet_step to a step without hosts, so that the remaining plays do nothing. If the run ended in an error, that is

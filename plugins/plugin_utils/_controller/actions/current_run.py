@@ -18,7 +18,7 @@ from typing import Any
 from ansible import constants
 
 from ..run.errors import EarlyEnd, NotBegun, UserError
-from ..run.outcome import Outcome
+from ..run.outcome import RunOutcome
 
 _KEEP_RESULT = "keep-result"
 _OUTCOME = "outcome.json"
@@ -38,7 +38,7 @@ def keep_result() -> None:
         private_file(_KEEP_RESULT).touch()
 
 
-def begin_run(outcome: Outcome) -> None:
+def begin_run(outcome: RunOutcome) -> None:
     """Forget any earlier run of the same playbook, and save the first outcome of a new one. Raises EarlyEnd."""
     for name in (_OUTCOME, _ERROR):
         private_file(name).unlink(missing_ok=True)
@@ -58,7 +58,7 @@ def is_running() -> bool:
     return private_file(_RUNNING).exists()
 
 
-def save_outcome(outcome: Outcome) -> None:
+def save_outcome(outcome: RunOutcome) -> None:
     """Save the run's outcome for later tasks. Raises EarlyEnd."""
     if not private_file(_KEEP_RESULT).exists():
         outcome = replace(outcome, result=None)
@@ -76,7 +76,7 @@ def save_error(result: dict[str, Any]) -> None:
             stream.write(json.dumps(result).encode().ljust(len(_RESERVED)))
 
 
-def load_outcome() -> Outcome:
+def load_outcome() -> RunOutcome:
     """Load the outcome so far of the most recently started run.
 
     Raises:
@@ -84,12 +84,12 @@ def load_outcome() -> Outcome:
     """
     error = _load_error()
     try:
-        outcome = Outcome(**json.loads(private_file(_OUTCOME).read_bytes()))
+        outcome = RunOutcome(**json.loads(private_file(_OUTCOME).read_bytes()))
     except FileNotFoundError:
         if not error:
             raise_if_unwritable()
             raise NotBegun("no record was opened: a run cannot begin in the middle, or without the tag always") from None
-        outcome = Outcome()
+        outcome = RunOutcome()
     return replace(outcome, is_final=True, error=error) if error else outcome
 
 

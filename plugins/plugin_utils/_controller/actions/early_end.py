@@ -9,13 +9,13 @@ from typing import Any
 
 from ..run.delivery import unfinished
 from ..run.errors import UserError
-from ..run.outcome import Outcome
+from ..run.outcome import RunOutcome
 from .current_run import end_run, is_running, load_outcome
 
 
 def conclude(error: dict[str, Any]) -> dict[str, Any]:
     """End the current run with an error, and return that task result with its final message."""
-    outcome = Outcome()
+    outcome = RunOutcome()
     with contextlib.suppress(UserError):  # no run has begun
         outcome = load_outcome()
     has_diagnosis = bool(outcome.message)

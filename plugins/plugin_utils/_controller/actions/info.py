@@ -20,7 +20,7 @@ from msgspec.structs import asdict, replace
 
 from ....module_utils._host import facts as host_facts
 from ....module_utils._host.collector.command import Command, Output
-from ....module_utils._host.evidence import DECLARED_SUBSYSTEMS, Missing, not_collected
+from ....module_utils._host.evidence import DECLARED_SUBSYSTEMS, Missing, describe
 from ....module_utils._host.facts import CollectionStatus, HostFacts
 from ....module_utils._host.underlay.probes import PING_HEADERS
 from ..analysis.gc_tuning import without_garbage_collection
@@ -166,9 +166,9 @@ def _server_params(facts: HostFacts, _arguments: Mapping[str, Any]) -> dict[str,
         listed = {name: addresses for name, addresses in servers.items() if addresses}
         if listed:
             return listed
-    for reason in facts["about"]["agent"]["reason"].split("; "):
-        if reason.startswith("agent.config"):
-            raise Missing(f"no servers to test: {reason}")
+    for gap in facts["about"]["agent"]["gaps"]:
+        if gap["command_id"] == "agent.config":
+            raise Missing(f"no servers to test: {gap['text']}")
     raise Missing("no servers to test: the MidoNet configuration lists none")
 
 
@@ -546,14 +546,14 @@ def _ignore_left_out(about: CollectionStatus, left_out: tuple[str, ...]) -> Coll
     Args:
         left_out: The IDs of the skipped commands.
     """
-    expected_reasons = {not_collected(command_id) for command_id in left_out}
-    reasons = [reason for reason in about["reason"].split("; ") if reason not in expected_reasons]
+    gaps = [gap for gap in about["gaps"] if gap["kind"] != "not_collected" or gap["command_id"] not in left_out]
     state = about["state"]
-    if state == "partial" and not any(reasons) and not about["unread"]:
+    if state == "partial" and not gaps and not about["unread"]:
         state = "known"
     return {
         **about,
         "state": state,
-        "reason": "; ".join(reasons),
+        "reason": describe(gaps) if about["gaps"] else about["reason"],
+        "gaps": gaps,
         "evidence": [command_id for command_id in about["evidence"] if command_id not in left_out],
     }

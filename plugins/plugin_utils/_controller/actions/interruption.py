@@ -25,7 +25,7 @@ from ansible import constants
 
 from ..record.record import Record, RecordError
 from ..run import errors
-from ..run.outcome import Outcome
+from ..run.outcome import RunOutcome
 from . import early_end, planner
 from .current_run import before_analysis, before_exit, is_running, load_outcome
 
@@ -90,7 +90,7 @@ def _interrupt(number: signal.Signals) -> NoReturn:
     os._exit(errors.RUN_FAILED)
 
 
-def _can_diagnose(outcome: Outcome) -> bool:
+def _can_diagnose(outcome: RunOutcome) -> bool:
     """Return whether the run was collecting for a diagnosis. The analysis of a complete record could end with exit code 0."""
     if not (outcome.latest_in and outcome.record):
         return False

@@ -18,7 +18,7 @@ from ..record.untrusted import as_dict
 from ..run.delivery import unfinished
 from ..run.errors import EarlyEnd, as_failure, one_line
 from ..run.jobs import Result, Step
-from ..run.outcome import Outcome
+from ..run.outcome import RunOutcome
 from . import assignments, delegation, early_end, interruption, planner
 from .assignments import Assignment, PlannerReply
 from .base import PlanAction
@@ -54,14 +54,14 @@ class ActionModule(PlanAction):
                 return self._assign(reply.step, reply, task_vars)
         return self.end_of_run(load_outcome())
 
-    def end_of_run(self, outcome: Outcome) -> dict[str, Any]:
+    def end_of_run(self, outcome: RunOutcome) -> dict[str, Any]:
         """Return the task result for a run that has no further step. After an error, Ansible does not reach the verdict task."""
         result = super().end_of_run(outcome)
         return early_end.conclude(result) if result.get("unreachable") else result
 
     def _begin(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> None:
         """Start a new run and its planner. Raises UserError if its options are invalid."""
-        outcome = Outcome(latest_in=directory_of_latest(playbook_named(str(arguments["playbook"])), task_vars, self.template))
+        outcome = RunOutcome(latest_in=directory_of_latest(playbook_named(str(arguments["playbook"])), task_vars, self.template))
         try:
             begin_run(outcome)
         except EarlyEnd as error:  # no later task will know of this run

@@ -31,7 +31,7 @@ from ..fleet.known_messages import known_messages
 from ..playbooks.order import steps_of
 from ..run.errors import EarlyEnd, ended_early
 from ..run.jobs import Result, Step
-from ..run.outcome import Outcome
+from ..run.outcome import RunOutcome
 from ..run.state import Invocation, RunState
 from ..texts import sentence
 from ..topology import progress
@@ -103,7 +103,7 @@ def next_step(results: Mapping[str, Result], say: Callable[[str], None]) -> assi
     )
 
 
-def kill(outcome: Outcome) -> None:
+def kill(outcome: RunOutcome) -> None:
     """Kill the run's planner and its children, even if they hang."""
     if outcome.planner_pid and not outcome.is_final:
         with contextlib.suppress(OSError):
@@ -146,7 +146,7 @@ def _wait_for_data(connection: socket.socket, announced_wait_s: float) -> None:
 class _Planner:
     """The server in the planner process. It accepts one connection from each `plan` task."""
 
-    def __init__(self, invocation: Invocation, outcome: Outcome) -> None:
+    def __init__(self, invocation: Invocation, outcome: RunOutcome) -> None:
         self._run = RunState(invocation, self._send, outcome=outcome)
         # The outcome is saved before each stage, so that the tasks know the record and the stage if this process dies.
         self._steps = steps_of(self._run, on_stage=lambda: save_outcome(self._run.outcome))

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from ..run import errors
-from ..run.outcome import Outcome
+from ..run.outcome import RunOutcome
 from . import early_end
 from .base import BaseAction
 from .current_run import end_run, load_outcome
@@ -61,7 +61,7 @@ class ActionModule(BaseAction):
         message = outcome.message or outcome.summary
         return {"failed": outcome.fails, "changed": outcome.changed, "verdict": outcome.verdict, "summary": outcome.summary, "msg": message}
 
-    def _role_verdict(self, role: str, outcome: Outcome | None, task_vars: Mapping[str, Any]) -> dict[str, Any]:
+    def _role_verdict(self, role: str, outcome: RunOutcome | None, task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Return a standalone role's task result for the task's host. `outcome` is None if tags have skipped the role."""
         from ..playbooks.roles import guard  # noqa: PLC0415 (imported late, so that a failing import can still be reported)
 
@@ -99,7 +99,7 @@ class ActionModule(BaseAction):
         return errors.as_failure(result) if is_standalone_role else result
 
 
-def _crash_verdict(outcome: Outcome, crashes: list[str], is_logged: bool) -> dict[str, Any]:
+def _crash_verdict(outcome: RunOutcome, crashes: list[str], is_logged: bool) -> dict[str, Any]:
     """Build the task result for a run that had internal errors or produced no diagnosis.
 
     Args:

@@ -10,10 +10,12 @@ from collections.abc import Collection, Mapping, Sequence
 from msgspec import Struct
 
 from ..checks import Check, Evaluator, evaluate
-from ..checks.evaluate import Evaluation, Verdict, crash_finding
+from ..checks.build_finding import crash_finding, finding_of
+from ..checks.evaluate import Evaluation
 from ..checks.expression import field_of
+from ..checks.subject_result import SubjectResult
 from ..diagnosis.entries import FindingKey, finding_key
-from ..model import EVIDENCE_AGE, IS_IDLE, Finding, Status, UnreportedCount
+from ..model import EVIDENCE_AGE, Finding, Status, UnreportedCount
 from ..record.findings import CheckResults, UnreportedSubject
 from .check_config import HOST_RESPONDED, CheckConfig, roles_of
 from .facts import Facts
@@ -60,11 +62,11 @@ def evaluate_checks(facts: Facts, check_config: CheckConfig, kept: KeptSubjects)
     return by_role
 
 
-def _for_follow_up(verdict: Verdict) -> UnreportedSubject:
+def _for_follow_up(verdict: SubjectResult) -> UnreportedSubject:
     """Return a passed or skipped subject as evidence about an incident. A share of lost packets passes in vain if there were none."""
     sample = verdict.check.sample
     is_idle = verdict.check.definition.report.rate and sample is not None and verdict.count(sample.total) == 0
-    return UnreportedSubject(verdict.subject(), verdict.status, verdict.reason, {IS_IDLE: True} if is_idle else {})
+    return UnreportedSubject(verdict.subject(), verdict.status, verdict.reason, {}, verdict.has_no_subjects, bool(is_idle))
 
 
 def _add_passed_and_skipped(
@@ -109,10 +111,10 @@ def passing_keys(check_id: str, facts: Facts, check_config: CheckConfig) -> set[
     """Evaluate one check, and return the keys of the findings that pass. Evidence from traffic needs new packets for that."""
     evaluator = Evaluator(facts.host_facts, facts.fleet_facts, check_config.thresholds)
     verdicts = (verdict for check in check_config.checks if check.id == check_id for verdict in evaluator.evaluate(check).unreported)
-    return {finding_key(verdict.finding()) for verdict in verdicts if verdict.status == "pass" and not _lacks_new_traffic(verdict)}
+    return {finding_key(finding_of(verdict)) for verdict in verdicts if verdict.status == "pass" and not _lacks_new_traffic(verdict)}
 
 
-def _lacks_new_traffic(verdict: Verdict) -> bool:
+def _lacks_new_traffic(verdict: SubjectResult) -> bool:
     """Return whether a verdict rests on a sample without packets, or on connections from before the collection."""
     sample = verdict.check.sample
     is_empty = sample is not None and not verdict.count(sample.total)

@@ -16,8 +16,8 @@ from ....module_utils._host.underlay.path_probes import PathProbes
 from .. import fleet
 from ..checks.evaluate import Evaluation
 from ..diagnosis.entries import change_entry
+from ..diagnosis.gaps import no_topology
 from ..diagnosis.inputs import HostSummary
-from ..diagnosis.verdict import gap
 from ..expectations.file import load_expectations
 from ..expectations.verifier import verify as verify_expectations
 from ..fleet import probe_failures
@@ -230,7 +230,7 @@ class Facts:
         if self.topology.ports.was_read or not wants_topology(self.record.run):
             return None
         hosts = [host.name for host in self.hosts if host.is_agent or host.is_in("api")]
-        return gap("no_topology", hosts, reason=with_labels(self.topology.origin.reason)) if hosts else None
+        return no_topology(hosts, reason=with_labels(self.topology.origin.reason)) if hosts else None
 
     def _try_build[T](self, activity: str, build: Callable[[], T]) -> T | None:
         """Return the result of `build()`, or None after adding its exception to `errors`, prefixed with `activity`."""

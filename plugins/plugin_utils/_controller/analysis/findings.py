@@ -170,6 +170,7 @@ def build_suppression(findings: Findings, results: FindingIndex, record: Record,
         being_verified,
         check_config.edges.traits.having("effect"),
         [check.id for check in check_config.checks_of(*roles_of(record))] if covers_cloud else (),
+        set(overview.hosts).difference(overview.responsive),
     )
 
 

@@ -28,7 +28,7 @@ UnreportedLookup = Callable[[str], Iterable[Finding]]
 
 def is_historic(finding: Finding) -> bool:
     """Return whether a finding is based on a lifetime counter or an old log line, and so may no longer be true."""
-    return finding.values.get("historic") is True
+    return finding.is_historic
 
 
 def by_check(findings: Iterable[Finding]) -> dict[str, list[Finding]]:

@@ -22,7 +22,7 @@ from itertools import chain
 from msgspec import Struct
 from msgspec.structs import replace
 
-from ..model import LAYERS, OTHER_HOST, Cause, Certainty, Finding, Message, PossibleCause, Symptom
+from ..model import LAYERS, Cause, Certainty, Finding, Message, PossibleCause, Symptom
 from . import titles
 from .conditions import confirm_host_down, find_witnesses
 from .edges import Edges
@@ -272,7 +272,7 @@ class _Analysis:
         """
         if not self.traits[finding.check].from_log:
             return []
-        other_host = finding.values.get(OTHER_HOST, "")
+        other_host = finding.other_host
         return [finding.subject.host, other_host] if finding.status == "fail" else [other_host]
 
     def _add_clues(self, unusual_values: Sequence[Finding]) -> list[Finding]:

@@ -48,16 +48,16 @@ class UnusualHops:
         )
 
     def _on_way_of(self, loss: Finding) -> Iterator[Finding]:
-        traffic = set(loss.values.get("used_for") or self._lost_traffic[loss.check])
+        traffic = set(loss.used_for or self._lost_traffic[loss.check])
         ends = {loss.subject.host, loss.subject.peer}
         for host in ends:
             for setting in self._by_host.get(host, ()):
-                if setting.subject.peer in ("", *ends) and traffic.intersection(setting.values["used_for"]):
+                if setting.subject.peer in ("", *ends) and traffic.intersection(setting.used_for):
                     yield setting
 
 
 def _is_about_hop(finding: Finding) -> bool:
-    return bool(finding.values.get("used_for")) and (finding.subject.kind == "bond" or bool(links_of(finding)))
+    return bool(finding.used_for) and (finding.subject.kind == "bond" or bool(links_of(finding)))
 
 
 def _describe(setting: Finding) -> str:

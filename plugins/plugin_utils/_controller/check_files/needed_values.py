@@ -18,7 +18,6 @@ from ..model import (
     AFFECTED_PORTS,
     BLOCKER,
     CONSEQUENCE,
-    IS_IDLE,
     LAST_ERROR,
     MAY_BE_OUTAGE,
     OTHER_HOST,
@@ -89,8 +88,6 @@ KNOWN_VALUES = (
     KnownValues(("running",), "if kept", lambda check: check.log),
     KnownValues((MAY_BE_OUTAGE,), "if kept"),
     KnownValues((LAST_ERROR, BLOCKER, CONSEQUENCE), "added"),
-    # analysis/incidents/follow_up.py
-    KnownValues((IS_IDLE,), "added"),
     # titles, remedies and the screen
     KnownValues(("message", "changed", "others", "vms", "domain"), "if quoted"),
 )

@@ -2,8 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Compile the checks that are written in YAML, and evaluate them against facts to produce findings.
 
-Start with load_checks() in load.py and Evaluator in evaluate.py. expression.py implements the language of conditions, and template.py the
-messages. The keys of a check file are declared in check_files/definition.py.
+Start with load_checks() in load.py and Evaluator in evaluate.py. It decides each subject's status with decide.py, and words the
+result with build_finding.py. expression.py implements the language of conditions, and template.py the messages.
+The keys of a check file are declared in check_files/definition.py.
 """
 
 from __future__ import annotations

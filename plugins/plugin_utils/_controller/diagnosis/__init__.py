@@ -4,5 +4,5 @@
 
 Start with build.py, which turns a DiagnosisInput (inputs.py) into a Diagnosis (record/diagnosis.py). The package `report` renders it.
 docs/internals/impact.md explains the rules in impact.py and suppression.py. cloud_functions.py decides which cloud functions
-(tunnels, DHCP, metadata and so on) work, verdict.py decides the overall result, and comparison.py compares two runs.
+(tunnels, DHCP, metadata and so on) work, gaps.py lists why a run is incomplete, and verdict.py decides the overall result.
 """

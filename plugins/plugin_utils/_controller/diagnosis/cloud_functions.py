@@ -14,11 +14,11 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from ....module_utils._host.overlay import flow_sample
-from ..model import FEATURES, FUNCTIONS, SUSPECTED, TOLERABLE_LOSS, UNPROBED_RACKS, UNREPORTED, Finding, Function, Vm
+from ..model import FEATURES, FUNCTIONS, SUSPECTED, TOLERABLE_LOSS, UNREPORTED, Finding, Function, Vm
 from ..record.diagnosis import FunctionState, FunctionStatus, NotChecked, NumberedCause
 from ..texts import sentence
 from ..texts.plain import hosts, listed, natural_order
-from . import verdict
+from . import gaps
 from .entries import finding_key
 from .impact import affected_ports, count_vms
 from .inputs import DiagnosisInput
@@ -196,7 +196,7 @@ class Functions:
         """Return "unknown" if an unconfirmed failure would break the cloud function, otherwise None."""
         for failure in self._inputs.unconfirmed:
             if any(loss.function == function for loss in self._impact.losses([failure])):
-                return _unknown_from(verdict.unconfirmed(failure))
+                return _unknown_from(gaps.unconfirmed(failure))
         return None
 
     def _is_on_relevant_host(self, function: Function, finding: Finding) -> bool:
@@ -217,14 +217,14 @@ class Functions:
         unchecked = self._undecided_findings(function)
         if unchecked:
             unresponsive = inputs.unresponsive & {finding.subject.host for finding in unchecked}
-            main_gap = verdict.gaps(unchecked, needed, unresponsive, inputs.hosts)[0]
+            main_gap = gaps.missing_evidence(unchecked, needed, unresponsive, inputs.hosts)[0]
             return _unknown_from(main_gap)
         if not self._impact.is_offered(function):
             return None
         if inputs.run.hosts_of_missing_slices:  # the fleet was collected in slices (batches), and some hosts are in none
-            return _unknown_from(verdict.gap("no_slice", inputs.run.hosts_of_missing_slices))
+            return _unknown_from(gaps.missing_slices(inputs.run.hosts_of_missing_slices))
         if inputs.run.is_interrupted:
-            return _unknown_from(verdict.gap("interrupted"))
+            return _unknown_from(gaps.interrupted())
         if function == "tunnels" and inputs.run.connectivity and not inputs.tested_pairs:
             return _Assessment(
                 "unknown",
@@ -303,7 +303,7 @@ class Functions:
         if not is_seen:
             return None
         if unchecked := self._unchecked_ways_to_break(function):
-            gap = verdict.gaps(unchecked, {finding.check for finding in unchecked}, (), self._inputs.hosts)[0]
+            gap = gaps.missing_evidence(unchecked, {finding.check for finding in unchecked}, (), self._inputs.hosts)[0]
             detail = f"traffic showed it {self._format_host_share(function, seen_on)}, but {gap['text']}"
             return _Assessment(
                 "not_tested",
@@ -321,7 +321,7 @@ class Functions:
         return _Assessment("seen_working", sentence(t"{detail}; last {age_s} s before this run", t"{detail}"), seen_on)
 
     def _has_unprobed_paths(self, function: Function) -> bool:
-        return function == "tunnels" and any(info.values.get(UNPROBED_RACKS) for info in self._findings_by_status.get("info", ()))
+        return function == "tunnels" and any(info.unprobed_racks for info in self._findings_by_status.get("info", ()))
 
     def _unchecked_ways_to_break(self, function: Function) -> list[Finding]:
         """Return the findings that lack evidence and would break the function as failures.

@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from typing import Any
+from typing import Any, cast
+
+from msgspec.structs import asdict
 
 from ..host_access import access_problem
 from ..model import EXPECTATIONS_CHECK, Finding, Subject
@@ -13,14 +15,17 @@ from ..record.diagnosis import (
     CauseEntry,
     Diagnosis,
     FindingEntry,
+    FunctionStatus,
     ImpactEntry,
     IncompleteHost,
     NumberedCause,
     OutOfServiceEntry,
     RecentChange,
+    SubjectEntry,
 )
 from ..texts import sentence
 from ..texts.plain import moment, plain
+from ..texts.terms import FUNCTION_NAMES, FUNCTION_STATE_NAMES
 from ..topology.explain import names
 from ..topology.explain.events import Event
 from ..topology.model.history import as_datetime
@@ -197,3 +202,34 @@ def _name_projects(impact: ImpactEntry) -> str:
     listed = [f"{project['vm_count']:,} in {names.project(project['id'], project['name'])}" for project in projects[:_MAX_NAMED]]
     listed_text = ", ".join(listed)
     return sentence(t"{listed_text}, and others in {len(projects) - len(listed):more project} (affected.csv)", t"{listed_text}")
+
+
+def describe_function(function: FunctionStatus) -> str:
+    """Format a cloud function's status, such as "DHCP: seen working; by test packets, on 3 of 3 hosts"."""
+    return f"{FUNCTION_NAMES[function['name']]}: {FUNCTION_STATE_NAMES[function['state']]}; {function['detail']}"
+
+
+_MAX_EVIDENCE = 20  # evidence references per finding
+
+
+def subject_entry(subject: Subject) -> SubjectEntry:
+    """Convert a finding's subject to its entry in diagnosis.json."""
+    return cast(SubjectEntry, {**asdict(subject), "text": str(subject)})
+
+
+def finding_dict(finding: Finding, with_evidence: bool = True) -> FindingEntry:
+    """Convert a finding to its entry in diagnosis.json."""
+    evidence = finding.evidence[:_MAX_EVIDENCE] if with_evidence else ()
+    return {
+        "check": finding.check,
+        "subject": subject_entry(finding.subject),
+        "status": finding.status,
+        "state": finding.state,
+        "layer": finding.layer,
+        "message": finding.message,
+        "remedy": finding.remedy,
+        "reason": finding.reason,
+        "values": finding.values,
+        "evidence": [{"host": source.host, "command_id": source.command_id} for source in evidence],
+        "waiver": {"reason": finding.waiver.reason, "until": finding.waiver.until} if finding.waiver else None,
+    }

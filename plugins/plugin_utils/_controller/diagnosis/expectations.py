@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, get_args
 
 from ..model import EXPECTATIONS_CHECK, Finding
-from ..record.diagnosis import ExpectationEntry, ExpectationState, NotChecked
+from ..record.diagnosis import ExpectationEntry, ExpectationState
 from ..texts import sentence
 
 STATE_NAMES = {
@@ -48,11 +48,6 @@ def _state_of(finding: Finding) -> ExpectationState:
     if finding.status == "fail":
         return "waived" if finding.waiver else "broken"
     return "met" if finding.status == "info" and finding.state == "definite" else "unknown"
-
-
-def expectation_gaps(entries: Iterable[ExpectationEntry]) -> list[NotChecked]:
-    """Return a reason why the run is incomplete for each expectation that was not verified."""
-    return [{"text": entry["message"], "hosts": [], "fix": entry["remedy"]} for entry in entries if entry["state"] == "unknown"]
 
 
 def summarise_expectations(entries: Sequence[ExpectationEntry]) -> str:

@@ -15,7 +15,7 @@ from typing import Any
 from msgspec import Struct, field
 
 from ..grouping import group_by
-from ..model import AFFECTED_PORTS, FEATURES, FUNCTIONS, Cause, Finding, Function, RedundancyGroup, Subject, Vm
+from ..model import FEATURES, FUNCTIONS, Cause, Finding, Function, RedundancyGroup, Subject, Vm
 from ..record.diagnosis import AffectedProject, AffectedVm, CauseEntry, ImpactEntry, NumberedCause
 from ..texts import sentence
 from ..texts.plain import natural
@@ -200,7 +200,7 @@ class Impact(Struct, frozen=True, dict=True):
 
     def _is_about_trunk(self, finding: Finding) -> bool:
         """Return whether a finding is about a trunk's port, or an interface that is only a trunk. Its VMs keep all other functions."""
-        has_other_use = any(use != "trunk" for use in finding.values.get("used_for") or ())
+        has_other_use = any(use != "trunk" for use in finding.used_for)
         return bool(self._vms_behind_trunk(finding.subject)) and not has_other_use
 
     def _is_about_speaker(self, finding: Finding) -> bool:
@@ -222,7 +222,7 @@ class Impact(Struct, frozen=True, dict=True):
         if self.details[finding.check].impact == "gateway":
             is_about_one_gateway = bool(subject.host) and not self._is_about_speaker(finding)
             return None if is_about_one_gateway else self._running_vms
-        ports = finding.values.get(AFFECTED_PORTS) or [subject.key]
+        ports = finding.affected_ports or [subject.key]
         if named_vms := [self.by_port[port] for port in ports if port in self.by_port]:
             return _without_stopped(named_vms, own_port=subject.key)
         if vm := self._vm_by_tap.get((subject.host, subject.name)):

@@ -10,14 +10,13 @@ from __future__ import annotations
 import datetime
 import fnmatch
 import json
-import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from functools import cached_property
 
 from msgspec import Struct
 from msgspec.structs import replace
 
-from ..model import OTHER_HOST, SERVERS, SUSPECTED, Finding, Subject
+from ..model import SERVERS, SUSPECTED, Finding, Subject
 from ..record.diagnosis import OutOfServiceEntry
 from ..texts import plain, sentence
 from ..texts.shell import advice
@@ -26,7 +25,7 @@ from .waivers import WaiverRule
 
 SymptomLookup = Callable[[Iterable[Finding]], list[Finding]]  # returns the findings that the given findings explain
 
-_WORD = re.compile(r"[\w.-]+")
+
 _HOST_RESPONDED = "meta.host.answered"
 # Why a waiver does not apply.
 _OBJECTIONS = {
@@ -71,6 +70,7 @@ class Suppression(Struct, frozen=True, dict=True):
     hosts_being_verified: Collection[str]
     effect_only_checks: Collection[str]
     fully_evaluated_checks: Collection[str] = ()
+    unresponsive_hosts: Collection[str] = ()
 
     def apply(self, findings: Sequence[Finding], symptoms_of: SymptomLookup) -> list[Finding]:
         """Suppress the findings that waivers and maintenance cover.
@@ -190,13 +190,13 @@ class Suppression(Struct, frozen=True, dict=True):
         # A host's waiver covers missing data only if the cloud can do without the host.
         if host in self._host_waivers and (not is_missing_data or host in self._hosts_allowed_down):
             return [host]
-        other_hosts = {finding.subject.peer, finding.values.get(OTHER_HOST)}
+        other_hosts = {finding.subject.peer, finding.other_host}
         if finding.status == "unknown":
             is_needed = finding.state in SUSPECTED or self.impact.details[finding.check].needed_for
-            # If no cloud function depends on the result, it is enough that the reason for missing data mentions the host.
-            # A doubt's reason is only the wording of its check.
-            if not is_needed and finding.state == "no_evidence":
-                other_hosts.update(_WORD.findall(finding.reason))
+            # If no cloud function depends on the result, it is enough that all the hosts whose evidence is missing may be down.
+            silent = {source.host for source in finding.evidence}.intersection(self.unresponsive_hosts)
+            if not is_needed and finding.state == "no_evidence" and silent <= self._hosts_allowed_down:
+                other_hosts |= silent
             return sorted(self._hosts_allowed_down & other_hosts)
         return sorted(self._hosts_allowed_down & other_hosts) if finding.check in self.effect_only_checks else []
 

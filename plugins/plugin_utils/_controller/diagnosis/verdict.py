@@ -8,20 +8,31 @@ It is degraded if a tenant's service is, without a fault of the cloud, and parti
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import Final
 
 from ..host_access import REFUSALS, access_problem
-from ..model import MAY_BE_OUTAGE, SUSPECTED, Finding, duration
-from ..record.diagnosis import Diagnosis, FunctionStatus, IncompleteHost, NotChecked, Outcome, Scope, Times
+from ..model import Finding, Status, duration
+from ..record.diagnosis import (
+    Diagnosis,
+    DiagnosisOutcome,
+    ExpectationEntry,
+    FunctionStatus,
+    IncompleteHost,
+    NotChecked,
+    Scope,
+    Times,
+    Verdict,
+)
 from ..record.manifest import Run
-from ..texts import count, sentence, t
-from ..texts.plain import hosts, listed, moment, natural, plain
+from ..texts import count, sentence
+from ..texts.plain import hosts, listed, moment, plain
 from ..texts.terms import COVERAGE_NAMES, FUNCTION_NAMES, FUNCTION_STATE_NAMES
-from .check_descriptions import not_checked
 from .entries import is_excluded
-from .inputs import HostSummary
+from .finding_index import FindingIndex, evaluated_checks, without
+from .gaps import all_gaps, interrupted, unmet_requirements
+from .inputs import DiagnosisInput
 
 FAULTS: Final = "faults"
 INCOMPLETE: Final = "incomplete"
@@ -30,14 +41,13 @@ PARTIAL: Final = "partial"
 UNEXPLAINED: Final = "unexplained"
 HEALTHY: Final = "healthy"
 
-_ROOT_UID = 0
 _MAX_SKIPPED_COMMANDS = 2  # named in the scope
 _MAX_REASON_WIDTH = 72  # a longer reason is only counted in the last line, and left to the screen
 
 
 def outcome(
     worst: str, threshold: str, gaps: Sequence[NotChecked], functions: Sequence[FunctionStatus], scope: Scope, has_unexplained: bool
-) -> Outcome:
+) -> DiagnosisOutcome:
     """Decide whether a run found faults, is incomplete, degraded or partial, has unexplained log messages, or is healthy, in this order.
 
     Args:
@@ -88,123 +98,6 @@ def exceeded(verdict: str, threshold: str, accept_incomplete: bool, has_unexplai
     if verdict == INCOMPLETE:
         return not accept_incomplete
     return verdict == FAULTS
-
-
-def gaps(
-    unknown: Iterable[Finding],
-    needed: Collection[str],
-    unresponsive: Collection[str],
-    summaries: Sequence[HostSummary],
-    not_awaited: Collection[str] = (),
-) -> list[NotChecked]:
-    """List the missing evidence that makes a run incomplete.
-
-    An unknown finding counts only if a cloud function needs its check, or if it is a suspected fault (unsettled).
-
-    Args:
-        unknown: The findings of checks that could not be evaluated.
-        needed: The IDs of the checks that a cloud function needs, or that midonet_checks selects.
-        unresponsive: The hosts that returned no usable output.
-        summaries: All hosts of the run.
-        not_awaited: The unresponsive hosts that an interrupted run did not wait for.
-
-    Returns:
-        Entries with "text", "hosts" and "fix": first for unresponsive or slow hosts, then for hosts collected without root, and then for
-        each other reason, largest first.
-    """
-    uids = {host.name: host.uid for host in summaries if host.uid is not None}
-    problems: dict[str, str | None] = {host.name: access_problem(host.state, host.reason) for host in summaries}
-    problems |= dict.fromkeys(not_awaited, "not_awaited")
-    inaccessible = set(unresponsive)
-    unchecked = [finding for finding in unknown if finding.subject.host not in unresponsive]
-    unprivileged = set()
-    by_reason: dict[tuple[str, str], list[Finding]] = {}
-    for finding in unchecked:
-        if finding.check not in needed and finding.state not in SUSPECTED:
-            continue
-        if uids.get(finding.subject.host, _ROOT_UID) != _ROOT_UID:
-            unprivileged.add(finding.subject.host)
-        elif problems.get(finding.subject.host) == "slow":
-            inaccessible.add(finding.subject.host)
-        else:
-            by_reason.setdefault((finding.reason, finding.remedy), []).append(finding)
-    entries = _access_gaps(inaccessible, problems)
-    if unprivileged:
-        checks = {finding.check for finding in unchecked if finding.subject.host in unprivileged}
-        entries.append(gap("root", unprivileged, n=len(checks)))
-    largest_first = sorted(by_reason, key=lambda key: (-len(by_reason[key]), key))
-    return entries + [_gap_of_findings(by_reason[key], unchecked) for key in largest_first]
-
-
-def _access_gaps(host_names: Iterable[str], problems: Mapping[str, str | None]) -> list[NotChecked]:
-    """Return one gap for each kind of problem in accessing these hosts, largest first.
-
-    `problems` gives the kind by host name. A host without one is reported as not responding ("silent").
-    """
-    by_problem: dict[str, list[str]] = {}
-    for name in sorted(host_names):
-        by_problem.setdefault(problems.get(name) or "silent", []).append(name)
-    entries = [gap(problem, affected, n=len(affected)) for problem, affected in by_problem.items()]
-    return sorted(entries, key=lambda entry: -len(entry["hosts"]))
-
-
-def _gap_of_findings(findings: Sequence[Finding], unchecked: Iterable[Finding]) -> NotChecked:
-    """Build the gap for unknown findings that share a reason and a remedy.
-
-    The text counts every check in `unchecked` that has this reason, including checks that no cloud function needs.
-    """
-    first = findings[0]
-    host_names = {finding.subject.host for finding in findings} - {""}
-    text = first.reason
-    check_supplied_sentence = first.message == first.reason
-    if not check_supplied_sentence:
-        checks = {finding.check for finding in unchecked if finding.reason == first.reason}
-        text = not_checked(checks, hosts(host_names), first.reason)
-    elif first.values.get(MAY_BE_OUTAGE) and not any(name in text for name in host_names):
-        text = f"{hosts(host_names)}: {text}"
-    return {"text": text, "hosts": sorted(host_names, key=natural), "fix": first.remedy}
-
-
-def gap(kind: str, host_names: Collection[str] = (), **values: object) -> NotChecked:
-    """Build a reason why the run is incomplete, from the texts gap.KIND and gap.KIND_fix in en.yml.
-
-    Args:
-        kind: An AccessProblem, "root" (checks need root), "unconfirmed", "interrupted", "not_awaited" (the interruption cut the hosts
-            off), "no_slice" (the hosts are in no slice of a sliced run), "other_layers" (the hosts skipped needed commands),
-            "not_applicable" (selected checks applied nowhere), "idle_layer" (the same for a layer), "no_topology" or
-            "nothing" (no check of the cloud was evaluated).
-        **values: Further values for the text's placeholders.
-    """
-    return {
-        "text": t(f"gap.{kind}", hosts=hosts(host_names), **values),
-        "hosts": sorted(host_names, key=natural),
-        "fix": t(f"gap.{kind}_fix"),
-    }
-
-
-def unconfirmed(finding: Finding) -> NotChecked:
-    """Build the coverage gap for a failure that other findings neither confirm nor refute."""
-    return gap("unconfirmed", {finding.subject.host} - {""}, message=finding.message)
-
-
-def unknown_functions(functions: Iterable[FunctionStatus]) -> list[NotChecked]:
-    """Return a coverage gap for each cloud function whose state is unknown."""
-    unknown = (function for function in functions if function["state"] == "unknown")
-    return [{"text": function["detail"], "hosts": function["hosts"], "fix": function["fix"]} for function in unknown]
-
-
-def unmet_requirements(functions: Iterable[FunctionStatus]) -> list[NotChecked]:
-    """Return a coverage gap for each cloud function that midonet_require names and that was not seen working."""
-    unmet = (function for function in functions if function["required"] and function["state"] != "seen_working")
-    return [
-        {"text": f"required, but not seen working: {describe_function(function)}", "hosts": [], "fix": function["fix"]}
-        for function in unmet
-    ]
-
-
-def describe_function(function: FunctionStatus) -> str:
-    """Format a cloud function's status, such as "DHCP: seen working; by test packets, on 3 of 3 hosts"."""
-    return f"{FUNCTION_NAMES[function['name']]}: {FUNCTION_STATE_NAMES[function['state']]}; {function['detail']}"
 
 
 def describe_scope(run: Run, scope: Scope) -> str:
@@ -353,7 +246,7 @@ def can_be_accepted(diagnosis: Diagnosis) -> bool:
     verdict = diagnosis["verdict"]
     if verdict["outcome"] != INCOMPLETE or not verdict["exceeded"] or diagnosis["tool_errors"]:
         return False
-    if gap("interrupted") in verdict["not_checked"]:  # the option never lets a run pass that a signal has ended
+    if interrupted() in verdict["not_checked"]:  # the option never lets a run pass that a signal has ended
         return False
     return not unmet_requirements(diagnosis["functions"]) and not checked_nothing(diagnosis)
 
@@ -451,3 +344,49 @@ def witnesses(unresponsive: IncompleteHost) -> str:
         named_hosts = listed([plain(name) for name in not_reached_by])
         return f"{named_hosts} cannot reach it either: probably down"
     return f"{count(len(not_reached_by), 'host')} cannot reach it either: probably down"
+
+
+_STATUSES_BELOW_FAIL: tuple[Status, ...] = ("warn", "unknown", "info")
+
+
+def verdict_of(
+    index: FindingIndex,
+    inputs: DiagnosisInput,
+    functions: Sequence[FunctionStatus],
+    unresponsive: set[str],
+    expectations: Sequence[ExpectationEntry],
+) -> Verdict:
+    """Decide the overall result of the run, and whether it ends with exit code 2.
+
+    Accepting incomplete runs does not cover a run that checked nothing, nor a cloud function that midonet_require names and that was not
+    seen working. Unexplained log messages count as a warning.
+    """
+    worst = _worst_status(index, inputs.unconfirmed)
+    gaps = all_gaps(index, inputs, functions, unresponsive, expectations)
+    has_output = any(host.name not in unresponsive for host in inputs.hosts)
+    checked_anything = has_output and bool(evaluated_checks(index))
+    accept_incomplete = inputs.run.accept_incomplete and checked_anything and not unmet_requirements(functions)
+    result = outcome(worst, inputs.run.threshold, gaps, functions, inputs.scope, has_unexplained=bool(inputs.unexplained_messages))
+    if inputs.unexplained_messages and worst != "fail":
+        worst = "warn"
+    return {
+        "outcome": result,
+        "tested_pairs": inputs.tested_pairs,
+        "source": inputs.source,
+        "scope": describe_scope(inputs.run, inputs.scope),
+        "not_checked": gaps,
+        "worst": worst,
+        "threshold": inputs.run.threshold,
+        "exceeded": exceeded(result, inputs.run.threshold, accept_incomplete, has_unexplained=bool(inputs.unexplained_messages)),
+        "tool_failed": False,
+    }
+
+
+def _worst_status(index: FindingIndex, unconfirmed: Iterable[Finding]) -> Status:
+    """Return the most severe status among the findings, ignoring crashed checks and waived or unconfirmed failures."""
+    if without(index.with_status("fail"), unconfirmed):
+        return "fail"
+    for status in _STATUSES_BELOW_FAIL:
+        if index.with_status(status):
+            return status
+    return "pass"

@@ -14,7 +14,7 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any, Literal, get_args
 
-from ..model import MAY_BE_OUTAGE, Finding, Waiver
+from ..model import Finding, Waiver
 from ..schema import FileError, Strict, Text, convert, did_you_mean
 from ..yaml_file import convert_at_line, read_yaml
 
@@ -60,7 +60,7 @@ class WaiverRule(Strict, frozen=True):
         """Return whether the rule's status and patterns match a finding, regardless of expiry and impact."""
         subject = finding.subject
         # A possible outage is no missing evidence: the operator can know that it is none, as with a warning.
-        status = "warn" if finding.state == "inconclusive" and finding.values.get(MAY_BE_OUTAGE) else finding.status
+        status = "warn" if finding.state == "inconclusive" and finding.may_be_outage else finding.status
         if status not in get_args(_Waivable) or self.status not in (None, status):
             return False
         if not fnmatchcase(finding.check, self.check) or not fnmatchcase(subject.host, self.host):

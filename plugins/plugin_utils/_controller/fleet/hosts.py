@@ -15,6 +15,7 @@ from ....module_utils._host.agent.facts import Agent
 from ....module_utils._host.api.server import Api
 from ....module_utils._host.cassandra.cassandra_yaml import Config as CassandraConfig
 from ....module_utils._host.cassandra.facts import Cassandra
+from ....module_utils._host.evidence import describe
 from ....module_utils._host.facts import HostFacts
 from ....module_utils._host.nsdb.connections import Nsdb
 from ....module_utils._host.overlay.datapath import Datapath
@@ -252,7 +253,8 @@ class Host:
 
     def command_error(self, subsystem: str, command_id: str) -> str:
         """Return the recorded reasons for a subsystem's missing facts that concern one command, or "" if there are none."""
-        return "; ".join(reason for reason in self.collection_error(subsystem).split("; ") if reason.startswith(command_id))
+        status = self.about.get(subsystem)
+        return describe(gap for gap in status["gaps"] if gap["command_id"] == command_id) if status else ""
 
     def collection_state(self, subsystem: str) -> str:
         """Return the collection status of a subsystem's facts: "known", "partial", "unknown" or "not_applicable"."""

@@ -55,6 +55,7 @@ class LogMessage(HostEntry, kw_only=True):
     awaits_success: Annotated[bool | None, "It reports earlier metadata requests that failed, and none has been seen to succeed."] = None
     account: Annotated[str, "Its consequence, if known, followed by which service logs it and how often."] = ""
     remedy: Annotated[str | None, "The remedy, if one is known."] = None
+    failed_command: Annotated[str, "The command whose lost output is the reason, if any."] = ""
 
 
 class _LogSource(Struct, frozen=True):
@@ -76,7 +77,7 @@ _SOURCES = {
 _EVIDENCE = (*(f"{service}.log" for service in PROGRAMS), "underlay.kernel_log")
 _MIN_COVERED_S = 300  # a shorter log may not cover the period being checked
 _FRESH_S = 60
-_NO_LOG_FILE = ".log: no log:"  # appears in the reason when a service has no log file
+_NO_LOG_FILE = "no log:"  # what the command prints if a service has no log file
 
 
 @fleet_fact("log_messages")
@@ -159,7 +160,8 @@ def _log_entries(fleet: Fleet, host: Host, service: str) -> list[LogMessage]:
     if why_incomplete and not has_serious_message:
         has_log_file = _NO_LOG_FILE not in why_incomplete
         why_incomplete = why_incomplete if has_log_file else f"{service}.log was not found"
-        entries.append(LogMessage(host=host.name, service=service, kept=has_log_file, reason=why_incomplete))
+        failed_command = "" if has_log_file else f"{service}.log"
+        entries.append(LogMessage(host=host.name, service=service, kept=has_log_file, reason=why_incomplete, failed_command=failed_command))
     # The run after a fix needs an entry that passes, to see that a message is gone.
     has_harmless_or_unrated_entry = "none" in weights or None in weights
     if not why_incomplete and not has_harmless_or_unrated_entry:

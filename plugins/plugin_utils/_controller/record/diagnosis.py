@@ -11,7 +11,7 @@ from ..model import FindingState, Function, Layer, Status, Threshold
 # Raise this when a field is renamed or removed or changes its meaning, and when there is a new outcome.
 FORMAT = 6
 
-Outcome = Literal["faults", "incomplete", "degraded", "partial", "unexplained", "healthy"]
+DiagnosisOutcome = Literal["faults", "incomplete", "degraded", "partial", "unexplained", "healthy"]
 EvidenceSource = Literal["live", "replay"]
 FixOutcome = Literal["unchecked", "replaced", "improved", "passed_once", "suppressed", "unseen", "fixed", "gone"]
 VmState = Literal["fine", "not_tested", "transitional", "not_running", "affected", "waived", "unknown"]
@@ -359,7 +359,7 @@ class Verdict(TypedDict):
     """The overall result, which determines the exit code."""
 
     outcome: Annotated[
-        Outcome,
+        DiagnosisOutcome,
         "faults: some were found; incomplete: none was found, but a host did not respond, or a function is unknown or "
         "required and not seen working, or an internal error occurred; "
         "degraded: none was found, but a load balancer or VPN loses connections; "

@@ -20,6 +20,8 @@ class UnreportedSubject(Struct, array_like=True):
     status: Status
     reason: str
     values: dict[str, Any]
+    has_no_subjects: bool = False
+    is_idle: bool = False
 
 
 class LatestState(Struct):

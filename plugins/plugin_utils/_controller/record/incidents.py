@@ -44,7 +44,7 @@ class KnownHost(Struct, frozen=True, array_like=True):
         return self.address == other.address and not has_other_agent
 
 
-class Likeness(Struct, frozen=True, order=True):
+class CloudMatch(Struct, frozen=True, order=True):
     """The signs that two runs saw the same cloud, the strongest first."""
 
     shares_zone: bool
@@ -66,13 +66,13 @@ class Cloud(Struct, frozen=True):
     zones: list[str]
     hosts: dict[str, KnownHost]
 
-    def likeness(self, known: Cloud) -> Likeness:
+    def match(self, known: Cloud) -> CloudMatch:
         """Compare with a cloud that earlier runs saw. Most agents must match, because a cloned image can put one ID into two clouds."""
         shares_zone = not set(self.zones).isdisjoint(known.zones)
         has_other_zones = bool(self.zones and known.zones) and not shares_zone
         shares_agents = 2 * len(self._agent_ids & known._agent_ids) > len(self._agent_ids)
         shares_host = any(name in known.hosts and host.may_be(known.hosts[name]) for name, host in self.hosts.items())
-        return Likeness(shares_zone, shares_agents, shares_host and not has_other_zones)
+        return CloudMatch(shares_zone, shares_agents, shares_host and not has_other_zones)
 
     def updated(self, seen: Cloud) -> Cloud:
         """Return the cloud with the zones and hosts that a later run has seen. What that run could not read is kept."""
@@ -213,7 +213,7 @@ class IncidentLog(Struct, frozen=True, kw_only=True):
 
     def is_same_cloud(self, other: IncidentLog) -> bool:
         """Return whether two logs are certainly about one cloud."""
-        return self.id == other.id or self.cloud.likeness(other.cloud).is_proof
+        return self.id == other.id or self.cloud.match(other.cloud).is_proof
 
     def merged(self, other: IncidentLog) -> IncidentLog:
         """Return the log with whatever is newer in another copy. Copies differ after one of them could not be written."""

@@ -16,8 +16,8 @@ from msgspec import Struct, field
 
 from ..diagnosis.check_descriptions import perhaps_from, why
 from ..diagnosis.check_details import CheckDetails
-from ..diagnosis.entries import FindingKey, cause_titles, entry_key, finding_key
-from ..diagnosis.verdict import HEALTHY, INCOMPLETE, describe_function, last_line
+from ..diagnosis.entries import FindingKey, cause_titles, describe_function, entry_key, finding_key
+from ..diagnosis.verdict import HEALTHY, INCOMPLETE, last_line
 from ..model import EXPECTATIONS_CHECK, LAYERS, Finding, Subject, UnreportedCount
 from ..record.diagnosis import Diagnosis, ExpectationEntry, FunctionStatus
 from ..texts.plain import plain

@@ -11,9 +11,9 @@ import re
 from collections.abc import Iterator, Sequence
 
 from ..diagnosis.check_details import CheckDetails
-from ..diagnosis.entries import age_of, context_lines, impact_of, is_excluded, unresponsive_hosts
+from ..diagnosis.entries import age_of, context_lines, describe_function, impact_of, is_excluded, unresponsive_hosts
 from ..diagnosis.impact import hosts_at_fault
-from ..diagnosis.verdict import describe_evidence, describe_function
+from ..diagnosis.verdict import describe_evidence
 from ..record.diagnosis import Diagnosis, NumberedCause
 from ..texts import count, sentence
 from ..texts.plain import hosts, plain, with_commands

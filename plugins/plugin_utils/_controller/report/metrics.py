@@ -19,7 +19,7 @@ from prometheus_client.parser import text_string_to_metric_families
 from prometheus_client.registry import Collector
 from prometheus_client.samples import Sample
 
-from ..record.diagnosis import Diagnosis, FunctionState, Outcome
+from ..record.diagnosis import Diagnosis, DiagnosisOutcome, FunctionState
 from ..record.incidents import Incident, IncidentLog
 from ..texts import sentence
 from ..texts.plain import plain, shorten, with_short_ids
@@ -76,7 +76,7 @@ class _DiagnosisCollector(Collector):
 
         outcome = _ERROR if verdict["tool_failed"] else verdict["outcome"]
         outcomes = _gauge("outcome", "1 for the outcome of the run, and 0 for the others.", "outcome")
-        for name in (*get_args(Outcome), _ERROR):
+        for name in (*get_args(DiagnosisOutcome), _ERROR):
             outcomes.add_metric([name], name == outcome)
         yield outcomes
 

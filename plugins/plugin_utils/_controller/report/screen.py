@@ -21,7 +21,7 @@ from ..diagnosis.cloud_functions import WHY_IDLE
 from ..diagnosis.entries import age_of, changes_touching, context_lines, impact_of, is_excluded, unresponsive_hosts
 from ..diagnosis.verdict import HEALTHY, PARTIAL, can_be_accepted, coverage, has_output, headline, witnesses
 from ..grouping import group_by
-from ..host_access import access_problem
+from ..host_access import FIXES, access_problem
 from ..record.diagnosis import (
     Diagnosis,
     FindingEntry,
@@ -37,7 +37,7 @@ from ..record.diagnosis import (
     WarningGroup,
 )
 from ..record.playbooks import playbook_named
-from ..texts import sentence, t
+from ..texts import sentence
 from ..texts.clauses import split_details, without_names
 from ..texts.plain import hosts, natural_order, plain, shorten, with_short_ids
 from ..texts.terms import COLLECTION_STATE_NAMES, FUNCTION_NAMES, FUNCTION_STATE_NAMES
@@ -417,8 +417,8 @@ class _Screen(TerminalPage):
             if number < _MAX_UNRESPONSIVE_LINES or problem not in shown_problems:
                 self.put(" !  ", _unresponsive_text(state, masked_reason, entries), "yellow", max_lines=2)
                 is_fix_shown = entries[0]["host"] in hosts_with_fix or problem in shown_problems
-                if not is_fix_shown and problem != "silent":
-                    self.fix(t(f"gap.{problem}_fix"))
+                if problem and problem != "silent" and not is_fix_shown:
+                    self.fix(FIXES[problem])
                 shown_problems.add(problem)
             else:
                 omitted += [entry["host"] for entry in entries]

@@ -41,8 +41,8 @@ class Contents(Struct, frozen=True):
 
     def log_of(self, cloud: Cloud) -> IncidentLog:
         """Return the log of the cloud that is most like this one, or a new log if none is."""
-        best = max(self.logs, key=lambda log: cloud.likeness(log.cloud), default=None)
-        if best is None or not cloud.likeness(best.cloud):
+        best = max(self.logs, key=lambda log: cloud.match(log.cloud), default=None)
+        if best is None or not cloud.match(best.cloud):
             return IncidentLog(id=secrets.token_hex(4), cloud=cloud, incidents=[], runs=[])
         return replace(best, cloud=best.cloud.updated(cloud))
 

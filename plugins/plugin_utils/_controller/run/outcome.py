@@ -12,7 +12,7 @@ from typing import Any
 
 
 @dataclass
-class Outcome:
+class RunOutcome:
     """The results of a run, which the `check` and `verdict` tasks present to the user."""
 
     record: str = ""  # the record's path; empty until one is open

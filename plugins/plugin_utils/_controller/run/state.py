@@ -22,7 +22,7 @@ from ..schema import SET_LATER
 from .incident_store import IncidentStore
 from .jobs import Round
 from .options import Options
-from .outcome import Outcome
+from .outcome import RunOutcome
 from .verification import Verification
 
 Hosts = dict[str, PlannedHost]  # by inventory name
@@ -108,7 +108,7 @@ class RunState(Struct):
     verification: Verification | None = None
     incidents: IncidentStore | None = None  # set if the run opens and ends incidents
     held_records: ExitStack = field(default_factory=ExitStack)  # keeps other runs from deleting or compressing them
-    outcome: Outcome = field(default_factory=Outcome)
+    outcome: RunOutcome = field(default_factory=RunOutcome)
 
     @property
     def options(self) -> Options:

@@ -20,7 +20,7 @@ from .explain.drops import DropExplanation
 from .explain.remedies import add_extra_route, add_route
 from .features import STOPS_AT
 from .model import NeutronPort, NotSimulated, Port, Topology
-from .simulation import Disposition, DropReason, Outcome, StepKind, Termination, simulate
+from .simulation import Disposition, DropReason, SimulatedPath, StepKind, Termination, simulate
 from .simulation.router import VXLAN_PORT, is_plugged
 
 _REMOTE_SITE = "network:remote_site"
@@ -100,7 +100,7 @@ class _Tunnel:
                 return port
         raise NotSimulated("its router has no other port that is plugged in")
 
-    def _send(self, port: Port, source: str, destination: str) -> list[Outcome]:
+    def _send(self, port: Port, source: str, destination: str) -> list[SimulatedPath]:
         """Return what may become of a VXLAN packet, or raise NotSimulated if that is unknown for another reason than a peering."""
         outcomes = simulate(self._topology, port.id, first_packet(REMOTE_MAC, str(port.mac), source, destination, Service(UDP, VXLAN_PORT)))
         for outcome in outcomes:
@@ -115,14 +115,14 @@ class _Tunnel:
             return [port]
         return self._topology.uplinks.get(end.device, ()) if end.reason is DropReason.NO_ROUTE else ()
 
-    def _explain_outward(self, outward: Outcome) -> DropExplanation:
+    def _explain_outward(self, outward: SimulatedPath) -> DropExplanation:
         end = outward.terminations[0]
         # A filter may have dropped the packet only because of the port that it was sent into.
         if end.disposition is not Disposition.DROPPED or end.rule or not self._is_remote_known:
             raise NotSimulated("the topology does not show by which port the far site is reached")
         return self._explain_drop(outward, f"nothing reaches the peered site at {self._remote}")
 
-    def _explain_inward(self, outward: Outcome, inward: Outcome) -> DropExplanation:
+    def _explain_inward(self, outward: SimulatedPath, inward: SimulatedPath) -> DropExplanation:
         end = inward.terminations[0]
         effect = f"nothing from the peered site reaches the tunnel address {self._local}"
         if end.rule and not self._is_remote_known:
@@ -135,11 +135,11 @@ class _Tunnel:
                 return self._explain_missing_route(way_back, next_hop)
         raise NotSimulated("the far site's packets reach its router, but not its tunnel address")
 
-    def _explain_drop(self, outcome: Outcome, effect: str) -> DropExplanation:
+    def _explain_drop(self, outcome: SimulatedPath, effect: str) -> DropExplanation:
         drop = drops.explain(self._topology, outcome.terminations[0], outcome.steps)
         return DropExplanation(drop.subject, f"{drop.text}, so {effect}", drop.fix, is_fault=True, nodes=drop.nodes)
 
-    def _hops_between_routers(self, outcome: Outcome) -> list[tuple[Port, Port]]:
+    def _hops_between_routers(self, outcome: SimulatedPath) -> list[tuple[Port, Port]]:
         """Return (the port by which a packet leaves a router, the port by which it enters the next), in the order of its path."""
         crossings = (step for step in outcome.steps if step.kind in (StepKind.INTO_PORT, StepKind.OUT_OF_PORT))
         ports = (port for port in (self._topology.port(step.port) for step in crossings) if port.kind == "router")
@@ -161,5 +161,5 @@ class _Tunnel:
         return add_extra_route(router.id, lost.destination if lost else prefix, next_hop, is_in_neutron=lost is not None)
 
 
-def _ends_at_peering(outcome: Outcome) -> bool:
+def _ends_at_peering(outcome: SimulatedPath) -> bool:
     return all(end.detail == STOPS_AT["peering"] for end in outcome.terminations)

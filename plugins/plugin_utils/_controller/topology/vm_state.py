@@ -25,14 +25,14 @@ from .vm_condition import (
 )
 
 ActionOwner = Literal["operator", "tenant", "guest"]
-Outcome = Literal["pass", "info", "warn", "fail", "unknown"]
+VmStatus = Literal["pass", "info", "warn", "fail", "unknown"]
 
 
 class VmState(Struct, frozen=True):
     """The state of a VM, with a description and a remedy for the report."""
 
     condition: str  # a key of _CONDITIONS
-    outcome: Outcome  # for the fleet's health: a tenant's choice or a problem inside the VM never fails
+    outcome: VmStatus  # for the fleet's health: a tenant's choice or a problem inside the VM never fails
     owner: ActionOwner | None  # None if nobody has to act, or it is not known who
     text: str  # follows the VM's name: "is paused on compute1"
     remedy: str  # whole sentences; empty if there is nothing to do
@@ -53,7 +53,7 @@ class VmState(Struct, frozen=True):
 class _Condition(Struct, frozen=True):
     """The template of a VmState. _template_values() supplies the placeholders in `text` and `remedy`."""
 
-    outcome: Outcome
+    outcome: VmStatus
     owner: ActionOwner | None
     text: str
     remedy: str = ""

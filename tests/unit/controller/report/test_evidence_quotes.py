@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import collection_checks
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import finding_dict
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.entries import finding_dict
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.evidence_quotes import quotes_of
 
 from tests.support.reports.report_cases import finding

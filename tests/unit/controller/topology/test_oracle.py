@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     Assumptions,
     Disposition,
     DropReason,
-    Outcome,
+    SimulatedPath,
     State,
     StepKind,
     simulate,
@@ -96,7 +96,7 @@ def dhcp_settings(packet: Packet, like: Headers) -> Headers:
 
 
 @cache
-def outcomes_of(case_id: str) -> list[Outcome]:
+def outcomes_of(case_id: str) -> list[SimulatedPath]:
     """Simulate a recorded case, using the real agent's choice of SNAT port and the recorded ARP replies."""
     case = CASES[case_id]
     real = case["real"]
@@ -108,7 +108,7 @@ def outcomes_of(case_id: str) -> list[Outcome]:
     return simulate(topology, case["in_port"], to_packet(case["packet"]), state, assumptions)
 
 
-def deliveries(outcome: Outcome | None, real: list[Headers]) -> list[Headers]:
+def deliveries(outcome: SimulatedPath | None, real: list[Headers]) -> list[Headers]:
     like = real[0]["packet"] if real else {}
     terminations = outcome.deliveries if outcome else []
     return by_port([{"port": termination.port, "packet": to_headers(termination.packet, like)} for termination in terminations])
@@ -118,7 +118,7 @@ def by_port(delivered: list[Headers]) -> list[Headers]:
     return sorted(delivered, key=lambda delivery: delivery["port"])
 
 
-def simulated(outcome: Outcome, real: Headers) -> Headers:
+def simulated(outcome: SimulatedPath, real: Headers) -> Headers:
     """Return an outcome's disposition, headers and deciding rule, in the format of expected()."""
     # A DHCP answer that a disabled port loses was recorded as a drop.
     is_lost_answer = outcome.disposition is Disposition.ANSWERED and outcome.answer and outcome.answer.disposition is Disposition.DROPPED
@@ -143,7 +143,7 @@ def expected(real: Headers) -> Headers:
     }
 
 
-def closest(case_id: str) -> Outcome:
+def closest(case_id: str) -> SimulatedPath:
     """Return the simulated outcome that equals the real agent's, or the first one if none does."""
     real, outcomes = CASES[case_id]["real"], outcomes_of(case_id)
     return next((outcome for outcome in outcomes if simulated(outcome, real) == expected(real)), outcomes[0])
@@ -155,7 +155,7 @@ def test_a_simulated_outcome_has_the_real_agents_disposition_headers_and_decidin
     assert simulated(closest(case_id), real) == expected(real)
 
 
-def depends_on_the_agent(outcome: Outcome) -> bool:
+def depends_on_the_agent(outcome: SimulatedPath) -> bool:
     """Return whether an outcome has a condition such as "the agent started after the chain was deleted"."""
     return any(condition.startswith("the agent ") for condition in outcome.conditions)
 
@@ -172,7 +172,7 @@ def test_the_outcomes_differ_only_where_the_real_agent_had_a_choice(case_id):
         assert deliveries_without_a_condition == []
 
 
-def ports_passed(outcome: Outcome) -> list[str]:
+def ports_passed(outcome: SimulatedPath) -> list[str]:
     """Return the ports on a packet's path in the recording's notation: "in PORT" and "out PORT"."""
     directions = {StepKind.INTO_PORT: "in", StepKind.OUT_OF_PORT: "out"}
     return [f"{directions[step.kind]} {step.port}" for step in outcome.steps if step.kind in directions]

@@ -4,14 +4,13 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 from itertools import chain
 
 from msgspec.structs import replace
 
 from .....module_utils._host.collector.command import DEADLINE_PASSED, NO_MEMORY_FOR_JVM, Output
-from .....module_utils._host.evidence import missing_program, was_stopped_silently
+from .....module_utils._host.evidence import Gap, missing_program, was_stopped_silently
 from .....module_utils._host.redaction.outputs import REDACTION_TIMED_OUT
 from ...diagnosis.entries import FindingKey, finding_key
 from ...model import Evidence, Finding
@@ -22,7 +21,6 @@ from .first_collection import FirstCollection
 from .mechanism import Mechanism, RoundPlan, SoFar
 from .rounds import ConfirmationRound
 
-_WORD = re.compile(r"\w+(?:\.\w+)*")  # such as the ID of a command
 # A fault of a host without an agent can break only these.
 _FUNCTIONS_OF_SERVERS = frozenset({"connections", "changes"})
 # The packages whose name is not their program's.
@@ -51,10 +49,11 @@ class BlindChecks(Mechanism):
 
     def __init__(self, first: FirstCollection) -> None:
         self._first = first
+        self._gaps = _gaps_by_host(first.facts)
         unchecked = [finding for finding in first.findings if finding.state == "no_evidence"]
         sources = set(chain.from_iterable(finding.evidence for finding in unchecked))
         important = list(filter(self._could_show_outage, unchecked))
-        blamed = set(chain.from_iterable(map(_named_in_reason, important)))
+        blamed = set(chain.from_iterable(map(self._blamed, important)))
         outputs = _outputs_of((sources - _complete_sources(first.facts)) | blamed, first.record)
         # A command that has given one of its two samples has worked. LostSamples asks for the other.
         sampled_once = {Evidence(host.name, command) for host in first.facts.hosts for command in host.lost_samples}
@@ -94,25 +93,33 @@ class BlindChecks(Mechanism):
     def _marked(self, finding: Finding) -> Finding:
         if finding.state != "no_evidence":
             return finding
-        sources = _named_in_reason(finding) or finding.evidence
+        sources = self._blamed(finding) or finding.evidence
         if outputs := [self._failures[source] for source in sources if source in self._failures]:
             return replace(finding, state="no_output" if self._could_show_outage(finding) else finding.state, remedy=_fix(outputs))
         if finding_key(finding) in self._gaps_of_hosts:
-            return replace(
-                finding,
-                state="no_output",
-                remedy=sentence(
-                    t"correct that on the host, or leave it unchecked with -e midonet_skip_evidence={self._commands_to_skip(finding)}",
-                    t"correct that on the host",
-                ),
+            commands = self._commands_to_skip(finding)
+            remedy = sentence(
+                t"correct that on the host, or leave it unchecked with -e midonet_skip_evidence={commands}", t"correct that on the host"
             )
+            return replace(finding, state="no_output", remedy=remedy)
         return finding
+
+    def _blamed(self, finding: Finding) -> list[Evidence]:
+        """Return the commands whose gaps are the reason why a finding is unknown."""
+        # The fleet's facts pass a gap on as its text, and that of the topology as a summary.
+        origin = self._first.facts.topology.origin
+        hosts = {finding.subject.peer, *(source.host for source in finding.evidence)}
+        gaps = [gap for host in hosts for gap in self._gaps.get(host, ()) if gap["text"] in finding.reason]
+        if origin.reason and origin.reason in finding.reason:
+            gaps += chain.from_iterable(status["gaps"] for status in origin.readers.values())
+        commands = {finding.failed_command, *(gap["command_id"] for gap in gaps)}
+        return [source for source in finding.evidence if source.command_id in commands]
 
     def _commands_to_skip(self, finding: Finding) -> str:
         """Return the value of midonet_skip_evidence that declares a finding's gap."""
-        own = [source.command_id for source in _named_in_reason(finding) or finding.evidence if source.host == finding.subject.host]
+        own = [source.command_id for source in self._blamed(finding) or finding.evidence if source.host == finding.subject.host]
         quoted = self._first.check_config.details[finding.check].proof.output
-        return quoted if quoted in own and not _named_in_reason(finding) else ",".join(own)
+        return quoted if quoted in own and not self._blamed(finding) else ",".join(own)
 
     def _could_show_outage(self, finding: Finding) -> bool:
         functions = self._first.check_config.details[finding.check].broken_functions
@@ -129,7 +136,7 @@ class BlindChecks(Mechanism):
         host = finding.subject.host
         if not host or finding.subject.peer or host not in self._first.facts.overview.responsive:
             return False
-        if named := _named_in_reason(finding):
+        if named := self._blamed(finding):
             return not self._excused.issuperset(named)
         if self._first.record.run.is_limited and self._with_flawed_output.isdisjoint(finding.evidence):
             return False  # it waits for a host that was left out
@@ -142,10 +149,10 @@ class BlindChecks(Mechanism):
         return not may_have_worked and all(map(_has_failed, attempts))
 
 
-def _named_in_reason(finding: Finding) -> list[Evidence]:
-    """Return the commands that a finding gives as its reason for being unknown."""
-    words = _WORD.findall(finding.reason)
-    return [source for source in finding.evidence if source.command_id in words]
+def _gaps_by_host(facts: Facts) -> dict[str, list[Gap]]:
+    readers = facts.topology.origin.readers
+    statuses = {host.name: filter(None, (*host.about.values(), readers.get(host.name))) for host in facts.hosts}
+    return {name: [gap for status in of_host for gap in status["gaps"]] for name, of_host in statuses.items()}
 
 
 def _fix(outputs: Sequence[Output]) -> str:
@@ -161,14 +168,10 @@ def _fix(outputs: Sequence[Output]) -> str:
             "look for what hangs on the host, or give each command more time with a larger midonet_host_deadline (30 s by default); "
             f"as a last resort, leave it unchecked with -e midonet_skip_evidence={commands}"
         )
-    return (
-        f"free some memory on the host and run again; as a last resort, leave it unchecked with -e midonet_skip_evidence={commands}"
-        if any(map(_lacked_memory, outputs))
-        else (
-            "run the command on the host to see why it fails; "
-            f"as a last resort, leave it unchecked with -e midonet_skip_evidence={commands}"
-        )
-    )
+    last_resort = f"as a last resort, leave it unchecked with -e midonet_skip_evidence={commands}"
+    if any(map(_lacked_memory, outputs)):
+        return f"free some memory on the host and run again; {last_resort}"
+    return f"run the command on the host to see why it fails; {last_resort}"
 
 
 def _complete_sources(facts: Facts) -> set[Evidence]:

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from ...causes.finding_index import FindingIndex
 from ...causes.multipath import is_per_path
 from ...diagnosis.entries import FindingKey, finding_key
-from ...model import UNPROBED_RACKS, Finding
+from ...model import Finding
 from ..check_results import findings_of
 from .first_collection import FirstCollection
 from .mechanism import Mechanism, RoundPlan, SoFar
@@ -74,7 +74,7 @@ class PathProbes(Mechanism):
             findings = [*self._with_pings_weighed_again(others), *self._repeated]
         if not is_final:
             return findings
-        return [self._doubted(finding, findings) if finding.values.get(UNPROBED_RACKS) else finding for finding in findings]
+        return [self._doubted(finding, findings) if finding.unprobed_racks else finding for finding in findings]
 
     def _with_pings_weighed_again(self, findings: Iterable[Finding]) -> list[Finding]:
         """Replace the findings of the first pings, except those that a further sample has decided."""
@@ -90,7 +90,7 @@ class PathProbes(Mechanism):
 
     def _doubted(self, coverage: Finding, findings: Sequence[Finding]) -> Finding:
         """Return the note about unprobed paths as a suspected fault if another check warns of an unexplained loss on them."""
-        racks = coverage.values[UNPROBED_RACKS]
+        racks = coverage.unprobed_racks
         rack_by_host = {host: number for number, hosts in enumerate(racks) for host in hosts.split()}
         index = FindingIndex(findings, self._first.check_config.edges.traits, {}, None)
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from msgspec import Struct, field
 
-from ...model import AFFECTED_PORTS, Finding
+from ...model import Finding
 from ...topology.model import Topology
 from ...topology.model.history import Transaction, Write
 from ...topology.sources.nsdb import NEUTRON_CLASSES
@@ -74,11 +74,11 @@ class RecentWrites(Struct):
 
         Nothing tells on which project a finding without VMs depends, so any write may affect it.
         """
-        ports = [self.topology.ports.get(uuid) for uuid in finding.values.get(AFFECTED_PORTS) or ()]
+        ports = [self.topology.ports.get(uuid) for uuid in finding.affected_ports]
         if self.concerns_everyone or not ports:
             return True
-        named = {finding.subject.key, *str(finding.values.get("nodes") or "").split()}
-        sender = self.topology.ports.get(finding.values.get("sender") or "")
+        named = {finding.subject.key, *finding.nodes}
+        sender = self.topology.ports.get(finding.sender)
         projects = {project for port in filter(None, (*ports, sender)) for project in (port.project, port.device.project)}
         return not named.isdisjoint(self.objects) or not projects.isdisjoint(self.projects)
 

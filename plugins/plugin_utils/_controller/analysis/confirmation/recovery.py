@@ -9,7 +9,7 @@ from msgspec.structs import replace
 from ...checks import Check
 from ...diagnosis.entries import FindingKey, finding_key
 from ...fleet.hosts import Host
-from ...model import MAY_BE_OUTAGE, SAMPLE_HOSTS, Finding
+from ...model import SAMPLE_HOSTS, Finding
 from .mechanism import Mechanism, RoundPlan, SoFar
 from .rounds import ConfirmationRound
 
@@ -107,14 +107,14 @@ class Recovery(Mechanism):
         """Return the failure of a port that is over, and that a warning about a virtual object rests on; None if there is none."""
         if finding.status != "warn" or finding.subject.kind != "object":
             return None
-        nodes = finding.values.get("nodes", "").split()
+        nodes = finding.nodes
         return next((failure for failure in self.over.values() if failure.subject.key in nodes), None)
 
 
 def _ended_doubts(this_round: ConfirmationRound, so_far: SoFar, earlier: set[FindingKey]) -> set[FindingKey]:
     """Return the possible outages, such as a session that was not up yet, that the latest evidence of their hosts no longer shows."""
     open_checks = {(finding.check, finding.subject.host) for finding in this_round.findings if finding.status in ("fail", "unknown")}
-    doubts = (finding for finding in so_far.findings() if finding.values.get(MAY_BE_OUTAGE) and not so_far.is_unconfirmed(finding))
+    doubts = (finding for finding in so_far.findings() if finding.may_be_outage and not so_far.is_unconfirmed(finding))
     ended = set(earlier)
     for doubt in doubts:
         if doubt.check in this_round.checks and doubt.subject.host in this_round.facts.refreshed_hosts:

@@ -27,7 +27,7 @@ from ...fleet.topology.problems import coverage_of
 from ...fleet.topology.vms import all_vms
 from ...fleet.vm.transitional_states import has_recent_task, is_newly_bound
 from ...inventory.nova_vms import PLUG_LIMIT_S, merge_states
-from ...model import AFFECTED_PORTS, Finding, Vm
+from ...model import Finding, Vm
 from ...record.record import Record
 from ...topology.model import Topology
 from ..check_results import findings_of, passing_keys
@@ -135,7 +135,7 @@ class ConfirmationRound:
         That is so if one of its ports has been deleted, it was sampled before the change could reach the agent, or the same traffic now has
         a correct flow. The flow's absence proves nothing, because a stale agent's flows also expire when their clients give up.
         """
-        has_lost_port = any(map(self.topology.ports.lacks, finding.values.get(AFFECTED_PORTS, ())))
+        has_lost_port = any(map(self.topology.ports.lacks, finding.affected_ports))
         if has_lost_port or _was_sampled_soon_after_change(finding, _PROPAGATION_S):
             return True
         entries = self.facts.fleet_facts["revalidated_flows"] or ()

@@ -13,7 +13,7 @@ from msgspec.structs import replace
 
 from ... import causes
 from ...diagnosis.entries import finding_key
-from ...model import AFFECTED_PORTS, IN_DOUBT, SAMPLE_HOSTS, SERVERS, STATUSES, SUSPECTED, Finding
+from ...model import IN_DOUBT, SAMPLE_HOSTS, SERVERS, STATUSES, SUSPECTED, Finding
 from ...record.record import Record
 from ...topology.model import Topology
 from ...topology.sources import neutron
@@ -58,13 +58,13 @@ class UnconfirmedProblem(Struct):
     @property
     def needs_counters(self) -> bool:
         """Whether a round must take two samples of the counters to show the problem again."""
-        return self.kind == "pair" or self.needs_watch or any(finding.values.get("needs_counters") for finding in self.findings)
+        return self.kind == "pair" or self.needs_watch or any(finding.needs_counters for finding in self.findings)
 
     @property
     def is_leftover(self) -> bool:
         """Whether the problem is only a leftover port. Nova and the host agree on that, so there is no disagreement to confirm."""
         problems = list(filter(is_problem, self.findings))
-        return bool(problems) and all(finding.values.get(_LEFTOVER) for finding in problems)
+        return bool(problems) and all(finding.is_leftover for finding in problems)
 
     @property
     def can_use_partial_snapshot(self) -> bool:
@@ -77,10 +77,10 @@ class UnconfirmedProblem(Struct):
         """The UUIDs of the ports that show the problem; empty unless it is about one port, or about an object that some VMs use."""
         if self.kind == "port":
             return {finding.subject.key for finding in self.findings}
-        affected = [finding.values.get(AFFECTED_PORTS) or () for finding in filter(is_problem, self.findings)]
+        affected = [finding.affected_ports for finding in filter(is_problem, self.findings)]
         if self.kind != "object" or self.is_topology_gap or not all(affected):
             return set()
-        senders = (finding.values.get("sender") for finding in self.findings)
+        senders = (finding.sender for finding in self.findings)
         return set(filter(None, senders)).union(*affected)
 
     @property
@@ -91,7 +91,7 @@ class UnconfirmedProblem(Struct):
     @property
     def may_linger(self) -> bool:
         """Whether the problem is about outdated flows that a healthy agent may have left to expire."""
-        return any(finding.values.get("may_linger") for finding in self.findings)
+        return any(finding.may_linger for finding in self.findings)
 
     @property
     def is_topology_gap(self) -> bool:
@@ -141,14 +141,14 @@ def _needs_confirmation(finding: Finding) -> bool:
 
     This includes a migration that is only inferred from taps (`is_presumed`), because Nova may know that it has failed.
     """
-    if finding.values.get(_LEFTOVER):
+    if finding.is_leftover:
         return False
-    return is_problem(finding) or needs_watch(finding) or bool(finding.values.get("is_presumed"))
+    return is_problem(finding) or needs_watch(finding) or finding.is_presumed
 
 
 def needs_watch(finding: Finding) -> bool:
     """Return whether the finding is about an agent that must be sampled for longer to see if it is hung."""
-    return bool(finding.values.get(_NEEDS_WATCH))
+    return finding.needs_watch
 
 
 def needs_more_traffic(finding: Finding) -> bool:

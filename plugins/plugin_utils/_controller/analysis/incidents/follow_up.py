@@ -12,14 +12,13 @@ from typing import get_args
 
 from msgspec import Struct
 
-from ...checks.evaluate import NOTHING_TO_CHECK
 from ...diagnosis.check_details import CheckDetails, assertion_of
 from ...diagnosis.entries import absent_hosts, cause_titles, entry_key, finding_key, subject_of, unresponsive_hosts
 from ...diagnosis.intermittent import is_intermittent, minutes_to_watch
 from ...diagnosis.verdict import is_narrowed
 from ...fleet.topology.problems import coverage_of
 from ...grouping import group_by
-from ...model import EVALUATED, EXPECTATIONS_CHECK, IN_DOUBT, IS_IDLE, PROVISIONAL, UUID, Finding, Subject, Vm, is_same_subject
+from ...model import EVALUATED, EXPECTATIONS_CHECK, IN_DOUBT, PROVISIONAL, UUID, Finding, Subject, Vm, is_same_subject
 from ...record.commands import with_labels
 from ...record.diagnosis import CauseEntry, Diagnosis, FixOutcome
 from ...record.findings import CheckResults
@@ -29,7 +28,7 @@ from ...texts import plain, sentence
 from ..check_config import CheckConfig
 from ..findings import Findings
 from ..host_facts import subsystem_of, topology_of
-from .matching import KINDS_IDENTIFIED_BY_NAME, FollowUp, Outcome, hosts_of
+from .matching import KINDS_IDENTIFIED_BY_NAME, FollowUp, FollowUpOutcome, hosts_of
 
 # The share of the required watch time that must have samples. A watch takes none between two calls of its command.
 _MIN_SAMPLED_SHARE = 2 / 3
@@ -42,13 +41,13 @@ _KINDS_ALWAYS_COVERED = ("object", "counter", "address")
 _KINDS_SHOWN_BY_TRAFFIC = ("pair", "neighbour", "flow", "outside", "setting")
 _CLEARED = ("suppressed", "gone", "unseen", "fixed")
 # An incident has the first of these outcomes that one of its roots has.
-_PRECEDENCE: tuple[Outcome, ...] = ("present", *get_args(FixOutcome))
+_PRECEDENCE: tuple[FollowUpOutcome, ...] = ("present", *get_args(FixOutcome))
 
 
 class _Result(Struct, frozen=True):
     """The outcome of one root, with the reason for any other than "present" and "fixed"."""
 
-    outcome: Outcome
+    outcome: FollowUpOutcome
     reason: str = ""
 
 
@@ -183,7 +182,7 @@ class Recheck:
         if entries and not is_listed:
             return _Result("gone", "this run's file of expectations does not have it")
         verified = (finding for finding in self._current_findings_for(root) if finding.status in EVALUATED)
-        is_edited = any(finding.values.get("definition") != root.definition for finding in verified)
+        is_edited = any(finding.definition != root.definition for finding in verified)
         return _Result("suppressed", "this run's file of expectations defines it differently") if is_edited else None
 
     def _has_left_cloud(self, host: str) -> bool:
@@ -261,7 +260,7 @@ class Recheck:
         elif not results:
             yield sentence(t"{root.check} has no result for {root.subject}")
         yield from filter(None, (_why_no_proof(finding, self._check_config.details) for finding in results))
-        if not self._may_vanish_when_fixed(root) and any(finding.values.get(IS_IDLE) for finding in results):
+        if not self._may_vanish_when_fixed(root) and any(finding.is_idle for finding in results):
             yield "no packet was seen that could have been lost"
 
     def _is_subject_gone(self, root: Root) -> bool:
@@ -307,9 +306,7 @@ class Recheck:
 
     def _says_host_has_no_subjects(self, finding: Finding, host: str) -> bool:
         """Return whether a check was skipped on a host only because it found nothing to check there."""
-        none_reason = next(check.definition.none_reason for check in self._check_config.checks if check.id == finding.check)
-        is_skipped_on_host = finding.status == "skipped" and bool(host) and finding.subject.host == host
-        return is_skipped_on_host and finding.reason == (none_reason or NOTHING_TO_CHECK)
+        return finding.has_no_subjects and bool(host) and finding.subject.host == host
 
     # ---- this run's results
 
@@ -341,7 +338,7 @@ class Recheck:
             return self._findings_by_key[check, subject]
         host_findings = self._findings_by_check_and_host.get((check, subject.host), [])
         if check == EXPECTATIONS_CHECK:  # its entry may have been renamed
-            return [finding for finding in host_findings if finding.values.get("definition") == root.definition]
+            return [finding for finding in host_findings if finding.definition == root.definition]
         renamed = _match_changed_subject(subject, host_findings)
         if renamed:
             return renamed
@@ -383,7 +380,16 @@ def _followed_findings(results: Iterable[CheckResults], check_config: CheckConfi
         for check, subjects in role_results.followed_up.items():
             findings += role_results.reported(check)
             findings += [
-                Finding(check, quiet.subject, quiet.status, layers[check], "", reason=quiet.reason, values=quiet.values)
+                Finding(
+                    check,
+                    quiet.subject,
+                    quiet.status,
+                    layers[check],
+                    "",
+                    reason=quiet.reason,
+                    has_no_subjects=quiet.has_no_subjects,
+                    is_idle=quiet.is_idle,
+                )
                 for quiet in subjects
             ]
     return findings

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import get_args
 
 from ...diagnosis.build import diagnosis as build_diagnosis
-from ...diagnosis.build import subject_entry
+from ...diagnosis.entries import subject_entry
 from ...diagnosis.inputs import DiagnosisInput
 from ...diagnosis.verdict import times
 from ...record import incidents

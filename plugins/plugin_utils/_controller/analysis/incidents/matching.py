@@ -35,7 +35,7 @@ _MAX_VM_NAMES = 20
 _MAX_FINGERPRINTS = 1000
 _ENDINGS: dict[str, Ending] = {"fixed": "fixed", "unseen": "unseen", "suppressed": "suppressed", "gone": "gone"}
 
-Outcome = FixOutcome | Literal["present"]
+FollowUpOutcome = FixOutcome | Literal["present"]
 _Identity = tuple[str, frozenset[str], str]
 
 
@@ -50,7 +50,7 @@ class FollowUp(Struct, frozen=True):
         counterparts: This run's findings about its roots. A fix or a spreading fault can change their subjects.
     """
 
-    outcome: Outcome
+    outcome: FollowUpOutcome
     reason: str = ""
     cleared: frozenset[FindingKey] = frozenset()
     passed: Mapping[FindingKey, bool] = {}

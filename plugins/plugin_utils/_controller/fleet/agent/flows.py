@@ -26,9 +26,9 @@ from ...topology.explain.events import Event
 from ...topology.history_window import HistoryWindow
 from ...topology.model import NotSimulated, Topology
 from ...topology.model.history import Since
-from ...topology.simulation import Disposition, Outcome
+from ...topology.simulation import Disposition, SimulatedPath
 from ...topology.simulation.outcome import StepKind
-from ...topology.simulation.revalidation import InstalledFlow, Revalidator, Verdict, objects_on_path
+from ...topology.simulation.revalidation import Agreement, InstalledFlow, Revalidator, objects_on_path
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -87,8 +87,8 @@ class FlowReplay(Struct, frozen=True):
     host: Host
     revalidator: Revalidator
     flow: InstalledFlow
-    verdict: Verdict
-    outcome: Outcome
+    verdict: Agreement
+    outcome: SimulatedPath
     handshakes: Handshakes | None
 
     @property
@@ -390,7 +390,7 @@ def _describe_actual(revalidator: Revalidator, flow: InstalledFlow) -> str:
     return sentence(t"it sends {packet} to {place_text} as {_describe_nat(flow.received, flow.sent)}", t"it sends {packet} to {place_text}")
 
 
-def _describe_expected(topology: Topology, flow: InstalledFlow, outcome: Outcome) -> str:
+def _describe_expected(topology: Topology, flow: InstalledFlow, outcome: SimulatedPath) -> str:
     """Describe what the topology does with the flow's packet: where it is delivered, why it is dropped, or how else it ends."""
     termination = outcome.terminations[0]
     if termination.disposition is Disposition.DELIVERED:

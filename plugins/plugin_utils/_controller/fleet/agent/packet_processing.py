@@ -35,6 +35,7 @@ class PacketProcessing(HostEntry, kw_only=True):
     packets: Annotated[int, "Packets that it was given (count)."]
     seconds: Annotated[float, "The time in which they were counted, in seconds."]
     needs_watch: Annotated[bool, "Only a longer observation can tell whether it works."] = False
+    failed_command: Annotated[str, "The command whose lost output is the reason, if any."] = ""
 
 
 class _Observation(Struct, frozen=True):
@@ -80,8 +81,8 @@ def _processing_entry(host: Host) -> PacketProcessing:
     if host.collection_state("datapath") == "unknown":
         return PacketProcessing(host=host.name, packets=0, seconds=0, reason=host.why_missing("datapath"))
     observation = _classify_activity(host)
-    if observation.activity == "not_shown" and (reason := _why_not_observable(host)):
-        return PacketProcessing(host=host.name, packets=0, seconds=0, reason=reason)
+    if observation.activity == "not_shown" and (loss := _why_not_observable(host)):
+        return PacketProcessing(host=host.name, packets=0, seconds=0, reason=loss[0], failed_command=loss[1])
     if observation.activity == "no_result" and _has_lost_metrics(host):  # only they could have told rules that drop from a hung agent
         observation = replace(observation, activity="just_frozen")
     is_undecided = observation.activity in ("just_frozen", "no_result")
@@ -90,13 +91,13 @@ def _processing_entry(host: Host) -> PacketProcessing:
     )
 
 
-def _why_not_observable(host: Host) -> str:
-    """Return which lost evidence might have shown a hung agent, or "" if none was lost."""
+def _why_not_observable(host: Host) -> tuple[str, str] | None:
+    """Return which lost evidence might have shown a hung agent, with its command, or None if none was lost."""
     if _DATAPATH in host.lost_samples:
-        return f"one of the two samples of {_DATAPATH} did not finish"
+        return f"one of the two samples of {_DATAPATH} did not finish", _DATAPATH
     if host.is_collected_again and host.datapath["delta"] is None:
-        return "its datapath could not be watched"
-    return f"{_METRICS} did not run to its end" if _has_lost_metrics(host) else ""
+        return "its datapath could not be watched", ""
+    return (f"{_METRICS} did not run to its end", _METRICS) if _has_lost_metrics(host) else None
 
 
 def _has_lost_metrics(host: Host) -> bool:

@@ -21,7 +21,7 @@ from ...network.packet import TCP, Packet
 from ...topology.explain import drops
 from ...topology.explain.drops import DropExplanation
 from ...topology.model import NotSimulated, Port, Topology
-from ...topology.simulation import DropReason, Outcome, simulate
+from ...topology.simulation import DropReason, SimulatedPath, simulate
 from ..agent.conversations import Conversation
 from ..agent.flows import FlowReplay, with_sample_provenance
 from ..builders import fleet_fact
@@ -140,21 +140,21 @@ class _Border(Struct, frozen=True):
     def _drop_of_reply(self, conversation: Conversation, entry: Port) -> DropExplanation | None:
         return self._drop_after(conversation.replay.outcome, entry)
 
-    def _drop_after(self, request: Outcome, entry: Port) -> DropExplanation | None:
+    def _drop_after(self, request: SimulatedPath, entry: Port) -> DropExplanation | None:
         """Simulate the reply to a request as it enters at an uplink, and explain its drop at the border, if any."""
         if not request.deliveries:
             return None
         reply = replace(request.deliveries[0].packet.reply(), destination_mac=str(entry.mac))
         return self._explain(simulate(self.topology, entry.id, reply, request.state))
 
-    def _explain(self, outcomes: Sequence[Outcome]) -> DropExplanation | None:
+    def _explain(self, outcomes: Sequence[SimulatedPath]) -> DropExplanation | None:
         """Explain the drop if the border drops the packet on every possible path, and otherwise return None."""
         if all(map(self._is_dropped_here, outcomes)):
             with suppress(NotSimulated, MalformedAddress):
                 return drops.explain(self.topology, outcomes[0].terminations[0], outcomes[0].steps)
         return None
 
-    def _is_dropped_here(self, outcome: Outcome) -> bool:
+    def _is_dropped_here(self, outcome: SimulatedPath) -> bool:
         end = outcome.terminations[0]
         # On an external network, the filter of a port belongs to the tenant who has that port.
         is_own = end.device == self.uplink.device_id or (end.device in self.topology.neutron.external_networks and end.port is None)

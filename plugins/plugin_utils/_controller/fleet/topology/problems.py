@@ -12,6 +12,7 @@ from msgspec.structs import replace
 
 from ...texts.shell import Command, advice
 from ...topology import audit, intent
+from ...topology.audit import Problem
 from ...topology.explain import changes, names
 from ...topology.explain.events import Event
 from ...topology.model import BrokenObject, Topology

@@ -22,7 +22,7 @@ from ...topology.vm_condition import (
     traffic_of,
     uncollected_hosts,
 )
-from ...topology.vm_state import ActionOwner, Outcome, VmState, find_vm_state
+from ...topology.vm_state import ActionOwner, VmState, VmStatus, find_vm_state
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, InNova, about
 from ..hosts import Host
@@ -39,7 +39,7 @@ class BoundVm(HostEntry, kw_only=True):
     server_id: Annotated[str | None, "The VM's UUID."] = None
     domain: Annotated[str | None, "Its name in libvirt."] = None
     condition: Annotated[str | None, "Its state in a word, such as running, stopped, paused, down, crashed, cut_off or link_down."] = None
-    outcome: Annotated[Outcome | None, "What that means for the fleet: pass, info, warn or fail."] = None
+    outcome: Annotated[VmStatus | None, "What that means for the fleet: pass, info, warn or fail."] = None
     may_be_outage: Annotated[bool, "Whether its state fits an outage as well as its owner's wish."] = False
     needs_counters: Annotated[bool, "Whether its state depends on its tap's counters, which take two samples."] = False
     party: Annotated[ActionOwner | None, "Who has to act: operator, tenant or guest; null if nobody."] = None

@@ -25,7 +25,7 @@ from .later_packets import SYN_LENGTH, later_packets, translated
 from .matches import FirstPacket
 from .targets import HostNetwork
 
-Outcome = Literal["accept", "drop", "reject", "redirect", "undecidable"]
+FilterVerdict = Literal["accept", "drop", "reject", "redirect", "undecidable"]
 
 _INCOMING_HOOKS = ("bridge prerouting", "bridge input", "ingress", "prerouting", "input", "forward")
 _OUTGOING_HOOKS = ("output", "postrouting", "bridge output", "bridge postrouting")
@@ -44,7 +44,7 @@ class FilterResult(Struct, frozen=True):
         is_understood: False if it is unknown what the rule does to the packet. Its blocking action is then "redirect".
     """
 
-    outcome: Outcome
+    outcome: FilterVerdict
     rule: str
     packets: int | None = None
     blocking_action: str = ""
@@ -139,7 +139,7 @@ class PacketFilter:
             return _blocked("undecidable", *unknown[0])
         # The last blocking rule is the unconditional one, but a rule whose counter is not 0 is the better evidence.
         stop, passage = ([(stop, passage) for stop, passage in stops if stop.packets != 0] or stops)[-1]
-        return _blocked(cast(Outcome, stop.action), stop, passage)
+        return _blocked(cast(FilterVerdict, stop.action), stop, passage)
 
     def _accepted(self, last: Decision | None) -> FilterResult:
         if last:
@@ -273,7 +273,7 @@ def _final_route(packet: FirstPacket, table: RouteTable) -> tuple[Route | None, 
     return route, is_certain
 
 
-def _blocked(outcome: Outcome, stop: Decision, passage: Passage) -> FilterResult:
+def _blocked(outcome: FilterVerdict, stop: Decision, passage: Passage) -> FilterResult:
     is_understood = stop.action != "undecidable"
     action = stop.action if is_understood else "redirect"
     return FilterResult(outcome, stop.rule, stop.packets, action, stop.chain, stop.packet, frozenset(passage.visited), is_understood)

@@ -15,10 +15,9 @@ from typing import Any, cast
 
 from msgspec import Struct, field
 
-from ...diagnosis.build import finding_dict
 from ...diagnosis.check_details import CheckDetails
-from ...diagnosis.entries import FindingKey, cause_titles, entry_key, finding_key
-from ...diagnosis.verdict import unmet_requirements
+from ...diagnosis.entries import FindingKey, cause_titles, entry_key, finding_dict, finding_key
+from ...diagnosis.gaps import unmet_requirements
 from ...model import EVALUATED, Finding, Threshold, is_same_subject
 from ...record.commands import with_labels
 from ...record.diagnosis import ConnectionChanges, Diagnosis

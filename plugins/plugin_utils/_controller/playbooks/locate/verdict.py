@@ -31,7 +31,7 @@ from .replies import reply_stage
 from .services import service_stages, vip_stages
 from .vm_stage import OWNER_NAMES, Stage, Status
 
-Outcome = Literal["healthy", "faults", "incomplete"]
+VmOutcome = Literal["healthy", "faults", "incomplete"]
 
 _FAILED = (Status.BROKEN, Status.SUSPECT, Status.PROVISIONAL)
 _WORKS_OR_SKIPPED = (Status.WORKS, Status.SKIPPED)
@@ -66,7 +66,7 @@ class PortEvidence(Struct, frozen=True):
     probes: Sequence[VmProbe]
 
 
-class Verdict(Struct, frozen=True):
+class VmVerdict(Struct, frozen=True):
     """The overall result for a VM.
 
     Attributes:
@@ -75,7 +75,7 @@ class Verdict(Struct, frozen=True):
         deciding: The stages that justify the verdict, most important first.
     """
 
-    outcome: Outcome
+    outcome: VmOutcome
     owner: ActionOwner | None
     action: str
     deciding: list[Stage]
@@ -86,7 +86,7 @@ class Verdict(Struct, frozen=True):
         reason = self.deciding[0].text if self.deciding else ""
         return sentence(t"{self.action}. Reason: {reason}", t"{self.action}")
 
-    def with_unconfirmed_undo(self, hosts: str) -> Verdict:
+    def with_unconfirmed_undo(self, hosts: str) -> VmVerdict:
         """Return a copy with the further reason that opt-in tools may be left on these hosts. Such a verdict is never "healthy"."""
         text = f"an opt-in tool may still be in place on {hosts}, because its undo was not confirmed"
         undo = Stage("", Status.UNKNOWN, text, owner="operator")
@@ -103,7 +103,7 @@ class VmStatus(Struct, frozen=True):
     """A VM's stages, as one list for each port, and the verdict derived from them."""
 
     stages: list[list[Stage]]
-    verdict: Verdict
+    verdict: VmVerdict
 
     @property
     def has_warning(self) -> bool:
@@ -140,8 +140,8 @@ def _non_vm_status(topology: Topology, endpoint: ResolvedEndpoint) -> VmStatus:
     services = vip_stages(topology, endpoint)
     if any(stage.status is not Status.WORKS for stage in services):
         return VmStatus([services], decide([*endpoint_problems, *services]))
-    outcome: Outcome = "faults" if endpoint_problems else "healthy"
-    verdict = Verdict(outcome, None, sentence(t"It is not a VM, but {endpoint['role']}", t"It is outside the cloud"), endpoint_problems)
+    outcome: VmOutcome = "faults" if endpoint_problems else "healthy"
+    verdict = VmVerdict(outcome, None, sentence(t"It is not a VM, but {endpoint['role']}", t"It is outside the cloud"), endpoint_problems)
     return VmStatus([services], verdict)
 
 
@@ -203,7 +203,7 @@ def _without_repeats(stages: Iterable[Stage]) -> list[Stage]:
     return _first_of_each(stages, lambda stage: stage.text)
 
 
-def decide(stages: Sequence[Stage]) -> Verdict:
+def decide(stages: Sequence[Stage]) -> VmVerdict:
     """Derive a VM's verdict from the stages of all its ports. The first stage with the worst status determines who has to act.
 
     A VM with a limitation, such as a closed security group, is never reported as healthy, because that may be the very problem that the
@@ -222,10 +222,10 @@ def decide(stages: Sequence[Stage]) -> Verdict:
     if suspect:
         return _verdict("incomplete", "probable", [suspect[0], *limited])
     if provisional := by_status[Status.PROVISIONAL]:
-        return Verdict("incomplete", None, "Action: none yet; the VM is in a transitional state", provisional[:1])
+        return VmVerdict("incomplete", None, "Action: none yet; the VM is in a transitional state", provisional[:1])
     if unknown:
         return _verdict("incomplete", "certain", [unknown[0], *limited])
-    outcome: Outcome = "incomplete" if unconfirmed else "healthy"
+    outcome: VmOutcome = "incomplete" if unconfirmed else "healthy"
     text = "locate does not probe each path between hosts, so it can miss a link or switch that loses some of the VM's packets"
     untested = Stage(
         "tunnels",
@@ -238,7 +238,7 @@ def decide(stages: Sequence[Stage]) -> Verdict:
     if warnings:
         return _verdict(outcome, "possible", [*warnings, *unconfirmed, untested])
     if unconfirmed:
-        return Verdict(outcome, None, "Action: not known yet; no fault was found in what was tested", [*unconfirmed, untested])
+        return VmVerdict(outcome, None, "Action: not known yet; no fault was found in what was tested", [*unconfirmed, untested])
     works = Stage(
         "",
         Status.WORKS,
@@ -248,7 +248,7 @@ def decide(stages: Sequence[Stage]) -> Verdict:
             "If it is, look inside the VM or beyond the uplinks: trace with -e midonet_capture=true tells which, while the client tries."
         ),
     )
-    return Verdict(outcome, None, "Action: none; no fault was found in what was tested", [works, untested])
+    return VmVerdict(outcome, None, "Action: none; no fault was found in what was tested", [works, untested])
 
 
 def _limitations(stages: Sequence[Stage]) -> list[Stage]:
@@ -261,7 +261,7 @@ def _limitations(stages: Sequence[Stage]) -> list[Stage]:
     return sorted(_without_repeats(limitations), key=lambda stage: stage.name == "ingress")
 
 
-def _verdict(outcome: Outcome, certainty: Literal["certain", "probable", "possible", "limited"], deciding: list[Stage]) -> Verdict:
+def _verdict(outcome: VmOutcome, certainty: Literal["certain", "probable", "possible", "limited"], deciding: list[Stage]) -> VmVerdict:
     """Build a verdict that asks the owner of the first deciding stage to act."""
     owner = deciding[0].owner
     who = OWNER_NAMES[owner] if owner else ""
@@ -272,7 +272,7 @@ def _verdict(outcome: Outcome, certainty: Literal["certain", "probable", "possib
         "limited": f"Action: {who}, unless this is intended",
     }
     action = actions[certainty] if owner else "Action: not known yet"
-    return Verdict(outcome, owner, action, list(_without_repeated_fixes(deciding)))
+    return VmVerdict(outcome, owner, action, list(_without_repeated_fixes(deciding)))
 
 
 def _without_repeated_fixes(stages: Iterable[Stage]) -> Iterator[Stage]:

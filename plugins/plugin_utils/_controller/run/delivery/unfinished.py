@@ -12,20 +12,20 @@ from junitparser import Error, JUnitXml, JUnitXmlError, TestCase, TestSuite
 from ...record.files import Directory
 from ...record.record import JSON_CAP
 from ...texts.plain import plain
-from ..outcome import Outcome
+from ..outcome import RunOutcome
 from ..record_dir import link_latest, unlink_latest
 
 _SUITE = "verdict"  # as in report/junit.py
 
 
-def with_advice(reason: str, outcome: Outcome) -> str:
+def with_advice(reason: str, outcome: RunOutcome) -> str:
     """Add the command that analyses what the run has collected, if there is one, to the reason why the run ended."""
     if not outcome.analyse_command:
         return reason
     return f"{reason.rstrip('.')}. To analyse what was collected, run: {outcome.analyse_command}"
 
 
-def write_placeholder(outcome: Outcome) -> None:
+def write_placeholder(outcome: RunOutcome) -> None:
     """Put a failing junit.xml into the record, for the real one to replace. A run that is killed gets no chance to write one."""
     if outcome.junit_file:
         return
@@ -35,7 +35,7 @@ def write_placeholder(outcome: Outcome) -> None:
     _write(file, [_error_suite(with_advice(text, outcome))], may_be_green=True)
 
 
-def mark_failed(outcome: Outcome, message: str) -> None:
+def mark_failed(outcome: RunOutcome, message: str) -> None:
     """Make an error the verdict of the run's JUnit report, and point the link "latest" at it. A run without a report removes that link."""
     if outcome.junit_file:
         file = Path(outcome.junit_file)

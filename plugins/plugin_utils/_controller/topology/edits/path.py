@@ -18,7 +18,7 @@ from msgspec.structs import replace
 from ...network.ip import MalformedAddress
 from ...network.packet import ARP, Packet
 from ..model import NotRead, Route, Rule
-from ..simulation import Outcome, Step, StepKind
+from ..simulation import SimulatedPath, Step, StepKind
 from . import devices, rules
 from .versions import Edit, TopologyVersions
 
@@ -71,7 +71,7 @@ class LocatedEdit(Struct, frozen=True):
 _Path = dict[PathSegment, _Hop]
 
 
-def find_edit(versions: TopologyVersions, passing: Sequence[Outcome], failing: Sequence[Outcome]) -> LocatedEdit | None:
+def find_edit(versions: TopologyVersions, passing: Sequence[SimulatedPath], failing: Sequence[SimulatedPath]) -> LocatedEdit | None:
     """Return the edit that most likely makes a connection pass in one snapshot and fail in the other, or None if none is found.
 
     Args:
@@ -88,7 +88,7 @@ def find_edit(versions: TopologyVersions, passing: Sequence[Outcome], failing: S
     return next(map(LocatedEdit, unmatched), None)
 
 
-def _unmatched_rule_edits(versions: TopologyVersions, outcomes: Sequence[Outcome]) -> Iterator[Edit]:
+def _unmatched_rule_edits(versions: TopologyVersions, outcomes: Sequence[SimulatedPath]) -> Iterator[Edit]:
     """Yield the changes to rules in the traversed chains that can affect a packet without matching it.
 
     Such a rule turns on connection tracking, filters ARP, or cannot be loaded because it refers to a missing group.
@@ -101,7 +101,7 @@ def _unmatched_rule_edits(versions: TopologyVersions, outcomes: Sequence[Outcome
                 yield from rules.rule_edits(versions, rule)
 
 
-def _round_trip_path(outcomes: Sequence[Outcome]) -> _Path:
+def _round_trip_path(outcomes: Sequence[SimulatedPath]) -> _Path:
     """Join the segments of a simulated request and of its reply, if any, into one path."""
     path: _Path = {}
     for is_reply, outcome in zip((False, True), outcomes, strict=False):
@@ -109,7 +109,7 @@ def _round_trip_path(outcomes: Sequence[Outcome]) -> _Path:
     return path
 
 
-def _one_way_path(outcome: Outcome, is_reply: bool) -> _Path:
+def _one_way_path(outcome: SimulatedPath, is_reply: bool) -> _Path:
     """Group the steps of one simulated packet by path segment (a port's filter, or the inside of a device), in travel order."""
     path: _Path = {}
     gateway = None

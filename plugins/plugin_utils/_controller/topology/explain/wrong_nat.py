@@ -15,7 +15,7 @@ from ...network.packet import ARP, TCP, UDP, Packet
 from ...texts.shell import advice
 from ..model import Rule, Topology
 from ..relations import device_of, is_from_neutron, nat_rules, neighbours, shared_filters, translated_prefixes
-from ..simulation import Outcome, Step, StepKind, nat
+from ..simulation import SimulatedPath, Step, StepKind, nat
 from . import names
 from .drops import DropExplanation, guards_snat
 from .remedies import midonet_cli, rules_query
@@ -54,7 +54,7 @@ class _RouterTraversal(Struct, frozen=True):
         return next((step.rule for step in reversed(self.steps) if step.rule and step.rule.type in types), None)
 
 
-def find(topology: Topology, outcomes: Sequence[Outcome], goal: Endpoint) -> DropExplanation | None:
+def find(topology: Topology, outcomes: Sequence[SimulatedPath], goal: Endpoint) -> DropExplanation | None:
     """Explain the first NAT fault on the path of a failed round trip, or return None if there is none.
 
     Args:
@@ -75,7 +75,7 @@ def find(topology: Topology, outcomes: Sequence[Outcome], goal: Endpoint) -> Dro
     return None
 
 
-def _traversals(topology: Topology, outcome: Outcome) -> dict[str, _RouterTraversal]:
+def _traversals(topology: Topology, outcome: SimulatedPath) -> dict[str, _RouterTraversal]:
     """Return the packet's first pass through each router, keyed by router UUID in path order. ARP packets are ignored."""
     traversals: dict[str, _RouterTraversal] = {}
     steps: list[Step] = []

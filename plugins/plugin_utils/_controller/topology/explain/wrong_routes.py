@@ -13,7 +13,7 @@ from ...network.ip import contains, is_private, parse_network
 from ...texts.shell import advice
 from ..model import NotRead, Port, Route, Topology
 from ..relations import device_of, distances_from, is_default_route, neighbours_in_scope, ports_in_scope
-from ..simulation import DropReason, Outcome, Step, StepKind
+from ..simulation import DropReason, SimulatedPath, Step, StepKind
 from . import names
 from .changes import nodes_dating_loss
 from .drops import DropExplanation
@@ -33,7 +33,7 @@ class WrongRoutes:
         self._topology = topology
         self._distances_from = lru_cache(_DISTANCE_CACHE_SIZE)(partial(distances_from, topology, linked=neighbours_in_scope))
 
-    def find(self, outcomes: Sequence[Outcome], goal: Endpoint) -> DropExplanation | None:
+    def find(self, outcomes: Sequence[SimulatedPath], goal: Endpoint) -> DropExplanation | None:
         """Explain which wrong or missing route loses the last packet of a round trip, or return None if no route is at fault.
 
         Args:
@@ -49,7 +49,7 @@ class WrongRoutes:
             raise NotRead("the way to the destination was not read")
         return _Leg(self._topology, outcomes, goal, distances).wrong_route()
 
-    def _target_devices(self, outcomes: Sequence[Outcome], goal: Endpoint) -> tuple[str, ...]:
+    def _target_devices(self, outcomes: Sequence[SimulatedPath], goal: Endpoint) -> tuple[str, ...]:
         """Return the UUIDs of the devices that the last packet of a round trip should be routed towards.
 
         A reply to an SNAT address must return to the router that translated the request. A packet for the outside must reach an edge
@@ -76,7 +76,7 @@ def replace_route(route: Route, port: Port, next_hop: str | None) -> str:
 class _Leg:
     """One direction of a round trip, compared with the shortest path to the device that has the destination address."""
 
-    def __init__(self, topology: Topology, outcomes: Sequence[Outcome], goal: Endpoint, distances: Mapping[str, int]) -> None:
+    def __init__(self, topology: Topology, outcomes: Sequence[SimulatedPath], goal: Endpoint, distances: Mapping[str, int]) -> None:
         self._topology = topology
         self._goal = goal
         self._distances = distances  # device UUID -> number of links to the target device

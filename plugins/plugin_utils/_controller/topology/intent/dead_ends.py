@@ -25,7 +25,7 @@ from ..model import NeutronPort, NotSimulated, Port, Router, Topology, Vip
 from ..relations import floating_ips, is_from_neutron, nearest_uplinks, sharing_ports, vlan_networks
 from ..running_vms import RunningVms
 from ..service_health import container_trouble
-from ..simulation import Disposition, DropReason, Outcome, StepKind, Termination, balancer, simulate
+from ..simulation import Disposition, DropReason, SimulatedPath, StepKind, Termination, balancer, simulate
 from ..simulation.bridge import claimed_addresses
 from ..traceroute import DropExplainer
 
@@ -115,7 +115,7 @@ def _dead_members(cloud: Cloud, router: Router) -> Iterator[Problem]:
                 yield replace(problem, nodes=[*problem.nodes, *(delivery.port for delivery in outcome.deliveries)])
 
 
-def _why_lost(topology: Topology, outcome: Outcome) -> str:
+def _why_lost(topology: Topology, outcome: SimulatedPath) -> str:
     """Return a clause that says why a pool member cannot receive a load-balanced packet, or "" if the member is not at fault.
 
     The member is not blamed for a drop on the way to it, for a disabled port, or for a rule that drops our sample client address, because

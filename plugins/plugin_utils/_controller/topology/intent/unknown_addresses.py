@@ -14,7 +14,7 @@ from ..explain import names
 from ..model import Route, Rule, Topology
 from ..model.vm_addresses import may_be_vm_without_neutron
 from ..running_vms import RunningVms
-from ..simulation import Outcome
+from ..simulation import SimulatedPath
 from .violations import Violation, not_computed, not_simulated
 
 _MAKE_KNOWN = "Let these VMs send a packet through their router, or give them DHCP entries, and run again."
@@ -36,7 +36,7 @@ def without_stand_in(topology: Topology, port_id: str, text: str) -> str:
     return re.sub(rf"(?<![\d.]){re.escape(stand_in.address)}(?![\d/])", "a VM's address", text)
 
 
-def may_depend_on_address(topology: Topology, port_id: str, outcomes: Sequence[Outcome]) -> bool:
+def may_depend_on_address(topology: Topology, port_id: str, outcomes: Sequence[SimulatedPath]) -> bool:
     """Return whether a rule or route on a simulated path can tell the VM's real addresses from those that stand in for them."""
 
     def singles_out(route: Route) -> bool:
@@ -54,7 +54,7 @@ def guards_against_spoofing(topology: Topology, port_id: str) -> bool:
     return any(_tests_address(topology, port_id, rule) for rule in topology.rules_reached([topology.port(port_id).in_filter]))
 
 
-def _rules_along(topology: Topology, outcome: Outcome) -> Iterator[Rule]:
+def _rules_along(topology: Topology, outcome: SimulatedPath) -> Iterator[Rule]:
     """Yield the rules in the chains that a packet passed, except those for another EtherType."""
     ether_type = outcome.terminations[0].packet.ether_type
     rules = (rule for chain in outcome.chains for rule in topology.rules_of(chain).known)

@@ -25,7 +25,7 @@ Modules:
 
 from __future__ import annotations
 
-from .outcome import Disposition, DropReason, Outcome, State, Step, StepKind, Termination
+from .outcome import Disposition, DropReason, SimulatedPath, State, Step, StepKind, Termination
 from .packet_context import Assumptions
 from .simulator import deciding_rule, filter_outcome, simulate
 
@@ -33,7 +33,7 @@ __all__ = [
     "Assumptions",
     "Disposition",
     "DropReason",
-    "Outcome",
+    "SimulatedPath",
     "State",
     "Step",
     "StepKind",

@@ -127,7 +127,7 @@ class State(Struct, frozen=True):
     learned_arp: Mapping[tuple[str, str], str] = field(default_factory=dict)
 
 
-class Outcome(Struct, frozen=True):
+class SimulatedPath(Struct, frozen=True):
     """One possible path of a packet.
 
     Attributes:
@@ -140,7 +140,7 @@ class Outcome(Struct, frozen=True):
 
     steps: tuple[Step, ...]
     terminations: tuple[Termination, ...]
-    answer: Outcome | None
+    answer: SimulatedPath | None
     conditions: tuple[str, ...]
     state: State
     chains: frozenset[str] = frozenset()

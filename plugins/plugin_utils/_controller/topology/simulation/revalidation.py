@@ -16,11 +16,11 @@ from msgspec.structs import replace
 
 from ...network.packet import ARP, Packet
 from ..model import Topology
-from .outcome import Disposition, DropReason, Outcome, State, StepKind
+from .outcome import Disposition, DropReason, SimulatedPath, State, StepKind
 from .router import UNKNOWN_MAC
 from .simulator import simulate
 
-Verdict = Literal["agrees", "disagrees", "undecided"]
+Agreement = Literal["agrees", "disagrees", "undecided"]
 
 _FIRST_CLIENT_PORT = 32768  # the start of Linux's ephemeral ports; other systems start higher
 # Agents go on delivering to a disabled port (docs/behaviour.md), and to a pool member that a client sticks to.
@@ -55,7 +55,7 @@ class Revalidator(Struct, frozen=True):
     interfaces: frozenset[str]
     tunnel_hosts: Mapping[str | None, str]
 
-    def replay(self, flow: InstalledFlow) -> tuple[Verdict, Outcome]:
+    def replay(self, flow: InstalledFlow) -> tuple[Agreement, SimulatedPath]:
         """Simulate a datapath flow's packet, and compare the result with the flow's actions.
 
         A mismatch is "undecided" if the packet could be a reply on an existing connection. A broken topology raises no exception.
@@ -86,7 +86,7 @@ class Revalidator(Struct, frozen=True):
                 return True
         return False
 
-    def _delivers_to_missing_tap(self, outcome: Outcome) -> bool:
+    def _delivers_to_missing_tap(self, outcome: SimulatedPath) -> bool:
         """Return whether the outcome delivers the packet to an interface of this host that is not in the datapath.
 
         An agent that has missed a VM's migration still considers the port local, and drops its packets because the tap is gone.
@@ -94,7 +94,7 @@ class Revalidator(Struct, frozen=True):
         ports = (self.topology.port(delivery.port) for delivery in outcome.deliveries)
         return any(port.host_id == self.host_id and port.interface not in self.interfaces for port in ports)
 
-    def _compare(self, flow: InstalledFlow, outcomes: list[Outcome]) -> Verdict:
+    def _compare(self, flow: InstalledFlow, outcomes: list[SimulatedPath]) -> Agreement:
         """Return whether a datapath flow "agrees" or "disagrees" with the simulated outcomes, or "undecided".
 
         Several outcomes, flooding and load balancing leave no single expected result to compare with. A mismatch is also undecided if a
@@ -107,7 +107,7 @@ class Revalidator(Struct, frozen=True):
             return "agrees"
         return "disagrees" if self._is_mismatch_conclusive(flow, outcome) else "undecided"
 
-    def _matches(self, flow: InstalledFlow, outcome: Outcome) -> bool:
+    def _matches(self, flow: InstalledFlow, outcome: SimulatedPath) -> bool:
         """Return whether a datapath flow and a simulated outcome both drop the packet, or both forward it in the same way.
 
         The output (local interface or tunnel), next hop and NAT must be equal. The source port is ignored, because SNAT picks it.
@@ -124,7 +124,7 @@ class Revalidator(Struct, frozen=True):
         has_right_nat = replace(termination.packet, source_port=flow.sent.source_port).flow == flow.sent.flow
         return has_right_output and has_right_next_hop and has_right_nat
 
-    def _is_mismatch_conclusive(self, flow: InstalledFlow, outcome: Outcome) -> bool:
+    def _is_mismatch_conclusive(self, flow: InstalledFlow, outcome: SimulatedPath) -> bool:
         """Return whether a healthy agent could not have installed `flow`, given that it differs from the simulated outcome.
 
         The difference proves nothing if the outcome depends on assumptions, if a mirror or conflicting bridge entries may divert the
@@ -145,7 +145,7 @@ class Revalidator(Struct, frozen=True):
             return self._can_reach(str(termination.port))
         return termination.disposition is Disposition.DROPPED and termination.reason not in _UNCERTAIN_DROPS
 
-    def _may_be_diverted(self, outcome: Outcome) -> bool:
+    def _may_be_diverted(self, outcome: SimulatedPath) -> bool:
         """Return whether the packet passes a port mirror, or a bridge with conflicting MAC or ARP entries for its destination.
 
         In both cases, a correct datapath flow may have a different output from the simulated one.
@@ -194,14 +194,14 @@ class Revalidator(Struct, frozen=True):
         requests = simulate(self.topology, requester_port_id, flow.sent.reply())
         return any(request.disposition is not Disposition.DROPPED for request in requests)
 
-    def _simulate_as_reply(self, flow: InstalledFlow) -> list[Outcome]:
+    def _simulate_as_reply(self, flow: InstalledFlow) -> list[SimulatedPath]:
         """Simulate a datapath flow's packet as if connection tracking expected it as a reply."""
         port = self.topology.ports.get(flow.port_id)
         connection = (port.device_id if port else "", flow.received.flow)
         return simulate(self.topology, flow.port_id, flow.received, State(connections=frozenset([connection])))
 
 
-def objects_on_path(topology: Topology, outcome: Outcome) -> list[str]:
+def objects_on_path(topology: Topology, outcome: SimulatedPath) -> list[str]:
     """Return the sorted UUIDs of the devices, ports, chains and address groups that can affect a simulated outcome."""
     conditions = [rule.condition for chain in outcome.chains for rule in topology.rules_of(chain).known]
     groups = (group for condition in conditions for group in (condition.source_group, condition.destination_group))

@@ -11,7 +11,7 @@ from ...network.packet import Packet
 from ..model import Port, Rule, Topology
 from . import dhcp, ports, router
 from .chains import run_filters
-from .outcome import Disposition, DropReason, Outcome, State, Termination
+from .outcome import Disposition, DropReason, SimulatedPath, State, Termination
 from .packet_context import Assumptions, Choices, GeneratedPacket, PacketContext
 
 MAX_OUTCOMES = 64
@@ -28,7 +28,7 @@ _DROPS_THAT_DISCARD_NAT = (
 
 def simulate(
     topology: Topology, port_id: str, packet: Packet, state: State | None = None, assumptions: Assumptions | None = None
-) -> list[Outcome]:
+) -> list[SimulatedPath]:
     """Return every possible outcome for a packet that a host sends into a port.
 
     The simulation is repeated for each combination of random choices and unknown facts. A broken topology raises no exception.
@@ -41,7 +41,7 @@ def simulate(
         At least one outcome. All outcomes beyond MAX_OUTCOMES are represented by a single NOT_SIMULATED outcome.
     """
     state = state or State()
-    outcomes: list[Outcome] = []
+    outcomes: list[SimulatedPath] = []
     pending: deque[list[int]] = deque([[]])  # for each run still to do, the options to take at its first branch points
     while pending and len(outcomes) < MAX_OUTCOMES:
         context = PacketContext(topology, assumptions or Assumptions(), Choices(pending.popleft()), state, packet)
@@ -49,11 +49,11 @@ def simulate(
         pending += context.choices.alternatives()
     if pending:
         overflow = Termination(Disposition.NOT_SIMULATED, packet, device="", detail=f"there are more than {MAX_OUTCOMES} possible outcomes")
-        outcomes.append(Outcome(steps=(), terminations=(overflow,), answer=None, conditions=(), state=state))
+        outcomes.append(SimulatedPath(steps=(), terminations=(overflow,), answer=None, conditions=(), state=state))
     return outcomes
 
 
-def simulate_arp_request(topology: Topology, port: Port, request: Packet, assumptions: Assumptions) -> Outcome:
+def simulate_arp_request(topology: Topology, port: Port, request: Packet, assumptions: Assumptions) -> SimulatedPath:
     """Return the first outcome of an ARP request that a router sends out of its port, or that a VM sends into its bridge port."""
     context = PacketContext(topology, assumptions, Choices([]), State(), request, device=port.device_id)
     if port.kind != "router":
@@ -77,7 +77,7 @@ def deciding_rule(topology: Topology, port: Port, packet: Packet, is_inbound: bo
     return dropping_rule or next(accepting_rules, None)
 
 
-def filter_outcome(topology: Topology, port: Port, packet: Packet, is_inbound: bool) -> Outcome:
+def filter_outcome(topology: Topology, port: Port, packet: Packet, is_inbound: bool) -> SimulatedPath:
     """Simulate a connection's first packet through a single filter of a port. A packet that passes counts as delivered.
 
     Args:
@@ -98,7 +98,7 @@ def filter_outcome(topology: Topology, port: Port, packet: Packet, is_inbound: b
     return _build_outcome(context, [context.termination(Disposition.DELIVERED)])
 
 
-def _simulate_from_host(context: PacketContext, port_id: str) -> Outcome:
+def _simulate_from_host(context: PacketContext, port_id: str) -> SimulatedPath:
     """Run one simulation of a packet that a host sends into a port.
 
     The agent tries its metadata proxy first, then DHCP, and then normal forwarding (MidoNet's PacketWorkflow). Whether the packet is a
@@ -122,7 +122,7 @@ def _simulate_from_host(context: PacketContext, port_id: str) -> Outcome:
     return _build_outcome(context, terminations)
 
 
-def _simulate_generated(origin: PacketContext, answer: GeneratedPacket) -> Outcome:
+def _simulate_generated(origin: PacketContext, answer: GeneratedPacket) -> SimulatedPath:
     """Simulate a reply or ICMP error that MidoNet generated while handling the packet in `origin`.
 
     The generated packet is filtered from its first port onwards, and counts as return traffic (MidoNet's ConnTrackState).
@@ -146,10 +146,10 @@ def _simulate_generated(origin: PacketContext, answer: GeneratedPacket) -> Outco
     return _build_outcome(context, ports.run_to_end(context, simulate_path))
 
 
-def _build_outcome(context: PacketContext, terminations: list[Termination]) -> Outcome:
+def _build_outcome(context: PacketContext, terminations: list[Termination]) -> SimulatedPath:
     """Build the outcome of a finished simulation run, after simulating any reply or ICMP error that MidoNet generated."""
     # The recursion is finite: only requests are answered, and an ICMP error never triggers another error.
     answer = _simulate_generated(context, context.answer) if context.answer else None
-    return Outcome(
+    return SimulatedPath(
         tuple(context.steps), tuple(terminations), answer, tuple(context.assumed_clauses), context.state, frozenset(context.chains)
     )

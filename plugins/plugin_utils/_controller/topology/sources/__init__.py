@@ -13,7 +13,7 @@ Modules:
 from __future__ import annotations
 
 from .....module_utils._host.api import rest
-from .....module_utils._host.evidence import Evidence, Missing, subsystem
+from .....module_utils._host.evidence import Evidence, Gap, Missing, subsystem
 from .....module_utils._host.services.daemons import no_response_reason
 from ..model import Topology
 from ..model.port_roles import assign_roles
@@ -72,7 +72,7 @@ def _from_nsdb(evidence: Evidence) -> Topology:
     if topology is None:
         # Either source would do, so the reason names what is wrong with both.
         _note_failure(evidence, rest.LISTS)
-        raise Missing(evidence.describe_gaps())
+        raise Missing.because_of(evidence.gaps)
     if not topology.vteps.was_read and any(zone.type == "vtep" for zone in topology.zones.values()):
         api.ApiSource(evidence.untracked_copy(), topology).read_vteps()
     neutron.add_responses(evidence, topology)
@@ -86,17 +86,18 @@ def _from_api(evidence: Evidence) -> Topology:
     source.read_all()
     neutron.add_responses(evidence, topology)
     if not (source.has_read_any or topology.neutron.was_read or topology.neutron_api_objects.ports):
-        raise Missing(_why_nothing_was_read(evidence))
+        raise Missing.because_of(_why_nothing_was_read(evidence))
     topology.origin.source = "api"
     topology.neutron_copy_failed = neutron.has_copy_failed(evidence, topology.neutron)
     return topology
 
 
-def _why_nothing_was_read(evidence: Evidence) -> str:
+def _why_nothing_was_read(evidence: Evidence) -> list[Gap]:
     """Explain why neither NSDB nor the API returned a topology. NSDB's reason comes first, because the API depends on NSDB."""
     nsdb_evidence = evidence.untracked_copy()
     _note_failure(nsdb_evidence, nsdb.COMMAND)
     # The collector sends an unauthenticated request first. If that hangs, it does not request the lists.
     api_hangs = evidence.output(rest.LISTS) is None and no_response_reason(evidence, "api.http") is not None
-    api_reason = "the API does not respond" if api_hangs else (evidence.describe_gaps() or "its topology was not collected")
-    return "; ".join(filter(None, (nsdb_evidence.describe_gaps(), api_reason)))
+    api_reason = "the API does not respond" if api_hangs else "its topology was not collected"
+    api_gaps = [] if api_hangs else evidence.gaps
+    return nsdb_evidence.gaps + (api_gaps or [Gap(kind="incomplete", command_id="", text=api_reason)])

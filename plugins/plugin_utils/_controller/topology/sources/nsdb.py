@@ -45,7 +45,7 @@ def read(evidence: Evidence) -> Topology | None:
     if tree is None:
         return None
     if tree.generation not in _LOADERS_BY_LAYOUT:
-        evidence.note_gap(f"{COMMAND} names no layout of MidoNet")
+        evidence.note_gap(f"{COMMAND} names no layout of MidoNet", COMMAND)
         return None
     snapshot_info = _snapshot_info(tree)
     if snapshot_info.unread:

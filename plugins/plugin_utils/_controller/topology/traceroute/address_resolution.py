@@ -18,7 +18,7 @@ from ..explain.drops import DropExplanation
 from ..explain.names import NamedObject
 from ..explain.remedies import midonet_cli
 from ..model import Bridge, Port, RouterArpEntry, Rule, Topology
-from ..simulation import Assumptions, Disposition, Outcome, simulate
+from ..simulation import Assumptions, Disposition, SimulatedPath, simulate
 from ..simulation.bridge import arp_listeners, claimed_addresses, fixed_addresses
 from ..simulation.simulator import simulate_arp_request
 
@@ -82,7 +82,7 @@ class AddressResolution:
             return False
         return bool(bridge.router_port_with(next_hop) or bridge.mac_of_address(next_hop))
 
-    def _lost_packet(self, port: Port, address: str, mac: str, next_hop: str) -> Outcome | None:
+    def _lost_packet(self, port: Port, address: str, mac: str, next_hop: str) -> SimulatedPath | None:
         """Simulate a request and its reply, and return the one that a rule drops. Whatever else loses them also loses IP packets."""
         bridge = _bridge_of(port)
         if bridge is not None and not self.has_filters(bridge):
@@ -104,7 +104,7 @@ class AddressResolution:
     def _list_claims(self, bridge: Bridge) -> list[tuple[Port, str, str]]:
         return [(port, prefix, mac) for port in arp_listeners(bridge) for prefix, mac in claimed_addresses(self._topology, port)]
 
-    def _explain(self, port: Port, next_hop: str, lost: Outcome) -> DropExplanation:
+    def _explain(self, port: Port, next_hop: str, lost: SimulatedPath) -> DropExplanation:
         termination = lost.terminations[0]
         drop = drops.explain(self._topology, termination, lost.steps)
         requester = names.device(self._topology, port.device_id) if port.kind == "router" else names.port(self._topology, port.id)
@@ -157,7 +157,7 @@ def _bridge_of(port: Port) -> Bridge | None:
     return device if isinstance(device, Bridge) else None
 
 
-def _if_filtered(outcome: Outcome | None) -> Outcome | None:
+def _if_filtered(outcome: SimulatedPath | None) -> SimulatedPath | None:
     """Return the outcome if it is that of a single packet that a rule drops."""
     is_filtered = outcome is not None and len(outcome.terminations) == 1 and outcome.terminations[0].rule is not None
     return outcome if is_filtered else None

@@ -25,7 +25,7 @@ from ..flow_state import FlowState
 from ..model import Rule, Topology
 from ..relations import device_of, external_network, floating_ips, neighbours, subnet_of
 from ..service_health import vpn_sources_towards
-from ..simulation import DropReason, Outcome, Step, StepKind, Termination
+from ..simulation import DropReason, SimulatedPath, Step, StepKind, Termination
 from .address_resolution import AddressResolution
 
 # Drop reasons that are often only a symptom of a missing route, NAT rule or table entry.
@@ -90,7 +90,7 @@ class DropExplainer:
         fix = f"Unless the upstream routers have a static route to the public network, announce it: {commands} on an API host."
         return DropExplanation(router, text, fix, is_fault=True, nodes=[edge])
 
-    def explain_drop(self, termination: Termination, outcomes: Sequence[Outcome], goal: Endpoint) -> DropExplanation:
+    def explain_drop(self, termination: Termination, outcomes: Sequence[SimulatedPath], goal: Endpoint) -> DropExplanation:
         """Explain why a packet was dropped, preferring an underlying fault to the rule or device that dropped it.
 
         Raises NotSimulated or MalformedAddress.
@@ -117,7 +117,7 @@ class DropExplainer:
             return self._explain_wrong_nat(outcomes, goal) or untracked or self._explain_unenforced_rule(termination) or direct_cause
         return self._explain_broken_device(termination) or untracked or direct_cause
 
-    def _may_be_symptom(self, termination: Termination, outcomes: Sequence[Outcome], goal: Endpoint) -> bool:
+    def _may_be_symptom(self, termination: Termination, outcomes: Sequence[SimulatedPath], goal: Endpoint) -> bool:
         """Return whether a drop may be only a symptom of wrong routing or NAT earlier on the path.
 
         That is so for reasons such as "no route", at an unplugged port, at the filter of a VM that is neither the sender nor the intended
@@ -135,7 +135,7 @@ class DropExplainer:
         is_at_endpoint = termination.port in (goal.port, sender_port) or goal.kind == "address"
         return (is_at_vm and not is_at_endpoint) or drops.guards_snat(topology, termination.rule)
 
-    def _explain_wrong_path(self, outcomes: Sequence[Outcome], goal: Endpoint) -> DropExplanation | None:
+    def _explain_wrong_path(self, outcomes: Sequence[SimulatedPath], goal: Endpoint) -> DropExplanation | None:
         """Find the object that first diverts a packet from its path to `goal`, or return None.
 
         Causes that can be fixed in Neutron are tried first, because those fixes last.
@@ -148,7 +148,7 @@ class DropExplainer:
             or self._wrong_routes.find(outcomes, goal)
         )
 
-    def _explain_wrong_nat(self, outcomes: Sequence[Outcome], goal: Endpoint) -> DropExplanation | None:
+    def _explain_wrong_nat(self, outcomes: Sequence[SimulatedPath], goal: Endpoint) -> DropExplanation | None:
         """Explain a security group's drop by wrong NAT earlier on the path to `goal`. Return None if no wrong NAT is found.
 
         The group is right to drop a packet that arrives with the wrong addresses. If the topology audit also found a problem on the path,
@@ -191,14 +191,14 @@ class DropExplainer:
             )
         return None
 
-    def explain_misdelivery(self, outcomes: Sequence[Outcome], goal: Endpoint, symptom: DropExplanation) -> DropExplanation:
+    def explain_misdelivery(self, outcomes: Sequence[SimulatedPath], goal: Endpoint, symptom: DropExplanation) -> DropExplanation:
         """Explain why a packet arrives somewhere other than at `goal`, or with unexpected addresses.
 
         `symptom` describes the wrong delivery, and is returned if no cause is found. Raises NotSimulated or MalformedAddress.
         """
         return self._explain_wrong_path(outcomes, goal) or self._explain_missing_interface(outcomes[-1], goal, symptom) or symptom
 
-    def find_problem_on_path(self, outcomes: Sequence[Outcome]) -> DropExplanation | None:
+    def find_problem_on_path(self, outcomes: Sequence[SimulatedPath]) -> DropExplanation | None:
         """Find an audit problem that lies on these packets' path and covers their addresses, or return None.
 
         Faults rank before deliberate settings, which count only if they actually affected the packets. Problems with specific prefixes rank
@@ -265,7 +265,7 @@ class DropExplainer:
                 )
         return None
 
-    def _explain_private_destination(self, outcomes: Sequence[Outcome], goal: Endpoint) -> DropExplanation | None:
+    def _explain_private_destination(self, outcomes: Sequence[SimulatedPath], goal: Endpoint) -> DropExplanation | None:
         """Explain that a request from outside is addressed to a VM's private address. Return None in any other case.
 
         An address on a network that is attached directly to the edge router does not count as private.
@@ -286,7 +286,7 @@ class DropExplainer:
         fix = advice(t"To give it one, run `openstack floating ip create {options}`.")
         return DropExplanation(port, text, fix, nodes=changes.nodes_dating_lost_floating_ip(topology, port.id))
 
-    def _explain_unrouted_public_subnet(self, outcome: Outcome) -> DropExplanation | None:
+    def _explain_unrouted_public_subnet(self, outcome: SimulatedPath) -> DropExplanation | None:
         """Blame the edge router if it has no interface on the external subnet that contains the destination, or return None."""
         topology = self._topology
         termination = outcome.terminations[0]
@@ -304,7 +304,7 @@ class DropExplainer:
         text = f"{router} has no interface on the subnet {subnet.prefix} of {names.device(topology, subnet.network_id)}"
         return DropExplanation(router, text, advice(t"Give it one: `openstack router add subnet {router.id} {subnet.id}`."))
 
-    def _explain_missing_interface(self, outcome: Outcome, goal: Endpoint, symptom: DropExplanation) -> DropExplanation | None:
+    def _explain_missing_interface(self, outcome: SimulatedPath, goal: Endpoint, symptom: DropExplanation) -> DropExplanation | None:
         """Blame the first router on the path if it has no interface on the network of `goal`, or return None.
 
         Such a router uses its default route instead. `symptom` describes where the packet ends up.
@@ -342,11 +342,11 @@ class NullExplainer(DropExplainer):
     def problems(self) -> list[Problem]:
         return []
 
-    def explain_drop(self, termination: Termination, outcomes: Sequence[Outcome], goal: Endpoint) -> DropExplanation:
+    def explain_drop(self, termination: Termination, outcomes: Sequence[SimulatedPath], goal: Endpoint) -> DropExplanation:
         """Return an empty explanation."""
         return self._NO_EXPLANATION
 
-    def explain_misdelivery(self, outcomes: Sequence[Outcome], goal: Endpoint, symptom: DropExplanation) -> DropExplanation:
+    def explain_misdelivery(self, outcomes: Sequence[SimulatedPath], goal: Endpoint, symptom: DropExplanation) -> DropExplanation:
         """Return an empty explanation."""
         return self._NO_EXPLANATION
 

@@ -12,7 +12,7 @@ from ...network.packet import DhcpAnswer
 from ..explain import names
 from ..explain.names import NamedObject
 from ..model import Rule, Topology
-from ..simulation import Disposition, Outcome, Step, StepKind, Termination
+from ..simulation import Disposition, SimulatedPath, Step, StepKind, Termination
 from ..simulation.nat import TYPES as NAT_TYPES
 from ..simulation.nat import is_static
 from .round_trip import RoundTrip
@@ -51,7 +51,7 @@ def narrate(topology: Topology, round_trip: RoundTrip) -> Narration:
     return Narration(request, reply)
 
 
-def _describe_path(topology: Topology, outcome: Outcome | None, arrival: Termination | None) -> list[Line]:
+def _describe_path(topology: Topology, outcome: SimulatedPath | None, arrival: Termination | None) -> list[Line]:
     """Describe one packet's path up to `arrival`, or up to its first termination. `outcome` is None if nothing was sent."""
     if outcome is None:
         return []
@@ -60,7 +60,7 @@ def _describe_path(topology: Topology, outcome: Outcome | None, arrival: Termina
     return list(dict.fromkeys(lines))  # a routing loop would repeat lines
 
 
-def _step_lines(topology: Topology, outcome: Outcome, termination: Termination) -> Iterator[Line]:
+def _step_lines(topology: Topology, outcome: SimulatedPath, termination: Termination) -> Iterator[Line]:
     """Yield the lines for a packet's steps. After a flood, follow only the copy that ends at `termination`."""
     was_flooded = False
     for position, step in enumerate(outcome.steps):

@@ -29,7 +29,7 @@ from ..flow_state import ReturnPath
 from ..model import NotSimulated, Port, Topology
 from ..model.vm_addresses import is_one_known_vm
 from ..relations import device_of, nearest_uplinks, subnet_of, vlan_link
-from ..simulation import Assumptions, Disposition, DropReason, Outcome, State, StepKind, Termination, dhcp, simulate
+from ..simulation import Assumptions, Disposition, DropReason, SimulatedPath, State, StepKind, Termination, dhcp, simulate
 from ..simulation.bridge import accepts_frame, claimed_addresses, fixed_addresses
 from ..simulation.router import UNKNOWN_MAC, is_plugged, own_addresses
 from . import services
@@ -62,16 +62,16 @@ class RoundTrip(Struct, frozen=True):
     """
 
     verdict: Reachability
-    request: Outcome | None = None
-    reply: Outcome | None = None
+    request: SimulatedPath | None = None
+    reply: SimulatedPath | None = None
     arrival: Termination | None = None
     explanation: DropExplanation | None = None
     conditions: tuple[str, ...] = ()
     lacks_state: bool = False
-    lost_arp: Outcome | None = None
+    lost_arp: SimulatedPath | None = None
 
     @property
-    def outcomes(self) -> list[Outcome]:
+    def outcomes(self) -> list[SimulatedPath]:
         """The simulated request and reply, omitting any that was not sent."""
         return list(filter(None, (self.request, self.reply)))
 
@@ -152,7 +152,7 @@ def _with_last_change(topology: Topology, round_trip: RoundTrip) -> RoundTrip:
     return replace(round_trip, explanation=replace(explanation, text=f"{explanation.text}; {last_change}"))
 
 
-def _unknown_round_trip(reason: str, request: Outcome | None = None, reply: Outcome | None = None) -> RoundTrip:
+def _unknown_round_trip(reason: str, request: SimulatedPath | None = None, reply: SimulatedPath | None = None) -> RoundTrip:
     return RoundTrip(Reachability.UNKNOWN, request, reply, explanation=DropExplanation(NamedObject("simulation", "", ""), reason))
 
 
@@ -217,7 +217,7 @@ class _Conversation(Struct, frozen=True, dict=True):
                 return RoundTrip(Reachability.BLOCKED, trip.request, explanation=explanation, conditions=trip.conditions, lost_arp=lost)
         return trip
 
-    def _arp_requests(self, outcome: Outcome) -> Iterator[tuple[Port, str, str, str]]:
+    def _arp_requests(self, outcome: SimulatedPath) -> Iterator[tuple[Port, str, str, str]]:
         """Yield (port, own address, own MAC address, next hop) for the VM that sent a packet, and for each router on its path."""
         may_fail = self.explainer.address_resolution.may_fail
         first, *later = outcome.steps
@@ -243,7 +243,7 @@ class _Conversation(Struct, frozen=True, dict=True):
             service = Service(TCP, dhcp.METADATA_PORT, service.client_port)
         return first_packet(source_mac, destination_mac, source, destination, service)
 
-    def _simulate(self, port_id: str | None, packet: Packet, state: State | None = None) -> list[Outcome]:
+    def _simulate(self, port_id: str | None, packet: Packet, state: State | None = None) -> list[SimulatedPath]:
         """Send a packet into a port and return its possible outcomes. `state` carries over what earlier packets have set up."""
         outcomes = simulate(self.topology, str(port_id), packet, state or State(learned_arp=self._assumed_arp_entries), self.assumptions)
         return [whole for outcome in outcomes for whole in services.through_vpn(self.topology, outcome, self.assumptions)]
@@ -309,7 +309,7 @@ class _Conversation(Struct, frozen=True, dict=True):
             state = State(learned_macs=learned, learned_arp=self._assumed_arp_entries)
             yield from self._send_request(str(source.port), replace(packet, destination_mac=neighbour_mac), arp.conditions, state)
 
-    def _arp_answer(self, arp: Outcome, neighbour: str) -> tuple[str | None, Port | None]:
+    def _arp_answer(self, arp: SimulatedPath, neighbour: str) -> tuple[str | None, Port | None]:
         """Work out who answers a simulated ARP request for the IP address `neighbour`.
 
         Among the VMs that receive the request, one that has the address as a fixed IP takes precedence.
@@ -335,7 +335,7 @@ class _Conversation(Struct, frozen=True, dict=True):
                     return mac, port
         return self._answer_from_vtep(arp, neighbour)
 
-    def _answer_from_vtep(self, arp: Outcome, neighbour: str) -> tuple[str | None, Port | None]:
+    def _answer_from_vtep(self, arp: SimulatedPath, neighbour: str) -> tuple[str | None, Port | None]:
         """Take a destination that no VM has for a server behind the hardware VTEP to which its ARP request is flooded, if there is one."""
         goal = self.question.destination
         is_unclaimed_goal = goal.kind == "address" and neighbour == goal.address
@@ -343,7 +343,7 @@ class _Conversation(Struct, frozen=True, dict=True):
         port = next(exits, None) if is_unclaimed_goal else None
         return (REMOTE_MAC, port) if port else (None, None)
 
-    def _conclude_at_trunk(self, arp: Outcome) -> RoundTrip | None:
+    def _conclude_at_trunk(self, arp: SimulatedPath) -> RoundTrip | None:
         """Build the round trip for an ARP request that is flooded into a VLAN, or return None for any other."""
         link = vlan_link(self.topology.port(self.question.source.port).device)
         if link is None or arp.disposition is not Disposition.NOT_SIMULATED or self.question.destination.kind == "vm":
@@ -351,7 +351,7 @@ class _Conversation(Struct, frozen=True, dict=True):
         is_active, explanation = services.describe_trunk(self.topology, link)
         return RoundTrip(Reachability.UNKNOWN if is_active else Reachability.BLOCKED, arp, explanation=explanation)
 
-    def _conclude_unanswered_arp(self, arp: Outcome, neighbour: str) -> RoundTrip:
+    def _conclude_unanswered_arp(self, arp: SimulatedPath, neighbour: str) -> RoundTrip:
         """Build the failed round trip for an unanswered ARP request for the IP address `neighbour`.
 
         A request that stopped before the flood, or at the destination's port, is explained like any other lost packet. Otherwise no VM has
@@ -399,7 +399,7 @@ class _Conversation(Struct, frozen=True, dict=True):
             else:
                 yield self._conclude_failure(request, reply=None, conditions=request.conditions)
 
-    def _check_offer(self, request: Outcome) -> RoundTrip:
+    def _check_offer(self, request: SimulatedPath) -> RoundTrip:
         """Build the round trip for an answered DHCP discover. It succeeds if the offer reaches the VM with one of its addresses."""
         source = self.question.source
         offer = request.answer
@@ -449,7 +449,7 @@ class _Conversation(Struct, frozen=True, dict=True):
             else:
                 yield from self._send_reply(request, arrival, conditions)
 
-    def _conclude_at_service(self, request: Outcome, conditions: tuple[str, ...]) -> RoundTrip | None:
+    def _conclude_at_service(self, request: SimulatedPath, conditions: tuple[str, ...]) -> RoundTrip | None:
         """Build the round trip for a request that ends at a dead pool member, or in a VPN. Return None for any other request."""
         if request.deliveries and (dead_member := services.explain_dead_member(self.topology, request)):
             return RoundTrip(Reachability.BLOCKED, request, explanation=dead_member, conditions=conditions)
@@ -462,7 +462,7 @@ class _Conversation(Struct, frozen=True, dict=True):
         state = f"whose tunnel to {peers} is up, and the other side is outside this cloud" if peers else "which reports no tunnel for it"
         return replace(_unknown_round_trip(f"it enters {vpn.name(self.topology)}, {state}", request), conditions=conditions)
 
-    def _find_arrival(self, outcome: Outcome, goal: Endpoint) -> Termination | None:
+    def _find_arrival(self, outcome: SimulatedPath, goal: Endpoint) -> Termination | None:
         """Return the delivery of a simulated packet to the endpoint `goal`, or None if it does not get there."""
         for delivery in outcome.deliveries:
             if self._has_reached(self.topology.port(delivery.port), goal, delivery.packet):
@@ -496,14 +496,14 @@ class _Conversation(Struct, frozen=True, dict=True):
             return True
         return any(address in (*own_addresses(self.topology, port), port.tunnel_address) for port in self.topology.router_ports)
 
-    def _check_delivery(self, request: Outcome, arrival: Termination | None, conditions: tuple[str, ...]) -> RoundTrip:
+    def _check_delivery(self, request: SimulatedPath, arrival: Termination | None, conditions: tuple[str, ...]) -> RoundTrip:
         """Build the round trip for a delivered packet that expects no reply. `arrival` is None if a router received it."""
         inactive = self._explain_dead_port(self.topology.port(arrival.port), request) if arrival else None
         if inactive:
             return RoundTrip(Reachability.BLOCKED, request, arrival=arrival, explanation=inactive, conditions=conditions)
         return self._block_if_unannounced(RoundTrip(Reachability.REACHES, request, arrival=arrival, conditions=conditions))
 
-    def _send_reply(self, request: Outcome, arrival: Termination, prior_conditions: Sequence[str]) -> Iterator[RoundTrip]:
+    def _send_reply(self, request: SimulatedPath, arrival: Termination, prior_conditions: Sequence[str]) -> Iterator[RoundTrip]:
         """Send the receiver's reply to a delivered request, and yield the resulting round trips.
 
         The reply enters at the port where the request arrived. If that is an uplink, the upstream routers may also return it by other
@@ -524,7 +524,9 @@ class _Conversation(Struct, frozen=True, dict=True):
             if not is_on_link and any(contains(prefix, client) for prefix in path.prefixes):
                 yield from self._reply_by_other_uplink(path, request, arrival, prior_conditions)
 
-    def _reply_from_vtep(self, port: Port, request: Outcome, arrival: Termination, prior_conditions: Sequence[str]) -> Iterator[RoundTrip]:
+    def _reply_from_vtep(
+        self, port: Port, request: SimulatedPath, arrival: Termination, prior_conditions: Sequence[str]
+    ) -> Iterator[RoundTrip]:
         """Yield the round trips in which a server behind a hardware VTEP replies.
 
         The switch learns no router's MAC address, so a routed reply enters at the flooding proxy. Only the sender's host has the
@@ -548,7 +550,7 @@ class _Conversation(Struct, frozen=True, dict=True):
             yield replace(stateless, explanation=vteps.explain_stateless_proxy(self.topology, port, proxy, arrival.packet.destination))
 
     def _reply_by_other_uplink(
-        self, path: ReturnPath, request: Outcome, arrival: Termination, prior_conditions: Sequence[str]
+        self, path: ReturnPath, request: SimulatedPath, arrival: Termination, prior_conditions: Sequence[str]
     ) -> Iterator[RoundTrip]:
         """Yield the round trips in which the reply returns by a different uplink than the request left by.
 
@@ -573,7 +575,7 @@ class _Conversation(Struct, frozen=True, dict=True):
                 yield from with_state
 
     def _reply_by(
-        self, port: Port, request: Outcome, arrival: Termination, prior_conditions: Sequence[str], state: State
+        self, port: Port, request: SimulatedPath, arrival: Termination, prior_conditions: Sequence[str], state: State
     ) -> Iterator[RoundTrip]:
         """Send the reply into `port` with this flow state, and yield a round trip for each outcome that fits the prior conditions."""
         for reply in self._simulate(port.id, self._reply_packet(port, arrival.packet), state):
@@ -581,7 +583,7 @@ class _Conversation(Struct, frozen=True, dict=True):
             if conditions is not None:
                 yield self._check_reply(request, reply, arrival, conditions)
 
-    def _explain_dead_port(self, port: Port, request: Outcome) -> DropExplanation | None:
+    def _explain_dead_port(self, port: Port, request: SimulatedPath) -> DropExplanation | None:
         """Return an explanation if the port that a request is delivered to is inactive, or leads to a VTEP that is out of its reach."""
         if port.kind == "vxlan":
             return vteps.explain_unreachable(self.topology, port, self.topology.port(request.steps[0].port).host_id)
@@ -622,7 +624,9 @@ class _Conversation(Struct, frozen=True, dict=True):
         router_mac = self._router_mac(port, self._next_hop_back(port, request))
         return replace(reply, destination_mac=router_mac or reply.destination_mac)
 
-    def _check_reply(self, request: Outcome, reply: Outcome, arrival: Termination | None, conditions: tuple[str, ...]) -> RoundTrip:
+    def _check_reply(
+        self, request: SimulatedPath, reply: SimulatedPath, arrival: Termination | None, conditions: tuple[str, ...]
+    ) -> RoundTrip:
         """Build the round trip that ends with this reply.
 
         It succeeds only if the reply reaches the source from the address and port that the request was sent to. `arrival` is the request's
@@ -665,20 +669,20 @@ class _Conversation(Struct, frozen=True, dict=True):
                 return replace(round_trip, verdict=Reachability.BLOCKED, reply=None, explanation=explanation)
         return round_trip
 
-    def _flood_skips_unbound_port(self, outcome: Outcome, goal: Endpoint) -> bool:
+    def _flood_skips_unbound_port(self, outcome: SimulatedPath, goal: Endpoint) -> bool:
         """Return whether the packet is flooded on the network of `goal`, but misses that endpoint because its port is not bound."""
         port = self.topology.ports.get(goal.port or "")
         if port is None or port.is_bound:
             return False
         return any(step.kind is StepKind.FLOOD and step.device == port.device_id for step in outcome.steps)
 
-    def _conclude_lost_request(self, request: Outcome, conditions: tuple[str, ...]) -> RoundTrip:
+    def _conclude_lost_request(self, request: SimulatedPath, conditions: tuple[str, ...]) -> RoundTrip:
         """Build the round trip for a request that did not arrive. A VIP that is out of service explains wherever it went instead."""
         failure = self._conclude_failure(request, reply=None, conditions=conditions)
         unserved = self._explain_unserved_vip(request) if failure.verdict is Reachability.BLOCKED else None
         return replace(failure, explanation=unserved or failure.explanation)
 
-    def _explain_unserved_vip(self, request: Outcome) -> DropExplanation | None:
+    def _explain_unserved_vip(self, request: SimulatedPath) -> DropExplanation | None:
         """Return why the VIP that a request is for is out of service, or None. Addresses recur, so its router must be on the path."""
         if any(step.kind is StepKind.BALANCE for step in request.steps):
             return None
@@ -688,7 +692,7 @@ class _Conversation(Struct, frozen=True, dict=True):
         on_path = (vip for vip in vips if self.topology.pool_routers.get(vip.pool_id) in devices)
         return next(filter(None, (drops.unserved_vip(self.topology, vip) for vip in on_path)), None)
 
-    def _conclude_failure(self, request: Outcome, reply: Outcome | None, conditions: tuple[str, ...]) -> RoundTrip:
+    def _conclude_failure(self, request: SimulatedPath, reply: SimulatedPath | None, conditions: tuple[str, ...]) -> RoundTrip:
         """Build and explain the round trip for a reply that did not arrive, or for a request if `reply` is None.
 
         The packet could not be simulated, was dropped, arrived with the wrong MAC address, or was delivered elsewhere. Of the copies of a

@@ -18,7 +18,7 @@ from ..model import Container, NotSimulated, Port, Topology
 from ..model.services import VpnTunnel
 from ..relations import vpn_far_end
 from ..service_health import explain_ignored_report, has_stopped_monitor, vpn_routes, vpn_trouble
-from ..simulation import Assumptions, Outcome, StepKind, balancer, simulate
+from ..simulation import Assumptions, SimulatedPath, StepKind, balancer, simulate
 
 
 class Vpn(Struct, frozen=True):
@@ -33,7 +33,7 @@ class Vpn(Struct, frozen=True):
         return f"the VPN of {names.device(topology, self.port.device_id)}"
 
 
-def vpn_for(topology: Topology, outcome: Outcome) -> Vpn | None:
+def vpn_for(topology: Topology, outcome: SimulatedPath) -> Vpn | None:
     """Return the first VPN that a router on a packet's path has a route for, or None. Raises NotSimulated.
 
     A router ignores that route while the container has no host, so the packet need not have taken it.
@@ -49,7 +49,7 @@ def vpn_for(topology: Topology, outcome: Outcome) -> Vpn | None:
     return None
 
 
-def _is_meant_for(topology: Topology, port: Port, packet: Packet, outcome: Outcome) -> bool:
+def _is_meant_for(topology: Topology, port: Port, packet: Packet, outcome: SimulatedPath) -> bool:
     is_routed = any(_covers(route.source, route.destination, packet) for route in vpn_routes(topology, port))
     return is_routed and (not port.is_active or any(delivery.port == port.id for delivery in outcome.deliveries))
 
@@ -64,7 +64,7 @@ def explain_vpn_failure(topology: Topology, vpn: Vpn) -> DropExplanation | None:
     return DropExplanation(subject, f"{vpn.name(topology)} {trouble.text}", trouble.fix, is_fault)
 
 
-def through_vpn(topology: Topology, outcome: Outcome, assumptions: Assumptions) -> Iterator[Outcome]:
+def through_vpn(topology: Topology, outcome: SimulatedPath, assumptions: Assumptions) -> Iterator[SimulatedPath]:
     """Yield the outcomes of a packet that goes on at the far end of a working VPN in this cloud, or else the outcome itself."""
     if outcome.answer:  # a router's reply may take a VPN too
         yield from (replace(outcome, answer=answer) for answer in through_vpn(topology, outcome.answer, assumptions))
@@ -82,7 +82,7 @@ def through_vpn(topology: Topology, outcome: Outcome, assumptions: Assumptions) 
         yield from through_vpn(topology, whole, assumptions) if whole.answer else [whole]
 
 
-def explain_dead_member(topology: Topology, request: Outcome) -> DropExplanation | None:
+def explain_dead_member(topology: Topology, request: SimulatedPath) -> DropExplanation | None:
     """Explain that a load balancer has sent a request to a member that its monitor has found down, or return None."""
     for step in (step for step in request.steps if step.kind is StepKind.BALANCE):
         socket = (step.packet.destination, step.packet.destination_port)
@@ -97,7 +97,7 @@ def explain_dead_member(topology: Topology, request: Outcome) -> DropExplanation
     return None
 
 
-def unmonitored_members(topology: Topology, request: Outcome) -> list[str]:
+def unmonitored_members(topology: Topology, request: SimulatedPath) -> list[str]:
     """Return the condition that a load balancer's member is up, for each one on a path whose health monitor does not run."""
     conditions = []
     for step in (step for step in request.steps if step.kind is StepKind.BALANCE):

@@ -11,7 +11,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import (
     Disposition,
-    Outcome,
+    SimulatedPath,
     State,
     Termination,
     simulate,
@@ -138,4 +138,4 @@ def test_a_drop_that_discards_its_snat_binding_keeps_those_of_earlier_packets(be
 )
 def test_a_flooded_packet_is_dropped_only_if_all_copies_are(copies, overall):
     terminations = tuple(Termination(Disposition(copy), switched(), "front") for copy in copies)
-    assert Outcome((), terminations, None, (), State()).disposition is Disposition(overall)
+    assert SimulatedPath((), terminations, None, (), State()).disposition is Disposition(overall)

@@ -20,7 +20,7 @@ from .paths import CONFIRMING_LOSS, Flow
 from .probe_series import Pair, Series, kind_of_loss, loss_ratio_of
 
 # The worst first.
-Standing = Literal[
+LossStatus = Literal[
     "confirmed",  # it lasted until the confirmation round or, without one, other packets show it too
     "unconfirmed",  # only the probes saw it, and no round has either confirmed or cleared it
     "disputed",  # it lasts on some paths, but the tunnels' counters show none
@@ -85,7 +85,7 @@ def _lost_traffic(tunnel: TunnelTraffic) -> bool:
     return tunnel.arrived is False or ((tunnel.delivered_ratio or 1) < 1 - _RESOLUTION and not tunnel.may_be_burst)
 
 
-def standing_of(fault: Fault, first: Mapping[Pair, Series], again: Mapping[Pair, Series], others: OtherPackets) -> Standing:
+def standing_of(fault: Fault, first: Mapping[Pair, Series], again: Mapping[Pair, Series], others: OtherPackets) -> LossStatus:
     """Decide what a fault of the path probes means for the VMs.
 
     Args:
@@ -103,7 +103,7 @@ def standing_of(fault: Fault, first: Mapping[Pair, Series], again: Mapping[Pair,
     return _standing_of_vanished([first[pair] for pair in repeated], [again[pair] for pair in repeated])
 
 
-def _standing_of_vanished(first: Sequence[Series], again: Sequence[Series]) -> Standing:
+def _standing_of_vanished(first: Sequence[Series], again: Sequence[Series]) -> LossStatus:
     """Explain a loss that no flow of the slow repetition has shown, from the series of the same pairs in both rounds."""
     if _still_loses([flow for series in again for flow in series.flows]):
         return "unconfirmed"
@@ -117,7 +117,7 @@ def _still_loses(flows: Sequence[Flow]) -> bool:
     return lost >= CONFIRMING_LOSS and lost > _BACKGROUND_LOSS_RATIO * sum(2 * flow.sent for flow in slight)
 
 
-def _standing_of_lasting(fault: Fault, series: Sequence[Series], others: OtherPackets, is_corroborated: bool) -> Standing:
+def _standing_of_lasting(fault: Fault, series: Sequence[Series], others: OtherPackets, is_corroborated: bool) -> LossStatus:
     """Compare a loss that the confirmation round has shown again with the tunnels between the same hosts.
 
     If only some flows are lost, the counters can raise a doubt but not refute it, because TCP sends very little on a dead path.

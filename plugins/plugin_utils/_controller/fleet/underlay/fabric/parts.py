@@ -17,9 +17,9 @@ from ...builders import fleet_fact
 from ...entry import Built
 from ...index import Fleet
 from .faults import Fault, PartKind
-from .loss_significance import OtherPackets, Standing
+from .loss_significance import LossStatus, OtherPackets
 from .path_probe_plan import ProbedZone
-from .path_probes import PathLoss, ProbeResults, Verdict, ZoneResults, example_of
+from .path_probes import AssessedFault, PathLoss, ProbeResults, ZoneResults, example_of
 from .paths import hops_reached
 from .probe_series import Series, kind_of_loss
 
@@ -58,11 +58,11 @@ def build_fabric_parts(fleet: Fleet, probe_results: ProbeResults, other_packets:
     if not parts and any(pair.loss for pair in probe_results.pairs):
         parts = [FabricPart(name="the network", part="network", loss="none")]
     # Two zones may cross the same switch, and two losses may both be in the network as a whole.
-    worst_last = sorted(parts, key=lambda part: get_args(Standing).index(part.standing), reverse=True)
+    worst_last = sorted(parts, key=lambda part: get_args(LossStatus).index(part.standing), reverse=True)
     return list({part.name: part for part in worst_last}.values()), probe_results.source
 
 
-def _is_left_to_pairs(verdict: Verdict, others: OtherPackets) -> bool:
+def _is_left_to_pairs(verdict: AssessedFault, others: OtherPackets) -> bool:
     """Return whether the checks of pairs describe a fault better: it is on one host or between two, or the pings say more."""
     fault = verdict.fault
     if verdict.standing != "confirmed":
@@ -73,7 +73,7 @@ def _is_left_to_pairs(verdict: Verdict, others: OtherPackets) -> bool:
     return fault.part.kind == "host" or (fault.part.kind == "network" and (len(pairs) == 1 or is_partition or has_known_mtu))
 
 
-def _fabric_part(fleet: Fleet, results: ZoneResults, verdict: Verdict) -> FabricPart:
+def _fabric_part(fleet: Fleet, results: ZoneResults, verdict: AssessedFault) -> FabricPart:
     fault, zone = verdict.fault, results.zone
     example = example_of(fault.flows)
     probes = next(series.probes for series in results.series if series.pair == example.pair)

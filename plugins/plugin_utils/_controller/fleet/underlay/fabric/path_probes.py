@@ -19,7 +19,7 @@ from ...entry import Built, Entry, about
 from ...hosts import Host
 from ...index import Fleet
 from .faults import Fault, Part, locate_faults
-from .loss_significance import REPEATED_PAIRS, OtherPackets, Standing, standing_of
+from .loss_significance import REPEATED_PAIRS, LossStatus, OtherPackets, standing_of
 from .path_probe_plan import OTHER_PORT, ProbedZone, Prober, among_hosts, members_to_probe
 from .paths import Flow, hops_reached
 from .probe_series import Loss, Pair, ProbesByHost, Series, flows_to_compare, is_lost_on_a_host, kind_of_loss, loss_ratio_of, read_series
@@ -40,7 +40,7 @@ class PathLoss(Struct, kw_only=True):
         "all: every flow loses everything; whole_flows: some do; large: some lose their full-size packets; scattered: some lose a share.",
     ] = None
     standing: Annotated[
-        Standing,
+        LossStatus,
         "confirmed: it lasts, or other packets show it; unconfirmed: no round has decided it; disputed: the tunnels' counters show "
         "none; other_zone: the zone may be unused; passed: it is over; policed: only bursts lose; filtered: only the probes lose.",
     ] = "confirmed"
@@ -98,11 +98,11 @@ class Repetition(Struct):
     fault_count: Annotated[int, "The faults to confirm (count)."]
 
 
-class Verdict(Struct, frozen=True):
+class AssessedFault(Struct, frozen=True):
     """A fault of the path probes, and what it means for the VMs."""
 
     fault: Fault
-    standing: Standing
+    standing: LossStatus
 
 
 class ZoneResults(Struct, frozen=True):
@@ -111,7 +111,7 @@ class ZoneResults(Struct, frozen=True):
     zone: ProbedZone
     series: Sequence[Series]
     pairs: Sequence[ProbedPair]
-    verdicts: Sequence[Verdict]
+    verdicts: Sequence[AssessedFault]
 
 
 class ProbeResults(Struct, frozen=True):
@@ -199,25 +199,27 @@ def _evaluate_zone(fleet: Fleet, zone: ProbedZone, probes: ProbesByHost, repeate
     first = {one.pair: one for one in with_result if one.pair not in on_hosts}
     again = {one.pair: one for one in read_series(fleet, zone, repeated, others.without_pings) if not one.reason and one.pair in first}
     faults = locate_faults(flows_to_compare([*first.values(), *again.values()]), sum(one.first["flows"] for one in first.values()))
-    verdicts = [_verdict(fault, standing_of(fault, first, again, others)) for fault in faults]
+    verdicts = [_assessed(fault, standing_of(fault, first, again, others)) for fault in faults]
     return ZoneResults(zone, series, _probed_pairs(series, verdicts, on_hosts), verdicts)
 
 
-def _probed_pairs(series: Iterable[Series], verdicts: Iterable[Verdict], lost_on_hosts: Mapping[Pair, list[Flow]]) -> list[ProbedPair]:
-    standings: dict[Pair, dict[Standing, list[Flow]]] = {pair: {"confirmed": flows} for pair, flows in lost_on_hosts.items()}
+def _probed_pairs(
+    series: Iterable[Series], verdicts: Iterable[AssessedFault], lost_on_hosts: Mapping[Pair, list[Flow]]
+) -> list[ProbedPair]:
+    standings: dict[Pair, dict[LossStatus, list[Flow]]] = {pair: {"confirmed": flows} for pair, flows in lost_on_hosts.items()}
     for verdict in verdicts:
         for flow in verdict.fault.flows:
             standings.setdefault(flow.pair, {}).setdefault(verdict.standing, []).append(flow)
     return [_probed_pair(one, standings.get(one.pair, {})) for one in series]
 
 
-def _verdict(fault: Fault, standing: Standing) -> Verdict:
+def _assessed(fault: Fault, standing: LossStatus) -> AssessedFault:
     """Name no part for a loss that was seen only once. The flows that seem to avoid it may only have been sent at another time."""
     was_seen_once = standing in ("passed", "unconfirmed")
-    return Verdict(replace(fault, part=Part("network")) if was_seen_once else fault, standing)
+    return AssessedFault(replace(fault, part=Part("network")) if was_seen_once else fault, standing)
 
 
-def _probed_pair(series: Series, flows_by_standing: Mapping[Standing, Sequence[Flow]]) -> ProbedPair:
+def _probed_pair(series: Series, flows_by_standing: Mapping[LossStatus, Sequence[Flow]]) -> ProbedPair:
     """Describe a pair by its worst loss. A flow counts only if it belongs to a fault."""
     pair = ProbedPair(
         host=series.sender.host,
@@ -232,7 +234,7 @@ def _probed_pair(series: Series, flows_by_standing: Mapping[Standing, Sequence[F
         udp_port=series.probes["port"],
         reason=series.reason,
     )
-    pair.standing = min(flows_by_standing, key=get_args(Standing).index, default="confirmed")
+    pair.standing = min(flows_by_standing, key=get_args(LossStatus).index, default="confirmed")
     if pair.standing == "filtered":
         pair.reason = _FILTERED
     if not pair.reason:

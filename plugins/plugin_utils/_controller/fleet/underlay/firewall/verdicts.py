@@ -12,7 +12,7 @@ from msgspec import field
 from msgspec.structs import replace
 
 from ......module_utils._host.underlay.firewall import Firewall
-from ....linux.netfilter.packet_filter import FilterResult, Outcome
+from ....linux.netfilter.packet_filter import FilterResult, FilterVerdict
 from ....linux.netfilter.rule_conditions import is_aimed_at
 from ...builders import fleet_fact
 from ...entry import UNMEASURED, Built, HostEntry, Measured, about
@@ -38,7 +38,7 @@ class FirewallPort(HostEntry, kw_only=True):
     protocol: Annotated[str, "Protocol."]
     port: Annotated[int | None, "Destination port; null for a protocol without ports."] = None
     source: Annotated[str | None, "Address of a host that sends such packets; null for anywhere."] = None
-    verdict: Annotated[Outcome | None, "The firewall's verdict."] = None
+    verdict: Annotated[FilterVerdict | None, "The firewall's verdict."] = None
     vm_ports: Annotated[list[str], "If it would cut off only some VMs, the UUIDs of their ports."] = field(default_factory=list)
     is_reply: Annotated[bool, "The verdict is on the server's answers; the requests pass."] = False
     length: Annotated[int | None, "If packets of other lengths pass, a length that does not, in bytes."] = None
@@ -56,6 +56,7 @@ class FirewallPort(HostEntry, kw_only=True):
     is_permanent: Annotated[bool, "The command also changes the stored configuration."] = False
     has_placeholder: Annotated[bool, "The command has the word ADDRESSES in place of the peers."] = False
     peers_gap: Annotated[str, "Why the command may not cover all peers; empty if it does."] = ""
+    failed_command: Annotated[str, "The command whose lost output is the reason, if any."] = ""
 
 
 # The rank of each (verdict of the rules, measured outcome), worst first. "live" means that only existing connections work.
@@ -104,6 +105,7 @@ class _HostFirewall:
         rules = host.facts["firewall"]
         self._rules = with_resolved_macs(rules, host, get_actual_macs) if rules else None
         self._why_rules_unknown = _why_rules_are_unknown(host, self._rules)
+        self._failed_command = "underlay.firewall" if self._rules and _has_unlisted_nftables(host, self._rules) else ""
         self._trials = Trials(packet_filter_of(host, self._rules)) if self._rules else None
 
     def evaluate_worst(self, servers: Sequence[RequiredTraffic]) -> FirewallPort:
@@ -124,7 +126,7 @@ class _HostFirewall:
         """
         blank_entry = _without_verdict(self._host, service)
         if self._trials is None or self._why_rules_unknown:
-            return replace(blank_entry, reason=self._why_rules_unknown)
+            return replace(blank_entry, reason=self._why_rules_unknown, failed_command=self._failed_command)
         worst = replace(blank_entry, verdict="accept", rule="no rule can stop it")
         if self._trials.packet_filter.filters(service.packet):
             tests = self._trials.of(service)
@@ -138,7 +140,7 @@ class _HostFirewall:
         verdict = test.verdict
         port = replace(port, rule=verdict.quoted_rule, listed_rule=verdict.rule, packets=verdict.packets)
         if _is_proved_by_log(self._host, port.service, verdict):
-            return replace(port, verdict=cast(Outcome, verdict.blocking_action))
+            return replace(port, verdict=cast(FilterVerdict, verdict.blocking_action))
         port = replace(
             port,
             source=test.packet.source or None,
@@ -220,14 +222,18 @@ def _why_rules_are_unknown(host: Host, firewall: Firewall | None) -> str | None:
     """Return the reason why the host's firewall rules are missing or incomplete, or None if all of them are known."""
     if firewall is None:
         return host.why_missing("firewall")
-    has_nftables = host.facts["kernel"] and host.facts["kernel"]["nftables_in_use"]
-    are_listed_by_iptables = firewall["loaded"] and firewall["uses_nftables"]
-    if has_nftables and not are_listed_by_iptables and firewall["nftables"] is None:
+    if _has_unlisted_nftables(host, firewall):
         return "underlay.firewall: the host has nftables rules, but nft is not installed or could not list them"
     # A truncated rule may decide what happens to packets that the others don't match.
     if not host.is_complete("firewall"):
         return host.why_missing("firewall")
     return None
+
+
+def _has_unlisted_nftables(host: Host, firewall: Firewall) -> bool:
+    has_nftables = host.facts["kernel"] and host.facts["kernel"]["nftables_in_use"]
+    are_listed_by_iptables = firewall["loaded"] and firewall["uses_nftables"]
+    return bool(has_nftables) and not are_listed_by_iptables and firewall["nftables"] is None
 
 
 def _without_verdict(host: Host, service: RequiredTraffic) -> FirewallPort:

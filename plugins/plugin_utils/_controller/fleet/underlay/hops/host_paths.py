@@ -29,7 +29,7 @@ Role = Literal["tap", "tunnel_port", "metadata", "link", "member"]
 _BOUND_USES = ("uplink", "trunk")
 
 
-class Way(Struct, frozen=True):
+class PathInterface(Struct, frozen=True):
     """What is known about a hop before its settings are read. Hop describes the fields; `port` is the UUID of a tap's port."""
 
     host: str
@@ -42,52 +42,52 @@ class Way(Struct, frozen=True):
     port: str = ""
 
 
-@intermediate("ways")
-def find_ways(
+@intermediate("path_interfaces")
+def find_path_interfaces(
     fleet: Fleet,
     link_uses: Mapping[str, LinkUses],
     endpoints: list[Endpoint],
     purposes: Purposes,
     exempt_ports: Container[str],
     vm_mtus: VmMtus,
-) -> dict[str, list[Way]]:
+) -> dict[str, list[PathInterface]]:
     """Return the interfaces on the packets' way through each host, by host name. Some of them may not exist."""
-    ways = chain(
+    path_interfaces = chain(
         _tunnel_ports(endpoints, vm_mtus),
         _links(link_uses, endpoints, vm_mtus),
         _metadata_interfaces(fleet),
         _taps(purposes, exempt_ports, vm_mtus),
     )
-    return group_by(ways, lambda way: way.host)
+    return group_by(path_interfaces, lambda hop: hop.host)
 
 
-def _tunnel_ports(endpoints: Iterable[Endpoint], vm_mtus: VmMtus) -> Iterator[Way]:
+def _tunnel_ports(endpoints: Iterable[Endpoint], vm_mtus: VmMtus) -> Iterator[PathInterface]:
     by_port = {(endpoint.host, PORT_OF_TYPE[endpoint.zone_type]): endpoint for endpoint in endpoints if endpoint.zone_type}
     for (host, name), endpoint in by_port.items():
-        yield Way(host, name, "tunnel_port", ["tunnel"], in_datapath=True, packet_bytes=vm_mtus.in_tunnels_of(endpoint))
+        yield PathInterface(host, name, "tunnel_port", ["tunnel"], in_datapath=True, packet_bytes=vm_mtus.in_tunnels_of(endpoint))
 
 
-def _links(link_uses: Mapping[str, LinkUses], endpoints: Iterable[Endpoint], vm_mtus: VmMtus) -> Iterator[Way]:
+def _links(link_uses: Mapping[str, LinkUses], endpoints: Iterable[Endpoint], vm_mtus: VmMtus) -> Iterator[PathInterface]:
     tunnel_bytes = {endpoint.host: vm_mtus.with_tunnel_headers(endpoint) for endpoint in endpoints if endpoint.zone_type}
     for host, uses in link_uses.items():
         for name, used_for in uses.items():
             is_bound = any(use in _BOUND_USES for use in used_for)
             packet_bytes = tunnel_bytes.get(host) if "tunnel" in used_for else USUAL_VM_MTU
-            yield Way(host, name, "link", used_for, in_datapath=is_bound, packet_bytes=packet_bytes)
+            yield PathInterface(host, name, "link", used_for, in_datapath=is_bound, packet_bytes=packet_bytes)
 
 
-def _metadata_interfaces(fleet: Fleet) -> Iterator[Way]:
+def _metadata_interfaces(fleet: Fleet) -> Iterator[PathInterface]:
     for agent in fleet.in_group("compute"):
         if metadata.is_enabled(agent):
-            yield Way(agent.name, metadata.INTERFACE, "metadata", ["metadata"], packet_bytes=USUAL_VM_MTU)
+            yield PathInterface(agent.name, metadata.INTERFACE, "metadata", ["metadata"], packet_bytes=USUAL_VM_MTU)
 
 
-def _taps(purposes: Purposes, exempt_ports: Container[str], vm_mtus: VmMtus) -> Iterator[Way]:
+def _taps(purposes: Purposes, exempt_ports: Container[str], vm_mtus: VmMtus) -> Iterator[PathInterface]:
     for binding, purpose in purposes.items():
         if purpose != "vm" or binding.port in exempt_ports:
             continue
         mtus = vm_mtus.by_port.get(binding.port, ())
-        yield Way(
+        yield PathInterface(
             binding.host,
             binding.interface,
             "tap",

@@ -33,7 +33,7 @@ from ...overlay.dhcp import USUAL_VM_MTU
 from ..firewall.host_filter import packet_filter_of
 from ..required_traffic import RequiredTraffic
 from ..routing import route_table_of
-from .host_paths import Role, Way
+from .host_paths import PathInterface, Role
 from .link_losses import Loss, count_loss, count_strays, without_standby_drops
 
 
@@ -68,7 +68,7 @@ _VM_PROTOCOLS = ("tcp", "udp")
 
 @fleet_fact("hops")
 def build_hops(
-    fleet: Fleet, ways: Mapping[str, list[Way]], required_traffic: Mapping[str, list[list[RequiredTraffic]]]
+    fleet: Fleet, path_interfaces: Mapping[str, list[PathInterface]], required_traffic: Mapping[str, list[list[RequiredTraffic]]]
 ) -> Built[Iterable[Hop]]:
     """List the interfaces that the cloud's packets pass on each host, with whatever drops them there.
 
@@ -80,17 +80,17 @@ def build_hops(
             hops.append(Hop(host=host.name, reason=host.why_missing("links")))
             continue
         traffic = [service for alternatives in required_traffic[host.name] for service in alternatives]
-        hops += _HostPath(fleet, host, ways.get(host.name, ()), traffic).hops()
+        hops += _HostPath(fleet, host, path_interfaces.get(host.name, ()), traffic).hops()
     return hops, about(evidence=_EVIDENCE, shared=fleet.topology_evidence("topology.rest"))
 
 
 class _HostPath:
     """The hops of one host, and the settings of their interfaces."""
 
-    def __init__(self, fleet: Fleet, host: Host, ways: Sequence[Way], traffic: Sequence[RequiredTraffic]) -> None:
+    def __init__(self, fleet: Fleet, host: Host, path_interfaces: Sequence[PathInterface], traffic: Sequence[RequiredTraffic]) -> None:
         self._topology = fleet.topology
         self._host = host
-        self._ways = ways
+        self._path_interfaces = path_interfaces
         self._traffic = traffic
         self._queues: dict[str, list[Queue]] = group_by(host.facts["queues"] or (), lambda queue: queue["link"])
         self._filters: dict[str, list[Filter]] = group_by(host.facts["filters"] or (), lambda tc_filter: tc_filter["link"])
@@ -98,45 +98,45 @@ class _HostPath:
 
     def hops(self) -> Iterator[Hop]:
         """Yield an entry for each interface on the way that exists. Other checks report a missing one."""
-        for way in self._ways:
-            link = self._host.link(way.name)
+        for hop in self._path_interfaces:
+            link = self._host.link(hop.name)
             if link is None:
                 continue
-            member = self._only_member(way.name)
-            yield self._hop(way, link, other_members=[] if member else self._members.get(way.name, []))
+            member = self._only_member(hop.name)
+            yield self._hop(hop, link, other_members=[] if member else self._members.get(hop.name, []))
             if member:
-                yield self._hop(replace(way, name=member["name"], role="member"), member, other_members=[])
+                yield self._hop(replace(hop, name=member["name"], role="member"), member, other_members=[])
 
     def _only_member(self, name: str) -> Link | None:
         """Return the one enabled member of a bond or port of a bridge, which all its packets pass, or None if there are several."""
         members = [member for member in self._members.get(name, ()) if member["admin_up"]]
-        is_listed = any(way.name == member["name"] for member in members for way in self._ways)
+        is_listed = any(hop.name == member["name"] for member in members for hop in self._path_interfaces)
         return members[0] if len(members) == 1 and not is_listed else None
 
-    def _hop(self, way: Way, link: Link, other_members: Sequence[Link]) -> Hop:
+    def _hop(self, hop: PathInterface, link: Link, other_members: Sequence[Link]) -> Hop:
         """Judge a hop. The obstacles of `other_members` are only suspects, because the packets may take another member."""
-        queues = list(self._queue_obstacles(way, link))
-        filters = list(self._filter_obstacles(way, link))
+        queues = list(self._queue_obstacles(hop, link))
+        filters = list(self._filter_obstacles(hop, link))
         queue, tc_filter = _first_blocker(queues), _first_blocker(filters)
         suspects = [(obstacle, link) for obstacle in (*queues, *filters) if not obstacle.effect]
         for member in other_members:
-            suspects += ((obstacle, member) for obstacle in (*self._queue_obstacles(way, member), *self._filter_obstacles(way, member)))
-        vm = names.port(self._topology, way.port).name if way.port else None
+            suspects += ((obstacle, member) for obstacle in (*self._queue_obstacles(hop, member), *self._filter_obstacles(hop, member)))
+        vm = names.port(self._topology, hop.port).name if hop.port else None
         interface = without_standby_drops(self._host, link)
         why_queue_is_unknown = self._why_unknown("queues") or self._why_unlisted(link)
-        why_filter_is_unknown = self._why_unknown("filters") or self._why_packets_are_unknown(way)
+        why_filter_is_unknown = self._why_unknown("filters") or self._why_packets_are_unknown(hop)
         return Hop(
             host=self._host.name,
-            name=way.name,
-            role=way.role,
+            name=hop.name,
+            role=hop.role,
             interface=interface,
-            used_for=way.used_for,
-            in_datapath=way.in_datapath,
-            vm=None if vm == way.name else vm,
-            vm_ports=[way.port] if way.port else [],
-            packet_bytes=way.packet_bytes,
-            largest_vm_mtu=way.largest_vm_mtu,
-            loss=None if way.role == "tap" else count_loss(interface["delta"], count_strays(link)),
+            used_for=hop.used_for,
+            in_datapath=hop.in_datapath,
+            vm=None if vm == hop.name else vm,
+            vm_ports=[hop.port] if hop.port else [],
+            packet_bytes=hop.packet_bytes,
+            largest_vm_mtu=hop.largest_vm_mtu,
+            loss=None if hop.role == "tap" else count_loss(interface["delta"], count_strays(link)),
             is_blocked_by_queue=certain(bool(queue), not why_queue_is_unknown),
             queue=queue,
             is_blocked_by_filter=certain(bool(tc_filter), not why_filter_is_unknown),
@@ -145,7 +145,7 @@ class _HostPath:
             unread_filter=_first_unread(filters),
             filter_tool=_tool_to_prove(filters),
             has_tc=self._host.collection_state("filters") != "not_applicable",
-            filters_our_packets=certain(bool(filters), self._host.lists_all("filters") and way.name in self._filters),
+            filters_our_packets=certain(bool(filters), self._host.lists_all("filters") and hop.name in self._filters),
             suspects=list(dict.fromkeys(f"{obstacle.name} on {place['name']}" for obstacle, place in suspects)),
             reason=why_queue_is_unknown or why_filter_is_unknown or None,
         )
@@ -155,10 +155,10 @@ class _HostPath:
         is_known = self._host.lists_all(subsystem) or self._host.collection_state(subsystem) == "not_applicable"
         return "" if is_known else self._host.why_missing(subsystem)
 
-    def _why_packets_are_unknown(self, way: Way) -> str:
+    def _why_packets_are_unknown(self, hop: PathInterface) -> str:
         """Say so if an interface has filters, and may carry the agent's packets to servers that are unknown."""
-        has_filters = way.name in self._filters or self._has_netfilter_hook(way.name)
-        if not has_filters or way.in_datapath or not self._host.is_agent or self._host.agent["config"]:
+        has_filters = hop.name in self._filters or self._has_netfilter_hook(hop.name)
+        if not has_filters or hop.in_datapath or not self._host.is_agent or self._host.agent["config"]:
             return ""
         return "the agent's configuration, which names its servers, was not read"
 
@@ -174,25 +174,25 @@ class _HostPath:
 
     # --- obstacles
 
-    def _queue_obstacles(self, way: Way, link: Link) -> Iterator[Obstacle]:
+    def _queue_obstacles(self, hop: PathInterface, link: Link) -> Iterator[Obstacle]:
         name = link["name"]
-        if way.role == "tap":
+        if hop.role == "tap":
             yield from tap_queue_obstacles(link)
         if name in self._queues:
             filters = self._filters.get(name, []) if self._host.lists_all("filters") else None
-            yield from queue_obstacles(self._queues[name], filters, self._demand(way, name))
+            yield from queue_obstacles(self._queues[name], filters, self._demand(hop, name))
         elif self._why_unlisted(link):
             yield Obstacle(f"the queueing discipline {link['qdisc']}")
 
-    def _filter_obstacles(self, way: Way, link: Link) -> Iterator[Obstacle]:
+    def _filter_obstacles(self, hop: PathInterface, link: Link) -> Iterator[Obstacle]:
         """Yield what an interface's XDP program, tc filters and own netfilter hooks do to the packets of a hop."""
         name = link["name"]
         if link["xdp"] is not None:
             yield Obstacle(sentence(t"the XDP program {link['xdp']}", t"the XDP program"))
         if name in self._filters:
-            yield from filter_obstacles(self._filters[name], self._host.all_links, self._demand(way, name))
+            yield from filter_obstacles(self._filters[name], self._host.all_links, self._demand(hop, name))
         if self._has_netfilter_hook(name):
-            yield from self._netfilter_obstacles(way, name)
+            yield from self._netfilter_obstacles(hop, name)
 
     @cached_property
     def _nftables_chains(self) -> list[Chain]:
@@ -204,45 +204,45 @@ class _HostPath:
     def _packet_filter(self) -> PacketFilter:
         return packet_filter_of(self._host, cast(Firewall, self._host.facts["firewall"]))
 
-    def _netfilter_obstacles(self, way: Way, link: str) -> Iterator[Obstacle]:
-        demand = self._demand(way, link)
+    def _netfilter_obstacles(self, hop: PathInterface, link: str) -> Iterator[Obstacle]:
+        demand = self._demand(hop, link)
         has_address = any(source.link == link for source in self._host.source_addresses)
         bridge_port = self._packet_filter.network.bridge_ports.get(link)
         for packet in demand.packets:
-            verdicts = [self._packet_filter.hook_verdict(hook, packet) for hook in _hooks_beside_firewall(way, packet, has_address)]
+            verdicts = [self._packet_filter.hook_verdict(hook, packet) for hook in _hooks_beside_firewall(hop, packet, has_address)]
             if packet.protocol == "arp" and bridge_port is not None:
                 verdicts += (self._packet_filter.hook_verdict(hook, replace(packet, link=bridge_port)) for hook in bridge_hooks(packet))
             yield from (_rule_obstacle(verdict, packet, demand) for verdict in verdicts if verdict.blocking_action)
 
     # --- the packets that must pass
 
-    def _demand(self, way: Way, link: str) -> Demand:
-        carries_only_ours = way.in_datapath or way.role == "metadata"
-        port = self._topology.ports.get(way.port)
+    def _demand(self, hop: PathInterface, link: str) -> Demand:
+        carries_only_ours = hop.in_datapath or hop.role == "metadata"
+        port = self._topology.ports.get(hop.port)
         return Demand(
-            packets=list(self._packets(way, link)),
-            packet_bytes=way.packet_bytes or USUAL_VM_MTU,
+            packets=list(self._packets(hop, link)),
+            packet_bytes=hop.packet_bytes or USUAL_VM_MTU,
             sends_only_ours=carries_only_ours,
-            receives_only_ours=carries_only_ours and "uplink" not in way.used_for,
+            receives_only_ours=carries_only_ours and "uplink" not in hop.used_for,
             has_bandwidth_limit=port is not None and bandwidth_limit(self._topology, port) is not None,
         )
 
-    def _packets(self, way: Way, link: str) -> Iterator[FirstPacket]:
+    def _packets(self, hop: PathInterface, link: str) -> Iterator[FirstPacket]:
         """Yield examples of the packets that must pass a hop, in both directions, as the interface `link` sees them."""
-        vlans = (other for other in self._ways if self._is_vlan_on(other.name, way.name))
+        vlans = (other for other in self._path_interfaces if self._is_vlan_on(other.name, hop.name))
         tagged_uses = {use for vlan in vlans for use in vlan.used_for}
-        for use in way.used_for:
-            yield from (replace(packet, is_tagged=use in tagged_uses) for packet in self._packets_of(use, way, link))
+        for use in hop.used_for:
+            yield from (replace(packet, is_tagged=use in tagged_uses) for packet in self._packets_of(use, hop, link))
 
     def _is_vlan_on(self, name: str, parent: str) -> bool:
         link = self._host.link(name)
         return link is not None and link["kind"] == "vlan" and link["parent"] == parent
 
-    def _packets_of(self, use: str, way: Way, link: str) -> Iterator[FirstPacket]:
-        if way.role != "tunnel_port" and use != "default_route":  # the agent answers the VMs' ARP requests itself
+    def _packets_of(self, use: str, hop: PathInterface, link: str) -> Iterator[FirstPacket]:
+        if hop.role != "tunnel_port" and use != "default_route":  # the agent answers the VMs' ARP requests itself
             yield from (FirstPacket("arp", link=link, outgoing=outgoing) for outgoing in (True, False))
-        if way.in_datapath:
-            yield from self._vm_packets(way, link)
+        if hop.in_datapath:
+            yield from self._vm_packets(hop, link)
             return
         for service in self._traffic:
             if service.name == use and service.packet.link != "lo" and not service.why_maybe_unneeded:
@@ -264,42 +264,42 @@ class _HostPath:
     def _routes(self) -> RouteTable:
         return route_table_of(self._host)
 
-    def _vm_packets(self, way: Way, link: str) -> Iterator[FirstPacket]:
+    def _vm_packets(self, hop: PathInterface, link: str) -> Iterator[FirstPacket]:
         """Yield TCP and UDP packets with unknown ports: between any addresses, and from and to each VM that the hop serves."""
         for protocol in _VM_PROTOCOLS:
-            for address in ("", *self._vm_addresses(way)):
+            for address in ("", *self._vm_addresses(hop)):
                 # A tap receives what its VM sends, and any other hop sends it.
-                from_vm = FirstPacket(protocol, source=address, link=link, outgoing=way.role != "tap", kind="vm")
+                from_vm = FirstPacket(protocol, source=address, link=link, outgoing=hop.role != "tap", kind="vm")
                 for packet in (from_vm, from_vm.reversed()):
-                    yield replace(packet, checked_fields=self._checked_fields(way, packet))
+                    yield replace(packet, checked_fields=self._checked_fields(hop, packet))
 
-    def _checked_fields(self, way: Way, packet: FirstPacket) -> tuple[str, ...]:
-        if way.role == "tunnel_port":
+    def _checked_fields(self, hop: PathInterface, packet: FirstPacket) -> tuple[str, ...]:
+        if hop.role == "tunnel_port":
             return ("tunnel",)
-        port = self._topology.ports.get(way.port)
+        port = self._topology.ports.get(hop.port)
         has_port_security = port is not None and bool(port.in_filter)
         return ("source_mac",) if has_port_security and not packet.outgoing else ()
 
-    def _vm_addresses(self, way: Way) -> list[str]:
+    def _vm_addresses(self, hop: PathInterface) -> list[str]:
         """Return the addresses that VMs have on a hop: their own on a tap or tunnel port, and floating ones on an uplink."""
-        if "uplink" in way.used_for:
+        if "uplink" in hop.used_for:
             return list(self._topology.neutron.associated_floating_ips)
-        taps = self._ways if way.role == "tunnel_port" else [way]
+        taps = self._path_interfaces if hop.role == "tunnel_port" else [hop]
         ports = [tap.port for tap in taps if tap.port]
         addresses = [self._topology.first_address(port) for port in ports]
         addresses += (vm.address for port in ports for vm in self._topology.addresses_by_port.get(port, ()) if not vm.is_stand_in)
         return list(filter(None, addresses))
 
 
-def _hooks_beside_firewall(way: Way, packet: FirstPacket, has_address: bool) -> list[str]:
+def _hooks_beside_firewall(hop: PathInterface, packet: FirstPacket, has_address: bool) -> list[str]:
     """Return the netfilter hooks that a packet passes on a hop, except those through which the firewall's own check follows it."""
     of_link, of_arp = ("egress", "arp output") if packet.outgoing else ("ingress", "arp input")
-    if way.in_datapath:
+    if hop.in_datapath:
         return [of_link]
     if packet.protocol != "arp":
         return [of_link] if packet.outgoing or not has_address else []
     # A member hands ARP on to its bond or bridge.
-    return [of_link] if way.role == "member" else [of_link, of_arp]
+    return [of_link] if hop.role == "member" else [of_link, of_arp]
 
 
 def _rule_obstacle(verdict: FilterResult, packet: FirstPacket, demand: Demand) -> Obstacle:
