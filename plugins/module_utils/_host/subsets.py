@@ -31,7 +31,7 @@ def result(facts: Mapping[str, Any], wanted: Iterable[str]) -> dict[str, Any]:
     about = {name: facts["about"][name] for name in selected}
     for name, reason in _NEED_PARAMETERS.items():
         if name in about and about[name]["state"] == "unknown":
-            about[name] = {**about[name], "reason": reason}
+            about[name] = {**about[name], "reason": reason, "gaps": []}
     return {**selected, "about": about}
 
 

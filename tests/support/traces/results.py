@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import re
+from collections.abc import Iterable
 from typing import Any
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.observation import (
@@ -11,7 +13,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.pl
     Direction,
     Observation,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.phrases import Phrase
 
 
 def request_hop(host: str, seen: bool | None = True, evidence: str = FLOWS, why_unchecked: Any = "") -> Observation:
@@ -24,11 +25,27 @@ def reply_hop(host: str, seen: bool | None = True, evidence: str = FLOWS) -> Obs
     return Observation(Direction.RETURN, host, "hop", seen, evidence)
 
 
-def phrase_keys(text: Any) -> list[str]:
-    """Return the keys that the sentences of a text have in texts/en.yml, without their section. Plain strings are left out."""
-    if isinstance(text, Phrase):
-        return [text.key.partition(".")[2]]
-    return [key for part in text for key in phrase_keys(part)] if isinstance(text, tuple | list) else []
+class Wording:
+    """A text that equals a few of its words, or a list of such excerpts in their order. An empty text equals the empty list."""
+
+    __hash__ = None
+
+    def __init__(self, text: str) -> None:
+        self._text = text
+
+    def __eq__(self, expected: object) -> bool:
+        excerpts = [expected] if isinstance(expected, str) else expected
+        if not isinstance(excerpts, list) or not all(excerpts):
+            return False
+        return bool(re.search(".*".join(map(re.escape, excerpts)), self._text)) if excerpts else not self._text
+
+    def __repr__(self) -> str:
+        return repr(self._text)
+
+
+def sentences(texts: str | Iterable[str] | None) -> Wording | list[Wording]:
+    """Return a text, or each of several, in the form that compares with excerpts."""
+    return Wording(texts) if isinstance(texts, str) else list(map(Wording, texts or ()))
 
 
 def loss_reason(result: Any) -> str | None:
@@ -37,9 +54,9 @@ def loss_reason(result: Any) -> str | None:
     return loss.reason.name if loss and loss.reason else None
 
 
-def loss_or_caveats(result: Any) -> str | list[str]:
-    """Return the name of a proven loss's reason, or else the keys of the warnings about possible losses."""
-    return loss_reason(result) or phrase_keys(result.caveats)
+def loss_or_caveats(result: Any) -> str | list[Wording]:
+    """Return the name of a proven loss's reason, or else the warnings about possible losses."""
+    return loss_reason(result) or sentences(result.caveats)
 
 
 def hop_marks(result: Any) -> str:

@@ -195,7 +195,7 @@ def _with_facts(host: Host, subsystem: str, changes: dict[str, Any], reason: str
     """Return a copy of the host with changes to one subsystem's facts, marking that subsystem as partial for this reason."""
     facts: dict[str, Any] = dict(host.facts)
     facts[subsystem] = {**facts[subsystem], **changes}
-    facts["about"] = {**host.about, subsystem: {**host.about[subsystem], "state": "partial", "reason": reason}}
+    facts["about"] = {**host.about, subsystem: {**host.about[subsystem], "state": "partial", "reason": reason, "gaps": []}}
     return Host(cast(HostFacts, facts), host.is_collected_again)
 
 

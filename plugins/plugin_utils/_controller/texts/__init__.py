@@ -12,13 +12,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from functools import cache
-from pathlib import Path
-from string import Formatter
 from string.templatelib import Interpolation, Template
-from typing import Any
-
-import yaml
 
 # Any other noun takes an "s".
 _PLURALS = {"check needs": "checks need", "message is": "messages are", "prefix": "prefixes"}

@@ -301,7 +301,7 @@ def _how_to_restore(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> str:
     if port.nova.status != "SHUTOFF" and not can_reboot:
         return advice(t"Run `virsh start {name}` on {port.host}.")
     caution = start_caution(libvirt) if has_managed_tap(domain) else ""
-    action = "reboot --hard" if can_reboot else "start"
+    action = Command("reboot --hard" if can_reboot else "start")
     return advice(t"Run `openstack server {action} {uuid}`, which needs nova-compute on {port.host}. {caution}").strip()
 
 

@@ -67,7 +67,7 @@ def _prepend_topology_delivers(result: TraceResult, expected: Expectation) -> Tr
     if result.outcome == "works" or result.reason is LossReason.NO_FLOW_STATE:  # the port groups may not have been read
         return result
     delivers = f"The virtual topology delivers {expected.traffic.simulated} and its replies."
-    return replace(result, answer=(delivers, result.answer))
+    return replace(result, answer=f"{delivers} {result.answer}")
 
 
 def _compare_with_blocking_topology(result: TraceResult, forward: Measurements, explanation: DropExplanation) -> TraceResult:
@@ -123,7 +123,7 @@ def _report_agent_ignores_topology(result: TraceResult, forward: Measurements, e
         sentence = f"The virtual topology may stop this traffic: {forward.expected.answer.summary}."
     if result.reason:
         return result.with_sentence(sentence)
-    return replace(result, outcome="unknown", answer=(sentence, result.answer), fix=explanation.fix, checks=())
+    return replace(result, outcome="unknown", answer=f"{sentence} {result.answer}", fix=explanation.fix, checks=())
 
 
 def _conclude_blocked(result: TraceResult, forward: Measurements, explanation: DropExplanation) -> TraceResult:

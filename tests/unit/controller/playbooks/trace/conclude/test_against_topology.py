@@ -21,7 +21,7 @@ from msgspec.structs import replace
 from tests.support.traces.flows import arrived_flow, sent_flow
 from tests.support.traces.layout import HTTP
 from tests.support.traces.measurements import a_to_b, simulation
-from tests.support.traces.results import hop_marks, phrase_keys, reply_hop, request_hop
+from tests.support.traces.results import hop_marks, reply_hop, request_hop, sentences
 
 # Results of the simulation.
 REACHES, NO_VERDICT, MAY_BLOCK = simulation("reaches"), simulation("unknown"), simulation("depends")
@@ -47,13 +47,13 @@ def compare(measured, simulated, *flows, service=HTTP, **options):
 def conclusion(measured, simulated, *flows, **options):
     """Return the outcome of compare(), and the keys of the sentences that it added: "also" introduces a second fault."""
     result = compare(measured, simulated, *flows, **options)
-    return result.outcome, phrase_keys(result.answer)
+    return result.outcome, sentences(result.answer)
 
 
 def test_a_topology_that_delivers_is_mentioned_unless_the_path_works():
     assert conclusion(WORKS, REACHES) == ("works", [])
-    assert conclusion(UNKNOWN, REACHES) == ("unknown", ["delivers"])
-    assert conclusion(broken("TAP_DOWN"), REACHES) == ("broken", ["delivers"])
+    assert conclusion(UNKNOWN, REACHES) == ("unknown", ["The virtual topology delivers"])
+    assert conclusion(broken("TAP_DOWN"), REACHES) == ("broken", ["The virtual topology delivers"])
 
 
 def test_a_result_gets_the_simulation_attached_and_is_not_compared_twice():
@@ -71,20 +71,20 @@ def test_a_block_replaces_a_loss_and_the_hops_that_only_follow_from_it():
 
 
 def test_a_block_is_broken_if_it_is_certain_or_a_fault():
-    assert conclusion(UNKNOWN, BLOCKED) == ("broken", ["blocked"])
-    assert conclusion(UNKNOWN, MAY_BLOCK) == ("unknown", ["may_block"])
-    assert conclusion(UNKNOWN, simulation("depends", is_fault=True)) == ("broken", ["may_block"])
+    assert conclusion(UNKNOWN, BLOCKED) == ("broken", ["The virtual topology stops"])
+    assert conclusion(UNKNOWN, MAY_BLOCK) == ("unknown", ["The virtual topology may"])
+    assert conclusion(UNKNOWN, simulation("depends", is_fault=True)) == ("broken", ["The virtual topology may"])
 
 
 def test_it_is_pointed_out_if_a_rule_blocks_a_service_that_had_to_be_guessed():
-    assert conclusion(UNKNOWN, BLOCKED_BY_RULE, service=ANY) == ("broken", ["blocked", "assumed"])
-    assert conclusion(UNKNOWN, BLOCKED_BY_RULE, service=HTTP) == ("broken", ["blocked"])
-    assert conclusion(UNKNOWN, BLOCKED, service=ANY) == ("broken", ["blocked"])
+    assert conclusion(UNKNOWN, BLOCKED_BY_RULE, service=ANY) == ("broken", ["The virtual topology stops", "was simulated because no"])
+    assert conclusion(UNKNOWN, BLOCKED_BY_RULE, service=HTTP) == ("broken", ["The virtual topology stops"])
+    assert conclusion(UNKNOWN, BLOCKED, service=ANY) == ("broken", ["The virtual topology stops"])
 
 
 @pytest.mark.parametrize("kind", ["dhcp", "metadata"])
 def test_the_service_of_dhcp_and_metadata_is_no_guess(kind):
-    assert conclusion(UNKNOWN, BLOCKED_BY_RULE, service=ANY, b_kind=kind) == ("broken", ["blocked"])
+    assert conclusion(UNKNOWN, BLOCKED_BY_RULE, service=ANY, b_kind=kind) == ("broken", ["The virtual topology stops"])
 
 
 def test_a_rule_against_a_guessed_service_is_ignored_if_other_traffic_is_forwarded():
@@ -97,7 +97,7 @@ def test_a_rule_against_a_guessed_service_is_ignored_if_other_traffic_is_forward
 
 
 def test_a_block_of_all_services_is_contradicted_by_any_traffic_that_works():
-    assert conclusion(WORKS, BLOCKED, service=ANY) == ("unknown", ["forwards_anyway"])
+    assert conclusion(WORKS, BLOCKED, service=ANY) == ("unknown", ["not follow the virtual"])
 
 
 def test_a_working_round_trip_despite_a_block_is_unknown_and_names_the_senders_agent():
@@ -108,12 +108,12 @@ def test_a_working_round_trip_despite_a_block_is_unknown_and_names_the_senders_a
 
 
 def test_a_working_round_trip_is_unknown_if_the_topology_may_block_it():
-    assert conclusion(WORKS, MAY_BLOCK) == ("unknown", ["may_block"])
+    assert conclusion(WORKS, MAY_BLOCK) == ("unknown", ["The virtual topology may"])
 
 
 def test_a_forwarding_flow_contradicts_a_rule_that_drops_the_request():
-    assert conclusion(broken("VM_DOES_NOT_REPLY"), BLOCKED_BY_RULE, TCP_FLOW) == ("broken", ["forwards_anyway"])
-    assert conclusion(replace(WORKS, observations=()), BLOCKED_BY_RULE, TCP_FLOW) == ("unknown", ["forwards_anyway"])
+    assert conclusion(broken("VM_DOES_NOT_REPLY"), BLOCKED_BY_RULE, TCP_FLOW) == ("broken", ["not follow the virtual"])
+    assert conclusion(replace(WORKS, observations=()), BLOCKED_BY_RULE, TCP_FLOW) == ("unknown", ["not follow the virtual"])
 
 
 @pytest.mark.parametrize(
@@ -125,16 +125,16 @@ def test_a_forwarding_flow_contradicts_a_rule_that_drops_the_request():
     ],
 )
 def test_only_a_whole_round_trip_contradicts_a_block_that_is_not_a_rule(measured):
-    assert conclusion(measured, BLOCKED, TCP_FLOW) == ("broken", ["blocked"])
+    assert conclusion(measured, BLOCKED, TCP_FLOW) == ("broken", ["The virtual topology stops"])
 
 
 @pytest.mark.parametrize("reason", ["DETOUR_VIA_GATEWAY", "TUNNELLED_TO_WRONG_HOST"])
 def test_a_flow_that_forwards_elsewhere_does_not_contradict_a_rule(reason):
-    assert conclusion(broken(reason), BLOCKED_BY_RULE, TCP_FLOW) == ("broken", ["blocked"])
+    assert conclusion(broken(reason), BLOCKED_BY_RULE, TCP_FLOW) == ("broken", ["The virtual topology stops"])
 
 
 def test_probes_do_not_contradict_a_rule_because_they_pass_as_replies():
-    assert conclusion(WORKS, BLOCKED_BY_RULE, probed=True) == ("broken", ["blocked"])
+    assert conclusion(WORKS, BLOCKED_BY_RULE, probed=True) == ("broken", ["The virtual topology stops"])
 
 
 # The faults of a host that the topology shows as an inactive port or a missing route.
@@ -150,17 +150,20 @@ def reasons_concluded_as(expected, simulated, *flows, **options):
 
 
 def test_a_block_is_a_second_fault_beside_a_loss_that_the_topology_cannot_cause():
-    assert reasons_concluded_as(("broken", ["also"]), BLOCKED) == INDEPENDENT_OF_TOPOLOGY
+    assert reasons_concluded_as(("broken", ["There is a second"]), BLOCKED) == INDEPENDENT_OF_TOPOLOGY
 
 
 def test_a_total_loss_in_the_tunnel_stays_beside_a_block_if_a_flow_forwards_the_packets():
-    assert reasons_concluded_as(("broken", ["also"]), BLOCKED, TCP_FLOW) == INDEPENDENT_OF_TOPOLOGY | {"NOT_ON_WIRE", "ALL_LOST_IN_TUNNEL"}
+    assert reasons_concluded_as(("broken", ["There is a second"]), BLOCKED, TCP_FLOW) == INDEPENDENT_OF_TOPOLOGY | {
+        "NOT_ON_WIRE",
+        "ALL_LOST_IN_TUNNEL",
+    }
 
 
 def test_an_inactive_port_is_the_same_fault_as_one_of_its_own_host():
     """The port of b is on c2. A broken tap on c1 is therefore a second fault."""
     assert reasons_concluded_as(("broken", []), **PORT_OF_B_IS_INACTIVE) == HOST_FAULTS
-    assert conclusion(broken("TAP_DOWN", hosts=("c1",)), **PORT_OF_B_IS_INACTIVE) == ("broken", ["also"])
+    assert conclusion(broken("TAP_DOWN", hosts=("c1",)), **PORT_OF_B_IS_INACTIVE) == ("broken", ["There is a second"])
 
 
 def test_an_inactive_port_points_to_the_agent_on_its_host():
@@ -170,7 +173,7 @@ def test_an_inactive_port_points_to_the_agent_on_its_host():
 
 @pytest.mark.parametrize("groups", [{"a_security_groups": True}, {"b_security_groups": True}])
 def test_probes_prove_nothing_about_security_groups_that_were_not_simulated(groups):
-    assert conclusion(WORKS, NO_VERDICT, probed=True, **groups) == ("unknown", ["filters_untested"])
+    assert conclusion(WORKS, NO_VERDICT, probed=True, **groups) == ("unknown", ["Probes do not test"])
     assert compare(WORKS, NO_VERDICT, probed=True, **groups).checks == ()
 
 
@@ -189,7 +192,7 @@ def test_a_disabled_port_is_named_without_the_simulation(disabled, vm, host):
 
 
 def test_a_disabled_port_is_a_second_fault_beside_a_broken_tap():
-    assert conclusion(broken("TAP_DOWN"), NO_VERDICT, a_port_admin_up=False) == ("broken", ["also"])
+    assert conclusion(broken("TAP_DOWN"), NO_VERDICT, a_port_admin_up=False) == ("broken", ["There is a second"])
 
 
 # ---- destinations to which packets are not followed
@@ -198,43 +201,43 @@ def test_a_disabled_port_is_a_second_fault_beside_a_broken_tap():
 def conclusion_by_topology(simulated, **options):
     """Diagnose by the simulation and the sender's host alone, and return the outcome and the keys of the answer and of the fix."""
     result = diagnose_by_topology(a_to_b(simulated=simulated, **options))
-    return result.outcome, phrase_keys(result.answer), phrase_keys(result.fix)
+    return result.outcome, sentences(result.answer), sentences(result.fix)
 
 
 def test_the_topology_proves_dhcp_if_the_senders_tap_was_checked():
-    assert conclusion_by_topology(REACHES, b_kind="dhcp") == ("works", ["dhcp_works"], [])
-    assert conclusion_by_topology(REACHES, b_kind="dhcp", a_links=None) == ("unknown", ["only_dhcp"], ["only_dhcp"])
+    assert conclusion_by_topology(REACHES, b_kind="dhcp") == ("works", ["address by DHCP, and"], [])
+    assert conclusion_by_topology(REACHES, b_kind="dhcp", a_links=None) == ("unknown", ["address by DHCP, but"], ["in the inventory, and"])
 
 
 def test_the_topology_does_not_prove_the_metadata_service():
-    assert conclusion_by_topology(REACHES, b_kind="metadata") == ("unknown", ["only_metadata"], ["only_metadata"])
+    assert conclusion_by_topology(REACHES, b_kind="metadata") == ("unknown", ["reach the metadata service"], ["does not answer, check"])
 
 
 def test_checking_an_address_is_advised_unless_a_virtual_router_answers_for_it():
     """In REACHES the request arrives at no port, as when a virtual router answers it."""
     delivered_to_a_port = simulation("reaches", has_reply=True)
-    assert conclusion_by_topology(delivered_to_a_port, b_kind="address") == ("unknown", ["only_address"], ["only_address"])
-    assert conclusion_by_topology(REACHES, b_kind="address") == ("unknown", ["only_address"], [])
+    assert conclusion_by_topology(delivered_to_a_port, b_kind="address") == ("unknown", ["is not a VM"], ["does not answer, trace"])
+    assert conclusion_by_topology(REACHES, b_kind="address") == ("unknown", ["is not a VM"], [])
 
 
 def test_with_a_healthy_sender_the_simulation_decides():
-    assert conclusion_by_topology(NO_VERDICT) == ("unknown", ["not_simulated"], [])
-    assert conclusion_by_topology(BLOCKED) == ("broken", ["blocked"], [])
+    assert conclusion_by_topology(NO_VERDICT) == ("unknown", ["Nothing is known to be broken, but"], [])
+    assert conclusion_by_topology(BLOCKED) == ("broken", ["The virtual topology stops"], [])
 
 
 def test_the_senders_tap_and_then_its_agent_come_before_the_topology():
-    assert conclusion_by_topology(REACHES, a_agent_alive=False, a_carrier=False) == ("broken", ["tap_down"], ["tap_down"])
-    assert conclusion_by_topology(REACHES, a_agent_alive=False) == ("broken", ["agent_gone"], ["agent_gone"])
+    assert conclusion_by_topology(REACHES, a_agent_alive=False, a_carrier=False) == ("broken", ["is down, or has"], ["Start the VM, or"])
+    assert conclusion_by_topology(REACHES, a_agent_alive=False) == ("broken", ["with NSDB, so it"], ["Start the agent on"])
 
 
 def test_the_uplink_of_an_external_sender_is_not_checked():
-    assert conclusion_by_topology(NO_VERDICT, a_external=True, a_carrier=False) == ("unknown", ["not_simulated"], [])
+    assert conclusion_by_topology(NO_VERDICT, a_external=True, a_carrier=False) == ("unknown", ["Nothing is known to be broken, but"], [])
 
 
 def test_a_block_is_a_second_fault_beside_the_senders_tap_unless_it_is_that_taps_port():
     unplugged = {"a_carrier": False, "a_port_active": False}
-    assert conclusion_by_topology(BLOCKED, **unplugged) == ("broken", ["also"], ["tap_down"])
-    assert conclusion_by_topology(simulation("blocked", blames="port-a"), **unplugged) == ("broken", ["tap_down"], ["tap_down"])
+    assert conclusion_by_topology(BLOCKED, **unplugged) == ("broken", ["There is a second"], ["is down, or has"])
+    assert conclusion_by_topology(simulation("blocked", blames="port-a"), **unplugged) == ("broken", ["is down, or has"], ["Start the VM, or"])
 
 
 @pytest.mark.parametrize("agent_alive", [True, False])

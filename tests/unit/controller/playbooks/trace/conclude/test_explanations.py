@@ -12,12 +12,11 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.pl
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.conclude.firewall import add_firewall_rule
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.conclude.result import TraceResult
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.loss_reason import LossReason
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.phrases import phrase
 from msgspec.structs import asdict, replace
 
 from tests.support.traces.layout import IP_C1, IP_C2
 from tests.support.traces.measurements import a_to_b
-from tests.support.traces.results import phrase_keys, reply_hop, request_hop
+from tests.support.traces.results import reply_hop, request_hop, sentences
 
 ALL_LOST = "ALL_LOST_IN_TUNNEL"
 _WITH_FIREWALLS = a_to_b(a_firewall={"of": "c1"}, b_firewall={"of": "c2"})
@@ -90,7 +89,7 @@ def test_a_cause_about_both_hosts_impairs_a_path_that_works():
     result, causes = match_causes(WORKS, [], [cause_on("c1"), cause_on("c1", "c2")])
     assert causes == [cause_on("c1", "c2")]
     assert (result.outcome, result.reason) == ("broken", LossReason.TUNNEL_IMPAIRED)
-    assert result.answer == phrase("trace_answer.impaired", x="c1", y="c2")
+    assert result.answer == "Packets get there and back, but a fault between c1 and c2 may affect some of them."
 
 
 def test_a_pair_of_exactly_the_two_hosts_impairs_a_path_that_works():
@@ -106,7 +105,11 @@ def test_a_cause_about_one_host_does_not_impair_a_path_that_works(hosts):
 @pytest.mark.parametrize(
     ("result", "causes", "answer"),
     [
-        (trace_result(None, outcome="unknown"), [cause_on("c2")], phrase("trace_answer.likely_tunnel", x="c1", y="c2")),
+        (
+            trace_result(None, outcome="unknown"),
+            [cause_on("c2")],
+            "Not every hop could be checked, but packets are probably lost in the tunnel between c1 and c2.",
+        ),
         (trace_result(None, outcome="unknown"), [], "measured"),
         (DEAD_TUNNEL, [cause_on("c2")], "measured"),
     ],
@@ -135,7 +138,7 @@ def with_rule(
 
 def sentences_added(result, **rule):
     """Return the keys of the sentences that with_rule() adds to the answer. "also" introduces a second fault."""
-    return phrase_keys(with_rule(result, **rule).answer)
+    return sentences(with_rule(result, **rule).answer)
 
 
 ON_EITHER_SIDE = {ALL_LOST, "SOME_LOST_IN_TUNNEL", "UNLOCATED", "UNLOCATED_EITHER_DIRECTION"}
@@ -152,13 +155,13 @@ ON_EITHER_SIDE = {ALL_LOST, "SOME_LOST_IN_TUNNEL", "UNLOCATED", "UNLOCATED_EITHE
 )
 def test_a_rule_explains_the_losses_on_its_side_of_the_tunnel(host, blocks, expected):
     added = {reason.name: sentences_added(trace_result(reason.name), on=host, blocks=blocks, certain=False) for reason in LossReason}
-    assert {reason for reason, sentences in added.items() if sentences == ["rule_may_drop"]} == expected
+    assert {reason for reason, sentences in added.items() if sentences == ["may be stopping these"]} == expected
 
 
 def test_the_first_hop_that_missed_the_packets_gives_the_direction():
     """That hop is a reply's, and replies go from c2 to c1, where an incoming rule stops them."""
     replies_are_lost = trace_result(ALL_LOST, request_hop("c1", seen=None), reply_hop("c1", seen=False), request_hop("c2", seen=False))
-    assert sentences_added(replies_are_lost, on="c1") == ["rule_drops"]
+    assert sentences_added(replies_are_lost, on="c1") == ["stops these tunnel packets"]
 
 
 def test_only_a_certain_rule_with_a_remedy_replaces_the_fix():
@@ -211,8 +214,8 @@ def test_of_several_uplinks_the_one_that_the_requests_take_is_tried(rule):
     named_as_host = trace_result(ALL_LOST, hosts=("c1", "c2"))
     passed_by_requests = trace_result(ALL_LOST, reply_hop("c3"), request_hop("c2"), hosts=())
     not_on_path = trace_result(ALL_LOST, hosts=("c1",))
-    assert sentences_added(named_as_host, on="c2", **rule) == ["rule_drops"]
-    assert sentences_added(passed_by_requests, on="c2", **rule) == ["rule_drops"]
+    assert sentences_added(named_as_host, on="c2", **rule) == ["stops these tunnel packets"]
+    assert sentences_added(passed_by_requests, on="c2", **rule) == ["stops these tunnel packets"]
     assert sentences_added(not_on_path, on="c2", **rule) == []
 
 
@@ -220,11 +223,11 @@ def test_of_several_uplinks_the_one_that_the_requests_take_is_tried(rule):
     ("host", "hops", "expected"),
     [
         # An incoming rule on c2 stops requests, and one on c1 stops replies.
-        ("c2", [], ["also"]),
-        ("c2", [request_hop("c1"), reply_hop("c2"), request_hop("c2", seen=None)], ["also"]),
+        ("c2", [], ["There is a second"]),
+        ("c2", [request_hop("c1"), reply_hop("c2"), request_hop("c2", seen=None)], ["There is a second"]),
         ("c2", [request_hop("c2")], []),
-        ("c1", [], ["also"]),
-        ("c1", [request_hop("c1"), reply_hop("c2")], ["also"]),
+        ("c1", [], ["There is a second"]),
+        ("c1", [request_hop("c1"), reply_hop("c2")], ["There is a second"]),
         ("c1", [reply_hop("c1")], []),
     ],
 )
@@ -238,6 +241,6 @@ def test_a_rule_that_only_may_drop_is_no_second_fault():
 
 def test_a_certain_rule_explains_a_silent_sender_because_senders_back_off():
     result = with_rule(trace_result("VM_SENDS_NOTHING"), on="c2")
-    assert phrase_keys(result.answer) == ["backed_off"]
+    assert sentences(result.answer) == ["No traffic was seen"]
     assert (result.hosts, result.fix) == (("c2",), "remedy")
     assert with_rule(trace_result("VM_SENDS_NOTHING"), on="c2", remedy="").fix == "usual"

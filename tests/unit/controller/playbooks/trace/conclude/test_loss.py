@@ -15,6 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.pl
     describe_loss,
     find_suspects,
 )
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.conclude.loss_wording import answer_and_fix
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.conclude.result import (
     TraceResult,
     render_expectation,
@@ -31,14 +32,13 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.pl
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.trace import Trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.observation import BGP, FLOWS, LINKS
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.phrases import phrase
 from msgspec.structs import replace
 
 from tests.support.traces.flows import DROPPING, sent_flow
 from tests.support.traces.layout import FLOATING_IP, HTTP, IP_C2
 from tests.support.traces.measurements import LARGE_PINGS_FAIL, a_to_b, b_to_a, route, simulation
 from tests.support.traces.packets import Captured, pings
-from tests.support.traces.results import phrase_keys, reply_hop, request_hop
+from tests.support.traces.results import reply_hop, request_hop, sentences
 
 ALL_LOST, AGENT_DROPS = "ALL_LOST_IN_TUNNEL", "SENDER_AGENT_DROPS"
 MISSED_ON_C9 = (request_hop("c9", seen=False),)
@@ -55,82 +55,79 @@ def described(reason, measured=None, **options):
     return describe_loss(lost(reason, measured, **options))
 
 
-def placeholders(reason, measured=None, **options):
-    """Return the values with which the main sentence about a loss is filled in."""
-    return described(reason, measured, **options).fault[0].values
-
-
 def hints(reason, measured=None, **options):
-    """Return the keys of the sentences that follow the main one."""
-    return phrase_keys(described(reason, measured, **options).fault[1:])
+    """Return the sentences that follow the main one."""
+    located = lost(reason, measured, **options)
+    return sentences(describe_loss(located).fault.removeprefix(answer_and_fix(located)[0]))
 
 
 # ---- the main sentence and the fix
 
 
-@pytest.mark.parametrize(
-    ("at_receiver", "expected"),
-    [
-        (False, {"a": "a", "x": "c1", "tap": "tap-a", "port": "port-a", "b": "b", "y": "c2", "other_tap": "tap-b", "other_port": "port-b"}),
-        (True, {"a": "b", "x": "c2", "tap": "tap-b", "port": "port-b", "b": "a", "y": "c1", "other_tap": "tap-a", "other_port": "port-a"}),
-    ],
-)
+NOT_DESCRIBED_AS_LOSS = {"BLOCKED_BY_TOPOLOGY", "DETOUR_VIA_GATEWAY", "TUNNEL_IMPAIRED"}
+
+
+@pytest.mark.parametrize("reason", sorted({reason.name for reason in LossReason} - NOT_DESCRIBED_AS_LOSS))
+def test_every_reason_has_a_sentence_and_a_fix(reason):
+    assert all(answer_and_fix(lost(reason)))
+
+
+@pytest.mark.parametrize(("at_receiver", "expected"), [(False, "tap-a of a on c1 is down"), (True, "tap-b of b on c2 is down")])
 def test_the_sentence_is_about_the_sender_unless_the_receivers_tap_is_at_fault(at_receiver, expected):
-    """The placeholders a and x are the VM that the sentence is about and its host; b and y are the other VM and its host."""
-    values = placeholders("TAP_DOWN", at_receiver=at_receiver)
-    assert {name: values[name] for name in expected} == expected
+    assert described("TAP_DOWN", at_receiver=at_receiver).fault.startswith(expected)
 
 
-def test_only_a_drop_by_the_agent_has_a_default_for_its_reason():
-    assert placeholders(AGENT_DROPS, detail="x")["reason"] == "x"
-    assert placeholders(AGENT_DROPS)["reason"] == phrase("drop.unknown")
-    assert placeholders(ALL_LOST)["reason"] == ""
+def test_a_drop_by_the_agent_has_a_default_for_its_reason():
+    assert described(AGENT_DROPS, detail="x").fault == "The agent on c1 drops packets from a to b: x."
+    assert "the flow does not say why" in described(AGENT_DROPS).fault
 
 
 def test_the_sentence_can_name_the_last_host_and_the_first_reason_for_an_unchecked_hop():
-    values = placeholders(
-        ALL_LOST,
-        hops=(request_hop("c1"), request_hop("c1", seen=None, why_unchecked="first"), request_hop("c2", seen=None, why_unchecked="second")),
-    )
-    assert (values["last"], values["why"]) == ("c2", "first")
+    hops = (request_hop("c1"), request_hop("c1", seen=None, why_unchecked="first"), request_hop("c2", seen=None, why_unchecked="second"))
+    assert sentences(described("UNLOCATED", hops=hops).fault) == ["not seen on c2", "unknown: first."]
 
 
 def test_the_sentence_can_give_the_size_of_the_sample():
-    values = placeholders(ALL_LOST, a_to_b(a_interval_s=9.2), sample=9, answered=2)
-    assert (values["seconds"], values["total"]) == (9, 9)
-    assert values["replies"] == phrase("trace_answer.replies", n=2, total=9)
+    assert "in 9 s" in described("VM_SENDS_NOTHING", a_to_b(a_interval_s=9.2)).fault
+    assert "in a sample of 9" in described("SOME_LOST_IN_TUNNEL", sample=9).fault
+    assert "9 went out and 2 came back" in described("SOME_PINGS_LOST", sample=9, answered=2).fault
 
 
 def test_a_tunnel_without_a_destination_leads_nowhere():
-    assert placeholders(ALL_LOST)["peers"] == phrase("hop.nowhere")
+    assert "to no other host" in described("TUNNELLED_TO_WRONG_HOST").fault
 
 
 def test_probes_are_suggested_for_a_silent_sender_if_both_ends_are_vms():
-    assert placeholders("VM_SENDS_NOTHING")["option"] == "-e midonet_probe=true"
-    assert placeholders("VM_SENDS_NOTHING", a_to_b(a_external=True))["option"] == ""
-    assert placeholders("VM_SENDS_NOTHING", a_to_b(b_external=True))["option"] == ""
+    assert "-e midonet_probe=true" in described("VM_SENDS_NOTHING").fix
+    assert "midonet_probe" not in described("VM_SENDS_NOTHING", a_to_b(a_external=True)).fix
+    assert "midonet_probe" not in described("VM_SENDS_NOTHING", a_to_b(b_external=True)).fix
 
 
 def test_a_capture_is_suggested_for_an_unlocated_loss_unless_there_was_one():
-    assert placeholders("UNLOCATED")["option"] == "-e midonet_capture=true"
-    assert placeholders("UNLOCATED", a_to_b(Captured([])))["option"] == ""
-    assert placeholders(ALL_LOST)["option"] == ""
+    assert "-e midonet_capture=true" in described("UNLOCATED").fix
+    assert "midonet_capture" not in described("UNLOCATED", a_to_b(Captured([]))).fix
+
+
+def test_the_name_of_a_tap_is_quoted_in_a_command():
+    measured = a_to_b()
+    measured.sender.endpoint["interface"] = "eth;x"
+    assert "ip link set 'eth;x' up" in described("TAP_DOWN", measured).fix
 
 
 def fix_key(reason, measured=None, **options):
-    """Return the key of a loss's fix, or "usual" if it is the one that belongs to its reason."""
-    [key] = phrase_keys(described(reason, measured, **options).fix)
-    return "usual" if key == LossReason[reason].key else key
+    """Return a loss's fix, or "usual" if it is the one that its reason has without these options."""
+    fix = described(reason, measured, **options).fix
+    return "usual" if fix == described(reason, measured).fix else sentences(fix)
 
 
 def test_a_drop_that_contradicts_the_topology_has_its_own_fix():
-    assert fix_key(AGENT_DROPS, expected=simulation("reaches")) == "drops_anyway"
+    assert fix_key(AGENT_DROPS, expected=simulation("reaches")) == "If it works from stale data"
     assert fix_key(AGENT_DROPS, expected=simulation("blocked")) == "usual"
     assert fix_key(ALL_LOST, expected=simulation("reaches")) == "usual"
 
 
 def test_a_tunnel_that_loses_large_packets_has_its_own_fix():
-    assert fix_key(ALL_LOST, is_large=True) == "maybe_too_large"
+    assert fix_key(ALL_LOST, is_large=True) == "Check the MTU along"
     assert fix_key(ALL_LOST) == "usual"
     assert fix_key("UNLOCATED", is_large=True) == "usual"
 
@@ -141,15 +138,22 @@ def test_an_unlocated_loss_of_flowless_pings_from_outside_has_its_own_fix():
     "hidden_outside" advises a capture to see whether they arrive at the uplink, and if not, checking routes and firewalls outside.
     The default service, ANY, includes pings. The fix depends not on the service, but on the hop's reason "unseen.no_flow".
     """
-    from_outside, flowless = a_to_b(a_external=True), (request_hop("c1", seen=None, why_unchecked=phrase("unseen.no_flow")),)
-    assert fix_key("UNLOCATED", from_outside, hops=flowless) == "hidden_outside"
+    from_outside, flowless = (
+        a_to_b(a_external=True),
+        (
+            request_hop(
+                "c1", seen=None, why_unchecked="pings through security groups or NAT leave no flow; use TCP, or -e midonet_capture=true"
+            ),
+        ),
+    )
+    assert fix_key("UNLOCATED", from_outside, hops=flowless) == "Run again with -e"
     assert fix_key("UNLOCATED", from_outside) == "usual"
     assert fix_key("UNLOCATED", hops=flowless) == "usual"
     assert fix_key(ALL_LOST, from_outside, hops=flowless) == "usual"
 
 
 def test_missing_replies_from_outside_have_their_own_fix():
-    assert fix_key("NOTHING_FROM_OUTSIDE", b_to_a()) == "no_reply_from_outside"
+    assert fix_key("NOTHING_FROM_OUTSIDE", b_to_a()) == "Check routes and firewalls"
     assert fix_key("NOTHING_FROM_OUTSIDE", a_to_b()) == "usual"
     assert fix_key(ALL_LOST, b_to_a()) == "usual"
 
@@ -219,11 +223,11 @@ ONLY_REPLIES_LOST = (request_hop("c2"), reply_hop("c2", seen=False))
 def opening(located):
     """Return the sentences that come before those about the fault."""
     result = describe_loss(located)
-    return result.answer[: -len(result.fault)]
+    return result.answer.removesuffix(result.fault).strip()
 
 
 def test_the_answer_about_lost_replies_opens_by_saying_that_the_requests_arrive():
-    expected = (phrase("trace_answer.reaches", a="a", b="b"), phrase("trace_answer.way_back"))
+    expected = "Packets from a reach b. Only the return path is broken."
     assert opening(lost(ALL_LOST, b_to_a(), ONLY_REPLIES_LOST)) == expected
 
 
@@ -231,28 +235,28 @@ def test_the_answer_about_lost_replies_opens_by_saying_that_the_requests_arrive(
     "reason", ["NOTHING_FROM_OUTSIDE", "UPLINK_DROPS_INCOMING", "UNLOCATED", "SOME_LOST_IN_TUNNEL", "REPLIES_IGNORED", "PROBES_UNANSWERED"]
 )
 def test_the_return_path_is_not_called_broken_for_a_loss_that_does_not_prove_it(reason):
-    assert phrase_keys(opening(lost(reason, b_to_a(b_external=True), ONLY_REPLIES_LOST))) == ["leaves"]
+    assert sentences(opening(lost(reason, b_to_a(b_external=True), ONLY_REPLIES_LOST))) == ["leave the cloud for"]
 
 
 def test_requests_with_an_unchecked_hop_are_said_to_arrive_only_if_that_is_proven_otherwise():
     partly_checked = lost(ALL_LOST, b_to_a(), (request_hop("c1"), request_hop("c2", seen=None)))
-    assert opening(partly_checked) == ()
-    assert phrase_keys(opening(replace(partly_checked, forward_works=True))) == ["reaches", "way_back"]
+    assert opening(partly_checked) == ""
+    assert sentences(opening(replace(partly_checked, forward_works=True))) == ["Packets from", "Only the return path"]
 
 
 def test_requests_are_not_said_to_arrive_without_any_hop_or_if_they_are_what_is_lost():
-    assert opening(lost(ALL_LOST, b_to_a(), (reply_hop("c2", seen=False),))) == ()
-    assert opening(lost(ALL_LOST, a_to_b(), ONLY_REPLIES_LOST)) == ()
+    assert opening(lost(ALL_LOST, b_to_a(), (reply_hop("c2", seen=False),))) == ""
+    assert opening(lost(ALL_LOST, a_to_b(), ONLY_REPLIES_LOST)) == ""
 
 
 @pytest.mark.parametrize(
     ("hop", "options", "expected"),
     [
-        (request_hop("c2"), {}, (phrase("trace_answer.reaches", a="a", b="c2"),)),
-        (request_hop("c1"), {"b_runs_on": "c1"}, ()),
-        (request_hop("c1"), {}, ()),
-        (request_hop("c2", evidence=LINKS), {}, ()),
-        (request_hop("c2", seen=None), {}, ()),
+        (request_hop("c2"), {}, "Packets from a reach c2."),
+        (request_hop("c1"), {"b_runs_on": "c1"}, ""),
+        (request_hop("c1"), {}, ""),
+        (request_hop("c2", evidence=LINKS), {}, ""),
+        (request_hop("c2", seen=None), {}, ""),
     ],
     ids=["seen on the receiver's host", "both VMs on one host", "seen only on the sender's host", "not seen by a flow", "unchecked"],
 )
@@ -264,9 +268,9 @@ def test_the_answer_about_the_receivers_tap_says_if_a_flow_saw_the_packets_reach
 
 
 def test_a_drop_by_the_agent_is_compared_with_the_simulation():
-    assert hints(AGENT_DROPS, a_to_b(sent_flow(**DROPPING)), expected=simulation("reaches")) == ["drops_anyway"]
-    assert hints(AGENT_DROPS, a_to_b(sent_flow(), sent_flow(**DROPPING)), expected=simulation("blocked")) == ["drop_flow_agrees"]
-    assert hints(AGENT_DROPS, a_to_b(sent_flow()), expected=simulation("blocked")) == ["topology_agrees"]
+    assert hints(AGENT_DROPS, a_to_b(sent_flow(**DROPPING)), expected=simulation("reaches")) == ["through, so the agent"]
+    assert hints(AGENT_DROPS, a_to_b(sent_flow(), sent_flow(**DROPPING)), expected=simulation("blocked")) == ["the virtual topology, and"]
+    assert hints(AGENT_DROPS, a_to_b(sent_flow()), expected=simulation("blocked")) == ["This matches the virtual topology"]
 
 
 def test_there_is_no_comparison_without_a_simulation_or_for_another_loss():
@@ -277,10 +281,10 @@ def test_there_is_no_comparison_without_a_simulation_or_for_another_loss():
 @pytest.mark.parametrize(
     ("hint", "measured", "expected"),
     [
-        ("only_service", a_to_b(service=PING), {"NOTHING_SENT_TO_RECEIVER", "NOTHING_FROM_OUTSIDE"}),
-        ("static_arp", a_to_b(a_neighbours=[{"address": IP_C2, "state": "PERMANENT"}]), {ALL_LOST, "NOT_ON_WIRE"}),
-        ("rp_filter", a_to_b(b_stack={"delta": {"reverse_path_drops": 1}}), {ALL_LOST, "LOST_IN_RECEIVER_HOST"}),
-        ("nat_state", b_to_a(b_external=True), {AGENT_DROPS, "LOST_IN_SENDER_HOST"}),
+        ("was followed", a_to_b(service=PING), {"NOTHING_SENT_TO_RECEIVER", "NOTHING_FROM_OUTSIDE"}),
+        ("has a permanent ARP", a_to_b(a_neighbours=[{"address": IP_C2, "state": "PERMANENT"}]), {ALL_LOST, "NOT_ON_WIRE"}),
+        ("The reverse path filter", a_to_b(b_stack={"delta": {"reverse_path_drops": 1}}), {ALL_LOST, "LOST_IN_RECEIVER_HOST"}),
+        ("They are replies to", b_to_a(b_external=True), {AGENT_DROPS, "LOST_IN_SENDER_HOST"}),
     ],
 )
 def test_each_hint_is_given_only_for_the_losses_that_it_can_explain(hint, measured, expected):
@@ -288,7 +292,10 @@ def test_each_hint_is_given_only_for_the_losses_that_it_can_explain(hint, measur
 
 
 def test_the_size_of_large_packets_is_a_hint_only_for_losses_in_the_tunnel():
-    assert {reason.name for reason in LossReason if "large" in hints(reason.name, is_large=True)} == {ALL_LOST, "SOME_LOST_IN_TUNNEL"}
+    assert {reason.name for reason in LossReason if "The lost packets are" in hints(reason.name, is_large=True)} == {
+        ALL_LOST,
+        "SOME_LOST_IN_TUNNEL",
+    }
 
 
 def test_the_size_is_no_hint_if_underlay_pings_or_a_caveat_are_better_evidence():
@@ -307,7 +314,7 @@ DIRECT, ROUTED, NO_ROUTE = [route()], [route(gateway="192.0.2.1")], []
 @pytest.mark.parametrize(
     ("on_c1", "on_c2", "expected"),
     [
-        (DIRECT, ROUTED, ["on_link"]),
+        (DIRECT, ROUTED, ["as directly connected ("]),
         (ROUTED, DIRECT, []),
         (ROUTED, ROUTED, []),
         (DIRECT, DIRECT, []),
@@ -391,41 +398,44 @@ def test_one_large_captured_packet_keeps_the_mtu_checks():
 @pytest.mark.parametrize(
     ("qualifier", "outcome", "last_sentence"),
     [
-        ({}, "broken", "lost_between"),
-        ({"only_new_connections": True}, "broken", "only_new"),
-        ({"only_service": HTTP}, "broken", "one_service"),
-        ({"may_be_one_way": True}, "unknown", "one_way"),
+        ({}, "broken", "into the tunnel, and"),
+        ({"only_new_connections": True}, "broken", "Established connections work, but"),
+        ({"only_service": HTTP}, "broken", "Other traffic gets through"),
+        ({"may_be_one_way": True}, "unknown", "That is normal if"),
     ],
 )
 def test_a_loss_is_broken_unless_no_reply_is_due(qualifier, outcome, last_sentence):
     result = conclude(replace(lost(ALL_LOST), **qualifier))
     assert result.outcome == outcome
-    assert phrase_keys(result.answer)[-1] == last_sentence
+    assert sentences(result.answer) == last_sentence
 
 
 @pytest.mark.parametrize(
     ("first", "second", "sentence"),
     [
-        (lost(ALL_LOST), lost(ALL_LOST, b_to_a()), "also_back"),
-        (lost(ALL_LOST), lost(ALL_LOST), "also"),
-        (lost(ALL_LOST), lost("NOT_ON_WIRE", b_to_a()), "also"),
-        (lost(AGENT_DROPS), lost(AGENT_DROPS), "also"),
+        (lost(ALL_LOST), lost(ALL_LOST, b_to_a()), "The return path is"),
+        (lost(ALL_LOST), lost(ALL_LOST), "There is a second"),
+        (lost(ALL_LOST), lost("NOT_ON_WIRE", b_to_a()), "There is a second"),
+        (lost(AGENT_DROPS), lost(AGENT_DROPS), "There is a second"),
     ],
     ids=["the same loss on the return path", "the same direction", "another loss on the return path", "two drops in one direction"],
 )
 def test_the_same_loss_on_the_return_path_is_one_fault_and_any_other_is_a_second(first, second, sentence):
-    assert phrase_keys(conclude(replace(first, further_faults=(second,))).answer) == [sentence]
+    assert sentences(conclude(replace(first, further_faults=(second,))).answer) == [sentence]
 
 
 def conclude_delivery(*hops, caveats=(), **options):
-    """Draw the conclusion from a round trip in which no hop missed the packets. Its answer has the key works_busy."""
-    return conclude(delivered(Trace(a_to_b(**options), hops), Trace(b_to_a(**options)), list(caveats), "works_busy"))
+    """Draw the conclusion from a round trip in which no hop missed the packets. """
+    return conclude(delivered(Trace(a_to_b(**options), hops), Trace(b_to_a(**options)), list(caveats), "busy_tap"))
 
 
 def test_a_delivery_works_if_every_hop_was_checked():
     result = conclude_delivery(request_hop("c1"), request_hop("c2"), reply_hop("c1"))
     assert (result.outcome, result.hosts) == ("works", ("c1", "c2"))
-    assert result.answer == phrase("trace_answer.works_busy", a="a", b="b", tap="tap-a", x="c1")
+    assert result.answer == (
+        "Packets get from a to b and back as far as tap-a on c1, which also carries other traffic. "
+        "If a still sees no replies, check for a filter on that tap (-e midonet_capture=true), then its own firewall."
+    )
 
 
 def test_mtu_and_firewall_faults_may_impair_a_working_path_but_filtered_underlay_pings_do_not():
@@ -435,12 +445,12 @@ def test_mtu_and_firewall_faults_may_impair_a_working_path_but_filtered_underlay
 
 
 def test_a_delivery_from_outside_is_proven_only_inside_the_cloud():
-    assert phrase_keys(conclude_delivery(a_external=True).answer) == ["works_inside"]
+    assert sentences(conclude_delivery(a_external=True).answer) == ["and the replies leave"]
 
 
 def test_a_delivery_with_a_caveat_is_unknown():
     result = conclude_delivery(caveats=["a caveat"])
-    assert (result.outcome, result.answer[1]) == ("unknown", "a caveat")
+    assert (result.outcome, result.answer.endswith(". a caveat")) == ("unknown", True)
 
 
 def test_a_delivery_with_unchecked_hops_is_unknown_and_explains_the_first():
@@ -448,7 +458,7 @@ def test_a_delivery_with_unchecked_hops_is_unknown_and_explains_the_first():
         request_hop("c1"), request_hop("c2", seen=None, why_unchecked="first"), request_hop("c3", seen=None), caveats=["a caveat"]
     )
     assert (result.outcome, result.hosts) == ("unknown", ("c2",))
-    assert result.answer == (phrase("trace_answer.unknown", n=2, total=3, why="first"), "a caveat")
+    assert result.answer == "Nothing is known to be broken, but 2 of 3 hops could not be checked: first. a caveat"
 
 
 @pytest.mark.parametrize("unread", [{"a_flows": None}, {"b_flows": None}])
@@ -516,4 +526,4 @@ def test_a_loss_is_rendered_with_its_kind_peers_and_simulation():
     rendered = render_result(described("TUNNELLED_TO_WRONG_HOST", peers=("c3", "c4"), expected=simulation("reaches")))
     assert rendered["kind"] == "wrong_host"
     assert "c3, c4" in rendered["answer"]
-    assert rendered["simulation"]["verdict"] == "reaches"
+    assert rendered["simulation"]["verdict"] == "Packets from"

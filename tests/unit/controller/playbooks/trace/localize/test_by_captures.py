@@ -27,7 +27,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.pl
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.trace import Trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.capture import UNKNOWN_MAC
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.probes import PROBE_ID
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.phrases import phrase
 from msgspec.structs import replace
 
 from tests.support.traces.flows import ANY_ADDRESS, DROPPING, arrived_flow, request_flows, sent_flow
@@ -56,7 +55,7 @@ from tests.support.traces.packets import (
     segment,
     syns,
 )
-from tests.support.traces.results import hop_marks, loss_reason, phrase_keys
+from tests.support.traces.results import hop_marks, loss_reason, sentences
 
 WIRES = ("a_wire", "b_wire")  # the captures at both ends of the tunnel
 ONLY_ON_SENDERS_HOST = {"no_capture_at": ["b_wire", "b_tap"]}
@@ -104,25 +103,26 @@ def test_the_failing_service_is_the_one_with_most_failures():
 
 
 @pytest.mark.parametrize(
-    ("smallest_failed", "largest_passed", "description"), [(501, 500, "sizes"), (500, 84, "share"), (900, 900, "share")]
+    ("smallest_failed", "largest_passed", "description"),
+    [(501, 500, "bytes and more are"), (500, 84, "This affects"), (900, 900, "This affects")],
 )
 def test_size_is_blamed_if_all_failed_packets_exceed_500_bytes_and_all_that_passed(smallest_failed, largest_passed, description):
     """The key "sizes" says that only large packets fail, and "share" only says how many do."""
     packets = sample(failed=pings(1, size=smallest_failed) + pings(1, size=1400), passed=pings(1, size=largest_passed) + pings(1))
-    assert phrase_keys(packets.describe_affected()) == [description]
+    assert sentences(packets.describe_affected()) == [description]
 
 
 @pytest.mark.parametrize(
     ("failed", "passed", "description"),
     [
-        pytest.param(syns(2), data_segments(2), ["only_openings"], id="all SYNs fail and all data passes"),
-        pytest.param(syns(2), syns(1) + data_segments(1), ["share"], id="a SYN passes"),
-        pytest.param(syns(2) + data_segments(1), data_segments(2), ["share"], id="data fails too"),
+        pytest.param(syns(2), data_segments(2), ["Only new connections are"], id="all SYNs fail and all data passes"),
+        pytest.param(syns(2), syns(1) + data_segments(1), ["This affects"], id="a SYN passes"),
+        pytest.param(syns(2) + data_segments(1), data_segments(2), ["This affects"], id="data fails too"),
         pytest.param(syns(2), pings(2), [], id="the whole service fails"),
     ],
 )
 def test_a_failure_of_only_new_connections_is_described_as_such(failed, passed, description):
-    assert phrase_keys(sample(failed, passed).describe_affected()) == description
+    assert sentences(sample(failed, passed).describe_affected()) == description
 
 
 @pytest.mark.parametrize(("delivered", "expected"), [(98, "SOME_LOST_IN_TUNNEL"), (99, None)])
@@ -130,15 +130,15 @@ def test_two_lost_packets_are_a_fault_from_two_percent(delivered, expected):
     assert reason_for(Captured(pings(2), up_to=TUNNEL_ENTRY), answered(pings(delivered, first=3))) == expected
 
 
-@pytest.mark.parametrize(("delivered", "caveats"), [(19, ["few_lost"]), (20, [])])
+@pytest.mark.parametrize(("delivered", "caveats"), [(19, ["trace again with more"]), (20, [])])
 def test_one_lost_packet_is_a_caveat_from_five_percent(delivered, caveats):
-    assert phrase_keys(locate(Captured(pings(1), up_to=TUNNEL_ENTRY), answered(pings(delivered, first=2))).caveats) == caveats
+    assert sentences(locate(Captured(pings(1), up_to=TUNNEL_ENTRY), answered(pings(delivered, first=2))).caveats) == caveats
 
 
 def test_the_caveat_about_one_lost_reply_names_the_vm_that_replied():
     ping_whose_reply_is_lost = [Captured(pings(1)), Captured(replies_to(pings(1)), up_to=TUNNEL_ENTRY)]
     result = locate(*ping_whose_reply_is_lost, answered(pings(4, first=2)))
-    assert result.caveats == (phrase("trace_answer.few_lost", n=1, total=5, a="b"),)
+    assert result.caveats == ("1 of 5 packets from b did not arrive; trace again with more traffic.",)
 
 
 # ---- where they are lost
@@ -185,10 +185,10 @@ def test_a_total_loss_counts_only_the_packets_of_its_service():
 def test_each_capture_point_is_named_after_the_other_end():
     hops = locate(answered(pings(2))).forward.observations
     assert [hop.component for hop in hops if hop.packets] == [
-        phrase("hop.datapath_for", vm="b"),
-        phrase("hop.tunnel_in", host="c2"),
-        phrase("hop.wire", host="c1"),
-        phrase("hop.to", vm="b"),
+        "for b into the datapath",
+        "into the tunnel to c2",
+        "tunnel packets from c1",
+        "to b",
     ]
 
 
@@ -305,10 +305,10 @@ def test_a_partial_loss_in_the_tunnel_has_its_percentage_and_sample_size():
     assert loss_of_two_pings_in_tunnel(84, answered(pings(6, first=3))) == Loss(LossReason.SOME_LOST_IN_TUNNEL, percent=25, sample=8)
 
 
-@pytest.mark.parametrize(("point", "caveats"), [(TUNNEL_ENTRY, []), (TUNNEL_EXIT, ["share"])])
+@pytest.mark.parametrize(("point", "caveats"), [(TUNNEL_ENTRY, []), (TUNNEL_EXIT, ["This affects"])])
 def test_the_lost_share_is_a_caveat_except_in_the_tunnel_whose_message_has_it_already(point, caveats):
     lost = locate(Captured(pings(2), up_to=point), answered(pings(6, first=3)))
-    assert phrase_keys(lost.trace.caveats) == caveats
+    assert sentences(lost.trace.caveats) == caveats
 
 
 def test_a_loss_is_limited_to_one_service_if_that_fails_completely_and_another_works():
@@ -330,7 +330,7 @@ def test_a_rule_on_the_senders_tap_explains_only_a_loss_right_after_that_tap():
 
 def test_a_rule_on_the_senders_tap_is_only_a_caveat_while_some_packets_pass():
     lost = locate(Captured(pings(5), up_to=SENDER_TAP), answered(pings(5, first=6)), **DROPPING_RULE_ON_TAP)
-    assert phrase_keys(lost.trace.caveats) == ["maybe_tap", "share"]
+    assert sentences(lost.trace.caveats) == ["may be dropping them", "This affects"]
 
 
 @pytest.mark.parametrize("point", [SENDER_TAP, TUNNEL_EXIT, RECEIVER_TAP])
@@ -553,7 +553,7 @@ def test_the_first_icmp_error_among_the_replies_is_described(icmp_type, code, na
 def test_an_icmp_error_on_the_senders_tap_is_added_to_a_loss():
     errors_on_senders_tap = [replace(error, from_mac=MAC_A) for error in icmp_errors_about(pings(2))]
     lost = locate(Captured(pings(2) + errors_on_senders_tap, up_to=SENDER_TAP))
-    assert phrase_keys(lost.trace.caveats) == ["icmp_error"]
+    assert sentences(lost.trace.caveats) == ['answers "']
 
 
 def test_a_reset_in_reply_to_a_syn_is_a_refusal():
@@ -606,10 +606,10 @@ def test_pings_that_leave_by_the_uplink_without_any_reply_point_to_the_outside()
     assert pings_last_seen_at(RECEIVER_TAP, b_external=True) == "NOTHING_FROM_OUTSIDE"
 
 
-@pytest.mark.parametrize(("size", "caveats"), [(84, []), (1400, ["sizes"])])
+@pytest.mark.parametrize(("size", "caveats"), [(84, []), (1400, ["bytes and more are"])])
 def test_it_is_mentioned_if_only_large_pings_are_unanswered(size, caveats):
     lost = locate(Captured(pings(2, size=size)), answered(pings(3, first=3)))
-    assert phrase_keys(lost.trace.caveats) == caveats
+    assert sentences(lost.trace.caveats) == caveats
 
 
 @pytest.mark.parametrize(("answered_pings", "expected"), [(98, "VM_REPLIES_TO_SOME"), (99, None)])
@@ -634,9 +634,9 @@ def test_unanswered_traffic_may_be_one_way_only_if_all_of_it_is_udp():
     assert not locate(Captured(datagrams(2) + pings(2, first=3))).may_be_one_way
 
 
-@pytest.mark.parametrize(("unanswered", "caveats"), [(2, []), (3, ["maybe_one_way"])])
+@pytest.mark.parametrize(("unanswered", "caveats"), [(2, []), (3, ["gets no answer, which"])])
 def test_unanswered_udp_beside_working_pings_is_a_caveat_from_three_datagrams(unanswered, caveats):
-    assert phrase_keys(locate(Captured(datagrams(unanswered)), answered(pings(2, first=5))).caveats) == caveats
+    assert sentences(locate(Captured(datagrams(unanswered)), answered(pings(2, first=5))).caveats) == caveats
 
 
 def test_answered_udp_has_no_caveat():
@@ -742,9 +742,9 @@ PINGS_FROM_B = [from_b(ping) for ping in pings(2)]
 
 def test_the_answer_says_so_if_only_probes_were_seen():
     probes = answered(pings(2, identifier=PROBE_ID))
-    assert locate(probes).answer_key == "works_probes_only"
+    assert locate(probes).evidence == "only_probes"
     assert locate(probes).caveats == ()
-    assert locate(probes, answered(pings(1, first=3))).answer_key == "works"
+    assert locate(probes, answered(pings(1, first=3))).evidence == "own_traffic"
 
 
 def test_the_traced_port_is_closed_if_there_are_only_probes_and_all_get_a_reset():
@@ -764,7 +764,7 @@ def test_probes_are_unanswered_only_if_a_complete_capture_has_nothing_else():
 
 def test_a_sender_that_only_answers_pings_is_a_caveat():
     echo_replies_from_a = Captured([packet(number, ICMP, 0, 0, 7, number) for number in (1, 2)])
-    assert phrase_keys(locate(echo_replies_from_a, Captured(PINGS_FROM_B)).caveats) == ["only_replies"]
+    assert sentences(locate(echo_replies_from_a, Captured(PINGS_FROM_B)).caveats) == ["only replies to the"]
     assert locate(echo_replies_from_a, Captured(PINGS_FROM_B), answered(pings(1, first=3))).caveats == ()
 
 
@@ -804,7 +804,7 @@ def test_a_packet_inside_the_senders_own_window_is_no_silence():
 
 
 def test_packets_only_outside_the_window_are_inconclusive():
-    assert phrase_keys(locate(Captured(pings(1, time=BEFORE_WINDOW), up_to=SENDER_TAP)).why) == ["sparse"]
+    assert sentences(locate(Captured(pings(1, time=BEFORE_WINDOW), up_to=SENDER_TAP)).why) == ["sent too few packets"]
 
 
 def address_named_for_silence(packets_on_tap, **options):

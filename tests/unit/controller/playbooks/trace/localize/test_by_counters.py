@@ -12,7 +12,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.pl
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.loss_reason import Loss, LossReason
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.observation import Direction
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.phrases import phrase
 
 from tests.support.traces.flows import (
     ANY_ADDRESS,
@@ -26,7 +25,7 @@ from tests.support.traces.flows import (
 )
 from tests.support.traces.layout import FOREIGN_IP, FOREIGN_MAC, HTTP, IP_C1, IP_C3
 from tests.support.traces.measurements import FLOWLESS_PINGS, LARGE_PINGS_FAIL, a_to_b, b_to_a, both_ways
-from tests.support.traces.results import hop_marks, loss_reason, phrase_keys
+from tests.support.traces.results import hop_marks, loss_reason, sentences
 
 # Frame sizes in bytes, from which the kind of TCP packet is inferred.
 SYN_SIZE, SYN_SIZE_WITHOUT_TIMESTAMPS, RESET_SIZE, DATA_SIZE = 74, 66, 54, 200
@@ -45,7 +44,7 @@ def reason_for(*flows, **options):
 
 def caveats_for(*flows, **options):
     """Return the keys of the warnings that come with a delivery."""
-    return phrase_keys(locate(*flows, **options).caveats)
+    return sentences(locate(*flows, **options).caveats)
 
 
 def round_trip(*, sent, arrived, replied, returned, **fields):
@@ -79,20 +78,20 @@ WORKING_PINGS = [*request_flows(10), *reply_flows(10)]
 @pytest.mark.parametrize(
     ("options", "answer"),
     [
-        pytest.param({}, "works", id="quiet taps"),
-        pytest.param({"a_tap_to_vm": 99}, "works_busy", id="the sender's tap is too busy to confirm the replies"),
-        pytest.param({"b_tap_to_vm": 99}, "works", id="the replies show that a busy receiver got the requests"),
-        pytest.param({"probed": True}, "works_probed", id="with probes"),
+        pytest.param({}, "own_traffic", id="quiet taps"),
+        pytest.param({"a_tap_to_vm": 99}, "busy_tap", id="the sender's tap is too busy to confirm the replies"),
+        pytest.param({"b_tap_to_vm": 99}, "own_traffic", id="the replies show that a busy receiver got the requests"),
+        pytest.param({"probed": True}, "with_probes", id="with probes"),
     ],
 )
 def test_the_answer_says_how_far_the_evidence_reaches(options, answer):
-    assert locate(*WORKING_PINGS, **options).answer_key == answer
+    assert locate(*WORKING_PINGS, **options).evidence == answer
 
 
 def test_the_answer_says_so_if_all_packets_have_the_size_of_probe_replies():
     assert (
-        locate(*request_flows(10, size=PROBE_REPLY_SIZE), *reply_flows(10, size=PROBE_REPLY_SIZE), probed=True).answer_key
-        == "works_probes_only"
+        locate(*request_flows(10, size=PROBE_REPLY_SIZE), *reply_flows(10, size=PROBE_REPLY_SIZE), probed=True).evidence
+        == "only_probes"
     )
 
 
@@ -137,7 +136,7 @@ def test_each_tap_can_lose_packets_in_each_direction(counters, reason, direction
     ],
 )
 def test_a_few_drops_on_any_busy_tap_are_a_caveat(counters):
-    assert caveats_for(*WORKING_PINGS, **counters) == ["maybe_tap"]
+    assert caveats_for(*WORKING_PINGS, **counters) == ["may be dropping them"]
 
 
 def test_replies_that_arrive_much_smaller_than_they_left_are_a_caveat():
@@ -145,7 +144,7 @@ def test_replies_that_arrive_much_smaller_than_they_left_are_a_caveat():
         sent_reply_flow(10, size=600, protocol=TCP, from_port=80),
         arrived_reply_flow(10, size=60, protocol=TCP, from_port=80),
     ]
-    assert caveats_for(*http_requests(), *shrinking_replies) == ["maybe_large"]
+    assert caveats_for(*http_requests(), *shrinking_replies) == ["sends larger packets than"]
 
 
 def test_replies_clear_a_busy_tap_that_drops_some_packets():
@@ -289,7 +288,7 @@ def test_no_reply_is_due_to_icmp_errors():
 
 @pytest.mark.parametrize("options", [{}, {"b_tap_from_vm": 99}, {"b_external": True}], ids=["quiet VM", "busy VM", "outside"])
 def test_unanswered_syslog_beside_working_pings_is_only_a_caveat(options):
-    assert caveats_for(*WORKING_PINGS, *request_flows(protocol=UDP, to_port=514), **options) == ["maybe_one_way"]
+    assert caveats_for(*WORKING_PINGS, *request_flows(protocol=UDP, to_port=514), **options) == ["gets no answer, which"]
 
 
 def test_syslog_that_does_not_arrive_is_a_loss():
@@ -297,12 +296,12 @@ def test_syslog_that_does_not_arrive_is_a_loss():
 
 
 def test_an_unlocated_loss_of_one_service_is_only_a_caveat():
-    assert caveats_for(*WORKING_PINGS, sent_flow(3, protocol=TCP, to_port=80), a_datapath=None) == ["maybe_service"]
+    assert caveats_for(*WORKING_PINGS, sent_flow(3, protocol=TCP, to_port=80), a_datapath=None) == ["could not be followed"]
 
 
 def test_reply_flows_that_match_any_port_do_not_prove_that_the_traced_port_answers():
     from_any_port = reply_flows(protocol=TCP)
-    assert caveats_for(*http_requests(), *from_any_port, service=HTTP) == ["any_port"]
+    assert caveats_for(*http_requests(), *from_any_port, service=HTTP) == ["The flows match any"]
     assert caveats_for(*http_requests(), *from_any_port, service=Service(TCP)) == []
     assert caveats_for(*http_flows(), service=HTTP) == []
     assert caveats_for(*http_requests(RESET_SIZE), *from_any_port, service=HTTP, probed=True) == []  # probes use only that port
@@ -440,7 +439,7 @@ def test_pings_and_replies_are_compared_only_on_a_host_that_both_pass():
 
 @pytest.mark.parametrize("probed", [False, True])
 def test_icmp_that_comes_back_although_none_was_sent_may_be_a_rejection(probed):
-    assert caveats_for(*http_flows(), *reply_flows(5, size=98), probed=probed) == ["maybe_rejected"]
+    assert caveats_for(*http_flows(), *reply_flows(5, size=98), probed=probed) == ["ICMP packets also come"]
 
 
 def test_icmp_replies_are_not_suspicious_if_the_senders_flows_are_unknown():
@@ -448,12 +447,12 @@ def test_icmp_replies_are_not_suspicious_if_the_senders_flows_are_unknown():
 
 
 def test_flowless_pings_that_get_only_tcp_back_are_a_caveat():
-    assert caveats_for(arrived_flow(10), *reply_flows(protocol=TCP), **FLOWLESS_PINGS) == ["maybe_no_replies"]
+    assert caveats_for(arrived_flow(10), *reply_flows(protocol=TCP), **FLOWLESS_PINGS) == ["hides whether it answers"]
     assert caveats_for(arrived_flow(10), *reply_flows(), **FLOWLESS_PINGS) == []
     assert caveats_for(*reply_flows(protocol=TCP), **FLOWLESS_PINGS, b_flows=None) == []  # they are not known to arrive
 
 
-@pytest.mark.parametrize(("from_b", "probed", "expected"), [(14, True, []), (15, True, ["deaf_sender"]), (15, False, [])])
+@pytest.mark.parametrize(("from_b", "probed", "expected"), [(14, True, []), (15, True, ["reply to probes, so"]), (15, False, [])])
 def test_a_probed_sender_seems_deaf_if_it_gets_five_more_icmp_packets_than_it_sends(from_b, probed, expected):
     assert caveats_for(*request_flows(10), *reply_flows(from_b), probed=probed) == expected
 
@@ -466,7 +465,7 @@ def flowless_pings_seem_to_fail(*, ping_count, dns_count=10, replied=0, returned
     caveats = caveats_for(
         *flows, a_security_groups=security_groups, a_tap_from_vm=dns_count + ping_count, b_tap_from_vm=dns_count + replied
     )
-    return caveats == ["maybe_pings_fail"]
+    return caveats == ["also seems to send"]
 
 
 @pytest.mark.parametrize(("ping_count", "dns_count", "expected"), [(4, 10, False), (5, 10, True), (9, 50, False), (10, 50, True)])
@@ -486,4 +485,6 @@ def test_ten_flowless_pings_need_eight_replies_that_are_sent_and_arrive(replied,
 def test_flowless_pings_are_weighed_against_the_senders_flows_and_not_the_receivers():
     """The tap of a counts five packets beyond its flows: half of the 10 that a sends, but only a tenth of the 50 that b sends."""
     dns = round_trip(sent=10, arrived=10, replied=50, returned=50, protocol=UDP, from_port=53, to_port=53)
-    assert locate(*dns, a_security_groups=True, a_tap_from_vm=15).caveats == (phrase("trace_answer.maybe_pings_fail", a="a", b="b"),)
+    assert locate(*dns, a_security_groups=True, a_tap_from_vm=15).caveats == (
+        "a also seems to send pings, which leave no flow, and fewer replies come back; -e midonet_capture=true follows them.",
+    )

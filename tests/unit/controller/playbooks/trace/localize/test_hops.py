@@ -12,13 +12,12 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.pl
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.loss_reason import Loss, LossReason
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.trace import Trace
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.phrases import phrase
 
 from tests.support.traces.flows import DROPPING, arrived_flow, request_flows, sent_flow
 from tests.support.traces.layout import FOREIGN_IP, FOREIGN_MAC, HTTP, IP_A, IP_C3, MAC_B, MAC_ROUTER, OTHER_TAP
 from tests.support.traces.measurements import FLOWLESS_PINGS, a_to_b, b_to_a, simulation
 from tests.support.traces.packets import Captured
-from tests.support.traces.results import hop_marks, loss_or_caveats, loss_reason, phrase_keys
+from tests.support.traces.results import hop_marks, loss_or_caveats, loss_reason, sentences
 
 
 def reason_for(*evidence, **options):
@@ -87,9 +86,9 @@ def datapath_hop_of_flowless_pings(*evidence, **options):
 
 
 def test_the_hop_of_flowless_pings_says_why_it_is_unchecked():
-    assert phrase_keys(datapath_hop_of_flowless_pings().why_unchecked) == ["no_flow"]
-    assert phrase_keys(datapath_hop_of_flowless_pings(Captured([])).why_unchecked) == ["no_flow_or_capture"]
-    assert phrase_keys(datapath_hop_of_flowless_pings(a_flows=None).why_unchecked) == ["flows"]
+    assert sentences(datapath_hop_of_flowless_pings().why_unchecked) == ["use TCP, or -e"]
+    assert sentences(datapath_hop_of_flowless_pings(Captured([])).why_unchecked) == ["leave no flow, and"]
+    assert sentences(datapath_hop_of_flowless_pings(a_flows=None).why_unchecked) == [") were not read"]
 
 
 def test_the_hop_of_flowless_pings_passes_if_all_of_them_arrive():
@@ -160,7 +159,7 @@ def test_drops_on_the_senders_tap_do_not_explain_a_dead_tunnel_or_a_dead_agent()
 
 @pytest.mark.parametrize(
     ("packets_in_no_flow", "all_missing", "expected"),
-    [(0, True, []), (1, True, "SENDER_TAP_DROPS"), (2, False, []), (3, False, ["maybe_tap"])],
+    [(0, True, []), (1, True, "SENDER_TAP_DROPS"), (2, False, []), (3, False, ["may be dropping them"])],
 )
 def test_a_rule_on_the_tap_needs_one_missing_packet_for_a_total_loss_and_three_for_a_caveat(packets_in_no_flow, all_missing, expected):
     measured = a_to_b(a_tap_from_vm=packets_in_no_flow, a_firewall={"x": 1}, link_rule=lambda *_: ("drop", True))
@@ -215,14 +214,14 @@ def test_a_drop_is_explained_by_the_topology_then_mm_trace_a_disabled_port_a_mis
         explanation(b_tunnel_addresses=[], b_port_admin_up=False, mm_trace_drop="traced", simulated=simulation("blocked")) == "the reason"
     )
     assert explanation(b_tunnel_addresses=[], b_port_admin_up=False, mm_trace_drop="traced") == "traced"
-    assert phrase_keys(explanation(b_tunnel_addresses=[], b_port_admin_up=False)) == ["port_down"]
-    assert phrase_keys(explanation(b_tunnel_addresses=[])) == ["no_zone"]
-    assert phrase_keys(explanation()) == ["foreign_mac"]
+    assert sentences(explanation(b_tunnel_addresses=[], b_port_admin_up=False)) == ["the port of"]
+    assert sentences(explanation(b_tunnel_addresses=[])) == ["is in no tunnel"]
+    assert sentences(explanation()) == ["probably because it sends"]
 
 
 def test_a_disabled_port_of_either_vm_explains_a_drop():
-    assert drop_explanation(a_port_admin_up=False) == phrase("drop.port_down", vm="a")
-    assert drop_explanation(b_port_admin_up=False) == phrase("drop.port_down", vm="b")
+    assert drop_explanation(a_port_admin_up=False) == "the port of a is administratively down"
+    assert drop_explanation(b_port_admin_up=False) == "the port of b is administratively down"
 
 
 def test_a_disabled_uplink_or_a_port_of_unknown_state_explains_no_drop():
@@ -231,8 +230,8 @@ def test_a_disabled_uplink_or_a_port_of_unknown_state_explains_no_drop():
 
 
 def test_a_host_in_no_tunnel_zone_explains_a_drop_and_the_receivers_is_named_first():
-    assert drop_explanation(a_tunnel_addresses=[]) == phrase("drop.no_zone", host="c1")
-    assert drop_explanation(a_tunnel_addresses=[], b_tunnel_addresses=[]) == phrase("drop.no_zone", host="c2")
+    assert drop_explanation(a_tunnel_addresses=[]) == "c1 is in no tunnel zone"
+    assert drop_explanation(a_tunnel_addresses=[], b_tunnel_addresses=[]) == "c2 is in no tunnel zone"
 
 
 @pytest.mark.parametrize(
@@ -260,8 +259,8 @@ def test_an_address_pair_is_advised_for_a_foreign_mac_only_if_the_sender_has_sec
 @pytest.mark.parametrize(
     ("destination_macs", "options", "expected"),
     [
-        ([FOREIGN_MAC], {}, ["no_router_mac"]),
-        ([FOREIGN_MAC, None], {}, ["no_router_mac"]),  # None is a flow for any MAC
+        ([FOREIGN_MAC], {}, ["sends them to the"]),
+        ([FOREIGN_MAC, None], {}, ["sends them to the"]),  # None is a flow for any MAC
         ([FOREIGN_MAC, MAC_ROUTER], {}, []),  # one flow does go to a router
         ([MAC_B], {}, []),  # the receiver's own MAC
         ([None], {}, []),
@@ -271,4 +270,4 @@ def test_an_address_pair_is_advised_for_a_foreign_mac_only_if_the_sender_has_sec
 )
 def test_a_drop_is_explained_if_a_vm_routes_its_packets_to_a_mac_that_no_router_has(destination_macs, options, expected):
     flows = [sent_flow(to_mac=mac) for mac in destination_macs]
-    assert phrase_keys(drop_explanation(*flows, **{"b_network": "other"} | options)) == expected
+    assert sentences(drop_explanation(*flows, **{"b_network": "other"} | options)) == expected

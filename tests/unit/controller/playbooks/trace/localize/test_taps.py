@@ -8,15 +8,14 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import TCP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize import taps
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.trace import NOT_APPLICABLE
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.phrases import phrase
 
 from tests.support.traces.flows import arrived_flow, arrived_reply_flow, request_flows, sent_flow
 from tests.support.traces.layout import FLOATING_IP, FOREIGN_IP, HTTP, IP_A, IP_B
 from tests.support.traces.measurements import a_to_b, b_to_a
-from tests.support.traces.results import hop_marks, loss_or_caveats, loss_reason, phrase_keys
+from tests.support.traces.results import hop_marks, loss_or_caveats, loss_reason, sentences
 
 # The values of loss_or_caveats() for a tap.
-NO_HINT, SUSPECTED = [], ["maybe_tap"]
+NO_HINT, SUSPECTED = [], ["may be dropping them"]
 INGRESS_DROPS, EGRESS_DROPS = "SENDER_TAP_DROPS", "RECEIVER_TAP_DROPS"
 
 
@@ -145,13 +144,15 @@ def test_a_rule_for_one_of_the_possible_protocols_is_quoted_as_a_suspect(is_cert
     only_udp = with_rule(lambda _firewall, _hook, packet: ("drop", is_certain) if packet["protocol"] == "udp" else ("", False))
     result = taps.check_ingress_filter(a_to_b(**only_udp), all_missing=True)
     assert loss_or_caveats(result) == SUSPECTED
-    assert result.caveats[0].values["reason"] == phrase("drop.rule", rule="drop")
+    assert "nftables has `drop`" in result.caveats[0]
 
 
-@pytest.mark.parametrize(("rule", "evidence"), [(CERTAIN_RULE, "rule"), (POSSIBLE_RULE, "counted")], ids=["certain", "possible"])
+@pytest.mark.parametrize(
+    ("rule", "evidence"), [(CERTAIN_RULE, "nftables has"), (POSSIBLE_RULE, "it dropped")], ids=["certain", "possible"]
+)
 def test_only_a_certain_rule_is_better_evidence_than_the_drop_counter(rule, evidence):
     result = taps.check_ingress_filter(a_to_b(a_tap_from_vm=9, a_tap_dropped_in=9, **rule), all_missing=True)
-    assert phrase_keys(result.loss.detail) == [evidence]
+    assert sentences(result.loss.detail) == [evidence]
 
 
 def test_no_rule_and_no_drops_are_no_evidence():
@@ -221,7 +222,7 @@ def test_undelivered_packets_do_not_count_on_an_uplink_or_without_traced_packets
 
 
 def test_undelivered_packets_are_described_with_their_total():
-    assert taps.describe_undelivered(a_to_b(arrived_flow(10), b_tap_to_vm=4)) == phrase("drop.counted", n=6, total=10)
+    assert taps.describe_undelivered(a_to_b(arrived_flow(10), b_tap_to_vm=4)) == "it dropped 6 of 10 packets"
 
 
 @pytest.mark.parametrize(
@@ -277,9 +278,9 @@ def test_a_rule_is_added_to_a_counted_loss_as_its_reason_or_as_a_caveat():
     `answered=False` would add "no replies were seen" as further evidence. True leaves that out; it does not say that the tap passed any.
     """
     with_certain_rule = taps.check_delivery(a_to_b(arrived_flow(), b_tap_to_vm=0, **CERTAIN_RULE), answered=True)
-    assert phrase_keys(with_certain_rule.loss.detail) == ["rule"]
+    assert sentences(with_certain_rule.loss.detail) == ["nftables has"]
     with_possible_rule = taps.check_delivery(a_to_b(arrived_flow(), b_tap_to_vm=0, **POSSIBLE_RULE), answered=True)
-    assert phrase_keys(with_possible_rule.caveats) == SUSPECTED
+    assert sentences(with_possible_rule.caveats) == SUSPECTED
 
 
 @pytest.mark.parametrize(("size", "expected"), [(1018, NO_HINT), (1019, "TAP_MTU_EXCEEDED")])

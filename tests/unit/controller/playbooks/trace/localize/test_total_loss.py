@@ -15,12 +15,11 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.pl
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.trace import HopResult, Trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.observation import FLOWS, LINKS
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.phrases import phrase
 from msgspec.structs import replace
 
 from tests.support.traces.flows import ANY_ADDRESS, arrived_flow, request_flows, sent_flow
 from tests.support.traces.measurements import a_to_b, b_to_a, opposite_direction
-from tests.support.traces.results import loss_reason, phrase_keys, reply_hop, request_hop
+from tests.support.traces.results import loss_reason, reply_hop, request_hop, sentences
 
 SILENT = "VM_SENDS_NOTHING"
 
@@ -61,18 +60,28 @@ def test_only_unchecked_interfaces_stop_mattering_once_a_flow_leads_into_a_dead_
 
 
 def test_a_detour_through_a_gateway_is_inconclusive_in_either_direction():
-    assert requests_lost("DETOUR_VIA_GATEWAY").why == phrase("trace_answer.detour", a="a", b="b", x="c1", gateway="c3")
-    assert replies_lost("DETOUR_VIA_GATEWAY").why == phrase("trace_answer.detour", a="b", b="a", x="c2", gateway="c3")
+    assert requests_lost("DETOUR_VIA_GATEWAY").why == (
+        "c1 sends the packets for b to the gateway c3, where trace does not follow them. "
+        "Trace from a to external, and from external to b. If they should stay inside the cloud, a router lacks a route to b."
+    )
+    assert replies_lost("DETOUR_VIA_GATEWAY").why == (
+        "c2 sends the packets for a to the gateway c3, where trace does not follow them. "
+        "Trace from b to external, and from external to a. If they should stay inside the cloud, a router lacks a route to a."
+    )
 
 
 def test_a_sender_that_ignores_probes_is_inconclusive_but_a_broken_tap_is_not():
-    assert requests_lost("NOTHING_SENT_TO_RECEIVER", probed=True).why == (phrase("trace_answer.maybe_no_reply", a="a"),)
+    assert requests_lost("NOTHING_SENT_TO_RECEIVER", probed=True).why == (
+        "a does not reply to probes: it is down, has lost its address or filters them, or they did not get through its tap.",
+    )
     assert loss_reason(requests_lost("TAP_DOWN", probed=True)) == "TAP_DOWN"
 
 
 def test_probes_are_unanswered_only_if_five_were_delivered():
     assert loss_reason(replies_lost(SILENT, probed=True, b_tap_to_vm=5)) == "PROBES_UNANSWERED"
-    assert replies_lost(SILENT, probed=True, b_tap_to_vm=4).why == (phrase("trace_answer.maybe_no_reply", a="b"),)
+    assert replies_lost(SILENT, probed=True, b_tap_to_vm=4).why == (
+        "b does not reply to probes: it is down, has lost its address or filters them, or they did not get through its tap.",
+    )
 
 
 @pytest.mark.parametrize(
@@ -122,16 +131,16 @@ def test_a_silent_receiver_is_not_blamed_if_the_arriving_packets_may_be_from_oth
 @pytest.mark.parametrize(
     ("flows", "options", "caveats"),
     [
-        pytest.param([sent_flow(10), arrived_flow(5)], {}, ["maybe_lossy"], id="five packets are missing"),
+        pytest.param([sent_flow(10), arrived_flow(5)], {}, ["The tunnel may be"], id="five packets are missing"),
         pytest.param([sent_flow(10), arrived_flow(6)], {}, [], id="four packets are missing"),
-        pytest.param([sent_flow(100, size=100), arrived_flow(79, size=100)], {}, ["maybe_lossy"], id="21 % are missing"),
+        pytest.param([sent_flow(100, size=100), arrived_flow(79, size=100)], {}, ["The tunnel may be"], id="21 % are missing"),
         pytest.param([sent_flow(100, size=100), arrived_flow(80, size=100)], {}, [], id="20 % are missing"),
         pytest.param([sent_flow(100), arrived_flow(50)], {"a_interval_s": 10}, [], id="c1 counts twice as long"),
         pytest.param([sent_flow(100), arrived_flow(50)], {"b_interval_s": 2.5}, [], id="c2 counts half as long"),
     ],
 )
 def test_a_lossy_tunnel_is_mentioned_beside_a_silent_receiver(flows, options, caveats):
-    assert phrase_keys(replies_lost(SILENT, *flows, **options).trace.caveats) == caveats
+    assert sentences(replies_lost(SILENT, *flows, **options).trace.caveats) == caveats
 
 
 SYSLOG = sent_flow(protocol=UDP, to_port=514)
@@ -166,7 +175,7 @@ def test_a_delivery_is_not_proven_with_an_unchecked_hop():
 
 def test_a_delivery_through_a_host_without_an_agent_may_rest_on_old_flows():
     assert not delivery(a_agent_alive=False).is_proven
-    assert delivery(b_agent_alive=False).caveats == (phrase("trace_answer.old_flows", x="c2"),)
+    assert delivery(b_agent_alive=False).caveats == ("The agent on c2 has no session with NSDB, so new connections may fail.",)
 
 
 TRACE_WITH_LOSS = Trace(a_to_b(), (request_hop("c1"), request_hop("c2", seen=False)), Loss(LossReason.TAP_DOWN), caveats=("first",))

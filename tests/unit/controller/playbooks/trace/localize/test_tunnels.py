@@ -24,12 +24,12 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from tests.support.traces.flows import ANY_ADDRESS, arrived_flow, request_flows, sent_flow
 from tests.support.traces.layout import FLOATING_IP, IP_C1, IP_C2, IP_C3, OTHER_TAP, TAP_A, TUNNEL_PORT
 from tests.support.traces.measurements import LARGE_PINGS_FAIL, a_to_b, bgp_state, route
-from tests.support.traces.results import hop_marks, loss_or_caveats, loss_reason, phrase_keys, request_hop
+from tests.support.traces.results import hop_marks, loss_or_caveats, loss_reason, request_hop, sentences
 
 TOO_LARGE, ALL_LOST = "PATH_MTU_EXCEEDED", "ALL_LOST_IN_TUNNEL"
 # The outcomes of a hop without a loss.
 PASSED, UNCHECKED, SKIPPED = "+", "?", ""
-NO_HINT, SUSPECTED = [], ["maybe_large"]
+NO_HINT, SUSPECTED = [], ["sends larger packets than"]
 
 TUNNELLED_TO_C3 = sent_flow(tunnel_to=[IP_C3])
 
@@ -114,10 +114,12 @@ def test_an_idle_flow_proves_no_loss_if_the_lifetime_totals_differ_by_at_most_on
     assert exit_outcome(sent_flow(lifetime_packets=20), arrived_flow(0, active=False, lifetime_packets=ever_arrived)) == expected
 
 
-@pytest.mark.parametrize(("flow", "label"), [(arrived_flow(), "tunnel_from"), (arrived_flow(**ANY_ADDRESS), "tunnel_shared")])
+@pytest.mark.parametrize(
+    ("flow", "label"), [(arrived_flow(), "out of the tunnel from"), (arrived_flow(**ANY_ADDRESS), "with all its other")]
+)
 def test_the_label_of_the_tunnel_exit_says_whether_its_flow_is_shared(flow, label):
     [hop] = tunnels.check_tunnel_exit(a_to_b(flow)).observations
-    assert phrase_keys(hop.component) == [label]
+    assert sentences(hop.component) == [label]
 
 
 @pytest.mark.parametrize(("size", "expected"), [(1472, ALL_LOST), (1473, TOO_LARGE)])
@@ -426,7 +428,7 @@ def test_a_shut_down_peer_and_a_filter_on_an_established_session_are_mentioned()
     trace = inbound_trace(
         bgp_state(state="idle_admin"), bgp_state(filters_out=True), bgp_state(filters_out=True, state="active"), bgp_state(best=False)
     )
-    assert phrase_keys(trace.caveats) == ["bgp_shutdown", "bgp_filter"]
+    assert sentences(trace.caveats) == ["The BGP session of", "shows what is left"]
 
 
 def test_a_shut_down_peer_is_not_mentioned_if_another_gateway_announces_or_packets_enter():

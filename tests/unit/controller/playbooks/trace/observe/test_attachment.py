@@ -10,14 +10,12 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.pl
     TO_VM,
     find_attachments,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.phrases import phrase
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.texts import t
 
 from tests.support.clouds.topology_sketch import built
 from tests.support.traces.flows import arrived_reply_flow, sent_flow
 from tests.support.traces.layout import FLOATING_IP, IP_A, IP_C2, IP_C3, OTHER_TAP, TAP_A, TUNNEL_PORT
 from tests.support.traces.measurements import LARGE_PINGS_FAIL, a_to_b, route, sketch
-from tests.support.traces.results import phrase_keys
+from tests.support.traces.results import sentences
 
 
 def attachment(*flows, **options):
@@ -30,13 +28,13 @@ VM_ON_C2 = a_to_b().receiver
 
 def test_an_endpoint_is_named_as_it_was_asked_for():
     assert attachment().name == "a"
-    assert attachment(asked_as="external").name == t("hop.outside")
+    assert attachment(asked_as="external").name == "an external host"
 
 
 def test_a_host_has_its_inventory_name_or_else_its_name_in_nsdb():
     assert attachment(runs_on="c1", nsdb_name="nsdb").host_label == "c1"
     assert attachment(runs_on="", nsdb_name="nsdb").host_label == "nsdb"
-    assert attachment(runs_on="").host_label == t("hop.unknown_host")
+    assert attachment(runs_on="").host_label == "an unknown host"
 
 
 def test_the_addresses_include_the_floating_ip():
@@ -209,7 +207,7 @@ def test_reverse_path_drops_count_only_if_they_grew(delta, expected):
     ],
 )
 def test_missing_facts_are_explained(options, explanation):
-    assert phrase_keys(attachment(**options).why_unknown("links")) == [explanation]
+    assert sentences(attachment(**options).why_unknown("links")) == [explanation]
 
 
 def test_missing_flows_are_explained_by_the_error_of_their_collection():
@@ -217,12 +215,14 @@ def test_missing_flows_are_explained_by_the_error_of_their_collection():
     assert attachment(datapath=None, about=about).why_no_flows() == "c1: no module"
     assert attachment(path_flows=None, about=about).why_no_flows() == "c1: too slow"
     assert attachment(flows_error="too many").why_no_flows() == "c1: too many"
-    assert phrase_keys(attachment(facts=None).why_no_flows()) == ["silent"]
+    assert sentences(attachment(facts=None).why_no_flows()) == ["did not respond"]
 
 
 def test_flows_that_were_skipped_are_explained_by_their_number():
-    assert attachment(flows=None).why_no_flows() == phrase("unseen.flows", n=7, host="c1")  # the datapath has seven
-    assert phrase_keys(attachment(path_flows=None, about={"path_flows": {"state": "not_applicable"}}).why_no_flows()) == ["flows"]
+    assert (
+        attachment(flows=None).why_no_flows() == "the flows of c1 (7) were not read: too many, skipped, or not a trace record"
+    )  # the datapath has seven
+    assert sentences(attachment(path_flows=None, about={"path_flows": {"state": "not_applicable"}}).why_no_flows()) == [") were not read"]
 
 
 GATEWAY_FACTS = {"gw": {"agent": {"host_id": "id-c3"}}, "db": {"agent": None}}

@@ -27,7 +27,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.pl
     ToolResults,
     read_tool_results,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.texts import t
 
 from tests.support.traces.layout import FLOATING_IP, FOREIGN_IP, HTTP, IP_A, IP_B, IP_C1, IP_C2, IP_C3
 from tests.support.traces.measurements import a_to_b
@@ -113,7 +112,7 @@ def test_a_vms_host_has_one_tunnel_capture_for_several_gateways():
     assert on_vms_host.params["capture_points"] == ["from:tap-a", f"tunnel:{IP_C2}"]
 
 
-@pytest.mark.parametrize(("point", "label"), [("to:tap", "tap"), ("bgp:eth1", "eth1 (BGP)"), ("tunnel:x", t("tool.tunnel"))])
+@pytest.mark.parametrize(("point", "label"), [("to:tap", "tap"), ("bgp:eth1", "eth1 (BGP)"), ("tunnel:x", "the tunnel interface")])
 def test_a_capture_point_has_a_label_for_the_report(point, label):
     assert label_capture_point(point) == label
 
@@ -232,20 +231,24 @@ def parse_log(*packets, addresses=([IP_A], [IP_B]), names=None):
 
 
 def test_an_endpoint_without_addresses_matches_any_logged_packet():
-    assert parse_log([NO_ROUTE], addresses=([], [IP_B])).drop_reason == t("agent_trace.no_route", what=IP_B)
+    assert parse_log([NO_ROUTE], addresses=([], [IP_B])).drop_reason == f"there is no route to {IP_B}"
 
 
 @pytest.mark.parametrize("addresses", [([IP_B], [IP_A]), ([IP_A], [FOREIGN_IP]), ([FOREIGN_IP], [])])
 def test_logged_packets_between_other_endpoints_are_ignored(addresses):
-    assert parse_log([NO_ROUTE], addresses=addresses).lines == [t("tool.none_traced")]
+    assert parse_log([NO_ROUTE], addresses=addresses).lines == [
+        "the agent traced no packet: packets that match an installed flow don't reach the agent, so open a new connection"
+    ]
 
 
 def test_a_logged_packet_without_addresses_is_ignored():
-    assert parse_agent_trace(f"[cookie:1] {NO_ROUTE}", ([], []), {}).lines == [t("tool.none_traced")]
+    assert parse_agent_trace(f"[cookie:1] {NO_ROUTE}", ([], []), {}).lines == [
+        "the agent traced no packet: packets that match an installed flow don't reach the agent, so open a new connection"
+    ]
 
 
 def test_a_drop_is_named_only_if_all_packets_share_it():
-    assert parse_log([NO_ROUTE, FILTER_DROPS], [NO_ROUTE]).drop_reason == t("agent_trace.no_route", what=IP_B)
+    assert parse_log([NO_ROUTE, FILTER_DROPS], [NO_ROUTE]).drop_reason == f"there is no route to {IP_B}"
     assert parse_log([NO_ROUTE], [FILTER_DROPS]).drop_reason == ""
     assert parse_log([NO_ROUTE], []).drop_reason == ""
 
@@ -297,13 +300,16 @@ def test_messages_of_the_agent_that_are_shown_as_a_stage_and_mean_no_drop(messag
 
 
 def test_a_logged_device_is_shown_by_its_name():
-    assert parse_log([f"Bridge {UUID} is down"], names={UUID: "blue"}).drop_reason == t("agent_trace.bridge_down", what="blue")
+    assert parse_log([f"Bridge {UUID} is down"], names={UUID: "blue"}).drop_reason == "network blue is administratively down"
 
 
 def test_a_dropping_rule_is_named_once_with_its_chain():
     parsed = parse_log(DROPPED_BY_CHAIN)
-    assert parsed.drop_reason == t("agent_trace.rule", chain="logged", rule='DROP "nw-proto=1"')
-    assert parsed.fix == t("trace_fix.chain", chain=UUID)
+    assert parsed.drop_reason == 'chain logged stops it by the rule DROP "nw-proto=1"'
+    assert (
+        parsed.fix
+        == f"If this traffic should pass, change or delete that rule: see `midonet-cli -e chain {UUID} list rule` on an API host."
+    )
     _heading, *stages = parsed.lines
     assert len(stages) == 1
 
@@ -311,13 +317,16 @@ def test_a_dropping_rule_is_named_once_with_its_chain():
 def test_a_chain_that_neutron_made_for_a_port_is_described_in_neutrons_terms():
     port = UUID.replace("1", "2")
     parsed = parse_log(DROPPED_BY_CHAIN, names={UUID: f"OS_PORT_{port}_INBOUND", port: "web"})
-    assert parsed.drop_reason == t("agent_trace.neutron_inbound", what="web")
-    assert parsed.fix == t("trace_fix.neutron_inbound", port=port)
+    assert parsed.drop_reason == "no security group rule lets it out of port web"
+    assert parsed.fix == f"If this traffic should pass, add an egress rule to a security group of port {port}."
 
 
 def test_the_fix_for_a_firewalls_chain_is_to_change_the_firewall_in_neutron():
     messages = [f"Testing against Chain [name=OS_FW_FORWARD_{UUID} id={UUID}", RULE_DROPS, FILTER_DROPS]
-    assert parse_log(messages).fix == t("trace_fix.firewall_chain")
+    assert (
+        parse_log(messages).fix
+        == "If this traffic should pass, enable the router's firewall in Neutron, or add a rule to its policy there."
+    )
 
 
 # ---- the results of the tools
@@ -337,17 +346,17 @@ def report_lines(tool, undo_output="", **start):
 def test_a_tool_that_failed_to_start_shows_its_first_real_error():
     """The second line appears because vm.undo printed nothing, so the undo is not confirmed."""
     lines = report_lines("probe", state="failed", stderr="log4j: noise\n\nno tap\nmore")
-    assert lines == [t("tool.not_started", why="no tap"), t("tool.not_undone")]
+    assert lines == ["failed to start: no tap", "not confirmed, and no timer was seen: run troubleshoot, which names whatever is left"]
 
 
 @pytest.mark.parametrize(("reason", "shown"), [("no root", "no root"), ("", "not_run")])
 def test_a_tool_that_was_not_run_shows_the_reason_or_else_its_state(reason, shown):
-    assert report_lines("probe", state="not_run", reason=reason)[0] == t("tool.not_started", why=shown)
+    assert report_lines("probe", state="not_run", reason=reason)[0] == f"failed to start: {shown}"
 
 
 @pytest.mark.parametrize(
     ("undo_output", "expected"),
-    [("", t("tool.no_result")), ("### probe\n\n", t("tool.sent")), ("### probe\ndown\n", t("tool.failed", why="down"))],
+    [("", "no result: the host did not respond, or the 60 s had passed"), ("### probe\n\n", "sent"), ("### probe\ndown\n", "failed: down")],
 )
 def test_probes_were_sent_if_their_section_has_no_error(undo_output, expected):
     assert report_lines("probe", undo_output)[0] == expected
@@ -365,7 +374,8 @@ def test_a_tools_output_from_another_round_is_ignored():
 
 
 @pytest.mark.parametrize(
-    ("left_behind", "expected"), [("timer /run/x.probe", t("tool.undoing", tool="probe")), ("abandoned /run/x.capture", t("tool.undone"))]
+    ("left_behind", "expected"),
+    [("timer /run/x.probe", "probe is not undone yet; its timer is running and will finish that"), ("abandoned /run/x.capture", "done")],
 )
 def test_only_what_a_tool_itself_left_behind_is_reported_with_it(left_behind, expected):
     _result, *cleanup = report_lines("probe", f"### left\n{left_behind}\n### end\n")
@@ -375,10 +385,19 @@ def test_only_what_a_tool_itself_left_behind_is_reported_with_it(left_behind, ex
 @pytest.mark.parametrize(
     ("undo_output", "expected"),
     [
-        ("### left\ntimer /run/x.debug\n### end\n", [t("tool.debugging")]),
-        ("### left\nabandoned /run/x.debug\n### end\n", [t("tool.debug_set"), t("tool.abandoned", tool="debug", directory="/run/x.debug")]),
-        ("### end\n", [t("tool.debug_ended")]),
-        ("### left\n", [t("tool.debug_set"), t("tool.not_undone")]),
+        (
+            "### left\ntimer /run/x.debug\n### end\n",
+            ["the agent logs at DEBUG to /var/log/midolman/midolman.log; to end that early: touch /var/run/midonet-undo.debug/stop"],
+        ),
+        (
+            "### left\nabandoned /run/x.debug\n### end\n",
+            ["the log level was set to DEBUG", "debug could not be undone: run `sh /run/x.debug/undo` on this host"],
+        ),
+        ("### end\n", ["the log level is already restored: the time was up, or the timer had been killed"]),
+        (
+            "### left\n",
+            ["the log level was set to DEBUG", "not confirmed, and no timer was seen: run troubleshoot, which names whatever is left"],
+        ),
     ],
     ids=["running", "abandoned", "ended", "cut off"],
 )
@@ -393,8 +412,8 @@ def test_a_capture_is_summarised_by_outer_addresses_without_arp():
     arp = f"to:y 1.0 - - {IP_A} {IP_B} {ARP} 28,0,0 1"
     output = "\n".join(["### capture", "to:x ready", "to:y ready", "to:y full", "to:z tcpdump: gone", ping, tunnelled_ping, arp, ""])
     at_x, at_y, at_z, *_cleanup = report_lines("capture", output)
-    assert at_x == f"x: {t('tool.packets', n=1, a=IP_A, b=IP_B)}, {t('tool.packets', n=1, a=IP_C1, b=IP_C2)}"
-    assert at_y == f"y: {t('tool.no_packets')}, {t('tool.full')}"
+    assert at_x == f"x: {f'1 from {IP_A} to {IP_B}'}, {f'1 from {IP_C1} to {IP_C2}'}"
+    assert at_y == f"y: {'no packets'}, {'then it was full'}"
     assert at_z == "z: tcpdump: gone"
     assert results_of("capture", output).a_capture_hit_its_limit
 
