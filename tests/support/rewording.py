@@ -25,7 +25,10 @@ import yaml
 _ROOT = Path(__file__).resolve().parents[2]
 _CONTROLLER = "ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller"
 # The rest writes commands and records, or reads what other programs have written.
-_WORDED = re.compile(r"/plugins/(plugin_utils/_controller/(?!record/|schema\.py)|module_utils/_host/(?!collector/|flows/|redaction/))")
+_WORDED = re.compile(
+    r"/plugins/(plugin_utils/_controller/(?!record/|schema\.py)"
+    r"|module_utils/_host/(?!collector/|flows/|redaction/|services/signatures|cassandra/nodetool|topology/nsdb_fields))"
+)
 _PROSE = re.compile(r"[a-z]{2,},? [a-z]+,? [a-z]{2,}|^:? [a-z]+ [a-z]{2,}|^[A-Za-z]+ [a-z]+ $")
 _SEARCHES = re.compile(r"(^re\.\w+|\.(startswith|endswith|r?partition|r?split|remove(pre|suf)fix|replace|r?find|index|count))$")
 _COMMAND_IDS = frozenset(re.findall(r"(?m)^  - id: (\S+)", "".join(map(Path.read_text, _ROOT.glob("roles/*/commands.yml")))))

@@ -1,8 +1,10 @@
-"""Test the file that holds the wording of screens and reports."""
+"""Test the rules that all sentences of screens and reports follow."""
 
 from __future__ import annotations
 
+import ast
 import re
+from functools import cache
 
 import field_names
 import printed_commands
@@ -14,6 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ch
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.schema import ValueShape
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.template import compile_template
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.texts.shell import Command, advice
 
 SCOPE = Scope({"name": ValueShape({"type": ["string", "null"]})}, {})
 
@@ -26,25 +29,75 @@ def test_every_check_has_a_label_of_its_own() -> None:
     assert len(set(labels.values())) == len(labels)
 
 
-def source_texts() -> list[str]:
-    """Return the text of each Python file and template of the plugins."""
-    return [path.read_text() for path in (COLLECTION / "plugins").rglob("*") if path.suffix in (".py", ".j2")]
+@cache
+def templates() -> list[tuple[str, str]]:
+    """Return each f-string and template string of the controller as (the function that renders it, its text with {expression:format})."""
+    found = []
+    for path in (COLLECTION / "plugins/plugin_utils").rglob("*.py"):
+        tree = ast.parse(path.read_text())
+        callers = {argument: ast.unparse(call.func) for call in ast.walk(tree) if isinstance(call, ast.Call) for argument in call.args}
+        for node in ast.walk(tree):
+            if isinstance(node, ast.JoinedStr | ast.TemplateStr):
+                renderer = callers.get(node, "") if isinstance(node, ast.TemplateStr) else f"an f-string in {path.name}"
+                found.append((renderer, "".join(map(text_of, node.values))))
+    return found
 
 
-def test_every_noun_that_is_counted_has_its_plural_in_the_catalogue() -> None:
-    count_call = re.compile(r"""(?<![\w.])count\([^,\n]+, ["']([a-z ]+)["']\)""")  # such as count(number, "host")
-    counted_placeholder = re.compile(r"{\w+:([a-z ]+)}")  # such as {number:host}
-    nouns = {noun for source in source_texts() if "count(" in source for noun in count_call.findall(source)}
-    nouns.update(counted_placeholder.findall(str(texts.catalogue())))
-    assert {"host", "command"} <= nouns, "the patterns no longer find the uses"
-    assert nouns <= texts.catalogue()["nouns"].keys()
+def text_of(part: ast.expr) -> str:
+    if isinstance(part, ast.Constant):
+        return part.value.replace("{", "")
+
+    name = re.split(r"\W+", ast.unparse(part.value).strip("')]"))[-1]
+    return f"{{{name}:{''.join(map(text_of, part.format_spec.values))}}}" if part.format_spec else f"{{{name}}}"
 
 
-def test_no_template_puts_free_text_in_brackets() -> None:
+def test_every_template_string_is_rendered() -> None:
+    assert {renderer for renderer, _text in templates() if "f-string" not in renderer} == {"sentence", "advice"}
+
+
+def test_every_noun_that_is_counted_has_the_right_plural() -> None:
+    nouns = {noun for renderer, text in templates() if renderer == "sentence" for noun in re.findall(r"{\w*:([A-Za-z ]+)}", text)}
+    assert {"host", "command"} <= nouns
+    plurals = [texts.count(2, noun) for noun in nouns]
+    assert [plural for plural in plurals if re.search(r"(s|x|ch|sh|[^aeou]y)s$", plural)] == []
+
+
+def test_only_advice_puts_a_value_into_a_command() -> None:
+    """Any other way would leave it unquoted. The two exceptions are a span of Markdown and a regular expression."""
+    with_value = {renderer for renderer, text in templates() if any("{" in command for command in text.split("`")[1::2])}
+    assert with_value == {"advice", "an f-string in markdown.py", "an f-string in containers.py"}
+
+
+def test_no_check_puts_free_text_in_brackets() -> None:
     """Such a text may have brackets of its own."""
-    files = [*COLLECTION.glob("roles/*/checks/*.yml"), *COLLECTION.glob("plugins/**/en.yml")]
     bracketed = re.compile(r"\([^()\n]*\{\w*(?:why|reason|detail|failure|gaps|message|title)\}")
-    assert [found for path in files for found in bracketed.findall(path.read_text())] == []
+    assert [found for path in COLLECTION.glob("roles/*/checks/*.yml") for found in bracketed.findall(path.read_text())] == []
+
+
+def test_a_sentence_is_the_first_alternative_without_an_empty_value() -> None:
+    def hosts_in(number: int, rack: str) -> str:
+        return texts.sentence(t"{number:host} in {rack}", t"{number:host}", t"nobody")
+
+    assert [hosts_in(1200, "r1"), hosts_in(1, ""), hosts_in(0, "r1")] == ["1,200 hosts in r1", "1 host", "nobody"]
+
+
+@pytest.mark.parametrize(
+    ("name", "expected"),
+    [
+        ("eth1", "`ifup eth1` for eth1"),
+        ("eth;x", "`ifup 'eth;x'` for eth;x"),
+        (6677, "`ifup 6677` for 6,677"),
+        ("`a", "`ifup ''\"'\"'a'` for 'a"),
+    ],
+)
+def test_advice_quotes_a_value_only_in_a_command(name: object, expected: str) -> None:
+    assert advice(t"`ifup {name}` for {name}") == expected
+
+
+def test_advice_keeps_what_has_been_quoted() -> None:
+    command = Command.of("ifup", "a b")
+    fix = advice(t"Run `{command}`.")
+    assert advice(t"{fix:remedy} See `{'a b':verbatim}`.") == "Run `ifup 'a b'`. See `a b`."
 
 
 @pytest.mark.parametrize(
@@ -52,13 +105,6 @@ def test_no_template_puts_free_text_in_brackets() -> None:
 )
 def test_nested_brackets_are_noticed_outside_quotations_and_commands(text: str, is_nested: bool) -> None:
     assert any(printed_commands.nested_brackets({"causes": [{"title": text}]})) == is_nested
-
-
-def test_every_text_that_the_code_asks_for_is_in_the_catalogue() -> None:
-    lookup = re.compile(r"""\b(?:t|phrase)\(["'](\w+)\.(\w*[a-z])["']""")  # such as t("section.name")
-    keys = {key for source in source_texts() for key in lookup.findall(source)}
-    assert len(keys) > 100, "the pattern no longer finds the uses"
-    assert [(section, name) for section, name in keys if name not in texts.catalogue()[section]] == []
 
 
 @pytest.mark.parametrize(

@@ -10,7 +10,6 @@ from typing import Any, NamedTuple
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import nft
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import texts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.linux.netfilter.packet_filter import host_rule
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding, Subject
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ICMP, TCP, UDP
@@ -24,7 +23,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.pl
     RenderedResult,
     render_result,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.localize.loss_reason import LossReason
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.attachment import find_attachments
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.tool_plan import plan_tools
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.page import path_html
@@ -129,13 +127,6 @@ def test_missing_facts_may_hide_a_fault_but_never_lead_to_a_wrong_one(host: str,
             assert all(hop["seen"] for hop in path["hops"]), kind
         if kind and path["outcome"] != "broken" and missing != "links":
             assert any(hop["seen"] is None for hop in path["hops"]), f"{kind} is hidden, but no hop is marked as unchecked"
-
-
-def test_every_kind_of_loss_has_an_answer_and_a_fix() -> None:
-    without_own_fix = {"blocked", "detour", "impaired"}
-    kinds = {reason.key for reason in LossReason} - without_own_fix
-    assert kinds <= texts.catalogue()["trace_answer"].keys()
-    assert kinds <= texts.catalogue()["trace_fix"].keys()
 
 
 # ---- hosts and ports

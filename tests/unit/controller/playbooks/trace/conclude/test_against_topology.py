@@ -45,9 +45,9 @@ def compare(measured, simulated, *flows, service=HTTP, **options):
 
 
 def conclusion(measured, simulated, *flows, **options):
-    """Return the outcome of compare(), and the keys of the sentences that it added: "also" introduces a second fault."""
+    """Return the outcome of compare(), and the sentences that it added."""
     result = compare(measured, simulated, *flows, **options)
-    return result.outcome, sentences(result.answer)
+    return result.outcome, sentences(result.answer.replace(measured.answer, ""))
 
 
 def test_a_topology_that_delivers_is_mentioned_unless_the_path_works():
@@ -103,7 +103,7 @@ def test_a_block_of_all_services_is_contradicted_by_any_traffic_that_works():
 def test_a_working_round_trip_despite_a_block_is_unknown_and_names_the_senders_agent():
     result = compare(WORKS, BLOCKED_BY_RULE)
     assert result.outcome == "unknown"
-    assert result.answer[0].values["x"] == "c1"
+    assert result.answer.startswith("The agent on c1 ")
     assert (result.fix, result.checks) == ("the fix", ())
 
 
@@ -187,7 +187,7 @@ def test_a_result_that_does_not_rest_on_probes_through_security_groups_needs_no_
 def test_a_disabled_port_is_named_without_the_simulation(disabled, vm, host):
     result = compare(UNKNOWN, NO_VERDICT, **disabled)
     assert (result.reason, result.hosts) == (LossReason.PORT_DOWN, (host,))
-    assert result.fault[0].values["a"] == vm
+    assert f"The port of {vm} " in result.fault
     assert hop_marks(result) == "+-"
 
 
@@ -199,7 +199,7 @@ def test_a_disabled_port_is_a_second_fault_beside_a_broken_tap():
 
 
 def conclusion_by_topology(simulated, **options):
-    """Diagnose by the simulation and the sender's host alone, and return the outcome and the keys of the answer and of the fix."""
+    """Diagnose by the simulation and the sender's host alone, and return the outcome, the answer and the fix."""
     result = diagnose_by_topology(a_to_b(simulated=simulated, **options))
     return result.outcome, sentences(result.answer), sentences(result.fix)
 
@@ -222,7 +222,7 @@ def test_checking_an_address_is_advised_unless_a_virtual_router_answers_for_it()
 
 def test_with_a_healthy_sender_the_simulation_decides():
     assert conclusion_by_topology(NO_VERDICT) == ("unknown", ["Nothing is known to be broken, but"], [])
-    assert conclusion_by_topology(BLOCKED) == ("broken", ["The virtual topology stops"], [])
+    assert conclusion_by_topology(BLOCKED) == ("broken", ["The virtual topology stops"], ["the fix"])
 
 
 def test_the_senders_tap_and_then_its_agent_come_before_the_topology():
@@ -236,8 +236,12 @@ def test_the_uplink_of_an_external_sender_is_not_checked():
 
 def test_a_block_is_a_second_fault_beside_the_senders_tap_unless_it_is_that_taps_port():
     unplugged = {"a_carrier": False, "a_port_active": False}
-    assert conclusion_by_topology(BLOCKED, **unplugged) == ("broken", ["There is a second"], ["is down, or has"])
-    assert conclusion_by_topology(simulation("blocked", blames="port-a"), **unplugged) == ("broken", ["is down, or has"], ["Start the VM, or"])
+    assert conclusion_by_topology(BLOCKED, **unplugged) == ("broken", ["There is a second"], ["Start the VM, or"])
+    assert conclusion_by_topology(simulation("blocked", blames="port-a"), **unplugged) == (
+        "broken",
+        ["is down, or has"],
+        ["Start the VM, or"],
+    )
 
 
 @pytest.mark.parametrize("agent_alive", [True, False])

@@ -138,7 +138,7 @@ def with_rule(
 
 def sentences_added(result, **rule):
     """Return the keys of the sentences that with_rule() adds to the answer. "also" introduces a second fault."""
-    return sentences(with_rule(result, **rule).answer)
+    return sentences(with_rule(result, **rule).answer.removeprefix(result.answer))
 
 
 ON_EITHER_SIDE = {ALL_LOST, "SOME_LOST_IN_TUNNEL", "UNLOCATED", "UNLOCATED_EITHER_DIRECTION"}

@@ -533,21 +533,21 @@ def test_missing_replies_are_a_second_fault_except_on_a_stalled_connection(lost_
 @pytest.mark.parametrize(
     ("icmp_type", "code", "name"),
     [
-        (3, 0, "network"),
-        (3, 1, "host"),
-        (3, 3, "port"),
-        (3, 4, "size"),
-        (3, 9, "banned"),
-        (3, 10, "banned"),
-        (3, 13, "banned"),
-        (11, 0, "ttl"),
-        (3, 2, "other"),
+        (3, 0, "network unreachable"),
+        (3, 1, "host unreachable"),
+        (3, 3, "port unreachable"),
+        (3, 4, "fragmentation needed, MTU 1400"),
+        (3, 9, "administratively prohibited"),
+        (3, 10, "administratively prohibited"),
+        (3, 13, "administratively prohibited"),
+        (11, 0, "time to live exceeded"),
+        (3, 2, "destination unreachable"),
     ],
 )
 def test_the_first_icmp_error_among_the_replies_is_described(icmp_type, code, name):
     unknown, unanswered = None, False
     found = [unknown, unanswered, *replies_to(pings(1)), *icmp_errors_about(pings(1), icmp_type=icmp_type, code=code, mtu=1400)]
-    assert describe_icmp_error(found) == (phrase("trace_answer.icmp_error", sender=IP_B, error=phrase(f"icmp_error.{name}", mtu="1400")),)
+    assert describe_icmp_error(found) == (f'{IP_B} answers "{name}".',)
 
 
 def test_an_icmp_error_on_the_senders_tap_is_added_to_a_loss():

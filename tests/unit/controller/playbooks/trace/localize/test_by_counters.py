@@ -89,10 +89,7 @@ def test_the_answer_says_how_far_the_evidence_reaches(options, answer):
 
 
 def test_the_answer_says_so_if_all_packets_have_the_size_of_probe_replies():
-    assert (
-        locate(*request_flows(10, size=PROBE_REPLY_SIZE), *reply_flows(10, size=PROBE_REPLY_SIZE), probed=True).evidence
-        == "only_probes"
-    )
+    assert locate(*request_flows(10, size=PROBE_REPLY_SIZE), *reply_flows(10, size=PROBE_REPLY_SIZE), probed=True).evidence == "only_probes"
 
 
 def test_a_wrong_mac_on_requests_is_blamed_only_if_they_get_no_reply():

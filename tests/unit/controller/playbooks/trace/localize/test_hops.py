@@ -247,12 +247,12 @@ def test_a_missing_tunnel_zone_matters_only_between_two_known_hosts(options):
 def test_the_fix_names_the_tunnel_zone_only_if_there_is_just_one(zones, named):
     members = [{"zone": zone, "host_id": "other"} for zone in zones]
     loss = explain_agent_drop(a_to_b(b_tunnel_addresses=[], topology={"members": members}))
-    assert str(loss.fix.values["zone"]) == named
+    assert f"tunnel-zone {named} add member" in loss.fix
 
 
 def test_an_address_pair_is_advised_for_a_foreign_mac_only_if_the_sender_has_security_groups():
     fix = explain_agent_drop(a_to_b(sent_flow(from_mac=FOREIGN_MAC), a_security_groups=True)).fix
-    assert f"ip-address={IP_A},mac-address={FOREIGN_MAC} port-a" in str(fix.values["options"])
+    assert f"ip-address={IP_A},mac-address={FOREIGN_MAC} port-a" in fix
     assert explain_agent_drop(a_to_b(sent_flow(from_mac=FOREIGN_MAC), b_security_groups=True)).fix == ""
 
 

@@ -147,9 +147,7 @@ def test_a_rule_for_one_of_the_possible_protocols_is_quoted_as_a_suspect(is_cert
     assert "nftables has `drop`" in result.caveats[0]
 
 
-@pytest.mark.parametrize(
-    ("rule", "evidence"), [(CERTAIN_RULE, "nftables has"), (POSSIBLE_RULE, "it dropped")], ids=["certain", "possible"]
-)
+@pytest.mark.parametrize(("rule", "evidence"), [(CERTAIN_RULE, "nftables has"), (POSSIBLE_RULE, "it dropped")], ids=["certain", "possible"])
 def test_only_a_certain_rule_is_better_evidence_than_the_drop_counter(rule, evidence):
     result = taps.check_ingress_filter(a_to_b(a_tap_from_vm=9, a_tap_dropped_in=9, **rule), all_missing=True)
     assert sentences(result.loss.detail) == [evidence]

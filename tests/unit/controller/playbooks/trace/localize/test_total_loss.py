@@ -72,7 +72,7 @@ def test_a_detour_through_a_gateway_is_inconclusive_in_either_direction():
 
 def test_a_sender_that_ignores_probes_is_inconclusive_but_a_broken_tap_is_not():
     assert requests_lost("NOTHING_SENT_TO_RECEIVER", probed=True).why == (
-        "a does not reply to probes: it is down, has lost its address or filters them, or they did not get through its tap.",
+        "a does not reply to probes: it is down, has lost its address or filters them, or they did not get through its tap."
     )
     assert loss_reason(requests_lost("TAP_DOWN", probed=True)) == "TAP_DOWN"
 
@@ -80,7 +80,7 @@ def test_a_sender_that_ignores_probes_is_inconclusive_but_a_broken_tap_is_not():
 def test_probes_are_unanswered_only_if_five_were_delivered():
     assert loss_reason(replies_lost(SILENT, probed=True, b_tap_to_vm=5)) == "PROBES_UNANSWERED"
     assert replies_lost(SILENT, probed=True, b_tap_to_vm=4).why == (
-        "b does not reply to probes: it is down, has lost its address or filters them, or they did not get through its tap.",
+        "b does not reply to probes: it is down, has lost its address or filters them, or they did not get through its tap."
     )
 
 

@@ -347,7 +347,7 @@ def test_another_uplink_that_is_down_is_mentioned_if_nothing_enters():
     other_idle = uplink_trace("NOTHING_FROM_OUTSIDE", a_external=True)
     down = uplink_trace("UPLINK_DOWN", a_external=True, a_runs_on="c3")
     [caveat] = choose_uplink([idle, other_idle, down]).caveats
-    assert caveat.values["x"] == "c3"
+    assert " c3" in caveat
 
 
 def test_an_uplink_that_is_down_is_no_caveat_if_it_is_the_only_one_or_packets_enter_elsewhere():

@@ -200,10 +200,10 @@ def test_reverse_path_drops_count_only_if_they_grew(delta, expected):
 @pytest.mark.parametrize(
     ("options", "explanation"),
     [
-        pytest.param({"facts": None}, "silent", id="the host did not respond"),
-        pytest.param({"facts": None, "runs_on": "", "external": True}, "silent", id="a gateway did not respond"),
-        pytest.param({"facts": None, "runs_on": ""}, "inventory", id="the host is not in the inventory"),
-        pytest.param({"about": {"links": {"reason": ""}}}, "other", id="no reason is known"),
+        pytest.param({"facts": None}, "did not respond", id="the host did not respond"),
+        pytest.param({"facts": None, "runs_on": "", "external": True}, "did not respond", id="a gateway did not respond"),
+        pytest.param({"facts": None, "runs_on": ""}, "not among the hosts", id="the host is not in the inventory"),
+        pytest.param({"about": {"links": {"reason": ""}}}, "did not report this", id="no reason is known"),
     ],
 )
 def test_missing_facts_are_explained(options, explanation):
