@@ -31,7 +31,9 @@ _WORDED = re.compile(
 )
 _PROSE = re.compile(r"[a-z]{2,},? [a-z]+,? [a-z]{2,}|^:? [a-z]+ [a-z]{2,}|^[A-Za-z]+ [a-z]+ $")
 _SEARCHES = re.compile(r"(^re\.\w+|\.(startswith|endswith|r?partition|r?split|remove(pre|suf)fix|replace|r?find|index|count))$")
-_COMMAND_IDS = frozenset(re.findall(r"(?m)^  - id: (\S+)", "".join(map(Path.read_text, _ROOT.glob("roles/*/commands.yml")))))
+_SOURCES = "".join(path.read_text() for path in (_ROOT / "plugins").rglob("*.py"))
+_ENUMERATED = frozenset(value for values in re.findall(r"Literal\[[^]]*]", _SOURCES) for value in re.findall(r'"([^"]*)"', values))
+_COMMAND_IDS =  frozenset(re.findall(r"(?m)^  - id: (\S+)", "".join(map(Path.read_text, _ROOT.glob("roles/*/commands.yml")))))
 
 
 def reworded(text: str) -> str:
@@ -74,7 +76,7 @@ class _Reworder(ast.NodeTransformer):
 
     def _is_prose(self, node: ast.expr, text: str) -> bool:
         is_pattern = self._lines[node.lineno - 1][node.col_offset :].startswith((b"r", b"fr"))
-        return not is_pattern and _PROSE.search(text) is not None
+        return not is_pattern and text not in _ENUMERATED and _PROSE.search(text) is not None
 
 
 def _is_read_not_written(node: ast.AST) -> bool:

@@ -217,8 +217,7 @@ class Functions:
         unchecked = self._undecided_findings(function)
         if unchecked:
             unresponsive = inputs.unresponsive & {finding.subject.host for finding in unchecked}
-            main_gap = gaps.missing_evidence(unchecked, needed, unresponsive, inputs.hosts)[0]
-            return _unknown_from(main_gap)
+            return _unknown_from(gaps.main_gap(unchecked, needed, unresponsive, inputs.hosts))
         if not self._impact.is_offered(function):
             return None
         if inputs.run.hosts_of_missing_slices:  # the fleet was collected in slices (batches), and some hosts are in none
@@ -303,7 +302,7 @@ class Functions:
         if not is_seen:
             return None
         if unchecked := self._unchecked_ways_to_break(function):
-            gap = gaps.missing_evidence(unchecked, {finding.check for finding in unchecked}, (), self._inputs.hosts)[0]
+            gap = gaps.main_gap(unchecked, {finding.check for finding in unchecked}, (), self._inputs.hosts)
             detail = f"traffic showed it {self._format_host_share(function, seen_on)}, but {gap['text']}"
             return _Assessment(
                 "not_tested",

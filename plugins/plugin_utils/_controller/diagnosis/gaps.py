@@ -4,20 +4,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from typing import Literal
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from typing import Any, Literal
 
 from ..host_access import FIXES, AccessProblem, access_problem, describe_access_problem
 from ..model import EVALUATED, SUSPECTED, Finding
 from ..record.diagnosis import ExpectationEntry, FunctionStatus, NotChecked
 from ..texts import sentence
-from ..texts.plain import hosts, natural
+from ..texts.plain import hosts, natural, natural_order
 from .check_descriptions import not_checked
 from .entries import describe_function, finding_key
 from .finding_index import FindingIndex, checks_with, evaluated_checks, sorted_findings, with_fleet_if_silent
 from .inputs import DiagnosisInput, HostSummary
 
 _ROOT_UID = 0
+_Order = tuple[Any, ...]
 _HostProblem = AccessProblem | Literal["not_awaited"]
 
 
@@ -33,12 +34,29 @@ def all_gaps(
     return gaps + [gap for gap in _expectation_gaps(expectations) if gap not in gaps]
 
 
-def missing_evidence(
+def main_gap(
+    unknown: Iterable[Finding], needed: Collection[str], unresponsive: Collection[str], summaries: Sequence[HostSummary]
+) -> NotChecked:
+    """Return the most important entry of _missing_evidence(). Its hosts become those of a cloud function, so no wording may choose it."""
+
+    def order(findings: list[Finding]) -> _Order:
+        names = natural_order({finding.subject.host for finding in findings} - {""})
+        return -len(findings), not names, list(map(natural, names)), *_largest_first(findings)
+
+    return _missing_evidence(unknown, needed, unresponsive, summaries, order=order)[0]
+
+
+def _largest_first(findings: list[Finding]) -> _Order:
+    return -len(findings), findings[0].reason, findings[0].remedy
+
+
+def _missing_evidence(
     unknown: Iterable[Finding],
     needed: Collection[str],
     unresponsive: Collection[str],
     summaries: Sequence[HostSummary],
     cut_off: Collection[str] = (),
+    order: Callable[[list[Finding]], _Order] = _largest_first,
 ) -> list[NotChecked]:
     """List the missing evidence that makes a run incomplete.
 
@@ -50,6 +68,7 @@ def missing_evidence(
         unresponsive: The hosts that returned no usable output.
         summaries: All hosts of the run.
         cut_off: The unresponsive hosts that an interrupted run did not wait for.
+        order: The sort key for the findings that share a reason.
 
     Returns:
         Entries with "text", "hosts" and "fix": first for unresponsive or slow hosts, then for hosts collected without root, and then for
@@ -75,8 +94,7 @@ def missing_evidence(
     if unprivileged:
         checks = {finding.check for finding in unchecked if finding.subject.host in unprivileged}
         entries.append(_needs_root(unprivileged, len(checks)))
-    largest_first = sorted(by_reason, key=lambda key: (-len(by_reason[key]), key))
-    return entries + [_gap_of_findings(by_reason[key], unchecked) for key in largest_first]
+    return entries + [_gap_of_findings(findings, unchecked) for findings in sorted(by_reason.values(), key=order)]
 
 
 def _access_gaps(host_names: Iterable[str], problems: Mapping[str, _HostProblem | None]) -> list[NotChecked]:
@@ -209,7 +227,7 @@ def _gaps_of_run(
     needed = inputs.selected_checks.union(inputs.role_by_needed_check)
     unknown = _without_hosts(index.with_status("unknown"), with_fleet_if_silent(unresponsive, inputs))
     unknown = [finding for finding in unknown if finding_key(finding) not in inputs.covered_unknowns]
-    gaps = missing_evidence(unknown, needed, unresponsive, inputs.hosts, inputs.hosts_not_awaited)
+    gaps = _missing_evidence(unknown, needed, unresponsive, inputs.hosts, inputs.hosts_not_awaited)
     gaps += _selection_gaps(index, inputs)
     if inputs.hosts_lacking_commands:
         gaps.insert(0, _other_layers(inputs.hosts_lacking_commands))

@@ -33,6 +33,7 @@ FROM_VM: Final = "received"
 TO_VM: Final = "sent"
 
 _UNSAMPLED = PathFlows(seconds=0, window=[], counters=[], flows=None, unread="", ports=[], tunnel_keys=[])
+_UNKNOWN_HOST = "an unknown host"  # also stands among the hosts of a result
 
 
 class Attachment(Struct, frozen=True, eq=False, dict=True):
@@ -60,7 +61,7 @@ class Attachment(Struct, frozen=True, eq=False, dict=True):
     @property
     def host_label(self) -> str:
         """The host's name in the report: its inventory name, else its name in NSDB, else a placeholder."""
-        return self.host or self.endpoint["host"] or "an unknown host"
+        return self.host or self.endpoint["host"] or _UNKNOWN_HOST
 
     @property
     def is_external(self) -> bool:
