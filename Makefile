@@ -165,7 +165,7 @@ release: .venv/.run ## build the tarball of this commit into releases/, with its
 units: .venv/.lint ## all tests but live, kernel and accuracy (ARGS="tests/unit/host -k ip_link" selects some)
 	.venv/bin/python -m pytest $(side_by_side) $(ARGS)
 
-.PHONY: evidence pins coverage mutants
+.PHONY: evidence pins reworded coverage mutants
 evidence: .venv/.lint ## unpack the base of a scenario, and list the files with its commands' output (RECORD=demo-healthy, or lab)
 	@rm -rf .cache/evidence
 	@PYTHONPATH=.:.build:testbed:tools .venv/bin/python -c 'from tests.support import records; records.copy("$(RECORD)", ".cache/evidence")'
@@ -173,6 +173,9 @@ evidence: .venv/.lint ## unpack the base of a scenario, and list the files with 
 
 pins: .venv/.lint ## rewrite the pinned verdicts of the scenarios; review their diff (ARGS="-k firewalls/" selects some)
 	.venv/bin/python -m pytest $(side_by_side) tests/scenarios --regen-all $(ARGS)
+
+reworded: .venv/.lint ## diagnose the scenarios with every sentence reworded, and compare them with their pins (ARGS names some)
+	@PYTHONPATH=.:.build:testbed:tools .venv/bin/python -m tests.support.rewording $(ARGS)
 
 coverage: .venv/.lint ## run make units, and list the lines of plugins/ that no test reaches in its own process (.cache/coverage)
 	@$(MAKE) units ARGS='--cov --cov-report=html:.cache/coverage --cov-report=term:skip-covered $(ARGS)'

@@ -4,6 +4,9 @@
 
 from __future__ import annotations
 
+import os
+import subprocess
+import sys
 from pathlib import Path
 from typing import Any
 from unittest import mock
@@ -16,6 +19,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from simulator import generate, write
 
+from tests.support import ROOT
 from tests.support.fleets.generated import smallest
 from tests.support.records import unpack
 
@@ -78,3 +82,21 @@ def test_a_generated_fault_has_the_same_result_without_wording(fault: str, tmp_p
     for copy in ("worded", "wordless"):
         write.write(fleet_state, tmp_path / copy)
     assert result_without_wording(tmp_path / "wordless") == result_of(tmp_path / "worded")
+
+
+# Each depends on which command or host a reason blames.
+WITH_REASONS = (
+    "timeouts/firewall-listing-fails-after-its-heading",
+    "timeouts/first-sample-of-a-hung-agent",
+    "releases-2026/zookeeper-3.10-asked-on-its-tls-port",
+    "recorded/agent-5.6.0/healthy-trace-bridged",
+    "suppression/accepted-only-edge-is-down",
+)
+
+
+def test_scenarios_keep_their_verdicts_if_the_code_s_own_sentences_are_reworded() -> None:
+    """`make reworded` does this for all of them."""
+    environment = {**os.environ, "PYTHONPATH": ".:.build:testbed:tools"}
+    command = [sys.executable, "-m", "tests.support.rewording", *WITH_REASONS]
+    ended = subprocess.run(command, cwd=ROOT, env=environment, capture_output=True, text=True, check=False)
+    assert ended.stdout == f"0 of {len(WITH_REASONS)} verdicts have changed\n", ended.stderr

@@ -27,7 +27,8 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import facts_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace import diagnose, stages
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace import diagnose
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace import stages as trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.conclude.result import render_result
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import UserError
@@ -40,7 +41,7 @@ from msgspec.structs import asdict, astuple, replace
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "testbed"))
 import real_records
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.locate.stages import show_status
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.locate import stages as locate
 from run_states import state_of
 
 _REAL_RECORDS = real_records.real_records()
@@ -164,7 +165,7 @@ def snapshot_trace_tests() -> dict[str, Any]:
 def offline_result(record: Path, options: Mapping[str, str]) -> Any:
     """Run the last stage of locate or trace. Return its outcome and the data of its screen, or the reason for a refusal."""
     is_locate = "midonet_vm" in options
-    stage, screen_name = (show_status, "vm_screen") if is_locate else (stages.show_trace, "path_screen")
+    stages, stage, screen_name = (locate, locate.show_status, "vm_screen") if is_locate else (trace, trace.show_trace, "path_screen")
     try:
         with as_user_error(), mock.patch.object(stages, screen_name, wraps=getattr(stages, screen_name)) as screen:
             run = state_of(Record.open(record), "locate" if is_locate else "trace", **options)

@@ -8,7 +8,7 @@ Start with the class Analysis in analysis.py, which lists the way from a record 
 - facts: facts, host_facts, vm_names and intent_verification
 - findings: check_results, confirmation and findings
 - causes: root_causes and firewall_diff
-- diagnosis: diagnosis_input, history and previous_causes
+- diagnosis: diagnosis_input and incidents
 
-reports writes the files that are rendered from a diagnosis, comparison compares two analyses, and cache_keys tells what has changed.
+reports writes the files that are rendered from a diagnosis, and cache_keys tells what has changed.
 """

@@ -73,7 +73,7 @@ KNOWN_VALUES = (
     KnownValues(("other_path_answered", "both_ways_loss_ratio", "loss_ratio"), "if kept", lambda check: check.causes.per_path),
     KnownValues(("problem",), "if kept", lambda check: check.causes.needs_confirmation),
     KnownValues(("path_mtu", "full_size_bytes"), "if kept"),
-    # diagnosis/ and trace/
+    # diagnosis/ and playbooks/trace/
     KnownValues((AFFECTED_PORTS, TRANSITIONAL_STATE, "server_id"), "if kept"),
     KnownValues(("arrived", "policy_id", "used_for", TOLERABLE_LOSS, UNPROBED_RACKS), "if kept"),
     KnownValues(("kind", "nodes", "condition"), "if kept", lambda check: check.subject.kind == "object"),
@@ -84,7 +84,7 @@ KNOWN_VALUES = (
     KnownValues(("source", "destination", "traffic", "sampled_at", "outdated_at"), "if kept", lambda check: check.subject.kind == "flow"),
     # report/pictures.py
     *map(_values_of_picture, PICTURE_VALUES),
-    # checks/evaluate.py
+    # checks/build_finding.py
     KnownValues(("running",), "if kept", lambda check: check.log),
     KnownValues((MAY_BE_OUTAGE,), "if kept"),
     KnownValues((LAST_ERROR, BLOCKER, CONSEQUENCE), "added"),

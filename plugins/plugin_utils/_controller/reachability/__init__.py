@@ -1,12 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The reachability matrix: which senders can reach each destination. Start at builder.build_matrix().
+"""The reachability matrix of reachability_info: which senders can reach each destination. Start at builder.build_matrix().
 
-builder          computes the matrix
-schema           the types of the result
-outages          the links, agents and BGP sessions that the matrix assumes to be up
-symbolic_cloud   a topology with its symbolic engine (also used by topology.diff)
-receivers        the kinds, names and addresses of receivers (also used by topology.diff)
+schema.py has the types of the result. page.py, spreadsheet.py and exposure.py show it, and draft.py writes a first file of expectations.
 """
 
 from __future__ import annotations

@@ -1,5 +1,5 @@
 // Condenses the matrix to a grid of a few rows and columns that together cover all VMs. No DOM access.
-// A member is the internet or a VM; matrix_page.py has its fields. A group is a list of members.
+// A member is the internet or a VM; page.py has its fields. A group is a list of members.
 
 const MAX_GROUPS = 8;
 const collator = new Intl.Collator("en", { numeric: true });

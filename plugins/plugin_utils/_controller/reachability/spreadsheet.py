@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Render the reachability matrix (a Matrix from topology/matrix) as CSV.
+"""Render the reachability matrix as CSV.
 
 A "transit" is a place where many senders meet many destinations, such as a public network. Connections through it are listed in two halves:
 from the senders to the transit, and from the transit to the destinations.

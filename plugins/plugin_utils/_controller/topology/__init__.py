@@ -16,9 +16,10 @@ Start with model, and with loading.load(), which builds it. Each part imports on
 - audit: compares Neutron's objects with MidoNet's, for the whole cloud.
 - traceroute: simulates round trips between two endpoints, and finds the object that blocks them.
 - symbolic: simulates all connections at once.
-- matrix: computes which endpoints can reach each other.
+- edits, witness, history_window: find the change that altered a connection, between two snapshots or in ZooKeeper's log.
 - intent: verifies that the traffic which the configuration intends to allow does pass.
-- diff: finds the connections that differ between two snapshots.
+- endpoints: resolves the names that users give to VMs and addresses, and simulates their traffic.
+- partial_read: decides whether a partly read topology is enough for a query.
 - vm_condition: decides the condition of the VM on a port, from libvirt and Nova.
 - vm_state: describes that condition, and writes its fix.
 """

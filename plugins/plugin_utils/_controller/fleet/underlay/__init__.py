@@ -3,6 +3,5 @@
 """Fleet facts about the physical network and the hosts' operating systems, compared across hosts.
 
 Most modules cover one subject and can be read alone, such as clocks.py, discards.py or duplicates.py. Start with links.py, which works out
-what each interface is used for, and routing.py, which looks up routes. For firewalls, start with firewall.py: it runs the packets of
-required_traffic.py through packet_filter.py, and compares the verdicts with observed_traffic.py.
+what each interface is used for. Larger subjects have a folder: firewall, fabric and hops. The package linux simulates a host's kernel.
 """

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Divide a run among three kinds of job that share no disk (docs/tasks/large-fleet.md).
+"""Pass records between the three jobs of a run in slices, which share no disk (docs/tasks/large-fleet.md).
 
     split   collects from the servers and reads the topology. Its record is called the plan, and lists the other hosts.
     gather  collects from one slice of those hosts.

@@ -7,11 +7,8 @@ Start with changes(earlier, later), which may raise NotComputed. docs/internals/
 
 - changed_objects, bound: find the objects that differ, and the connections that can meet them.
 - comparison: computes the connections that each sender has lost or gained. ipv6 does so for the IPv6 filters of ports.
-- witness: simulates one example connection in both snapshots.
-- edits: finds the changed object on that connection's path.
-- attribution: splits a difference by the edits that caused it.
+- attribution: splits a difference by the edits that caused it, with topology/witness.py and topology/edits.
 - change: describes the effect of each edit for the operator.
-- history_window: rebuilds an earlier topology from ZooKeeper's log, and finds the transaction behind an edit.
 """
 
 from __future__ import annotations

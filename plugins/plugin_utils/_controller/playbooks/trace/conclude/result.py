@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The result of a trace. Its sentences stay phrases until render_result(), so that no decision depends on their wording."""
+"""The result of a trace, and its form as plain data."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ TraceOutcome = Literal["works", "broken", "unknown"]
 
 
 class TraceResult(Struct, frozen=True):
-    """The result of a trace before rendering. `answer` is the text for the user, and `expected` the simulation, if any."""
+    """The result of a trace. `answer` is the text for the user, and `expected` the simulation, if any."""
 
     outcome: TraceOutcome
     answer: str
