@@ -114,6 +114,8 @@ def _changed_parts(name: str) -> list[str]:
     with tempfile.TemporaryDirectory() as directory:
         verdict = pins.verdict_of(runner.run_scenario(_scenarios[name], Path(directory)))
     pinned = yaml.safe_load((schema.VERDICTS / f"{name}.yml").read_text())
+    for each in (verdict, pinned):  # equally urgent causes are listed alphabetically
+        each.get("causes", []).sort(key=yaml.safe_dump)
     return sorted(key for key in verdict.keys() | pinned.keys() if verdict.get(key) != pinned.get(key))
 
 

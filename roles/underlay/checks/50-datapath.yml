@@ -126,7 +126,7 @@ checks:
     message: "{interface} is bound to virtual port {key}, but is attached to {taken_by}"
     remedy: >-
       Stop the program that attached it on {host} (often a Neutron Open vSwitch or Linux bridge agent, or libvirt). Then detach it from {taken_by},
-      with ovs-vsctl del-port or `ip link set {interface} nomaster`. This interrupts any traffic that it carries there.
+      with ovs-vsctl del-port, or run `ip link set {interface} nomaster`. This interrupts any traffic that it carries there.
     report:
       label: interfaces in other bridges
       caption: in another bridge

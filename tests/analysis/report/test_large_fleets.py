@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.inputs import DiagnosisInput
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen

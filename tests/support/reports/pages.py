@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, HostSummary
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.inputs import DiagnosisInput, HostSummary
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import Run, Tool
 

@@ -5,7 +5,8 @@ from __future__ import annotations
 import os
 from typing import Any
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, HostSummary, diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.inputs import DiagnosisInput, HostSummary
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import (
     Cause,
     Evidence,

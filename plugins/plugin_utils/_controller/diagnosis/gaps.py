@@ -11,7 +11,7 @@ from ..host_access import FIXES, AccessProblem, access_problem, describe_access_
 from ..model import EVALUATED, SUSPECTED, Finding
 from ..record.diagnosis import ExpectationEntry, FunctionStatus, NotChecked
 from ..texts import sentence
-from ..texts.plain import hosts, natural, natural_order
+from ..texts.plain import hosts, natural
 from .check_descriptions import not_checked
 from .entries import describe_function, finding_key
 from .finding_index import FindingIndex, checks_with, evaluated_checks, sorted_findings, with_fleet_if_silent
@@ -40,8 +40,7 @@ def main_gap(
     """Return the most important entry of _missing_evidence(). Its hosts become those of a cloud function, so no wording may choose it."""
 
     def order(findings: list[Finding]) -> _Order:
-        names = natural_order({finding.subject.host for finding in findings} - {""})
-        return -len(findings), not names, list(map(natural, names)), *_largest_first(findings)
+        return -len(findings), sorted({natural(finding.subject.host) for finding in findings}), *_largest_first(findings)
 
     return _missing_evidence(unknown, needed, unresponsive, summaries, order=order)[0]
 

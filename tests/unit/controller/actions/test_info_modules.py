@@ -103,8 +103,11 @@ def test_skipping_all_commands_makes_the_facts_unknown():
 
 
 # The facts have read two commands. The module has left out a.b on purpose, and c.d has failed.
+LEFT_OUT = {"kind": "not_collected", "command_id": "a.b", "text": "a.b was not collected"}
+FAILED = {"kind": "failed", "command_id": "c.d", "text": "c.d command not found"}
 ABOUT = {
     "state": "partial",
+    "gaps": [LEFT_OUT, FAILED],
     "reason": "a.b was not collected; c.d command not found",
     "evidence": ["a.b", "c.d"],
     "unread": 0,
@@ -113,7 +116,7 @@ ABOUT = {
 
 
 def test_a_command_that_a_module_leaves_out_is_not_listed_as_missing():
-    assert info._ignore_left_out(ABOUT, ("a.b",)) == {**ABOUT, "reason": "c.d command not found", "evidence": ["c.d"]}
+    assert info._ignore_left_out(ABOUT, ("a.b",)) == {**ABOUT, "reason": "c.d command not found", "gaps": [FAILED], "evidence": ["c.d"]}
 
 
 def test_a_failed_command_is_listed_even_if_the_module_could_have_left_it_out():
@@ -123,7 +126,7 @@ def test_a_failed_command_is_listed_even_if_the_module_could_have_left_it_out():
 
 @pytest.mark.parametrize(("other_gap", "state"), [({}, "known"), ({"unread": 1}, "partial"), ({"state": "unknown"}, "unknown")])
 def test_facts_are_known_if_their_only_gap_is_a_command_that_was_left_out(other_gap, state):
-    about = {**ABOUT, "reason": "a.b was not collected", **other_gap}
+    about = {**ABOUT, "reason": "a.b was not collected", "gaps": [LEFT_OUT], **other_gap}
     assert info._ignore_left_out(about, ("a.b",))["state"] == state
 
 

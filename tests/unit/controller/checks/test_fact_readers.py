@@ -19,7 +19,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ch
 from tests.support import strict
 
 CONTROLLER = COLLECTION / "plugins/plugin_utils/_controller"
-READING_PACKAGES = ("run", "analysis", "causes", "fleet", "report", "topology", "trace")
+READING_PACKAGES = ("run", "analysis", "causes", "fleet", "report", "topology", "linux", "playbooks")
 REASONS = strict.load(Path(__file__).with_name("unread_facts.yml"), dict[str, list[str]])
 EXEMPT = [pattern for patterns in REASONS.values() for pattern in patterns]
 

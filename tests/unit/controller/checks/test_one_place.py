@@ -25,7 +25,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fl
 ROOT = Path(__file__).parents[4]
 CONTROLLER = ROOT / "plugins" / "plugin_utils" / "_controller"
 # trace and locate are exempt: they read the findings of particular checks, and know which can explain a loss at each place.
-OF_TRACES = ("trace/", "playbooks/trace/stages.py", "playbooks/locate/faults.py")
+OF_TRACES = ("playbooks/trace/", "playbooks/locate/")
 
 
 def test_python_code_names_no_check_outside_the_report_role() -> None:

@@ -5,7 +5,8 @@ from __future__ import annotations
 from typing import NamedTuple
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, HostSummary, diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.inputs import DiagnosisInput, HostSummary
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import pictures
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.cause_diagram import Diagram, DiagramBuilder, Part

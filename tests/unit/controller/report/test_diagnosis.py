@@ -8,7 +8,8 @@ from collections.abc import Iterator
 
 import jsonschema
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, HostSummary, diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.inputs import DiagnosisInput, HostSummary
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Waiver
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.diagnosis import Diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import Run

@@ -9,7 +9,8 @@ from collections import Counter
 from html.parser import HTMLParser
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.inputs import DiagnosisInput
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare.comparison import comparison
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare.page import comparison_html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.locate import page

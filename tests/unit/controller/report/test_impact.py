@@ -6,8 +6,9 @@ import csv
 from collections import Counter
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.impact import Impact
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.inputs import DiagnosisInput
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import (
     AFFECTED_PORTS,
     Cause,

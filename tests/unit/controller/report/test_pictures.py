@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.impact import failing_hosts, hosts_at_fault
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.inputs import DiagnosisInput
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.pictures import (
     Cell,

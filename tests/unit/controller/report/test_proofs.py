@@ -7,10 +7,10 @@ from __future__ import annotations
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import collection_checks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.evaluate import evaluate
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.commands import format_run_options, prove
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.inputs import HostSummary
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.inputs import DiagnosisInput, HostSummary
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding
 
 from tests.support.reports.report_cases import finding

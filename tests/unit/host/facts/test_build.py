@@ -150,6 +150,7 @@ def test_the_facts_of_an_unreached_host_are_unknown_and_give_the_reason() -> Non
     assert host_facts["about"]["links"] == {
         "state": "unknown",
         "reason": "the host was not reached",
+        "gaps": [],
         "evidence": ["underlay.ip_link"],
         "cut": [],
         "unfinished": [],

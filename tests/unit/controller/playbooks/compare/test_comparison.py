@@ -7,7 +7,8 @@ from collections.abc import Sequence
 
 import jsonschema
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, HostSummary, diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.inputs import DiagnosisInput, HostSummary
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding, Waiver
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare.comparison import Side, comparison
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.compare.screen import comparison_screen
