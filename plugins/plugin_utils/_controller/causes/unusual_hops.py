@@ -41,10 +41,10 @@ class UnusualHops:
         settings = sorted(by_id.values(), key=lambda setting: (_WORST_FIRST.index(setting.status), finding_sort_key(setting)))
         worst, *others = map(_describe, settings[:_MAX_SHOWN])
         sentences = filter(None, (worst, settings[0].remedy, *others))
-        named_settings = " ".join(sentences)
+        unusual = " ".join(sentences)
         return sentence(
-            t"First rule out what is unusual on the packets' way. {named_settings} If the loss remains: {own_remedy}",
-            t"First rule out what is unusual on the packets' way. {named_settings}",
+            t"First rule out what is unusual on the packets' way. {unusual} If the loss remains: {own_remedy}",
+            t"First rule out what is unusual on the packets' way. {unusual}",
         )
 
     def _on_way_of(self, loss: Finding) -> Iterator[Finding]:

@@ -37,8 +37,8 @@ def not_checked(checks: Collection[str], host_names: str, reason: str) -> str:
     if len(checks) > 1:
         what = count(len(checks), "check")
         return sentence(t"not checked: {what} on {host_names}: {why(reason)}", t"not checked: {what}: {why(reason)}")
-    what_text = _whether_clause(*checks)
-    return sentence(t"not checked: {what_text} ({host_names}): {why(reason)}", t"not checked: {what_text}: {why(reason)}")
+    question = _whether_clause(*checks)
+    return sentence(t"not checked: {question} ({host_names}): {why(reason)}", t"not checked: {question}: {why(reason)}")
 
 
 def _whether_clause(check: str) -> str:

@@ -311,9 +311,9 @@ class Functions:
                 gap["fix"] or 'look up the failed command under "Not checked" in the report, correct it and run again',
             )
         pairs = self._inputs.tested_pairs if function == "tunnels" else 0
-        named_means = listed(sorted(set(evidence_by_check.values())))
+        shown_by = listed(sorted(set(evidence_by_check.values())))
         where = self._format_host_share(function, seen_on)
-        detail = sentence(t"by {named_means}, {where}; {pairs:host pair} tested", t"by {named_means}, {where}", t"by {named_means}")
+        detail = sentence(t"by {shown_by}, {where}; {pairs:host pair} tested", t"by {shown_by}, {where}", t"by {shown_by}")
         if self._has_unprobed_paths(function):
             detail = f"{detail}; their other paths were not probed"
         age_s = min(self._inputs.evidence_ages_s.get(check, 0) for check in evidence_by_check)

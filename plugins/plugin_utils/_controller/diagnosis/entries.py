@@ -197,11 +197,11 @@ def _name_projects(impact: ImpactEntry) -> str:
     """Name the projects that have most of the affected VMs, or return "" if none is known."""
     projects = impact["projects"]
     if projects and projects[0]["vm_count"] == impact["vm_count"]:
-        project_text = names.project(projects[0]["id"], projects[0]["name"])
-        return f"all in {project_text}"
+        only_project = names.project(projects[0]["id"], projects[0]["name"])
+        return f"all in {only_project}"
     listed = [f"{project['vm_count']:,} in {names.project(project['id'], project['name'])}" for project in projects[:_MAX_NAMED]]
-    listed_text = ", ".join(listed)
-    return sentence(t"{listed_text}, and others in {len(projects) - len(listed):more project} (affected.csv)", t"{listed_text}")
+    largest = ", ".join(listed)
+    return sentence(t"{largest}, and others in {len(projects) - len(listed):more project} (affected.csv)", t"{largest}")
 
 
 def describe_function(function: FunctionStatus) -> str:

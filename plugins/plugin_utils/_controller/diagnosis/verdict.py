@@ -341,8 +341,8 @@ def witnesses(unresponsive: IncompleteHost) -> str:
     if len(not_reached_by) == 1:
         return f"{plain(not_reached_by[0])} cannot reach it either"
     if len(not_reached_by) <= 3:
-        named_hosts = listed([plain(name) for name in not_reached_by])
-        return f"{named_hosts} cannot reach it either: probably down"
+        host_list = listed([plain(name) for name in not_reached_by])
+        return f"{host_list} cannot reach it either: probably down"
     return f"{count(len(not_reached_by), 'host')} cannot reach it either: probably down"
 
 

@@ -120,19 +120,16 @@ class Examples:
         steps = _steps_to_receiver(trip)
         destination = question.destination
         opening = self._empty_firewall(steps) or self._deciding_rule(steps, question) or self._missing_filter(steps, destination)
-        destination_text = _label_at_address(question.destination)
+        target = _label_at_address(question.destination)
         service = describe_service(question.service)
         condition = " and ".join(trip.conditions) if len(arriving) < len(trips) else ""
         text = (
             sentence(
-                t"{question.source.label} reaches {destination_text} {service} if {condition}: {opening.text}",
-                t"{question.source.label} reaches {destination_text} {service}: {opening.text}",
+                t"{question.source.label} reaches {target} {service} if {condition}: {opening.text}",
+                t"{question.source.label} reaches {target} {service}: {opening.text}",
             )
             if trip.verdict is Reachability.REACHES
-            else (
-                f"requests from {question.source.label} arrive at {destination_text} {service}, although the replies are lost: "
-                f"{opening.text}"
-            )
+            else (f"requests from {question.source.label} arrive at {target} {service}, although the replies are lost: {opening.text}")
         )
         changed = changes.last_change(topology, [*opening.nodes, *self._other_suspects(steps, question)])
         is_private = any(

@@ -275,8 +275,8 @@ class _Verifier:
         destinations = sorted(names.port(topology, port).name for port in ports)
         if len(sources) == 1 and len(destinations) <= 1:
             return ""
-        named_sources = names.listing(sources)
-        return sentence(t"it is broken from {named_sources} to {names.listing(destinations)}", t"it is broken from {named_sources}")
+        senders = names.listing(sources)
+        return sentence(t"it is broken from {senders} to {names.listing(destinations)}", t"it is broken from {senders}")
 
 
 def _judge(case: _Case, demand: Demand, outcome: SenderOutcome) -> None:

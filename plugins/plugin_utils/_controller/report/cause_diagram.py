@@ -347,8 +347,8 @@ def _project_boxes(cause: NumberedCause) -> Iterator[Box]:
     for project in shown:
         vms = {vm["vm_id"] or vm["port"]: vm["vm_name"] or vm["name"] for vm in vms_by_project.get(project["id"], ())}
         names = sorted(vms.values(), key=natural)[: _MAX_ITEMS + 1]
-        named_names = ", ".join(names)
-        listed = sentence(t"{named_names} and {project['vm_count'] - len(names)} more", t"{named_names}")
+        name_list = ", ".join(names)
+        listed = sentence(t"{name_list} and {project['vm_count'] - len(names)} more", t"{name_list}")
         name = project["name"] or with_short_ids(project["id"])
         title = f"project {name}"
         yield Box("project", title, listed or count(project["vm_count"], "VM"), "effect")

@@ -112,9 +112,9 @@ def _cause_bullets(cause: NumberedCause, quote: Quote | None, details: CheckDeta
     if at_fault:
         yield f"**Hosts:** {_escaped_line(hosts(at_fault, 12))}"
     if cause["explains"]["findings"]:
-        named_hosts = _escaped_line(hosts(cause["explains"]["hosts"], 12))
+        host_list = _escaped_line(hosts(cause["explains"]["hosts"], 12))
         yield sentence(
-            t"**Explains** {cause['explains']['findings']:failure} on {named_hosts}",
+            t"**Explains** {cause['explains']['findings']:failure} on {host_list}",
             t"**Explains** {cause['explains']['findings']:failure}",
         )
     yield f"**Certainty:** {cause['certainty']}"

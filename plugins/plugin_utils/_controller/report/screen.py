@@ -351,8 +351,8 @@ class _Screen(TerminalPage):
             )
             self.put(self._indent, message)
         for group in cause["symptoms"]:
-            label_text = label(group["check"], self._check_details)
-            text = sentence(t"{label_text}: {group['count']} on {hosts(group['hosts'])}", t"{label_text}: {group['count']}")
+            check_label = label(group["check"], self._check_details)
+            text = sentence(t"{check_label}: {group['count']} on {hosts(group['hosts'])}", t"{check_label}: {group['count']}")
             self.put(f"{self._indent}- ", text, "dim")
 
     def _add_errors_gaps_and_notes(self, diagnosis: Diagnosis) -> None:

@@ -132,11 +132,11 @@ class IncidentStore(Struct, frozen=True):
 
     def _marked_as_restored(self, log: IncidentLog) -> IncidentLog:
         file = self.record_dir / log.file_name
-        file_text = short_path(file)
+        shown_path = short_path(file)
         text = (
-            f"{file_text} was damaged, so the incidents were restored from the last copy"
+            f"{shown_path} was damaged, so the incidents were restored from the last copy"
             if os.path.lexists(file)
-            else f"{file_text} was missing, so the incidents were restored from the last copy"
+            else f"{shown_path} was missing, so the incidents were restored from the last copy"
         )
         return replace(log, damage=Damage(datetime.now(UTC).replace(microsecond=0), text))
 

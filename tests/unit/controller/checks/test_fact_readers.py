@@ -49,7 +49,7 @@ def unread_facts(shape: ValueShape, path: str, keys: set[str]) -> Iterator[str]:
 
 def test_every_fact_is_read_or_listed_in_unread_facts() -> None:
     code = "".join(file.read_text("utf-8") for package in READING_PACKAGES for file in (CONTROLLER / package).rglob("*.py"))
-    names_in_use = set(re.findall(r'"(\w+)"', code))
+    names_in_use = set(re.findall(r"""["'](\w+)["']""", code))
     for check in collection_checks():
         names_in_use.update(check.subjects_path, *(path.split(".") for path in check.paths))
     unread = unread_facts(ValueShape(known_schemas()["facts"]), "", names_in_use)

@@ -45,6 +45,8 @@ def test_python_code_names_no_check_outside_the_report_role() -> None:
             named.update((file, text) for text in re.findall(r'"([a-z]+\.[a-z_.]+)"', path.read_text()) if names_checks(text))
     assert named == {
         ("actions/info_tables.py", "cassandra.ring"),  # the fact of that name
+        ("causes/titles.py", "overlay.tunnel.large"),  # these two have their own title for a whole path
+        ("causes/titles.py", "underlay.mtu.path"),
         ("model.py", "topology.expectations"),  # like the checks of the report role, it belongs to an option of the run
     }
 

@@ -297,8 +297,8 @@ def _described(incident: Incident, causes: Sequence[NumberedCause], run: RunResu
 
 def _lasting_title(causes: Sequence[NumberedCause], earlier: str) -> str:
     """Return a title that stays the same while the fault does: without its age, and with the figures that were first measured."""
-    title_text = _AGE.sub("", causes[0]["title"])
-    title = sentence(t"{title_text}; and {len(causes) - 1:more cause}", t"{title_text}")
+    ageless_title = _AGE.sub("", causes[0]["title"])
+    title = sentence(t"{ageless_title}; and {len(causes) - 1:more cause}", t"{ageless_title}")
     subjects = [finding["subject"] for cause in causes for finding in cause["findings"]]
     places = {frozenset((subject["host"], subject["peer"])) if subject["peer"] else subject["text"] for subject in subjects}
     # With several places, a figure may count hosts or causes. Both directions between two hosts are one place.

@@ -386,8 +386,8 @@ def _describe_actual(revalidator: Revalidator, flow: InstalledFlow) -> str:
     peer = revalidator.tunnel_hosts.get(flow.output)
     place = names.host(revalidator.topology, peer) if peer else flow.output
     packet = names.headers(flow.received)
-    place_text = place or "a port that is gone"
-    return sentence(t"it sends {packet} to {place_text} as {_describe_nat(flow.received, flow.sent)}", t"it sends {packet} to {place_text}")
+    where = place or "a port that is gone"
+    return sentence(t"it sends {packet} to {where} as {_describe_nat(flow.received, flow.sent)}", t"it sends {packet} to {where}")
 
 
 def _describe_expected(topology: Topology, flow: InstalledFlow, outcome: SimulatedPath) -> str:
@@ -396,9 +396,9 @@ def _describe_expected(topology: Topology, flow: InstalledFlow, outcome: Simulat
     if termination.disposition is Disposition.DELIVERED:
         port = topology.port(termination.port)
         host = names.host(topology, port.host_id)
-        port_text = names.port(topology, port.id)
+        port_name = names.port(topology, port.id)
         nat = _describe_nat(flow.received, termination.packet)
-        return sentence(t"that should go to {port_text} on {host} as {nat}", t"that should go to {port_text} on {host}")
+        return sentence(t"that should go to {port_name} on {host} as {nat}", t"that should go to {port_name} on {host}")
     if termination.disposition is Disposition.DROPPED:
         with suppress(NotSimulated, MalformedAddress):
             return drops.explain(topology, termination, outcome.steps).text

@@ -203,14 +203,11 @@ def _resolve_name(topology: Topology, query: str, vms: VmIndex) -> list[Resolved
     candidates = _describe_candidates(topology, found, _NameMatcher(topology, text).vm_ids)
     if len(candidates) > 1:
         listed, omitted = candidates[:_MAX_CANDIDATES], candidates[_MAX_CANDIDATES:]
-        named_candidates = "; ".join(listed)
+        choices = "; ".join(listed)
         raise AmbiguousName(
             sentence(
-                (
-                    t"{query} matches {len(candidates)} VMs; specify one as PROJECT/NAME or by its UUID: {named_candidates}; "
-                    t"and {len(omitted)} more"
-                ),
-                t"{query} matches {len(candidates)} VMs; specify one as PROJECT/NAME or by its UUID: {named_candidates}",
+                (t"{query} matches {len(candidates)} VMs; specify one as PROJECT/NAME or by its UUID: {choices}; and {len(omitted)} more"),
+                t"{query} matches {len(candidates)} VMs; specify one as PROJECT/NAME or by its UUID: {choices}",
             )
         )
     if found:

@@ -159,10 +159,10 @@ def name_of(fault: Fault) -> str:
         case "host":
             return f"the way to and from {part.names[0]}"
         case "link":
-            leaf_text = part.names[2] or _leaf_in(part.rack, fault)
+            leaf_name = part.names[2] or _leaf_in(part.rack, fault)
             spine = _spine_port(fault)
             return sentence(
-                t"the link between the leaf {leaf_text} of {part.rack} and spine {spine}", t"a link between {part.rack} and spine {spine}"
+                t"the link between the leaf {leaf_name} of {part.rack} and spine {spine}", t"a link between {part.rack} and spine {spine}"
             )
         case "switch" if not part.rack:
             return f"spine {part.names[0]} or one of its links" if _may_be_link(fault) else f"spine {part.names[0]}"
@@ -200,8 +200,8 @@ def _name_of_network(fault: Fault) -> str:
         return f"the network within {racks[0]}"
     if len(racks) > 2 and (common := _common_racks(fault)):
         return f"the network between {min(common)} and the other racks"
-    named_racks = listed(racks) if len(racks) <= _MOST_NAMED_RACKS else f"{len(racks):,} racks"
-    return f"the network between {named_racks}"
+    which_racks = listed(racks) if len(racks) <= _MOST_NAMED_RACKS else f"{len(racks):,} racks"
+    return f"the network between {which_racks}"
 
 
 def _racks_of(fault: Fault) -> list[str]:
