@@ -12,7 +12,7 @@ from ..check_files.definition import OutageTexts, Traits
 from ..grouping import group_by
 from ..host_access import REFUSALS
 from ..model import Finding
-from ..texts import sentence
+from ..texts import and_more, sentence
 from ..texts.clauses import mentions, split_details, without_names
 from .groups import FindingGroup, hosts_of, pairs_of
 
@@ -62,27 +62,23 @@ def _title(group: FindingGroup, traits: ByCheck[Traits], witnesses_by_check: _Wi
         case "set" if outage_texts := traits[group.in_common].outage:  # the outage of a set of servers
             return _title_of_outage(group, outage_texts)
         case "suspect":  # one unevaluated check could explain them all
-            return _and_more(_message_with_host(first), len(group.findings) - 1)
+            return and_more(_message_with_host(first), len(group.findings) - 1)
         case "all" | "configured_value" | "isolated" | "multipath" | "partition" | "route":
             return _title_of_pattern(group)
         case "server":
             clients = join_names(sorted(hosts_of(group.findings)))
             return f"{group.in_common} is unreachable from {clients}; {message}"
         case "path":
-            return _title_of_path(group) or _and_more(f"{group.in_common}: {message}", other_message_count)
+            return _title_of_path(group) or and_more(f"{group.in_common}: {message}", other_message_count)
         case "host":
             return _title_of_host(group, other_message_count)
         case "fleet":
-            example = _and_more(message, other_message_count)
+            example = and_more(message, other_message_count)
             return f"{group.in_common}: {example}; they are {join_names(group.hosts)}, so suspect something they share, or the check itself"
         case "object" | "message":
             return _title_of_object(group, message)
         case _:
-            return _and_more(f"{_hosts_and_shared(group)}: {message}", other_message_count)
-
-
-def _and_more(title: str, others: int) -> str:
-    return f"{title} (and {others:,} more)" if others else title
+            return and_more(f"{_hosts_and_shared(group)}: {message}", other_message_count)
 
 
 def _title_of_object(group: FindingGroup, message: str) -> str:
@@ -93,7 +89,7 @@ def _title_of_object(group: FindingGroup, message: str) -> str:
     if group.grouped_by == "message":
         other_message_count = len({finding.subject.name for finding in group.findings}) - 1
         title = f"{join_names(group.hosts)}: {message}"
-        return sentence(t"{title} (and {other_message_count} more)", t"{title}")
+        return and_more(title, other_message_count)
     if all(mentions(message, host) for host in group.hosts):
         return message
     return f"{_hosts_and_shared(group)}: {message}"
@@ -134,7 +130,7 @@ def _title_of_host(group: FindingGroup, other_message_count: int) -> str:
         names = _other_names(group.findings)
         if names:
             return f"{example} (also {names})"
-    return sentence(t"{example} (and {other_message_count} more)", t"{example}")
+    return and_more(example, other_message_count)
 
 
 def _hosts_and_shared(group: FindingGroup) -> str:
@@ -312,6 +308,6 @@ def _title_of_outage(group: FindingGroup, outage_texts: OutageTexts) -> str:
         return example
     if not group.hosts:
         title = f"{outage_texts.title}: {example}"
-        return sentence(t"{title} (and {len(group.findings) - 1} more)", t"{title}")
+        return and_more(title, len(group.findings) - 1)
     predicate = outage_texts.member if len(group.hosts) == 1 else outage_texts.members
     return f"{outage_texts.title}: {join_names(group.hosts)} {predicate}"

@@ -16,7 +16,7 @@ from msgspec.structs import replace
 from ....module_utils._host.overlay import flow_sample
 from ..model import FEATURES, FUNCTIONS, SUSPECTED, TOLERABLE_LOSS, UNREPORTED, Finding, Function, Vm
 from ..record.diagnosis import FunctionState, FunctionStatus, NotChecked, NumberedCause
-from ..texts import sentence
+from ..texts import and_more, sentence
 from ..texts.plain import hosts, listed, natural_order
 from . import gaps
 from .entries import finding_key
@@ -56,6 +56,7 @@ _HOW_TO_TEST = {
     "outside": "run midonet.diagnostics.connectivity with midonet_external_address and midonet_external_target",
     "metadata": "request http://169.254.169.254/latest/meta-data/ from a VM; no run does that",
 }
+_FIX_FOR_UNKNOWN = 'look up the failed command under "Not checked" in the report, correct it and run again'
 
 
 class _Assessment(Struct, frozen=True):
@@ -145,7 +146,7 @@ class Functions:
             return None
         numbers = [cause["number"] for cause in causes]
         title = listed(list(map(str, numbers[:_MAX_CAUSES])))
-        numbers_text = sentence(t"{title} (and {len(numbers[_MAX_CAUSES:])} more)", t"{title}")
+        numbers_text = and_more(title, len(numbers[_MAX_CAUSES:]))
         failing = {host for cause in causes for host in cause["impact"]["functions"][function]}
         vms = [self._impact.by_port[port] for cause in causes for port in affected_ports(cause, function)]
         where = sentence(t"for {count_vms(vms):VM}", t"") or self._format_host_share(function, failing & self._hosts_providing[function])
@@ -184,7 +185,7 @@ class Functions:
             return _Assessment(
                 "unknown",
                 undecided[0].reason or undecided[0].message,
-                fix='look up the failed command under "Not checked" in the report, correct it and run again',
+                fix=_FIX_FOR_UNKNOWN,
             )
         return _Assessment(
             "not_tested", f"{total:,} of {total:,} up by their own state", fix="open a connection through one of them; no run does that"
@@ -308,7 +309,7 @@ class Functions:
                 "not_tested",
                 detail,
                 gap["hosts"],
-                gap["fix"] or 'look up the failed command under "Not checked" in the report, correct it and run again',
+                gap["fix"] or _FIX_FOR_UNKNOWN,
             )
         pairs = self._inputs.tested_pairs if function == "tunnels" else 0
         shown_by = listed(sorted(set(evidence_by_check.values())))
@@ -435,7 +436,7 @@ class Functions:
             return None
         names = natural_order({vm.name for vm in self._impact.users_of(function)})
         title = listed(names[:_MAX_VMS])
-        shown = sentence(t"{title} (and {len(names[_MAX_VMS:])} more)", t"{title}")
+        shown = and_more(title, len(names[_MAX_VMS:]))
         detail = f"used by {shown}" if names else WHY_IDLE[function]
         return _Assessment("not_tested", detail, fix="open a connection through it; no run does that, and the simulation stops there")
 
@@ -461,5 +462,5 @@ def _unknown_from(gap: NotChecked) -> _Assessment:
         "unknown",
         gap["text"],
         gap["hosts"],
-        gap["fix"] or 'look up the failed command under "Not checked" in the report, correct it and run again',
+        gap["fix"] or _FIX_FOR_UNKNOWN,
     )

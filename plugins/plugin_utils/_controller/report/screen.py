@@ -21,7 +21,7 @@ from ..diagnosis.cloud_functions import WHY_IDLE
 from ..diagnosis.entries import age_of, changes_touching, context_lines, impact_of, is_excluded, unresponsive_hosts
 from ..diagnosis.verdict import HEALTHY, PARTIAL, can_be_accepted, coverage, has_output, headline, witnesses
 from ..grouping import group_by
-from ..host_access import FIXES, access_problem
+from ..host_access import FIXES, access_problem, describe_access_problem
 from ..record.diagnosis import (
     Diagnosis,
     FindingEntry,
@@ -428,7 +428,7 @@ class _Screen(TerminalPage):
 
     def _add_excluded_hosts(self, names: Sequence[str], diagnosis: Diagnosis) -> None:
         """Add the hosts for which midonet_skip_evidence leaves no command, unless a gap under the headline names them."""
-        text = f"midonet_skip_evidence leaves nothing to collect from {hosts(names)}"
+        text = describe_access_problem("excluded", names)
         if names and all(gap["text"] != text for gap in _gaps_under_headline(diagnosis)):
             self.put(" ?  ", text, "yellow", max_lines=2)
 

@@ -89,6 +89,11 @@ def count(number: int, noun: str) -> str:
     return f"1 {noun}" if number == 1 else f"{number:,} {_PLURALS.get(noun, f'{noun}s')}"
 
 
+def and_more(text: str, omitted: int) -> str:
+    """Append how many others there are, as in "eth0 is down (and 2 more)", unless there are none."""
+    return f"{text} (and {omitted:,} more)" if text and omitted else text
+
+
 def term(value: object) -> str:
     """Return the display form of a fact's value, such as "OpenSent" for open_sent, or the value itself if it has none."""
     return _TERMS.get(str(value), str(value))

@@ -25,6 +25,7 @@ from .faults import Faults
 from .vm_stage import Stage, Status
 
 _STATUSES_SHOWN_BY_LIBVIRT = ("SHUTOFF", "SUSPENDED", "PAUSED")  # Nova statuses that add nothing to the libvirt domain's state
+_FIX_FOR_SILENT_HOST = "Make sure that the host is up, in the inventory and reachable by Ansible. Then run locate again."
 
 
 class HostedPort(Struct, frozen=True):
@@ -126,7 +127,7 @@ class HostedPort(Struct, frozen=True):
                 "guest",
                 Status.UNKNOWN,
                 message,
-                fix="Make sure that the host is up, in the inventory and reachable by Ansible. Then run locate again.",
+                fix=_FIX_FOR_SILENT_HOST,
             )
         collection = self.facts["about"]["libvirt"]
         if collection["state"] in ("known", "not_applicable"):
@@ -158,7 +159,7 @@ class HostedPort(Struct, frozen=True):
                     "agent",
                     Status.UNKNOWN,
                     message,
-                    fix="Make sure that the host is up, in the inventory and reachable by Ansible. Then run locate again.",
+                    fix=_FIX_FOR_SILENT_HOST,
                 )
             ]
         message = f"the agent on {host} runs and has a session with NSDB"

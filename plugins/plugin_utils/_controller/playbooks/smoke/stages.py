@@ -23,7 +23,7 @@ from ...run.stages.records import now
 from ...run.stages.speakers import collect_bgp
 from ...run.state import RunState
 from ...run.topology_readers import SNAPSHOT_COMMANDS
-from ...texts import plain, sentence
+from ...texts import and_more, plain, sentence
 from ...topology import progress
 
 # Steps are limited, because each nests Ansible's includes one level deeper.
@@ -217,7 +217,7 @@ def reason(diagnosis: Diagnosis) -> str:
     texts += [gap["text"] for gap in diagnosis["verdict"]["not_checked"]]
     texts = texts or [warning["title"] for warning in diagnosis["warnings"]]
     first = plain.plain(texts[0]) if texts else ""
-    return sentence(t"{first} (and {len(texts[1:])} more)", t"{first}")
+    return and_more(first, len(texts[1:]))
 
 
 def summary(times: Mapping[str, int | None]) -> str:
