@@ -121,8 +121,10 @@ def _delivering_pairs(pinged_pairs: Iterable[TunnelPair], traffic: Sequence[Tunn
 
     Pairs without any reply are left to the rules about filters (server_pings.py).
     """
-    delivering = {_ends(tunnel) for tunnel in traffic if (tunnel.delivered_ratio or 0) >= _DELIVERING_RATIO}
-    losing = {_ends(tunnel) for tunnel in traffic if tunnel.arrived is False or (tunnel.delivered_ratio or 1) < _DELIVERING_RATIO}
+    ratios = [(_ends(tunnel), tunnel.delivered_ratio) for tunnel in traffic if tunnel.delivered_ratio is not None]
+    delivering = {ends for ends, ratio in ratios if ratio >= _DELIVERING_RATIO}
+    losing = {ends for ends, ratio in ratios if ratio < _DELIVERING_RATIO}
+    losing.update(_ends(tunnel) for tunnel in traffic if tunnel.arrived is False)
     answering = {_ends(pair) for pair in pinged_pairs if pair.received or pair.other_path_answered}
     return (answering & delivering) - losing
 
