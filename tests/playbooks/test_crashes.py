@@ -111,8 +111,8 @@ def test_a_crash_in_an_action_that_leads_the_run_ends_it_with_one_line(in_proces
     ("path", "function"),
     [
         (f"{CONTROLLER}/actions/plan.py", AT_IMPORT),
-        pytest.param(f"{CONTROLLER}/run/steps/report.py", "diagnose"),
-        pytest.param(f"{CONTROLLER}/run/steps/report.py", AT_IMPORT),
+        pytest.param(f"{CONTROLLER}/playbooks/troubleshoot/stages.py", "diagnose"),
+        pytest.param(f"{CONTROLLER}/playbooks/troubleshoot/stages.py", AT_IMPORT),
         pytest.param(f"{CONTROLLER}/actions/verdict.py", AT_IMPORT),
         pytest.param("module_utils/_host/facts.py", AT_IMPORT),
     ],

@@ -34,7 +34,9 @@ from types import SimpleNamespace
 from ansible.plugins.callback import CallbackBase
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import intent_verification
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import verification
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import planning, report, waiting
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.stages import planning
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.smoke import stages as waiting
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.troubleshoot import stages as report
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import watchdog
 class CallbackModule(CallbackBase):
     CALLBACK_VERSION, CALLBACK_TYPE, CALLBACK_NAME = 2.0, "aggregate", "patches"

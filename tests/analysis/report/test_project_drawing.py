@@ -8,6 +8,7 @@ import re
 from itertools import pairwise
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.affected_projects import affected_projects
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.pages import render
@@ -33,7 +34,7 @@ def outline(node: Node) -> str:
 def page_of(drawing: Drawing, *chosen: str) -> str:
     """Return the HTML of locate's page with this drawing, in which these ports are chosen."""
     return render(
-        "locate",
+        COLLECTION / "plugins/plugin_utils/_controller/playbooks/locate/page.html.j2",
         CheckDetails(),
         title="title",
         date="",

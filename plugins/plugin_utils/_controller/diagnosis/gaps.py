@@ -37,10 +37,14 @@ def all_gaps(
 def main_gap(
     unknown: Iterable[Finding], needed: Collection[str], unresponsive: Collection[str], summaries: Sequence[HostSummary]
 ) -> NotChecked:
-    """Return the most important entry of _missing_evidence(). Its hosts become those of a cloud function, so no wording may choose it."""
+    """Return the most important entry of _missing_evidence().
+
+    locate decides by its hosts, so no wording may choose among equals. One that names hosts comes first.
+    """
 
     def order(findings: list[Finding]) -> _Order:
-        return -len(findings), sorted({natural(finding.subject.host) for finding in findings}), *_largest_first(findings)
+        names = sorted({natural(finding.subject.host) for finding in findings} - {""})
+        return -len(findings), not names, names, *_largest_first(findings)
 
     return _missing_evidence(unknown, needed, unresponsive, summaries, order=order)[0]
 

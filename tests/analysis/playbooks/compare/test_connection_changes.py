@@ -21,6 +21,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.pl
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.reachability import Matrix, build_matrix
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.reachability.spreadsheet import matrix_csv
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import witness
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import space
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from markupsafe import Markup
@@ -207,7 +208,7 @@ def test_out_of_memory_the_comparison_is_incomplete(monkeypatch):
 
 def test_a_difference_that_the_simulator_denies_is_a_gap_and_no_change(monkeypatch):
     """Each difference between the packet sets is verified with one simulated packet. Here that simulation finds nothing."""
-    monkeypatch.setattr(topology_diff.witness, "round_trips", lambda *_arguments: ())
+    monkeypatch.setattr(witness, "round_trips", lambda *_arguments: ())
     comparison = compared(HEALTHY, POSTGRES_RULE_DELETED)
     assert comparison["connections"]["changes"] == []
     assert comparison["verdict"]["exceeded"] and "disagree about tcp/5432" in comparison["verdict"]["gaps"][0]
