@@ -4,7 +4,7 @@ functions:
   connections: not_tested
   dhcp: not_offered
   metadata: not_offered
-  outside: unknown on gw2
+  outside: unknown on gw1
   tunnels: not_tested
 gaps: 5
 not_checked:

@@ -1,6 +1,6 @@
 exit_code: 2
 functions:
-  changes: unknown
+  changes: unknown on zk2
   connections: unknown
   dhcp: not_offered
   metadata: not_offered

@@ -12,7 +12,7 @@ causes:
     overlay.host.alive: gw2
 exit_code: 2
 functions:
-  changes: unknown
+  changes: unknown on compute1
   connections: unknown on compute1
   dhcp: unknown on compute1
   metadata: not_offered

@@ -18,7 +18,7 @@ causes:
 exit_code: 2
 functions:
   changes: not_tested
-  connections: unknown on gw1
+  connections: unknown on compute1 gw1
   dhcp: unknown on compute1 gw1
   metadata: broken on compute1 gw1
   outside: unknown on gw1

@@ -7,7 +7,7 @@ causes:
     connections dhcp metadata outside tunnels: b56aac0d
 exit_code: 2
 functions:
-  changes: unknown
+  changes: unknown on 192.0.2.10
   connections: broken on compute1
   dhcp: broken on compute1
   metadata: broken on compute1

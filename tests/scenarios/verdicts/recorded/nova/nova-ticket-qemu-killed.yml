@@ -8,7 +8,7 @@ causes:
   quotes: agent.log.errors underlay.kernel.log
 exit_code: 2
 functions:
-  changes: unknown
+  changes: unknown on 192.0.2.10
   connections: broken on gw1
   dhcp: broken on gw1
   metadata: broken on gw1

@@ -1,6 +1,6 @@
 exit_code: 2
 functions:
-  changes: unknown
+  changes: unknown on 192.0.2.10
   connections: unknown
   dhcp: not_tested
   metadata: unknown on gw1

@@ -1,6 +1,6 @@
 exit_code: 0
 functions:
-  changes: unknown
+  changes: unknown on 192.0.2.10
   connections: unknown
   dhcp: unknown
   metadata: not_tested
