@@ -15,7 +15,6 @@ action_groups:
     - tunnel_zone_info
     - zookeeper_info
   run:
-    - check
     - collect
     - plan
     - verdict

@@ -8,14 +8,17 @@
   vars: {midonet_begin: "{{ midonet_playbook | default('') }}"}
 
 - &step
-  name: "{{ _common_step.title | default('No further step', true) }}"
+  name: "{{ _common_step.title | default('Spare step, not needed', true) }}"
   hosts: "{{ _common_step.hosts | default('!all', true) }}"
   strategy: &strategy "{{ _common_step.strategy | default('linear') }}"
   gather_facts: false
   any_errors_fatal: false
-  tags: [always]
-  vars: &variables
-    _common_step: "{{ hostvars['localhost']['ansible_facts']['midonet_step'] | default({}) }}"
+  vars:
+    _common_step: &next "{{ hostvars['localhost']['ansible_facts']['midonet_step'] | default({}) }}"
+    # Unlike a condition, a tag leaves out a task without a fork and without output.
+    _common_jobs_tag: "{{ 'always' if _common_step.has_own_jobs | default(true) else 'never' }}"
+    _common_delegates_tag: "{{ 'always' if _common_step.delegates | default(true) else 'never' }}"
+    _common_plan_tag: always
   tasks:
     - name: Run the step, and plan the next
       ansible.builtin.import_tasks: ../roles/_common/tasks/step.yml
@@ -39,7 +42,8 @@
   gather_facts: false
   any_errors_fatal: false
   tags: [always]
-  vars: *variables
+  vars:
+    _common_step: *next
   tasks:
     - name: Run the remaining steps
       ansible.builtin.import_tasks: ../roles/_common/tasks/steps.yml

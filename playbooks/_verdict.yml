@@ -1,17 +1,15 @@
 ---
-# Set the exit code. With --limit, the failure counts against a host of the inventory, so an affected one comes first (see _plan.yml).
+# Set the exit code. A failed verdict fails all hosts of this play, which are those at fault, and so ends an importing playbook too.
 
-- name: Set the exit code
-  hosts: "{{ lookup('midonet.diagnostics.verdict_hosts') }}"
+- name: Verdict
+  hosts: "{{ lookup('midonet.diagnostics.verdict_hosts', deferred=_common_deferred | default(false)) }}"
   gather_facts: false
-  serial: 1
+  strategy: linear
   become: false
   tags: [always]
   tasks:
     - name: Set the exit code
       midonet.diagnostics.verdict:
+        deferred: "{{ _common_deferred | default(false) }}"
       delegate_to: localhost
       vars: {ansible_become: false}
-
-    - name: End the play after the first host
-      ansible.builtin.meta: end_play

@@ -4,118 +4,100 @@
 #   ansible-playbook midonet.diagnostics.troubleshoot -i INVENTORY
 #
 # Each host runs two tasks, one per round of commands; nothing is changed on it. Then the checks of all roles are evaluated,
-# because they share the facts. Where sources disagree, it collects from those hosts again. At last each layer's role reports on its groups.
+# because they share the facts. Where sources disagree, it collects from those hosts again. Each layer's play is named after its result,
+# and has no task, because every task would add lines between the operator and the diagnosis.
 # plugins/plugin_utils/_controller/playbooks/order.py lists the steps of every playbook.
 
 - name: Run the steps
   ansible.builtin.import_playbook: _steps.yml
   vars: {midonet_playbook: troubleshoot}
 
-- name: "Underlay: links, addresses, routes, clocks, disks and the paths between hosts"
+- name: "Underlay: {{ _common_layers.underlay | default('left out') }}"
   hosts: "{{ midonet_compute_group | default('compute') }}:{{ midonet_gateway_group | default('gateway') }}:\
     {{ midonet_zookeeper_group | default('zookeeper') }}:{{ midonet_cassandra_group | default('cassandra') }}:\
     {{ midonet_api_group | default('api') }}"
   gather_facts: false
-  strategy: linear
   tags: [midonet_underlay]
-  tasks:
-    - name: Run the role underlay
-      ansible.builtin.import_role: {name: midonet.diagnostics.underlay, tasks_from: check, rolespec_validate: false}
+  vars: &results
+    _common_layers: "{{ hostvars['localhost']['ansible_facts']['midonet_step']['layers'] | default({}) }}"
 
-- name: "ZooKeeper: the ensemble that holds the network state"
+- name: "ZooKeeper: {{ _common_layers.zookeeper | default('left out') }}"
   hosts: "{{ midonet_zookeeper_group | default('zookeeper') }}"
   gather_facts: false
-  strategy: linear
   tags: [midonet_zookeeper]
-  tasks:
-    - name: Run the role zookeeper
-      ansible.builtin.import_role: {name: midonet.diagnostics.zookeeper, tasks_from: check, rolespec_validate: false}
+  vars: *results
 
-- name: "Cassandra: the ring that holds flow state"
+- name: "Cassandra: {{ _common_layers.cassandra | default('left out') }}"
   hosts: "{{ midonet_cassandra_group | default('cassandra') }}"
   gather_facts: false
-  strategy: linear
   tags: [midonet_cassandra]
-  tasks:
-    - name: Run the role cassandra
-      ansible.builtin.import_role: {name: midonet.diagnostics.cassandra, tasks_from: check, rolespec_validate: false}
+  vars: *results
 
-- name: "NSDB: how its clients reach it"
+- name: "NSDB clients: {{ _common_layers.nsdb | default('left out') }}"
   hosts: "{{ midonet_compute_group | default('compute') }}:{{ midonet_gateway_group | default('gateway') }}:\
     {{ midonet_api_group | default('api') }}"
   gather_facts: false
-  strategy: linear
   tags: [midonet_nsdb]
-  tasks:
-    - name: Run the role nsdb
-      ansible.builtin.import_role: {name: midonet.diagnostics.nsdb, tasks_from: check, rolespec_validate: false}
+  vars: *results
 
-- name: "Overlay: datapaths, tunnel zones and tunnels"
+- name: "Overlay: {{ _common_layers.overlay | default('left out') }}"
   hosts: "{{ midonet_compute_group | default('compute') }}:{{ midonet_gateway_group | default('gateway') }}:\
     {{ midonet_api_group | default('api') }}"
   gather_facts: false
-  strategy: linear
   tags: [midonet_overlay]
-  tasks:
-    - name: Run the role overlay
-      ansible.builtin.import_role: {name: midonet.diagnostics.overlay, tasks_from: check, rolespec_validate: false}
+  vars: *results
 
-- name: "Agents: the processes that decide where packets go"
+- name: "Agents: {{ _common_layers.agent | default('left out') }}"
   hosts: "{{ midonet_compute_group | default('compute') }}:{{ midonet_gateway_group | default('gateway') }}"
   gather_facts: false
-  strategy: linear
   tags: [midonet_agent]
-  tasks:
-    - name: Run the role agent
-      ansible.builtin.import_role: {name: midonet.diagnostics.agent, tasks_from: check, rolespec_validate: false}
+  vars: *results
 
-- name: "BGP: sessions between gateways and their upstream routers"
+- name: "BGP: {{ _common_layers.bgp | default('left out') }}"
   hosts: "{{ midonet_gateway_group | default('gateway') }}"
   gather_facts: false
-  strategy: linear
   tags: [midonet_bgp]
-  tasks:
-    - name: Run the role bgp
-      ansible.builtin.import_role: {name: midonet.diagnostics.bgp, tasks_from: check, rolespec_validate: false}
+  vars: *results
 
-- name: "API: the service that operators and clouds talk to"
+- name: "API: {{ _common_layers.api | default('left out') }}"
   hosts: "{{ midonet_api_group | default('api') }}"
   gather_facts: false
-  strategy: linear
   tags: [midonet_api]
-  tasks:
-    - name: Run the role api
-      ansible.builtin.import_role: {name: midonet.diagnostics.api, tasks_from: check, rolespec_validate: false}
+  vars: *results
 
-- name: "Topology: virtual routers and their ports"
+- name: "Topology: {{ _common_layers.topology | default('left out') }}"
   hosts: "{{ midonet_api_group | default('api') }}"
   gather_facts: false
-  strategy: linear
   tags: [midonet_topology]
-  tasks:
-    - name: Run the role topology
-      ansible.builtin.import_role: {name: midonet.diagnostics.topology, tasks_from: check, rolespec_validate: false}
+  vars: *results
 
-- name: "VMs: interfaces and their bindings"
+- name: "VMs: {{ _common_layers.vm | default('left out') }}"
   hosts: "{{ midonet_compute_group | default('compute') }}"
   gather_facts: false
-  strategy: linear
   tags: [midonet_vm]
-  tasks:
-    - name: Run the role vm
-      ansible.builtin.import_role: {name: midonet.diagnostics.vm, tasks_from: check, rolespec_validate: false}
+  vars: *results
 
-- name: "Connectivity: real packets through the agents and their tunnels"
+- name: "Connectivity test: {{ _common_layers.connectivity | default('left out') }}"
   hosts: "{{ midonet_compute_group | default('compute') }}:{{ midonet_gateway_group | default('gateway') }}"
   gather_facts: false
-  strategy: linear
   tags: [midonet_connectivity]
-  tasks:
-    - name: Run the role connectivity
-      ansible.builtin.import_role: {name: midonet.diagnostics.connectivity, tasks_from: check, rolespec_validate: false}
+  vars: *results
 
-- name: Name the causes and write the reports
-  ansible.builtin.import_playbook: _plan.yml
+# One task sets midonet_verdict on all hosts. An error in it is saved for the next play, which can give exit code 4.
+- name: Diagnosis
+  hosts: localhost:all
+  gather_facts: false
+  strategy: linear
+  become: false
+  tags: [always]
+  tasks:
+    - name: Name the causes and write the reports
+      midonet.diagnostics.plan:
+      delegate_to: localhost
+      vars: {ansible_become: false}
+      delegate_facts: true
+      run_once: true # noqa: run-once[task]
+      ignore_errors: true # noqa: ignore-errors
 
 - name: Set the exit code
   ansible.builtin.import_playbook: _verdict.yml

@@ -5,6 +5,6 @@
 
 from __future__ import annotations
 
-from ..plugin_utils._controller.actions.base import InfoAction, load_action
+from ..plugin_utils._controller.actions.loader import load_action
 
-ActionModule = load_action("info", InfoAction, module="bgp_info")
+ActionModule = load_action("info", module="bgp_info")

@@ -9,12 +9,12 @@ from typing import Any
 
 from ansible.plugins.action.normal import ActionModule as OrdinaryModule
 
-from ..plugin_utils._controller.actions import dry_run
-from ..plugin_utils._controller.actions.requirements import missing_packages
-from ..plugin_utils._controller.run.errors import UserError, missing_packages_result
+from ..plugin_utils._controller.actions.requirements import missing_packages, refusal
 
 if not missing_packages():
+    from ..plugin_utils._controller.actions import dry_run
     from ..plugin_utils._controller.actions.query import Query, documented_schema
+    from ..plugin_utils._controller.run.errors import UserError
 
 # The error of a shell, sudo or busybox for a program that is missing or not executable.
 _NO_PROGRAM = re.compile(
@@ -33,7 +33,7 @@ class ActionModule(OrdinaryModule):  # type: ignore[misc]  # Ansible has no type
         Python, Ansible's error is replaced with advice on how to read the flows without it.
         """
         if missing_packages():
-            return missing_packages_result(missing_packages())
+            return refusal()
         arguments = dict(self._task.args)
         expression = arguments.pop("query", None)
         try:

@@ -4,6 +4,6 @@
 
 from __future__ import annotations
 
-from ..plugin_utils._controller.actions.base import PlanAction, load_action
+from ..plugin_utils._controller.actions.loader import load_action
 
-ActionModule = load_action("plan", PlanAction)
+ActionModule = load_action("plan")

@@ -31,11 +31,13 @@ import os
 from pathlib import Path
 from typing import Any
 
-from ..plugin_utils._controller.actions.current_run import before_analysis, before_exit, keep_result, load_outcome
-from ..plugin_utils._controller.actions.requirements import missing_packages
-from ..plugin_utils._controller.run.errors import UserError
-from ..plugin_utils._controller.run.outcome import RunOutcome
+from ..plugin_utils._controller.actions.requirements import exit_if_packages_are_missing, missing_packages
 from . import quiet
+
+if not missing_packages():
+    from ..plugin_utils._controller.actions.current_run import before_analysis, before_exit, keep_result, load_outcome
+    from ..plugin_utils._controller.run.errors import UserError
+    from ..plugin_utils._controller.run.outcome import RunOutcome
 
 _STDOUT = 1
 _STDERR = 2
@@ -52,8 +54,11 @@ class CallbackModule(quiet.CallbackModule):
         os.dup2(_STDERR, _STDOUT)
         self._stats: Any = None  # set once the playbook has ended
         self._has_failed_verdict = False
-        self._last_error = missing_packages()
+        self._last_error = ""
         self._module_results: dict[str, Any] = {}  # of an ad hoc command, by host
+        if missing_packages():
+            self._write(_document(missing_packages()))
+            exit_if_packages_are_missing()
         atexit.register(self._print_document)  # after some errors, Ansible calls no further method of a callback
         before_exit.append(self._print_interruption)
         before_analysis.append(lambda: os.dup2(self._document_fd, _STDOUT))  # the analysis prints the document
@@ -74,7 +79,7 @@ class CallbackModule(quiet.CallbackModule):
         """Remember a failed verdict, or the error of any other task."""
         self._keep_module_result(result)
         data, _host, task = quiet._unpack(result)
-        if quiet._runs_module(task, "verdict") and "summary" in data:
+        if quiet._runs_module(task, "verdict") and "verdict" in data:
             self._has_failed_verdict = True
         else:
             self._last_error = str(data.get("msg", ""))
@@ -103,20 +108,20 @@ class CallbackModule(quiet.CallbackModule):
         self._print_document()
 
     def _print_document(self) -> None:
-        """Write the document to the original standard output. A reader that has gone must not change the exit code."""
+        """Write the document to the original standard output."""
         outcome = RunOutcome()
         with contextlib.suppress(UserError):  # no run has begun
             outcome = load_outcome()
         error = self._error()
         has_record = outcome.record and Path(outcome.record).exists()  # repair deletes its record
-        document = {
-            "failed": bool(error) or any(self._stats.failures.values()),
-            "error": error,
-            "outcome": "error" if error else outcome.verdict or None,
-            "summary": error or outcome.summary,
-            "record": str(Path(outcome.record).absolute()) if has_record else None,
-            "result": self._module_results if self._ad_hoc_callback else outcome.result,
-        }
+        document = _document(error, outcome.verdict, outcome.summary)
+        document["failed"] = bool(error) or any(self._stats.failures.values())
+        document["record"] = str(Path(outcome.record).absolute()) if has_record else None
+        document["result"] = self._module_results if self._ad_hoc_callback else outcome.result
+        self._write(document)
+
+    def _write(self, document: dict[str, Any]) -> None:
+        # A reader that has gone must not change the exit code.
         with contextlib.suppress(OSError), os.fdopen(self._document_fd, "w", encoding="ascii") as stream:
             stream.write(json.dumps(document) + "\n")
 
@@ -128,3 +133,9 @@ class CallbackModule(quiet.CallbackModule):
             if not has_failed_task and not has_unreachable_host:
                 return None
         return self._last_error or "no playbook of this collection ran to its end: see standard error"
+
+
+def _document(error: str | None, verdict: str = "", summary: str = "") -> dict[str, Any]:
+    """Return the document of a run that has neither a record nor a result."""
+    outcome = "error" if error else verdict or None
+    return {"failed": bool(error), "error": error, "outcome": outcome, "summary": error or summary, "record": None, "result": None}

@@ -31,15 +31,15 @@ from typing import Any
 from ansible.plugins.callback import CallbackBase
 from ansible.plugins.loader import callback_loader
 
-from ..plugin_utils._controller.actions.bytecode import cached_bytecode
+from ..plugin_utils._controller.actions.internals.bytecode import cached_bytecode
 from ..plugin_utils._controller.actions.requirements import exit_if_packages_are_missing, missing_packages
-from ..plugin_utils._controller.texts import sentence
 
 if not missing_packages():
     with cached_bytecode():
         from ..plugin_utils._controller.actions import display as terminal
         from ..plugin_utils._controller.actions import info_tables
         from ..plugin_utils._controller.actions.current_run import is_lockstep
+        from ..plugin_utils._controller.actions.internals import context
         from ..plugin_utils._controller.actions.progress import Progress
         from ..plugin_utils._controller.record.playbooks import playbook_named
         from ..plugin_utils._controller.texts import count
@@ -69,6 +69,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
     def __init__(self) -> None:
         exit_if_packages_are_missing()
         super().__init__()
+        terminal.guard_output()
         terminal.detect_terminal()  # the callback json sends the screen to stderr
         self._round_label = ""
         self._pending_hosts: set[str] = set()  # the hosts of the current round that have no result yet
@@ -83,7 +84,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
 
     def v2_playbook_on_start(self, playbook: Any) -> None:
         """Load Ansible's minimal callback if this is an ad hoc command, so that other modules' results are printed as usual."""
-        if playbook._file_name == "__adhoc_playbook__":
+        if context.is_ad_hoc(playbook):
             self._ad_hoc_callback = callback_loader.get("ansible.builtin.minimal")
             self._ad_hoc_callback.set_options()
 
@@ -142,7 +143,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         if table is None or task.args.get("query") or self._display.verbosity:
             return False
         self._handle_warnings(data)
-        self._results_by_table.setdefault((task._uuid, table), {})[host] = data
+        self._results_by_table.setdefault((context.task_id(task), table), {})[host] = data
         if task.args.get("dest"):
             self._output_directories.add(plain(task.args["dest"]))
         return True
@@ -160,8 +161,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
     def _show_playbook_result(self, result: Any) -> None:
         """Update the display after a successful task of a playbook.
 
-        The `plan` action announces each collection round (under the key "counter") and the end of collection ("is_final"). The `verdict`
-        action supplies the closing line.
+        The `plan` action announces each collection round (under the key "counter") and the end of collection ("is_final").
         """
         data, host, task = self._count_and_unpack(result)
         if _runs_module(task, "plan") and terminal.has_status_line():
@@ -170,8 +170,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
             self._begin_round(data["counter"])
         if _runs_module(task, "plan") and data.get("is_final"):
             self._end_round()
-        if _runs_module(task, "verdict") and data.get("verdict"):
-            self._print_once(data["summary"], "green" if data["verdict"] == "healthy" else "yellow")
+
         if self._display.verbosity > 1:
             self._print(f"ok: {host}: {task.get_name().strip()}: {_result_as_json(data)}")
 
@@ -238,12 +237,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         is_first_round = round_info["record"] != self._record_directory
         self._record_directory = round_info["record"]
         if is_first_round and not terminal.has_status_line():
-            self._print(
-                sentence(
-                    t"collecting from {len(self._pending_hosts):host}, for up to {round(round_info['deadline_s'])} s per host and round "
-                    t"(midonet_host_deadline)"
-                )
-            )
+            hosts, deadline_s = count(len(self._pending_hosts), "host"), round(round_info["deadline_s"])
+            self._print(f"collecting from {hosts}, for up to {deadline_s:,} s per host and round (midonet_host_deadline)")
         watch_s = round_info["watch_s"]
         self._progress = Progress(self._round_label, len(self._pending_hosts), watch_s or round_info["deadline_s"], watches=bool(watch_s))
 

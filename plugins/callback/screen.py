@@ -24,6 +24,8 @@ from typing import Any
 
 from ansible.plugins.callback import CallbackBase
 
+from ..plugin_utils._controller.actions.requirements import missing_packages
+
 
 class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no types
     """The aggregate callback midonet.diagnostics.screen."""
@@ -38,15 +40,11 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         self._screen_file = ""
 
     def v2_runner_on_ok(self, result: Any) -> None:
-        """Remember the path of the diagnosis text when the `plan` action returns it.
-
-        The result's attributes are private in older releases of ansible-core, so both spellings are tried.
-        """
-        data = getattr(result, "result", None)
-        if data is None:
-            data = result._result
-        task = getattr(result, "task", None) or result._task
-        if str(task.action).endswith(".plan") and data.get("screen"):
+        """Remember the path of the diagnosis text when the `plan` action returns it."""
+        if missing_packages():  # older releases of ansible-core pass another kind of result
+            return
+        data = result.result
+        if str(result.task.action).endswith(".plan") and data.get("screen"):
             self._screen_file = str(data["screen"])
 
     def v2_playbook_on_stats(self, stats: Any) -> None:

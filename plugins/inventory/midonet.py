@@ -104,9 +104,9 @@ from ansible.errors import AnsibleParserError
 from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructable
 from ansible.utils.display import Display
 
-from ..plugin_utils._controller.actions.bytecode import cached_bytecode
+from ..plugin_utils._controller import RUN_FAILED
+from ..plugin_utils._controller.actions.internals.bytecode import cached_bytecode
 from ..plugin_utils._controller.actions.requirements import exit_if_packages_are_missing, missing_packages
-from ..plugin_utils._controller.run.errors import RUN_FAILED
 
 if not missing_packages():
     with cached_bytecode():

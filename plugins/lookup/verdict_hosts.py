@@ -14,28 +14,36 @@ description:
   - Internal to this collection's playbooks.
   - Fails if one of them was named on the command line and none of its tasks has run, as with a C(--start-at-task) that matches no task.
     Ansible would end with exit code 0 then, but it evaluates the hosts of a play even if it skips all tasks.
+options:
+  deferred:
+    description: Choose those of the run that has deferred its failure.
+    type: bool
+    default: false
 """
 
 RETURN = r"""
 _raw:
-  description: A host pattern that begins with the host that a failed verdict counts against.
+  description: A host pattern with the hosts that a failed verdict counts against, or else with one host.
   type: list
   elements: str
 """
 
 from collections.abc import Mapping
-from pathlib import Path
 from typing import Any
 
-from ansible import context
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
-from ..plugin_utils._controller import COLLECTION
-from ..plugin_utils._controller.actions.current_run import forget_latest, load_outcome
-from ..plugin_utils._controller.run.errors import NAME, UserError
+from ..plugin_utils._controller.actions.requirements import exit_if_packages_are_missing, missing_packages
 
-_OPTIONS_THAT_RUN_NOTHING = ("syntax", "listhosts", "listtasks", "listtags")
+if not missing_packages():
+    from ..plugin_utils._controller.actions.current_run import forget_latest, load_deferred, load_outcome
+    from ..plugin_utils._controller.actions.host_patterns import is_plain, pattern_of
+    from ..plugin_utils._controller.actions.internals import context
+    from ..plugin_utils._controller.run.errors import UserError
+
+
+_ANY_HOST = "localhost:all"
 
 
 class LookupModule(LookupBase):  # type: ignore[misc]  # Ansible has no types
@@ -43,27 +51,21 @@ class LookupModule(LookupBase):  # type: ignore[misc]  # Ansible has no types
 
     def run(self, terms: list[str], variables: dict[str, Any] | None = None, **kwargs: Any) -> list[str]:
         """Return the host pattern. Raises AnsibleError if the operator has asked for a verdict and no run has begun."""
+        exit_if_packages_are_missing()
+        self.set_options(direct=kwargs)
+        deferred = load_deferred() if self.get_option("deferred") else None
         try:
-            first_host = load_outcome().affected_host
+            outcome = deferred or load_outcome()
         except UserError as error:
-            if _is_verdict_expected():
+            if context.runs_our_playbook():
                 forget_latest(_variables_of_controller(variables or {}), self._templar.template)
                 raise AnsibleError(str(error)) from None
-            first_host = ""
-        return [f"{first_host or 'localhost'}:all"]
+            return [_ANY_HOST]
+        fails_now = outcome.fails and not (outcome.defers_failure or outcome.error or outcome.tool_errors)
+        failing_hosts = list(filter(is_plain, outcome.failing_hosts)) if fails_now else []
+        return [",".join(failing_hosts) or pattern_of(outcome.planning_host) or _ANY_HOST]
 
 
 def _variables_of_controller(play_variables: Mapping[str, Any]) -> Mapping[str, Any]:
     """Return the variables that a run reads its options from. A play's own lack those of the inventory."""
-    return {**play_variables["hostvars"].raw_get("localhost"), **play_variables}
-
-
-def _is_verdict_expected() -> bool:
-    """Return whether the command line runs one of our playbooks by name. A playbook that imports one may skip it on purpose."""
-    if any(map(context.CLIARGS.get, _OPTIONS_THAT_RUN_NOTHING)):
-        return False
-    return any(map(_is_our_playbook, context.CLIARGS.get("args") or ()))
-
-
-def _is_our_playbook(name: str) -> bool:
-    return name.startswith(f"{NAME}.") or Path(name).resolve().parent == (COLLECTION / "playbooks").resolve()
+    return {**context.raw_variables(play_variables, "localhost"), **play_variables}

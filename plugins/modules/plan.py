@@ -14,6 +14,7 @@ description:
   - Does the controller's part of a run, until hosts are needed again or the run is over. That includes the checks and the reports.
   - Sets the fact C(midonet_step), which names the hosts on which M(midonet.diagnostics.collect) must run next.
   - At the end, publishes C(midonet_outcome), C(midonet_summary), C(midonet_causes) and C(midonet_report) like M(ansible.builtin.set_stats).
+  - At the end, sets C(midonet_verdict), C(midonet_host_verdict) and, in a role, C(<role>_findings) on the task's hosts.
   - It changes MidoNet only in the playbook C(midonet.diagnostics.repair), and in a connectivity test.
 options:
   playbook:
@@ -54,49 +55,6 @@ screen:
   description: Path of the saved terminal output; empty without a diagnosis.
   returned: at the end of a run
   type: str
-findings:
-  description: Of a role that is used alone, the findings that neither passed nor were skipped.
-  returned: at the end of a run
-  type: list
-  elements: dict
-  contains:
-    check:
-      description: ID of the check.
-      returned: always
-      type: str
-    status:
-      description: One of V(error), V(fail), V(warn), V(unknown) or V(info).
-      returned: always
-      type: str
-    host:
-      description: The host it was observed on, empty for the whole fleet.
-      returned: always
-      type: str
-    subject:
-      description: The subject of the finding.
-      returned: always
-      type: str
-    message:
-      description: What is wrong, or why it could not be checked.
-      returned: always
-      type: str
-    remedy:
-      description: What to do about it.
-      returned: always
-      type: str
-    reason:
-      description: Why it could not be checked.
-      returned: always
-      type: str
-    needed_for:
-      description: The functions of the cloud that are unknown without this check.
-      returned: always
-      type: list
-      elements: str
-    waived:
-      description: Whether a waiver covers it.
-      returned: always
-      type: bool
 """
 
 # The body is the action plugin of the same name, which runs on the controller; nothing of this file runs anywhere.

@@ -25,6 +25,10 @@ options:
     description: Whether the task that begins the run was executed. If not, any outcome is that of an earlier run, and is refused.
     type: bool
     default: true
+  deferred:
+    description: Give the verdict of the run that has deferred its failure with C(midonet_defer_failure). Without one, the task passes.
+    type: bool
+    default: false
 seealso:
   - module: midonet.diagnostics.plan
 extends_documentation_fragment:
@@ -41,14 +45,23 @@ EXAMPLES = r"""
 
 RETURN = r"""
 msg:
-  description: The verdict, and a line for each cause with its fix.
+  description: The verdict.
   returned: always
   type: str
 summary:
   description: The verdict in one line.
-  returned: for a record that was diagnosed
+  returned: if RV(msg) is longer
   type: str
-  sample: "faults: 6 VMs affected; 2 causes"
+state:
+  description: The host's own state, as in C(midonet_host_verdict).
+  returned: for a host of the run that fails
+  type: str
+  sample: at_fault
+causes:
+  description: The numbers of the causes that give the host this state.
+  returned: for a host of the run that fails
+  type: list
+  elements: int
 verdict:
   description: "C(healthy): every host responded, no function of the cloud is unknown, no fault was found. C(faults): faults were found.
     C(incomplete): none was found, but a host is missing, or a function is unknown or required and not seen working.

@@ -12,5 +12,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
+NAME = "midonet.diagnostics"
+RUN_FAILED = 4  # the exit code
+
 # The directory of the collection.
 COLLECTION = Path(__file__).resolve().parents[3]

@@ -1,9 +1,11 @@
 ---
-# A layer's role in a playbook of your own. plugins/plugin_utils/_controller/playbooks/order.py lists its steps.
+# A role in a playbook of your own. plugins/plugin_utils/_controller/playbooks/order.py lists its steps.
 
 - name: Forget the verdict of an earlier role
   ansible.builtin.set_fact:
     _common_verdict: {} # noqa: var-naming[no-role-prefix]
+    midonet_verdict: {} # noqa: var-naming[no-role-prefix]
+    midonet_host_verdict: {} # noqa: var-naming[no-role-prefix]
   tags: [always]
 
 - name: Check the options, and open a record
@@ -21,11 +23,6 @@
   ansible.builtin.import_tasks: steps.yml
   vars:
     _common_step: "{{ hostvars['localhost']['ansible_facts']['midonet_step'] }}" # noqa: var-naming[no-role-prefix]
-
-- name: Keep the findings
-  ansible.builtin.set_fact:
-    "{{ _common_layer }}_findings": "{{ _common_planned.findings | default([]) }}" # noqa: var-naming[no-jinja]
-  run_once: true # noqa: run-once[task]
 
 - name: Fail hosts with findings at or above the role's threshold, or with needed checks missing
   midonet.diagnostics.verdict:

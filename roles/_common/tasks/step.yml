@@ -2,24 +2,29 @@
 # Errors of a host, including Ansible's own such as an undefined variable, are recorded by the last task.
 
 # This task has no templates, because each would be compiled again for every host.
-- name: Run the host's job
+- name: Collect from the hosts
   midonet.diagnostics.collect:
   register: _common_collected # noqa: var-naming[no-role-prefix]
   ignore_errors: true
   ignore_unreachable: true
+  tags: "{{ _common_jobs_tag | default([]) }}"
 
-- name: Run the jobs that take turns, and those of hosts outside this play
+- name: Collect from other hosts, in turn
   midonet.diagnostics.collect:
     position: "{{ _common_position }}"
   loop: "{{ _common_step.delegates }}"
-  loop_control: {loop_var: _common_delegate, index_var: _common_position}
+  loop_control:
+    loop_var: _common_delegate
+    index_var: _common_position
+    break_when: _common_delegated.is_last | default(false)
   delegate_to: "{{ _common_delegate }}"
   run_once: true # noqa: run-once[task]
   register: _common_delegated # noqa: var-naming[no-role-prefix]
   ignore_errors: true
   ignore_unreachable: true
+  tags: "{{ _common_delegates_tag | default([]) }}"
 
-- name: Plan the next step
+- name: Examine the evidence
   midonet.diagnostics.plan:
   delegate_to: localhost
   vars: {ansible_become: false}
@@ -28,3 +33,4 @@
   run_once: true # noqa: run-once[task]
   register: _common_planned # noqa: var-naming[no-role-prefix]
   ignore_errors: true # if Ansible itself fails here, the verdict finds an unfinished run
+  tags: "{{ _common_plan_tag | default([]) }}"

@@ -1,7 +1,7 @@
 ---
 # Connectivity from NSDB clients to ZooKeeper and Cassandra.
 #
-# README.md lists the commands and the checks. The fleet playbooks collect for all roles at once, and then only run check.yml.
+# README.md lists the commands and the checks. The playbooks run those of all roles at once, and need no task from here.
 
 - name: Run commands.yml, evaluate the checks, set nsdb_findings, and fail hosts as nsdb_fail_on says
   ansible.builtin.import_role: {name: midonet.diagnostics._common}

@@ -31,13 +31,14 @@ from ansible.plugins.loader import connection_loader
 from ansible.template import Templar
 from ansible.utils.display import Display
 from ansible.vars.manager import VariableManager
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, display, plan, settings, verdict
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, display, plan, verdict
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.assignments import PlannerReply, RunInfo
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.current_run import (
     keep_result,
     load_outcome,
     save_outcome,
 )
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.internals import context
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.order import steps_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import UserError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.jobs import LAYER_PLAYS, Result, Step
@@ -53,6 +54,7 @@ class InProcess(AnsibleRunner):
 
     steps: list[Step]  # of the last run
     state: RunState  # of the last run, unless it was refused
+    variables: dict[str, Any]  # that the last run has set
     result: Any  # of the last run, as the callback json prints it
 
     def run(self, program: str, *arguments: str, **environment: str) -> RunResult:
@@ -60,7 +62,9 @@ class InProcess(AnsibleRunner):
         assert program == "ansible-playbook"
         with self._executor(arguments, environment) as executor:
             result = executor.run()
-        return executor.ended(result, f"ERROR: {result['msg']}" if result.get("unreachable") else result["summary"])
+        if result.get("unreachable"):
+            return executor.ended(result, f"ERROR: {result['msg']}")
+        return executor.ended(result, result.get("summary", result["msg"]) if result["failed"] else "")
 
     def read_record(self, playbook: str, variables: Mapping[str, Any]) -> RunResult:
         """Run a playbook without an inventory. The output ends with the whole message of the verdict, as in AWX."""
@@ -72,8 +76,7 @@ class InProcess(AnsibleRunner):
         """Run a role in a play of this one host. The output is the message of its verdict, and `result` is <role>_findings."""
         with self._executor(["role", *arguments], {}) as executor:
             result = executor.run_role(role, host)
-            findings = load_outcome().guard.get("findings")
-        self.result = findings
+        self.result = self.variables.get(f"{role}_findings")
         return RunResult(EXIT_FAILED if result.get("failed") else EXIT_OK, result["msg"])
 
     def module(self, name: str, host: str, arguments: Mapping[str, Any], *options: str, **environment: str) -> dict[str, Any]:
@@ -104,12 +107,12 @@ class InProcess(AnsibleRunner):
             given = _parse(arguments)
             executor = _Executor(given)
             planner = _Planner(executor.printed.append)
-            self.steps = planner.steps
+            self.steps, self.variables = planner.steps, executor.variables
             patch.setattr(plan, "planner", planner)
             patch.setattr(constants, "DEFAULT_LOCAL_TMP", private)
             keep_result()  # so that every test shows that its result can be written as JSON
-            patch.setattr(settings, "load_extra_vars", lambda _loader: executor.extra_vars)
-            patch.setattr(settings, "context", SimpleNamespace(CLIARGS=vars(given)))
+            patch.setattr(context, "load_extra_vars", lambda _loader: executor.extra_vars)
+            patch.setattr(context, "context", SimpleNamespace(CLIARGS=vars(given)))
             patch.setattr(display, "_WIDTH", int(environment.get("COLUMNS", "100")))
             patch.setattr(display, "_COLOURED", False)
             patch.setattr(Display(), "verbosity", given.verbosity)
@@ -166,6 +169,7 @@ class _Executor:
 
     def __init__(self, given: argparse.Namespace) -> None:
         self.printed: list[str] = []
+        self.variables: dict[str, Any] = {}
         self.extra_vars: dict[str, Any] = {}
         for text in given.extra_vars:
             self.extra_vars |= _extra_vars(text)
@@ -177,6 +181,7 @@ class _Executor:
         self._hosts = [host.name for host in self._inventory.get_hosts("localhost:all")]
         self._play_vars = {
             "ansible_play_hosts_all": self._hosts,
+            "ansible_play_hosts": self._hosts,
             "ansible_play_batch": self._hosts[:1],
             "ansible_limit": given.subset,
             "ansible_run_tags": given.tags.split(","),
@@ -194,7 +199,7 @@ class _Executor:
 
     def run_role(self, role: str, host: str) -> dict[str, Any]:
         """Run all steps as roles/_common does in a play of one host, and return the result of the `verdict` action."""
-        self._play_vars |= {"ansible_play_hosts_all": [host], "ansible_play_batch": [host]}
+        self._play_vars |= {"ansible_play_hosts_all": [host], "ansible_play_hosts": [host], "ansible_play_batch": [host]}
         own = self._variables_of(host)
         self._run_steps(own, role=role)
         return self._call(verdict, own, role=role)
@@ -213,7 +218,7 @@ class _Executor:
             planned = self._call(plan, own)
 
     def ended(self, result: Mapping[str, Any], last_line: str) -> RunResult:
-        output = "\n".join([*self.printed, last_line])
+        output = "\n".join([*self.printed, *filter(None, [last_line])])
         if result.get("unreachable"):
             return RunResult(EXIT_ERROR, output)
         return RunResult(EXIT_FAILED if result["failed"] else EXIT_OK, output)
@@ -224,8 +229,9 @@ class _Executor:
     def _call(self, module: ModuleType, variables: dict[str, Any], /, **arguments: Any) -> dict[str, Any]:
         task = Task(block=Block(play=Play()))
         task.action, task.args, task.check_mode, task.diff = module.__name__, arguments, self._given.check, False
-        context = PlayContext()
-        connection = connection_loader.get("local", context, None)
-        action = module.ActionModule(task, connection, context, self._loader, Templar(self._loader, variables), None)
-        action.say = self.printed.append
+        play_context = PlayContext()
+        connection = connection_loader.get("local", play_context, None)
+        action = module.ActionModule(task, connection, play_context, self._loader, Templar(self._loader, variables), None)
+        action.say = lambda text, _colour=None: self.printed.append(text)
+        action.register_host_variables = self.variables.update
         return action.run(task_vars=variables)

@@ -1,15 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Base classes and loader of the action plugins.
-
-The strategy imports the class of an action in the parent process before it forks its workers, so everything that an action imports is
-loaded once and shared by all of them.
-"""
+"""Base classes of the action plugins."""
 
 from __future__ import annotations
 
 import contextlib
-import importlib
 import re
 import time
 from collections.abc import Mapping
@@ -20,23 +15,18 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-from ..analysis.gc_tuning import without_garbage_collection
 from ..run import errors
 from ..run.outcome import RunOutcome
 from ..texts import sentence
 from ..topology import progress
 from . import display as terminal
 from . import dry_run
-from .bytecode import cached_bytecode
 from .current_run import forget_latest, is_lockstep, load_outcome, raise_if_unwritable, save_error
-from .requirements import missing_packages
+from .internals import context
 
-_PACKAGE = __name__.rpartition(".")[0]
 _LOG_INTERVAL_S = 30.0  # between two progress lines of one activity in a log
 
 display = Display()
-
-terminal.guard_output()
 
 
 class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
@@ -58,8 +48,6 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
         This is Ansible's entry point; subclasses implement act(). An uncaught exception would give exit code 2, which is reserved for
         faults in the cloud.
         """
-        if missing_packages():
-            return self.on_error(errors.missing_packages_result(missing_packages()))
         variables = task_vars or {}
         try:
             if C.DEFAULT_DEBUG:
@@ -113,7 +101,7 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
 
     def refusal_of_strategy(self) -> dict[str, Any] | None:
         """Return the task result that stops a role if the hosts of its play do not wait for each other, and otherwise None."""
-        strategy = self._task.get_play().strategy
+        strategy = context.play_strategy(self._task)
         if is_lockstep(strategy):
             return None
         return errors.refused(
@@ -127,8 +115,7 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
 
     def own_variables_of(self, role_name: str) -> set[str]:
         """Return the names in the `vars` with which the playbook uses this role, to which the task must belong."""
-        roles = [role for role in self._task.get_dep_chain() or () if role.get_name(include_role_fqcn=False) == role_name]
-        return set(roles[-1].vars) if roles else set()
+        return context.role_variable_names(self._task, role_name)
 
     def template(self, value: Any) -> Any:
         """Evaluate the Jinja expressions in a variable's value."""
@@ -147,9 +134,9 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
         self._templar = self._templar.copy_with_new_env(available_variables=variables)
         return variables
 
-    def say(self, text: str) -> None:
+    def say(self, text: str, colour: str | None = None) -> None:
         """Print text, regardless of the callback in use."""
-        display.display(text)
+        display.display(text, color=colour)
         if self._status:
             self.show_status(self._status)
 
@@ -209,22 +196,22 @@ class PlanAction(BaseAction):
         The result sets midonet_step to a step without hosts, so that the remaining plays do nothing. If the run ended in an error, that is
         returned instead, except in a run_once task: such a task cannot cause exit code 4, so the verdict task reports the error.
 
-        "screen" is the path of the text report, and "findings" holds the findings of a role that runs in the user's own playbook.
+        "screen" is the path of the text report.
         """
         if outcome.error and not self._task.run_once:
             return outcome.error
         result = self.result_with_step()
         if outcome.artifacts:  # as set_stats does
             result["ansible_stats"] = {"data": outcome.artifacts, "per_host": False, "aggregate": False}
-        return {**result, "is_final": True, "screen": outcome.screen_file, "findings": outcome.guard.get("findings", [])}
+        return {**result, "is_final": True, "screen": outcome.screen_file}
 
     @staticmethod
     def result_with_step(**step: Any) -> dict[str, Any]:
-        """Return a task result that sets the fact midonet_step, which gives the next play its title, hosts and strategy.
+        """Return a task result that sets the fact midonet_step, from which the next plays take their names, hosts and strategy.
 
         Omitted keys get defaults. Otherwise, with hash_behaviour=merge, they would keep their values from the previous step.
         """
-        defaults = {"title": "", "hosts": [], "fleet": [], "delegates": [], "strategy": "linear"}
+        defaults = {"title": "", "hosts": [], "fleet": [], "has_own_jobs": False, "delegates": [], "strategy": "linear", "layers": {}}
         return {"changed": False, "ansible_facts": {"midonet_step": defaults | step}}
 
 
@@ -261,26 +248,11 @@ class InfoAction(BaseAction):
         return errors.as_failure(result)
 
 
-def load_action(name: str, base: type[BaseAction] = FleetAction, **attributes: Any) -> type[BaseAction]:
-    """Import actions/<name>.py, and return its ActionModule class for a plugin in plugins/action.
+def failing_action(name: str, import_error: BaseException) -> type[BaseAction]:
+    """Return a class that stands in for actions/<name>.py, and reports its failed import as that action reports a crash."""
 
-    If the import fails, the returned class raises that error when the task runs, so that the run exits with 4. Ansible itself would exit
-    with 2, which means that faults were found.
+    def act(_self: BaseAction, _arguments: dict[str, Any], _task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        raise import_error
 
-    Args:
-        base: The base class whose error handling reports a failed import.
-        attributes: Class attributes to set on the returned class.
-    """
-    if missing_packages():
-        return type("ActionModule", (BaseAction,), attributes)  # BaseAction.run() reports the missing packages
-    try:
-        with cached_bytecode(), without_garbage_collection():
-            action_class: type[BaseAction] = importlib.import_module(f"{_PACKAGE}.{name}").ActionModule
-    except (Exception, SystemExit) as error:
-        import_error = error  # Python unbinds `error` at the end of this block
-
-        def act(_self: BaseAction, _arguments: dict[str, Any], _task_vars: Mapping[str, Any]) -> dict[str, Any]:
-            raise import_error
-
-        action_class = type("ActionModule", (base,), {"act": act})
-    return type("ActionModule", (action_class,), attributes)
+    base = {"plan": PlanAction, "collect": FleetAction, "verdict": BaseAction}.get(name, InfoAction)
+    return type("ActionModule", (base,), {"act": act})

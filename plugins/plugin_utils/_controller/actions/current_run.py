@@ -20,6 +20,7 @@ from ansible import constants
 from ..run.errors import EarlyEnd, NotBegun, UserError
 from ..run.outcome import RunOutcome
 
+_DEFERRED = "deferred.json"  # the outcome of a run whose failure awaits the playbook `verdict`
 _KEEP_RESULT = "keep-result"
 _OUTCOME = "outcome.json"
 _RUNNING = "running"  # exists from a run's first task until its exit code is decided
@@ -91,6 +92,18 @@ def load_outcome() -> RunOutcome:
             raise NotBegun("no record was opened: a run cannot begin in the middle, or without the tag always") from None
         outcome = RunOutcome()
     return replace(outcome, is_final=True, error=error) if error else outcome
+
+
+def defer(outcome: RunOutcome) -> None:
+    """Keep a failed run's outcome beyond later runs. An earlier one that was kept stays. Raises EarlyEnd."""
+    if not load_deferred():
+        write_private(private_file(_DEFERRED), json.dumps(vars(replace(outcome, defers_failure=False, result=None))).encode())
+
+
+def load_deferred() -> RunOutcome | None:
+    """Return the outcome that defer() has kept, if any."""
+    file = private_file(_DEFERRED)
+    return RunOutcome(**json.loads(file.read_bytes())) if file.exists() else None
 
 
 def forget_latest(variables: Mapping[str, Any], template: Callable[[Any], Any]) -> None:

@@ -11,6 +11,7 @@ import contextlib
 import os
 import shutil
 import sys
+from collections.abc import Iterator
 from typing import Any
 
 from ansible.utils import color
@@ -53,7 +54,7 @@ def detect_terminal() -> None:
 
 def has_status_line() -> bool:
     """Return whether stdout is a terminal, on which progress is one line that is redrawn."""
-    return _IS_TERMINAL
+    return _IS_TERMINAL and isinstance(sys.stdout, _GuardedStream)
 
 
 def status_line(text: str) -> str:
@@ -128,3 +129,14 @@ def guard_output() -> None:
         if stream is None:
             stream = open(os.devnull, "w", encoding="utf-8")  # noqa: SIM115, PTH123
         setattr(sys, name, _GuardedStream(stream))
+
+
+@contextlib.contextmanager
+def guarded_output() -> Iterator[None]:
+    """Apply guard_output(), and then put the previous streams back."""
+    streams = sys.stdout, sys.stderr
+    guard_output()
+    try:
+        yield
+    finally:
+        sys.stdout, sys.stderr = streams

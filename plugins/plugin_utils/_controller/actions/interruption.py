@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Handle a signal, or an exit of Ansible, in the middle of a run. This works with every callback.
 
-Ansible runs no task after either, so its main process reports the end itself. Between runs, signals go to Ansible's own handlers.
+Ansible runs no task after either, so its main process reports the end itself.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ import os
 import shutil
 import signal
 import sys
-import threading
+from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
 from types import FrameType
@@ -23,6 +23,7 @@ from typing import Any, NoReturn
 
 from ansible import constants
 
+from .. import RUN_FAILED
 from ..record.record import Record, RecordError
 from ..run import errors
 from ..run.outcome import RunOutcome
@@ -32,14 +33,17 @@ from .current_run import before_analysis, before_exit, is_running, load_outcome
 _COLLECTIONS_PATH = Path(__file__).parents[7]
 
 
-def install() -> None:
-    """Install the handlers, if this is the main thread of Ansible's main process."""
-    if multiprocessing.parent_process() or threading.current_thread() is not threading.main_thread():
-        return
+@contextlib.contextmanager
+def handlers() -> Iterator[None]:
+    """Install the handlers for signals and for an exit, and then put the previous ones back."""
     is_under_nohup = signal.getsignal(signal.SIGHUP) == signal.SIG_IGN
-    for number in (signal.SIGINT, signal.SIGTERM, *(() if is_under_nohup else (signal.SIGHUP,))):
-        signal.signal(number, partial(_on_signal, os.getpid(), signal.getsignal(number)))
-    atexit.register(_on_exit, os.getpid())
+    with contextlib.ExitStack() as restore:
+        for number in (signal.SIGINT, signal.SIGTERM, *(() if is_under_nohup else (signal.SIGHUP,))):
+            previous = signal.getsignal(number)
+            signal.signal(number, partial(_on_signal, os.getpid(), previous))
+            restore.callback(signal.signal, number, previous)
+        restore.callback(atexit.unregister, atexit.register(partial(_on_exit, os.getpid())))
+        yield
 
 
 def _on_signal(main_pid: int, previous_handler: Any, number: int, frame: FrameType | None) -> None:
@@ -87,7 +91,7 @@ def _interrupt(number: signal.Signals) -> NoReturn:
     for report in before_exit:
         report(message)
     _remove_temporary_directory()
-    os._exit(errors.RUN_FAILED)
+    os._exit(RUN_FAILED)
 
 
 def _can_diagnose(outcome: RunOutcome) -> bool:

@@ -17,6 +17,7 @@ from ..run.record_dir import LATEST
 from ..run.state import Hosts
 from ..schema import did_you_mean
 from . import dry_run
+from .internals import context
 
 
 class Inventory:
@@ -26,6 +27,7 @@ class Inventory:
         hosts_by_group: The hosts in each of the five MidoNet groups, regardless of --limit.
         batch: The hosts of the current `serial` batch that have not failed.
         play_hosts: All hosts of the play.
+        active_hosts: Those of them that have not failed.
         has_other_batches: Whether the play has active hosts outside this batch.
         is_replay: Whether midonet_replay is set for the task or any host. It is complete only after the hosts have been chosen.
         replays_latest: Whether such a value names the link "latest".
@@ -41,7 +43,8 @@ class Inventory:
         self.hosts_by_group = {group: set(self._inventory_groups.get(name) or ()) for group, name in self._group_names.items()}
         self.batch = set(task_vars.get("ansible_play_batch") or ())
         self.play_hosts = set(task_vars.get("ansible_play_hosts_all") or ())
-        self.has_other_batches = not self.batch.issuperset(task_vars.get("ansible_play_hosts") or ())
+        self.active_hosts = set(task_vars.get("ansible_play_hosts") or ())
+        self.has_other_batches = not self.batch.issuperset(self.active_hosts)
         # The value is not templated, because it may use variables that the implicit localhost lacks. Host variables can also set it.
         self.is_replay = bool(task_vars.get("midonet_replay"))
         self.replays_latest = LATEST in str(task_vars.get("midonet_replay"))
@@ -119,7 +122,7 @@ class Inventory:
         """
         variables: Mapping[str, Any] = {}
         with contextlib.suppress(Exception):  # an inventory may hold variables that cannot be evaluated; they matter to Ansible, not here
-            variables = self._task_vars["hostvars"].raw_get(host)
+            variables = context.raw_variables(self._task_vars, host)
         if dry_run.is_set(variables, self._template) and not dry_run.is_set(self._task_vars, self._template):
             raise UserError(dry_run.PARTIAL)
         self.is_replay |= bool(variables.get("midonet_replay"))

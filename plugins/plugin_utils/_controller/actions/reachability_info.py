@@ -10,7 +10,6 @@ from pathlib import Path
 from typing import Any
 
 from ansible.utils.display import Display
-from ansible.utils.vars import load_extra_vars
 from msgspec import Struct
 from msgspec.structs import asdict
 
@@ -40,6 +39,7 @@ from .base import BaseAction, InfoAction
 from .current_run import chosen_cloud
 from .host import open_for_reading
 from .info import InfoQuery, QueryFacts, host_facts_of, validate_arguments
+from .internals import context
 from .query import Query, documented_schema
 from .settings import command_line_options
 
@@ -104,7 +104,7 @@ def run_module(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapp
     if arguments["questions"] is None:
         record = run_options.read_one("midonet_record", task_vars, action.template)
         record_option = {"midonet_record": record} if record else {}
-        cli_options = command_line_options(load_extra_vars(action.loader), action._task) | record_option
+        cli_options = command_line_options(context.extra_vars(action.loader), action._task) | record_option
         if arguments["project"]:
             _save_draft(topology, arguments["project"], Path(arguments["dest"], _DRAFT_FILE), facts["started"])
         matrix = _build_and_save_matrix(topology, arguments["dest"], facts["started"], cli_options)

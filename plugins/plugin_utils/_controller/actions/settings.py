@@ -13,11 +13,8 @@ from pathlib import Path
 from typing import Any
 
 from ansible import constants as C
-from ansible import context
 from ansible.module_utils.parsing.convert_bool import BOOLEANS_TRUE
-from ansible.playbook.task import Task
 from ansible.utils.display import Display
-from ansible.utils.vars import load_extra_vars
 from msgspec import to_builtins
 
 from ..analysis import layers
@@ -45,6 +42,7 @@ from ..yaml_file import read_yaml
 from . import api_access, display, dry_run
 from .base import BaseAction
 from .current_run import chosen_cloud, inventory_error
+from .internals import context
 from .inventory import Inventory
 
 _LARGE_INVENTORY_HOSTS = 200  # a larger inventory is slow to read, so a progress message is printed
@@ -75,9 +73,10 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
     default_groups: Sequence[str] = ()
     if playbook.is_role:
         role = arguments["role"]
-        criteria.roles = [role]
-        default_groups = layers.ROLES[role][:1]  # the first of the inventory groups that the role checks
-        guard.read_policy(role, task_vars, action.template, action.own_variables_of(role))  # refuses a mistake before any host is contacted
+        criteria.roles = guard.layers_of(role, task_vars, action.template)
+        default_groups = layers.ROLES[criteria.roles[0]][:1]  # the first of the inventory groups that the role checks
+        # This refuses a mistake before any host is contacted.
+        guard.read_policies(role, task_vars, action.template, action.own_variables_of(role))
     hosts = {}
     tests_connectivity = False
     if not options.is_offline(playbook) and not playbook.merges:
@@ -99,6 +98,7 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
         hosts=hosts,
         default_groups=default_groups,
         available=set(hosts) if playbook.is_role else inventory.play_hosts,
+        active=inventory.active_hosts,
         members={**inventory.hosts_by_group, "all": set(task_vars.get("groups", {}).get("all", ()))},
         given=command_options,
         thresholds=settings.thresholds,
@@ -248,17 +248,17 @@ _SINGLE_RUN_OPTIONS = (
 )
 
 
-def command_line_options(extra_vars: Mapping[str, Any], task: Task) -> dict[str, Any]:
+def command_line_options(extra_vars: Mapping[str, Any], task: Any) -> dict[str, Any]:
     """Return the options of this run that a suggested follow-up command has to repeat.
 
     Returns:
         The non-empty values by name, both of Ansible's options ("inventory", "become", ...) and of the midonet_* options set with -e.
         "remote_user" and "become" also reflect the user's play and -e.
     """
-    options = {name: context.CLIARGS.get(name) for name in ANSIBLE_OPTIONS}
-    variables = {**task.get_play().vars, **extra_vars}
+    options = {name: context.command_line_option(name) for name in ANSIBLE_OPTIONS}
+    variables = {**context.play_variables(task), **extra_vars}
     # Our tasks on the controller turn become off, so look up what they would inherit from the play or role.
-    become_settings = (options["become"], task.become, task._get_parent_attribute("become", omit=True), variables.get("ansible_become"))
+    become_settings = (options["become"], task.become, context.inherited_become(task), variables.get("ansible_become"))
     options["become"] = any(str(value).lower() in BOOLEANS_TRUE for value in become_settings)
     options["remote_user"] = variables.get("ansible_user") or task.remote_user or options["remote_user"]
     options["inventory"] = _inventory_sources(options["inventory"])
@@ -284,7 +284,7 @@ class Settings:
     def __init__(self, action: BaseAction, task_vars: Mapping[str, Any]) -> None:
         """Read the options, thresholds and inventory from the task's variables, and reject unknown options in -e."""
         self._task_vars = task_vars
-        self.extra_vars: dict[str, Any] = load_extra_vars(action.loader)
+        self.extra_vars: dict[str, Any] = context.extra_vars(action.loader)
         self._default_thresholds = default_thresholds()
         run_options.refuse_unknown(self.extra_vars, self._default_thresholds)
         self.options = run_options.read(Options, task_vars, action.template)

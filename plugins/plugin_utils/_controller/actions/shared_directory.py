@@ -12,6 +12,7 @@ from pathlib import Path
 from ansible.errors import AnsibleError
 
 from .base import BaseAction
+from .internals.connection import execute_as_login_user
 
 
 class SharedDirectory:
@@ -50,7 +51,7 @@ class SharedDirectory:
     def _run(self, *argv: str) -> str:
         """Run a command on the directory's host and return its standard output. Raise AnsibleError if it fails."""
         # Ansible transfers files as the account that logs in, even with --become.
-        result = self._action._low_level_execute_command(shlex.join(argv), sudoable=False)
+        result = execute_as_login_user(self._action, shlex.join(argv))
         if result["rc"]:
             raise AnsibleError(result["stderr"] or f"{argv[0]} ended with {result['rc']}")
         return str(result["stdout"])

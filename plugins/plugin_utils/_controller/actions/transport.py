@@ -27,7 +27,8 @@ from ....module_utils._host.collector.command import DEADLINE_PASSED, Command, P
 from ....module_utils._host.collector.stream import NOT_RUN, CollectorOutput, decode
 from ..host_access import BECOME_TIMEOUT, NO_OUTPUT, REFUSALS, SUDO_RS_PROMPT, access_problem
 from ..run.errors import printable
-from . import interrupted_call
+from .internals import interrupted_call
+from .internals.connection import execute, output_hidden
 
 # Extra time after the host deadline for connecting, privilege escalation and transfer.
 GRACE_S = 5.0
@@ -186,13 +187,10 @@ class Transport:
 
     def _call(self, command_line: str, stdin: bytes | None) -> _Reply:
         """Run one remote command with the task's environment and become settings. Raise NotReached or HostFailed if Ansible cannot."""
-        environment = self._action._compute_environment_string()
         sent = time.time()
         started = time.monotonic()
         try:
-            result = self._action._low_level_execute_command(
-                f"{environment} {command_line}".strip(), in_data=stdin, sudoable=True, encoding_errors="surrogateescape"
-            )
+            result = execute(self._action, command_line, stdin)
         except AnsibleError as error:
             raise self._as_transport_error(error) from error
         received = sent + time.monotonic() - started
@@ -253,10 +251,7 @@ class Transport:
         options: dict[str, object] = {"reconnection_retries": 0}
         if self._supports_stdin():
             options["pipelining"] = True
-        with contextlib.ExitStack() as restore:
-            for context in filter(None, (getattr(connection, "_play_context", None), self._action._play_context)):
-                restore.callback(setattr, context, "no_log", context.no_log)
-                context.no_log = True
+        with output_hidden(self._action), contextlib.ExitStack() as restore:
             for name, value in options.items():
                 with contextlib.suppress(KeyError, AnsibleError):  # not every plugin has the option
                     restore.callback(connection.set_option, name, connection.get_option(name))

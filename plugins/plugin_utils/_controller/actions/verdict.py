@@ -13,13 +13,17 @@ from typing import Any
 
 from ..run import errors
 from ..run.outcome import RunOutcome
+from ..texts.plain import plain
 from . import early_end
 from .base import BaseAction
-from .current_run import end_run, load_outcome
+from .current_run import defer, end_run, load_deferred, load_outcome
+from .internals import main_process
 
 
 class ActionModule(BaseAction):
     """The last task of a run, which fails or succeeds according to the run's outcome."""
+
+    BYPASS_HOST_LOOP = main_process.BeforeEachTask(main_process.restore)
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Run the task, and note that the run is over, whatever its result."""
@@ -32,11 +36,15 @@ class ActionModule(BaseAction):
 
         Args:
             arguments: A standalone role passes its name as "role", and then gets a separate verdict for each host. "planned" is false if
-                its planning task did not run, and "skipped" is true if tags have skipped its tasks.
+                its planning task did not run, and "skipped" is true if tags have skipped its tasks. With "deferred", the
+                outcome is that of the run which has deferred its failure.
 
         Raises:
             UserError: If "planned" is false.
         """
+        if arguments.get("deferred"):
+            deferred = load_deferred()
+            return self._run_verdict(deferred, task_vars) if deferred else {"msg": "no failure was deferred"}
         role = str(arguments.get("role", ""))
         if arguments.get("skipped"):
             return self._role_verdict(role, None, task_vars)
@@ -58,15 +66,28 @@ class ActionModule(BaseAction):
         has_diagnosis = outcome.fails is not None
         if crashes or not has_diagnosis:
             return self.on_error(_crash_verdict(outcome, crashes, is_logged=bool(logged)))
-        message = outcome.message or outcome.summary
-        return {"failed": outcome.fails, "changed": outcome.changed, "verdict": outcome.verdict, "summary": outcome.summary, "msg": message}
+        return self._run_verdict(outcome, task_vars)
+
+    def _run_verdict(self, outcome: RunOutcome, task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Return the task result for a playbook that has come to its end. Ansible shows the message only of a failed task."""
+        result = {"changed": outcome.changed, "verdict": outcome.verdict, "msg": outcome.message or outcome.summary}
+        if outcome.summary not in ("", result["msg"]):
+            result["summary"] = outcome.summary
+        if outcome.fails and not outcome.defers_failure:
+            own = outcome.fleet_verdict.get("hosts", {}).get(task_vars["inventory_hostname"])
+            return {**result, "failed": True, **({"state": own["state"], "causes": own["causes"]} if own else {})}
+        if outcome.fails:
+            defer(outcome)
+        if outcome.verdict or outcome.fails:
+            self.say(plain(" ".join(outcome.summary.split())), "green" if outcome.verdict == "healthy" else "yellow")
+        return {**result, "failed": False}
 
     def _role_verdict(self, role: str, outcome: RunOutcome | None, task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Return a standalone role's task result for the task's host. `outcome` is None if tags have skipped the role."""
         from ..playbooks.roles import guard  # noqa: PLC0415 (imported late, so that a failing import can still be reported)
 
-        policy = guard.read_policy(role, task_vars, self.template, self.own_variables_of(role))
-        if policy.fail_on == "never":
+        policies = guard.read_policies(role, task_vars, self.template, self.own_variables_of(role))
+        if not policies:
             return {"msg": f"the role {role} is not set to fail"}
         if outcome is None:
             return {
@@ -84,9 +105,9 @@ class ActionModule(BaseAction):
             }
         # With run_once, Ansible applies this result to the whole batch.
         hosts = task_vars["ansible_play_batch"] if self._task.run_once else [host]
-        if refusal := guard.refusal(outcome.guard, policy, hosts):
+        if refusal := guard.refusal(outcome.guards, policies, hosts):
             return {"failed": True, "msg": refusal}
-        if policy.accept_incomplete and (reason := guard.overridden_refusal(outcome.guard, policy, hosts)):
+        if reason := guard.overridden_refusal(outcome.guards, policies, hosts):
             message = f"{host} passes only because midonet_accept_incomplete is set. Without it: {reason}"
             self.note(message)
             return {"msg": message}

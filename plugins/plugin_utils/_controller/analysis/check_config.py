@@ -262,7 +262,7 @@ def _without_cloud_simulation(checks: Sequence[Check]) -> Sequence[Check]:
 
 
 def _assigned_to_roles(checks: Sequence[Check], record: Record) -> Sequence[Check]:
-    """Return the checks, reassigning some to the run's only role if that role is used alone in the user's playbook.
+    """Return the checks, reassigning some to the run's first role if it is a role in the user's playbook.
 
     The report role does not run in that case, so the standalone role takes over the checks without a known role, and the check that each
     host responded.

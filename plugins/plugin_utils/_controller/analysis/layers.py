@@ -40,6 +40,9 @@ LAYERS: tuple[str, ...] = tuple(name for name in ROLES if name != "report")
 # The layer whose checks need the connectivity test.
 CONNECTIVITY = "connectivity"
 
+# The role that checks the layers in midonet_layers from one collection.
+SEVERAL = "layers"
+
 # A layer's tag is its name with this prefix, so that the tags of a playbook that imports ours do not select layers.
 TAG_PREFIX = "midonet_"
 

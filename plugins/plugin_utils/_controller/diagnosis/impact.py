@@ -456,8 +456,9 @@ def _has_values(finding: Finding, allowed: Mapping[str, Sequence[Any]]) -> bool:
 
 
 def hosts_at_fault(cause: CauseEntry) -> set[str]:
-    """Return the hosts that a cause blames, or an empty set if the fault is in the network between them."""
-    if cause["grouped_by"] == "rack" or is_on_shared_path(cause):
+    """Return the hosts that a cause blames, or an empty set if the fault is in the network between them or in the virtual topology."""
+    is_in_topology = all(finding["check"].startswith("topology.") for finding in cause["findings"])
+    if is_in_topology or cause["grouped_by"] == "rack" or is_on_shared_path(cause):
         return set()
     is_unreachable_server = cause["grouped_by"] == "server"
     return {cause["group"]} if is_unreachable_server else failing_hosts(cause)

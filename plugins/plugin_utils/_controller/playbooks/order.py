@@ -54,8 +54,8 @@ _MEASURE_AND_CHECK: Sequence[Stage] = (
     confirm.check_and_confirm,  # evaluates all checks, and collects again where a finding is unconfirmed
 )
 _REPORT: Sequence[Stage] = (
-    roles.show_layers,  # the plays of the layers in troubleshoot.yml run here
     records.close,  # before the diagnosis, which would otherwise treat the run as interrupted
+    roles.show_layers,  # the plays of the layers in troubleshoot.yml run here
     troubleshoot.diagnose,  # prints the causes, updates the incidents, and writes the reports
 )
 _TROUBLESHOOT: Sequence[Stage] = (*_ROUND_1, *_MEASURE_AND_CHECK, *_REPORT)
@@ -79,7 +79,7 @@ STAGES: dict[str, Sequence[Stage]] = {
     "troubleshoot": _TROUBLESHOOT,  # the playbook connectivity only sets its option
     "watch": _TROUBLESHOOT,
     "smoke": (*_ROUND_1, *_ATTEMPT, *_REPORT),
-    "role": (  # one layer's role in the user's own playbook
+    "role": (  # a role in the user's own playbook, for one layer or several
         *_ROUND_1,
         planning.plan_round_2,
         connectivity.begin_test,

@@ -30,7 +30,7 @@ class Playbook(Struct, frozen=True):
         becomes_latest: The link "latest" moves to the run's record. It must be one that analyse can use.
         is_offline: No host is contacted.
         merges: The run combines existing records into one.
-        is_role: The run is a single role in the user's own playbook, without a report.
+        is_role: The run is a role in the user's own playbook, without a report.
         reads_only_topology: Nothing but the virtual topology is collected.
         handover_file_pattern: A regular expression for the files needed from midonet_handover; empty if none are.
         skipped_commands: ID prefixes of commands that are unnecessary here and slow, at least on a host that is cut off.
@@ -100,7 +100,7 @@ PLAYBOOKS = (
     ),
     Playbook("compare", options=("before", "after", "since"), reads_only_topology=True, becomes_latest=False),
     DRY_RUN,
-    Playbook("role", options=("checks",), is_role=True),
+    Playbook("role", options=("checks",), is_role=True, becomes_latest=False),
     Playbook("split", options=("handover",), diagnoses=False, splits=True),
     Playbook(
         "gather",

@@ -15,11 +15,12 @@ from msgspec.structs import replace
 
 from ..check_files.needed_values import PICTURE_VALUES
 from ..diagnosis.check_details import CheckDetails
-from ..diagnosis.entries import findings_of, subject_of, symptoms_of, unresponsive_hosts
+from ..diagnosis.entries import findings_of, subject_of, unresponsive_hosts
+from ..diagnosis.hosts import hosts_affected, hosts_of
 from ..diagnosis.impact import hosts_at_fault
 from ..grouping import group_by
 from ..model import STATUSES, Finding, Status
-from ..record.diagnosis import Diagnosis, FindingEntry, NumberedCause
+from ..record.diagnosis import Diagnosis, NumberedCause
 from ..texts import sentence, term
 from ..texts.plain import natural
 
@@ -148,29 +149,15 @@ def host_states(diagnosis: Diagnosis) -> dict[str, str]:
     affected: set[str] = set()
     for cause in diagnosis["causes"]:
         at_fault.update(hosts_at_fault(cause))
-        affected.update(_hosts(cause["findings"]), _affected_hosts(cause))
+        affected.update(hosts_affected(cause))
     mark("cause", at_fault)
     mark("silent", (entry["host"] for entry in unresponsive_hosts(diagnosis)))
     mark("affected", affected)
     mark("warning", chain.from_iterable(warning["hosts"] for warning in (*diagnosis["warnings"], *diagnosis["unexplained"])))
     mark("partial", (entry["host"] for entry in diagnosis["coverage"]["hosts"]["incomplete"]))
     mark("partial", chain.from_iterable(gap["hosts"] for gap in diagnosis["verdict"]["not_checked"]))
-    mark("unconfirmed", _hosts(diagnosis["unconfirmed"]))
+    mark("unconfirmed", hosts_of(diagnosis["unconfirmed"]))
     return states
-
-
-def _hosts(findings: Iterable[FindingEntry]) -> set[str]:
-    """Return the hosts on which these findings were observed, ignoring fleet-wide findings."""
-    return {finding["subject"]["host"] for finding in findings} - {""}
-
-
-def _affected_hosts(cause: NumberedCause) -> set[str]:
-    """Return the hosts where a cause has a local symptom or affects a VM.
-
-    Symptoms about a peer do not count, because their host merely probed a faulty host.
-    """
-    own_symptoms = [finding for finding in symptoms_of(cause) if not finding["subject"]["peer"]]
-    return _hosts(own_symptoms).union(cause["impact"]["hosts"])
 
 
 def host_rows(labels: Labels, states: Mapping[str, str]) -> list[Row]:

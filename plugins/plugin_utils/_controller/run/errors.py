@@ -15,8 +15,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
-NAME = "midonet.diagnostics"
-RUN_FAILED = 4  # the exit code
+from .. import NAME
 
 # The file in a record that holds tracebacks of internal errors.
 ERRORS = "errors.log"
@@ -109,14 +108,6 @@ def refused(error: Exception) -> dict[str, Any]:
 def ended_early(reason: object) -> dict[str, Any]:
     """Return the task result (exit code 4) for a run that cannot go on. It is not redacted, because that might change its paths."""
     return internal_error_result(one_line(reason, _MAX_REFUSAL_LENGTH), midonet_error="ended early")
-
-
-def missing_packages_result(line: str) -> dict[str, Any]:
-    """Return the task result (exit code 4) for missing Python packages, with `line` as its message.
-
-    The message is not redacted: it quotes no evidence, and redaction might change the paths in its installation command.
-    """
-    return internal_error_result(line, midonet_error="refused")
 
 
 def crashed(error: BaseException) -> dict[str, Any]:

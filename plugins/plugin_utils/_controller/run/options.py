@@ -259,12 +259,12 @@ class Options(CommandOptions, frozen=True):
 
     repair: Annotated[api_repairs.Name, _parse_keyword, Meta(description="one of")] | None = None  # the name given in a cause's fix
     object: (
-        Annotated[str, _parse_keyword, Meta(pattern=rf"^({UUID.pattern}|[\d.,]+|all)$", description="a whole UUID, or addresses")]
-        | None
+        Annotated[str, _parse_keyword, Meta(pattern=rf"^({UUID.pattern}|[\d.,]+|all)$", description="a whole UUID, or addresses")] | None
     ) = None
 
     fail_on: Annotated[Threshold, _parse_keyword, Meta(description="one of")] = "fail"
     accept_incomplete: _Switch = False  # exit with 0 if no fault was found, even if the run is incomplete
+    defer_failure: _Switch = False  # an importing playbook goes on after a failed verdict, until it imports the playbook `verdict`
     accept_neutron_changes: _Switch = False  # compare accepts changed connections that a change in Neutron explains
     require: Annotated[list[Function], _parse_names, Meta(description="a list of the functions")] = []  # these must be seen working
     layers: Annotated[list[_Layer], _parse_names, Meta(description="a list of the layers")] = []  # check only these; all by default

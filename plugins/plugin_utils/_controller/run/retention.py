@@ -14,13 +14,13 @@ from datetime import UTC, datetime, timedelta
 from fnmatch import fnmatchcase
 from pathlib import Path
 
+from .. import NAME
 from ..record.compression import compress_output
 from ..record.files import Directory
 from ..record.incidents import BASELINE_FILE, FILE_PATTERN
 from ..record.names import ORDER_FILE, records_in, run_directories_in
 from ..record.original_reports import REPORTS, original_name
 from ..record.record import CONFIRMATION_DIR, ERROR_LOG, Record, RecordError
-from .errors import NAME
 from .incident_store import IncidentStore
 from .record_dir import fallback_dirs, last_healthy, lock
 

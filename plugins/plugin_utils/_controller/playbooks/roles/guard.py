@@ -16,7 +16,7 @@ from typing import Any, TypedDict
 import msgspec
 from msgspec import Struct
 
-from ...analysis.layers import LAYERS
+from ...analysis.layers import CONNECTIVITY, LAYERS, SEVERAL
 from ...model import Threshold
 from ...run.errors import UserError, and_more
 from ...run.options import Template, fail_on_variable, read_one
@@ -61,7 +61,7 @@ class Gap(Struct, frozen=True):
 
 
 class GuardInput(Struct, frozen=True):
-    """The results of a role's run.
+    """The results of one layer in a role's run.
 
     Attributes:
         findings: The findings that neither passed nor were skipped, root causes first.
@@ -80,6 +80,29 @@ class GuardInput(Struct, frozen=True):
 
 
 # --- the options
+
+
+def layers_of(role: str, task_vars: Mapping[str, Any], template: Template) -> list[str]:
+    """Return the layers that a role checks, lowest first. Raises UserError if midonet_layers is invalid."""
+    if role != SEVERAL:
+        return [role]
+    chosen = read_one("midonet_layers", task_vars, template) or set(LAYERS) - {CONNECTIVITY}
+    if CONNECTIVITY in chosen:
+        raise UserError(f"the role {SEVERAL} only reads: take {CONNECTIVITY} out of midonet_layers, and use the role {CONNECTIVITY}")
+    return [layer for layer in LAYERS if layer in chosen]
+
+
+def read_policies(role: str, task_vars: Mapping[str, Any], template: Template, own_variables: Collection[str]) -> dict[str, Policy]:
+    """Return the policy of each of a role's layers that is set to fail. A layer's own threshold wins. Raises as read_policy() does."""
+    layers = layers_of(role, task_vars, template)
+    shared = read_policy(role, task_vars, template, set(own_variables).difference(map(fail_on_variable, layers)))
+    policies = dict.fromkeys(layers, shared)
+    if role == SEVERAL:
+        for layer in layers:
+            own = read_policy(layer, task_vars, template)
+            if read_one(fail_on_variable(layer), task_vars, template, validate_as="midonet_fail_on"):
+                policies[layer] = own
+    return {layer: policy for layer, policy in policies.items() if policy.fail_on != "never"}
 
 
 def read_policy(role: str, task_vars: Mapping[str, Any], template: Template, own_variables: Collection[str] = ()) -> Policy:
@@ -156,19 +179,29 @@ def _holds_threshold(name: str, task_vars: Mapping[str, Any], template: Template
 # --- the verdict
 
 
-def refusal(saved_input: Mapping[str, Any], policy: Policy, hosts: Iterable[str]) -> str:
+def refusal(saved_inputs: Mapping[str, Any], policies: Mapping[str, Policy], hosts: Iterable[str]) -> str:
     """Return why a role that is set to fail does so for the first of these hosts that fails, or "" if they all pass.
 
+    A host must pass the layers of its own groups, lowest first. If there are none, it fails as unchecked.
+
     Args:
-        saved_input: A GuardInput as plain data.
+        saved_inputs: Each layer's GuardInput, as plain data.
     """
-    results = msgspec.convert(saved_input, GuardInput)
-    return next(filter(None, (_refusal_of(host, results, policy) for host in hosts)), "")
+    inputs = {layer: msgspec.convert(saved_inputs[layer], GuardInput) for layer in policies}
+    for host in hosts:
+        own_layers = [layer for layer, results in inputs.items() if host not in results.other_hosts]
+        for layer in own_layers or inputs:
+            if reason := _refusal_of(host, inputs[layer], policies[layer]):
+                return reason
+    return ""
 
 
-def overridden_refusal(saved_input: Mapping[str, Any], policy: Policy, hosts: Iterable[str]) -> str:
+def overridden_refusal(saved_inputs: Mapping[str, Any], policies: Mapping[str, Policy], hosts: Iterable[str]) -> str:
     """Return what refusal() would without midonet_accept_incomplete. An inventory may set that for all runs, with no guard in mind."""
-    return refusal(saved_input, msgspec.structs.replace(policy, accept_incomplete=False), hosts)
+    if not any(policy.accept_incomplete for policy in policies.values()):
+        return ""
+    strict = {layer: msgspec.structs.replace(policy, accept_incomplete=False) for layer, policy in policies.items()}
+    return refusal(saved_inputs, strict, hosts)
 
 
 def _refusal_of(host: str, results: GuardInput, policy: Policy) -> str:

@@ -11,45 +11,53 @@ import msgspec
 
 from ...analysis import layers
 from ...analysis.analysis import Analysis
-from ...analysis.check_config import collection_checks
-from ...analysis.check_results import statuses_by_host
+from ...analysis.check_config import collection_checks, with_stored_checks
+from ...analysis.checked_hosts import checked_hosts
 from ...analysis.findings import FindingIndex
 from ...checks import Check
-from ...diagnosis.entries import FindingKey, finding_key
+from ...diagnosis.entries import FindingKey, finding_key, findings_of
+from ...diagnosis.impact import hosts_at_fault
 from ...fleet import redundancy_groups
-from ...model import EVALUATED, SUSPECTED, Finding, RedundancyGroup, Status
+from ...model import SUSPECTED, Finding, RedundancyGroup
 from ...record.commands import with_labels
-from ...record.diagnosis import Diagnosis
+from ...record.diagnosis import Diagnosis, FindingEntry
 from ...record.findings import CheckResults
 from ...report.screen import screen
 from ...run.jobs import LAYER_PLAYS, Step
 from ...run.state import RunState
+from ...run.variables import fleet_verdict
 from ...texts import count, plain, sentence
 from .guard import Gap, GuardInput, RoleFinding
 
+_NO_RESULTS = "nothing to check"
+
 
 def show_layers(run: RunState) -> Iterator[Step]:
-    """Store a line with each layer's result counts in the outcome, and let the layers' plays print them with -v."""
-    for role, results in run.analysis.findings.by_role.items():
+    """Store each layer's result in the outcome, from which the layers' plays take their names. With -v, print it too."""
+    analysis = run.analysis
+    for role, results in analysis.findings.by_role.items():
         if role != "connectivity" or run.invocation.tests_connectivity:
-            run.outcome.layers[role] = _progress_line(results)
+            run.outcome.layers[role] = _result_of_layer(results, analysis.diagnosis)
+            if run.invocation.is_verbose:
+                _show_counts(run, results)
     yield LAYER_PLAYS
 
 
 def show_role(run: RunState) -> None:
-    """Print the result counts and causes of a role that is used alone, and store the data that decides which hosts fail."""
+    """Print the result counts and causes of a role in the user's playbook, and store the data that decides which hosts fail."""
     analysis = run.analysis
-    [(role, results)] = analysis.findings.by_role.items()
-    if line := _progress_line(results):
-        run.say(line)
+    by_role = analysis.findings.by_role
+    for results in by_role.values():
+        _show_counts(run, results)
     diagnosis = analysis.save_diagnosis()
     if diagnosis["causes"]:
         run.say("\n" + screen(diagnosis, run.invocation.width, run.invocation.is_coloured, is_verbose=run.invocation.is_verbose))
     run.outcome.tool_errors += diagnosis["tool_errors"]
-    _note_checks_of_other_roles(run, analysis.config.checks, role)
+    _note_checks_of_other_roles(run, analysis.config.checks, by_role)
     if "selection" in diagnosis:
         _report_selection(run, diagnosis)
-    run.outcome.guard = msgspec.to_builtins(_guard_input(run, role, diagnosis))
+    run.outcome.guards = {role: msgspec.to_builtins(_guard_input(run, role, diagnosis)) for role in by_role}
+    run.outcome.fleet_verdict = dict(fleet_verdict(analysis, diagnosis))
 
 
 def _report_selection(run: RunState, diagnosis: Diagnosis) -> None:
@@ -63,14 +71,14 @@ def _report_selection(run: RunState, diagnosis: Diagnosis) -> None:
 
 
 def _guard_input(run: RunState, role: str, diagnosis: Diagnosis) -> GuardInput:
-    """Return the data from which the `verdict` task decides which hosts fail, for a role that is used alone."""
+    """Return the data from which the `verdict` task decides which hosts fail in one layer."""
     analysis = run.analysis
     record, check_config = analysis.record, analysis.config
     needed_for = {check.id: check.definition.report.needed_for for check in check_config.checks}
     other_hosts = set(record.hosts()).difference(record.hosts_in(*layers.ROLES[role]))
     checks_of_layer = {check.id for check in collection_checks() if check.role == role}
     # The other hosts only supply evidence, so it is no finding of this role if they are down, or fail one of the operator's checks.
-    reported = analysis.findings.by_role[role].reported()
+    reported = _findings_of_layer(analysis, role)
     relevant = [finding for finding in reported if finding.check in checks_of_layer or finding.subject.host not in other_hosts]
     findings = _causes_first(relevant, diagnosis)
     redundant_groups = sorted(layers.REDUNDANT_GROUPS.intersection(layers.ROLES[role]))
@@ -97,6 +105,18 @@ def _guard_input(run: RunState, role: str, diagnosis: Diagnosis) -> GuardInput:
         unchecked=_unchecked_hosts(run, role),
         gaps=gaps,
     )
+
+
+def _findings_of_layer(analysis: Analysis, role: str) -> Iterator[Finding]:
+    """Yield a layer's findings, with those that belong to no layer and that the run's first has taken, such as a silent host."""
+    of_other_layers = {check.id for check in analysis.config.checks if check.role != role} - _checks_without_layer(analysis)
+    for results in analysis.findings.by_role.values():
+        yield from (finding for finding in results.reported() if finding.check not in of_other_layers)
+
+
+def _checks_without_layer(analysis: Analysis) -> set[str]:
+    checks, _edges = with_stored_checks(analysis.record.run.checks, str(analysis.record.path))
+    return {check.id for check in checks if check.role not in layers.LAYERS}
 
 
 def _gaps_of_groups(analysis: Analysis, members: Mapping[str, list[str]]) -> Iterator[Gap]:
@@ -135,16 +155,15 @@ def _unchecked_hosts(run: RunState, role: str) -> dict[str, str]:
     groups = layers.ROLES[role]
     in_groups = set(analysis.record.hosts_in(*groups))
     group_names = " or ".join(run.options.group_names[group] for group in groups)
-    statuses = statuses_by_host(analysis.facts, analysis.config, role)
+    checked = checked_hosts(analysis, role)
     reasons = {}
     for host in analysis.facts.hosts:
-        runs_layer = host.name in analysis.facts.overview.responsive and any(map(host.is_in, groups))
         if host.name not in in_groups:
             reasons[host.name] = (
                 f"The role {role} does not check {host.name}, because it is not in the group {group_names}. "
                 "Take it out of the play's `hosts`, or use the role of one of its own layers."
             )
-        elif not (runs_layer and _is_checked(statuses[host.name], statuses[""], has_selection=bool(run.options.checks))):
+        elif host.name not in checked:
             reasons[host.name] = (
                 f"No check of the role {role} has a result for {host.name}. "
                 "Make sure that the host responds, and that midonet_checks and midonet_skip_evidence leave a check that applies to it."
@@ -152,25 +171,11 @@ def _unchecked_hosts(run: RunState, role: str) -> dict[str, str]:
     return reasons
 
 
-def _is_checked(of_host: set[Status], of_fleet: set[Status], has_selection: bool) -> bool:
-    """Return whether a host counts as checked, given the statuses of its own subjects and of the fleet's.
-
-    A host without subjects relies on the checks of the fleet, such as the quorum. If those have none either, there is nothing to check, as
-    on a compute host without VMs. That does not count if midonet_checks has left out the other checks.
-    """
-    for statuses in (of_host, of_fleet):
-        if statuses.intersection(EVALUATED):
-            return True
-        if statuses - {"skipped"}:
-            return False
-    return not has_selection
-
-
-def _note_checks_of_other_roles(run: RunState, checks: Iterable[Check], role: str) -> None:
+def _note_checks_of_other_roles(run: RunState, checks: Iterable[Check], roles: Container[str]) -> None:
     """Print a note for each custom check that belongs to another role, so that none is skipped silently."""
     built_in_ids = {check.id for check in collection_checks()}
     for check in checks:
-        if check.id not in built_in_ids and check.role != role:
+        if check.id not in built_in_ids and check.role not in roles:
             run.note(f"{check.id} was not run: it belongs to the role {check.role}")
 
 
@@ -180,8 +185,29 @@ def _causes_first(findings: Iterable[Finding], diagnosis: Diagnosis) -> list[Fin
     return sorted(findings, key=lambda finding: (finding.check not in causes, finding.check))
 
 
-def _progress_line(results: CheckResults) -> str:
-    """Format a role's name, host count and number of results per status as one line; "" if it has neither hosts nor results."""
+def _show_counts(run: RunState, results: CheckResults) -> None:
+    """Print a role's name, host count and number of results per status, unless it has neither hosts nor results."""
+    counts = _counts_text(results)
+    if counts or results.hosts:
+        host_count = count(results.hosts, "host") if results.hosts else ""
+        run.say(f"{results.role} {host_count:>{20 - len(results.role)}}  {counts or _NO_RESULTS}")
+
+
+def _result_of_layer(results: CheckResults, diagnosis: Diagnosis) -> str:
+    """Return the hosts at fault in a layer, or else the causes of its failures, and its counts."""
+
+    def is_of_layer(findings: Iterable[FindingEntry]) -> bool:
+        return any(finding["check"] in results.findings and finding["status"] == "fail" for finding in findings)
+
+    causes = diagnosis["causes"]
+    at_fault = {host for cause in causes if is_of_layer(cause["findings"]) for host in hosts_at_fault(cause)}
+    numbers = plain.listed([str(cause["number"]) for cause in causes if is_of_layer(findings_of(cause))])
+    counts = _counts_text(results) or _NO_RESULTS
+    return sentence(t"{plain.hosts(at_fault)} at fault; {counts}", t"{counts}; see cause {numbers}", t"{counts}")
+
+
+def _counts_text(results: CheckResults) -> str:
+    """Format the number of results per status; "" if there are none."""
     counts: Counter[str] = sum(map(Counter, results.counts.values()), Counter())
     by_status = {
         "fail": f"{counts['fail']:,} failed",
@@ -190,11 +216,7 @@ def _progress_line(results: CheckResults) -> str:
         "error": sentence(t"{counts['error']:check} crashed"),
         "pass": f"{counts['pass']:,} passed",
     }
-    phrases = ", ".join(phrase for status, phrase in by_status.items() if counts[status])
-    if not phrases and not results.hosts:
-        return ""
-    host_count = count(results.hosts, "host") if results.hosts else ""
-    return f"{results.role} {host_count:>{20 - len(results.role)}}  {phrases or 'nothing to check'}"
+    return ", ".join(phrase for status, phrase in by_status.items() if counts[status])
 
 
 def _as_dict(finding: Finding, needed_for: Sequence[str], covered: Container[FindingKey]) -> RoleFinding:

@@ -4,10 +4,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection
 from typing import Any
 
-from ...diagnosis.impact import failing_hosts
+from ...diagnosis.entries import is_excluded, unresponsive_hosts
 from ...diagnosis.verdict import last_line, with_tool_errors
 from ...record.diagnosis import Diagnosis
 from ...record.record import RecordError
@@ -18,6 +18,7 @@ from ...run.early_causes import EarlyCauses
 from ...run.record_dir import short_path
 from ...run.stages.records import apply_retention
 from ...run.state import RunState
+from ...run.variables import FleetVerdict, fleet_verdict
 from ..incidents import stages
 
 
@@ -58,7 +59,7 @@ def diagnose(run: RunState) -> None:
 
 
 def _set_outcome(run: RunState, diagnosis: Diagnosis, shared_report: str) -> None:
-    """Fill in the run's outcome from the diagnosis: the verdict, the final message, the host to fail, and the artifacts for AWX.
+    """Fill in the run's outcome from the diagnosis: the verdict, the final message, the hosts to fail, and the artifacts for AWX.
 
     `shared_report` is the report's location in midonet_handover, or "". Under AWX the local report is not named, because it is deleted with
     the job.
@@ -68,28 +69,29 @@ def _set_outcome(run: RunState, diagnosis: Diagnosis, shared_report: str) -> Non
     outcome.verdict = diagnosis["verdict"]["outcome"]
     outcome.fails = diagnosis["verdict"]["exceeded"]
     outcome.summary = last_line(diagnosis)
-    causes = (f"{number}. {cause['title']}; fix: {cause['remedy']}" for number, cause in enumerate(diagnosis["causes"], 1))
-    gaps = [] if diagnosis["causes"] else [gap["text"] for gap in diagnosis["verdict"]["not_checked"]]
-    outcome.message = "\n".join([outcome.summary, *causes, *(gap for gap in gaps if gap not in outcome.summary)])
-    # With --limit, localhost is excluded, and the failure counts against a host of the inventory.
-    candidates = ("localhost", *_affected_hosts(diagnosis))
-    outcome.affected_host = next((host for host in candidates if host in run.invocation.available), "")
+    outcome.message = outcome.summary
+    verdict = fleet_verdict(run.analysis, diagnosis)
+    outcome.fleet_verdict = dict(verdict)
+    outcome.failing_hosts = _hosts_to_fail(diagnosis, verdict, run.invocation.active)
     outcome.screen_file = str(run.record.path / "screen.txt")
     local_report = "" if run.invocation.is_under_runner else str(run.record.path / "report.html")
-    outcome.artifacts = _artifacts(diagnosis, shared_report or local_report)
+    outcome.artifacts = _artifacts(diagnosis, verdict, shared_report or local_report)
 
 
-def _affected_hosts(diagnosis: Diagnosis) -> Iterator[str]:
-    """Yield the hosts that the verdict is about: those that fail, then those with gaps or warnings, then those with symptoms."""
-    for cause in diagnosis["causes"]:
-        yield from sorted(failing_hosts(cause))
-    for group in (*diagnosis["verdict"]["not_checked"], *diagnosis["warnings"], *diagnosis["unexplained"]):
-        yield from group["hosts"]
-    for cause in diagnosis["causes"]:
-        yield from cause["explains"]["hosts"]
+def _hosts_to_fail(diagnosis: Diagnosis, verdict: FleetVerdict, active: Collection[str]) -> list[str]:
+    """Return the active hosts that are at fault or silent.
+
+    If there are none, the failure counts against localhost. --limit excludes that, so then it is a host that the verdict is about.
+    """
+    at_fault = [host for host, own in verdict["hosts"].items() if own["state"] == "at_fault"]
+    silent = [entry["host"] for entry in unresponsive_hosts(diagnosis) if not is_excluded(entry)]
+    if failing := [host for host in dict.fromkeys([*at_fault, *silent]) if host in active]:
+        return failing
+    concerned = [host for host, own in verdict["hosts"].items() if own["state"] != "sound"]
+    return [host for host in ("localhost", *concerned) if host in active][:1]
 
 
-def _artifacts(diagnosis: Diagnosis, report: str) -> dict[str, Any]:
+def _artifacts(diagnosis: Diagnosis, verdict: FleetVerdict, report: str) -> dict[str, Any]:
     """Return the variables that AWX passes to the next job of a workflow. `report` is the HTML report's location, or ""."""
     causes = [{name: cause[name] for name in ("title", "details", "proof", "remedy", "confirm")} for cause in diagnosis["causes"]]
     unexplained = [{name: message[name] for name in ("title", "hosts", "waiver")} for message in diagnosis["unexplained"]]
@@ -97,7 +99,7 @@ def _artifacts(diagnosis: Diagnosis, report: str) -> dict[str, Any]:
         "midonet_outcome": diagnosis["verdict"]["outcome"],
         "midonet_summary": last_line(diagnosis),
         "midonet_evidence": {"source": diagnosis["verdict"]["source"], "collected": diagnosis["times"].get("collected")},
-        "midonet_functions": {function["name"]: {key: function[key] for key in ("state", "detail")} for function in diagnosis["functions"]},
+        "midonet_functions": verdict["functions"],
         "midonet_causes": causes,
         "midonet_unexplained": unexplained,
         "midonet_report": report,

@@ -13,7 +13,7 @@ from typing import Any
 
 from msgspec import structs
 
-from ... import COLLECTION
+from ... import COLLECTION, NAME
 from ...analysis import layers
 from ...analysis.check_config import unneeded_commands
 from ...analysis.scope import collection_time
@@ -34,7 +34,7 @@ from .. import loaders, nova_lookup, retention, selection
 from .. import options as run_options
 from ..anonymised_copy import anonymise
 from ..delivery import textfile, unfinished
-from ..errors import NAME, UserError
+from ..errors import UserError
 from ..incident_store import IncidentStore
 from ..record_dir import (
     LATEST,
@@ -104,7 +104,7 @@ def open_new(run: RunState, record: Record) -> None:
     run.incidents = _incident_store(run, record)
     run.open(record)
     outcome = run.outcome
-    if record.run.playbook.becomes_latest:
+    if record.run.playbook.becomes_latest or record.run.playbook.is_role:
         outcome.analyse_command = analyse_command(short_path(record.path))
     if not outcome.latest_in:
         return

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import base
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import base, loader
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import errors
 
 
@@ -50,9 +50,9 @@ def test_the_log_of_crashes_is_not_written_through_a_symbolic_link(tmp_path):
 
 
 def test_an_action_that_cannot_be_imported_raises_when_it_runs():
-    broken = base.load_action("no_such_action", base.PlanAction, BYPASS_HOST_LOOP=True)
-    assert issubclass(broken, base.PlanAction)
-    assert broken.BYPASS_HOST_LOOP
+    broken = loader.load_action("no_such_action", module="bgp_info")
+    assert issubclass(broken, base.InfoAction)
+    assert broken.module == "bgp_info"
     with pytest.raises(ModuleNotFoundError, match="no_such_action"):
         broken.act(None, {}, {})
 

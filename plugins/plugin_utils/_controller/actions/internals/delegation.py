@@ -10,6 +10,7 @@ inventory_hostname, but would also change the meaning of a role's `when`. So the
 from __future__ import annotations
 
 import contextlib
+from collections.abc import Iterator
 from itertools import chain
 from typing import Any
 
@@ -22,21 +23,25 @@ _COLLECT = "midonet.diagnostics.collect"
 # Ansible copies these into the play context, which it evaluates with the variables of the host that delegates.
 _CONTEXT_VARIABLES = frozenset(chain.from_iterable(constants.MAGIC_VARIABLE_MAPPING.values()))
 
-_ansibles_method = VariableManager.get_delegated_vars_and_hostname
 
+@contextlib.contextmanager
+def own_variables_for_delegates() -> Iterator[None]:
+    """Wrap Ansible's method for the workers that are forked meanwhile. Only the tasks of our action `collect` are affected."""
+    ansibles_method = VariableManager.get_delegated_vars_and_hostname
 
-def install() -> None:
-    """Wrap Ansible's method for all workers that are forked from now on. Only the tasks of our action `collect` are affected."""
-    VariableManager.get_delegated_vars_and_hostname = _delegated_vars_and_hostname
+    def wrapper(manager: VariableManager, templar: Any, task: Task, variables: Any) -> tuple[Any, str | None]:
+        delegated, host = ansibles_method(manager, templar, task, variables)
+        if delegated and task.action == _COLLECT:
+            own_variables = delegated["ansible_delegated_vars"][host]
+            own_variables["inventory_hostname"] = host
+            own_variables.update(_evaluate_context_variables(task, own_variables))
+        return delegated, host
 
-
-def _delegated_vars_and_hostname(manager: VariableManager, templar: Any, task: Task, variables: Any) -> tuple[Any, str | None]:
-    delegated, host = _ansibles_method(manager, templar, task, variables)
-    if delegated and task.action == _COLLECT:
-        own_variables = delegated["ansible_delegated_vars"][host]
-        own_variables["inventory_hostname"] = host
-        own_variables.update(_evaluate_context_variables(task, own_variables))
-    return delegated, host
+    VariableManager.get_delegated_vars_and_hostname = wrapper
+    try:
+        yield
+    finally:
+        VariableManager.get_delegated_vars_and_hostname = ansibles_method
 
 
 def _evaluate_context_variables(task: Task, variables: dict[str, Any]) -> dict[str, Any]:
