@@ -232,11 +232,13 @@ random-faults: .venv/.run ## apply random faults to the lab or a disposable clou
 
 # replay        diagnose the recorded fleets, one healthy and one broken
 # roles         use a role as the guard of a rolling restart, on the recorded fleets
+# rollback      run docs/examples/rollback.yml on the broken one
+# drain         run docs/examples/drain.yml on it
 # default       start a healthy lab, verify its services and expect no faults
 # connectivity  start an idle lab and run the connectivity test, healthy and broken
 # faults        start a lab and test every fault in turn (long)
-SCENARIO := replay roles
-molecule: $(addprefix molecule-,$(SCENARIO)) ## run the molecule scenarios replay and roles (as root, SCENARIO=default, connectivity or faults)
+SCENARIO := replay roles rollback drain
+molecule: $(addprefix molecule-,$(SCENARIO)) ## run the molecule scenarios on recorded fleets (as root, SCENARIO=default, connectivity or faults)
 
 molecule-%: .venv-molecule/.made FORCE
 	@tools/molecule.sh .venv-molecule $*

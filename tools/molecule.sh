@@ -4,7 +4,11 @@
 # usage: molecule.sh VIRTUAL_ENVIRONMENT SCENARIO
 set -eu
 
-if [ "$2" != replay ] && [ "$2" != roles ] && { [ "$(uname)" != Linux ] || [ "$(id -u)" -ne 0 ]; }; then
+case $2 in
+    replay | roles | rollback | drain) needs_lab=false ;;
+    *) needs_lab=true ;;
+esac
+if $needs_lab && { [ "$(uname)" != Linux ] || [ "$(id -u)" -ne 0 ]; }; then
     echo "molecule: the scenario $2 builds the lab, which needs Linux and root" >&2
     exit 1
 fi

@@ -4,8 +4,7 @@
   gather_facts: false
   become: true
   roles:
-    - role: midonet.diagnostics.layers
-      vars: {midonet_layers: [underlay, overlay, agent, vm]}
+    - midonet.diagnostics.layers
   tasks:
     - name: Move its VMs away
       ansible.builtin.debug: {msg: "draining {{ inventory_hostname }}: {{ midonet_host_verdict.reason }}"}

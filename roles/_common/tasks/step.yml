@@ -1,5 +1,6 @@
 ---
 # Errors of a host, including Ansible's own such as an undefined variable, are recorded by the last task.
+# An old Ansible must be able to parse these tasks, or it could not say that it is too old. That rules out break_when.
 
 # This task has no templates, because each would be compiled again for every host.
 - name: Collect from the hosts
@@ -13,10 +14,7 @@
   midonet.diagnostics.collect:
     position: "{{ _common_position }}"
   loop: "{{ _common_step.delegates }}"
-  loop_control:
-    loop_var: _common_delegate
-    index_var: _common_position
-    break_when: _common_delegated.is_last | default(false)
+  loop_control: {loop_var: _common_delegate, index_var: _common_position}
   delegate_to: "{{ _common_delegate }}"
   run_once: true # noqa: run-once[task]
   register: _common_delegated # noqa: var-naming[no-role-prefix]

@@ -70,12 +70,6 @@ class Assignment(Struct):
         write_private(_job_file(self.host, self.position), encode(self))
 
 
-def cancel_after(position: int) -> None:
-    """Remove the delegated jobs after the one with this index."""
-    while (file := _job_file("", position := position + 1)).exists():
-        file.unlink()
-
-
 def take_all() -> list[Assignment]:
     """Return the last step's assignments, and empty their directory for the next step.
 

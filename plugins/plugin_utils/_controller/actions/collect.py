@@ -41,7 +41,7 @@ from ..record.record import COLLECTED, CONFIRMATION_DIR, HostFile, Record, Recor
 from ..run import jobs, loaders, topology_readers
 from ..run.errors import UserError, one_line
 from ..texts.plain import plain
-from .assignments import Assignment, RunInfo, cancel_after
+from .assignments import Assignment, RunInfo
 from .base import FleetAction
 from .host import HostOutput, TaskHost, open_for_reading
 from .read_topology import TopologyReader
@@ -87,15 +87,11 @@ class ActionModule(FleetAction):
         if position is None:
             return self._run_job(assignment, task_vars)
         try:
-            result = self._run_job(assignment, self.switch_to_delegate(assignment.host, task_vars))
+            return self._run_job(assignment, self.switch_to_delegate(assignment.host, task_vars))
         finally:
             # Ansible would reuse an open connection for the next host with the same address, whatever its port and user.
             with contextlib.suppress(Exception):
                 self._connection.close()
-        if isinstance(assignment.job, jobs.ReadTopology) and topology_readers.Progress.of(self._record).source:
-            cancel_after(position)  # only further attempts follow
-            result["is_last"] = True
-        return result
 
     def _run_job(self, assignment: Assignment, task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Run a job, save its result for the planner, and return the task's result."""

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a diagnosis says about each host: whether it is sound, at fault, merely affected or not checked, and why."""
+"""What a diagnosis says about each host: whether it is sound, at fault, suspect, merely affected or not checked, and why."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from ..texts import sentence
 from .entries import symptoms_of, unresponsive_hosts
 from .impact import hosts_at_fault
 
-HostState = Literal["sound", "at_fault", "affected", "not_checked"]
+HostState = Literal["sound", "at_fault", "suspect", "affected", "not_checked"]
 
 
 class HostVerdict(TypedDict):
@@ -40,8 +40,9 @@ def host_verdicts(diagnosis: Diagnosis, hosts: Iterable[str], unchecked: Mapping
 
 def _evidence(diagnosis: Diagnosis, unchecked: Mapping[str, str]) -> Iterator[tuple[HostState, Iterable[str], str, list[int]]]:
     """Yield a state with its hosts, reason and causes. The first that names a host decides."""
-    for cause in diagnosis["causes"]:
-        yield "at_fault", hosts_at_fault(cause), _title(cause), [cause["number"]]
+    # A possible cause may be a symptom. After a lost quorum every agent stops, and draining their hosts would help nobody.
+    for cause in sorted(diagnosis["causes"], key=is_possible):
+        yield "suspect" if is_possible(cause) else "at_fault", hosts_at_fault(cause), _title(cause), [cause["number"]]
     if diagnosis["verdict"]["threshold"] == "warn":
         for warning in (*diagnosis["warnings"], *diagnosis["unexplained"]):
             yield "at_fault", warning["hosts"], f"warning: {warning['title']}", []
@@ -63,6 +64,11 @@ def _verdict_of_the_rest(diagnosis: Diagnosis) -> HostVerdict:
         if not gap["hosts"]:
             return {"state": "not_checked", "reason": gap["text"], "causes": []}
     return {"state": "sound", "reason": sentence(t"no fault found; {diagnosis['verdict']['scope']}", t"no fault found"), "causes": []}
+
+
+def is_possible(cause: NumberedCause) -> bool:
+    """Return whether a cause may itself follow from something that was not checked."""
+    return cause["certainty"] == "possible"
 
 
 def _title(cause: NumberedCause) -> str:

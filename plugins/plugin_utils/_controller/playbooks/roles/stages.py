@@ -16,6 +16,7 @@ from ...analysis.checked_hosts import checked_hosts
 from ...analysis.findings import FindingIndex
 from ...checks import Check
 from ...diagnosis.entries import FindingKey, finding_key, findings_of
+from ...diagnosis.hosts import is_possible
 from ...diagnosis.impact import hosts_at_fault
 from ...fleet import redundancy_groups
 from ...model import SUSPECTED, Finding, RedundancyGroup
@@ -194,16 +195,23 @@ def _show_counts(run: RunState, results: CheckResults) -> None:
 
 
 def _result_of_layer(results: CheckResults, diagnosis: Diagnosis) -> str:
-    """Return the hosts at fault in a layer, or else the causes of its failures, and its counts."""
+    """Return a layer's hosts at fault, its counts, and the causes of its failures."""
 
     def is_of_layer(findings: Iterable[FindingEntry]) -> bool:
         return any(finding["check"] in results.findings and finding["status"] == "fail" for finding in findings)
 
     causes = diagnosis["causes"]
-    at_fault = {host for cause in causes if is_of_layer(cause["findings"]) for host in hosts_at_fault(cause)}
+    own_causes = [cause for cause in causes if is_of_layer(cause["findings"])]
+    at_fault = {host for cause in own_causes if not is_possible(cause) for host in hosts_at_fault(cause)}
+    suspect = {host for cause in own_causes for host in hosts_at_fault(cause)} - at_fault
     numbers = plain.listed([str(cause["number"]) for cause in causes if is_of_layer(findings_of(cause))])
-    counts = _counts_text(results) or _NO_RESULTS
-    return sentence(t"{plain.hosts(at_fault)} at fault; {counts}", t"{counts}; see cause {numbers}", t"{counts}")
+    parts = (
+        sentence(t"{plain.hosts(at_fault)} at fault", t""),
+        sentence(t"{plain.hosts(suspect)} suspect", t""),
+        _counts_text(results) or _NO_RESULTS,
+        sentence(t"see cause {numbers}", t""),
+    )
+    return "; ".join(filter(None, parts))
 
 
 def _counts_text(results: CheckResults) -> str:

@@ -79,11 +79,11 @@ def _set_outcome(run: RunState, diagnosis: Diagnosis, shared_report: str) -> Non
 
 
 def _hosts_to_fail(diagnosis: Diagnosis, verdict: FleetVerdict, active: Collection[str]) -> list[str]:
-    """Return the active hosts that are at fault or silent.
+    """Return the active hosts that are at fault, suspect or silent.
 
     If there are none, the failure counts against localhost. --limit excludes that, so then it is a host that the verdict is about.
     """
-    at_fault = [host for host, own in verdict["hosts"].items() if own["state"] == "at_fault"]
+    at_fault = [host for host, own in verdict["hosts"].items() if own["state"] in ("at_fault", "suspect")]
     silent = [entry["host"] for entry in unresponsive_hosts(diagnosis) if not is_excluded(entry)]
     if failing := [host for host in dict.fromkeys([*at_fault, *silent]) if host in active]:
         return failing
