@@ -147,7 +147,6 @@ def test_the_plugins_that_report_a_crash_do_not_import_the_analysis() -> None:
     [
         "action/plan.py",
         "action/collect.py",
-        "action/check.py",
         "action/verdict.py",
         f"{CONTROLLER}/actions/base.py",
     ],

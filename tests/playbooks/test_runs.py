@@ -222,7 +222,7 @@ def test_a_run_with_a_limit_and_a_tag_marks_only_the_faulty_host_as_failed(ansib
 def test_gather_collects_from_a_host_in_two_groups_once_in_each_round(ansible: AnsibleRunner) -> None:
     ended = ansible.play("gather", "-vv", "--limit", "z1")
     assert ended.code == EXIT_OK, ended.output
-    assert len(re.findall(r"(?m)^ok: z1: Run the host's job", ended.output)) == 2
+    assert len(re.findall(r"(?m)^ok: z1: Collect from the hosts", ended.output)) == 2
     [record] = ansible.records()
     assert not (record / "diagnosis.json").exists()
     assert read_json(record / "manifest.json")["hosts"]["z1"]["groups"] == ["zookeeper", "cassandra"]

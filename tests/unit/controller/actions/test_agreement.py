@@ -19,12 +19,11 @@ def groups_in(host_pattern):
     return {group for group in layers.GROUPS if f"midonet_{group}_group | default('{group}')" in host_pattern}
 
 
-def test_troubleshoot_has_one_play_for_each_layer_with_its_tag_role_and_groups():
-    plays = [play for play in PLAYBOOKS["troubleshoot"] if "hosts" in play]
+def test_troubleshoot_has_one_play_for_each_layer_with_its_tag_result_and_groups():
+    *plays, _diagnosis = [play for play in PLAYBOOKS["troubleshoot"] if "hosts" in play]
     for layer, play in zip(layers.LAYERS, plays, strict=True):
-        [task] = play["tasks"]
         assert play["tags"] == [layers.TAG_PREFIX + layer]
-        assert task["ansible.builtin.import_role"]["name"] == f"midonet.diagnostics.{layer}"
+        assert f"_common_layers.{layer} " in play["name"]
         assert groups_in(play["hosts"]) == set(layers.ROLES[layer])
 
 
@@ -32,12 +31,12 @@ def test_troubleshoot_has_one_play_for_each_layer_with_its_tag_role_and_groups()
 def test_a_play_on_the_controller_runs_for_its_first_host_only(name):
     """Unlike run_once, this ends the playbook with exit code 4 if the task fails."""
     for play in PLAYBOOKS[name]:
-        if play.get("hosts") == "localhost:all":
+        if play.get("hosts") == "localhost:all" and play["name"] != "Diagnosis":
             assert play["serial"] == 1
             assert play["tasks"][-1]["ansible.builtin.meta"] == "end_play"
 
 
-@pytest.mark.parametrize("name", [name for name in sorted(PLAYBOOKS) if not name.startswith("_")])
+@pytest.mark.parametrize("name", [name for name in sorted(PLAYBOOKS) if not name.startswith("_") and name != "verdict"])
 def test_every_playbook_begins_with_the_same_play(name):
     """The refusals that tests/playbooks tests with one playbook therefore apply to all playbooks."""
     while "ansible.builtin.import_playbook" in (first := PLAYBOOKS[name][0]):
@@ -47,13 +46,12 @@ def test_every_playbook_begins_with_the_same_play(name):
 
 
 def test_the_directory_roles_has_only_the_known_roles():
-    assert sorted(path.name for path in (ROOT / "roles").iterdir()) == sorted(["_common", *layers.ROLES])
+    assert sorted(path.name for path in (ROOT / "roles").iterdir()) == sorted(["_common", layers.SEVERAL, *layers.ROLES])
 
 
-@pytest.mark.parametrize("file", ["main.yml", "check.yml"])
-def test_each_role_passes_its_own_name(file):
-    for role in layers.LAYERS:
-        (task,) = yaml.safe_load((ROOT / "roles" / role / "tasks" / file).read_text())
+def test_each_role_passes_its_own_name():
+    for role in (*layers.LAYERS, layers.SEVERAL):
+        (task,) = yaml.safe_load((ROOT / "roles" / role / "tasks/main.yml").read_text())
         assert task["vars"]["_common_layer"] == role
 
 
